@@ -2,6 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { earlierKeys } from '../../base/workers/work.ts';
 import { flatline, resultIn, spawnFlatline } from '../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import {
@@ -11,6 +12,7 @@ import {
   printed,
   type RedisServer,
   withRedis,
+  withRedisCluster,
 } from '../../dev/testing/redis.ts';
 
 const program = await findRedis();
@@ -96,6 +98,57 @@ describe.skipIf(program === undefined)('workers', { timeout }, () => {
     });
   });
 
+  test('compute the same bytes on a cluster of one node, which may restart', async () => {
+    await withRedisCluster(program!, 1, async ([node]) => {
+      await startWorkers(node!, 1);
+      const cwd = temporaryFolder();
+      const run = spawnFlatline([...RUN, '--workers', node!.address], { cwd, env, timeout });
+      await printed(run.stderr, 'recording to');
+      await node!.stop();
+      await node!.start();
+      expect((await run).exitCode).toBe(0);
+      expect(contentOf(cwd)).toEqual(await alone());
+    });
+  });
+
+  test('find their node in a cluster of three, and the one that takes over from it', async () => {
+    await withRedisCluster(program!, 3, async (nodes) => {
+      const [first, replica, owner] = nodes as [RedisServer, RedisServer, RedisServer];
+      const id = await owner.ask('CLUSTER', 'MYID');
+      await expect.poll(() => replica.ask('CLUSTER', 'REPLICATE', id), { timeout }).toBe('OK');
+      await startWorkers(first, 1);
+      const cwd = temporaryFolder();
+      const run = spawnFlatline([...RUN, '--workers', owner.address], { cwd, env, timeout });
+      await printed(run.stderr, 'recording to');
+      await owner.stop();
+      await replica.ask('CLUSTER', 'FAILOVER', 'TAKEOVER');
+      const { exitCode, stderr } = await run;
+      expect(stderr).toContain('is back');
+      expect(exitCode).toBe(0);
+      expect(contentOf(cwd)).toEqual(await alone());
+    });
+  });
+
+  test('name a server that deletes keys, and work all the same, also where CONFIG is forbidden', async () => {
+    const managed = ['--maxmemory', '500mb', '--maxmemory-policy', 'volatile-lru'];
+    await withRedis(
+      program!,
+      async (server) => {
+        await server.ask('ACL', 'SETUSER', 'default', '-config', 'resetkeys', '~flatline:*');
+        const [worker] = await startWorkers(server, 1);
+        const run = await flatline([...runFor('10m'), '--workers', server.address], {
+          cwd: temporaryFolder(),
+          env,
+        });
+        expect(run.exitCode).toBe(0);
+        worker!.kill('SIGINT');
+        for (const { stderr } of [run, await worker!])
+          expect(stderr.match(/volatile-lru.*noeviction/g)).toHaveLength(1);
+      },
+      managed,
+    );
+  });
+
   test('run files of users only if they were told to trust them', async () => {
     const cwd = temporaryFolder();
     writeFileSync(join(cwd, 'limit.ts'), 'export const limit = 1000;');
@@ -123,7 +176,8 @@ describe.skipIf(program === undefined)('workers', { timeout }, () => {
   test('of another version take no part, and their queue needs its password', async () => {
     await withServer(async (server) => {
       const other = { name: 'old:1', version: '0.1.0', build: 'x', threads: 8, trusts: false };
-      await pretendWorker(server, other);
+      await pretendWorker(server, other, earlierKeys);
+      await pretendWorker(server, { ...other, name: 'new:1', version: '9.0.0' });
       const [worker] = await startWorkers(server, 1);
       const short = runFor('10m');
       const { stderr } = await flatline([...short, '--workers', server.address], {
@@ -131,6 +185,7 @@ describe.skipIf(program === undefined)('workers', { timeout }, () => {
         env,
       });
       expect(stderr).toMatch(/worker old:1 takes no part: it has flatline 0\.1\.0, and this is /);
+      expect(stderr).toMatch(/worker new:1 takes no part: it has flatline 9\.0\.0/);
       worker!.kill('SIGINT');
 
       const wrong = { FLATLINE_REDIS_PASSWORD: 'secret-guess' };

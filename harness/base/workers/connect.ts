@@ -1,7 +1,12 @@
 /** Connections to Redis or Valkey. Only what uses workers loads this file. */
+import { isIP } from 'node:net';
 import { Redis } from 'ioredis';
 import { FlatlineError, messageOf } from '../util/errors.ts';
+import { printable } from '../util/text.ts';
 import type { QueueAddress } from './address.ts';
+import { clusterOptions, type ServerOptions, sendsElsewhere } from './redis-cluster.ts';
+import { askServer, isTooOld, OLDEST_REDIS } from './server-info.ts';
+import { keys } from './work.ts';
 
 const CONNECT_TIMEOUT = 5000;
 const MOST_WAIT = 2000;
@@ -9,26 +14,58 @@ const MOST_WAIT = 2000;
 const MOST_SILENCE = 300_000;
 
 /**
- * Throws if nobody answers, or if the password is wrong. Later, it connects again whenever the connection breaks.
+ * Throws if nobody answers, if the password is wrong, or if the server is too old. Later, it connects again whenever the connection breaks.
  * @param closing aborted when that would be too late: commands fail then, instead of waiting for the server
  */
 export async function connect(
-  { shown, tls, ...address }: QueueAddress,
+  address: QueueAddress,
   where: string,
   closing: AbortSignal,
+  say: (line: string) => void,
 ): Promise<Redis> {
-  const { host, port, db, username, password } = address;
+  const { host, port, db, username, password, tls, shown } = address;
   let isOpen = false;
-  const redis = new Redis({
+  const options = {
     ...{ host, port, db, lazyConnect: true, connectTimeout: CONNECT_TIMEOUT, socketTimeout: MOST_SILENCE },
     ...(username !== undefined && { username }),
     ...(password !== undefined && { password }),
     // an IP address is no name of a server
-    ...(tls && { tls: /^[\d.]+$|:/.test(host) ? {} : { servername: host } }),
+    ...(tls && { tls: isIP(host) ? {} : { servername: host } }),
     // commands wait until the server is back
     maxRetriesPerRequest: null,
-    retryStrategy: (times) => (isOpen && !closing.aborted ? Math.min(MOST_WAIT, 100 * times) : null),
-  });
+    retryStrategy: (times: number) => (isOpen && !closing.aborted ? Math.min(MOST_WAIT, 100 * times) : null),
+  };
+  let redis = await open(options, address, where);
+  let server = await askServer(redis);
+  if (isTooOld(server)) {
+    redis.disconnect();
+    throw new FlatlineError(
+      'workers-unavailable',
+      printable(`${shown} is too old: Redis ${server.version}`),
+      {
+        where,
+        fix: `use Redis ${OLDEST_REDIS} or newer, or Valkey`,
+      },
+    );
+  }
+  if (server.isCluster || (await sendsElsewhere(redis))) {
+    redis.disconnect();
+    redis = await open(clusterOptions(options), address, where);
+    server = await askServer(redis);
+  }
+  // what is lost is sent again, so a server with enough room works all the same
+  if (server.eviction !== undefined)
+    say(
+      printable(
+        `warning: ${shown} deletes keys when it is full (maxmemory-policy ${server.eviction}), and a run may then lose its workers or never end; set maxmemory-policy to noeviction`,
+      ),
+    );
+  isOpen = true;
+  return redis;
+}
+
+async function open(options: ServerOptions, address: QueueAddress, where: string): Promise<Redis> {
+  const redis = new Redis(options);
   let cause: unknown;
   redis.on('error', (error) => {
     cause = error;
@@ -40,27 +77,33 @@ export async function connect(
     if (cause !== undefined) throw cause;
   } catch (error) {
     redis.disconnect();
-    throw refused(cause ?? error, { shown, tls }, where);
+    throw refused(cause ?? error, address, where);
   }
-  isOpen = true;
   return redis;
 }
 
-function refused(
-  error: unknown,
-  { shown, tls }: Pick<QueueAddress, 'shown' | 'tls'>,
-  where: string,
-): FlatlineError {
+function refused(error: unknown, { shown, tls }: QueueAddress, where: string): FlatlineError {
   const message = messageOf(error);
   if (/NOAUTH|WRONGPASS|NOPERM|without any password|AUTH/.test(message))
     return new FlatlineError('workers-unavailable', `${shown} does not accept the user or password`, {
       where,
       fix: 'set FLATLINE_REDIS_PASSWORD, and FLATLINE_REDIS_USERNAME if the server has users',
     });
-  return new FlatlineError('workers-unavailable', `cannot connect to ${shown}: ${message}`, {
-    where,
-    fix: `check the address, and that Redis or Valkey runs there${tls ? ' with TLS; without TLS, write redis://' : ''}`,
-  });
+  const fix = /SELECT|DB index/.test(message)
+    ? 'leave out the number of the database'
+    : /of the cluster/.test(message)
+      ? 'check that the cluster is up (CLUSTER INFO), and that this machine reaches its nodes at the addresses that they announce'
+      : `check the address, and that Redis or Valkey runs there${tls ? ' with TLS; without TLS, write redis://' : ''}`;
+  return new FlatlineError('workers-unavailable', `cannot connect to ${shown}: ${message}`, { where, fix });
+}
+
+/** For queues and workers of BullMQ. Its own check of the server would print to the console, and end in a bug; `connect` has made it. */
+export function sharedOptions(connection: Redis): {
+  connection: Redis;
+  prefix: string;
+  skipVersionCheck: true;
+} {
+  return { connection, prefix: keys.prefix, skipVersionCheck: true };
 }
 
 /** Says once when the connection breaks, and when it is back. */

@@ -8,7 +8,7 @@ import { Piscina } from 'piscina';
 import type { Ms } from '../model.ts';
 import { asFlatlineError, FlatlineError, messageOf } from '../util/errors.ts';
 import type { QueueAddress } from './address.ts';
-import { connect, isFull, tellBreaks } from './connect.ts';
+import { connect, isFull, sharedOptions, tellBreaks } from './connect.ts';
 import { keepQueues } from './expiry.ts';
 import { pack } from './packet.ts';
 import { announce, thisBuild } from './registry.ts';
@@ -39,7 +39,7 @@ const KEPT_INPUTS = 4;
 /** Works until `stop`. Returns the number of pieces that it has computed. */
 export async function serve(options: ServeOptions): Promise<number> {
   const { address, threads, folder, modules, stop, say, where } = options;
-  const redis = await connect(address, where, stop);
+  const redis = await connect(address, where, stop, say);
   const trusts = folder !== undefined;
   const me = { name: `${hostname()}:${process.pid}`, ...thisBuild(), threads, trusts };
   const pool = new Piscina<PieceTask, Uint8Array>({
@@ -68,7 +68,8 @@ export async function serve(options: ServeOptions): Promise<number> {
   };
   const workers = [false, ...(trusts ? [true] : [])].map((trusted) => {
     const worker = new Worker<QueuedPiece>(keys.queue(me.build, trusted), compute, {
-      ...{ connection: redis, prefix: keys.prefix, concurrency: threads, skipVersionCheck: true },
+      ...sharedOptions(redis),
+      concurrency: threads,
       ...{ lockDuration: LOCK, stalledInterval: LOOK_FOR_LOST, maxStalledCount: MOST_LOST + 1 },
     });
     worker.on('error', (error) => {

@@ -52,7 +52,8 @@ export interface WorkerInfo {
   readonly trusts: boolean;
 }
 
-const PREFIX = 'flatline';
+/** A cluster puts keys with the same text in braces into one slot. BullMQ's scripts need that, because they use several keys at once. */
+const PREFIX = 'flatline:{work}';
 
 /** Names in Redis. All but the queues expire. */
 export const keys = {
@@ -66,6 +67,12 @@ export const keys = {
   input: (hash: string): string => `${PREFIX}:input:${hash}`,
   /** Workers with other code have other queues, so they never get a piece that they would compute differently. */
   queue: (build: string, trusted: boolean): string => `${build}${trusted ? '-trusted' : ''}`,
+};
+
+/** Where workers up to version 0.3 say that they are there. */
+export const earlierKeys = {
+  worker: (name: string): string => `flatline:worker:${name}`,
+  workers: 'flatline:workers',
 };
 
 /** What nobody asks for any more is gone after this time. */

@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { execa } from 'execa';
-import { keys, type WorkerInfo } from '../../base/workers/work.ts';
+import { expect } from 'vitest';
+import { type earlierKeys, keys, type WorkerInfo } from '../../base/workers/work.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 import { Ports } from '../../run/cluster/live/ports.ts';
 import { provisionPrograms, wantedBy } from '../../run/cluster/real/install.ts';
@@ -29,9 +30,17 @@ export async function findRedis(): Promise<string | undefined> {
   return found && join(found[0]!.folder, 'redis-server');
 }
 
-/** @param use ends before the server does */
-export async function withRedis(program: string, use: (server: RedisServer) => Promise<void>): Promise<void> {
-  const port = await (await Ports.open()).take();
+/**
+ * @param use ends before the server does
+ * @param settings flags of the server
+ */
+export async function withRedis(
+  program: string,
+  use: (server: RedisServer) => Promise<void>,
+  settings: readonly string[] = [],
+  ports?: Ports,
+): Promise<void> {
+  const port = await (ports ?? (await Ports.open())).take();
   const folder = mkdtempSync(join(tmpdir(), 'flatline-redis-'));
   let running: ReturnType<typeof launch> | undefined;
   const server: RedisServer = {
@@ -48,7 +57,7 @@ export async function withRedis(program: string, use: (server: RedisServer) => P
       await running;
     },
     async start() {
-      running = launch(program, port, folder);
+      running = launch(program, port, folder, settings);
       await printed(running.stdout, 'Ready to accept');
     },
   };
@@ -61,11 +70,56 @@ export async function withRedis(program: string, use: (server: RedisServer) => P
   }
 }
 
+/**
+ * Nodes in cluster mode. The last one has the keys of flatline, and the first one all others, unless it is the only one. Those in between
+ * have no slots.
+ */
+export async function withRedisCluster(
+  program: string,
+  count: number,
+  use: (nodes: readonly RedisServer[]) => Promise<void>,
+): Promise<void> {
+  const ports = await Ports.open();
+  const nodes: RedisServer[] = [];
+  const startNext = async (): Promise<void> => {
+    const bus = String(await ports.take());
+    const settings = ['--cluster-enabled', 'yes', '--cluster-port', bus, '--masterauth', PASSWORD];
+    await withRedis(
+      program,
+      async (node) => {
+        await nodes[0]?.ask('CLUSTER', 'MEET', '127.0.0.1', new URL(node.address).port, bus);
+        nodes.push(node);
+        if (nodes.length < count) return startNext();
+        await giveSlots(nodes);
+        await use(nodes);
+      },
+      settings,
+      ports,
+    );
+  };
+  await startNext();
+}
+
+const LAST_SLOT = 16383;
+
+async function giveSlots(nodes: readonly RedisServer[]): Promise<void> {
+  const [first, last] = [nodes[0]!, nodes.at(-1)!];
+  const slot = Number(await first.ask('CLUSTER', 'KEYSLOT', keys.prefix));
+  await first.ask('CLUSTER', 'ADDSLOTSRANGE', ...[0, slot - 1, slot + 1, LAST_SLOT].map(String));
+  await last.ask('CLUSTER', 'ADDSLOTS', String(slot));
+  for (const { ask } of nodes)
+    await expect.poll(() => ask('CLUSTER', 'INFO'), { timeout: 60_000 }).toContain('cluster_state:ok');
+}
+
 /** Makes runs believe that there is such a worker. */
-export async function pretendWorker({ ask }: RedisServer, worker: WorkerInfo): Promise<void> {
-  await ask('SET', keys.worker(worker.name), JSON.stringify(worker), 'EX', '600');
-  await ask('SADD', keys.workers, worker.name);
-  await ask('EXPIRE', keys.workers, '600');
+export async function pretendWorker(
+  { ask }: RedisServer,
+  worker: WorkerInfo,
+  where: typeof earlierKeys = keys,
+): Promise<void> {
+  await ask('SET', where.worker(worker.name), JSON.stringify(worker), 'EX', '600');
+  await ask('SADD', where.workers, worker.name);
+  await ask('EXPIRE', where.workers, '600');
 }
 
 /** Resolves when a program has printed this. */
@@ -83,7 +137,7 @@ export function printed(stream: Readable, text: string): Promise<void> {
   });
 }
 
-function launch(program: string, port: number, cwd: string) {
+function launch(program: string, port: number, cwd: string, settings: readonly string[]) {
   const options = ['--port', String(port), '--bind', '127.0.0.1', '--save', '', '--requirepass', PASSWORD];
-  return execa(program, options, { cwd, reject: false, stdin: 'ignore' });
+  return execa(program, [...options, ...settings], { cwd, reject: false, stdin: 'ignore' });
 }
