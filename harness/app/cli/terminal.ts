@@ -102,6 +102,8 @@ const ORPHAN_CHECK = 200;
 interface Interrupted extends Pick<Terminal, 'env' | 'log'> {
   /** It goes on after its terminal was closed, if `nohup` wants that. Its children would have to do the same. */
   readonly outlivesTerminal?: true;
+  /** Called if it stops because its terminal was closed. */
+  readonly hungUp?: () => void;
 }
 
 /**
@@ -109,18 +111,23 @@ interface Interrupted extends Pick<Terminal, 'env' | 'log'> {
  * @param message printed on the first Ctrl-C
  */
 export async function interruptible<T>(
-  { env, log, outlivesTerminal }: Interrupted,
+  { env, log, outlivesTerminal, hungUp }: Interrupted,
   message: string,
   work: (stop: AbortSignal) => Promise<T>,
 ): Promise<T> {
   const controller = new AbortController();
   const { signal } = controller;
+  // asked now, because a closed terminal is none any more
+  const hasTerminal = [0, 1, 2].some(isatty);
   let isAlone = false;
   const stop = (name?: NodeJS.Signals): void => {
     // nohup has ignored this signal and replaced the terminal, but Node takes back only the first
-    isAlone ||= name === 'SIGHUP' && outlivesTerminal === true && ![0, 1, 2].some(isatty);
+    isAlone ||= name === 'SIGHUP' && outlivesTerminal === true && !hasTerminal;
     if (isAlone && name !== 'SIGINT' && name !== 'SIGTERM') return;
+    // a terminal that closes sends it twice, through the shell and the kernel: nobody has pressed anything again
+    if (name === 'SIGHUP' && signal.aborted) return;
     if (signal.aborted) process.exit(EXIT.interrupted);
+    if (name === 'SIGHUP') hungUp?.();
     controller.abort();
     log(`${message} (press again to stop at once)`);
   };
