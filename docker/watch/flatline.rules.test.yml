@@ -6,6 +6,7 @@ tests:
     interval: 15s
     input_series:
       - { series: 'up{job="flatline", instance="w"}', values: '1x40' }
+      - { series: 'flatline_recording{job="flatline", instance="w", folder="/var/lib/flatline"}', values: '1x40' }
       - { series: 'flatline_suspected{job="flatline", instance="w", peer="db1"}', values: '0x4 1x36' }
       - { series: 'flatline_suspected{job="flatline", instance="w", peer="db2"}', values: '0x40' }
       - { series: 'flatline_suspected{job="flatline", instance="w", peer="db3"}', values: '0x40' }
@@ -22,7 +23,7 @@ tests:
           - exp_labels: { severity: critical, job: flatline, instance: w, peer: db1 }
             exp_annotations:
               summary: db1 sends no heartbeats
-              description: "Your cluster takes it for dead by now. If it is alive, look at the network between it and w. What happened: flatline explain .flatline/watch --peer 'db1' --at 1970-01-01T00:00:57Z"
+              description: "Your cluster takes it for dead by now. If it is alive, look at the network between it and w. What happened: flatline explain '/var/lib/flatline' --peer 'db1' --at 1970-01-01T00:00:57Z"
       - { eval_time: 2m, alertname: HeartbeatMostPeersSuspected }
       - { eval_time: 2m, alertname: HeartbeatNearMisses }
       - eval_time: 9m
@@ -31,7 +32,7 @@ tests:
           - exp_labels: { severity: warning, job: flatline, instance: w, peer: db2, event: near miss }
             exp_annotations:
               summary: db2 was nearly suspected, at least three times in an hour
-              description: "Find the cause before it is a failover: flatline explain .flatline/watch --peer 'db2' --at 1970-01-01T00:07:20Z"
+              description: "Find the cause before it is a failover: flatline explain '/var/lib/flatline' --peer 'db2' --at 1970-01-01T00:07:20Z"
 
   - name: an alert stays while flatline restarts, and ends with the first heartbeat
     interval: 15s
@@ -70,7 +71,7 @@ tests:
           - exp_labels: { severity: critical, job: flatline, instance: w }
             exp_annotations:
               summary: Most peers are silent at once for w
-              description: 'Rather the network of this observer than all peers. Compare with an observer elsewhere. What happened: flatline explain .flatline/watch --at 1970-01-01T00:00:59Z'
+              description: 'Rather the network of this observer than all peers. Compare with an observer elsewhere. What happened: flatline explain ''.flatline/watch'' --at 1970-01-01T00:00:59Z'
 
   - name: a false positive is work for an hour
     interval: 1m
@@ -87,11 +88,11 @@ tests:
           - exp_labels: { severity: warning, job: flatline, instance: w, peer: db1, event: false positive }
             exp_annotations:
               summary: db1 was taken for dead, but was alive
-              description: "See what would have avoided it, and its price: flatline explain .flatline/watch --peer 'db1' --at 1970-01-01T00:04:50Z"
+              description: "See what would have avoided it, and its price: flatline explain '.flatline/watch' --peer 'db1' --at 1970-01-01T00:04:50Z"
           - exp_labels: { severity: warning, job: flatline, instance: w, peer: node-a, event: came back }
             exp_annotations:
               summary: node-a was taken for dead, but came back
-              description: "See what would have avoided it, and its price: flatline explain .flatline/watch --peer 'node-a' --at 1970-01-01T00:04:55Z"
+              description: "See what would have avoided it, and its price: flatline explain '.flatline/watch' --peer 'node-a' --at 1970-01-01T00:04:55Z"
       - { eval_time: 66m, alertname: HeartbeatFalsePositive }
 
   - name: the watch itself is gone
@@ -113,3 +114,33 @@ tests:
       - expr: count(ALERTS{alertstate="firing", alertname="FlatlineWatchPaused"})
         eval_time: 4m
         exp_samples: [{ labels: '{}', value: 1 }]
+
+  - name: the disk is full for five minutes
+    interval: 1m
+    input_series:
+      - { series: 'flatline_recording{job="flatline", instance="w", folder="/var/lib/flatline"}', values: '1 1 0x4 1x5' }
+    alert_rule_test:
+      - { eval_time: 2m30s, alertname: FlatlineNotRecording }
+      - eval_time: 4m
+        alertname: FlatlineNotRecording
+        exp_alerts:
+          - exp_labels: { severity: warning, job: flatline, instance: w, folder: /var/lib/flatline }
+            exp_annotations:
+              summary: flatline watch on w records nothing
+              description: Make room on the disk of /var/lib/flatline. It then records again by itself.
+      - { eval_time: 8m, alertname: FlatlineNotRecording }
+
+  - name: one stray is no alert, thousands are, and so is one sender of heartbeats that is ignored
+    interval: 1m
+    input_series:
+      - { series: 'flatline_ignored_total{job="flatline", instance="w", reason="stray"}', values: '0 1x19 2001x10' }
+      - { series: 'flatline_ignored_total{job="flatline", instance="w", reason="not allowed"}', values: '0x20 0+60x10' }
+      - { series: 'flatline_ignored_total{job="flatline", instance="w", reason="too many peers"}', values: '0x30' }
+      - { series: 'up{job="flatline", instance="w"}', values: '1x30' }
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 15m }
+      - expr: count(ALERTS{alertstate="firing"}) by (alertname, reason)
+        eval_time: 25m
+        exp_samples:
+          - { labels: '{alertname="FlatlineStrays", reason="stray"}', value: 1 }
+          - { labels: '{alertname="FlatlineIgnoresPeers", reason="not allowed"}', value: 1 }

@@ -2,7 +2,7 @@ import { appendFileSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { appendEvents, deleteOldEvents, readEvents } from './events.ts';
+import { appendEvents, deleteOldEvents, eventAsJson, readEvents } from './events.ts';
 import type { WatchEvent } from './peer.ts';
 
 const DAY = 86_400_000;
@@ -31,6 +31,18 @@ test('a line that a kill or a full disk has cut off is left out, and no other', 
   appendEvents(folder, [nearMiss(NOON)]);
   appendFileSync(join(folder, 'events.jsonl'), '{"time":"2026-12-01T12:00:00.001Z","pe');
   expect(readEvents(folder)).toEqual([nearMiss(NOON)]);
+  appendEvents(folder, [nearMiss(NOON + 1)]);
+  expect(readEvents(folder)).toEqual([nearMiss(NOON), nearMiss(NOON + 1)]);
+  const lines = readFileSync(join(folder, 'events.jsonl'), 'utf8').trimEnd().split('\n');
+  expect(lines.map((line) => JSON.parse(line).peer)).toEqual(['db1', 'db1']);
+});
+
+test('a last line without its line feed stays, and so does a line that follows a torn one', () => {
+  const folder = temporaryFolder();
+  appendFileSync(
+    join(folder, 'events.jsonl'),
+    `{"time":"2026-12-01T12:00:00.000Z","pe${eventAsJson(nearMiss(NOON))}`,
+  );
   appendEvents(folder, [nearMiss(NOON + 1)]);
   expect(readEvents(folder)).toEqual([nearMiss(NOON), nearMiss(NOON + 1)]);
 });

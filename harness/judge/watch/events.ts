@@ -1,5 +1,14 @@
 /** `events.jsonl` in the folder of a watch: one event per line, for totals on the screen, the letter, and tools of your own. */
-import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  closeSync,
+  existsSync,
+  fstatSync,
+  ftruncateSync,
+  openSync,
+  readFileSync,
+  readSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import type { Ms } from '../../base/model.ts';
 import { sizeOf, writeFiles } from '../../base/util/files.ts';
@@ -34,19 +43,40 @@ export function eventAsJson({ at, peer, what, silence, left, missing, text }: Wa
   return JSON.stringify(line);
 }
 
-/** Only the watch of the folder writes there. */
+/** Writes all of them or none, so that the file has only whole lines. Only the watch of the folder writes there. */
 export function appendEvents(folder: string, events: readonly WatchEvent[]): void {
   if (events.length === 0) return;
   const path = join(folder, EVENTS_FILE);
-  appendFileSync(path, events.map((event) => `${eventAsJson(event)}\n`).join(''));
+  const file = openSync(path, 'a+');
+  try {
+    const size = endLastLine(file);
+    try {
+      appendFileSync(file, events.map((event) => `${eventAsJson(event)}\n`).join(''));
+    } catch (error) {
+      ftruncateSync(file, size);
+      throw error;
+    }
+  } finally {
+    closeSync(file);
+  }
   if (sizeOf(path) > MOST_BYTES) deleteOldEvents(folder, events.at(-1)!.at);
+}
+
+/** Removes what a power failure has left of the last line. Returns the size of the file. */
+function endLastLine(file: number): number {
+  const { size } = fstatSync(file);
+  const last = Buffer.alloc(1);
+  if (size === 0 || (readSync(file, last, 0, 1, size - 1) === 1 && last.toString() === '\n')) return size;
+  if (last.toString() === '}') appendFileSync(file, '\n');
+  else ftruncateSync(file, readFileSync(file).lastIndexOf('\n') + 1);
+  return fstatSync(file).size;
 }
 
 /** The events of a watch, also of one that is going on, in order. @param since in ms since 1970 */
 export function readEvents(folder: string, since = 0): WatchEvent[] {
   return linesSince(folder, since).flatMap((line) => {
     try {
-      // a full disk can cut off a line, and the next one follows at once
+      // in files of version 0.2, a full disk can have cut off a line, and the next one follows at once
       const whole = line.slice(line.lastIndexOf(START));
       const { time, peer, event, silence_s = 0, left_s = 0, lost = 0, text } = JSON.parse(whole) as EventLine;
       const silences = { silence: 1000 * silence_s, left: 1000 * left_s, missing: lost };

@@ -1,7 +1,9 @@
 /** The watch for Prometheus. Series are bounded: some for each peer that the watch knows, one for each of its few settings. */
+import { resolve } from 'node:path';
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
 import type { Ms } from '../../base/model.ts';
 import type { PeerWatch, WatchEvent } from './peer.ts';
+import type { WatchSession } from './session.ts';
 import type { Watch, WatchListener } from './watch.ts';
 
 /** Longer than the time between two scrapes, so that no close call is missed. */
@@ -76,6 +78,9 @@ export class Metrics implements WatchListener {
   readonly #gauges: readonly (readonly [Gauge<'peer'>, PeerGauge['value']])[];
   readonly #settings: Counter<'setting'>;
   readonly #pauses: Counter;
+  readonly #recording: Gauge<'folder'>;
+  readonly #ignored: Counter<'reason'>;
+  readonly #newcomers: Gauge;
   /** False positives by setting of forgotten peers, because a counter never falls, without those that an earlier watch has counted. */
   #elsewhere: readonly number[] = [];
 
@@ -113,7 +118,24 @@ export class Metrics implements WatchListener {
     });
     this.#pauses = new Counter({
       name: 'flatline_observer_pause_seconds_total',
-      help: 'Time that flatline itself did not run. Silences in it are not counted.',
+      help: 'Time that flatline itself did not run, or by which its clock was set forward. Silences in it are not counted.',
+      registers,
+    });
+    this.#recording = new Gauge({
+      name: 'flatline_recording',
+      help: 'Whether heartbeats and events are saved: 1, or 0 while the disk is full or fails.',
+      labelNames: ['folder'],
+      registers,
+    });
+    this.#ignored = new Counter({
+      name: 'flatline_ignored_total',
+      help: 'Messages that are no heartbeats of a peer: stray, not allowed, or too many peers.',
+      labelNames: ['reason'],
+      registers,
+    });
+    this.#newcomers = new Gauge({
+      name: 'flatline_newcomers',
+      help: 'Senders that are no peers yet. What they have sent counts as stray when they are forgotten.',
       registers,
     });
     collectDefaultMetrics({ register: this.registry, eventLoopMonitoringPrecision: SECOND });
@@ -145,6 +167,14 @@ export class Metrics implements WatchListener {
   /** What the watch remembers of an earlier one has been counted there. */
   start(watch: Watch): void {
     this.#elsewhere = falsePositivesIn(watch).map((count) => -count);
+  }
+
+  /** What the watch says about itself. Call it before `text`. */
+  lookAt({ folder, notRecording, ignored, gate }: WatchSession): void {
+    this.#recording.set({ folder: resolve(folder) }, Number(notRecording === undefined));
+    this.#ignored.reset();
+    for (const [reason, count] of Object.entries(ignored.counts)) this.#ignored.inc({ reason }, count);
+    this.#newcomers.set(gate.newcomers);
   }
 
   /** Everything, as Prometheus reads it. */

@@ -116,7 +116,7 @@ describe('a peer', () => {
     const watch = new Simulation(temporaryFolder(), START, { forget: 20 * SECOND });
     const peers = Array.from({ length: 1010 }, (_, i) => `db${i}`);
     watch.run(SECOND, peers).run(30 * SECOND, ['db1009']);
-    expect(watch.events[0]!.text).toBe('watches 1000 peers, and ignores db1000 and all later ones');
+    expect(watch.events[0]!.text).toMatch(/^ignores db1000: /);
     expect([...watch.session.watch.peers.keys()]).toEqual(['db1009']);
   });
 

@@ -3,14 +3,17 @@ import type { Ms, NodeId } from '../../base/model.ts';
 import { version } from '../../base/util/host.ts';
 import { DAY, formatDuration } from '../../base/util/units.ts';
 import {
+  type AllowedPeers,
+  Gate,
   type HeartbeatFields,
+  Ignored,
   type LastHeartbeat,
   type RecordedHeartbeat,
   Recorder,
   type SenderClock,
 } from '../../trace/record/index.ts';
 import type { About } from '../../trace/trace.ts';
-import { appendEvents } from './events.ts';
+import { appendEvents, EVENTS_FILE } from './events.ts';
 import type { WatchEvent } from './peer.ts';
 import { type EarlierWatch, replay, skipBreak } from './recall.ts';
 import { type Rolling, RollingTrace } from './rolling-trace.ts';
@@ -21,6 +24,8 @@ interface SessionOptions extends Omit<WatchSetup, 'startedAt'> {
   readonly clock: SenderClock;
   /** Time 0 on the host's monotonic clock, which senders with a shared clock use. */
   readonly origin: Ms;
+  /** Who may send to its ports (default: everybody). */
+  readonly allowed?: AllowedPeers | undefined;
   /** Where it records. */
   readonly folder: string;
   /** What the recording says about the setting in use. */
@@ -35,7 +40,7 @@ interface SessionOptions extends Omit<WatchSetup, 'startedAt'> {
 }
 
 const RECENT = 100;
-/** Limits memory to half a gigabyte: a sender without a name is a new peer with every port it uses. */
+/** Limits memory. */
 const MOST_PEERS = 1000;
 /** The recording begins when it is known how often senders send, at the latest after this time. */
 const LONGEST_HOLD: Ms = 60_000;
@@ -46,13 +51,17 @@ const CLOCK_SET: Ms = 1000;
 
 export class WatchSession {
   readonly watch: Watch;
+  readonly folder: string;
+  readonly ignored = new Ignored((line, at) => this.watch.note(at, line));
+  readonly gate: Gate;
   /** The last events, the newest at the end. */
   readonly recent: WatchEvent[] = [];
   /** Something has happened to a peer since everything was saved, and somebody may want it explained. */
   #hasNews = false;
   /** Events that did not fit on the disk. */
   #unsaved: WatchEvent[] = [];
-  readonly #folder: string;
+  /** Why heartbeats are not recorded. */
+  #traceProblem: string | undefined;
   readonly #setting: About['setting'];
   readonly #recorder: Recorder;
   readonly #trace: RollingTrace;
@@ -66,7 +75,7 @@ export class WatchSession {
   constructor(options: SessionOptions, now: Ms) {
     const { interval, folder, keep, most, earlier, clock, origin } = options;
     const { startedAt } = earlier;
-    this.#folder = folder;
+    this.folder = folder;
     this.#begin = now;
     this.#setting = options.setting;
     this.#interval = earlier.interval ?? interval;
@@ -79,11 +88,13 @@ export class WatchSession {
     this.watch.since = this.watch.dateOf(now);
     this.#trace = new RollingTrace({
       ...{ folder, about: this.#about('unknown'), startedAt, most, keep, every: DAY },
-      trouble: (at, problem) =>
+      trouble: (at, problem) => {
+        this.#traceProblem = problem?.message;
         this.watch.note(
           at,
           problem ? `records nothing, but goes on watching: ${problem.message}` : 'records again',
-        ),
+        );
+      },
     });
     if (earlier.interval === undefined) this.#trace.hold();
     this.#recorder = new Recorder({
@@ -95,11 +106,17 @@ export class WatchSession {
       },
       mostPeers: MOST_PEERS,
       heard: (heartbeat) => this.#judge(heartbeat),
-      ignored: (peer, at) =>
-        this.watch.note(at, `watches ${MOST_PEERS} peers, and ignores ${peer} and all later ones`),
+      ignored: this.ignored,
       // the watch has its own words for what happens to a peer
       say: () => undefined,
     });
+    const isPeer = (name: NodeId): boolean => this.#recorder.has(name) || this.watch.peers.has(name);
+    this.gate = new Gate({ interval, allowed: options.allowed, ignored: this.ignored, isPeer });
+  }
+
+  /** Why heartbeats or events are not saved at the moment; undefined if they are. */
+  get notRecording(): string | undefined {
+    return this.#traceProblem ?? (this.#unsaved.length > 0 ? `cannot write ${EVENTS_FILE}` : undefined);
   }
 
   /** Heartbeats can be heard from now on. Peers of an earlier watch were not silent before. */
@@ -109,7 +126,9 @@ export class WatchSession {
 
   /** @param bytes a datagram or a line, as `peer seq sent_ms` */
   received(bytes: Uint8Array, source: string, at: Ms): void {
-    this.#recorder.received(bytes, source, at);
+    // a peer begins with the heartbeat that makes it one: the time of a watch never runs backwards
+    const arrival = this.gate.received(bytes, source, at).at(-1);
+    if (arrival) this.heard(arrival.heartbeat, source, at);
   }
 
   /** @param source the name of the peer, if the heartbeat has none */
@@ -151,7 +170,9 @@ export class WatchSession {
   }
 
   end(now: Ms): void {
+    this.gate.end(now);
     this.#recorder.end(now);
+    this.#saveEvents();
   }
 
   #judge(heartbeat: RecordedHeartbeat): void {
@@ -186,10 +207,10 @@ export class WatchSession {
 
   #saveEvents(): void {
     try {
-      appendEvents(this.#folder, this.#unsaved);
+      appendEvents(this.folder, this.#unsaved);
       this.#unsaved = [];
     } catch {
-      // the disk is full, as the recording says: they wait for room
+      // they wait for room, and `notRecording` says so
     }
   }
 

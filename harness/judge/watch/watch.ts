@@ -151,6 +151,9 @@ export class Watch {
 
   /** The clock of this machine was set. @param date in ms since 1970 */
   dateIs(now: Ms, date: number): void {
+    // the clock of a process stands still while its machine is suspended, so this is all that shows of it
+    const ahead = date - this.dateOf(now);
+    if (ahead > 0) for (const listener of this.#listeners) listener.paused?.(now, ahead);
     this.#startedAt = date - now;
   }
 

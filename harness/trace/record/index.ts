@@ -1,6 +1,9 @@
 /** Records heartbeats of services that run. */
+export { type AllowedPeers, allowedPeers } from './allowed-peers.ts';
 export { follow, followInput } from './follow.ts';
+export { Gate } from './gate.ts';
 export { hearHeartbeats } from './hear.ts';
+export { Ignored } from './ignored.ts';
 export type { LastHeartbeat, SenderClock } from './peer-log.ts';
 export {
   formatAddress,

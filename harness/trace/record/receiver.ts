@@ -94,6 +94,11 @@ export function formatAddress(host: string, port: number): string {
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 }
 
+/** The host of what `formatAddress` returns. */
+export function hostOf(address: string): string {
+  return address.slice(0, address.lastIndexOf(':')).replace(/^\[(.*)\]$/, '$1');
+}
+
 /** Why a port cannot be opened, for the user who named it with these flags. */
 export function listenError(
   error: NodeJS.ErrnoException,

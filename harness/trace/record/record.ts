@@ -2,8 +2,11 @@
 import type { Ms } from '../../base/model.ts';
 import type { About } from '../trace.ts';
 import type { TraceWriter } from '../write.ts';
+import type { AllowedPeers } from './allowed-peers.ts';
 import { LiveClock } from './clock.ts';
+import { Gate } from './gate.ts';
 import { hearHeartbeats } from './hear.ts';
+import { Ignored } from './ignored.ts';
 import type { SenderClock } from './peer-log.ts';
 import { type ListeningPorts, listen } from './receiver.ts';
 import { Recorder, type RecordingSummary } from './recorder.ts';
@@ -13,6 +16,7 @@ const STATUS_PERIOD: Ms = 10_000;
 
 interface RecordOptions {
   readonly ports: ListeningPorts;
+  readonly allowed: AllowedPeers | undefined;
   readonly interval: Ms;
   readonly clock: SenderClock;
   /** Infinity records until `stop`. */
@@ -28,17 +32,20 @@ interface RecordOptions {
 
 /** Records until `stop`, or for a given time. Returns undefined if no heartbeat arrived. */
 export async function recordHeartbeats(options: RecordOptions): Promise<RecordingSummary | undefined> {
-  const { ports, interval, flush, stop, say } = options;
+  const { ports, allowed, interval, flush, stop, say } = options;
   const clock = LiveClock.fromNow();
   let places: readonly string[] = [];
+  const ignored = new Ignored((line) => say(line));
   const recorder = new Recorder({
     interval,
     clock: options.clock,
     origin: clock.origin,
     about: (sendTimes) => options.about(sendTimes, places),
     open: options.open,
+    ignored,
     say,
   });
+  const gate = new Gate({ interval, allowed, ignored, isPeer: (name) => recorder.has(name) });
   await hearHeartbeats({
     ...{ clock, interval, stop, for: options.for },
     sources: [(now, heard) => listen(ports, now, heard)],
@@ -46,13 +53,18 @@ export async function recordHeartbeats(options: RecordOptions): Promise<Recordin
       places = all;
       say(`listening on ${places.join(' and ')}`);
     },
-    heard: (bytes, source, at) => recorder.received(bytes, source, at),
+    heard: (...received) => {
+      for (const { heartbeat, source, at } of gate.received(...received))
+        recorder.heard(heartbeat, source, at);
+    },
     paused: (from, until) => recorder.paused(from, until),
     chores: [
       { every: flush, work: () => recorder.flush() },
       { every: SILENCE_CHECK_PERIOD, work: (now) => recorder.reportSilence(now) },
+      { every: STATUS_PERIOD, work: (now) => gate.forgetSilent(now) },
       { every: STATUS_PERIOD, work: () => say(recorder.status()) },
     ],
   });
+  gate.end(clock.now());
   return recorder.end(clock.now());
 }

@@ -1,7 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { ABOUT } from '../../dev/testing/traces.ts';
 import type { Mark } from '../trace.ts';
+import { Ignored } from './ignored.ts';
 import type { SenderClock } from './peer-log.ts';
+import { parseHeartbeat } from './receiver.ts';
 import { Recorder, type RecorderOutput } from './recorder.ts';
 
 /** A recorder that writes to memory. */
@@ -36,10 +38,11 @@ function createRecorder(clock: SenderClock = 'own', origin = 0) {
       trace.describe(about);
       return trace;
     },
+    ignored: new Ignored((line) => void output.push(line)),
     say: (line) => void output.push(line),
   });
   const receive = (text: string, at: number, source = '10.0.0.1:999'): void =>
-    recorder.received(Buffer.from(text), source, at);
+    recorder.heard(parseHeartbeat(Buffer.from(text)), source, at);
   return { recorder, receive, output, rows, marks, observations, opened, finished: () => finished };
 }
 
@@ -156,12 +159,12 @@ test('shortens the status line of many peers', () => {
   );
 });
 
-test('ignores peers beyond 4096, and warns once', () => {
+test('ignores peers beyond 4096, and names ten', () => {
   const { recorder, receive, observations, output } = createRecorder();
   for (let i = 0; i < 5000; i++) receive(`n${i}`, i);
   receive('n0', 6000);
   expect(observations).toHaveLength(4096);
-  expect(output.filter((line) => line.includes('more than 4096 peers'))).toHaveLength(1);
+  expect(output.filter((line) => line.startsWith('ignores'))).toHaveLength(10);
   expect(recorder.end(9000)).toMatchObject({ ignored: 904 });
 });
 

@@ -4,8 +4,9 @@ import { formatDuration } from '../../base/util/units.ts';
 import type { Span } from '../timeline.ts';
 import type { About, Mark } from '../trace.ts';
 import type { TraceWriter } from '../write.ts';
+import type { Ignored } from './ignored.ts';
 import { type LastHeartbeat, PeerLog, type SenderClock } from './peer-log.ts';
-import { type HeartbeatFields, PEER_FORM, parseHeartbeat } from './receiver.ts';
+import { type HeartbeatFields, PEER_FORM } from './receiver.ts';
 
 export interface RecordingSummary {
   readonly until: Ms;
@@ -14,10 +15,14 @@ export interface RecordingSummary {
   readonly foreign: number;
   /** Heartbeats of peers beyond the maximum. */
   readonly ignored: number;
+  /** Messages of senders that have sent no few heartbeats in order. */
+  readonly strays: number;
+  /** Heartbeats of senders that `--peers` does not allow. */
+  readonly notAllowed: number;
 }
 
 const OBSERVER = 'observer';
-/** Limits memory: a sender without a name is a new peer with every port it uses. */
+/** Limits memory. */
 const MAX_PEERS = 4096;
 /** Limits the file: a sender may restart again and again. */
 const MAX_MARKS = 1000;
@@ -42,8 +47,7 @@ interface RecorderOptions {
   readonly known?: ReadonlyMap<NodeId, LastHeartbeat>;
   /** Others are ignored (default: 4096). */
   readonly mostPeers?: number;
-  /** Called for the first one. */
-  readonly ignored?: (peer: NodeId, at: Ms) => void;
+  readonly ignored: Ignored;
   /** Gets what is recorded, as it arrives. */
   readonly heard?: (heartbeat: RecordedHeartbeat) => void;
   say(line: string): void;
@@ -86,18 +90,13 @@ export class Recorder {
   /** Whether any peer sends its send times. */
   #stamped = false;
   #malformed = 0;
-  #ignored = 0;
 
   constructor(options: RecorderOptions) {
     this.#options = options;
   }
 
-  /**
-   * @param bytes a datagram or a line
-   * @param source the sender's address, its name if the heartbeat has none
-   */
-  received(bytes: Uint8Array, source: string, at: Ms): void {
-    this.heard(parseHeartbeat(bytes), source, at);
+  has(peer: NodeId): boolean {
+    return this.#peers.has(peer);
   }
 
   /** @param source the name of the sender, if the heartbeat has none */
@@ -199,7 +198,12 @@ export class Recorder {
     this.flush();
     this.#writer.finish();
     const peers = all.map(({ name, from, log }) => ({ peer: name, from, ...log.counts }));
-    return { until, peers, foreign: this.#malformed, ignored: this.#ignored };
+    const {
+      stray: strays,
+      'not allowed': notAllowed,
+      'too many peers': ignored,
+    } = this.#options.ignored.counts;
+    return { until, peers, foreign: this.#malformed, ignored, strays, notAllowed };
   }
 
   #end({ log, observation, from }: Peer, until: Ms): void {
@@ -211,9 +215,9 @@ export class Recorder {
   #addPeer(name: NodeId, stamped: boolean, at: Ms): Peer | undefined {
     const { mostPeers = MAX_PEERS, ignored } = this.#options;
     if (this.#peers.size >= mostPeers) {
-      if (this.#ignored++ > 0) return undefined;
-      this.#mark(at, `more than ${mostPeers} peers: ignoring ${name} and all later ones`);
-      ignored?.(name, at);
+      if (ignored.counts['too many peers'] === 0)
+        this.#marks.push({ at, text: `more than ${mostPeers} peers: ignoring ${name} and all later ones` });
+      ignored.add('too many peers', name, at);
       return undefined;
     }
     const writer = this.#writer!;

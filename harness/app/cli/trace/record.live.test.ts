@@ -1,7 +1,8 @@
 /** Recording real heartbeats: counts and orders, never how long something took. */
 import { createSocket } from 'node:dgram';
-import { readdirSync } from 'node:fs';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
+import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { spawnFlatline } from '../../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../../dev/testing/projects.ts';
@@ -109,7 +110,7 @@ test('a sender reconnects to a restarted recorder', async () => {
 test('the trace says when it began', async () => {
   const before = Date.now();
   const { run, udp, path } = await recorder();
-  expect((await send(udp, '--peer', 'db1', '--count', '2')).exitCode).toBe(0);
+  expect((await send(udp, '--peer', 'db1', '--count', '10')).exitCode).toBe(0);
   run.kill('SIGINT');
   expect((await run).exitCode).toBe(0);
   const { startedAt } = readTrace(path).about;
@@ -117,39 +118,40 @@ test('the trace says when it began', async () => {
   expect(startedAt).toBeLessThanOrEqual(Date.now());
 });
 
-test('accepts any bytes: binary, 64 kB, lines in pieces or without an end', async () => {
-  const { run, udp, tcp, path, until } = await recorder();
+test('takes any bytes: binary, 64 kB, lines in pieces or without an end; peers are who send heartbeats', async () => {
+  const list = join(temporaryFolder(), 'peers.txt');
+  writeFileSync(list, 'db*\n127.0.0.0/8');
+  const { run, udp, tcp, path, until } = await recorder('--json', '--peers', list);
   const socket = createSocket('udp4');
   onTestFinished(() => void socket.close());
   const datagrams = [
     Buffer.alloc(65_507, 0xff),
     Buffer.alloc(0),
     Buffer.from('db1 -1 NaN'),
-    Buffer.from('db1 5'),
+    ...[5, 6, 7].map((seq) => Buffer.from(`db1 ${seq}`)),
   ];
   for (const bytes of datagrams) await new Promise((sent) => socket.send(bytes, udp, '127.0.0.1', sent));
   await until(/receiving heartbeats from db1/);
   const connection = connect(tcp, '127.0.0.1');
-  for (const piece of ['d', 'b2 1', '7 30', '0\ndb3 ', '1\r\ndb4 1']) {
+  for (const piece of ['d', 'b2 1', '7 30', '0\ndb2 18\ndb2 19\nhello\ndb3 ', '1\r\ndb3 2\ndb3 3\ndb3 4']) {
     await new Promise((sent) => connection.write(piece, sent));
     await new Promise((resolve) => setImmediate(resolve));
   }
   await until(/receiving heartbeats from db3/);
   connection.destroy();
   run.kill('SIGTERM');
-  expect((await run).exitCode).toBe(0);
+  const { exitCode, stdout } = await run;
+  expect(exitCode).toBe(0);
   const [{ observations }] = readTrace(path).trials as [Trial];
-  const found = observations.map(({ link, heard }) => [
-    link.from.replace(/:\d+$/, ''),
-    heard.at.length,
-    heard.seq[0],
-  ]);
+  const found = observations.map(({ link, heard }) => [link.from, heard.at.length, heard.seq[0]]);
   expect(found).toEqual([
-    ['127.0.0.1', 3, 0],
-    ['db1', 1, 5],
-    ['db2', 1, 17],
-    ['db3', 1, 1],
+    ['db1', 3, 5],
+    ['db2', 3, 17],
+    ['db3', 3, 1],
   ]);
+  // on a busy machine, the three without a name can come as steadily as heartbeats
+  const { strays, notAllowed } = JSON.parse(stdout);
+  expect(strays + notAllowed).toBe(4);
 });
 
 test.each([

@@ -9,7 +9,7 @@ import { defaultsOf } from '../../../catalogue/systems/define.ts';
 import { recordingInterval } from '../../../catalogue/systems/offers.ts';
 import { systemAsWritten } from '../../../catalogue/systems/written.ts';
 import { createTrace, PART, refuseOverwrite } from '../../../trace/index.ts';
-import { type RecordingSummary, recordHeartbeats } from '../../../trace/record/index.ts';
+import { allowedPeers, type RecordingSummary, recordHeartbeats } from '../../../trace/record/index.ts';
 import { duration } from '../options.ts';
 import { interruptible, type Terminal } from '../terminal.ts';
 
@@ -26,10 +26,10 @@ Send one heartbeat per datagram, or per line of a TCP connection:
   peer seq sent_ms        for example: db1 17 1203.441
 
 sent_ms and seq are optional. Without a peer name, the address and port of the sender are its name. A number that starts
-again from the beginning counts as a restart.
+again from the beginning counts as a restart. A sender is a peer once it has sent three heartbeats in order.
 
 Heartbeats are saved as they arrive, so a recording that is killed can still be read (<file>.part). Any host that reaches
-the port can send: use --host only in networks that you trust. The guide has senders in Python and shell.`;
+the port can send, unless --peers says who may: use --host only in networks that you trust. The guide has senders in Python and shell.`;
 
 export function recordCommand(terminal: Terminal) {
   return new Command('record')
@@ -40,6 +40,7 @@ export function recordCommand(terminal: Terminal) {
     .option('--udp <port>', `port for datagrams (default: ${PORT}, on UDP and TCP)`, port)
     .option('--tcp <port>', 'port for connections', port)
     .option('--host <address>', 'address to listen on', '127.0.0.1')
+    .addOption(peersOption())
     .addOption(
       new Option(
         '--clock <kind>',
@@ -55,9 +56,24 @@ export function recordCommand(terminal: Terminal) {
     .option('--json', 'print a summary as JSON')
     .addHelpText('after', HELP)
     .action(
-      async ({ out, system, udp, tcp, host, clock, flush, force, quiet, json, for: length, ...given }) => {
+      async ({
+        out,
+        system,
+        peers,
+        udp,
+        tcp,
+        host,
+        clock,
+        flush,
+        force,
+        quiet,
+        json,
+        for: length,
+        ...given
+      }) => {
         const interval = await intervalFor(system, given.interval);
         rejectExisting(out, force);
+        const allowed = peers && allowedPeers(peers);
         const neither = udp === undefined && tcp === undefined;
         const ports = { host, udp: neither ? PORT : udp, tcp: neither ? PORT : tcp };
         const log = quiet ? () => undefined : terminal.log;
@@ -70,6 +86,7 @@ export function recordCommand(terminal: Terminal) {
         const recorded = await interruptible(surroundings, 'completing the trace', (stop) =>
           recordHeartbeats({
             ports,
+            allowed,
             interval,
             clock,
             for: length ?? Number.POSITIVE_INFINITY,
@@ -89,7 +106,7 @@ export function recordCommand(terminal: Terminal) {
         );
         if (!recorded) {
           throw new FlatlineError('nothing-recorded', 'no heartbeat arrived', {
-            fix: 'check that your senders use this address',
+            fix: `check that your senders use this address${allowed ? ', that --peers allows them,' : ''} and send at least three heartbeats`,
           });
         }
         terminal.print(json ? JSON.stringify({ file: out, ...recorded }) : summary(out, recorded));
@@ -140,13 +157,21 @@ function rejectExisting(out: string, force: boolean | undefined): void {
   }
 }
 
+export function peersOption() {
+  return new Option(
+    '--peers <file or network>',
+    'who may send: a file of names and networks, or a network such as 10.0.0.0/8; repeatable (default: everybody)',
+  ).argParser((text: string, before: string[] = []) => [...before, text]);
+}
+
 export function port(text: string): number {
   const value = Number(text);
   if (/^\d+$/.test(text) && value < 65_536) return value;
   throw new InvalidArgumentError('Expected a port from 0 to 65535.');
 }
 
-function summary(out: string, { until, peers, foreign, ignored }: RecordingSummary): string {
+function summary(out: string, recorded: RecordingSummary): string {
+  const { until, peers, foreign, ignored, strays, notAllowed } = recorded;
   const heard = peers.reduce((sum, peer) => sum + peer.heard, 0);
   return [
     `${out}: ${heard} heartbeats of ${peers.length} ${peers.length === 1 ? 'peer' : 'peers'} in ${formatDuration(until)}`,
@@ -160,5 +185,9 @@ function summary(out: string, { until, peers, foreign, ignored }: RecordingSumma
     }),
     ...(foreign > 0 ? [`  ${foreign} messages were not in the format "peer seq sent_ms"`] : []),
     ...(ignored > 0 ? [`  ${ignored} heartbeats ignored: too many peers`] : []),
+    ...(notAllowed > 0 ? [`  ${notAllowed} heartbeats ignored: --peers does not allow their senders`] : []),
+    ...(strays > 0
+      ? [`  ${strays} stray ${strays === 1 ? 'message' : 'messages'} ignored: no three heartbeats in order`]
+      : []),
   ].join('\n');
 }

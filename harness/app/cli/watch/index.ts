@@ -17,6 +17,7 @@ import {
 import { STANDARD_INPUT } from '../../../trace/import/index.ts';
 import { LiveClock } from '../../../trace/record/clock.ts';
 import {
+  allowedPeers,
   follow,
   followInput,
   hearHeartbeats,
@@ -26,7 +27,8 @@ import {
 import { settingInUse } from '../../api/setting-in-use.ts';
 import { duration, refuseTogether, size } from '../options.ts';
 import { interruptible, type Terminal } from '../terminal.ts';
-import { PORT, port } from '../trace/record.ts';
+import { PORT, peersOption, port } from '../trace/record.ts';
+import { PatientTerminal } from './patient-terminal.ts';
 import { metricsFor } from './serve-metrics.ts';
 import { hasScreen } from './view.ts';
 import { SessionScreen } from './watched-session.ts';
@@ -64,6 +66,7 @@ export function watchCommand(terminal: Terminal) {
     .option('--udp <port>', `port for datagrams (default: ${PORT}, on UDP and TCP)`, port)
     .option('--tcp <port>', 'port for connections', port)
     .option('--host <address>', 'address to listen on', '127.0.0.1')
+    .addOption(peersOption())
     .addOption(
       new Option('--clock <kind>', 'clock of sent_ms, as for flatline trace record')
         .choices(['own', 'shared'])
@@ -78,11 +81,11 @@ export function watchCommand(terminal: Terminal) {
     .option('--metrics-host <address>', 'address for --metrics (default: 127.0.0.1)')
     .option('--json', 'print events as JSON, one per line')
     .addHelpText('after', HELP)
-    .action(async (files, { udp, tcp, host, clock: senderClock, out, flush, json, ...given }) => {
+    .action(async (files, { udp, tcp, host, clock: senderClock, out, flush, json, peers, ...given }) => {
       const { keep = 30 * DAY, most = 1e9, forget = DAY } = given;
       if (files.length > 0 && files.every(isRecording)) {
         const { metrics, metricsHost, keep, most, forget } = given;
-        const own = { udp, tcp, metrics, 'metrics-host': metricsHost, keep, most, forget, flush };
+        const own = { udp, tcp, peers, metrics, 'metrics-host': metricsHost, keep, most, forget, flush };
         refuseTogether(own, 'folders of other watches');
         const { watchRecordings } = await import('./recordings.ts');
         await watchRecordings(files, { ...given, json }, terminal);
@@ -98,10 +101,14 @@ export function watchCommand(terminal: Terminal) {
       const screen = hasScreen(terminal) && !json ? new SessionScreen(terminal, out, Date.now()) : undefined;
       const neither = udp === undefined && tcp === undefined && files.length === 0;
       const ports = { host, udp: neither ? PORT : udp, tcp: neither ? PORT : tcp };
+      const hasPorts = ports.udp !== undefined || ports.tcp !== undefined;
+      if (!hasPorts) refuseTogether({ peers }, 'files alone');
+      const allowed = peers && allowedPeers(peers);
+      const output = new PatientTerminal(terminal);
 
       // whatever wants to know what happens is one more listener
       const listeners: WatchListener[] = [
-        screen ?? { event: (event) => terminal.print(json ? eventAsJson(event) : eventLine(event)) },
+        screen ?? { event: (event) => output.print(json ? eventAsJson(event) : eventLine(event)) },
         ...(metrics ? [metrics.listener] : []),
       ];
 
@@ -114,7 +121,7 @@ export function watchCommand(terminal: Terminal) {
       const session = new WatchSession(
         {
           ...{ ...inUse, forget, clock: senderClock, origin: clock.origin },
-          ...{ folder: out, keep, most, earlier, listeners },
+          ...{ folder: out, keep, most, earlier, listeners, allowed },
         },
         now(),
       );
@@ -125,30 +132,32 @@ export function watchCommand(terminal: Terminal) {
           return [name, new WatchedFile(name, session, system?.system)] as const;
         }),
       );
-      const log = (line: string): void => (screen ?? terminal).log(line);
-      const surroundings = { env: terminal.env, log, outlivesTerminal: true } as const;
+      const log = (line: string): void => (screen ?? output).log(line);
+      const hungUp = (): void => watch.note(now(), 'ends, because its terminal was closed');
+      const surroundings = { env: terminal.env, log, outlivesTerminal: true, hungUp } as const;
       await interruptible(surroundings, 'completing the recording', async (stop) => {
         try {
-          const served = await metrics?.serve(watch, now);
+          const served = await metrics?.serve(session, now);
           await hearHeartbeats({
             ...{ clock, interval, stop, for: Number.POSITIVE_INFINITY },
             sources: [
-              ...(ports.udp === undefined && ports.tcp === undefined
-                ? []
-                : [(time: () => number, heard: OnHeartbeat) => listen(ports, time, heard)]),
+              ...(hasPorts ? [(time: () => number, heard: OnHeartbeat) => listen(ports, time, heard)] : []),
               ...Array.from(watched, ([name, file]) =>
                 name === STANDARD_INPUT ? followInput(process.stdin, file) : follow(name, file),
               ),
             ],
             started: (places) => {
               session.listens(now());
+              // a peer that was taken off the list is not dead; those of files need not be on it
+              if (allowed && files.length === 0)
+                for (const name of watch.peers.keys()) if (!allowed.hasName(name)) watch.forget(name, now());
               if (screen) screen.open(session, now, places);
               else {
-                terminal.log(`watching ${places.join(' and ')}, recording to ${out}`);
+                output.log(`watching ${places.join(' and ')}, recording to ${out}`);
                 for (const { name, isSuspected, lastDate } of watch.peers.values())
-                  if (isSuspected) terminal.log(stillSuspected(name, lastDate));
+                  if (isSuspected) output.log(stillSuspected(name, lastDate));
               }
-              if (served && !screen) terminal.log(`metrics on ${served}`);
+              if (served && !screen) output.log(`metrics on ${served}`);
             },
             heard: (bytes, source, at) => {
               const file = watched.get(source);
@@ -163,7 +172,9 @@ export function watchCommand(terminal: Terminal) {
                 every: 1000,
                 work: (time) => {
                   session.dateIs(time, Date.now());
+                  session.gate.forgetSilent(time);
                   session.saveNews();
+                  output.flush();
                 },
               },
               { every: RENEW_EVERY, work: () => lock.renew(Date.now()) },
@@ -172,6 +183,7 @@ export function watchCommand(terminal: Terminal) {
         } finally {
           metrics?.close();
           session.end(now());
+          output.flush();
           lock.release();
           screen?.close();
         }

@@ -5,8 +5,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { flatline } from '../../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../../dev/testing/projects.ts';
-import { settingsAround } from '../../../judge/watch/settings.ts';
-import { Watch } from '../../../judge/watch/watch.ts';
+import { watchSession } from '../../../dev/testing/watch-session.ts';
 import { metricsFor } from './serve-metrics.ts';
 
 const SECOND = 1000;
@@ -14,8 +13,7 @@ const SECOND = 1000;
 test('answers Prometheus on this machine, and no page that leads another name here', async () => {
   const metrics = await metricsFor({ metrics: 0 }, SECOND);
   onTestFinished(() => metrics!.close());
-  const settings = await settingsAround('fixed:timeout=4s', SECOND);
-  const url = await metrics!.serve(new Watch({ settings, interval: SECOND, startedAt: 0 }, []), () => 0);
+  const url = await metrics!.serve(await watchSession(temporaryFolder(), 0, []), () => 0);
   const answer = await fetch(url);
   expect(answer.headers.get('content-type')).toContain('version=0.0.4');
   expect(await answer.text()).toContain('flatline_setting_false_positives_total{setting="4s"} 0\n');

@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import type { Ms } from '../../../base/model.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { isLocal } from '../../../base/util/host.ts';
-import type { Watch, WatchListener } from '../../../judge/watch/index.ts';
+import type { WatchListener, WatchSession } from '../../../judge/watch/index.ts';
 import { formatAddress, listenError } from '../../../trace/record/index.ts';
 
 /** Undefined unless they are wanted. Loads the library of Prometheus only then. */
@@ -25,9 +25,13 @@ export async function metricsFor(
   return {
     listener: metrics as WatchListener,
     /** Returns its address. */
-    serve: async (watch: Watch, now: () => Ms): Promise<string> => {
-      metrics.start(watch);
-      server = answering(() => metrics.text(watch, now()), isLocal(host));
+    serve: async (session: WatchSession, now: () => Ms): Promise<string> => {
+      metrics.start(session.watch);
+      const text = (): Promise<string> => {
+        metrics.lookAt(session);
+        return metrics.text(session.watch, now());
+      };
+      server = answering(text, isLocal(host));
       return listening(server, host, port);
     },
     close: () => {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
-import { descendants, resultIn, scenario, spawnFlatline } from '../../../dev/testing/cli.ts';
+import { descendants, resultIn, scenario, spawnFlatline, survivors } from '../../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../../dev/testing/projects.ts';
 import { readEvents } from '../../../judge/watch/events.ts';
 import { Ports } from '../../../run/cluster/live/ports.ts';
@@ -19,7 +19,6 @@ function onScreen(args: string, cwd: string, env: Record<string, string> = {}, i
     ...{ cwd, reject: false, timeout: 240_000, killSignal: 'SIGKILL', stdin: 'pipe', buffer: isRead },
     env: { TERM: 'xterm', CI: undefined, NO_COLOR: '1', ...env },
   });
-  // it goes on without a terminal
   onTestFinished(async () => {
     for (const { pid } of await descendants(run.pid!)) process.kill(pid, 'SIGKILL');
   });
@@ -34,6 +33,17 @@ function onScreen(args: string, cwd: string, env: Record<string, string> = {}, i
 
 const ENTER = '\x1b[?1049h';
 const LEAVE = '\x1b[?1049l';
+
+inTerminal('ends when its terminal is closed, says so, and frees its folder', async () => {
+  const cwd = temporaryFolder();
+  const { run, text } = onScreen('watch -d fixed:timeout=1s --udp 0 -o rec', cwd);
+  await expect.poll(text).toMatch(/udp 127\.0\.0\.1:\d+/);
+  const children = await descendants(run.pid!);
+  run.kill('SIGKILL');
+  expect(await survivors(children)).toEqual([]);
+  expect(readdirSync(join(cwd, 'rec'))).toEqual(['events.jsonl']);
+  expect(readEvents(join(cwd, 'rec')).at(-1)!.text).toContain('terminal');
+});
 
 inTerminal('shows who is suspected, answers keys, and leaves its last view', async () => {
   const cwd = temporaryFolder();

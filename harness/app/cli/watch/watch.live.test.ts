@@ -1,5 +1,5 @@
 /** A watch of real senders: what it says and leaves behind, never how long something took. */
-import { existsSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { spawnFlatline } from '../../../dev/testing/cli.ts';
@@ -9,8 +9,8 @@ import { readEvents } from '../../../judge/watch/events.ts';
 const WATCH = ['watch', '-d', 'fixed:timeout=1s', '--flush', '100ms', '--udp', '0', '-o', 'rec'];
 
 /** A watch, and where it listens. */
-async function watching(cwd: string) {
-  const run = spawnFlatline(WATCH, { cwd });
+async function watching(cwd: string, ...flags: string[]) {
+  const run = spawnFlatline([...WATCH, ...flags], { cwd });
   let said = '';
   run.stderr!.on('data', (text: Buffer) => (said += text.toString()));
   const place = () => /udp (127\.0\.0\.1:\d+)/.exec(said)?.[1];
@@ -43,4 +43,11 @@ test('a dead peer stays suspected when the watch was killed, and whoever is aliv
   second.run.kill('SIGINT');
   expect((await second.run).exitCode).toBe(0);
   expect(existsSync(join(cwd, 'rec', 'watch.lock'))).toBe(false);
+
+  // whoever is taken off the list is not dead
+  writeFileSync(join(cwd, 'peers.txt'), 'db2\n');
+  const third = await watching(cwd, '--peers', 'peers.txt');
+  await expect.poll(() => eventsOf('db3')).toEqual(['suspected', 'gone']);
+  third.run.kill('SIGINT');
+  await third.run;
 });

@@ -47,6 +47,7 @@ export class SessionScreen implements WatchListener {
         totals: `last 7 days: ${this.#history.totals(watch.dateOf(time))}`,
         hint: `Listening on ${places.join(' and ')}.`,
         leaving: 'ends the watch',
+        ...(session.notRecording !== undefined && { warning: `NOT RECORDING: ${session.notRecording}` }),
       });
     };
     // as Ctrl-C, which completes the recording

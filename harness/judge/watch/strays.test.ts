@@ -1,0 +1,58 @@
+import { expect, test } from 'vitest';
+import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { watchSession } from '../../dev/testing/watch-session.ts';
+import { readEvents } from './events.ts';
+import { Metrics } from './metrics.ts';
+
+const [SECOND, NOON] = [1000, Date.UTC(2026, 11, 1, 12)];
+
+test('strays are never suspected and take no place; a node that comes after them is watched', async () => {
+  const folder = temporaryFolder();
+  const metrics = new Metrics(SECOND);
+  const session = await watchSession(folder, NOON, [metrics]);
+  const scrape = async (now: number) => {
+    metrics.lookAt(session);
+    return (await metrics.text(session.watch, now)).split('\n');
+  };
+  for (let port = 0; port < 2000; port++)
+    session.received(Buffer.from(port % 2 ? '' : `hello${port}`), `10.0.0.9:${port}`, port);
+  for (let second = 2; second < 700; second++) {
+    if (second < 60) session.received(Buffer.from(`db1 ${second}`), '10.0.0.1:1', second * SECOND);
+    session.watch.expire(second * SECOND);
+    session.gate.forgetSilent(second * SECOND);
+    if (second === 100) expect(await scrape(second * SECOND)).toContain('flatline_newcomers 2000');
+  }
+  expect(readEvents(folder).map(({ peer, what }) => `${peer} ${what}`)).toEqual([
+    'db1 suspected',
+    'flatline note',
+  ]);
+  expect(await scrape(700 * SECOND)).toEqual(
+    expect.arrayContaining([
+      'flatline_newcomers 0',
+      'flatline_ignored_total{reason="stray"} 2000',
+      'flatline_ignored_total{reason="too many peers"} 0',
+      `flatline_recording{folder="${folder}"} 1`,
+    ]),
+  );
+  session.end(700 * SECOND);
+});
+
+test('a peer of the watch before counts from its first heartbeat', async () => {
+  const folder = temporaryFolder();
+  const first = await watchSession(folder, NOON, []);
+  for (let second = 0; second < 30; second++)
+    first.received(Buffer.from(`db1 ${second}`), 'a:1', second * SECOND);
+  first.end(30 * SECOND);
+  const second = await watchSession(folder, NOON + 40 * SECOND, []);
+  const now = NOON + 40 * SECOND - second.watch.dateOf(0);
+  second.received(Buffer.from('db1 40'), 'a:1', now);
+  expect(second.watch.peers.get('db1')!.lastDate).toBe(NOON + 40 * SECOND);
+  second.end(now);
+});
+
+test('a machine that was suspended counts as paused', async () => {
+  const metrics = new Metrics(SECOND);
+  const session = await watchSession(temporaryFolder(), NOON, [metrics]);
+  session.dateIs(SECOND, NOON + 301 * SECOND);
+  expect(await metrics.text(session.watch, SECOND)).toContain('flatline_observer_pause_seconds_total 300\n');
+});

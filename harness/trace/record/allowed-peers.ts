@@ -1,0 +1,96 @@
+/** `--peers`: the names that may send heartbeats, and the networks from which they may. */
+import { BlockList, isIP } from 'node:net';
+import type { NodeId } from '../../base/model.ts';
+import { FlatlineError } from '../../base/util/errors.ts';
+import { readText } from '../../base/util/files.ts';
+import { isPeerName, PEER_FORM } from './receiver.ts';
+
+export interface AllowedPeers {
+  hasName(name: NodeId): boolean;
+  hasAddress(address: string): boolean;
+}
+
+interface Entry {
+  readonly text: string;
+  readonly where: string;
+}
+
+/** Also what is none by a slip, such as `10.0.0/8`: as a name, it would lock out everybody. */
+const LIKE_A_NETWORK = /^(?:[\d*]+(?:\.[\d*]+){3}|(?:[\d*]+\.[\d.*]+|[\da-f]*:[\da-f:.]*)\/\d*)$/i;
+const isNetwork = (text: string): boolean => isIP(text) !== 0 || LIKE_A_NETWORK.test(text);
+const SEPARATORS = /[\s,;]+/;
+const LONGEST_QUOTE = 80;
+
+/**
+ * Without names, any name will do; without networks, any address.
+ * @param given files with names and networks, or networks separated by commas
+ */
+export function allowedPeers(given: readonly string[]): AllowedPeers {
+  const names = new Set<NodeId>();
+  const patterns: string[][] = [];
+  const networks = new BlockList();
+  for (const entry of given.flatMap(entriesOf)) {
+    const { text, where } = entry;
+    if (isNetwork(text)) addNetwork(networks, entry);
+    else if (!isPeerName(text.replaceAll('*', '_')))
+      throw new FlatlineError('invalid-value', `"${text.slice(0, LONGEST_QUOTE)}" is no name of a peer`, {
+        where,
+        fix: `write ${PEER_FORM}, where * stands for any text, or a network such as 10.0.0.0/8`,
+      });
+    else if (text.includes('*')) patterns.push(text.split('*'));
+    else names.add(text);
+  }
+  const anyAddress = networks.rules.length === 0;
+  return {
+    hasName: (name) =>
+      names.size + patterns.length === 0 || names.has(name) || patterns.some((parts) => fits(name, parts)),
+    hasAddress: (address) => anyAddress || networks.check(address, familyOf(address)),
+  };
+}
+
+function entriesOf(given: string): Entry[] {
+  const parts = given.split(SEPARATORS).filter(Boolean);
+  if (parts.length > 0 && parts.every(isNetwork))
+    return parts.map((text) => ({ text, where: 'flag --peers' }));
+  const entries = readText(given, 'file of --peers')
+    .text.split(/\r\n?|\n/)
+    .flatMap((line, i) =>
+      line
+        .replace(/#.*/, '')
+        .split(SEPARATORS)
+        .filter(Boolean)
+        .map((text) => ({ text: text.replace(/^"(.+)"$/, '$1'), where: `${given}:${i + 1}` })),
+    );
+  if (entries.length > 0) return entries;
+  throw new FlatlineError('invalid-file', 'the file of --peers names nobody', {
+    where: given,
+    fix: 'write one name or network in each line, or leave out --peers',
+  });
+}
+
+function addNetwork(networks: BlockList, { text, where }: Entry): void {
+  const [address = '', bits] = text.split('/');
+  const most = isIP(address) === 6 ? 128 : 32;
+  if (isIP(address) === 0 || bits === '' || Number(bits) > most)
+    throw new FlatlineError('invalid-value', `"${text}" is no network`, {
+      where,
+      fix: 'write it as 10.0.0.0/8 or fd00::/8, or name one address',
+    });
+  networks.addSubnet(address, Number(bits ?? most), familyOf(address));
+}
+
+function familyOf(address: string): 'ipv4' | 'ipv6' {
+  return address.includes(':') ? 'ipv6' : 'ipv4';
+}
+
+/** @param parts of a pattern, between its stars */
+function fits(name: NodeId, parts: readonly string[]): boolean {
+  const [first, last] = [parts[0]!, parts.at(-1)!];
+  let from = first.length;
+  for (const part of parts.slice(1, -1)) {
+    const found = name.indexOf(part, from);
+    if (found < 0) return false;
+    from = found + part.length;
+  }
+  return name.startsWith(first) && name.slice(from).endsWith(last);
+}

@@ -1,0 +1,132 @@
+/** Decides who of all that reach a port is a peer: whoever is allowed, and has sent a few heartbeats in order. Uses no clock. */
+import type { Ms, NodeId } from '../../base/model.ts';
+import { MINUTE } from '../../base/util/units.ts';
+import type { AllowedPeers } from './allowed-peers.ts';
+import type { Ignored } from './ignored.ts';
+import { type HeartbeatFields, hostOf, parseHeartbeat } from './receiver.ts';
+
+const IN_ORDER = 3;
+/** What has no numbers and comes closer together is one message, such as the lines of an HTTP request. */
+const APART: Ms = 20;
+/** Without numbers, heartbeats are in order if no gap is so many times as long as the one before, or as short. */
+const STEADY = 2;
+/** A newcomer is forgotten after so long a silence, or after so many intervals if that is longer. */
+const [PATIENCE, PATIENT_INTERVALS] = [10 * MINUTE, 10];
+/** These limit memory. A node gets in unless so many strangers come between two of its heartbeats. */
+const [MOST_NEWCOMERS, MOST_HELD] = [10_000, 32];
+
+interface Arrival {
+  readonly heartbeat: HeartbeatFields;
+  readonly source: string;
+  readonly at: Ms;
+}
+
+interface GateOptions {
+  readonly interval: Ms;
+  /** Default: everybody. */
+  readonly allowed?: AllowedPeers | undefined;
+  readonly ignored: Ignored;
+  isPeer(name: NodeId): boolean;
+}
+
+/** A sender that is no peer yet. */
+class Newcomer {
+  readonly held: Arrival[] = [];
+  latest: Arrival;
+  /** The latest one that counted, and how long after the one before. */
+  #counted: Arrival;
+  #gap: Ms | undefined;
+  #inOrder = 1;
+
+  constructor(first: Arrival) {
+    this.latest = first;
+    this.#counted = first;
+  }
+
+  get sendsHeartbeats(): boolean {
+    return this.#inOrder >= IN_ORDER;
+  }
+
+  /** @param apart what comes sooner, and has no number, does not count */
+  heard(arrival: Arrival, apart: Ms): void {
+    this.latest = arrival;
+    if (this.sendsHeartbeats) return;
+    const [seq, before] = [arrival.heartbeat.seq, this.#counted.heartbeat.seq];
+    const gap = arrival.at - this.#counted.at;
+    if (seq !== undefined && before !== undefined) {
+      if (seq === before) return;
+      this.#inOrder = seq > before ? this.#inOrder + 1 : 1;
+    } else {
+      if (gap < apart) return;
+      const last = this.#gap ?? gap;
+      this.#inOrder = Math.max(gap / last, last / gap) < STEADY ? this.#inOrder + 1 : 2;
+    }
+    [this.#counted, this.#gap] = [arrival, gap];
+  }
+}
+
+export class Gate {
+  readonly #options: GateOptions;
+  /** Whoever was heard last is at the end. */
+  readonly #newcomers = new Map<string, Newcomer>();
+
+  constructor(options: GateOptions) {
+    this.#options = options;
+  }
+
+  /** Senders of which nobody knows yet whether they send heartbeats. */
+  get newcomers(): number {
+    return [...this.#newcomers.values()].filter(({ sendsHeartbeats }) => !sendsHeartbeats).length;
+  }
+
+  /**
+   * Returns the heartbeats of a peer, in order: this one, after those that had to wait for it. Empty for anybody else.
+   * @param bytes a datagram or a line
+   * @param source the sender's address and port, its name if the heartbeat has none
+   */
+  received(bytes: Uint8Array, source: string, at: Ms): Arrival[] {
+    const { allowed, ignored, isPeer, interval } = this.#options;
+    const arrival = { heartbeat: parseHeartbeat(bytes), source, at };
+    const name = arrival.heartbeat.peer ?? source;
+    const isAllowed = !allowed || (allowed.hasName(name) && allowed.hasAddress(hostOf(source)));
+    if (isAllowed && isPeer(name)) return [arrival];
+    // no name has a space, so a stranger never speaks for a peer of the same name
+    const key = isAllowed ? name : `${name} refused`;
+    const newcomer = this.#newcomers.get(key) ?? new Newcomer(arrival);
+    this.#newcomers.delete(key);
+    this.#newcomers.set(key, newcomer);
+    newcomer.heard(arrival, Math.min(APART, interval / 4));
+    newcomer.held.push(arrival);
+    if (newcomer.sendsHeartbeats) {
+      const all = newcomer.held.splice(0);
+      if (isAllowed) return all;
+      ignored.add('not allowed', senderOf(arrival), at, all.length);
+    } else if (newcomer.held.length > MOST_HELD) ignored.add('stray', senderOf(newcomer.held.shift()!), at);
+    if (this.#newcomers.size > MOST_NEWCOMERS) this.forgetSilent(at);
+    return [];
+  }
+
+  /** Forgets newcomers that have fallen silent, and the oldest beyond the limit. */
+  forgetSilent(now: Ms): void {
+    const since = now - Math.max(PATIENCE, PATIENT_INTERVALS * this.#options.interval);
+    for (const [key, { latest }] of this.#newcomers) {
+      if (latest.at > since && this.#newcomers.size <= MOST_NEWCOMERS) return;
+      this.#forget(key, now);
+    }
+  }
+
+  /** Whoever is no peer by now was a stray. */
+  end(now: Ms): void {
+    for (const key of this.#newcomers.keys()) this.#forget(key, now);
+  }
+
+  #forget(key: string, now: Ms): void {
+    const { held, latest } = this.#newcomers.get(key)!;
+    this.#newcomers.delete(key);
+    if (held.length > 0) this.#options.ignored.add('stray', senderOf(latest), now, held.length);
+  }
+}
+
+function senderOf({ heartbeat: { peer }, source }: Arrival): string {
+  return peer === undefined ? source : `${peer} at ${hostOf(source)}`;
+}

@@ -1,0 +1,39 @@
+/** Counts what is no heartbeat of a peer, and says so without filling the log. */
+import type { Ms } from '../../base/model.ts';
+import { HOUR } from '../../base/util/units.ts';
+
+/** Why a message is ignored, in words, and how many of its senders are named within an hour. */
+const REASONS = {
+  stray: { why: 'it has sent no three heartbeats in order', mostNamed: 1 },
+  'not allowed': { why: '--peers does not allow it', mostNamed: 10 },
+  'too many peers': { why: 'there is no room for more peers', mostNamed: 10 },
+} as const;
+
+export type IgnoredFor = keyof typeof REASONS;
+
+export class Ignored {
+  /** Messages. */
+  readonly counts: Record<IgnoredFor, number> = { stray: 0, 'not allowed': 0, 'too many peers': 0 };
+  readonly #say: (line: string, at: Ms) => void;
+  readonly #named = new Map<IgnoredFor, { readonly since: Ms; readonly senders: Set<string> }>();
+
+  constructor(say: (line: string, at: Ms) => void) {
+    this.#say = say;
+  }
+
+  add(reason: IgnoredFor, sender: string, at: Ms, messages = 1): void {
+    this.counts[reason] += messages;
+    let named = this.#named.get(reason);
+    if (!named || at - named.since >= HOUR) {
+      named = { since: at, senders: new Set() };
+      this.#named.set(reason, named);
+    }
+    const { why, mostNamed } = REASONS[reason];
+    if (named.senders.has(sender) || named.senders.size === mostNamed) return;
+    const isLast = named.senders.add(sender).size === mostNamed;
+    this.#say(
+      `ignores ${sender}: ${why}${isLast ? '. For an hour, others like it are only counted' : ''}`,
+      at,
+    );
+  }
+}
