@@ -161,12 +161,14 @@ async function falsePositiveDurations(plan: ScoringPlan, trials: readonly Record
   const scorer = await TrialScorer.create(plan);
   const durations: Ms[][] = plan.candidates.map(() => []);
   for (const trial of trials) {
-    const { pairs, opinions } = scorer.opinionsIn(trial);
+    const { pairs, opinionOf } = scorer.opinionsIn(trial);
     const { views } = scopeOf(trial, pairs, scoredPhases(trial));
-    opinions.forEach((byPair, i) => {
-      for (const [pair, opinion] of byPair.entries())
-        for (const { at, until } of scoreObservation(views[pair]!, opinion).falsePositives)
-          durations[i]!.push(until - at);
+    durations.forEach((own, candidate) => {
+      for (const [i, pair] of pairs.entries()) {
+        const opinion = opinionOf(candidate, pair);
+        if (!opinion) continue;
+        for (const { at, until } of scoreObservation(views[i]!, opinion).falsePositives) own.push(until - at);
+      }
     });
   }
   return durations;

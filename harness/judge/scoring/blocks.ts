@@ -26,25 +26,28 @@ export class BlockedSpan {
     this.#observedTime = observedTime;
   }
 
-  /** What happened in each block. */
-  stretch(scores: readonly PairScore[]): Stretch {
+  /** Adds up what happened in each block, pair by pair. */
+  tally(): { add(score: PairScore): void; stretch(): Stretch } {
     const nothing = (): number[] => new Array<number>(this.#observedTime.length).fill(0);
     const count = nothing();
     const suspected = nothing();
-    const wasCut = scores.some((score) => score.suspectedReachable !== score.suspected);
-    const suspectedReachable = wasCut ? nothing() : undefined;
-    for (const score of scores) {
-      for (const { at, excused } of score.falsePositives) {
-        if (!excused && at >= this.#from && at < this.#until) count[this.#blockAt(at)]!++;
-      }
-      this.#add(score.suspected, suspected);
-      if (suspectedReachable) this.#add(score.suspectedReachable, suspectedReachable);
-    }
+    /** The same as `suspected`, until a pair comes that was cut. */
+    let suspectedReachable: number[] | undefined;
     return {
-      count,
-      observedTime: this.#observedTime,
-      suspected,
-      ...(suspectedReachable && { suspectedReachable }),
+      add: (score) => {
+        for (const { at, excused } of score.falsePositives) {
+          if (!excused && at >= this.#from && at < this.#until) count[this.#blockAt(at)]!++;
+        }
+        if (score.suspectedReachable !== score.suspected) suspectedReachable ??= [...suspected];
+        this.#add(score.suspected, suspected);
+        if (suspectedReachable) this.#add(score.suspectedReachable, suspectedReachable);
+      },
+      stretch: () => ({
+        count,
+        observedTime: this.#observedTime,
+        suspected,
+        ...(suspectedReachable && { suspectedReachable }),
+      }),
     };
   }
 

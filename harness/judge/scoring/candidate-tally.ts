@@ -105,7 +105,7 @@ export class CandidateTally extends Tallies<Sums> {
     all.whole.add(trialIndex, whole);
     all.phases.forEach((tally, i) => void tally.add(trialIndex, phases[i]!));
     all.expectations.forEach((tally, i) => void tally.add(expected[i]));
-    for (const late of lateness) all.lateness.add(late);
+    all.lateness.join(lateness);
     if (cluster) this.#cluster = addClusterEvidence(this.#cluster, cluster);
     if (this.failed) return;
     all.longest.add(trial, longest);

@@ -9,7 +9,7 @@ import { type OpinionSource, opinionTimeline, replayOpinions } from '../candidat
 import { isProgram } from '../candidates/kinds.ts';
 import { scoreObservation } from './observation.ts';
 import type { Pair, PairOpinions } from './pairs.ts';
-import { scopeOf, type TrialScope } from './scope.ts';
+import { scopeOf, scoreScope, type TrialScope } from './scope.ts';
 import { scoredPhases } from './truth.ts';
 
 /** Deadlines move by this share of the time since the heartbeat arrived. */
@@ -59,7 +59,7 @@ export class CliffSearch {
       this.#complete = false;
       return;
     }
-    const { pairs, opinions } = see();
+    const { pairs, opinionOf } = see();
     const sample = sampleOf(pairs, most);
     const isCut = sample[0] !== pairs[0];
     this.#complete &&= sample.length === pairs.length && !isCut;
@@ -67,7 +67,15 @@ export class CliffSearch {
     for (const { fresh } of sample) this.#heartbeats += fresh.at.length;
     const until = isCut ? sample[0]!.fresh.at.at(-1)! : trial.end.end;
     const scope = scopeOf(trial, sample, intersection(scoredPhases(trial), [{ from: 0, until }]));
-    this.#replays.forEach((replay, i) => void replay?.add(trial, sample, scope, opinions[i]!));
+    const uncut = pairs.slice(0, sample.length);
+    this.#replays.forEach((replay, i) => {
+      replay?.add(
+        trial,
+        sample,
+        scope,
+        uncut.flatMap((pair) => opinionOf(i, pair) ?? []),
+      );
+    });
   }
 
   cliffs(): Cliff[] {
@@ -127,7 +135,7 @@ class MovedReplay {
 
   add(trial: RecordedTrial, pairs: readonly Pair[], scope: TrialScope, opinions: readonly Timeline[]): void {
     if (this.#failed) return;
-    const replay = (definition: DetectorDefinition): Stretch[] => {
+    const replay = (definition: DetectorDefinition): readonly Stretch[] => {
       const moved = pairs.map(({ observation, fresh }) =>
         opinionTimeline(
           replayOpinions(trial, observation, fresh, definition, this.#candidate),
@@ -170,9 +178,9 @@ function withMovedDeadlines(definition: DetectorDefinition, factor: number): Det
   };
 }
 
-function stretchesOf({ views, blocks }: TrialScope, opinions: readonly Timeline[]): Stretch[] {
-  const scores = views.map((view, i) => scoreObservation(view, opinions[i]!));
-  return blocks.map((block) => block.stretch(scores));
+function stretchesOf(scope: TrialScope, opinions: readonly Timeline[]): readonly Stretch[] {
+  const scores = scope.views.map((view, i) => scoreObservation(view, opinions[i]!));
+  return scoreScope(scope, scores).stretches;
 }
 
 function countOf(stretches: readonly Stretch[]): number {

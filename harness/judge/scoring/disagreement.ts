@@ -18,26 +18,27 @@ const TOLERANCE: Ms = 1e-3;
 
 /**
  * Live detectors and their replay get the same heartbeats, so their opinions must change at the same instants.
- * @param live by pair
+ * @param liveOf what the detector thought of a pair
  */
 export function disagreementIn(
   trial: RecordedTrial,
   pairs: readonly Pair[],
-  live: readonly (readonly OpinionChange[])[],
+  liveOf: (pair: Pair) => readonly OpinionChange[],
   definition: DetectorDefinition,
   { params }: Candidate,
 ): Disagreement {
   let [liveOnly, replayedOnly] = [0, 0];
   if (trial.cluster === 'simulated' || trial.end.how === 'failed') return { liveOnly, replayedOnly };
-  pairs.forEach(({ observation, fresh }, i) => {
+  for (const pair of pairs) {
+    const { observation, fresh } = pair;
     const until = Math.min(trial.end.end, observation.until) - END_MARGIN;
     const create = detectorFactory(trial, observation.link, definition, params);
     const replayed = changesOf(suspicionsOf(observation.link, fresh, create, until), fresh, until);
-    const [ofLive, ofReplay] = [live[i]!, replayed].map((changes) => exactFlips(changes, until));
+    const [ofLive, ofReplay] = [liveOf(pair), replayed].map((changes) => exactFlips(changes, until));
     const shared = countMatches(ofLive!, ofReplay!);
     liveOnly += ofLive!.length - shared;
     replayedOnly += ofReplay!.length - shared;
-  });
+  }
   return { liveOnly, replayedOnly };
 }
 

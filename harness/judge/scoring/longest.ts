@@ -18,13 +18,15 @@ export interface LongestMistake {
   readonly until: Ms;
 }
 
-/** @param scores by pair */
-export function longestMistake(scores: readonly PairScore[]): LongestMistake | undefined {
-  let longest: LongestMistake | undefined;
-  scores.forEach(({ falsePositives }, pair) => {
-    for (const { at, until, excused } of falsePositives)
-      if (!excused && until - at > (longest ? longest.until - longest.at : 0)) longest = { pair, at, until };
-  });
+/** The longest of all pairs so far, with one more. */
+export function longerMistake(
+  before: LongestMistake | undefined,
+  { falsePositives }: PairScore,
+  pair: number,
+): LongestMistake | undefined {
+  let longest = before;
+  for (const { at, until, excused } of falsePositives)
+    if (!excused && until - at > (longest ? longest.until - longest.at : 0)) longest = { pair, at, until };
   return longest;
 }
 

@@ -13,11 +13,11 @@ export interface Pair {
   readonly truth: PairTruth;
 }
 
-/** What all candidates thought of each pair in a trial. */
+/** What candidates thought of each pair in a trial. */
 export interface PairOpinions {
   readonly pairs: readonly Pair[];
-  /** By candidate, then by pair. */
-  readonly opinions: readonly (readonly Timeline[])[];
+  /** Replays that pair. undefined for a candidate with another heartbeat pattern. */
+  opinionOf(candidate: number, pair: Pair): Timeline | undefined;
 }
 
 export function pairsOf(trial: RecordedTrial): Pair[] {

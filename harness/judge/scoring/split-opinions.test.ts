@@ -1,0 +1,42 @@
+import { expect, test } from 'vitest';
+import { Rng } from '../../base/stats/random.ts';
+import { Timeline, union } from '../../trace/index.ts';
+import type { RecordedTrial } from '../../trace/trace.ts';
+import type { Pair } from './pairs.ts';
+import { splitOpinions } from './split-opinions.ts';
+
+const END = 30;
+
+/** Times are whole numbers, so many things happen at the same instant. */
+function cluster(seed: number) {
+  const random = new Rng(seed);
+  const time = () => random.below(END);
+  return ['a', 'b'].flatMap((peer) =>
+    ['x', 'y', 'z'].map((observer) => {
+      const [from, until] = [time() % 5, END - (time() % 10)];
+      const flips = Array.from({ length: time() % 5 }, time).sort((a, b) => a - b);
+      return { peer, observer, from, until, opinion: new Timeline('trust', flips) };
+    }),
+  );
+}
+
+test.each([0, 1])('finds what a look at every instant finds, with %i quiet observers', (quiet) => {
+  for (let seed = 0; seed < 200; seed++) {
+    const seen = cluster(seed);
+    const isSplit = (at: number, peer: string) => {
+      const up = seen.filter((one) => one.peer === peer && one.from <= at && at < one.until);
+      const suspect = up.filter(({ opinion }) => opinion.at(at) === 'suspect');
+      return suspect.length > 0 && suspect.length < up.length + quiet;
+    };
+    const instants = Array.from({ length: END }, (_, at) => ({ from: at, until: at + 1 }));
+    const pairs = seen.map(({ peer, observer, from, until }) => ({
+      observation: { link: { from: peer, to: observer }, from },
+      truth: { observed: { from, until } },
+    }));
+    const trial = { nodes: { length: 4 + quiet }, quietPairs: quiet } as RecordedTrial;
+    const opinions = seen.map(({ opinion }) => opinion);
+    expect(splitOpinions(trial, pairs as unknown as Pair[], opinions), `seed ${seed}`).toEqual(
+      union(instants.filter(({ from }) => isSplit(from, 'a') || isSplit(from, 'b'))),
+    );
+  }
+});
