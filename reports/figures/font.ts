@@ -1,9 +1,9 @@
 /** The fonts of figures: Inter, then those of this machine for letters that it lacks. */
 import { readdirSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
-import { homedir } from 'node:os';
 import { basename, join } from 'node:path';
 import type { Font } from 'fontkit';
+import { homeFolder } from '../../harness/base/util/host.ts';
 
 export const weights = ['regular', 'bold'] as const;
 
@@ -34,13 +34,13 @@ export interface Face {
 const FOLDERS: readonly string[] = [
   '/usr/share/fonts',
   '/usr/local/share/fonts',
-  join(homedir(), '.local/share/fonts'),
-  join(homedir(), '.fonts'),
+  join(homeFolder(), '.local/share/fonts'),
+  join(homeFolder(), '.fonts'),
   '/System/Library/Fonts',
   '/Library/Fonts',
-  join(homedir(), 'Library/Fonts'),
+  join(homeFolder(), 'Library/Fonts'),
   join(process.env['WINDIR'] ?? 'C:\\Windows', 'Fonts'),
-  join(homedir(), 'AppData/Local/Microsoft/Windows/Fonts'),
+  join(homeFolder(), 'AppData/Local/Microsoft/Windows/Fonts'),
 ];
 
 /**

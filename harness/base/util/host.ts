@@ -1,6 +1,6 @@
 /** This machine, and this installation of flatline. */
 import { readFileSync } from 'node:fs';
-import { cpus, homedir, totalmem } from 'node:os';
+import { cpus, devNull, homedir, totalmem } from 'node:os';
 import { dirname, extname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -62,9 +62,18 @@ export function codeFolders(): string[] {
   return [harness, join(harness, '..', 'detectors')];
 }
 
+/** A user that systemd or a container makes up has none. It gets one that cannot be written, not one that it shares with strangers. */
+export function homeFolder(): string {
+  try {
+    return homedir();
+  } catch {
+    return devNull;
+  }
+}
+
 /** A folder of this user that lasts between runs. */
 export function cacheFolder(name: string): string {
-  const home = homedir();
+  const home = homeFolder();
   const base =
     // an empty variable counts as unset; it would mean the working directory
     process.env['XDG_CACHE_HOME'] ||
