@@ -6,7 +6,7 @@
 #   kubectl create job --from cronjob/flatline-letter letter-now
 #   kubectl logs -f job/letter-now
 #
-# Your nodes send heartbeats to flatline-watch:7700, over UDP or TCP. Whoever reaches this port can send some.
+# Your nodes send heartbeats to flatline-watch:7700, over UDP or TCP. Whoever reaches this port can send some, unless you add --peers.
 # Build the image from docker/Dockerfile, and push it to where your cluster finds it.
 apiVersion: v1
 kind: PersistentVolumeClaim
@@ -36,13 +36,19 @@ spec:
     metadata:
       labels: *watch
     spec:
+      # by this name, a new pod knows that the folder of a killed one is free
+      hostname: flatline-watch
       securityContext:
         runAsNonRoot: true
         runAsUser: 1000
         fsGroup: 1000
+        seccompProfile: { type: RuntimeDefault }
       containers:
         - name: flatline
           image: flatline:latest
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: { drop: ["ALL"] }
           # name your system, and its settings if they are no defaults
           args: ["watch", "--system", "akka", "--host", "0.0.0.0", "--metrics", "9464", "--metrics-host", "0.0.0.0"]
           ports:
@@ -100,6 +106,7 @@ spec:
             runAsNonRoot: true
             runAsUser: 1000
             fsGroup: 1000
+            seccompProfile: { type: RuntimeDefault }
           # the volume is on the node of the watch
           affinity:
             podAffinity:
@@ -111,6 +118,9 @@ spec:
           containers:
             - name: letter
               image: flatline:latest
+              securityContext:
+                allowPrivilegeEscalation: false
+                capabilities: { drop: ["ALL"] }
               command:
                 - sh
                 - -c
