@@ -110,3 +110,18 @@ test('says who would be the best if suspicions that the truth policy allows coun
     ifCounted: { allowed: ['partitioned'], candidates: ['fixed timeout=5s'] },
   });
 });
+
+test('many short scenarios rule out together what none does alone, but not one of two equal settings', () => {
+  const left = (seed: number, of: Truth): string[] => {
+    const short = Array.from({ length: 100 }, (_, i) => ({
+      ...runOf(100 * seed + i, 0.03, 1, of),
+      id: `t${i}`,
+    }));
+    const choice = choiceOf(groupsOf(short)[0]!.settings);
+    return choice.kind === 'nobody' ? [] : choice.settings.map(({ label }) => label).sort();
+  };
+  for (const seed of SEEDS.slice(0, 10)) {
+    expect(left(seed, { noisy: [8, 200], quiet: [0, 900] })).toEqual(['quiet']);
+    expect(left(seed, { a: [0.5, 200], b: [0.5, 200] })).toEqual(['a', 'b']);
+  }
+});
