@@ -1,6 +1,7 @@
 /** Finds traces by file or run. */
 import { existsSync, statSync } from 'node:fs';
 import { FlatlineError } from '../base/util/errors.ts';
+import { oneLine } from '../base/util/text.ts';
 import { PART } from './format.ts';
 import { RecordingParts, readParts } from './parts.ts';
 import { readTrace } from './read.ts';
@@ -44,7 +45,7 @@ export function findTraces(name: string, out: string): string[] {
   const fix = 'pass a trace file, the folder of a run or of flatline watch, the id of a run, or latest';
   if (existsSync(path))
     throw new FlatlineError('invalid-file', 'the folder has no traces', { where: path, fix });
-  throw new FlatlineError('unknown-name', `unknown trace "${name}"`, {
+  throw new FlatlineError('unknown-name', `unknown trace "${oneLine(name)}"`, {
     where: `searched ${places.join(', ')}`,
     fix,
   });

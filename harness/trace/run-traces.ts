@@ -3,6 +3,7 @@ import { existsSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:f
 import { join } from 'node:path';
 import type { EarlyStop, PlannedScenario, PlannedTrials, TrialPlan } from '../base/model.ts';
 import { FlatlineError } from '../base/util/errors.ts';
+import { portableName } from '../base/util/files.ts';
 import { PART } from './format.ts';
 import { hasEnded, isLiveTrial, readLiveTrial, readPlan } from './live-trial.ts';
 import { unpackTrials } from './packed-trials.ts';
@@ -18,7 +19,10 @@ const ENDING = '.fltrace';
  * @param id of the scenario within the run
  */
 export function traceFile(run: string, id: string): string {
-  return join(run, 'traces', `${id}${ENDING}`);
+  const fileOf = (name: string): string => join(run, 'traces', `${name}${ENDING}`);
+  const name = portableName(id);
+  // versions up to 0.3 took every id as it was
+  return name !== id && isTraced(fileOf(id)) ? fileOf(id) : fileOf(name);
 }
 
 /** The folder of a live trial until the trace contains it. */

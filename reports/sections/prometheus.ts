@@ -1,5 +1,6 @@
 /** `flatline tune --prometheus`: what happened for sure, what these metrics hide, and what to do next. */
 import type { Ms } from '../../harness/base/model.ts';
+import { OPEN_PORT } from '../../harness/base/util/host.ts';
 import { formatDate, formatDuration } from '../../harness/base/util/units.ts';
 import type { System } from '../../harness/catalogue/systems/define.ts';
 import { tunable } from '../../harness/catalogue/systems/offers.ts';
@@ -217,5 +218,6 @@ function nextStep(result: PrometheusResult, system: System): Block[] {
       `Prometheus cannot tell whether to keep or change this. ${system.metrics!.hidden} Record heartbeats:`,
     ),
     { kind: 'code', lines: commandsToRecord(result).map((command) => ({ text: command })) },
+    text(OPEN_PORT),
   ];
 }

@@ -1,6 +1,6 @@
 /** What `flatline tune` says if a recording is too short to decide: how long it must be, and how to get there. */
 import type { Ms } from '../../harness/base/model.ts';
-import { commandLine } from '../../harness/base/util/host.ts';
+import { commandLine, OPEN_PORT } from '../../harness/base/util/host.ts';
 import { shellQuoted } from '../../harness/base/util/text.ts';
 import { DAY, exactDuration } from '../../harness/base/util/units.ts';
 import type { AnswerResult } from '../../harness/judge/tuning/index.ts';
@@ -49,6 +49,7 @@ export function howToRecord(
         `trace send <address of the first>:7700 --interval ${every}`,
       ].map((command) => ({ text: `${commandLine()} ${command}` })),
     },
+    text(OPEN_PORT),
     text('Then run flatline tune again with heartbeats.fltrace.'),
   ];
 }

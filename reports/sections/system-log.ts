@@ -1,6 +1,6 @@
 /** `flatline tune` with the log of a system: how often it suspected peers, and which suspicions a longer timeout would have avoided. */
 import { greatest } from '../../harness/base/stats/arrays.ts';
-import { commandLine } from '../../harness/base/util/host.ts';
+import { commandLine, OPEN_PORT } from '../../harness/base/util/host.ts';
 import { shellQuoted } from '../../harness/base/util/text.ts';
 import { exactDuration } from '../../harness/base/util/units.ts';
 import type { System } from '../../harness/catalogue/systems/define.ts';
@@ -240,5 +240,6 @@ function howToRecord({ system, today, settingsFile }: HistoryResult, described: 
         `tune heartbeats.fltrace --system ${shellQuoted(system)}${settings}`,
       ].map((command) => ({ text: `${flatline} ${command}` })),
     },
+    text(OPEN_PORT),
   ];
 }

@@ -1,6 +1,7 @@
 /** What `flatline explain` says about a real system. */
 import { detectors } from '../../../detectors/index.ts';
-import { shellQuoted } from '../../base/util/text.ts';
+import { OPEN_PORT } from '../../base/util/host.ts';
+import { shellQuoted, wrapText } from '../../base/util/text.ts';
 import { exactDuration, formatDuration } from '../../base/util/units.ts';
 import { defaultsOf, type System, type Values } from '../../catalogue/systems/define.ts';
 import { systems } from '../../catalogue/systems/index.ts';
@@ -107,5 +108,7 @@ function examplesOf({ name, example, file, recording, program }: ReturnType<type
     `  flatline run crash -d ${model} ${shellQuoted(`${SYSTEM}${name}:${example}`)}`,
     `  flatline trace record --host 0.0.0.0 --interval ${exactDuration(recording)} --for 7d -o week.fltrace`,
     `  flatline tune week.fltrace --system ${system}${file ? ` --settings ${file}` : ''}`,
+    '',
+    ...wrapText(OPEN_PORT, 80),
   ];
 }

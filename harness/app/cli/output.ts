@@ -8,6 +8,7 @@ import type { Shard } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { appendText, sizeOf } from '../../base/util/files.ts';
 import { commandLine } from '../../base/util/host.ts';
+import { MOST_PROBLEMS, moreThanShown, oneLine, someOf } from '../../base/util/text.ts';
 import {
   type Baseline,
   baselineFile,
@@ -87,7 +88,7 @@ export function showFiles(
 ): void {
   const html = paths.filter(isHtml);
   for (const path of paths) if (!html.includes(path)) log(shortPath(path));
-  for (const path of html) log(`report: ${shortPath(path)}`);
+  for (const path of html) log(`report: ${oneLine(shortPath(path))}`);
   if (open && html[0] !== undefined) openInBrowser(resolve(html[0]), terminal);
 }
 
@@ -178,3 +179,20 @@ export function saveBaseline(name: string | true, side: Side, log: (line: string
   if (unread !== undefined) log(`${file}: replaced a file that could not be read: ${unread}`);
   log(isNew ? `${file}: created, ${figures} figures` : `${file}: ${changed} of ${figures} figures changed`);
 }
+
+/** Prints each message once, with its first places: many projects can have the same one. */
+export function warnOnce(
+  terminal: Terminal,
+  warnings: readonly { readonly message: string; readonly where: string }[],
+): void {
+  const alike = [...Map.groupBy(warnings, ({ message }) => message)];
+  for (const [message, all] of alike.slice(0, MOST_PROBLEMS))
+    terminal.warn({
+      message,
+      where: someOf([...new Set(all.map(({ where }) => oneLine(where)))], MOST_PLACES),
+    });
+  for (const line of moreThanShown(alike.length, 'warning'))
+    terminal.log(`${line}; flatline validate lists all`);
+}
+
+const MOST_PLACES = 3;

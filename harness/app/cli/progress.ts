@@ -11,7 +11,7 @@ import {
 } from '../../base/model.ts';
 import { type Progress, silent, type TrialName, trialNameOf } from '../../base/progress.ts';
 import { sum } from '../../base/stats/arrays.ts';
-import { wrapText } from '../../base/util/text.ts';
+import { oneLine, wrapText } from '../../base/util/text.ts';
 import { formatDuration } from '../../base/util/units.ts';
 import type { TracedRun } from '../../trace/trace.ts';
 import { eventProgress } from '../api/index.ts';
@@ -88,7 +88,7 @@ function liveLines(scenarios: readonly PlannedScenario[], { log }: Terminal): Pr
       if (started) return;
       started = true;
       log(engineLine(engine, cluster));
-      log(`recording to ${folder}`);
+      log(`recording to ${oneLine(folder)}`);
       log('starting processes');
     },
     begun: (trial) => {
@@ -138,7 +138,7 @@ function liveList(scenarios: readonly PlannedScenario[], { stderr, log }: Termin
     recording: (folder, engine, cluster) => {
       if (running) return;
       log(engineLine(engine, cluster));
-      log(`recording to ${folder}`);
+      log(`recording to ${oneLine(folder)}`);
       running = list.run();
     },
     begun: (trial) => rows.get(titleOf(trial))?.start(),
@@ -226,7 +226,7 @@ function simulatedProgress(
   return {
     log: logBelow,
     recording: (folder) => {
-      if (!started) log(`recording to ${folder}`);
+      if (!started) log(`recording to ${oneLine(folder)}`);
       started = true;
     },
     begun: () => undefined,

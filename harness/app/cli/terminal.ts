@@ -2,7 +2,7 @@
 import { isatty } from 'node:tty';
 import { diskFull, EXIT, type Exit, FlatlineError, messageOf } from '../../base/util/errors.ts';
 import { version } from '../../base/util/host.ts';
-import { printable } from '../../base/util/text.ts';
+import { oneLine, printable } from '../../base/util/text.ts';
 
 export interface Output {
   write(text: string): unknown;
@@ -63,7 +63,12 @@ export class Terminal {
     if (error instanceof FlatlineError) {
       const { code, where, fix } = error;
       const [first, ...more] = error.message.split('\n');
-      const lines = [`error: ${first} [${code}]`, ...more, where && `  at: ${where}`, fix && `  fix: ${fix}`];
+      const lines = [
+        `error: ${first} [${code}]`,
+        ...more,
+        where && `  at: ${placeText(where)}`,
+        fix && `  fix: ${fix}`,
+      ];
       this.log(printable(lines.filter(Boolean).join('\n')));
       return error.exit;
     }
@@ -73,6 +78,14 @@ export class Terminal {
     );
     return EXIT.bug;
   }
+}
+
+/** Several places are indented below each other. Any other line break is in the name of a file. */
+function placeText(where: string): string {
+  return where
+    .split(/\n(?= {2})/)
+    .map(oneLine)
+    .join('\n');
 }
 
 /** The terminal of this process. It survives readers that leave early, such as `head`. */

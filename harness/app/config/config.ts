@@ -9,7 +9,7 @@ import { readText } from '../../base/util/files.ts';
 import { importDefault } from '../../base/util/modules.ts';
 import { explain, type Problem } from '../../base/util/problems.ts';
 import { isYaml, moduleSource, problemsError, type Source, yamlSource } from '../../base/util/source-file.ts';
-import { didYouMean } from '../../base/util/text.ts';
+import { didYouMean, oneLine } from '../../base/util/text.ts';
 import { thresholdsSchema } from '../../judge/scoring/index.ts';
 import { type ScenarioSuite, saysHow, suites } from '../../run/scenario/index.ts';
 import { policy, runOptions } from './run-options.ts';
@@ -104,7 +104,7 @@ export async function findConfig(named: string | undefined, from: string): Promi
   const path = named === undefined ? nearestConfig(resolve(from)) : resolve(from, named);
   if (path === undefined) return undefined;
   if (!existsSync(path))
-    throw new FlatlineError('file-not-found', `configuration file ${named} not found`, {
+    throw new FlatlineError('file-not-found', `configuration file ${oneLine(named ?? path)} not found`, {
       where: 'flag --config',
     });
   const file = relative(from, path);
@@ -154,13 +154,13 @@ function originOf({ cluster, traces, system }: ProjectInput): Origin {
 async function problemsOf({ projects = [], reporters = [] }: ConfigBody): Promise<Problem[]> {
   const all = await suites();
   const knownSuites = Object.keys(all);
-  const names = projects.map(({ name }) => name);
+  const firstWith = new Map(projects.map(({ name }, i) => [name, i] as const).reverse());
   const unknown = (kind: string, name: string, known: readonly string[]): string =>
     `unknown ${kind} "${name}"${didYouMean(name, known)} (known: ${known.join(', ')})`;
   return [
     ...projects.flatMap(unusedKeys),
     ...projects.flatMap(({ name, suite }, i): Problem[] => [
-      ...(names.indexOf(name) < i
+      ...(firstWith.get(name)! < i
         ? [{ path: ['projects', i, 'name'], message: `duplicate project name "${name}"` }]
         : []),
       ...(suite !== undefined && !knownSuites.includes(suite)

@@ -1,15 +1,16 @@
 /** Finds the scenarios and traces to run: those of the projects in the configuration, or those that the user names. */
-import { globSync } from 'node:fs';
-import { basename, relative, resolve } from 'node:path';
+import { existsSync, globSync } from 'node:fs';
+import { basename, isAbsolute, relative, resolve, sep } from 'node:path';
 import type { ClusterKind, Origin } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { placeOf } from '../../base/util/source-file.ts';
-import { didYouMean } from '../../base/util/text.ts';
+import { didYouMean, oneLine, someOf } from '../../base/util/text.ts';
 import { parseDetectors, wantedSystems } from '../../judge/candidates/index.ts';
 import type { SharedThresholds } from '../../judge/scoring/index.ts';
 import {
   findScenario,
   findSuite,
+  isScenarioPath,
   type Overrides,
   type ProjectContext,
   type ScenarioInput,
@@ -50,8 +51,9 @@ export interface WantedScenarios {
 /** Everything in the projects of the configuration, or what the user names. */
 export async function scenarioRefs(
   config: Config | undefined,
-  wanted: WantedScenarios,
+  given: WantedScenarios,
 ): Promise<ScenarioRef[]> {
+  const wanted = { ...given, named: given.named.flatMap(matchingFiles) };
   const { named, suite, grep } = wanted;
   const known = suite === undefined ? undefined : await findSuite(suite);
   const inSuite = known?.scenarios ?? [];
@@ -65,8 +67,15 @@ export async function scenarioRefs(
   if (matching.length > 0) return matching;
   throw new FlatlineError('unknown-name', `no scenario matches ${grep}`, {
     where: 'flag --grep',
-    fix: `choose from: ${refs.map(titleOf).join(', ')}`,
+    fix: `choose from: ${someOf(refs.map(titleOf))}`,
   });
+}
+
+/** A shell leaves a glob as it is in quotes, and on Windows always. A file may have such a name, too. */
+function matchingFiles(named: string | ScenarioInput): (string | ScenarioInput)[] {
+  if (typeof named !== 'string' || !isScenarioPath(named) || !isGlob(named) || existsSync(named))
+    return [named];
+  return expandGlob(named, '.').map((path) => (isAbsolute(named) ? path : `.${sep}${relative('.', path)}`));
 }
 
 /** Virtual hours say which setting is best, and real processes whether that holds. */
@@ -118,7 +127,7 @@ async function refsInProjects(
     const isTypo = hint !== '' && !(await exists(name as string));
     if (!named.includes(name) || !(projects || isTypo)) continue;
     throw new FlatlineError('unknown-name', `no project contains the scenario "${String(name)}"${hint}`, {
-      fix: `choose from: ${known.join(', ')}`,
+      fix: `choose from: ${someOf(known)}`,
     });
   }
   const selected = [
@@ -128,7 +137,7 @@ async function refsInProjects(
   if (selected.length > 0) return [...new Set(selected)];
   throw new FlatlineError('unknown-name', `no project contains a scenario of the suite ${suite}`, {
     where: 'flag --suite',
-    fix: `choose from: ${known.join(', ')}`,
+    fix: `choose from: ${someOf(known)}`,
   });
 }
 
@@ -188,7 +197,7 @@ async function refsOfProjects(
   if (unknown !== undefined)
     throw new FlatlineError('unknown-name', `unknown project "${unknown}"${didYouMean(unknown, known)}`, {
       where: 'flag --project',
-      fix: `choose from: ${known.join(', ')}`,
+      fix: `choose from: ${someOf(known)}`,
     });
   const projects = all.filter(({ name }) => selected?.includes(name) ?? true);
   const lists = await Promise.all(projects.map((project) => refsOfProject(config, project)));
@@ -245,7 +254,7 @@ function networkIn(folder: string, written: string): string {
 
 /** @param path of a trace */
 function traceName(path: string): string {
-  return basename(path).replace(/\.fltrace(\.part)?$/, '');
+  return oneLine(basename(path).replace(/\.fltrace(\.part)?$/, ''));
 }
 
 function tracePaths(text: string, folder: string, where: string): string[] {
@@ -268,11 +277,12 @@ function isGlob(text: string): boolean {
   return /[*?[\]{}]/.test(text);
 }
 
-function expandGlob(text: string, folder: string, where: string): string[] {
+function expandGlob(text: string, folder: string, where?: string): string[] {
   if (!isGlob(text)) return [resolve(folder, text)];
   // sorted, because the order of files differs between file systems
   const found = globSync(text, { cwd: folder }).sort();
-  if (found.length === 0) throw new FlatlineError('file-not-found', `no file matches ${text}`, { where });
+  if (found.length === 0)
+    throw new FlatlineError('file-not-found', `no file matches ${oneLine(text)}`, { where });
   return found.map((file) => resolve(folder, file));
 }
 

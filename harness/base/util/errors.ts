@@ -32,10 +32,13 @@ export const errorCodes = {
   'file-not-found': { exit: EXIT.input, meaning: 'A file or folder does not exist.' },
   'file-exists': { exit: EXIT.input, meaning: 'The output file exists; nothing was overwritten.' },
   'invalid-file': { exit: EXIT.input, meaning: 'A file cannot be read: damaged, empty, or another format.' },
-  'invalid-scenario': { exit: EXIT.input, meaning: 'A scenario has errors; each is listed with its place.' },
+  'invalid-scenario': {
+    exit: EXIT.input,
+    meaning: 'A scenario has errors; the first ten are listed with their places.',
+  },
   'invalid-config': {
     exit: EXIT.input,
-    meaning: 'The configuration has errors; each is listed with its place.',
+    meaning: 'The configuration has errors; the first ten are listed with their places.',
   },
   'detector-failed': {
     exit: EXIT.input,

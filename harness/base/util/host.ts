@@ -107,3 +107,7 @@ export function isRunning(pid: number): boolean {
 export function isLocal(host = ''): boolean {
   return /^(127\.0\.0\.1|localhost|::1|\[::1\])(:\d+)?$/i.test(host);
 }
+
+/** Stands after every command that flatline advises with `--host 0.0.0.0`. */
+export const OPEN_PORT =
+  'With --host 0.0.0.0, everybody who reaches the port can send heartbeats: use it only in a network that you trust. --peers 10.0.0.0/8, or a file with names, says who may send.';

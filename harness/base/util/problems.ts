@@ -61,7 +61,9 @@ export function explain(issues: readonly z.core.$ZodIssue[], schema: z.ZodType, 
 function explainOne(issue: z.core.$ZodIssue, schema: z.ZodType, input: unknown): Problem[] {
   const path = issue.path as Path;
   if (path.length === 0 && issue.code === 'invalid_type') {
-    return [{ path, message: 'expected keys with values, such as "duration: 1m" and "faults: …"' }];
+    const known = knownKeys(schema, path, {});
+    const example = known.includes('faults') ? '"duration: 1m" and "faults: …"' : `"${known[0] ?? 'key'}: …"`;
+    return [{ path, message: `expected keys with values, such as ${example}` }];
   }
   if (issue.code === 'unrecognized_keys') {
     const known = knownKeys(schema, path, input);
@@ -154,9 +156,18 @@ function valueAt(input: unknown, path: Path): unknown {
   );
 }
 
+/** Writing one takes milliseconds, and each wrong key needs it. */
+const jsonSchemas = new WeakMap<z.ZodType, JsonSchema>();
+
+function jsonSchemaOf(schema: z.ZodType): JsonSchema {
+  if (!jsonSchemas.has(schema))
+    jsonSchemas.set(schema, z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' }) as JsonSchema);
+  return jsonSchemas.get(schema)!;
+}
+
 /** The valid keys at a path. Among alternatives, the constants in the input show which one is meant. */
 export function knownKeys(schema: z.ZodType, path: Path, input: unknown): string[] {
-  const root = z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' }) as JsonSchema;
+  const root = jsonSchemaOf(schema);
   const open = (node: JsonSchema | undefined, value: unknown): JsonSchema[] => {
     if (!node || typeof node !== 'object') return [];
     if (node.$ref) return open(root.$defs?.[node.$ref.split('/').at(-1)!], value);

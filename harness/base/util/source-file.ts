@@ -1,8 +1,21 @@
 /** Reads YAML files and modules as data, and shows problems at their place in the file. */
-import { type Document, isMap, isNode, isScalar, LineCounter, parseDocument, visit } from 'yaml';
+import {
+  type Document,
+  isMap,
+  isNode,
+  isScalar,
+  isSeq,
+  LineCounter,
+  type Node,
+  type Pair,
+  parseDocument,
+  type Scalar,
+  visit,
+  type YAMLMap,
+} from 'yaml';
 import { type ErrorCode, FlatlineError } from './errors.ts';
 import { type Problem, pathName } from './problems.ts';
-import { printable } from './text.ts';
+import { MOST_PROBLEMS, moreThanShown, oneLine, printable } from './text.ts';
 
 export interface Source {
   /** Its path, as shown to the user. */
@@ -36,9 +49,14 @@ export function yamlSource(file: string, written: string, errorCode: ErrorCode =
     .replace(/\r(?!\n)/g, '\n')
     .replace(FENCED, '$1$2');
   const counter = new LineCounter();
-  const document = parseDocument(text, { lineCounter: counter, prettyErrors: false, merge: true });
+  const document = parseDocument(text, {
+    lineCounter: counter,
+    prettyErrors: false,
+    merge: true,
+    uniqueKeys: false,
+  });
   const lines = text.split(/\r?\n/);
-  const error = syntaxError(document);
+  const error = syntaxError(document, errorCode === 'invalid-config' ? 'projects:' : 'duration: 1m');
   if (error)
     throw new FlatlineError(errorCode, excerpt(file, lines, counter.linePos(error.offset), error.message));
   const locate = (problem: Problem) => counter.linePos(offsetOf(document, problem));
@@ -63,28 +81,43 @@ export function placeOf(source: Source, full: Problem['path']): string {
     : [source.file, pathName(path)].filter(Boolean).join(', ');
 }
 
-/** Combines all problems of a file into one error, in the order of the file. */
+/** Combines the problems of a file into one error: the first ones in the order of the file, and how many more there are. */
 export function problemsError(source: Source, problems: readonly Problem[]): FlatlineError {
   const placed = problems.map((one) => {
     const problem = { ...one, path: source.written?.(one.path) ?? one.path };
-    return { problem, place: source.locate(problem) };
-  });
-  placed.sort(
-    (a, b) => (a.place?.line ?? 0) - (b.place?.line ?? 0) || (a.place?.col ?? 0) - (b.place?.col ?? 0),
-  );
-  const messages = placed.map(({ problem, place }) => {
     const key = pathName([
       ...problem.path,
       ...(problem.key && problem.path.at(-1) !== problem.key ? [problem.key] : []),
     ]);
-    const message = key ? `${key}: ${problem.message}` : problem.message;
-    if (place) return excerpt(source.file, source.lines, place, message);
-    return `${source.file}${key ? ', ' : ': '}${printable(message)}`;
+    return {
+      key,
+      message: key ? `${key}: ${problem.message}` : problem.message,
+      place: source.locate(problem),
+    };
   });
-  return new FlatlineError(source.errorCode, [...new Set(messages)].join('\n'));
+  const all = [...new Map(placed.map((one) => [one.message, one])).values()].sort(
+    (a, b) => (a.place?.line ?? 0) - (b.place?.line ?? 0) || (a.place?.col ?? 0) - (b.place?.col ?? 0),
+  );
+  const shown = all.slice(0, MOST_PROBLEMS).map(({ key, message, place }) => {
+    if (place) return excerpt(source.file, source.lines, place, message);
+    return `${oneLine(source.file)}${key ? ', ' : ': '}${shortened(message)}`;
+  });
+  return new FlatlineError(source.errorCode, [...shown, ...moreThanShown(all.length, 'problem')].join('\n'));
 }
 
-/** `file:3:7 message`, then the line with a mark below the column. */
+/** Characters of a line. Programs write a whole file in one. */
+const MOST_QUOTED = 100;
+/** A message may quote a value of any length. */
+const LONGEST_MESSAGE = 2000;
+
+function shortened(message: string): string {
+  const half = LONGEST_MESSAGE / 2;
+  const short =
+    message.length > LONGEST_MESSAGE ? `${message.slice(0, half)}…${message.slice(-half)}` : message;
+  return printable(short.toWellFormed());
+}
+
+/** `file:3:7 message`, then the line around that place, with a mark below the column. */
 function excerpt(
   file: string,
   lines: readonly string[],
@@ -92,37 +125,44 @@ function excerpt(
   message: string,
 ): string {
   const number = String(place.line);
-  const shown = printable(lines[place.line - 1] ?? '');
-  const margin = ' '.repeat(number.length);
+  const line = lines[place.line - 1] ?? '';
+  const at = place.col - 1;
+  const from = Math.max(0, Math.min(at - MOST_QUOTED / 2, line.length - MOST_QUOTED));
+  const until = from + MOST_QUOTED;
+  const quoted = (end: number): string =>
+    printable(`${from > 0 ? '…' : ''}${line.slice(from, end).toWellFormed()}`);
   return [
-    `${file}:${place.line}:${place.col} ${printable(message)}`,
-    `  ${number} | ${shown}`,
-    `  ${margin} | ${' '.repeat(place.col - 1)}^`,
+    `${oneLine(file)}:${place.line}:${place.col} ${shortened(message)}`,
+    `  ${number} | ${quoted(until)}${until < line.length ? '…' : ''}`,
+    `  ${' '.repeat(number.length)} | ${' '.repeat(quoted(at).length)}^`,
   ].join('\n');
 }
 
 /** The offset of the value that has the problem, of its key, or of the parent key if the value is missing. */
 function offsetOf(document: Document, { path, key }: Problem): number {
-  for (let depth = path.length; depth >= 0; depth--) {
-    const node = depth === 0 ? document.contents : document.getIn(path.slice(0, depth), true);
-    if (!isNode(node) || !node.range) continue;
-    if (depth === path.length) return (key !== undefined ? keyOffset(node, key) : undefined) ?? node.range[0];
+  let node: Node | null = document.contents;
+  /** Of the key that has `node` as its value. */
+  let ownKey: number | undefined;
+  for (const step of path) {
+    const pair = pairOf(node, step);
+    const next: unknown = isSeq(node) ? node.items[Number(step)] : pair?.value;
     // the value is missing: point to the key of the map that should have it
-    const owner =
-      depth === 0
-        ? undefined
-        : depth === 1
-          ? document.contents
-          : document.getIn(path.slice(0, depth - 1), true);
-    return keyOffset(owner, path[depth - 1]!) ?? node.range[0];
+    if (!isNode(next) || !next.range) return ownKey ?? node?.range?.[0] ?? 0;
+    [node, ownKey] = [next, pair?.key.range?.[0]];
   }
-  return 0;
+  return (key === undefined ? undefined : pairOf(node, key)?.key.range?.[0]) ?? node?.range?.[0] ?? 0;
 }
 
-function keyOffset(map: unknown, key: string | number): number | undefined {
+/** The parser searches a map from its start for each key, which is too slow for a map with thousands of problems. */
+const pairsByKey = new WeakMap<YAMLMap, Map<unknown, Pair<Scalar>>>();
+
+function pairOf(map: unknown, key: string | number): Pair<Scalar> | undefined {
   if (!isMap(map)) return undefined;
-  const pair = map.items.find((item) => isScalar(item.key) && item.key.value === key);
-  return isScalar(pair?.key) ? pair.key.range?.[0] : undefined;
+  if (!pairsByKey.has(map)) {
+    const pairs = map.items.filter((pair): pair is Pair<Scalar> => isScalar(pair.key));
+    pairsByKey.set(map, new Map(pairs.map((pair) => [pair.key.value, pair])));
+  }
+  return pairsByKey.get(map)!.get(key);
 }
 
 interface YamlError {
@@ -138,25 +178,44 @@ const MESSAGES: readonly (readonly [parserMessage: RegExp, message: string])[] =
   ],
   [/^MULTILINE_IMPLICIT_KEY/, 'expected ": " after the key, on the same line'],
   [/^TAB_AS_INDENT/, 'indented with a tab: use spaces'],
-  [/^DUPLICATE_KEY/, 'duplicate key'],
-  [/^MULTIPLE_DOCS/, 'a second YAML document: use one file for each scenario'],
+  [/^MULTIPLE_DOCS/, 'a second YAML document: give it a file of its own'],
   [/ Flow (map|sequence) in block/, 'a { or [ above this line is not closed'],
   [/ at node end$/, 'unexpected text after a value: put the whole value in quotes'],
   [/^BAD_INDENT/, 'wrong indentation: align it with the lines around it'],
   [/ Sequence item without - /, 'wrong indentation: align it with the lines around it'],
 ];
 
-/** Only the first error, because it causes most of the others. */
-function syntaxError(document: Document): YamlError | undefined {
+/**
+ * Only the first error, because it causes most of the others.
+ * @param start what such a file can begin with
+ */
+function syntaxError(document: Document, start: string): YamlError | undefined {
   const [first] = [...document.errors].sort((a, b) => a.pos[0] - b.pos[0]);
+  const duplicate = duplicateKey(document);
+  if (duplicate && !(first && first.pos[0] <= duplicate.offset)) return duplicate;
   if (first) {
     const parserMessage = `${first.code} ${first.message}`;
     const message = MESSAGES.find(([pattern]) => pattern.test(parserMessage))?.[1] ?? first.message;
     return { offset: first.pos[0], message };
   }
-  if (document.contents === null)
-    return { offset: 0, message: 'the file is empty: start with "duration: 1m"' };
+  if (document.contents === null) return { offset: 0, message: `the file is empty: start with "${start}"` };
   return unknownAlias(document);
+}
+
+/** The first one. The parser would compare each key with all before it. */
+function duplicateKey(document: Document): YamlError | undefined {
+  let offset = Number.POSITIVE_INFINITY;
+  visit(document, {
+    Map(_, { items }) {
+      const seen = new Set<unknown>();
+      for (const { key } of items) {
+        if (!isScalar(key)) continue;
+        if (seen.has(key.value)) offset = Math.min(offset, key.range?.[0] ?? 0);
+        seen.add(key.value);
+      }
+    },
+  });
+  return Number.isFinite(offset) ? { offset, message: 'duplicate key' } : undefined;
 }
 
 /** The parser accepts `*name` without an `&name` before it, but it has no value. */

@@ -21,6 +21,34 @@ export function withoutControls(text: string): string {
   );
 }
 
+/** For the name of a file, which may have any character, and must not begin a line of its own. */
+export function oneLine(name: string): string {
+  return withoutControls(name).replaceAll('\n', '\\u000a');
+}
+
+/** So many problems or warnings are shown. Whoever has mended them sees the next ones. */
+export const MOST_PROBLEMS = 10;
+/** So many names are offered to choose from. */
+const MOST_CHOICES = 60;
+
+/** `a, b, c and 180 more`: names that come from the user can be any number. */
+export function someOf(names: readonly string[], most = MOST_CHOICES): string {
+  const shown = names.slice(0, most).join(', ');
+  return names.length > most ? `${shown} and ${names.length - most} more` : shown;
+}
+
+/** The line after the first of so many, if there are more. */
+export function moreThanShown(count: number, noun: string): string[] {
+  const more = count - MOST_PROBLEMS;
+  return more > 0 ? [`and ${more} more ${noun}${more === 1 ? '' : 's'}`] : [];
+}
+
+/** One problem in each line: each once, and only the first ones. */
+export function problemLines(messages: readonly string[]): string {
+  const all = [...new Set(messages)];
+  return [...all.slice(0, MOST_PROBLEMS), ...moreThanShown(all.length, 'problem')].join('\n');
+}
+
 export function escapeHtml(text: string): string {
   return text.replace(/[&<>"']/g, (c) => `&#${c.charCodeAt(0)};`);
 }
@@ -33,6 +61,8 @@ export function wrapText(text: string, width: number): string[] {
 
 /** For a shell, as a single argument. */
 export function shellQuoted(text: string): string {
+  // Bash and Zsh read these escapes, so the command is one line and can still be pasted
+  if (oneLine(text) !== text) return `$'${oneLine(text.replace(/['\\]/g, '\\$&'))}'`;
   return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }
 
@@ -87,6 +117,8 @@ export function nearest(name: string, known: Iterable<string>): string | undefin
   let best: string | undefined;
   let bestDistance = Math.max(2, Math.floor(name.length / 3)) + 1;
   for (const candidate of names) {
+    // each missing letter is an edit
+    if (Math.abs(candidate.length - name.length) >= bestDistance) continue;
     const distance = editDistance(name.toLowerCase(), candidate.toLowerCase());
     if (distance < bestDistance) {
       best = candidate;

@@ -1,7 +1,7 @@
 /** Who sends to whom, and what the names in a scenario mean. */
 import type { Link, NodeId, ScenarioBody } from '../../base/model.ts';
 import type { Problem } from '../../base/util/problems.ts';
-import { didYouMean } from '../../base/util/text.ts';
+import { didYouMean, someOf } from '../../base/util/text.ts';
 
 export interface Topology {
   readonly nodes: readonly NodeId[];
@@ -51,13 +51,13 @@ function addGroups(
   const problems: Problem[] = [];
   for (const [group, members] of Object.entries(groups)) {
     if (names.has(group)) {
-      const message = `"${group}" already names ${names.get(group)!.join(', ')}`;
+      const message = `"${group}" already names ${someOf(names.get(group)!)}`;
       problems.push({ path: ['groups', group], key: group, message });
       continue;
     }
     members.forEach((member, i) => {
       if (nodes.includes(member)) return;
-      const message = `unknown node "${member}"${didYouMean(member, nodes)} (nodes: ${nodes.join(', ')})`;
+      const message = `unknown node "${member}"${didYouMean(member, nodes)} (nodes: ${someOf(nodes)})`;
       problems.push({ path: ['groups', group, i], message });
     });
     names.set(group, members);
@@ -79,7 +79,7 @@ export function nodesOf(
     if (members) for (const node of members) chosen.add(node);
     else {
       const known = [...topology.names.keys()];
-      const message = `unknown node or group "${wanted}"${didYouMean(wanted, known)} (known: ${known.join(', ')})`;
+      const message = `unknown node or group "${wanted}"${didYouMean(wanted, known)} (known: ${someOf(known)})`;
       problems.push({ path: typeof selector === 'string' ? path : [...path, i], message });
     }
   });

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import type { Candidate, ClusterKind, Ms, PatternUse } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { guidePath } from '../../base/util/host.ts';
-import { shellQuoted } from '../../base/util/text.ts';
+import { problemLines, shellQuoted } from '../../base/util/text.ts';
 import { exactDuration } from '../../base/util/units.ts';
 import { loadPattern } from '../../catalogue/patterns/load.ts';
 import type { System } from '../../catalogue/systems/define.ts';
@@ -150,7 +150,7 @@ async function modelOf(
   const spec = { use: `${SYSTEM}${use}`, with: { scale: 1, ...settings }, grid: {} };
   const { candidates, problems } = await resolveCandidates([spec], heartbeat!.interval, folder);
   if (problems.length > 0)
-    throw new FlatlineError('invalid-value', problems.map(({ message }) => message).join('\n'), {
+    throw new FlatlineError('invalid-value', problemLines(problems.map(({ message }) => message)), {
       where: 'flag --system',
     });
   const [candidate] = candidates as [Candidate];

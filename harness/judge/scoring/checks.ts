@@ -76,7 +76,7 @@ export function applyShared(
     const message = unsupported(key);
     return message === undefined ? [] : [{ path: ['thresholds'], key, message }];
   });
-  const rest = Object.entries(body).filter(([key]) => rejected.every((problem) => problem.key !== key));
+  const rest = Object.entries(body).filter(([key]) => unsupported(key) === undefined);
   // thresholds of a whole configuration may name detectors of other scenarios
   const { detectors: _, ...anyDetector } = named;
   const { thresholds, problems: wrong } = readThresholds(

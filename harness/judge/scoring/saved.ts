@@ -2,12 +2,12 @@
  * Scores of scenarios that are over, on disk until the run has a result: a run that is killed does not lose them, and nobody has to
  * compute them again.
  */
-import { readFileSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { RESULT_SCHEMA, type ScenarioResult } from '../../base/result.ts';
 import { Rng } from '../../base/stats/random.ts';
-import { writeFiles } from '../../base/util/files.ts';
+import { portableName, writeFiles } from '../../base/util/files.ts';
 import { version } from '../../base/util/host.ts';
 import { checkHeap } from '../../base/util/memory.ts';
 import { SCORES } from '../../trace/run-folder.ts';
@@ -45,7 +45,7 @@ export function saveScore(folder: string, { result, evidence }: ScoredScenario):
     ),
   };
   try {
-    writeFiles(join(folder, SCORES), { [result.id]: serialize(saved) });
+    writeFiles(join(folder, SCORES), { [portableName(result.id)]: serialize(saved) });
     return true;
   } catch {
     // such as a full disk: the trace has all that scoring needs
@@ -58,7 +58,9 @@ const GROWS = 3;
 
 /** undefined if there is none that this version can use. Throws if the heap is nearly full, because the scores of all scenarios are needed at once. */
 export function savedScore(folder: string, id: string): ScoredScenario | undefined {
-  const path = join(folder, SCORES, id);
+  // versions up to 0.3 took every id as it was
+  const path = [portableName(id), id].map((name) => join(folder, SCORES, name)).find(existsSync);
+  if (path === undefined) return undefined;
   checkHeap(GROWS * (statSync(path, { throwIfNoEntry: false })?.size ?? 0));
   let saved: SavedScore;
   try {

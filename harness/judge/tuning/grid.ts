@@ -7,6 +7,7 @@ import { oncePer } from '../../base/stats/index.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { asWritten } from '../../base/util/params.ts';
 import { type Problem, typedProblem } from '../../base/util/problems.ts';
+import { problemLines } from '../../base/util/text.ts';
 import { exactDuration } from '../../base/util/units.ts';
 import type { SystemInUse } from '../../catalogue/systems/today.ts';
 import {
@@ -94,7 +95,7 @@ async function collect<T>(
   }
   if (messages.length === 0) return all;
   const fix = 'run flatline list detectors or flatline list systems to see all names';
-  throw new FlatlineError('invalid-value', [...new Set(messages)].join('\n'), { where: 'detectors', fix });
+  throw new FlatlineError('invalid-value', problemLines(messages), { where: 'detectors', fix });
 }
 
 async function exactSettings(

@@ -63,18 +63,24 @@ function conflictsAmong(faults: readonly ScheduledFault[], topology: Topology, i
   const claims = faults.flatMap((fault) => claimsOf(fault, topology, interval));
   for (const [node, ofNode] of byNode(claims)) {
     ofNode.sort((a, b) => a.from - b.from);
+    /** Whether the fault of `one` has a problem now. */
+    const blame = (one: Claim, other: Claim): boolean => {
+      const place = JSON.stringify(one.path);
+      if (problems.has(place)) return true;
+      const message =
+        one.whole && one.whole === other.whole ? undefined : conflictOf(one, other, node, interval);
+      if (message) problems.set(place, { path: one.path, message });
+      return message !== undefined;
+    };
+    // one problem for each is enough: thousands of faults at the same time have millions of pairs
+    const laterWithout = new Set(ofNode);
     ofNode.forEach((one, i) => {
-      for (let j = i + 1; j < ofNode.length && ofNode[j]!.from < one.recovered; j++) {
-        const other = ofNode[j]!;
-        if (one.whole && one.whole === other.whole) continue;
-        for (const [a, b] of [
-          [one, other],
-          [other, one],
-        ] as const) {
-          const message = conflictOf(a, b, node, interval);
-          const place = JSON.stringify(a.path);
-          if (message && !problems.has(place)) problems.set(place, { path: a.path, message });
-        }
+      laterWithout.delete(one);
+      for (let j = i + 1; j < ofNode.length && ofNode[j]!.from < one.recovered; j++)
+        if (blame(one, ofNode[j]!)) break;
+      for (const other of laterWithout) {
+        if (other.from >= one.recovered) break;
+        if (blame(other, one)) laterWithout.delete(other);
       }
     });
   }

@@ -9,7 +9,7 @@ import { decoded, readText } from '../../base/util/files.ts';
 import { importDefault } from '../../base/util/modules.ts';
 import { explain } from '../../base/util/problems.ts';
 import { isYaml, moduleSource, problemsError, type Source, yamlSource } from '../../base/util/source-file.ts';
-import { didYouMean } from '../../base/util/text.ts';
+import { didYouMean, oneLine } from '../../base/util/text.ts';
 import type { ScenarioInput } from './schema.ts';
 
 const builtInFolder = fileURLToPath(new URL('../../../scenarios/', import.meta.url));
@@ -28,7 +28,7 @@ export async function builtInScenarios(): Promise<string[]> {
 
 /** The name that a scenario gives itself, or that of its file. An object without a name is called `scenario`. */
 export async function scenarioName(scenario: string | ScenarioInput): Promise<string> {
-  if (typeof scenario !== 'string') return scenario.name ?? 'scenario';
+  if (typeof scenario !== 'string') return oneLine(String(scenario.name ?? 'scenario'));
   // loadScenario reports a file that cannot be read
   const source = await readSource(scenario).catch(() => undefined);
   return nameIn(source?.value, scenario);
@@ -36,8 +36,8 @@ export async function scenarioName(scenario: string | ScenarioInput): Promise<st
 
 function nameIn(scenario: unknown, path: string): string {
   const { name } = Object(scenario) as { name?: unknown };
-  if (typeof name === 'string') return name;
-  return path === STANDARD_INPUT ? 'stdin' : basename(path).replace(EXTENSION, '');
+  if (typeof name === 'string') return oneLine(name);
+  return path === STANDARD_INPUT ? 'stdin' : oneLine(basename(path).replace(EXTENSION, ''));
 }
 
 interface ScenarioSource extends Source {

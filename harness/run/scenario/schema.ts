@@ -14,6 +14,11 @@ const name = z
   .string()
   .regex(NAME, { error: 'expected a letter, then letters, digits, - or _ (at most 40 characters)' });
 
+/** A scenario is called as its file, unless it says otherwise: so it can have any name that a file can have. */
+const scenarioName = z
+  .string()
+  .regex(/^[^/]{1,255}$/, { error: 'expected a name that a file could have: no /, at most 255 characters' });
+
 /** A built-in pattern: editors suggest their names. */
 export const patternName = z.string();
 
@@ -132,9 +137,11 @@ const phaseOf = (fault: FaultSchema) =>
 
 const fieldsOf = (fault: FaultSchema) => ({
   $schema: z.string().optional(),
-  name: name
+  name: scenarioName
     .optional()
-    .describe('Name of the scenario (default: the name of its file). Its random numbers depend on it.'),
+    .describe(
+      'Name of the scenario: any that a file could have (default: the name of its file). Its random numbers depend on it.',
+    ),
   description: z
     .string()
     .min(1)

@@ -1,6 +1,6 @@
 /** Finds the header of a table, however a spreadsheet saved it: below a title, in other letters, with any separator. */
 import { FlatlineError } from '../../base/util/errors.ts';
-import { didYouMean, nearest } from '../../base/util/text.ts';
+import { didYouMean, nearest, someOf } from '../../base/util/text.ts';
 import { arrivalsIn, isSeqName, plainName, withoutUnit } from './arrival-columns.ts';
 import type { ImportJob } from './define.ts';
 import type { Fields, TimeUnit } from './lines.ts';
@@ -125,6 +125,6 @@ export function readHeader(record: readonly string[], fields: Fields, job: Impor
       fix: 'remove --peer',
     });
   const ignored = unknown.filter((name) => name !== '');
-  if (ignored.length > 0) job.warn(`ignored unknown columns: ${ignored.join(', ')}`);
+  if (ignored.length > 0) job.warn(`ignored unknown columns: ${someOf(ignored)}`);
   return columns;
 }

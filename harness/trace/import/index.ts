@@ -95,7 +95,7 @@ export async function importLog(
     const warn = (text: string): void => say(`warning: ${text}`);
     const conversion = await format.read({ ...request, log, rows, scratch, warn });
     const { interval, sendTimes, clock, method, assumesInterval } = conversion;
-    const origin = `${log.file}, imported as ${name}: ${method}`;
+    const origin = `${oneLine(log.file)}, imported as ${name}: ${method}`;
     const { licence } = request;
     const undated: About = {
       name: request.name,
@@ -206,6 +206,9 @@ export {
   STANDARD_INPUT,
   withoutDecoration,
 } from './lines.ts';
+
+import { oneLine } from '../../base/util/text.ts';
+
 export { LogClock, SLACK } from './log-clock.ts';
 export { isPingTalk, pingedIn, replyIn, unwrapped } from './ping.ts';
 export { type Conversion, Rows, writeRows } from './rows.ts';

@@ -1,7 +1,7 @@
 import { basename, resolve } from 'node:path';
 import { Command, Option } from '@commander-js/extra-typings';
 import { FlatlineError } from '../../../base/util/errors.ts';
-import { printable } from '../../../base/util/text.ts';
+import { oneLine, printable } from '../../../base/util/text.ts';
 import {
   anonymous,
   type ExportName,
@@ -65,7 +65,7 @@ export function exportCommand(terminal: Terminal) {
       const { heard, lost } = heartbeatsIn(trace);
       const summary = json
         ? JSON.stringify({ path, format: to, heard, lost })
-        : printable(`wrote ${path}: ${heard} heartbeats heard, ${lost} lost`);
+        : printable(`wrote ${oneLine(path)}: ${heard} heartbeats heard, ${lost} lost`);
       terminal.print(summary);
     });
 }

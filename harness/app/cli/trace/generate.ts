@@ -3,7 +3,7 @@ import { Command } from '@commander-js/extra-typings';
 import { type DistributionKind, distributions } from '../../../base/stats/index.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { version } from '../../../base/util/host.ts';
-import { printable, shellQuoted } from '../../../base/util/text.ts';
+import { oneLine, printable, shellQuoted } from '../../../base/util/text.ts';
 import { formatDuration, formatPercent } from '../../../base/util/units.ts';
 import {
   flagsText,
@@ -90,7 +90,7 @@ export function generateCommand(terminal: Terminal) {
       const sources = [source, network && roundTripText(network)].filter(Boolean).map((one) => `; ${one}`);
       const again = flagsText({ ...flags, ...(flags.for === undefined && { count: String(count) }) });
       const about: About = {
-        name: basename(out, extname(out)),
+        name: oneLine(basename(out, extname(out))),
         interval: Number(meanInterval(model).toFixed(3)),
         sendTimes: 'stamped',
         clock: 'one clock of the generator for sender and observer',
@@ -106,7 +106,9 @@ export function generateCommand(terminal: Terminal) {
           throw error;
         }
       });
-      terminal.print(json ? JSON.stringify({ file: out, about, network, ...made }) : summary(out, made));
+      terminal.print(
+        json ? JSON.stringify({ file: out, about, network, ...made }) : summary(oneLine(out), made),
+      );
       if (network && !json)
         terminal.print(
           printable(`${roundTripText(network)}\n${MEDIANS} Add those with --model, --outage or --loss.`),

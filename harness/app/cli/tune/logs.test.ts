@@ -35,6 +35,7 @@ test('counts what longer timeouts would have avoided, and gives no advice', asyn
   expect(stdout).toMatch(/^> 8s today/m);
   expect(stdout).toMatch(/^ {2}12s .* at least 2 of 2$/m);
   expect(stdout).toMatch(/trace record --host 0\.0\.0\.0 --interval 1s/);
+  expect(stdout).toMatch(/trust\.\s--peers/);
   const wide = stdout
     .split('\n')
     .filter((text) => text.length > 80 && !text.includes('npm run') && !text.includes('trace record'));

@@ -2,6 +2,7 @@
 import { Command, Option } from '@commander-js/extra-typings';
 import { settingsBasis } from '../../../../reports/sections/index.ts';
 import { eventLine, stillSuspected } from '../../../../reports/watch/index.ts';
+import { oneLine } from '../../../base/util/text.ts';
 import { DAY } from '../../../base/util/units.ts';
 import {
   deleteOldEvents,
@@ -153,7 +154,7 @@ export function watchCommand(terminal: Terminal) {
                 for (const name of watch.peers.keys()) if (!allowed.hasName(name)) watch.forget(name, now());
               if (screen) screen.open(session, now, places);
               else {
-                output.log(`watching ${places.join(' and ')}, recording to ${out}`);
+                output.log(oneLine(`watching ${places.join(' and ')}, recording to ${out}`));
                 for (const { name, isSuspected, lastDate } of watch.peers.values())
                   if (isSuspected) output.log(stillSuspected(name, lastDate));
               }

@@ -11,6 +11,7 @@ import {
   snapshotOf,
   span,
 } from '../../../../reports/watch/index.ts';
+import { oneLine } from '../../../base/util/text.ts';
 import { WEEK } from '../../../base/util/units.ts';
 import {
   aboutRecording,
@@ -48,7 +49,7 @@ export async function watchRecordings(
     new Promise((end) => stop.addEventListener('abort', () => end()));
 
   if (json || !hasScreen(terminal)) {
-    terminal.log(`watching the recordings ${folders.join(' and ')}`);
+    terminal.log(oneLine(`watching the recordings ${folders.join(' and ')}`));
     const tell = (all: typeof first): void => {
       for (const { where, event } of all) {
         const named = { ...event, peer: peerName({ name: event.peer, where }) };

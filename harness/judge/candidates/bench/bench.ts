@@ -7,6 +7,7 @@ import type { DetectorDefinition } from '../../../base/detector.ts';
 import type { Candidate } from '../../../base/model.ts';
 import { FlatlineError, messageOf } from '../../../base/util/errors.ts';
 import { machine, version } from '../../../base/util/host.ts';
+import { problemLines } from '../../../base/util/text.ts';
 import { isProgram } from '../kinds.ts';
 import { type CandidateSpec, expandLineup, SYSTEM } from '../lineups.ts';
 import { loadDetector } from '../load.ts';
@@ -88,7 +89,7 @@ export async function benchCandidates(
     const { candidates, problems } = await resolveCandidates([spec], INTERVAL, folder);
     if (problems.length > 0) {
       rejectBrokenFiles(problems, 'flag --detector');
-      throw new FlatlineError('invalid-value', problems.map(({ message }) => message).join('\n'), {
+      throw new FlatlineError('invalid-value', problemLines(problems.map(({ message }) => message)), {
         where: 'flag --detector',
       });
     }

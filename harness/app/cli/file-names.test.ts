@@ -1,0 +1,90 @@
+/** Files can have any name, and so can scenarios. */
+import { readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { portableName } from '../../base/util/files.ts';
+import { flatline, latestRun, resultIn } from '../../dev/testing/cli.ts';
+import { small, temporaryFolder, write } from '../../dev/testing/projects.ts';
+
+const SIMULATE = ['--simulate', '--reporter', 'json', '--out', 'out'];
+
+async function runIn(files: Record<string, unknown>, named: string) {
+  const cwd = temporaryFolder();
+  write(cwd, files);
+  const { exitCode, stderr } = await flatline(['run', named, ...SIMULATE], { cwd });
+  expect(exitCode, stderr).toBe(0);
+  return cwd;
+}
+
+test('a glob in quotes names its files, unless a file has that name', async () => {
+  const files = { 's/b.yaml': small, 's/a.yaml': small, 's/[a].yaml': small, 's/c.json': small };
+  const names = async (glob: string) => resultIn(await runIn(files, glob)).scenarios.map(({ name }) => name);
+  expect(await names('./s/?.yaml')).toEqual(['a', 'b']);
+  expect(await names('./s/[a].yaml')).toEqual(['[a]']);
+  const { exitCode, stderr } = await flatline(['run', './*.yaml'], { cwd: temporaryFolder() });
+  expect([exitCode, stderr]).toEqual([64, expect.stringContaining('[file-not-found]')]);
+});
+
+test.each(['Netz-Ausfälle', 'crash (1)', '=1+1', '..', 'two\nlines'])(
+  '`name: %j` means what a file of that name means',
+  async (name) => {
+    const [byFile] = resultIn(await runIn({ [`${name}.yaml`]: small }, `./${name}.yaml`)).scenarios;
+    const [byKey] = resultIn(await runIn({ 'a.yaml': { ...small, name } }, './a.yaml')).scenarios;
+    expect([byKey!.id, byKey!.rows]).toEqual([byFile!.id, byFile!.rows]);
+  },
+);
+
+test('a name is no path', async () => {
+  const cwd = temporaryFolder();
+  write(cwd, { 'a.yaml': { ...small, name: '../a' } });
+  expect((await flatline(['validate', './a.yaml'], { cwd })).stderr).toContain('[invalid-scenario]');
+});
+
+test('only names that some system cannot save are changed, and they stay apart', () => {
+  for (const name of ['crash', 'p.crash.s7', 'Netz-Ausfälle (1)', 'console'])
+    expect(portableName(name)).toBe(name);
+  const odd = ['a:b', 'a*b', 'a\\b', 'a.', 'aux', 'NUL.crash', 'ä'.repeat(200), 'ä'.repeat(201)];
+  const saved = odd.map(portableName);
+  expect(new Set([...odd, ...saved]).size).toBe(2 * odd.length);
+  expect(saved.map(portableName)).toEqual(saved);
+});
+
+test('Windows can save a run, and a run with the plain names of earlier versions opens', async () => {
+  const name = 'a:b*c?';
+  const cwd = await runIn({ [`${name}.yaml`]: small }, `./${name}.yaml`);
+  const run = join(cwd, 'out', 'runs', latestRun(cwd, 'out'));
+  expect(readdirSync(run, { recursive: true }).join()).not.toMatch(/[:*?]/);
+
+  const { rows } = resultIn(cwd).scenarios[0]!;
+  const traces = join(run, 'traces');
+  renameSync(join(traces, readdirSync(traces)[0]!), join(traces, `${name}.fltrace`));
+  // as after a kill, so the trace is scored again
+  rmSync(join(run, 'result.json'));
+  const { stderr } = await flatline(['report', run, '--reporter', 'json', '--out', 'again'], { cwd });
+  const again = JSON.parse(readFileSync(join(cwd, 'again', 'result.json'), 'utf8'));
+  expect(again.scenarios[0].rows, stderr).toEqual(rows);
+});
+
+test('the name of a file neither begins a line nor controls the terminal', async () => {
+  const cwd = temporaryFolder();
+  const name = 'x\u001b[31m\nsecond';
+  write(cwd, { [`${name}.json`]: { duration: 'soon' } });
+  for (const args of [
+    ['trace', 'generate', '--count', '200', '--stall', 'every=5s,for=1s,regular', '-o', `${name}.fltrace`],
+    ['trace', 'export', `${name}.fltrace`, '--to', 'csv', '-o', `${name}.csv`],
+    ['trace', 'import', `${name}.csv`],
+    ['trace', 'import', `${name}.csv`, '--force'],
+    ['trace', 'info', `${name}.fltrace`],
+    ['trace', 'info', `${name}.missing`],
+    ['explain', `${name}.fltrace`, '-d', 'fixed:timeout=500ms'],
+    ['validate', `./${name}.json`],
+    ['validate', `./${name}.yaml`],
+    ['run', '--config', `${name}.yaml`],
+  ]) {
+    const { stdout, stderr } = await flatline(args, { cwd });
+    const printed = stdout + stderr;
+    expect.soft(printed, args[0]).toContain('x\\u001b[31m\\u000asecond');
+    expect.soft(printed, args[0]).not.toMatch(/^second/m);
+    expect.soft(printed, args[0]).not.toContain('\u001b');
+  }
+});

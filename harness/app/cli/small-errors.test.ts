@@ -1,0 +1,92 @@
+/** However many mistakes there are, what flatline says of them fits on a screen. */
+import { expect, test } from 'vitest';
+import { flatline } from '../../dev/testing/cli.ts';
+import { small, temporaryFolder, write } from '../../dev/testing/projects.ts';
+
+const many = <T>(count: number, one: (i: number) => T): T[] =>
+  Array.from({ length: count }, (_, i) => one(i));
+
+function runIn(files: Record<string, unknown>, args: readonly string[]) {
+  const cwd = temporaryFolder();
+  write(cwd, files);
+  return flatline(args, { cwd });
+}
+
+const faults = (fault: object) => ({ duration: '10s', faults: many(2000, () => fault) });
+
+test.each([
+  ['unknown nodes', faults({ fault: 'crash', node: 'n9' }), /^"n9"/, 1990],
+  ['misspelt keys', faults({ fault: 'loss', rate: '1%', fro: '1s' }), /^"fro"/, 1990],
+  // comparing all pairs would take longer than a test may
+  ['crashes at the same time', faults({ fault: 'crash', node: 'n1', at: '1s' }), /^\{"fault"/, 1990],
+  [
+    'unknown keys of one map',
+    { duration: '10s', ...Object.fromEntries(many(2000, (i) => [`key${i}`, 1])) },
+    /^"key\d"/,
+    1990,
+  ],
+])('%s on one line give ten problems and a count', async (_, scenario, marked, more) => {
+  const { exitCode, stderr } = await runIn({ 'a.json': scenario }, ['validate', './a.json']);
+  expect(exitCode).toBe(64);
+  const lines = stderr.trimEnd().split('\n');
+  expect(lines).toHaveLength(10 * 3 + 1);
+  expect(lines.at(-1)).toContain(` ${more} `);
+  for (let i = 0; i < 30; i += 3) {
+    const [quoted, mark] = [lines[i + 1]!, lines[i + 2]!];
+    expect(quoted.length).toBeLessThanOrEqual('  1 | ……'.length + 100);
+    expect(quoted.slice(mark.indexOf('^'))).toMatch(marked);
+  }
+});
+
+test('a long value is not quoted in full', async () => {
+  const { stderr } = await runIn(
+    { 'a.json': { ...small, ['x'.repeat(1000)]: 1, trials: 'y'.repeat(100_000) } },
+    ['validate', './a.json'],
+  );
+  expect(stderr).toContain('trials');
+  expect(stderr.length).toBeLessThan(5000);
+});
+
+const projects = (count: number, project: object, rest = {}) => ({
+  'flatline.config.json': { projects: many(count, (i) => ({ name: `p${i}`, ...project })), ...rest },
+});
+
+test('500 wrong projects give ten problems and a count', async () => {
+  const { exitCode, stderr } = await runIn(projects(500, { scenaros: ['crash'] }), ['run']);
+  expect(exitCode).toBe(64);
+  expect(stderr.match(/^ +\| +\^$/gm)).toHaveLength(10);
+  expect(stderr.length).toBeLessThan(4000);
+});
+
+test('of 500 projects, only some are offered', async () => {
+  const { stderr } = await runIn(projects(500, { scenarios: ['crash'] }), ['run', '--project', 'nothing']);
+  expect(stderr).toMatch(/ p59 and 440 more$/m);
+});
+
+test('validate shows the error of a shared file once, and ten of many files', async () => {
+  const broken = { duration: 'soon' };
+  const shared = await runIn({ ...projects(30, { scenarios: ['./a.json'] }), 'a.json': broken }, [
+    'validate',
+  ]);
+  expect(shared.stderr.match(/^error/gm)).toHaveLength(1);
+  const files = Object.fromEntries(many(30, (i) => [`s${i}.json`, broken]));
+  const { exitCode, stderr, stdout } = await runIn(files, ['validate', './*.json', '--json']);
+  expect([exitCode, stderr.match(/^error/gm)!.length, JSON.parse(stdout).length]).toEqual([64, 10, 30]);
+});
+
+test('what 30 projects have in common is said once, with names', async () => {
+  const project = { scenarios: ['./a.json'], cluster: 'simulated', detectors: ['fixed:timeout=1s'] };
+  const files = projects(30, { ...project, thresholds: { false_positive_rate: '< 1/h' } });
+  const { stdout, stderr } = await runIn({ ...files, 'a.json': small }, ['run', '--reporter', 'terminal']);
+  expect(stderr.match(/^warning: /gm)).toHaveLength(1);
+  expect(stderr).toMatch(/at: .* and 27 more\n/);
+  const said = stdout.replace(/\s+/g, ' ');
+  expect(said.match(/had no false positives/g)).toHaveLength(1);
+  expect(said).toContain('p1, p2 and 27 more');
+  expect(said.match(/fixed 1s +\d/g)).toHaveLength(10);
+});
+
+test.each(['', '- crash'])('a configuration %j is not taken for a scenario', async (text) => {
+  const { stderr } = await runIn({ 'e.yaml': text }, ['run', '--config', 'e.yaml']);
+  expect(stderr).toContain('"projects:');
+});
