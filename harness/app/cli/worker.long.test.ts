@@ -100,7 +100,7 @@ describe.skipIf(program === undefined)('workers', { timeout }, () => {
 
   test('compute the same bytes on a cluster of one node, which may restart', async () => {
     await withRedisCluster(program!, 1, async ([node]) => {
-      await startWorkers(node!, 1);
+      void (await startWorkers(node!, 1));
       const cwd = temporaryFolder();
       const run = spawnFlatline([...RUN, '--workers', node!.address], { cwd, env, timeout });
       await printed(run.stderr, 'recording to');
@@ -116,7 +116,7 @@ describe.skipIf(program === undefined)('workers', { timeout }, () => {
       const [first, replica, owner] = nodes as [RedisServer, RedisServer, RedisServer];
       const id = await owner.ask('CLUSTER', 'MYID');
       await expect.poll(() => replica.ask('CLUSTER', 'REPLICATE', id), { timeout }).toBe('OK');
-      await startWorkers(first, 1);
+      void (await startWorkers(first, 1));
       const cwd = temporaryFolder();
       const run = spawnFlatline([...RUN, '--workers', owner.address], { cwd, env, timeout });
       await printed(run.stderr, 'recording to');
