@@ -20,6 +20,7 @@ export {
   writePlan,
 } from './live-trial.ts';
 export { lifeIn, lookups } from './lookups.ts';
+export { clockTime, gapsIn, type OneRecording, oneRecording } from './one-recording.ts';
 export { overTcp } from './over-tcp.ts';
 export {
   BLOCK,
@@ -30,10 +31,18 @@ export {
   unpackInto,
 } from './packed.ts';
 export { packTrials, unpackTrials } from './packed-trials.ts';
-export { MOST_HEARTBEATS, RecordingParts, readParts } from './parts.ts';
+export {
+  dateInName,
+  joinParts,
+  MOST_HEARTBEATS,
+  type PartFile,
+  RecordingParts,
+  readParts,
+  sortedAt,
+} from './parts.ts';
 export { patternObservations } from './pattern-observations.ts';
 export { PatternRecorder } from './pattern-recorder.ts';
-export { readLast, readTrace, TraceFile } from './read.ts';
+export { readTrace, TraceFile } from './read.ts';
 export {
   groupSize,
   isTraced,
@@ -57,6 +66,6 @@ export {
   TRIES_FILE,
   WRITES_JOURNAL,
 } from './tries.ts';
-export { clockTime, pausesIn, UnpausedPeer, withoutPauses } from './without-pauses.ts';
+export { type Break, breaksIn, UnpausedPeer, withoutBreaks, withoutPauses } from './without-pauses.ts';
 export { createTrace, refuseOverwrite, TraceWriter } from './write.ts';
 export { SHORTEST_OUTAGE, TOO_LONG, type Writes, writesIn } from './writes.ts';

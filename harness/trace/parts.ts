@@ -5,11 +5,13 @@ import { type Link, linkName, type Ms } from '../base/model.ts';
 import { firstFrom } from '../base/stats/arrays.ts';
 import { FlatlineError } from '../base/util/errors.ts';
 import type { DamagedFile } from './damage.ts';
+import { movedSpan, watchLogOf } from './one-recording.ts';
 import { type Packed, packedColumns, unpackInto } from './packed.ts';
-import { readTrace, TraceFile } from './read.ts';
+import { type LastHeartbeats, readTrace, TraceFile } from './read.ts';
 import type { Span } from './timeline.ts';
 import {
   type About,
+  type Gone,
   type Heard,
   type Lost,
   type Observation,
@@ -17,14 +19,28 @@ import {
   sharedInts,
   type Trace,
   type Trial,
+  type WatchLog,
 } from './trace.ts';
 
 /** The newest parts that together have no more are read: eleven days of a hundred peers with a heartbeat a second. */
 export const MOST_HEARTBEATS = 100_000_000;
 
-interface PartFile {
+export interface PartFile {
   readonly path: string;
   readonly about: About & { readonly startedAt: number };
+  /** When it was created, in ms since 1970. Its time 0 can be hours earlier, with the last heartbeat of a silent peer. */
+  readonly began: number;
+}
+
+/** The date in the name that a watch gives to a trace, in ms since 1970. */
+export function dateInName(path: string): number | undefined {
+  const [, day, time] = /(\d{4}-\d\d-\d\d)T(\d\d-\d\d-\d\d)(?:-\d+)?\.fltrace(?:\.part)?$/.exec(path) ?? [];
+  return time === undefined ? undefined : Date.parse(`${day}T${time.replaceAll('-', ':')}Z`);
+}
+
+/** Decides about its place among the others. */
+export function sortedAt({ about, began }: PartFile): number {
+  return about.sortedAt ?? began;
 }
 
 /** The traces of a folder. What is damaged is left out and named, because the others are as good as ever. */
@@ -42,14 +58,16 @@ export class RecordingParts {
         if (!file) return [];
         file.close();
         const { startedAt } = file.about;
-        return file.run || startedAt === undefined ? [] : [{ path, about: { ...file.about, startedAt } }];
+        if (file.run || startedAt === undefined) return [];
+        const named = file.about.watched ? dateInName(name) : undefined;
+        return [{ path, about: { ...file.about, startedAt }, began: Math.max(startedAt, named || 0) }];
       })
-      .sort((a, b) => a.about.startedAt - b.about.startedAt);
+      .sort((a, b) => sortedAt(a) - sortedAt(b) || a.path.length - b.path.length);
   }
 
-  /** Undefined if it is damaged. @param together see `readTrace` */
-  read(path: string, together: number): Trace | undefined {
-    const trace = this.#orDamaged(path, () => readTrace(current(path), together));
+  /** Undefined if it is damaged. Takes what `readTrace` takes. */
+  read(path: string, together: number, last?: LastHeartbeats): Trace | undefined {
+    const trace = this.#orDamaged(path, () => readTrace(current(path), together, last));
     for (const { problem } of trace?.damaged ?? [])
       this.#damaged.set(path, new FlatlineError('invalid-file', problem, { where: path }));
     return trace;
@@ -103,6 +121,8 @@ interface PartChoice {
   readonly until?: number;
   /** Heartbeats. */
   readonly most?: number;
+  /** Of each sender, its last so many heartbeats are enough. */
+  readonly last?: number;
 }
 
 /**
@@ -114,36 +134,56 @@ export function readParts(folder: string, together: number, choice: PartChoice =
   const { from = 0, until = Number.POSITIVE_INFINITY, most = MOST_HEARTBEATS } = choice;
   const files = new RecordingParts(folder);
   const all = files.all.filter(
-    ({ about }, i, { [i + 1]: next }) =>
-      about.startedAt < until && (next?.about.startedAt ?? Number.POSITIVE_INFINITY) > from,
+    ({ about, began }, i, { [i + 1]: next }) =>
+      about.startedAt < until && (!next || next.began > from || next.began < began),
   );
   if (files.all.length === 0 && files.problem) throw files.problem;
   if (all.length === 0)
     throw new FlatlineError('not-enough-data', 'nothing was recorded in this time', { where: folder });
-  const parts = newest(all, files, most);
-  const latest = parts.at(-1)!.about;
+  const parts = newest(all, files, choice.last === undefined ? most : Number.POSITIVE_INFINITY);
+  const trace = joinParts(files, parts, together, choice);
+  if (trace.trials.length === 0 && files.problem) throw files.problem;
+  const damage = (trace.damaged ?? []).map(({ file }) => `, with damage in ${file}`).join('');
+  const newestOnly = parts.length < all.length ? `, the newest ${parts.length} of ${all.length} traces` : '';
+  return {
+    ...trace,
+    about: { ...trace.about, name: `${basename(folder)}${newestOnly}${damage}` },
+    parts: { read: parts.length, of: all.length },
+  };
+}
+
+/** As `readParts`, for parts that follow one another and have the same interval. */
+export function joinParts(
+  files: RecordingParts,
+  parts: readonly PartFile[],
+  together: number,
+  { until = Number.POSITIVE_INFINITY, last: each }: Pick<PartChoice, 'until' | 'last'> = {},
+): Trace {
+  const wanted = each === undefined ? undefined : { each, found: new Map() };
+  const ends =
+    wanted &&
+    parts
+      .toReversed()
+      .map(({ path }) => files.read(path, together, wanted))
+      .reverse();
   const unpacked = new Unpacked();
   const stretches: Stretch[] = [];
   let unfinished = false;
-  for (const { path, about } of parts) {
-    const trace = files.read(path, together);
-    unfinished = trace?.unfinished ?? false;
+  for (const [i, part] of parts.entries()) {
+    const trace = ends ? ends[i] : files.read(part.path, together);
     for (const trial of trace?.trials ?? []) {
       const last = stretches.at(-1);
-      if (last?.isContinuedBy(trial, about.startedAt)) last.add(trial, about.startedAt);
-      else stretches.push(new Stretch(trial, about.startedAt, until, unpacked));
+      if (last?.isContinuedBy(trial, part.about.startedAt)) last.add(trial, part, !unfinished);
+      else stretches.push(new Stretch(trial, part, until, unpacked));
     }
+    unfinished = trace?.unfinished ?? false;
   }
-  const { damaged, problem } = files;
-  if (stretches.length === 0 && problem) throw problem;
-  const { startedAt } = parts[0]!.about;
-  const damage = damaged.map(({ file }) => `, with damage in ${file}`).join('');
-  const newestOnly = parts.length < all.length ? `, the newest ${parts.length} of ${all.length} traces` : '';
+  const { damaged } = files;
+  const { sortedAt: _, ...latest } = parts.at(-1)!.about;
   return {
-    about: { ...latest, name: `${basename(folder)}${newestOnly}${damage}`, startedAt },
+    about: { ...latest, startedAt: parts[0]!.about.startedAt },
     trials: stretches.map((stretch) => stretch.trial()),
     unfinished,
-    parts: { read: parts.length, of: all.length },
     ...(damaged.length > 0 && { damaged }),
   };
 }
@@ -153,7 +193,7 @@ function newest(all: readonly PartFile[], files: RecordingParts, most: number): 
   const { interval } = all.at(-1)!.about;
   let heard = 0;
   const tooOld = all.findLastIndex(({ path, about }, i) => {
-    heard += files.heardIn(path);
+    if (Number.isFinite(most)) heard += files.heardIn(path);
     return i < all.length - 1 && (heard > most || about.interval !== interval);
   });
   return all.slice(tooOld + 1);
@@ -167,12 +207,16 @@ class Stretch {
   readonly #unpacked: Unpacked;
   readonly #senders = new Map<string, Joined>();
   readonly #marks: Trial['marks'][number][] = [];
+  readonly #listened: Span[] = [];
+  readonly #pauses: Span[] = [];
+  readonly #gone: Gone[] = [];
 
-  constructor(first: Trial, startedAt: number, until: number, unpacked: Unpacked) {
+  constructor(first: Trial, part: PartFile, until: number, unpacked: Unpacked) {
+    const { startedAt } = part.about;
     this.#startedAt = startedAt;
     this.#until = until - startedAt;
     this.#unpacked = unpacked;
-    this.add(first, startedAt);
+    this.add(first, part, false);
   }
 
   /** Whether it begins with the last heartbeat of a sender. */
@@ -183,21 +227,37 @@ class Stretch {
     );
   }
 
-  add({ observations, marks }: Trial, startedAt: number): void {
-    const later = startedAt - this.#startedAt;
+  /** @param isSeamless whether the part before it was completed, which it is not on a full disk */
+  add(trial: Trial, { about, began }: PartFile, isSeamless: boolean): void {
+    const { observations, marks } = trial;
+    const later = about.startedAt - this.#startedAt;
+    const from = isSeamless ? this.#listened.at(-1)!.until - later : began - about.startedAt;
+    this.#note(watchLogOf(trial, from), later);
+    const seen = new Set<string>();
     for (const sender of this.#senders.values()) sender.rest();
     for (const observation of observations) {
       const name = linkName(observation.link);
       const sender = this.#senders.get(name) ?? new Joined(observation.link, observation.from + later);
+      // only a sender that was forgotten begins again
+      if (seen.has(name) && !trial.watch) this.#gone.push({ peer: observation.link.from, at: sender.last });
+      seen.add(name);
       this.#senders.set(name, sender);
       sender.add(observation, later, this.#until);
     }
     for (const { at, text } of marks) this.#marks.push({ at: at + later, text });
   }
 
+  #note({ listened, pauses, gone }: WatchLog, later: Ms): void {
+    for (const { from, until } of listened.map((one) => movedSpan(one, later)))
+      this.#listened.push({ from, until: Math.max(from, Math.min(until, this.#until)) });
+    for (const pause of pauses) this.#pauses.push(movedSpan(pause, later));
+    for (const one of gone) this.#gone.push({ ...one, at: one.at + later });
+  }
+
   trial(): Trial {
     const observations = Array.from(this.#senders.values(), (one) => one.observation(this.#unpacked));
-    return { observations, truth: [], marks: this.#marks, startedAt: this.#startedAt };
+    const watch = { listened: this.#listened, pauses: this.#pauses, gone: this.#gone };
+    return { observations, truth: [], marks: this.#marks, startedAt: this.#startedAt, watch };
   }
 }
 

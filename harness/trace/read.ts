@@ -2,7 +2,7 @@
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { zstdDecompressSync } from 'node:zlib';
-import type { EarlyStop, Link } from '../base/model.ts';
+import type { EarlyStop, Link, NodeId } from '../base/model.ts';
 import { FlatlineError } from '../base/util/errors.ts';
 import {
   checksum,
@@ -23,6 +23,7 @@ import { dropUnusedIncarnation, SharedColumns } from './rows.ts';
 import type { Span } from './timeline.ts';
 import type {
   About,
+  Gone,
   Heard,
   LinkMessages,
   Lost,
@@ -39,9 +40,10 @@ import { restoreTrial, restoreTruth, type TrialDescription } from './trial.ts';
 /**
  * Throws if the file is no trace, damaged or truncated. Of a `.part` file, what is readable is used.
  * @param together heartbeats to unpack at once. Others stay compressed, so take one observation after the other, and keep none [all]
+ * @param last leaves out earlier heartbeats, which then take no memory
  */
-export function readTrace(path: string, together = Number.POSITIVE_INFINITY): Trace {
-  const file = new TraceFile(path, together);
+export function readTrace(path: string, together = Number.POSITIVE_INFINITY, last?: LastHeartbeats): Trace {
+  const file = new TraceFile(path, together, last);
   try {
     const trials = [...file.batches()].flat();
     const { about, run, unfinished, damage } = file;
@@ -52,15 +54,12 @@ export function readTrace(path: string, together = Number.POSITIVE_INFINITY): Tr
   }
 }
 
-/** The last heartbeats of a recording, at least so many if there are. Others take no memory. */
-export function readLast(path: string, heartbeats: number): Trace {
-  const file = new TraceFile(path, Number.POSITIVE_INFINITY, heartbeats);
-  try {
-    const trials = [...file.batches()].flat();
-    return { about: file.about, trials, unfinished: file.unfinished };
-  } finally {
-    file.close();
-  }
+/** The last heartbeats of each sender, also of one that has long been silent. Read the newest trace first. */
+export interface LastHeartbeats {
+  /** At least so many, if there are. */
+  readonly each: number;
+  /** How many were read so far. */
+  readonly found: Map<NodeId, number>;
 }
 
 /** A trace that is read batch by batch, so that memory does not grow with the number of trials. */
@@ -75,7 +74,7 @@ export class TraceFile {
   damage: string | undefined;
   readonly #path: string;
   readonly #together: number;
-  readonly #last: number;
+  readonly #last: LastHeartbeats | undefined;
   readonly #file: number;
   #offset = 0;
   readonly #links: Link[] = [];
@@ -83,9 +82,12 @@ export class TraceFile {
   readonly #marks: Mark[] = [];
   /** Of a recording that still goes on. At its end, it says for each observation when the observer did not run. */
   readonly #stalls: Span[] = [];
+  /** Of a watch. */
+  #listened: Span | undefined;
+  readonly #gone: Gone[] = [];
 
-  /** @param last leaves out what was recorded before so many heartbeats [all] */
-  constructor(path: string, together = Number.POSITIVE_INFINITY, last = Number.POSITIVE_INFINITY) {
+  /** Takes what `readTrace` takes. */
+  constructor(path: string, together = Number.POSITIVE_INFINITY, last?: LastHeartbeats) {
     this.#path = path;
     this.#together = together;
     this.#last = last;
@@ -113,15 +115,19 @@ export class TraceFile {
           this.#links.push(...parseJson<Link[]>(section));
           break;
         case SECTION.events: {
-          const events = parseJson<{ truth?: Truth[]; marks?: Mark[]; stalls?: Span[] }>(section);
-          const { truth = [], marks = [], stalls = [] } = events;
+          const events = parseJson<Events>(section);
+          const { truth = [], marks = [], stalls = [], gone = [] } = events;
           for (const one of restoreTruth(truth)) this.#truth.push(one);
           this.#marks.push(...marks);
           this.#stalls.push(...stalls);
+          this.#gone.push(...gone);
+          this.#listened = events.listened ?? this.#listened;
           break;
         }
         case SECTION.trials:
-          yield this.#trialsIn(sections, parseJson<TrialDescription[]>(section));
+          yield this.#trialsIn(sections, parseJson<TrialDescription[]>(section)).map((one) =>
+            this.#withLog(one),
+          );
           sections = [];
           break;
         case SECTION.end:
@@ -132,13 +138,17 @@ export class TraceFile {
         default:
           if (section.kind === SECTION.heard || section.kind === SECTION.heardRestarted)
             heard += section.rows;
-          if (section.kind === SECTION.pieces) sections = newest(sections, this.#last);
           sections.push(section);
       }
     }
     if (!this.#path.endsWith(PART)) throw this.#truncated(heard);
     // a recording that still goes on; a trial of a scenario is written as a whole
-    if (!this.run && sections.length > 0) yield this.#trialsIn(sections, [{}], this.#stalls);
+    if (this.run || (sections.length === 0 && !this.#listened)) return;
+    const trials = this.#trialsIn(sections, [{}], this.#stalls);
+    // it may have written heartbeats after its last note
+    for (const { until } of trials[0]!.observations)
+      if (this.#listened && until > this.#listened.until) this.#listened = { ...this.#listened, until };
+    yield trials.map((trial) => this.#withLog(trial));
   }
 
   /** How many heartbeats arrived, without reading them. Call it instead of `batches`. */
@@ -174,13 +184,18 @@ export class TraceFile {
     descriptions: readonly TrialDescription[],
     stalls: readonly Span[] = [],
   ): Trial[] {
-    const from = { links: this.#links, interval: this.about.interval, stalls };
+    const from = { links: this.#links, interval: this.about.interval, stalls, last: this.#last };
     const found = observationsIn(sections, from, descriptions, this.#together);
     return descriptions.map((description, i) => {
       const { observations, others } = found[i] ?? { observations: [], others: [] };
       const trial = restoreTrial(description, this.run, observations, others);
       return this.run || description.events ? trial : { ...trial, truth: this.#truth, marks: this.#marks };
     });
+  }
+
+  #withLog(trial: Trial): Trial {
+    if (!this.#listened) return trial;
+    return { ...trial, watch: { listened: [this.#listened], pauses: this.#stalls, gone: this.#gone } };
   }
 
   /** Nobody has another copy of a recording that a power failure has damaged. */
@@ -250,14 +265,12 @@ const COPY_OR_USE = `${COPY_AGAIN}, or rename it to end in ${PART} to use what i
 /** No section is longer: 2 GB, the limit of a buffer on some systems. */
 const MAX_SECTION = 2 ** 31 - 1;
 
-/** Without what was written before the last `rows` heartbeats. */
-function newest(sections: Section[], rows: number): Section[] {
-  let heard = 0;
-  const first = sections.findLastIndex((section) => {
-    if (section.kind === SECTION.heard || section.kind === SECTION.heardRestarted) heard += section.rows;
-    return section.kind === SECTION.pieces && heard >= rows;
-  });
-  return first > 0 ? sections.slice(first) : sections;
+interface Events {
+  readonly truth?: Truth[];
+  readonly marks?: Mark[];
+  readonly stalls?: Span[];
+  readonly listened?: Span;
+  readonly gone?: readonly Gone[];
 }
 
 interface Section {
@@ -297,12 +310,20 @@ interface Found {
 /** By trial. First counts the rows of each observation, then fills its columns, so that nothing is copied twice. */
 function observationsIn(
   sections: readonly Section[],
-  { links, interval, stalls }: { links: readonly Link[]; interval: number; stalls: readonly Span[] },
+  {
+    links,
+    interval,
+    stalls,
+    last,
+  }: { links: readonly Link[]; interval: number; stalls: readonly Span[]; last: LastHeartbeats | undefined },
   descriptions: readonly TrialDescription[],
   together: number,
 ): Found[] {
   const trials = descriptions.map(() => ({ observed: [] as Assembly[], others: [] as Assembly[] }));
-  const chunks = chunksOf(sections).map((chunk) => ({ ...chunk, owners: ownersOf(chunk, links, trials) }));
+  const chunks = (last ? lastChunks(sections, links, last) : chunksOf(sections)).map((chunk) => ({
+    ...chunk,
+    owners: ownersOf(chunk, links, trials),
+  }));
   // some are missing if only the newest heartbeats are read
   const all = trials.flatMap(({ observed, others }) => [...Object.values(observed), ...others]);
   const restarts = sections.some(({ kind }) => kind === SECTION.heardRestarted);
@@ -358,6 +379,8 @@ interface Chunk {
   readonly heard?: Section;
   readonly lost?: Section;
   readonly opinions?: Section;
+  /** By piece (default: all are). */
+  readonly isWanted?: readonly boolean[];
 }
 
 function chunksOf(sections: readonly Section[]): Chunk[] {
@@ -372,6 +395,27 @@ function chunksOf(sections: readonly Section[]): Chunk[] {
   return chunks;
 }
 
+function lastChunks(
+  sections: readonly Section[],
+  links: readonly Link[],
+  { each, found }: LastHeartbeats,
+): Chunk[] {
+  const chunks: Chunk[] = [];
+  for (let [i, end] = [sections.length - 1, sections.length]; i >= 0; i--) {
+    if (sections[i]!.kind !== SECTION.pieces) continue;
+    const chunk = chunksOf(sections.slice(i, end))[0]!;
+    const { table, heard } = chunk;
+    const peers = Array.from(table[PIECE.link]!, (link) => links[link]!.from);
+    const isWanted = peers.map((peer) => (found.get(peer) ?? 0) < each);
+    peers.forEach((peer, row) => {
+      if (heard && isWanted[row]) found.set(peer, (found.get(peer) ?? 0) + table[PIECE.heard]![row]!);
+    });
+    if (isWanted.includes(true)) chunks.push({ ...chunk, isWanted });
+    end = i;
+  }
+  return chunks.reverse();
+}
+
 function readTable({ rows, body }: Section, width: number): Table {
   const plain = zstdDecompressSync(body);
   let offset = 0;
@@ -384,7 +428,7 @@ function readTable({ rows, body }: Section, width: number): Table {
 
 /** The observation that each piece belongs to. */
 function ownersOf(
-  { table, heard, lost }: Chunk,
+  { table, heard, lost, isWanted }: Chunk,
   links: readonly Link[],
   trials: readonly { readonly observed: Assembly[]; readonly others: Assembly[] }[],
 ): Assembly[] {
@@ -393,6 +437,8 @@ function ownersOf(
     const { observed, others } = trials[trial]!;
     const life = piece(PIECE.life);
     const link = links[piece(PIECE.link)]!;
+    // it gets no memory
+    if (isWanted?.[row] === false) return new Assembly(link, life, 0);
     const last = others.at(-1);
     let owner = life >= 0 ? observed[piece(PIECE.observation)] : last?.link === link ? last : undefined;
     if (!owner) {

@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
 import { Rng } from '../base/stats/random.ts';
 import { observationOf, plain, type SentHeartbeat, traceOf } from '../dev/testing/traces.ts';
+import { clockTime } from './one-recording.ts';
 import type { Span } from './timeline.ts';
-import { clockTime, unpausedTime, withoutPauses } from './without-pauses.ts';
+import { withoutPauses } from './without-pauses.ts';
 
 /** Heartbeats every 100 ms, up to 5 ms late. Those that arrive in a pause are read after it. */
 function heardWith(pauses: readonly Span[], interval = 100, restartsAt = Number.POSITIVE_INFINITY) {
@@ -52,7 +53,8 @@ test('a sender may be slower than expected, or restart during a pause', () => {
   expect(Math.max(...gaps)).toBeLessThan(220);
   const restarted = rowsWithout(pauses, heardWith(pauses, 100, 20)).heard;
   expect(restarted.filter(({ incarnation }) => incarnation === 1)[0]).toMatchObject({ seq: 0, at: 1030 });
-  expect(restarted.at(-1)).toMatchObject({ seq: 179, incarnation: 1 });
+  // ten more have waited with it
+  expect(restarted.at(-1)).toMatchObject({ seq: 169, incarnation: 1 });
 });
 
 test('a silence outside of pauses stays as long as it was', () => {
@@ -69,11 +71,11 @@ test('a recording made where the cluster decides stays as it is', () => {
   expect(withoutPauses(trace)).toBe(trace);
 });
 
-test('times are converted there and back', () => {
-  const pauses = [
-    { from: 10, until: 20 },
-    { from: 25, until: 26 },
-  ];
-  expect([5, 15, 20, 24, 30].map((at) => unpausedTime(pauses, at))).toEqual([5, 10, 10, 14, 19]);
-  expect([5, 10, 14, 19].map((own) => clockTime(pauses, own))).toEqual([5, 20, 24, 30]);
+test('each heartbeat keeps its time by the clock', () => {
+  const stalls = [{ from: 1030, until: 3070 }];
+  const beats = heardWith(stalls);
+  const { trials } = withoutPauses(traceOf([observationOf(beats, { stalls })], { about: { watched: true } }));
+  const { heard, clock } = trials[0]!.observations[0]!;
+  const arrivals = new Set(beats.map(({ at }) => at!.toFixed(3)));
+  expect([...heard.at].filter((at) => !arrivals.has(clockTime(clock!, at).toFixed(3)))).toEqual([]);
 });

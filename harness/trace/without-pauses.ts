@@ -1,19 +1,37 @@
 /**
- * The one rule for pauses of `flatline watch` itself: its time stands still while it does not run, so they are no silence of any peer. The live
- * view applies it to each heartbeat, and everything that judges a recording of it does so through `withoutPauses`.
+ * The one rule for time in which `flatline watch` did not listen: it is no silence of any peer. In a pause, its time stands still. Of a silence
+ * across a gap of the recording, the longer of the two parts that were heard counts. The live view applies this to each heartbeat, and everything
+ * that judges a recording of it does so through `withoutPauses`.
  */
 import type { Ms } from '../base/model.ts';
-import { type Span, union } from './timeline.ts';
+import { wholeMicroseconds } from '../base/util/units.ts';
+import { clockTime, gapsIn, type OneRecording, oneRecording } from './one-recording.ts';
+import { BLINK, type Span } from './timeline.ts';
 import {
   FreshnessFilter,
   type Heard,
   type Observation,
+  type Shift,
   sharedFloats,
   sharedInts,
   type Trace,
-  type Trial,
 } from './trace.ts';
 
+/** A pause, after which the watch reads what has waited for it, or a gap, of which nothing is known. */
+export interface Break extends Span {
+  /** Of a gap: time between heartbeats of most senders. */
+  readonly interval?: Ms;
+}
+
+/** In order. */
+export function breaksIn(recording: OneRecording): Break[] {
+  const { interval } = recording.about;
+  const gaps = gapsIn(recording).map((gap) => ({ ...gap, interval }));
+  return [...recording.pauses, ...gaps].sort((a, b) => a.from - b.from);
+}
+
+/** A heartbeat that is late by so much of an interval is still the next one. */
+const JITTER = 0.05;
 /** What waited for the observer is read within this part of an interval after its pause. */
 const READ_TOGETHER = 0.1;
 
@@ -22,8 +40,8 @@ export class UnpausedPeer {
   readonly #interval: Ms;
   readonly #fresh = new FreshnessFilter();
   /** How long the observer did not run, with and without the latest pause. */
-  #pausedFor: Ms;
-  #before: Ms;
+  #pausedFor: Ms = 0;
+  #before: Ms = 0;
   /** When the latest pause was over. */
   #resumed: Ms = Number.NEGATIVE_INFINITY;
   /** Heartbeats that were due in pauses of this life of the peer. */
@@ -34,16 +52,22 @@ export class UnpausedPeer {
   /** As they came: the first and the latest heartbeat of this life of the peer. */
   #first = { at: 0, seq: 0 };
   #latest = { at: 0, seq: 0 };
+  /** When the first heartbeat of this life came, or the first after a gap. */
+  #begunAt: Ms = 0;
+  /** After a gap, until the next heartbeat: its time stays here until the new silence is as long as the one before. */
+  #gap: { readonly heardUntil: Ms; readonly interval: Ms } | undefined;
 
-  /** @param pausedFor how long the observer had not run before the first heartbeat of this peer */
-  constructor(interval: Ms, pausedFor: Ms = 0) {
+  constructor(interval: Ms) {
     this.#interval = interval;
-    this.#pausedFor = pausedFor;
-    this.#before = pausedFor;
   }
 
-  /** Call it before anything else that happens after the pause. */
-  paused(from: Ms, until: Ms): void {
+  /** Call it before anything else that happens after the break. */
+  skip({ from, until, interval: usual }: Break): void {
+    if (usual !== undefined && this.#seq >= 0) {
+      this.#gap = { heardUntil: this.time(from), interval: usual };
+      [this.#pausedFor, this.#resumed] = [until - this.#at, Number.NEGATIVE_INFINITY];
+      return;
+    }
     this.#before = this.#pausedFor;
     this.#pausedFor += until - from;
     this.#resumed = until;
@@ -54,9 +78,19 @@ export class UnpausedPeer {
     this.#skipped += Math.floor((until - from) / interval);
   }
 
-  /** An instant that is not before the latest pause. */
+  /** An instant that is not before the latest break. */
   time(at: Ms): Ms {
-    return at - this.#pausedFor;
+    return Math.max(at - this.#pausedFor, this.#gap?.heardUntil ?? Number.NEGATIVE_INFINITY);
+  }
+
+  /** Whether a heartbeat that is read now came in the latest pause. */
+  hasWaited(at: Ms): boolean {
+    return at < this.#resumed + READ_TOGETHER * this.#interval;
+  }
+
+  /** What to add to its time now to get that of the observer. */
+  get behind(): Ms {
+    return this.#pausedFor;
   }
 
   /** Undefined if it does not count: a newer one has come, or it was due in a pause. */
@@ -68,9 +102,18 @@ export class UnpausedPeer {
   ): { at: Ms; seq: number; sentAt: Ms } | undefined {
     const freshness = this.#fresh.judge(incarnation, seq);
     if (freshness === 'stale') return undefined;
+    const hasWaited = this.hasWaited(at);
+    if (this.#gap || this.#seq < 0 || freshness === 'restarted') this.#begunAt = at;
+    else if (hasWaited && this.#begunAt >= this.#resumed) {
+      // nobody knew that it was sending in the pause, so the first one stands for all that have waited
+      this.#skipped = seq - this.#seq;
+      this.#jumpTo(at, seq);
+      return undefined;
+    }
+    if (this.#gap) this.#bridge(at, seq, this.#gap.interval);
     if (freshness === 'restarted') [this.#skipped, this.#seq] = [0, -1];
     if (seq - this.#skipped <= this.#seq) {
-      if (at < this.#resumed + READ_TOGETHER * this.#interval) return undefined;
+      if (hasWaited) return undefined;
       // it sent fewer heartbeats than expected
       this.#skipped = seq - this.#seq - 1;
     }
@@ -83,55 +126,87 @@ export class UnpausedPeer {
     this.#at = Math.max(this.#at, Math.round(1000 * this.time(at)) / 1000);
     return { at: this.#at, seq: this.#seq, sentAt: Math.round(1000 * sent) / 1000 };
   }
-}
 
-/** When the observers of a trial did not run, in order. */
-export function pausesIn({ observations }: Pick<Trial, 'observations'>): Span[] {
-  return union(observations.flatMap(({ stalls }) => stalls));
-}
+  /** The first heartbeat after a gap. A peer that was never late keeps its rhythm, so that detectors learn nothing from the gap. */
+  #bridge(at: Ms, seq: number, interval: Ms): void {
+    const [first, latest] = [this.#first, this.#latest];
+    const usual = (latest.at - first.at) / (latest.seq - first.seq) || interval;
+    const silence = Math.max(this.time(at) - this.#at, Math.min(usual, interval));
+    const behind = at - (this.#at + silence);
+    this.#before += behind - this.#pausedFor;
+    [this.#pausedFor, this.#gap] = [behind, undefined];
+    // rather too many: a detector that counts them would find all later ones late
+    const steps = Math.max(1, Math.min(Math.ceil(silence / usual - JITTER), seq - latest.seq));
+    this.#skipped = seq - this.#seq - steps;
+    this.#jumpTo(at, seq);
+  }
 
-/** @param pauses in order */
-export function unpausedTime(pauses: readonly Span[], at: Ms): Ms {
-  return pauses.reduce((own, { from, until }) => own - Math.max(0, Math.min(at, until) - from), at);
-}
-
-/** The opposite of `unpausedTime`. */
-export function clockTime(pauses: readonly Span[], own: Ms): Ms {
-  return pauses.reduce((at, { from, until }) => (at >= from ? at + until - from : at), own);
+  /** The way there says nothing about how often it sends. */
+  #jumpTo(at: Ms, seq: number): void {
+    const [first, latest] = [this.#first, this.#latest];
+    this.#first = { at: first.at + at - latest.at, seq: first.seq + seq - latest.seq };
+    this.#latest = { at, seq };
+  }
 }
 
 /**
- * A recording of `flatline watch` without the time in which it did not run. All others stay as they are: they were made where the cluster
- * decides, which pauses too. Computes the heartbeats of one observation at a time and keeps no others.
+ * A recording of `flatline watch` as one trial, without the time in which it did not listen. All others stay as they are: they were made where
+ * the cluster decides, which pauses too.
  */
 export function withoutPauses(trace: Trace): Trace {
-  if (!trace.about.watched) return trace;
-  const { interval } = trace.about;
-  let latest: { readonly observation: Observation; readonly heard: Heard } | undefined;
-  const trials = trace.trials.map((trial) => {
-    const pauses = pausesIn(trial);
-    if (pauses.length === 0) return trial;
-    const observations = trial.observations.map((observation): Observation => {
-      const { link, life, from, until, opinions } = observation;
-      return {
-        ...{ link, life, opinions, stalls: [] },
-        ...{ from: unpausedTime(pauses, from), until: unpausedTime(pauses, until) },
-        get heard() {
-          if (latest?.observation !== observation)
-            latest = { observation, heard: heardWithout(pauses, observation, interval) };
-          return latest.heard;
-        },
-        get lost() {
-          return observation.lost;
-        },
-      };
-    });
-    return { ...trial, observations };
-  });
-  return { ...trace, trials };
+  return trace.about.watched ? withoutBreaks(oneRecording(trace)) : trace;
 }
 
-function heardWithout(pauses: readonly Span[], { heard }: Observation, interval: Ms): Heard {
+/**
+ * An observation ends with its last heartbeat, because nobody knows whether the peer was alive after that. Computes the heartbeats of one
+ * observation at a time and keeps no others.
+ */
+export function withoutBreaks(recording: OneRecording): Trace {
+  const { about, unfinished, parts, damaged, trials } = recording;
+  const breaks = breaksIn(recording);
+  let latest: (Unpaused & { readonly observation: Observation }) | undefined;
+  const observations = trials[0].observations.map((observation): Observation => {
+    const unpaused = (): Unpaused => {
+      if (latest?.observation !== observation)
+        latest = { observation, ...heardWithout(breaks, observation, recording) };
+      return latest;
+    };
+    let span: Span | undefined;
+    const spanOf = (): Span =>
+      (span ??= { from: unpaused().heard.at[0]!, until: unpaused().heard.at.at(-1)! });
+    return {
+      ...{ link: observation.link, life: 0, opinions: [], stalls: [] },
+      get from() {
+        return spanOf().from;
+      },
+      get until() {
+        return spanOf().until;
+      },
+      get heard() {
+        return unpaused().heard;
+      },
+      get clock() {
+        return unpaused().clock;
+      },
+      get lost() {
+        return observation.lost;
+      },
+    };
+  });
+  return {
+    ...{ about, unfinished, trials: [{ ...trials[0], observations }] },
+    ...(parts && { parts }),
+    ...(damaged && { damaged }),
+  };
+}
+
+interface Unpaused {
+  readonly heard: Heard;
+  readonly clock: readonly Shift[];
+}
+
+function heardWithout(breaks: readonly Break[], { heard }: Observation, recording: OneRecording): Unpaused {
+  if (breaks.length === 0) return { heard, clock: [] };
   const { incarnation } = heard;
   const [at, seq, sentAt] = [
     sharedFloats(heard.at.length),
@@ -139,21 +214,34 @@ function heardWithout(pauses: readonly Span[], { heard }: Observation, interval:
     sharedFloats(heard.at.length),
   ];
   const lives = incarnation && sharedInts(heard.at.length);
-  const peer = new UnpausedPeer(interval);
-  let [count, next] = [0, 0];
+  const peer = new UnpausedPeer(recording.about.interval);
+  const clock: Shift[] = [];
+  const setClock = (from: Ms, now: Ms): void => {
+    while (clock.length > 0 && clock.at(-1)!.from >= from) clock.pop();
+    clock.push({ from, by: wholeMicroseconds(peer.behind + clockTime(recording.clock, now) - now) });
+  };
+  let [count, next, isAfterBreak] = [0, 0, false];
+  const skipUntil = (time: Ms): void => {
+    for (; next < breaks.length && breaks[next]!.until <= time; next++) {
+      const from = peer.time(breaks[next]!.from);
+      peer.skip(breaks[next]!);
+      setClock(from + BLINK, breaks[next]!.until);
+      isAfterBreak = true;
+    }
+  };
   for (let row = 0; row < heard.at.length; row++) {
-    for (; next < pauses.length && pauses[next]!.until <= heard.at[row]!; next++)
-      peer.paused(pauses[next]!.from, pauses[next]!.until);
+    skipUntil(heard.at[row]!);
     const one = peer.heartbeat(heard.at[row]!, heard.seq[row]!, heard.sentAt[row]!, incarnation?.[row]);
     if (!one) continue;
-    [at[count], seq[count], sentAt[count]] = [one.at, one.seq, one.sentAt];
+    if (isAfterBreak) setClock(one.at, heard.at[row]!);
+    isAfterBreak = false;
+    at[count] = one.at;
+    seq[count] = one.seq;
+    sentAt[count] = one.sentAt;
     if (lives) lives[count] = incarnation[row]!;
     count++;
   }
-  return {
-    at: at.subarray(0, count),
-    seq: seq.subarray(0, count),
-    sentAt: sentAt.subarray(0, count),
-    ...(lives && { incarnation: lives.subarray(0, count) }),
-  };
+  skipUntil(Number.POSITIVE_INFINITY);
+  const rows = { at: at.subarray(0, count), seq: seq.subarray(0, count), sentAt: sentAt.subarray(0, count) };
+  return { heard: { ...rows, ...(lives && { incarnation: lives.subarray(0, count) }) }, clock };
 }

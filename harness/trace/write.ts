@@ -21,6 +21,7 @@ import { HeartbeatRows } from './rows.ts';
 import type { Span } from './timeline.ts';
 import type {
   About,
+  Gone,
   Heard,
   LinkMessages,
   Lost,
@@ -176,6 +177,11 @@ export class TraceWriter {
   /** What really happened, and notes on the time axis. */
   events(events: { readonly truth?: readonly Truth[]; readonly marks?: readonly Mark[] }): void {
     this.#json(SECTION.events, events);
+  }
+
+  /** Call it after `flush`: it says that all heartbeats of this time are written. Replaces the span of the last call. */
+  listened(listened: Span, gone: readonly Gone[]): void {
+    this.#json(SECTION.events, { listened, ...(gone.length > 0 && { gone }) });
   }
 
   /** Ends an observation. One that is never ended lasts until its last arrival. */

@@ -21,6 +21,7 @@ export function comparison(explanation: Explanation): string[] {
     ...table(explanation),
     '',
     ...(isClose ? ['* but taken for dead if it had lasted 10 % longer', ''] : []),
+    ...unrecordedLines(explanation),
     ...wrapText(advice(explanation), WIDTH),
     // not wrapped, because people copy it
     ...(decide === undefined
@@ -31,6 +32,13 @@ export function comparison(explanation: Explanation): string[] {
           `  ${decide}`,
         ]),
   ];
+}
+
+function unrecordedLines({ outcomes }: Explanation): string[] {
+  const { unrecorded } = outcomes.find(({ isToday }) => isToday)!;
+  if (unrecorded === undefined) return [];
+  const text = `That includes ${counted(unrecorded, 'false positive')} that the watch told of while it did not record. Shorter settings may have had more in that time.`;
+  return [...wrapText(text, WIDTH), ''];
 }
 
 function table({ incident, setting, outcomes }: Explanation): string[] {

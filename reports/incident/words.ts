@@ -2,55 +2,31 @@
 import type { Ms } from '../../harness/base/model.ts';
 import type { Incident } from '../../harness/base/result.ts';
 import { wrapText } from '../../harness/base/util/text.ts';
-import type { Explanation } from '../../harness/judge/explain/index.ts';
+import { type Explanation, isOnClock } from '../../harness/judge/explain/index.ts';
 import { damageNotes } from '../../harness/trace/index.ts';
 import { counted, duration } from '../text.ts';
 import { span } from '../watch/words.ts';
+import { clockFrom, type IncidentClock } from './clock.ts';
 import { basisWords, comparison } from './comparison.ts';
+import { gapLines } from './gap.ts';
 import { picture } from './picture.ts';
 
 const WIDTH = 80;
 
-/** How people read the times of an incident: by the clock, or since a start. */
-export interface IncidentClock {
-  /** In a sentence, with the date: `on 24 December at 03:12:05 UTC`. */
-  on(at: Ms): string;
-  /** In a column. */
-  short(at: Ms): string;
-  /** In a run, flatline itself caused the trouble. */
-  readonly isRun: boolean;
-}
-
-/** @param startedAt in ms since 1970 */
-export function clockFrom(startedAt: number | undefined, interval: Ms, trial?: number): IncidentClock {
-  const digits = interval < 1000 ? 2 : 0;
-  if (startedAt === undefined) {
-    const since = (at: Ms): string => `${(at / 1000).toFixed(Math.max(1, digits))} s`;
-    const start = trial === undefined ? 'the recording' : `trial ${trial + 1}`;
-    return {
-      on: (at) => `${since(at)} after the start of ${start}`,
-      short: since,
-      isRun: trial !== undefined,
-    };
-  }
-  const time = (at: Ms): string => new Date(startedAt + at).toISOString().slice(11, digits === 0 ? 19 : 22);
-  const date = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'long', timeZone: 'UTC' });
-  return {
-    on: (at) => `on ${date.format(startedAt + at)} at ${time(at)} UTC`,
-    short: time,
-    isRun: false,
-  };
-}
-
 /** In the page of a run, settings have short names, and nothing else. */
 type Setting = Pick<Explanation['setting'], 'title' | 'param' | 'today'> & Partial<Explanation['setting']>;
 
-/** What happened and why, in a few sentences. */
-export function incidentWords(incident: Incident, setting: Setting, clock: IncidentClock): string[] {
+/** What happened and why, in a few sentences. @param suspectedAt if that was not at the end of the silence that was allowed */
+export function incidentWords(
+  incident: Incident,
+  setting: Setting,
+  clock: IncidentClock,
+  suspectedAt?: Ms,
+): string[] {
   const { kind, peer, at, allowed, silence, cause } = incident;
   if (kind === 'false positive')
     return [
-      `${peer} was taken for dead ${whenSuspected(incident, clock)}, ${cause.what === 'late' ? 'and came back' : 'although it was alive'}.`,
+      `${peer} was taken for dead ${suspectedAt === undefined ? whenSuspected(incident, clock) : clock.on(suspectedAt)}, ${cause.what === 'late' ? 'and came back' : 'although it was alive'}.`,
       whyFalse(incident, setting, clock),
     ];
   if (kind === 'close call')
@@ -166,7 +142,7 @@ function inWords(count: number): string {
 
 /** The whole answer, in lines of at most 80 characters. */
 export function explanationLines(explanation: Explanation): string[] {
-  const { incident, setting, basis, startedAt, trial, scenario, outcomes, nothing } = explanation;
+  const { incident, setting, basis, startedAt, trial, scenario, outcomes, nothing, timeZone } = explanation;
   const calm = `No live peer was taken for dead, and no crash was noticed late: this is about ${basisWords(basis)}.`;
   if (!incident && nothing) return [...nothingLines(explanation), ...damageLines(explanation)];
   if (!incident) {
@@ -174,19 +150,22 @@ export function explanationLines(explanation: Explanation): string[] {
     const text = basis.heartbeats === 0 ? 'The recording has no heartbeats.' : `${calm} ${few}`;
     return [...wrapText(text, WIDTH), ...damageLines(explanation)];
   }
-  const clock = clockFrom(startedAt, incident.interval, trial);
-  const words = crashWords(explanation, clock) ?? incidentWords(incident, setting, clock);
+  const clock = clockFrom(startedAt, incident.interval, trial, timeZone);
+  const words =
+    crashWords(explanation, clock) ?? incidentWords(incident, setting, clock, explanation.suspectedAt);
   const where = scenario === undefined ? [] : [`Scenario ${scenario}:`];
   const paragraphs = [
     ...(incident.kind === 'close call'
-      ? [nothing ? `Nobody was taken for dead at ${nothing.at}.` : calm]
+      ? [nothing ? `Nobody was taken for dead at ${asked(explanation)}.` : calm]
       : []),
-    [...where, ...words, ...beginningWords(incident, clock), ...togetherWords(explanation)].join(' '),
-    ...(incident.heartbeats.length > 0 ? [pictureTitle(incident)] : []),
+    [...where, ...words, ...beginningWords(explanation, clock), ...togetherWords(explanation)].join(' '),
   ];
   return [
+    ...gapLines(explanation, clock),
     ...paragraphs.flatMap((text) => [...wrapText(text, WIDTH), '']),
-    ...(incident.heartbeats.length > 0 ? [...picture(incident, clock.short), ''] : []),
+    ...(incident.heartbeats.length > 0
+      ? [...wrapText(pictureTitle(incident), WIDTH), '', ...picture(incident, clock.short), '']
+      : []),
     ...(outcomes.length > 0 ? comparison(explanation) : []),
     ...damageLines(explanation),
   ]
@@ -206,15 +185,27 @@ const EVENTS = {
   'close call': 'was nearly taken for dead',
 } as const satisfies Readonly<Record<Incident['kind'], string>>;
 
-/** Nothing happened at the time that people asked about. */
-function nothingLines({ nothing, startedAt }: Explanation): string[] {
-  const { at, peer, nearest, command } = nothing!;
-  const text = `Nothing happened ${peer === undefined ? '' : `to ${peer} `}at ${at}.`;
-  if (!nearest) return wrapText(`${text} There is no other event either.`, WIDTH);
-  const when = clockFrom(startedAt, 1000).on(nearest.at);
-  const words = `${text} The nearest event: ${nearest.peer} ${EVENTS[nearest.kind]} ${when}. This explains it:`;
+/** As typed, with its clock. */
+function asked({ nothing, timeZone = 'UTC' }: Explanation): string {
+  return isOnClock(nothing!.at) ? `${nothing!.at} ${timeZone}` : nothing!.at;
+}
+
+/** Nothing happened at the time that people asked about, or nothing was recorded. */
+function nothingLines(explanation: Explanation): string[] {
+  const { nothing, startedAt, timeZone, gap } = explanation;
+  const { peer, nearest, command } = nothing!;
+  const clock = clockFrom(startedAt, 1000, undefined, timeZone);
+  const what = `${peer === undefined ? '' : `to ${peer} `}at ${asked(explanation)}`;
+  const text = !gap
+    ? `Nothing happened ${what}.`
+    : gap.isAsked
+      ? `So the recording cannot tell what happened ${what}.`
+      : `What was recorded shows nothing that happened ${what}.`;
+  const before = gapLines(explanation, clock);
+  if (!nearest) return [...before, ...wrapText(`${text} There is no other event either.`, WIDTH)];
+  const words = `${text} The nearest event: ${nearest.peer} ${EVENTS[nearest.kind]} ${clock.on(nearest.at)}. This explains it:`;
   // not wrapped, because people copy it
-  return [...wrapText(words, WIDTH), `  ${command}`];
+  return [...before, ...wrapText(words, WIDTH), `  ${command}`];
 }
 
 /** If a watch knows what followed. */
@@ -239,10 +230,12 @@ function crashWords({ incident, after, setting }: Explanation, clock: IncidentCl
 /** With fewer heartbeats, detectors still learn. */
 const LEARNED = 10;
 
-function beginningWords({ kind, heartbeats }: Incident, { isRun }: IncidentClock): string[] {
+function beginningWords({ incident, isEarly }: Explanation, { isRun }: IncidentClock): string[] {
+  const { kind, heartbeats } = incident!;
   const { length } = heartbeats;
   if (isRun || kind !== 'false positive' || length === 0 || length > LEARNED) return [];
-  return [`The detector had just begun: it had heard ${counted(length, 'heartbeat')}.`];
+  const begun = `The detector had just begun: it had heard ${counted(length, 'heartbeat')}.`;
+  return isEarly ? [begun, 'So this does not count as a false positive.'] : [begun];
 }
 
 /** What all peers share is to blame, unless the cause is known. */

@@ -105,10 +105,10 @@ function peerStates(all: readonly Listening[]): PeerState[] {
 }
 
 function stateOf(peer: PeerWatch, { where, watch, now, suspected }: Listening): PeerState {
-  const time = watch.time(now);
+  const time = watch.timeOf(peer, now);
   const last = suspected?.last.get(peer.name);
   // clocks of two processes can differ by a moment
-  const silence = Math.max(0, last === undefined ? silenceOf(peer, watch, now) : suspected!.date - last);
+  const silence = Math.max(0, last === undefined ? watch.silenceOf(peer, now) : suspected!.date - last);
   const left = peer.deadline - time;
   let past: Past | undefined;
   return {
@@ -130,11 +130,6 @@ function stateOf(peer: PeerWatch, { where, watch, now, suspected }: Listening): 
   };
 }
 
-/** Whoever is dead is so also while flatline does not run. */
-function silenceOf({ isSuspected, lastAt, lastDate }: PeerWatch, watch: Watch, now: Ms): Ms {
-  return isSuspected ? watch.dateOf(now) - lastDate : watch.time(now) - lastAt;
-}
-
 /** More than half of the time from when the heartbeat was due to the deadline is gone. */
 function isLate(silence: Ms, left: Ms, interval: Ms): boolean {
   return left < (silence + left - interval) / 2;
@@ -153,7 +148,7 @@ function settingStates(all: readonly Listening[]): SettingState[] {
   const peers = all.flatMap(({ where, watch, now }) =>
     [...watch.peers.values()].map((peer) => {
       const { name, allowed, falsePositives } = peer;
-      const silence = silenceOf(peer, watch, now);
+      const silence = watch.silenceOf(peer, now);
       return { name: peerName({ name, where }), allowed, falsePositives, silence };
     }),
   );

@@ -234,7 +234,7 @@ test('a damaged day is named, and the others are explained', async () => {
     '2026-12-24T05-01-00.fltrace (the trace is damaged',
   );
   await expect(explainWatch(folder, { at: '2026-12-24T05:08' })).rejects.toThrow(
-    'nothing was recorded at 2026-12-24T05:08\nNot all of the recording could be read: 2026-12-24T05-01-00',
+    'nothing was recorded at 2026-12-24T05:08 UTC\nNot all of the recording could be read: 2026-12-24T05-01-00',
   );
   await expect(explain(latest, {})).rejects.toThrow('wrong checksum');
 });

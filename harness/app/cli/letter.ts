@@ -1,7 +1,8 @@
 /** `flatline letter`: a week of `flatline watch` in a chat message, for cron. */
 import { Command, InvalidArgumentError } from '@commander-js/extra-typings';
+import { machineZone } from '../../base/util/host.ts';
 import type { SettingFlags } from '../api/setting-in-use.ts';
-import { duration } from './options.ts';
+import { duration, timeZone } from './options.ts';
 import { interruptible, type Terminal } from './terminal.ts';
 
 const HELP = `
@@ -68,7 +69,7 @@ export function letterCommand(terminal: Terminal) {
         );
         const text = letterText(letter, {
           system: inUse.system?.system,
-          timeZone: zone ?? Intl.DateTimeFormat().resolvedOptions().timeZone,
+          timeZone: zone ?? machineZone(),
           flags,
         });
         if (json) terminal.print(JSON.stringify(letter));
@@ -88,12 +89,4 @@ function date(text: string): number {
   const at = /^\d{4}-\d\d-\d\d/.test(text) ? Date.parse(hasZone ? text : `${text}Z`) : Number.NaN;
   if (Number.isNaN(at)) throw new InvalidArgumentError('write it as 2026-12-21 or 2026-12-21T08:00');
   return at;
-}
-
-function timeZone(text: string): string {
-  try {
-    return new Intl.DateTimeFormat('en', { timeZone: text }).resolvedOptions().timeZone;
-  } catch {
-    throw new InvalidArgumentError('write it as Europe/Berlin or UTC');
-  }
 }

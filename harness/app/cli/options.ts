@@ -142,3 +142,11 @@ export function selectReporters(
     ]
   );
 }
+
+export function timeZone(text: string): string {
+  try {
+    return new Intl.DateTimeFormat('en', { timeZone: text }).resolvedOptions().timeZone;
+  } catch {
+    throw new InvalidArgumentError('write it as Europe/Berlin or UTC');
+  }
+}

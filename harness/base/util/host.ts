@@ -111,3 +111,10 @@ export function isLocal(host = ''): boolean {
 /** Stands after every command that flatline advises with `--host 0.0.0.0`. */
 export const OPEN_PORT =
   'With --host 0.0.0.0, everybody who reaches the port can send heartbeats: use it only in a network that you trust. --peers 10.0.0.0/8, or a file with names, says who may send.';
+
+/** Such as `Europe/Berlin`. */
+export function machineZone(): string {
+  const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
+  // TZ names no zone
+  return timeZone === undefined || timeZone === 'Etc/Unknown' ? 'UTC' : timeZone;
+}

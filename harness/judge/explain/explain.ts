@@ -1,14 +1,14 @@
 /** Why did a setting suspect a live peer, or notice a crash so late? Finds the event in a recording, and says what would have prevented it. */
 import type { Ms, NodeId } from '../../base/model.ts';
 import type { Incident, IncidentCause } from '../../base/result.ts';
-import { firstFrom } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { version } from '../../base/util/host.ts';
 import { didYouMean } from '../../base/util/text.ts';
-import type { DamagedFile } from '../../trace/index.ts';
-import type { About, Trace, TracedRun } from '../../trace/trace.ts';
+import type { DamagedFile, Span } from '../../trace/index.ts';
+import type { About, TracedRun } from '../../trace/trace.ts';
 import { incidentOf, incidentOfOpinion, type PeerStory } from '../scoring/index.ts';
 import type { WatchedSetting } from '../watch/index.ts';
+import { type Gap, SAME_TIME } from './gaps.ts';
 import { outcomeOf, remedyAmong, type SettingOutcome } from './remedies.ts';
 import { type EventChoice, type FoundEvent, Search } from './search.ts';
 import type { ExplainedSetting } from './settings.ts';
@@ -26,6 +26,8 @@ export interface Explanation {
   readonly trial?: number;
   /** When the times of the incident begin, in ms since 1970, if known. */
   readonly startedAt?: number;
+  /** Of `--at`, and of the times in the text, if it was named. */
+  readonly timeZone?: string;
   readonly setting: {
     readonly kind: ExplainedSetting['kind'];
     readonly title: string;
@@ -47,6 +49,12 @@ export interface Explanation {
   };
   /** Absent if there are too few heartbeats to judge anything. */
   readonly incident?: Incident;
+  /** When the peer was taken for dead, if the watch did not listen for some of the time that it allowed. */
+  readonly suspectedAt?: Ms;
+  /** The detector still learned, so this does not count as a false positive. */
+  readonly isEarly?: true;
+  /** The watch did not record at the time that was asked about, or during the incident. */
+  readonly gap?: Gap;
   /** What followed the crash in the recording of a watch; times as in the incident. */
   readonly after?:
     | {
@@ -71,14 +79,18 @@ export interface Explanation {
 interface Basis {
   readonly heartbeats: number;
   readonly peers: number;
-  /** From the first heartbeat to the end, of all trials or days together. */
+  /** From the first heartbeat to the end, of all trials together, without gaps. */
   readonly length: Ms;
 }
 
-/** A recording, a day of a long one, or a scenario of a run. */
+/** A recording, a period of a long one, or a scenario of a run. */
 export interface Chapter {
   readonly startedAt?: number | undefined;
   readonly scenario?: string;
+  /** The time whose events it explains (default: all). Its stories begin earlier and end later. */
+  readonly own?: Span;
+  /** How long it was recorded (default: until the end of its stories). */
+  readonly length?: Ms;
   stories(): Iterable<PeerStory>;
 }
 
@@ -87,8 +99,10 @@ export interface TracePart {
   readonly path: string;
   readonly about: About;
   readonly run: TracedRun | undefined;
-  /** For one pass over its heartbeats. Undefined if it is damaged and there are others. */
-  read(): Trace | undefined;
+  /** In ms since 1970, if it is one of several. */
+  readonly began?: number;
+  /** How many heartbeats it has, if it is one of several. */
+  readonly heard: number;
 }
 
 /** Which event people ask about, as they write it. */
@@ -96,6 +110,8 @@ export interface NamedEvent {
   readonly peer?: string | undefined;
   /** `3h12m` after the start, `03:12` or an ISO time. */
   readonly at?: string | undefined;
+  /** Of `at` (default: UTC). */
+  readonly timeZone?: string | undefined;
 }
 
 /** Adds up what the figures rest on, while others read the same stories. */
@@ -111,8 +127,8 @@ export class BasisTally {
     this.#chapter = Math.max(this.#chapter, story.time(story.until));
   }
 
-  endChapter(): void {
-    this.#length += this.#chapter;
+  endChapter({ length = this.#chapter }: Chapter): void {
+    this.#length += length;
     this.#chapter = 0;
   }
 
@@ -132,12 +148,12 @@ export function findIn(
   wanted: EventChoice,
   tally: BasisTally,
 ): { readonly found?: FoundEvent | undefined; readonly closest?: Search['closest'] } {
-  const search = new Search(settings.all.find(({ isToday }) => isToday)!, wanted);
+  const search = new Search(settings.all.find(({ isToday }) => isToday)!, { ...wanted, within: chapter.own });
   for (const story of chapter.stories()) {
     tally.add(story);
     search.add(story);
   }
-  tally.endChapter();
+  tally.endChapter(chapter);
   return { found: search.found, closest: search.closest };
 }
 
@@ -166,7 +182,7 @@ export function explainEvent(
         for (const search of searches) search.add(story);
       }
       isFirst = false;
-      tally.endChapter();
+      tally.endChapter(one);
     }
   const outcomes = tries.map((one, i) => outcomeOf(event, one, searches[i]!.tried));
   const remedy = outcomes.length > 0 ? remedyAmong(event.kind, outcomes) : undefined;
@@ -176,11 +192,21 @@ export function explainEvent(
     ...(event.story.trial !== undefined && { trial: event.story.trial }),
     ...(chapter.startedAt !== undefined && { startedAt: chapter.startedAt }),
     incident,
+    ...aboutSuspicion(event, incident),
     ...afterCrash(event),
     ...(silence.isShared && { together: silence.together }),
     outcomes,
     ...(remedy && { remedy }),
     basis: tally.basis,
+  };
+}
+
+function aboutSuspicion({ kind, story, from }: FoundEvent, { at, allowed }: Incident) {
+  if (kind === 'close call' || story.trial !== undefined) return {};
+  const suspectedAt = story.time(from);
+  return {
+    ...(Math.abs(suspectedAt - at - (allowed ?? 0)) > SAME_TIME && { suspectedAt }),
+    ...(kind === 'false positive' && !story.isScored(from) && { isEarly: true as const }),
   };
 }
 
@@ -208,12 +234,21 @@ class SharedSilence {
     this.#interval = interval;
   }
 
-  add({ trial, link, at, until }: PeerStory): void {
+  add({ trial, link, at, until, after, time }: PeerStory): void {
     const { story, from } = this.#event;
-    if (trial !== story.trial || link.to !== story.link.to || from < at[0]! || from > until) return;
+    // each peer of a watch has a time of its own
+    const moment = story.time(from);
+    const end = after?.until ?? time(until);
+    if (trial !== story.trial || link.to !== story.link.to || moment < time(at[0]!) || moment > end) return;
     this.#all.add(link.from);
-    const next = firstFrom(at, from);
-    const silence = (at[next] ?? until) - at[Math.max(0, next - 1)]!;
+    let [next, high] = [0, at.length];
+    while (next < high) {
+      const middle = (next + high) >>> 1;
+      if (time(at[middle]!) < moment) next = middle + 1;
+      else high = middle;
+    }
+    const last = at[Math.max(0, next - 1)]!;
+    const silence = next < at.length ? at[next]! - last : end - time(last);
     if (silence > 2 * this.#interval) this.#silent.add(link.from);
   }
 

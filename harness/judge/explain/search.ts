@@ -1,16 +1,19 @@
 /** Finds the silence to explain: the last one that a setting handled badly, or the one closest to a given time. */
 import type { Ms, NodeId } from '../../base/model.ts';
 import type { Incident } from '../../base/result.ts';
-import { median } from '../../base/stats/arrays.ts';
+import { firstFrom, median } from '../../base/stats/arrays.ts';
 import type { Span } from '../../trace/index.ts';
 import { type JudgedLife, judgeLife, type PeerStory } from '../scoring/index.ts';
 import type { WatchedSetting } from '../watch/index.ts';
+import { SAME_TIME } from './gaps.ts';
 
 /** Which event people ask about. */
 export interface EventChoice {
   readonly peer?: NodeId | undefined;
   /** The event in this time, or else the closest one, as `PeerStory.time` (default: who is silent now, or else the last false positive or slow detection). */
   readonly at?: Span | undefined;
+  /** Events at other times are left to another chapter. */
+  readonly within?: Span | undefined;
 }
 
 export interface FoundEvent {
@@ -28,6 +31,8 @@ export interface FoundEvent {
 /** What a setting made of all peers. */
 export interface Tried {
   readonly falsePositives: number;
+  /** So many of them are known only from what a watch has told, because their heartbeats were not recorded. */
+  readonly unrecorded?: number;
   /** The silence that it usually allows. */
   readonly allowed: Ms;
 }
@@ -45,6 +50,8 @@ export class Search {
   readonly #wanted: EventChoice | undefined;
   readonly #allowed: Ms[] = [];
   #falsePositives = 0;
+  /** By peer of which a watch has told more than it has recorded. */
+  readonly #told = new Map<NodeId, ToldAndFound>();
   found: FoundEvent | undefined;
   /** The silence that used most of what was allowed. */
   closest: (FoundEvent & { readonly used: number }) | undefined;
@@ -56,7 +63,17 @@ export class Search {
   }
 
   get tried(): Tried {
-    return { falsePositives: this.#falsePositives, allowed: median(this.#allowed) ?? 0 };
+    const allowed = median(this.#allowed) ?? 0;
+    const unrecorded = [...this.#told.values()]
+      .flatMap(onlyTold)
+      .filter(
+        ({ from, until, byToday }) => (byToday && this.#setting.isToday) || until - from > allowed,
+      ).length;
+    return {
+      falsePositives: this.#falsePositives + unrecorded,
+      ...(unrecorded > 0 && { unrecorded }),
+      allowed,
+    };
   }
 
   add(story: PeerStory): void {
@@ -72,11 +89,21 @@ export class Search {
       ({ from }) => story.isScored(from) && from >= at[0]! && from < Math.max(story.until, at.at(-1)!),
     );
     this.#falsePositives += wrong.length;
+    if (story.told) {
+      const own = this.#told.get(story.link.from) ?? { told: story.told, found: [] };
+      for (const { from, until } of wrong)
+        own.found.push({ from: story.time(from), until: story.time(until) });
+      this.#told.set(story.link.from, own);
+    }
     const { peer, at: time } = this.#wanted ?? {};
     if (!this.#wanted || (peer !== undefined && peer !== story.link.from)) return;
     const isNamed = peer !== undefined || time !== undefined;
     const usual = median(own)!;
-    const rowAt = (instant: Ms): number => at.findLastIndex((one) => one <= instant);
+    const rowAt = (instant: Ms): number => {
+      let next = firstFrom(at, instant);
+      while (at[next] === instant) next++;
+      return next - 1;
+    };
     // a detector that has just begun may be too strict, which is no event
     const early = judged.suspicions.filter(({ from }) => {
       const row = rowAt(from);
@@ -87,7 +114,7 @@ export class Search {
     const last = at.length - 1;
     const from = judged.deadlines[last]!;
     const { what, until = Number.POSITIVE_INFINITY } = story.after ?? {};
-    if (story.ending && Number.isFinite(from) && story.time(from) < until) {
+    if (story.ending && Number.isFinite(from) && story.time(from) < (story.forgotten ?? until)) {
       const isSlow = from - at[last]! > SLOW * usual;
       // a crash that was noticed as usual is no trouble, but somebody may ask about it
       if (isSlow || isNamed || what === 'silent now')
@@ -97,17 +124,27 @@ export class Search {
   }
 
   #compare(event: Omit<FoundEvent, 'away'>): void {
+    if (!this.#isWithin(event.story, event.from)) return;
     const found = { ...event, away: this.#away(event.story, event.row, event.from) };
     const [best, own] = [this.found && this.#rank(this.found), this.#rank(found)];
     const first = best ? own.findIndex((one, i) => one !== best[i]) : 0;
     if (!best || (first >= 0 && own[first]! > best[first]!)) this.found = found;
   }
 
+  #isWithin(story: PeerStory, at: Ms): boolean {
+    const { within } = this.#wanted!;
+    // it is silent now, whatever the setting was when that began
+    const isNow = story.after?.what === 'silent now' && at > story.at.at(-1)!;
+    return !within || isNow || (story.time(at) >= within.from && story.time(at) < within.until);
+  }
+
   /** The first number that differs decides. */
   #rank({ kind, story, from, away }: FoundEvent): readonly number[] {
     const time = story.time(from);
     if (!this.#wanted?.at) return [story.after?.what === 'silent now' ? 1 : 0, time];
-    return [-away, kind === 'detection' ? 0 : 1, time];
+    // the next silence can begin in the second that an alarm names
+    const isThen = time >= this.#wanted.at.from - SAME_TIME && time < this.#wanted.at.until;
+    return [-away, kind === 'detection' ? 0 : 1, isThen ? 1 : 0, time];
   }
 
   /** Any instant of a silence is as good. Of a crash, it lasts until the peer is heard again, if people ask about this peer. */
@@ -129,9 +166,25 @@ export class Search {
     for (let i = 0; i + 1 < at.length; i++) {
       const used = (at[i + 1]! - at[i]!) / (deadlines[i]! - at[i]!);
       if (used <= most || used > 1 || !story.isScored(at[i]!) || !isWanted(i)) continue;
+      if (!this.#isWithin(story, at[i + 1]!)) continue;
       [most, row] = [used, i];
     }
     if (row < 0) return;
     this.closest = { kind: 'close call', story, judged, row, from: at[row + 1]!, away: 0, used: most };
   }
+}
+
+interface ToldAndFound {
+  readonly told: NonNullable<PeerStory['told']>;
+  /** False positives that the recording shows. */
+  readonly found: Span[];
+}
+
+/** A suspicion that ended in a gap goes on in the recording until the first heartbeat after it. */
+function onlyTold({ told, found }: ToldAndFound): ToldAndFound['told'] {
+  const left = new Set(found);
+  const take = (isSame: (one: Span) => boolean): boolean => left.delete([...left].find(isSame)!);
+  return told
+    .filter(({ until }) => !take((one) => Math.abs(one.until - until) <= SAME_TIME))
+    .filter(({ until }) => !take((one) => one.from < until && one.until > until));
 }

@@ -1,82 +1,82 @@
-/** What happened to each peer in a recording or a run, one life after the other. */
-import type { Ms, NodeId } from '../../base/model.ts';
+/** What happened to each peer in a recording from elsewhere, one life after the other. */
+import type { Ms } from '../../base/model.ts';
 import type { Met } from '../../base/result.ts';
 import { greatest } from '../../base/stats/arrays.ts';
-import { clockTime, pausesIn, type Span, withoutPauses } from '../../trace/index.ts';
-import type { Trace, Truth } from '../../trace/trace.ts';
+import type { Observation, Trace, Trial, Truth } from '../../trace/trace.ts';
+import type { SenderLife } from '../candidates/judging.ts';
 import type { LifeStory, PeerStory } from '../scoring/index.ts';
 import { LifeWindow, placedLives, SystemRecording } from '../tuning/index.ts';
 
 /** Detectors still learn. */
 const LEARNING = 10;
 /** Nobody knows whether a peer is alive until so many heartbeats are missing. */
-const GONE = 2;
+export const GONE = 2;
 
 /**
- * Of a recording from elsewhere.
  * @param file for errors
  * @param interval of the system; throws if it sends more heartbeats than were recorded
- * @param known whether a peer is gone after its last heartbeat (default: it is if some are missing at the end)
  */
-export function* storiesIn(
-  trace: Trace,
-  file: string,
-  interval: Ms,
-  known: (peer: NodeId) => boolean | undefined = () => undefined,
-): Generator<PeerStory> {
-  const steady = withoutPauses(trace);
-  const recording = new SystemRecording(steady, file);
-  const every = recording.every(interval);
-  // says what to do
-  if (every === undefined) recording.input(interval);
-  const lives = placedLives(steady, every ?? 1);
-  const trials = trialsOf(trace, steady);
-  for (const [i, placed] of lives.entries()) {
-    const { link, start, until, stalls, heartbeats } = placed;
-    const { at, seq, sentAt } = new LifeWindow(placed).show(0, heartbeats.count);
-    const next = lives[i + 1];
-    const last = at.at(-1)!;
-    const { pauses, truth, end } = trials.get(start)!;
-    const restarted = next?.link === link && next.start === start;
-    const isGone = known(link.from) ?? end - last > GONE * interval;
-    const time = (own: Ms): Ms => start + clockTime(pauses, own);
-    yield {
-      ...{ link, at, seq, sentAt, until, stalls },
-      met: [...stalls.map((one): Met => ({ what: 'observer paused', ...one })), ...metIn(truth, link)].sort(
-        (a, b) => a.from - b.from,
-      ),
-      ...(restarted
-        ? {
-            ending: 'restarted',
-            after: { what: 'heard again', until: time(new LifeWindow(next).arrival(0)) },
-          }
-        : isGone && { ending: 'gone', after: { what: 'recording ended', until: time(end) } }),
-      time,
-      isScored: (from) => at.length > LEARNING && from > at[LEARNING]! && from < last,
-      isEarly: (from) => from > at[0]! && from < last && (at.length <= LEARNING || from <= at[LEARNING]!),
-      adapt: (detector) => detector,
-    };
+export function* storiesIn(trace: Trace, file: string, interval: Ms): Generator<PeerStory> {
+  const every = everyIn(trace, file, interval);
+  let next = 0;
+  for (const trial of trace.trials) {
+    // trials follow one another
+    const start = next;
+    const end = greatest([0, ...trial.observations.map(({ until }) => until)]);
+    next += end;
+    const time = (own: Ms): Ms => start + own;
+    for (const observation of trial.observations) {
+      const lives = livesOf(trace, trial, observation, every);
+      for (const [i, life] of lives.entries()) {
+        const { link, at, stalls } = life;
+        const restart = lives[i + 1]?.at[0];
+        const paused = stalls.map((one): Met => ({ what: 'observer paused', ...one }));
+        yield {
+          ...life,
+          met: [...paused, ...metIn(trial.truth, link)].sort((a, b) => a.from - b.from),
+          ...(restart !== undefined
+            ? { ending: 'restarted', after: { what: 'heard again', until: time(restart) } }
+            : end - at.at(-1)! > GONE * interval && {
+                ending: 'gone',
+                after: { what: 'recording ended', until: time(end) },
+              }),
+          time,
+          ...scoredIn(at),
+          adapt: (detector) => detector,
+        };
+      }
+    }
   }
 }
 
-interface TrialFacts {
-  /** That are taken out of its time. */
-  readonly pauses: readonly Span[];
-  readonly truth: readonly Truth[];
-  readonly end: Ms;
+/** Of so many recorded heartbeats, the system would have sent one. */
+export function everyIn(trace: Trace, file: string, interval: Ms): number {
+  const recording = new SystemRecording(trace, file);
+  const every = recording.every(interval);
+  // says what to do
+  if (every === undefined) recording.input(interval);
+  return every!;
 }
 
-/** By the time at which it starts if all trials follow one another. */
-function trialsOf(trace: Trace, steady: Trace): ReadonlyMap<Ms, TrialFacts> {
-  const facts = new Map<Ms, TrialFacts>();
-  let start = 0;
-  steady.trials.forEach(({ observations, truth }, i) => {
-    const end = greatest([0, ...observations.map(({ until }) => until)]);
-    const pauses = steady === trace ? [] : pausesIn(trace.trials[i]!);
-    if (!facts.has(start) || end > 0) facts.set(start, { pauses, truth, end });
-    start += end;
-  });
-  return facts;
+/** Of one observation, so that only its heartbeats are in memory. */
+export function livesOf(trace: Trace, trial: Trial, observation: Observation, every: number): SenderLife[] {
+  return placedLives({ ...trace, trials: [{ ...trial, observations: [observation] }] }, every).map(
+    (placed) => {
+      const { link, until, stalls, heartbeats } = placed;
+      const { at, seq, sentAt } = new LifeWindow(placed).show(0, heartbeats.count);
+      return { link, at, seq, sentAt, until, stalls };
+    },
+  );
+}
+
+/** @param before heartbeats of earlier lives, which count as learned */
+export function scoredIn(at: Float64Array, before = 0): Required<Pick<PeerStory, 'isScored' | 'isEarly'>> {
+  const learned = at[Math.max(0, LEARNING - before)] ?? Number.POSITIVE_INFINITY;
+  const last = at.at(-1)!;
+  return {
+    isScored: (from) => from > learned && from < last,
+    isEarly: (from) => from > at[0]! && from < last && from <= learned,
+  };
 }
 
 function metIn(truth: readonly Truth[], link: LifeStory['link']): Met[] {

@@ -25,6 +25,10 @@ export interface PeerStory extends LifeStory {
     /** When its last heartbeat came, if that was not recorded. */
     readonly unrecorded?: Ms | undefined;
   };
+  /** When a watch stopped expecting heartbeats after its last one, as `time` gives it. */
+  readonly forgotten?: Ms;
+  /** Of all lives of the peer: silences that a watch told of as false positives, but did not record completely, and whether it had today's setting. */
+  readonly told?: readonly (Span & { readonly byToday: boolean })[];
   /** Whether a suspicion that begins then counts as a false positive. */
   isScored(at: Ms): boolean;
   /** Whether detectors still learned then, so that a suspicion does not count, although people may ask about it. */

@@ -12,6 +12,7 @@ import {
   packedColumns,
   unpackInto,
 } from '../../trace/index.ts';
+import type { Shift } from '../../trace/trace.ts';
 import type { Overtaken, SenderLife } from '../candidates/judging.ts';
 
 /** As columns if there are few. Threads share the memory. */
@@ -28,6 +29,8 @@ export interface PlacedLife extends Omit<SenderLife, keyof HeartbeatColumns | 'f
   readonly start: Ms;
   /** How much later it began, because nothing was recorded for some time. */
   readonly skipped?: Ms;
+  /** What the clock showed, if time was taken out of it. */
+  readonly clock?: readonly Shift[];
   readonly longer?: LongerSilences;
 }
 

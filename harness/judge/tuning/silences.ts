@@ -1,4 +1,5 @@
 /** The times in a recording without any heartbeat, although the sender was up. */
+import { clockTime } from '../../trace/index.ts';
 import { partsOf } from './heartbeats.ts';
 import type { ReplayInput } from './replay-input.ts';
 import type { Silence } from './result.ts';
@@ -10,8 +11,9 @@ export function silencesIn({ lives, window, interval }: ReplayInput): Silence[] 
     for (const { first, count, at } of partsOf(life)) {
       for (let i = Math.max(0, window.warmup - first); i < count; i++) {
         const length = (i + 1 < at.length ? at[i + 1]! : life.until) - at[i]!;
-        if (length > 2 * interval)
-          all.push({ at: life.start + (life.skipped ?? 0) + at[i]!, length, node: life.link.from });
+        if (length <= 2 * interval) continue;
+        const from = life.start + (life.skipped ?? 0) + clockTime(life.clock ?? [], at[i]!);
+        all.push({ at: from, length, node: life.link.from });
       }
     }
   }

@@ -179,11 +179,10 @@ export class Metrics implements WatchListener {
 
   /** Everything, as Prometheus reads it. */
   text(watch: Watch, now: Ms): Promise<string> {
-    const own = watch.time(now);
     for (const [gauge, value] of this.#gauges) {
       gauge.reset();
       for (const peer of watch.peers.values()) {
-        const one = value(peer, own);
+        const one = value(peer, watch.timeOf(peer, now));
         if (Number.isFinite(one)) gauge.set({ peer: peer.name }, Math.round(1e6 * one) / 1e6);
       }
     }

@@ -117,6 +117,11 @@ export class PeerWatch {
     [this.nearMisses, this.missing, this.closest] = [nearMisses, missing, closest];
   }
 
+  forgetCounts(): void {
+    this.falsePositives.fill(0);
+    [this.nearMisses, this.missing, this.closest] = [0, 0, undefined];
+  }
+
   /** All that is known of it is when its last heartbeat came. */
   lastHeard(at: Ms): void {
     for (const monitor of this.#monitors) monitor.heartbeat(at, 0, at);

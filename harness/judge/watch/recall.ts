@@ -2,35 +2,42 @@
 import { existsSync } from 'node:fs';
 import type { Ms, NodeId } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { pausesIn, readLast, type Span } from '../../trace/index.ts';
-import type { RecordedHeartbeat } from '../../trace/record/index.ts';
-import type { Observation } from '../../trace/trace.ts';
+import { DAY } from '../../base/util/units.ts';
+import {
+  breaksIn,
+  clockTime,
+  type OneRecording,
+  oneRecording,
+  readParts,
+  TOGETHER,
+} from '../../trace/index.ts';
+import type { LastHeartbeat } from '../../trace/record/index.ts';
+import { type Observation, observationsIn, type Trace } from '../../trace/trace.ts';
 import { readEvents } from './events.ts';
 import type { WatchEvent, What } from './peer.ts';
-import { tracesOfDays } from './rolling-trace.ts';
+import { replayPeer } from './replay.ts';
 import type { Watch } from './watch.ts';
 
-/** As many as detectors remember of a hundred peers. */
-const HEARTBEATS = 100_000;
-/** Right after midnight, today's trace has few. */
-const TRACES = 2;
+/** Of each peer: detectors remember a thousand. A system that sends less often than its senders needs more, and few peers get them. */
+const HEARTBEATS = { fewest: 1100, most: 20_000, together: 200_000 };
+/** A detector that gets only the last heartbeats of a peer is wrong about the first ones. */
+const WARM_UP = 100;
 
 export interface EarlierWatch {
-  /** Time 0, in ms since 1970: before all that is known. */
+  /** Time 0, in ms since 1970. */
   readonly startedAt: number;
   /** Time between heartbeats of its senders. */
   readonly interval?: Ms;
-  /** In order, on its clock. Between two of them, nobody may have listened. */
-  readonly recordings: readonly EarlierRecording[];
+  /** The last heartbeats of each peer, on its clock. */
+  readonly recording?: OneRecording;
+  /** From when on that has the heartbeats of all peers. */
+  readonly since: Ms;
+  /** Peers that it had not forgotten, with their last heartbeats as they were recorded. */
+  readonly known: ReadonlyMap<NodeId, LastHeartbeat>;
   /** Peers that it suspected at its end, with the date of their last heartbeats. */
   readonly suspected: ReadonlyMap<NodeId, number>;
-}
-
-interface EarlierRecording {
-  /** In order of arrival. */
-  readonly heartbeats: readonly RecordedHeartbeat[];
-  /** When the watch did not run, in order. */
-  readonly pauses: readonly Span[];
+  /** Peers that it heard again after a suspicion, but could not record any more. */
+  readonly back: ReadonlySet<NodeId>;
 }
 
 /**
@@ -38,87 +45,96 @@ interface EarlierRecording {
  * @param forget what is older does not matter
  */
 export function earlierWatch(folder: string, date: number, forget: Ms): EarlierWatch {
-  const suspected = suspectedIn(folder, date - forget);
-  const traces = existsSync(folder) ? tracesOfDays(folder).slice(-TRACES).flatMap(lastOf) : [];
-  const dates = [...suspected.values(), ...traces.flatMap(({ about }) => about.startedAt ?? [])];
-  const startedAt = Math.floor(dates.reduce((least, one) => Math.min(least, one), date));
-  const interval = traces.at(-1)?.about.interval;
-  const recordings = traces
-    .filter(({ about }) => about.interval === interval && about.startedAt !== undefined)
-    .flatMap(({ about, trials }) => {
-      const later = about.startedAt! - startedAt;
-      return trials.map((trial) => ({
-        heartbeats: trial.observations
-          .flatMap((one) => [...heartbeatsOf(one, later)])
-          .filter(({ at }) => startedAt + at > date - forget)
-          .sort((a, b) => a.at - b.at),
-        pauses: pausesIn(trial).map(({ from, until }) => ({ from: from + later, until: until + later })),
-      }));
-    })
-    .filter(({ heartbeats }) => heartbeats.length > 0);
-  return { startedAt, ...(interval !== undefined && { interval }), recordings, suspected };
+  // if the clock was set back, the end of a suspicion has an earlier date
+  const events = readEvents(folder, date - forget - DAY);
+  const stillSuspected = suspectedAfter(events);
+  const suspected = new Map([...lastDates(stillSuspected)].filter(([, last]) => last >= date - forget));
+  const { trace, each = 0 } = lastHeartbeats(folder, date - Math.max(forget, DAY)) ?? {};
+  if (!trace) {
+    const startedAt = Math.floor([...suspected.values()].reduce((least, one) => Math.min(least, one), date));
+    return { startedAt, since: date - startedAt, known: new Map(), suspected, back: new Set() };
+  }
+  const recording = oneRecording(trace);
+  const { about, listened, clock, end } = recording;
+  const written = new Map(observationsIn(trace).flatMap(lastOf));
+  const ends = new Map(events.filter(({ what }) => ENDS.includes(what)).map((one) => [one.peer, one]));
+  const [known, back] = [new Map<NodeId, LastHeartbeat>(), new Set<NodeId>()];
+  let since = listened[0]!.from;
+  for (const { link, heard, until } of observationsIn(recording)) {
+    const last = about.startedAt! + clockTime(clock, heard.at.at(-1)!);
+    const told = ends.get(link.from);
+    const isOver = told !== undefined && !stillSuspected.has(link.from);
+    const unrecorded = isOver && told.at > last + SAME_TIME ? told.what : undefined;
+    if (until < end || last <= date - forget || unrecorded === 'gone') continue;
+    known.set(link.from, written.get(link.from)!);
+    if (unrecorded) back.add(link.from);
+    if (heard.at.length >= each) since = Math.max(since, heard.at[WARM_UP]!);
+  }
+  // if the clock was set back, now is after the end all the same
+  const startedAt = Math.min(about.startedAt!, Math.floor(date - end - SAME_TIME));
+  return { startedAt, interval: about.interval, recording, since, known, suspected, back };
 }
 
-function lastOf(path: string) {
+/** Events have whole milliseconds. */
+const SAME_TIME: Ms = 1;
+
+function lastHeartbeats(folder: string, from: number): { trace: Trace; each: number } | undefined {
+  if (!existsSync(folder)) return undefined;
   try {
-    return [readLast(path, HEARTBEATS)];
+    const { fewest, most, together } = HEARTBEATS;
+    const trace = readParts(folder, TOGETHER, { from, last: fewest });
+    const peers = new Set(observationsIn(trace).map(({ link }) => link.from)).size;
+    const each = Math.min(most, Math.floor(together / peers));
+    if (each <= fewest) return { trace, each: fewest };
+    return { trace: readParts(folder, TOGETHER, { from, last: each }), each };
   } catch (error) {
     // it has just begun, or is damaged: then there is less to know
-    if (error instanceof FlatlineError) return [];
+    if (error instanceof FlatlineError) return undefined;
     throw error;
   }
 }
 
-/** @param later what to add to its times */
-function* heartbeatsOf({ link, heard }: Observation, later: Ms): Generator<RecordedHeartbeat> {
-  const { at, seq, sentAt, incarnation } = heard;
-  for (let i = 0; i < at.length; i++)
-    yield {
-      ...{ peer: link.from, at: at[i]! + later, seq: seq[i]!, sentAt: sentAt[i]! + later },
-      ...{ incarnation: incarnation?.[i] ?? 0, numbered: true },
-    };
+function lastOf({ link, heard: { seq, incarnation } }: Observation): [NodeId, LastHeartbeat][] {
+  return seq.length === 0 ? [] : [[link.from, { seq: seq.at(-1)!, incarnation: incarnation?.at(-1) ?? 0 }]];
 }
 
-/** A trace that goes on from the one before begins with its last heartbeats, but times are rounded. */
-const SAME_TIME: Ms = 1;
-
-const LOOK_EVERY: Ms = 30_000;
-
-/** Shows a new watch what earlier ones have heard. @returns when the last heartbeat came, on their clock */
-export function replay(watch: Watch, { recordings }: Pick<EarlierWatch, 'recordings'>): Ms {
-  let heardUntil = 0;
-  for (const { heartbeats, pauses } of recordings) {
-    const begin = heartbeats[0]!.at;
-    if (heardUntil > 0 && begin > heardUntil + SAME_TIME) skipBreak(watch, heardUntil, begin);
-    let next = 0;
-    let looked = begin;
-    for (const heartbeat of heartbeats) {
-      for (; next < pauses.length && pauses[next]!.until <= heartbeat.at; next++)
-        if (pauses[next]!.from >= begin) watch.paused(pauses[next]!.from, pauses[next]!.until);
-      // the history of a dead peer has each minute too
-      if (heartbeat.at >= looked + LOOK_EVERY) {
-        looked = heartbeat.at;
-        watch.expire(looked);
-      }
-      watch.heartbeat(heartbeat);
+/**
+ * Shows a new watch what earlier ones have heard, up to the end of their recording.
+ * @returns the last heartbeats, so that restarts since then are noticed
+ */
+export function recall(watch: Watch, earlier: EarlierWatch): Map<NodeId, LastHeartbeat> {
+  const { recording, since, suspected, back } = earlier;
+  const known = new Map(earlier.known);
+  watch.since = watch.dateOf(since);
+  if (!recording) return known;
+  const { end } = recording;
+  const breaks = breaksIn(recording);
+  for (const observation of observationsIn(recording)) {
+    const { link, heard, until } = observation;
+    const last = known.get(link.from);
+    if (!last || until < end) continue;
+    // the next heartbeat has the number of restarts that the recorder knows
+    replayPeer(watch, observation, breaks, { since, incarnation: last.incarnation });
+    const peer = watch.peers.get(link.from);
+    if (suspected.has(link.from)) peer?.wasSuspected();
+    else if (peer?.isSuspected && back.has(link.from)) {
+      // it stands for those that were not recorded, or the end of this suspicion would be told twice
+      const next = { seq: last.seq + 1, incarnation: last.incarnation };
+      const delay = heard.at.at(-1)! - heard.sentAt.at(-1)!;
+      watch.heartbeat({ peer: link.from, at: end, sentAt: end - delay, numbered: true, ...next });
+      known.set(link.from, next);
     }
-    heardUntil = Math.max(heardUntil, heartbeats.at(-1)!.at);
-    watch.expire(heardUntil);
   }
-  return heardUntil;
-}
-
-/** Nobody listened until now, so this is no silence: whoever was alive has a whole interval for its next heartbeat. */
-export function skipBreak(watch: Watch, heardUntil: Ms, now: Ms): void {
-  const alive = [...watch.peers.values()].filter(({ isSuspected }) => !isSuspected);
-  const last = alive.reduce((least, { lastAt }) => Math.min(least, lastAt), watch.time(heardUntil));
-  watch.paused(now - (watch.time(now) - last), now);
+  return known;
 }
 
 /** Whom the watch of a folder takes for dead, with the dates of their last heartbeats. @param since in ms since 1970 */
 export function suspectedIn(folder: string, since: number): Map<NodeId, number> {
-  const told = suspectedAfter(readEvents(folder, since));
-  return new Map(Array.from(told, ([peer, { at, silence }]) => [peer, at - silence]));
+  return lastDates(suspectedAfter(readEvents(folder, since)));
+}
+
+function lastDates(suspected: ReadonlyMap<NodeId, WatchEvent>): Map<NodeId, number> {
+  return new Map(Array.from(suspected, ([peer, { at, silence }]) => [peer, at - silence]));
 }
 
 /** What ends a suspicion. */

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import type { Link, Ms } from '../../base/model.ts';
 import { FlatlineError, messageOf } from '../../base/util/errors.ts';
 import { makeFolder } from '../../base/util/files.ts';
-import { PART, type Span, TraceWriter } from '../../trace/index.ts';
+import { dateInName, PART, RecordingParts, type Span, sortedAt, TraceWriter } from '../../trace/index.ts';
 import type { RecorderOutput } from '../../trace/record/index.ts';
-import type { About } from '../../trace/trace.ts';
+import type { About, Gone } from '../../trace/trace.ts';
 
 type Heartbeat = readonly [seq: number, sentAt: Ms, at: Ms, incarnation?: number];
 
@@ -27,6 +27,8 @@ export interface Rolling {
   readonly most: number;
   /** Traces that ended longer ago are deleted (default: none). */
   readonly keep?: Ms;
+  /** From when on the watch listens, and until when it has so far. Each trace notes its part of that time, also if no heartbeat comes. */
+  readonly listens?: { readonly from: Ms; until(): Ms };
   /** Nothing can be recorded, or it can again. */
   readonly trouble?: (at: Ms, problem: FlatlineError | undefined) => void;
 }
@@ -53,6 +55,14 @@ export class RollingTrace implements RecorderOutput {
   #start: Ms = 0;
   #end: Ms = 0;
   #now: Ms = 0;
+  /** Since when the current trace, or else the next one, has all that was heard. Undefined while nothing can be recorded. */
+  #since: Ms | undefined;
+  /** Until when the current trace says so. */
+  #noted: Ms | undefined;
+  /** Peers that were forgotten since then. */
+  #gone: Gone[] = [];
+  /** The place of the newest trace among those of the folder, and whether its date says so. */
+  #place: { readonly sortedAt: number; readonly isByDate: boolean };
   /** Why nothing is recorded at the moment. */
   #problem: FlatlineError | undefined;
   /** Whether it is worth a try. */
@@ -64,6 +74,18 @@ export class RollingTrace implements RecorderOutput {
     this.#about = how.about;
     makeFolder(how.folder);
     this.#deleteOldest();
+    this.#since = how.listens?.from;
+    const newest = new RecordingParts(how.folder).all.at(-1);
+    this.#place = { sortedAt: newest && how.listens ? sortedAt(newest) : 0, isByDate: true };
+  }
+
+  /** It took until now to open the ports. */
+  listensFrom(now: Ms): void {
+    if (this.#since !== undefined) this.#since = now;
+  }
+
+  forgot(gone: Gone): void {
+    this.#gone.push(gone);
   }
 
   /** Writes nothing until `release`: the description of a trace has its interval. */
@@ -79,14 +101,15 @@ export class RollingTrace implements RecorderOutput {
 
   describe(about: Rolling['about']): void {
     // a trace has one interval
-    if (about.interval !== this.#about.interval) this.#endTrace(this.#now);
+    if (about.interval !== this.#about.interval) this.#endTrace(this.#latest());
     this.#about = about;
     this.#orStop(() => this.#writer?.describe(this.#aboutTrace()));
   }
 
   /** The clock of this machine was set, so another trace begins. @param startedAt time 0 of the recorder */
   dateIs(startedAt: number): void {
-    this.#endTrace(this.#now);
+    this.#endTrace(this.#latest());
+    if (this.#since !== undefined && !this.#held) this.#since = this.#latest();
     this.#startedAt = startedAt;
   }
 
@@ -139,13 +162,14 @@ export class RollingTrace implements RecorderOutput {
   }
 
   flush(): void {
-    const { most, folder, trouble } = this.#how;
+    const { most, folder, listens, trouble } = this.#how;
     this.#orStop(() => {
+      if (listens && !this.#held && this.#latest() !== this.#since) this.#writerAt(this.#latest());
       if (!this.#writer) return;
-      this.#writer.flush();
-      if (this.#problem) trouble?.(this.#now, undefined);
+      this.#save(this.#latest());
+      if (this.#problem) trouble?.(this.#latest(), undefined);
       this.#problem = undefined;
-      if (statSync(`${this.#path}${PART}`).size > most * LARGEST_SHARE) this.#endTrace(this.#now);
+      if (statSync(`${this.#path}${PART}`).size > most * LARGEST_SHARE) this.#endTrace(this.#latest());
     });
     if (!this.#hasRoom) this.#hasRoom = hasRoom(folder);
   }
@@ -153,6 +177,18 @@ export class RollingTrace implements RecorderOutput {
   finish(): void {
     this.#orStop(() => this.#writer?.finish());
     this.#writer = undefined;
+  }
+
+  #latest(): Ms {
+    return Math.max(this.#now, this.#how.listens?.until() ?? 0);
+  }
+
+  #save(now: Ms): void {
+    this.#writer!.flush();
+    if (!this.#how.listens || (now === this.#noted && this.#gone.length === 0)) return;
+    const gone = this.#gone.map((one) => ({ ...one, at: one.at - this.#start }));
+    this.#writer!.listened({ from: this.#since! - this.#start, until: now - this.#start }, gone);
+    [this.#noted, this.#gone] = [now, []];
   }
 
   /** After an error, it goes on without recording. */
@@ -164,10 +200,11 @@ export class RollingTrace implements RecorderOutput {
       this.#writer?.abandon();
       this.#writer = undefined;
       this.#hasRoom = false;
+      this.#since = undefined;
       for (const open of this.#open.values()) open.number = undefined;
       if (this.#problem) return;
       this.#problem = error;
-      this.#how.trouble?.(this.#now, error);
+      this.#how.trouble?.(this.#latest(), error);
     }
   }
 
@@ -179,16 +216,24 @@ export class RollingTrace implements RecorderOutput {
     if (!this.#hasRoom) return undefined;
     if (this.#writer && at < this.#end) return this.#writer;
     this.#endTrace(at);
+    if (!this.#hasRoom) return undefined;
     const { every, folder } = this.#how;
     // a little earlier, so that the last heartbeats of the day before fit in
     const earliest = Array.from(this.#open.values(), ({ last }) => last?.[2] ?? at).filter(
       (last) => last > at - every / 10,
     );
-    this.#start = Math.floor(earliest.reduce((least, last) => Math.min(least, last), at));
+    this.#since ??= at;
+    const first = this.#how.listens ? Math.min(this.#since, at) : at;
+    this.#start = Math.floor(earliest.reduce((least, last) => Math.min(least, last), first));
     this.#end = (Math.floor((this.#startedAt + at) / every) + 1) * every - this.#startedAt;
     this.#stalls = this.#stalls.filter(({ until }) => until > this.#start);
     this.#path = newPath(folder, this.#startedAt + at);
+    const began = Math.max(this.#startedAt + this.#start, dateInName(this.#path)!);
+    const place = Math.max(began, this.#place.sortedAt + 1);
+    this.#place = { sortedAt: place, isByDate: place === began };
     this.#writer = new TraceWriter(this.#path, this.#aboutTrace());
+    this.#noted = undefined;
+    for (const { from, until } of this.#stalls) this.#writer.paused(from - this.#start, until - this.#start);
     return this.#writer;
   }
 
@@ -196,11 +241,15 @@ export class RollingTrace implements RecorderOutput {
   #endTrace(at: Ms): void {
     if (!this.#writer) return;
     const silent = SILENT_INTERVALS * this.#about.interval;
-    for (const open of this.#open.values()) {
-      const last = open.last?.[2] ?? at;
-      if (open.number !== undefined) this.#endObservation(open.number, at - last > silent ? last : at);
-      open.number = undefined;
-    }
+    this.#orStop(() => {
+      for (const open of this.#open.values()) {
+        const last = open.last?.[2] ?? at;
+        if (open.number !== undefined) this.#endObservation(open.number, at - last > silent ? last : at);
+        open.number = undefined;
+      }
+      this.#save(at);
+      this.#since = at;
+    });
     this.finish();
     this.#orStop(() => this.#deleteOldest());
   }
@@ -214,7 +263,8 @@ export class RollingTrace implements RecorderOutput {
 
   #aboutTrace(): About {
     const startedAt = this.#startedAt + this.#start;
-    return { ...this.#about, name: nameOf(startedAt), startedAt };
+    const { isByDate, sortedAt } = this.#place;
+    return { ...this.#about, name: nameOf(startedAt), startedAt, ...(!isByDate && { sortedAt }) };
   }
 
   #deleteOldest(): void {
@@ -223,25 +273,17 @@ export class RollingTrace implements RecorderOutput {
     let total = 0;
     for (const file of tracesOfDays(folder).reverse()) {
       total += statSync(file).size;
-      if (total > most || now - dateOf(file) > keep + this.#how.every) rmSync(file);
+      if (total > most || now - dateInName(file)! > keep + this.#how.every) rmSync(file);
     }
   }
 }
 
-const NAME = /(\d{4}-\d\d-\d\d)T(\d\d)-(\d\d)-(\d\d)(?:-\d+)?\.fltrace(?:\.part)?$/;
-
 /** Paths, in order of time. */
 export function tracesOfDays(folder: string): string[] {
-  const names = readdirSync(folder).filter((name) => NAME.test(name));
+  const names = readdirSync(folder).filter((name) => dateInName(name) !== undefined);
   // without their ends, a second one of the same second comes after the first
   const start = (name: string): string => name.slice(0, name.indexOf('.'));
   return names.sort((a, b) => (start(a) < start(b) ? -1 : 1)).map((name) => join(folder, name));
-}
-
-/** When it began, in ms since 1970. */
-function dateOf(path: string): number {
-  const [, day, hour, minute, second] = NAME.exec(path)!;
-  return Date.parse(`${day}T${hour}:${minute}:${second}Z`);
 }
 
 function nameOf(date: number): string {

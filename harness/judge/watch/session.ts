@@ -15,7 +15,7 @@ import {
 import type { About } from '../../trace/trace.ts';
 import { appendEvents, EVENTS_FILE } from './events.ts';
 import type { WatchEvent } from './peer.ts';
-import { type EarlierWatch, replay, skipBreak } from './recall.ts';
+import { type EarlierWatch, recall } from './recall.ts';
 import { type Rolling, RollingTrace } from './rolling-trace.ts';
 import { Watch, type WatchListener, type WatchSetup } from './watch.ts';
 
@@ -58,6 +58,7 @@ export class WatchSession {
   readonly recent: WatchEvent[] = [];
   /** Something has happened to a peer since everything was saved, and somebody may want it explained. */
   #hasNews = false;
+  #listens = false;
   /** Events that did not fit on the disk. */
   #unsaved: WatchEvent[] = [];
   /** Why heartbeats are not recorded. */
@@ -82,12 +83,15 @@ export class WatchSession {
     this.#lookAt = now;
     const own: WatchListener = {
       event: (event) => this.#event(event),
-      forgot: ({ name }) => this.#recorder.forget(name),
+      forgot: ({ name }) => {
+        this.#recorder.forget(name);
+        this.#trace.forgot({ peer: name, at: this.watch.judgedUntil });
+      },
     };
     this.watch = new Watch({ ...options, startedAt }, [own, ...options.listeners]);
-    this.watch.since = this.watch.dateOf(now);
     this.#trace = new RollingTrace({
       ...{ folder, about: this.#about('unknown'), startedAt, most, keep, every: DAY },
+      listens: { from: now, until: () => this.watch.judgedUntil },
       trouble: (at, problem) => {
         this.#traceProblem = problem?.message;
         this.watch.note(
@@ -96,6 +100,7 @@ export class WatchSession {
         );
       },
     });
+    this.#trace.forgot({ silentFor: options.forget ?? DAY, at: now });
     if (earlier.interval === undefined) this.#trace.hold();
     this.#recorder = new Recorder({
       ...{ interval, clock, origin, known: this.#recall(earlier, now) },
@@ -121,7 +126,10 @@ export class WatchSession {
 
   /** Heartbeats can be heard from now on. Peers of an earlier watch were not silent before. */
   listens(now: Ms): void {
-    this.watch.recall(() => this.watch.paused(this.#begin, now));
+    this.#listens = true;
+    if (this.watch.judgedUntil > this.#begin) return;
+    this.watch.skip({ from: this.#begin, until: now, interval: this.#interval });
+    this.#trace.listensFrom(now);
   }
 
   /** @param bytes a datagram or a line, as `peer seq sent_ms` */
@@ -133,12 +141,15 @@ export class WatchSession {
 
   /** @param source the name of the peer, if the heartbeat has none */
   heard(fields: HeartbeatFields, source: string, at: Ms): void {
+    // a heartbeat can come while other ports are opened
+    if (!this.#listens) this.listens(at);
     this.#recorder.heard(fields, source, at);
   }
 
   /** This process did not run. Call it before anything else that happens after that. */
   paused(from: Ms, until: Ms): void {
-    this.#recorder.paused(from, until);
+    // not through the recorder, which writes nothing before its first heartbeat
+    this.#trace.paused(from, until);
     this.watch.paused(from, until);
     const length = until - from;
     if (length <= this.watch.interval / 2) return;
@@ -150,6 +161,8 @@ export class WatchSession {
   dateIs(now: Ms, date: number): void {
     const ahead = date - this.watch.dateOf(now);
     if (Math.abs(ahead) < CLOCK_SET) return;
+    // a gap, as in the recording: nobody has listened on a suspended machine
+    this.watch.skip({ from: now, until: now, interval: this.#interval });
     this.watch.dateIs(now, date);
     this.#trace.dateIs(date - now);
     const by = formatDuration(Math.abs(ahead));
@@ -161,6 +174,8 @@ export class WatchSession {
   save(): void {
     this.#hasNews = false;
     this.#recorder.flush();
+    // also if no peer has sent anything
+    this.#trace.flush();
     this.#saveEvents();
   }
 
@@ -171,7 +186,9 @@ export class WatchSession {
 
   end(now: Ms): void {
     this.gate.end(now);
+    this.#trace.flush();
     this.#recorder.end(now);
+    this.#trace.finish();
     this.#saveEvents();
   }
 
@@ -217,14 +234,13 @@ export class WatchSession {
   /** Returns the last heartbeats, by peer. */
   #recall(earlier: EarlierWatch, now: Ms): Map<NodeId, LastHeartbeat> {
     const { watch } = this;
-    const { recordings, suspected } = earlier;
-    watch.recall(() => {
-      const heardUntil = replay(watch, earlier);
-      for (const peer of suspected.keys()) watch.peers.get(peer)?.wasSuspected();
-      if (recordings.length > 0) skipBreak(watch, heardUntil, now);
+    const { recording, suspected } = earlier;
+    return watch.recall(() => {
+      const known = recall(watch, earlier);
+      watch.skip({ from: recording?.end ?? now, until: now, interval: this.#interval });
       for (const [peer, date] of suspected) watch.lastHeard(peer, date);
       watch.expire(now);
+      return known;
     });
-    return new Map(recordings.flatMap(({ heartbeats }) => heartbeats.map((one) => [one.peer, one] as const)));
   }
 }

@@ -1,7 +1,7 @@
-/** Watches all peers while their heartbeats are recorded. Its time stands still while this process does not run. */
+/** Watches all peers while their heartbeats are recorded. Each has a time of its own, without that in which nobody listened. */
 import type { Ms, NodeId } from '../../base/model.ts';
 import { DAY, formatDuration } from '../../base/util/units.ts';
-import { UnpausedPeer } from '../../trace/index.ts';
+import { type Break, UnpausedPeer } from '../../trace/index.ts';
 import type { RecordedHeartbeat } from '../../trace/record/index.ts';
 import { SenderPace } from './pace.ts';
 import { PeerWatch, type WatchEvent } from './peer.ts';
@@ -43,11 +43,13 @@ export class Watch {
   readonly #forget: Ms;
   readonly #listeners: readonly WatchListener[];
   readonly #senders = new Map<NodeId, Sender>();
-  /** How long this process did not run, in total. */
-  pausedFor: Ms = 0;
+  /** The first heartbeats of a new peer may have waited in it. */
+  #latestBreak: Break | undefined;
   #startedAt: number;
-  /** When it began, in ms since 1970. */
+  /** From when on it counts, in ms since 1970. */
   since: number;
+  /** It has told all that happened until then. */
+  judgedUntil: Ms = 0;
   /** Whether events are of an earlier watch. */
   #isRecalling = false;
 
@@ -63,6 +65,7 @@ export class Watch {
   }
 
   heartbeat({ peer: name, at, seq, sentAt, incarnation, numbered }: RecordedHeartbeat): void {
+    this.judgedUntil = Math.max(this.judgedUntil, at);
     const sender = this.#senderNamed(name);
     const { pace, unpaused } = sender;
     const own = unpaused.heartbeat(at, seq, sentAt, incarnation);
@@ -70,7 +73,7 @@ export class Watch {
     if (incarnation !== sender.incarnation) pace.restart();
     sender.incarnation = incarnation;
     // detectors that have learnt another interval start again
-    if (pace.learn(own.seq, own.sentAt)) {
+    if (!unpaused.hasWaited(at) && pace.learn(seq, sentAt)) {
       sender.before = this.peers.get(name);
       this.peers.delete(name);
       if (pace.isTooSlow)
@@ -96,16 +99,33 @@ export class Watch {
 
   /** Call it before anything else that happens after the pause: a silence that this process slept through says nothing. */
   paused(from: Ms, until: Ms): void {
-    this.pausedFor += until - from;
-    for (const { unpaused } of this.#senders.values()) unpaused.paused(from, until);
+    this.skip({ from, until });
     if (!this.#isRecalling) for (const listener of this.#listeners) listener.paused?.(from, until - from);
   }
 
+  /** Nobody listened, so this is no silence. */
+  skip(time: Break): void {
+    for (const name of this.#senders.keys()) this.skipFor(name, time);
+    this.#latestBreak = time;
+    this.judgedUntil = Math.max(this.judgedUntil, time.until);
+  }
+
+  skipFor(name: NodeId, time: Break): void {
+    this.expirePeer(name, time.from);
+    this.#senderNamed(name).unpaused.skip(time);
+  }
+
   expire(now: Ms): void {
+    this.judgedUntil = Math.max(this.judgedUntil, now);
     for (const peer of this.peers.values()) {
-      peer.expire(this.time(now));
-      if (this.time(now) - peer.lastAt >= this.#forget) this.forget(peer.name, now);
+      this.expirePeer(peer.name, now);
+      if (this.silenceOf(peer, now) >= this.#forget) this.forget(peer.name, now);
     }
+  }
+
+  expirePeer(name: NodeId, now: Ms): void {
+    const peer = this.peers.get(name);
+    peer?.expire(this.timeOf(peer, now));
   }
 
   /**
@@ -114,25 +134,27 @@ export class Watch {
    */
   forget(name: NodeId, now: Ms, isNews = true): void {
     const peer = this.peers.get(name);
+    const silence = peer ? this.silenceOf(peer, now) : 0;
     this.peers.delete(name);
     this.#senders.delete(name);
     if (!peer) return;
-    const silence = this.time(now) - peer.lastAt;
     if (isNews) this.tell({ what: 'gone', peer: name, at: this.dateOf(now), silence, left: 0, missing: 0 });
     if (!this.#isRecalling) for (const listener of this.#listeners) listener.forgot?.(peer);
   }
 
   /** A peer that was there before this watch. @param date of its last heartbeat, in ms since 1970 */
   lastHeard(name: NodeId, date: number): void {
-    if (this.peers.has(name) || date < this.since - this.#forget) return;
-    this.#addPeer(name, this.#senderNamed(name)).lastHeard(date - this.#startedAt - this.pausedFor);
+    if (this.peers.has(name) || date < this.dateOf(this.judgedUntil) - this.#forget) return;
+    const sender = this.#senderNamed(name);
+    this.#addPeer(name, sender).lastHeard(date - this.#startedAt - sender.unpaused.behind);
   }
 
   /** Runs without telling anybody: it is about heartbeats of an earlier watch. */
-  recall(work: () => void): void {
+  recall<T>(work: () => T): T {
     this.#isRecalling = true;
-    work();
+    const result = work();
     this.#isRecalling = false;
+    return result;
   }
 
   tell(event: WatchEvent): void {
@@ -157,24 +179,30 @@ export class Watch {
     this.#startedAt = date - now;
   }
 
-  /** On the clock of the peers. */
-  time(at: Ms): Ms {
-    return at - this.pausedFor;
+  /** On the clock of this peer. */
+  timeOf({ name }: PeerWatch, now: Ms): Ms {
+    return this.#senders.get(name)!.unpaused.time(now);
+  }
+
+  /** Whoever is dead is so also while flatline does not run. */
+  silenceOf(peer: PeerWatch, now: Ms): Ms {
+    return peer.isSuspected ? this.dateOf(now) - peer.lastDate : this.timeOf(peer, now) - peer.lastAt;
   }
 
   #senderNamed(name: NodeId): Sender {
     const known = this.#senders.get(name);
     if (known) return known;
     const pace = new SenderPace(this.interval, this.#anyInterval ? undefined : this.interval);
-    const sender = { pace, incarnation: 0, unpaused: new UnpausedPeer(this.interval, this.pausedFor) };
+    const sender = { pace, incarnation: 0, unpaused: new UnpausedPeer(this.interval) };
+    if (this.#latestBreak) sender.unpaused.skip(this.#latestBreak);
     this.#senders.set(name, sender);
     return sender;
   }
 
-  #addPeer(name: NodeId, { pace, before }: Sender): PeerWatch {
+  #addPeer(name: NodeId, { pace, before, unpaused }: Sender): PeerWatch {
     const own = this.#anyInterval || pace.isTooSlow ? pace.interval : undefined;
     const peer = new PeerWatch(name, this.settings.all, own ?? this.interval, {
-      dateOf: (time) => this.dateOf(time + this.pausedFor),
+      dateOf: (time) => this.dateOf(time + unpaused.behind),
       tell: (event) => this.tell(event),
       gap: (gap) => {
         if (!this.#isRecalling) for (const listener of this.#listeners) listener.gap?.(name, gap);

@@ -39,17 +39,17 @@ test('another watch sees whom the first one suspects, before the next heartbeats
   const recording = new WatchedRecording(folder, setup, START);
   expect(recording.update(START + 30 * SECOND)).toEqual([]);
   expect([...recording.watch!.peers.keys()]).toEqual(['db1', 'db2']);
-  expect(recording.heardUntil).toBe(29 * SECOND);
+  expect(recording.heardUntil).toBe(29.5 * SECOND);
   expect(recording.suspected.size).toBe(0);
 
   hear(['db1'], 30, 36);
   expect(recording.update(START + 36 * SECOND)).toMatchObject([{ what: 'suspected', peer: 'db2' }]);
   expect([...recording.suspected]).toEqual([['db2', START + 29 * SECOND]]);
-  expect(recording.heardUntil).toBe(29 * SECOND);
+  expect(recording.heardUntil).toBe(29.5 * SECOND);
 
   session.save();
   recording.update(START + 37 * SECOND);
-  expect(recording.heardUntil).toBe(35 * SECOND);
+  expect(recording.heardUntil).toBe(35.5 * SECOND);
   expect(recording.watch!.peers.get('db2')!.isSuspected).toBe(true);
   session.end(37 * SECOND);
 });

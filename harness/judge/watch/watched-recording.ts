@@ -8,7 +8,7 @@ import type { About } from '../../trace/trace.ts';
 import { EVENTS_FILE, readEvents } from './events.ts';
 import { FRESH, LOCK_FILE } from './lock.ts';
 import type { WatchEvent } from './peer.ts';
-import { earlierWatch, replay, suspectedIn } from './recall.ts';
+import { earlierWatch, recall, suspectedIn } from './recall.ts';
 import { tracesOfDays } from './rolling-trace.ts';
 import { Watch, type WatchSetup } from './watch.ts';
 
@@ -31,7 +31,7 @@ export class WatchedRecording {
   readonly folder: string;
   readonly #setup: Omit<WatchSetup, 'startedAt'>;
   #watch: Watch | undefined;
-  /** When its newest heartbeat came, on the clock of the watch: nothing is known of the time after that. */
+  /** Until when it has saved what it heard, on the clock of the watch: nothing is known of the time after that. */
   heardUntil: Ms = 0;
   /** Peers that it suspects, with the date of their last heartbeats. It says so at once, and saves heartbeats later. */
   suspected: ReadonlyMap<NodeId, number> = new Map();
@@ -82,15 +82,15 @@ export class WatchedRecording {
   /** The heartbeats that were saved so far. */
   #read(date: number): void {
     const earlier = earlierWatch(this.folder, date, DAY);
-    const { startedAt, recordings, suspected } = earlier;
+    const { startedAt, recording, suspected } = earlier;
     const watch = new Watch({ ...this.#setup, startedAt }, []);
-    watch.since = watch.dateOf(recordings[0]?.heartbeats[0]?.at ?? 0);
-    this.heardUntil = replay(watch, earlier);
+    recall(watch, earlier);
+    this.heardUntil = recording?.end ?? 0;
     for (const [peer, last] of suspected) watch.lastHeard(peer, last);
     watch.expire(this.heardUntil);
     this.#watch = watch;
     this.#isNew = false;
-    const count = recordings.reduce((sum, { heartbeats }) => sum + heartbeats.length, 0);
+    const count = [...watch.peers.values()].reduce((sum, { heard }) => sum + heard, 0);
     this.#readAgain = date + count / WAIT;
   }
 

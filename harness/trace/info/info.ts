@@ -3,6 +3,8 @@ import { linkName, type Ms } from '../../base/model.ts';
 import type { Histogram } from '../../base/stats/index.ts';
 import { formatDuration, preciseDuration } from '../../base/util/units.ts';
 import { damageNotes } from '../damage.ts';
+import { clockTime, gapsIn, oneRecording } from '../one-recording.ts';
+import type { Span } from '../timeline.ts';
 import { type About, observationsIn, type Trace, type Truth } from '../trace.ts';
 import { marksIn, truthIn } from '../trial.ts';
 import { type LinkInfo, LinkTally, SilencesOverTime } from './link.ts';
@@ -16,6 +18,9 @@ const COMMON_WINDOW = 1000;
 /** Gaps below this share of the interval go into the first column. */
 const SHORTEST_GAP = 0.01;
 
+const CUT =
+  'the watch told events after the end of its last trace: times count until the last of them, and peers may have been silent for longer';
+
 export interface TraceInfo {
   readonly about: About;
   readonly unfinished: boolean;
@@ -23,6 +28,8 @@ export interface TraceInfo {
   readonly trials: number;
   readonly from: Ms;
   readonly until: Ms;
+  /** Of a watch: when it recorded nothing, by the clock of its machine, in ms since 1970. */
+  readonly notRecorded?: readonly Span[];
   readonly truth: { readonly [cause in Truth['cause']]: number };
   readonly marks: number;
   /** Number of candidates with recorded opinions. */
@@ -36,8 +43,16 @@ export interface TraceInfo {
   readonly notes: readonly string[];
 }
 
-export function infoOf(trace: Trace): TraceInfo {
+/** @param told when the watch that has recorded it told its last event, in ms since 1970 */
+export function infoOf(stored: Trace, told?: number): TraceInfo {
+  const recording = stored.about.watched ? oneRecording(stored) : undefined;
+  const trace = recording ?? stored;
   const { about, trials, unfinished } = trace;
+  const dateOf = (at: Ms): number => about.startedAt! + clockTime(recording!.clock, at);
+  // the trace of an earlier version ends with its last heartbeat
+  const unnoted = recording && told !== undefined ? Math.max(0, told - dateOf(recording.end)) : 0;
+  const isCut = unnoted > about.interval;
+  const watched = recording && { gaps: gapsIn(recording), end: recording.end + (isCut ? unnoted : 0) };
   const observations = observationsIn(trace);
   const from = observations.reduce(
     (least, observation) => Math.min(least, observation.from),
@@ -45,10 +60,10 @@ export function infoOf(trace: Trace): TraceInfo {
   );
   const until = observations.reduce(
     (most, observation) => Math.max(most, observation.until),
-    Number.NEGATIVE_INFINITY,
+    watched?.end ?? Number.NEGATIVE_INFINITY,
   );
   const tallyOf = (name: string): LinkTally =>
-    new LinkTally(name, about, new SilencesOverTime(from, until, COLUMNS));
+    new LinkTally(name, about, new SilencesOverTime(from, until, COLUMNS), watched);
   const combined = tallyOf('all links');
   const links = [...Map.groupBy(observations, ({ link }) => linkName(link))].map(([name, ofLink]) => {
     const tally = tallyOf(name);
@@ -67,13 +82,17 @@ export function infoOf(trace: Trace): TraceInfo {
     trials: trials.length,
     from: observations.length > 0 ? from : 0,
     until: observations.length > 0 ? until : 0,
+    ...(watched &&
+      about.startedAt !== undefined && {
+        notRecorded: watched.gaps.map((gap) => ({ from: dateOf(gap.from), until: dateOf(gap.until) })),
+      }),
     truth: { crash: count('crash'), stall: count('stall'), partition: count('partition') },
     marks: trials.reduce((sum, trial) => sum + marksIn(trial).length, 0),
     opinions: new Set(observations.flatMap(({ opinions }) => [...opinions.keys()])).size,
     all,
     links,
     histogram: histogramOf(combined.gaps, about.interval),
-    notes: [...damageNotes(trace.damaged), ...notesOf(about, unfinished, links)],
+    notes: [...damageNotes(trace.damaged), ...(isCut ? [CUT] : []), ...notesOf(about, unfinished, links)],
   };
 }
 

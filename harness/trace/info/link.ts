@@ -1,6 +1,7 @@
 /** Statistics of one link, or of several combined: losses, gaps, delays. */
 import { linkName, type Ms } from '../../base/model.ts';
 import { Histogram, wilsonInterval } from '../../base/stats/index.ts';
+import { difference, intersection, type Span, total } from '../timeline.ts';
 import { type About, FreshnessFilter, type Observation } from '../trace.ts';
 import { type Burst, BurstCounter, Rhythm } from './regularity.ts';
 
@@ -62,7 +63,7 @@ export interface LinkInfo {
     /** Of each gap with the previous one; see `Rhythm`. */
     readonly correlation: number | null;
   };
-  /** Time between the last arrival and the end of the observation. */
+  /** Time between the last arrival and the end of the observation, or of the recording of a watch. */
   readonly silentAtEnd: Ms | null;
   /** null if send times are unknown. */
   readonly delays: Statistics | null;
@@ -72,12 +73,19 @@ export interface LinkInfo {
   readonly worst: readonly (Ms | null)[];
 }
 
+/** Of the recording of a watch. */
+export interface Watched {
+  readonly gaps: readonly Span[];
+  readonly end: Ms;
+}
+
 export class LinkTally {
   readonly gaps = new Histogram();
   readonly #link: string;
   readonly #interval: Ms;
   readonly #sendTimes: About['sendTimes'];
   readonly #silences: SilencesOverTime;
+  readonly #watched: Watched | undefined;
   readonly #delays = new Histogram();
   readonly #beyond: number[] = LONG_GAPS.map(() => 0);
   readonly #bursts = new BurstCounter();
@@ -91,7 +99,9 @@ export class LinkTally {
     link: string,
     { interval, sendTimes }: Pick<About, 'interval' | 'sendTimes'>,
     silences: SilencesOverTime,
+    watched?: Watched,
   ) {
+    this.#watched = watched;
     this.#link = link;
     this.#interval = interval;
     this.#sendTimes = sendTimes;
@@ -102,16 +112,23 @@ export class LinkTally {
   add({ link, from, until, heard, lost }: Observation): void {
     const counts = this.#counts;
     counts.observations++;
-    counts.observedTime += until - from;
+    const { gaps = [], end = until } = this.#watched ?? {};
+    counts.observedTime += until - from - total(intersection([{ from, until }], gaps));
     counts.heard += heard.at.length;
     counts.lost += lost.seq.length;
     this.#bursts.add(linkName(link), lost);
     const last = this.#addArrivals(heard);
     if (until > this.#lastEnd) {
       this.#lastEnd = until;
-      this.#silentAtEnd = Math.max(0, until - (last ?? from));
+      this.#silentAtEnd = Math.max(0, end - (last ?? from));
     }
-    this.#silences.add(last ?? from, until);
+    this.#addSilence(last ?? from, until);
+  }
+
+  /** As far as somebody listened. */
+  #addSilence(from: Ms, until: Ms): void {
+    const parts = this.#watched ? difference([{ from, until }], this.#watched.gaps) : [{ from, until }];
+    for (const part of parts) this.#silences.add(part.from, part.until);
   }
 
   /** Returns the last arrival that was neither stale nor a duplicate. */
@@ -123,6 +140,8 @@ export class LinkTally {
     const timed = this.#sendTimes !== 'unknown';
     let [life, slots] = [-1, new SeenSlots()];
     let last: Ms | undefined;
+    const gaps = this.#watched?.gaps ?? [];
+    let gap = 0;
     for (let i = 0; i < at.length; i++) {
       const [now, slot, sent, lived] = [at[i]!, seq[i]!, sentAt[i]!, incarnation?.[i] ?? 0];
       if (lived !== life) {
@@ -141,7 +160,14 @@ export class LinkTally {
         this.#counts.restarts++;
         rhythm.restart();
       }
-      if (last !== undefined) this.#addGap(last, now);
+      const before = gap;
+      while (gap < gaps.length && gaps[gap]!.until <= now) gap++;
+      if (last !== undefined && gap === before) this.#addGap(last, now);
+      else if (last !== undefined) {
+        // nobody knows what came while nothing was recorded
+        this.#addSilence(last, now);
+        rhythm.restart();
+      }
       rhythm.add(slot, now, stamped ? sent : now);
       last = now;
     }

@@ -2,9 +2,10 @@
 import type { Ms } from '../../../harness/base/model.ts';
 import type { Incident, Row, ScenarioResult } from '../../../harness/base/result.ts';
 import type { Setting } from '../../../harness/judge/scoring/index.ts';
+import { clockFrom } from '../../incident/clock.ts';
 import { explainCommand } from '../../incident/command.ts';
 import { barsOf, type IncidentBar, lostIn, scaleOf } from '../../incident/picture.ts';
-import { clockFrom, incidentWords, pictureTitle } from '../../incident/words.ts';
+import { incidentWords, pictureTitle } from '../../incident/words.ts';
 import { counted, seconds } from '../../text.ts';
 import { type Html, html } from '../markup.ts';
 import type { RunPage } from './page.ts';

@@ -1,12 +1,24 @@
 /** What happened to each peer in a week: from the events of a watch, and from its traces. */
 import { basename } from 'node:path';
 import type { Ms, NodeId } from '../../../base/model.ts';
+import { firstFrom } from '../../../base/stats/arrays.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
-import { intersection, readParts, type Span, TOGETHER, union } from '../../../trace/index.ts';
-import type { Observation, Trace, Trial } from '../../../trace/trace.ts';
+import {
+  breaksIn,
+  clockTime,
+  intersection,
+  type OneRecording,
+  oneRecording,
+  readParts,
+  type Span,
+  TOGETHER,
+  union,
+} from '../../../trace/index.ts';
+import { observationsIn, type Trace } from '../../../trace/trace.ts';
 import { readEvents } from '../events.ts';
 import type { WatchEvent } from '../peer.ts';
 import { ENDS } from '../recall.ts';
+import { replayPeer } from '../replay.ts';
 import type { WatchedSettings } from '../settings.ts';
 import { Watch } from '../watch.ts';
 
@@ -52,31 +64,23 @@ export interface JudgedBy {
 /** Undefined if the folder knows nothing of this time. Without peers, everything is damaged. */
 export function readWeek(folder: string, span: Span, setting: JudgedBy): Week | undefined {
   const told = readEvents(folder);
-  // before the first line of the log of events, the traces have to tell
-  const since = told[0]?.at ?? Number.POSITIVE_INFINITY;
+  // before the first line of the log of events, the traces have to tell; it has whole milliseconds
+  const since = told.reduce((first, { at }) => Math.min(first, at), Number.POSITIVE_INFINITY) - 1;
   const peers = new Map<NodeId, PeerTally>();
   const tallyOf = (peer: NodeId): PeerTally => {
     const known = peers.get(peer) ?? new PeerTally(peer);
     peers.set(peer, known);
     return known;
   };
-  const { trials = [], damaged } = traceOf(folder, span) ?? {};
-  const [recorded, paused]: [Span[], Span[]] = [[], []];
-  for (const trial of trials) {
-    const { observations } = trial;
-    const dated = ({ from, until }: Span): Span => ({
-      from: trial.startedAt! + from,
-      until: trial.startedAt! + until,
+  const { recording, damaged } = recordingOf(folder, span);
+  if (recording) replay(recording, span, setting, tallyOf, since);
+  const dated = (spans: readonly Span[] = []): Span[] => {
+    const byClock = spans.map(({ from, until }) => {
+      const date = dateIn(recording!, from);
+      return { from: date, until: date + until - from };
     });
-    recorded.push(...observations.map(dated));
-    paused.push(...observations.flatMap(({ stalls }) => stalls).map(dated));
-    for (const observation of observations) {
-      const tally = tallyOf(observation.link.from);
-      replay(trial, observation, span, setting, tally, (event) => {
-        if (event.at < since) tally.add(event);
-      });
-    }
-  }
+    return intersection(union(byClock), [span]);
+  };
   for (const event of told)
     if (event.at >= span.from && event.at < span.until && event.peer !== FLATLINE)
       tallyOf(event.peer).add(event);
@@ -84,8 +88,8 @@ export function readWeek(folder: string, span: Span, setting: JudgedBy): Week | 
   if (heard.length === 0 && !damaged) return undefined;
   return {
     ...span,
-    recorded: intersection(union(recorded), [span]),
-    paused: intersection(union(paused), [span]),
+    recorded: dated(recording?.listened),
+    paused: dated(recording?.pauses),
     peers: heard,
     ...(damaged && { damaged }),
   };
@@ -97,55 +101,60 @@ const FLATLINE = 'flatline';
 /** Detectors learn from the heartbeats before the week, or a silence at its beginning would not count. */
 const LEARNING: Ms = 600_000;
 
-function traceOf(folder: string, { from, until }: Span): Partial<Trace> | undefined {
+function recordingOf(
+  folder: string,
+  { from, until }: Span,
+): Pick<Trace, 'damaged'> & { recording?: OneRecording } {
   try {
-    return readParts(folder, TOGETHER, { from: from - LEARNING, until });
+    const recording = oneRecording(readParts(folder, TOGETHER, { from: from - LEARNING, until }));
+    return { recording, ...(recording.damaged && { damaged: recording.damaged }) };
   } catch (error) {
     if (!(error instanceof FlatlineError)) throw error;
     // the events are readable all the same
     const { code, where = folder, message } = error;
     if (code === 'invalid-file') return { damaged: [{ file: basename(where), problem: message }] };
-    if (code === 'not-enough-data') return undefined;
+    if (code === 'not-enough-data') return {};
     throw error;
   }
 }
 
-/** Shows the heartbeats of one peer to a watch, as if they came now. Those before the week only teach its detector. */
+/** In ms since 1970. */
+function dateIn({ about, clock }: OneRecording, at: Ms): number {
+  return about.startedAt! + clockTime(clock, at);
+}
+
+/**
+ * Shows the heartbeats to a watch, as if they came now. Those before the week only teach its detector.
+ * @param toldSince later events are in the log
+ */
 function replay(
-  { startedAt = 0 }: Trial,
-  { link, heard, lost, stalls }: Observation,
+  recording: OneRecording,
   span: Span,
   { interval, settings }: JudgedBy,
-  tally: PeerTally,
-  tell: (event: WatchEvent) => void,
+  tallyOf: (peer: NodeId) => PeerTally,
+  toldSince: number,
 ): void {
   const today = { ...settings, all: settings.all.filter(({ isToday }) => isToday) };
-  const watch = new Watch({ settings: today, interval, startedAt }, [
-    { event: (event) => event.at >= span.from && event.at < span.until && tell(event) },
-  ]);
-  const { at, seq, sentAt, incarnation } = heard;
-  // where heartbeats are counted as they come, no number is missing
-  const numbered = lost.seq.length > 0 || incarnation !== undefined || seq.at(-1)! - seq[0]! >= at.length;
-  let [pause, isBefore] = [0, true];
-  for (let row = 0; row < at.length; row++) {
-    const time = at[row]!;
-    for (; pause < stalls.length && stalls[pause]!.until <= time; pause++)
-      watch.paused(stalls[pause]!.from, stalls[pause]!.until);
-    if (isBefore && startedAt + time >= span.from) {
-      isBefore = false;
-      tally.heard(startedAt + time);
-      const peer = watch.peers.get(link.from);
-      if (peer) peer.closest = undefined;
-    }
-    watch.heartbeat({
-      ...{ peer: link.from, at: time, seq: seq[row]!, sentAt: sentAt[row]! },
-      ...{ incarnation: incarnation?.[row] ?? 0, numbered },
-    });
+  const breaks = breaksIn(recording);
+  const since = span.from - recording.about.startedAt!;
+  for (const observation of observationsIn(recording)) {
+    const { link, heard, lost } = observation;
+    const { at, seq, incarnation } = heard;
+    const first = firstFrom(at, since);
+    if (first === at.length) continue;
+    const tally = tallyOf(link.from);
+    const tell = (event: WatchEvent): void => {
+      const date = dateIn(recording, event.at);
+      if (date >= span.from && date < Math.min(span.until, toldSince)) tally.add({ ...event, at: date });
+    };
+    const watch = new Watch({ settings: today, interval, startedAt: 0 }, [{ event: tell }]);
+    // where heartbeats are counted as they come, no number is missing
+    const numbered = lost.seq.length > 0 || incarnation !== undefined || seq.at(-1)! - seq[0]! >= at.length;
+    replayPeer(watch, observation, breaks, { since, numbered });
+    for (const row of [first, at.length - 1]) tally.heard(dateIn(recording, at[row]!));
+    const closest = watch.peers.get(link.from)?.closest;
+    if (closest) tally.compare({ ...closest, at: dateIn(recording, closest.at) });
   }
-  if (isBefore) return;
-  tally.heard(startedAt + at.at(-1)!);
-  const closest = watch.peers.get(link.from)?.closest;
-  if (closest) tally.compare(closest);
 }
 
 class PeerTally {

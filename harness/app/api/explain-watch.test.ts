@@ -1,0 +1,80 @@
+/** What a watch has told and what is said about its recording later is the same, whatever happened to the watch. */
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { DAY } from '../../base/util/units.ts';
+import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { MIDNIGHT, troubledWatch } from '../../dev/testing/troubled-watch.ts';
+import { EVENTS_FILE, readEvents } from '../../judge/watch/events.ts';
+import { readWeek } from '../../judge/watch/letter/week.ts';
+import type { WatchEvent } from '../../judge/watch/peer.ts';
+import { explainRecording } from './explain.ts';
+
+const SEEDS = Number(process.env.FLATLINE_SEEDS ?? 3);
+const WEEK = { from: MIDNIGHT - DAY, until: MIDNIGHT + DAY };
+
+const LETTERS: Record<string, string> = {
+  suspected: 's',
+  'false positive': 'e',
+  restarted: 'e',
+  'came back': 'e',
+  gone: 'g',
+};
+
+const explain = (recording: string, options = {}) => explainRecording([recording], { ...options, recording });
+const count = (events: readonly WatchEvent[], what: string) =>
+  events.filter((event) => event.what === what).length;
+const sum = <T>(all: readonly T[], of: (one: T) => number) => all.reduce((total, one) => total + of(one), 0);
+
+describe.each([
+  ['fixed:timeout=4s', ['stop', 'pause']],
+  ['phi', ['stop', 'pause']],
+  ['chen', ['stop', 'pause']],
+  ['fixed:timeout=4s', ['stop', 'kill', 'pause', 'clock', 'no disk']],
+  ['phi', ['stop', 'kill', 'pause', 'clock']],
+] as const)('with %s after %j', (detector, troubles) => {
+  const isWhole = !troubles.some((one) => one === 'kill');
+  test.each(Array.from({ length: SEEDS }, (_, seed) => seed))('seed %i', async (seed) => {
+    const folder = join(temporaryFolder(), 'watch');
+    const forget = seed % 3 === 2 ? 45_000 : DAY;
+    const { told, watch, settings } = await troubledWatch(folder, { seed, detector, troubles, forget });
+    const events = readEvents(folder);
+    expect(events.map(({ what }) => what)).toEqual(told.map(({ what }) => what));
+    const wrong = events.filter(({ what }) => what === 'false positive');
+    expect(wrong.length).toBeGreaterThan(0);
+    // nothing is told twice
+    for (const [peer, own] of Map.groupBy(events, (event) => event.peer)) {
+      const letters = own.map(({ what }) => LETTERS[what] ?? '').join('');
+      expect(`${peer} ${letters}`).toMatch(forget === DAY ? / (se)*s?$/ : / (s+e|s*g)*s*$/);
+    }
+
+    const { outcomes } = await explain(folder);
+    expect(outcomes.find(({ isToday }) => isToday)!.falsePositives).toBe(wrong.length);
+    const setting = { interval: 1000, settings };
+    expect(sum(readWeek(folder, WEEK, setting)!.peers, (one) => one.falsePositives)).toBe(wrong.length);
+    if (!isWhole) return;
+
+    for (const event of [wrong[0]!, wrong[wrong.length >> 1]!, wrong.at(-1)!]) {
+      const { peer } = event;
+      const { at } = events.findLast(
+        (one) => one.peer === peer && one.what === 'suspected' && one.at <= event.at,
+      )!;
+      const { incident, startedAt, suspectedAt } = await explain(folder, {
+        peer,
+        at: new Date(at).toISOString(),
+      });
+      expect(incident).toMatchObject({ kind: 'false positive', peer });
+      expect(Math.abs(startedAt! + (suspectedAt ?? incident!.at + incident!.allowed!) - at)).toBeLessThan(3);
+    }
+    // the screen
+    if (forget === DAY)
+      expect(sum([...watch.peers.values()], (one) => one.falsePositives[one.today]!)).toBe(wrong.length);
+    // from the heartbeats alone
+    rmSync(join(folder, EVENTS_FILE));
+    const { peers } = readWeek(folder, WEEK, setting)!;
+    expect(sum(peers, (one) => one.falsePositives)).toBe(wrong.length);
+    expect(sum(peers, (one) => one.nearMisses)).toBe(count(events, 'near miss'));
+    // of a peer that it has only just met, a watch decides by the clock
+    if (forget === DAY) expect(sum(peers, (one) => one.restarts)).toBe(count(events, 'restarted'));
+  });
+});

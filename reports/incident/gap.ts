@@ -1,0 +1,43 @@
+/** Says when a watch did not record, before anything else is said about that time. */
+import { wrapText } from '../../harness/base/util/text.ts';
+import { DAY } from '../../harness/base/util/units.ts';
+import type { Explanation } from '../../harness/judge/explain/index.ts';
+import { sentence } from '../watch/words.ts';
+import type { IncidentClock } from './clock.ts';
+
+const WIDTH = 80;
+
+const WHY = {
+  off: 'The watch was off',
+  paused: 'The watch did not run',
+  'not recorded': 'The watch recorded nothing',
+} as const;
+
+/** A paragraph, or nothing. */
+export function gapLines({ gap, incident, suspectedAt }: Explanation, clock: IncidentClock): string[] {
+  if (!gap) return [];
+  const { why, from, until, told } = gap;
+  const end =
+    until !== null && until - from < DAY / 2
+      ? `until ${clock.short(until)}`
+      : `and began again ${clock.on(until ?? from)}`;
+  const when =
+    until === null
+      ? `The recording ends ${clock.on(from)}.`
+      : `${WHY[why]} from ${clock.on(from).replace(/^on /, '')} ${end}.`;
+  const silentUntil = incident && (suspectedAt ?? incident.at + (incident.silence ?? incident.allowed ?? 0));
+  const isAcross = until !== null && incident && incident.at <= from && silentUntil! >= from;
+  const rule = `Of the silence of ${incident?.peer} before and after that, the longer part counts.`;
+  return [
+    ...wrapText(
+      [when, ...(isAcross ? [rule] : []), ...(told.length > 0 ? ['It told this:'] : [])].join(' '),
+      WIDTH,
+    ),
+    ...told.flatMap((event) =>
+      wrapText(`${clock.short(event.at)} ${event.peer} ${sentence(event)}`, WIDTH - 2).map(
+        (line) => `  ${line}`,
+      ),
+    ),
+    '',
+  ];
+}
