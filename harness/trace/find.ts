@@ -9,17 +9,13 @@ import { runPlaces } from './run-folder.ts';
 import { readScenarioTrace, tracesIn } from './run-traces.ts';
 import type { Trace } from './trace.ts';
 
-/** So many heartbeats of a large recording are unpacked at once, for one pass after the other. They take 160 MB. */
-export const TOGETHER = 8_000_000;
-
 /**
- * For one pass after the other over the heartbeats: a large recording stays compressed. Opens a `.fltrace` or `.part` file, the folder of a
- * recording in parts, or the traces of all scenarios of a run.
+ * Opens a `.fltrace` or `.part` file, the folder of a recording in parts, or the traces of all scenarios of a run.
  * @param name a path, the id of a run, or `latest`
  * @param out where runs are kept
  */
 export function openTraces(name: string, out: string): Trace[] {
-  return findTraces(name, out).map((path) => openTrace(path, TOGETHER));
+  return findTraces(name, out).map(openTrace);
 }
 
 /** Paths of traces, for callers that open one at a time. Takes what `openTraces` takes. */
@@ -51,12 +47,9 @@ export function findTraces(name: string, out: string): string[] {
   });
 }
 
-/**
- * @param path of a file, of a recording in parts, or of the trace of a run that was killed
- * @param together see `readTrace`
- */
-export function openTrace(path: string, together?: number): Trace {
+/** @param path of a file, of a recording in parts, or of the trace of a run that was killed */
+export function openTrace(path: string): Trace {
   const kind = statSync(path, { throwIfNoEntry: false });
-  if (kind?.isDirectory()) return readParts(path, TOGETHER);
-  return kind ? readTrace(path, together) : readScenarioTrace(path);
+  if (kind?.isDirectory()) return readParts(path);
+  return kind ? readTrace(path) : readScenarioTrace(path);
 }

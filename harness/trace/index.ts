@@ -1,7 +1,7 @@
 /** Recordings: what is in them, and how to read, write and find them. */
 export { clockOf, type NodeClock, onClocks } from './clocks.ts';
 export { type DamagedFile, damageNotes } from './damage.ts';
-export { findTraces, openTrace, openTraces, TOGETHER } from './find.ts';
+export { findTraces, openTrace, openTraces } from './find.ts';
 export type { FollowUp, GroupSum, StartFollowUp } from './follow-up.ts';
 export { PART, SIGNATURE } from './format.ts';
 export { type NetworkModel, networks } from './generate/networks.ts';
@@ -22,14 +22,6 @@ export {
 export { lifeIn, lookups } from './lookups.ts';
 export { clockTime, gapsIn, type OneRecording, oneRecording } from './one-recording.ts';
 export { overTcp } from './over-tcp.ts';
-export {
-  BLOCK,
-  emptyColumns,
-  type HeartbeatColumns,
-  type Packed,
-  packedColumns,
-  unpackInto,
-} from './packed.ts';
 export { packTrials, unpackTrials } from './packed-trials.ts';
 export {
   dateInName,
@@ -55,6 +47,16 @@ export {
   traceFile,
 } from './run-traces.ts';
 export { messagesOn, type SentHeartbeats, sentOn } from './sent.ts';
+export {
+  BLOCK,
+  emptyColumns,
+  type HeartbeatColumns,
+  MOST_UNPACKED,
+  type Packed,
+  Packer,
+  sharedColumns,
+  unpackInto,
+} from './store.ts';
 export { BLINK, difference, intersection, type Span, Timeline, total, touches, union } from './timeline.ts';
 export { checksItself, isRecorded, recordFaults, simulatedNodes } from './trial.ts';
 export { memoryOf, TrialRecorder } from './trial-recorder.ts';

@@ -5,19 +5,9 @@
 import { linkName, type Ms } from '../base/model.ts';
 import { firstFrom, lastFrom } from '../base/stats/arrays.ts';
 import { DAY, wholeMicroseconds } from '../base/util/units.ts';
+import { emptyColumns, OneAtATime } from './store.ts';
 import { BLINK, difference, type Span, union } from './timeline.ts';
-import {
-  type Gone,
-  type Heard,
-  type Lost,
-  type Observation,
-  type Shift,
-  sharedFloats,
-  sharedInts,
-  type Trace,
-  type Trial,
-  type WatchLog,
-} from './trace.ts';
+import type { Gone, Heard, Lost, Observation, Shift, Trace, Trial, WatchLog } from './trace.ts';
 
 /** Its time goes on in gaps, and never back. A peer has one observation, and another one after the watch has forgotten it. */
 export interface OneRecording extends Trace {
@@ -110,12 +100,9 @@ export function oneRecording(trace: Trace): OneRecording {
     ({ observation }) => linkName(observation.link),
   );
   const end = listened.at(-1)?.until ?? 0;
-  let latest: { readonly pieces: readonly Piece[]; readonly heard: Heard } | undefined;
+  const store = new OneAtATime();
   const observations = [...byPeer.values()].flatMap((pieces) => {
-    const heard = (): Heard => {
-      if (latest?.pieces !== pieces) latest = { pieces, heard: joined(pieces, gaps) };
-      return latest.heard;
-    };
+    const heard = store.lazy(() => joined(pieces, gaps));
     const { link } = pieces[0]!.observation;
     const own = [link.from, undefined].flatMap((peer) => goneByPeer.get(peer) ?? []);
     const stays = staysIn(heard().at, own, end);
@@ -143,12 +130,8 @@ function joined(pieces: readonly Piece[], gaps: readonly Span[]): Heard {
     (sum, { observation: one }) => sum + (one.rows?.heard ?? one.heard.at.length),
     0,
   );
-  const [at, seq, sentAt, lives] = [
-    sharedFloats(size),
-    sharedInts(size),
-    sharedFloats(size),
-    sharedInts(size),
-  ];
+  const { at, seq, sentAt } = emptyColumns(size);
+  const lives = new Uint32Array(size);
   let [count, life, gap] = [0, 0, 0];
   /** As they were written: the latest incarnation, and its highest number. */
   let [written, highest] = [0, -1];
@@ -157,7 +140,8 @@ function joined(pieces: readonly Piece[], gaps: readonly Span[]): Heard {
     let isFirst = count > 0;
     for (let row = 0; row < heard.at.length; row++) {
       const time = wholeMicroseconds(heard.at[row]! + later);
-      const [number, incarnation] = [heard.seq[row]!, heard.incarnation?.[row] ?? 0];
+      const number = heard.seq[row]!;
+      const incarnation = heard.incarnation?.[row] ?? 0;
       // a trace begins with the last heartbeat before it
       if (isFirst && incarnation === written && number === seq[count - 1]) {
         isFirst = false;
@@ -172,7 +156,9 @@ function joined(pieces: readonly Piece[], gaps: readonly Span[]): Heard {
       // a watch that did not remember the peer counts its restarts from 0 again
       const isRestart = isFirst ? incarnation > written || number <= highest : incarnation !== written;
       if (isRestart && count > 0) [life, highest] = [life + 1, -1];
-      [written, highest, isFirst] = [incarnation, Math.max(highest, number), false];
+      written = incarnation;
+      highest = Math.max(highest, number);
+      isFirst = false;
       at[count] = time;
       seq[count] = number;
       sentAt[count] = wholeMicroseconds(heard.sentAt[row]! + later);

@@ -1,43 +1,26 @@
 /** How recorded heartbeats would have arrived on a lasting TCP connection, which sends again what the network loses. */
 import type { Ms } from '../base/model.ts';
 import { TcpStream } from './generate/tcp.ts';
-import { type Observation, sharedFloats, sharedInts, type Trace } from './trace.ts';
+import { emptyColumns, type ObservedRows, OneAtATime } from './store.ts';
+import type { Observation, Trace } from './trace.ts';
 
-/** Computes the heartbeats of one observation at a time and keeps no others, because those of a large recording would not fit into memory. */
 export function overTcp(trace: Trace): Trace {
-  let latest: { readonly observation: Observation; readonly heartbeats: Heartbeats } | undefined;
-  const heartbeatsOf = (observation: Observation): Heartbeats => {
-    if (latest?.observation !== observation) latest = { observation, heartbeats: sentAgain(observation) };
-    return latest.heartbeats;
-  };
+  const store = new OneAtATime();
   const carried = (observation: Observation): Observation => {
     const { link, life, from, until, stalls, opinions } = observation;
-    return {
-      ...{ link, life, from, until, stalls, opinions },
-      get heard() {
-        return heartbeatsOf(observation).heard;
-      },
-      get lost() {
-        return heartbeatsOf(observation).lost;
-      },
-    };
+    return store.observation({ link, life, from, until, stalls, opinions }, () => sentAgain(observation));
   };
-  const trials = trace.trials.map((trial) => ({
-    ...trial,
-    observations: trial.observations.map(carried),
-  }));
+  const trials = trace.trials.map((trial) => ({ ...trial, observations: trial.observations.map(carried) }));
   return { ...trace, trials };
 }
 
-type Heartbeats = Pick<Observation, 'heard' | 'lost'>;
-
 /** Nobody knows which connection lost heartbeats belong to if the sender was restarted, so these stay lost. */
-function sentAgain({ heard, lost, until }: Observation): Heartbeats {
+function sentAgain({ heard, lost, until }: Observation): ObservedRows {
   if (lost.seq.length === 0 || heard.incarnation) return { heard, lost };
   const { seq, sentAt, at } = inOrderOfSending({ heard, lost });
   const network = new SampledNetwork(sentAt, at);
   const stream = new TcpStream(0);
-  const arrivals = sharedFloats(at.length);
+  const arrivals = new Float64Array(at.length);
   let [delay, newest, count]: [Ms, Ms, number] = [0, 0, 0];
   for (let i = 0; i < at.length; i++) {
     const own = sentAt[i]!;
@@ -62,9 +45,9 @@ function sentAgain({ heard, lost, until }: Observation): Heartbeats {
 }
 
 /** All heartbeats, the lost ones with NaN as their arrival. */
-function inOrderOfSending({ heard, lost }: Heartbeats) {
+function inOrderOfSending({ heard, lost }: ObservedRows) {
   const count = heard.seq.length + lost.seq.length;
-  const [seq, sentAt, at] = [sharedInts(count), sharedFloats(count), new Float64Array(count)];
+  const { seq, sentAt, at } = emptyColumns(count);
   for (let i = 0, row = 0; i < count; i++) {
     const missing = i - row;
     const isLost =

@@ -49,7 +49,7 @@ test('parts are the recording that one file would have, with each gap between th
 
 test('time in which nothing was recorded separates trials', () => {
   const later = { ...watched, startedAt: START + 60 * MINUTE };
-  const trace = readParts(folderOf(watched, later), 1000);
+  const trace = readParts(folderOf(watched, later));
   const [first, second] = trace.trials.map(({ startedAt }) => startedAt!);
   expect(second! - first!).toBe(60 * MINUTE);
   expect(trace.trials.map(({ observations }) => observations[0]!.heard.at.length)).toEqual([1191, 1191]);
@@ -57,15 +57,15 @@ test('time in which nothing was recorded separates trials', () => {
 
 test('the newest parts are read if all are too large, or have another interval', () => {
   const folder = folderOf(watched);
-  expect(readParts(folder, 1000, { most: 1 }).parts).toEqual({ read: 1, of: 4 });
+  expect(readParts(folder, { most: 1 }).parts).toEqual({ read: 1, of: 4 });
   writeWatched(folder, { ...watched, startedAt: START - 60 * MINUTE, interval: 2000 });
-  const { trials, parts } = readParts(folder, 1000);
+  const { trials, parts } = readParts(folder);
   expect([trials.length, parts]).toEqual([1, { read: 4, of: 8 }]);
 });
 
 test('can read a part of the time', () => {
   const [from, until] = [START + 6 * MINUTE, START + 8 * MINUTE];
-  const { trials, parts } = readParts(folderOf(watched), 1000, { from, until });
+  const { trials, parts } = readParts(folderOf(watched), { from, until });
   expect(parts).toEqual({ read: 1, of: 1 });
   const [{ startedAt, observations }] = trials as [Trace['trials'][number]];
   const arrivals = observations.flatMap(({ heard }) => [...heard.at]).map((at) => startedAt! + at);
@@ -80,7 +80,7 @@ test('includes the part that is being written', () => {
   // a full disk leaves less than a description
   for (const [hour, text] of ['', 'fltr', 'fltrace\x02\x01'].entries())
     writeFileSync(join(folder, `2026-12-08T0${hour}-00-00.fltrace.part`), text);
-  const trace = readParts(folder, 1000);
+  const trace = readParts(folder);
   expect(trace).toMatchObject({ parts: { read: 4, of: 4 } });
   expect(trace.damaged).toBeUndefined();
 });
@@ -91,7 +91,7 @@ test('a part that is completed meanwhile is still read', () => {
   renameSync(last, `${last}.part`);
   const parts = new RecordingParts(folder);
   renameSync(`${last}.part`, last);
-  expect(parts.read(`${last}.part`, 1000)!.trials).toHaveLength(1);
+  expect(parts.read(`${last}.part`)!.trials).toHaveLength(1);
   expect(parts.damaged).toEqual([]);
 });
 
@@ -99,7 +99,7 @@ test('damaged parts are named, and the others are read', () => {
   const folder = folderOf(watched);
   const heardIn = ({ trials }: Trace) =>
     trials.flatMap(({ observations }) => observations.map(({ heard }) => heard.at.length));
-  const all = readParts(folder, 1000);
+  const all = readParts(folder);
   const files = readdirSync(folder).sort();
   const damage = (name: string, at: number, as = name) => {
     const bytes = readFileSync(join(folder, name));
@@ -109,7 +109,7 @@ test('damaged parts are named, and the others are read', () => {
   };
   // what a power failure leaves: its beginning is readable
   damage(files[3]!, -1, `${files[3]}.part`);
-  const whole = readParts(folder, 1000);
+  const whole = readParts(folder);
   expect(heardIn(whole)).toEqual(heardIn(all));
   expect(whole.damaged).toMatchObject([
     { file: `${files[3]}.part`, problem: expect.stringContaining('wrong checksum') },
@@ -117,10 +117,10 @@ test('damaged parts are named, and the others are read', () => {
   damage(files[1]!, -1);
   // another version of the format
   damage(files[0]!, 7);
-  const rest = readParts(folder, 1000);
+  const rest = readParts(folder);
   expect(rest.damaged!.map(({ file }) => file).sort()).toEqual([files[0], files[1], `${files[3]}.part`]);
   expect(rest.trials.map(({ startedAt }) => startedAt! - START >= 9 * MINUTE)).toEqual([true]);
   damage(files[2]!, 7);
   damage(`${files[3]}.part`, 7);
-  expect(() => readParts(folder, 1000)).toThrow(/format version/);
+  expect(() => readParts(folder)).toThrow(/format version/);
 });

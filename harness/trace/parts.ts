@@ -2,25 +2,13 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { type Link, linkName, type Ms } from '../base/model.ts';
-import { firstFrom } from '../base/stats/arrays.ts';
 import { FlatlineError } from '../base/util/errors.ts';
 import type { DamagedFile } from './damage.ts';
 import { movedSpan, watchLogOf } from './one-recording.ts';
-import { type Packed, packedColumns, unpackInto } from './packed.ts';
 import { type LastHeartbeats, readTrace, TraceFile } from './read.ts';
+import { emptyColumns, OneAtATime } from './store.ts';
 import type { Span } from './timeline.ts';
-import {
-  type About,
-  type Gone,
-  type Heard,
-  type Lost,
-  type Observation,
-  sharedFloats,
-  sharedInts,
-  type Trace,
-  type Trial,
-  type WatchLog,
-} from './trace.ts';
+import type { About, Gone, Heard, Observation, Trace, Trial, WatchLog } from './trace.ts';
 
 /** The newest parts that together have no more are read: eleven days of a hundred peers with a heartbeat a second. */
 export const MOST_HEARTBEATS = 100_000_000;
@@ -65,9 +53,9 @@ export class RecordingParts {
       .sort((a, b) => sortedAt(a) - sortedAt(b) || a.path.length - b.path.length);
   }
 
-  /** Undefined if it is damaged. Takes what `readTrace` takes. */
-  read(path: string, together: number, last?: LastHeartbeats): Trace | undefined {
-    const trace = this.#orDamaged(path, () => readTrace(current(path), together, last));
+  /** Undefined if it is damaged. Its heartbeats are packed, however few they are: other parts come on top. */
+  read(path: string, last?: LastHeartbeats): Trace | undefined {
+    const trace = this.#orDamaged(path, () => readTrace(current(path), { last, isPacked: true }));
     for (const { problem } of trace?.damaged ?? [])
       this.#damaged.set(path, new FlatlineError('invalid-file', problem, { where: path }));
     return trace;
@@ -126,11 +114,9 @@ interface PartChoice {
 }
 
 /**
- * Its parts as one trace. What was recorded without a break is one trial, in which a gap between two parts counts once. Heartbeats stay packed,
- * and one observation at a time is unpacked.
- * @param together see `readTrace`
+ * Its parts as one trace. What was recorded without a break is one trial, in which a gap between two parts counts once.
  */
-export function readParts(folder: string, together: number, choice: PartChoice = {}): Trace {
+export function readParts(folder: string, choice: PartChoice = {}): Trace {
   const { from = 0, until = Number.POSITIVE_INFINITY, most = MOST_HEARTBEATS } = choice;
   const files = new RecordingParts(folder);
   const all = files.all.filter(
@@ -141,7 +127,7 @@ export function readParts(folder: string, together: number, choice: PartChoice =
   if (all.length === 0)
     throw new FlatlineError('not-enough-data', 'nothing was recorded in this time', { where: folder });
   const parts = newest(all, files, choice.last === undefined ? most : Number.POSITIVE_INFINITY);
-  const trace = joinParts(files, parts, together, choice);
+  const trace = joinParts(files, parts, choice);
   if (trace.trials.length === 0 && files.problem) throw files.problem;
   const damage = (trace.damaged ?? []).map(({ file }) => `, with damage in ${file}`).join('');
   const newestOnly = parts.length < all.length ? `, the newest ${parts.length} of ${all.length} traces` : '';
@@ -156,7 +142,6 @@ export function readParts(folder: string, together: number, choice: PartChoice =
 export function joinParts(
   files: RecordingParts,
   parts: readonly PartFile[],
-  together: number,
   { until = Number.POSITIVE_INFINITY, last: each }: Pick<PartChoice, 'until' | 'last'> = {},
 ): Trace {
   const wanted = each === undefined ? undefined : { each, found: new Map() };
@@ -164,17 +149,17 @@ export function joinParts(
     wanted &&
     parts
       .toReversed()
-      .map(({ path }) => files.read(path, together, wanted))
+      .map(({ path }) => files.read(path, wanted))
       .reverse();
-  const unpacked = new Unpacked();
+  const store = new OneAtATime();
   const stretches: Stretch[] = [];
   let unfinished = false;
   for (const [i, part] of parts.entries()) {
-    const trace = ends ? ends[i] : files.read(part.path, together);
+    const trace = ends ? ends[i] : files.read(part.path);
     for (const trial of trace?.trials ?? []) {
       const last = stretches.at(-1);
       if (last?.isContinuedBy(trial, part.about.startedAt)) last.add(trial, part, !unfinished);
-      else stretches.push(new Stretch(trial, part, until, unpacked));
+      else stretches.push(new Stretch(trial, part, until));
     }
     unfinished = trace?.unfinished ?? false;
   }
@@ -182,7 +167,7 @@ export function joinParts(
   const { sortedAt: _, ...latest } = parts.at(-1)!.about;
   return {
     about: { ...latest, startedAt: parts[0]!.about.startedAt },
-    trials: stretches.map((stretch) => stretch.trial()),
+    trials: stretches.map((stretch) => stretch.trial(store)),
     unfinished,
     ...(damaged.length > 0 && { damaged }),
   };
@@ -204,18 +189,16 @@ class Stretch {
   readonly #startedAt: number;
   /** Later heartbeats do not count. */
   readonly #until: number;
-  readonly #unpacked: Unpacked;
   readonly #senders = new Map<string, Joined>();
   readonly #marks: Trial['marks'][number][] = [];
   readonly #listened: Span[] = [];
   readonly #pauses: Span[] = [];
   readonly #gone: Gone[] = [];
 
-  constructor(first: Trial, part: PartFile, until: number, unpacked: Unpacked) {
+  constructor(first: Trial, part: PartFile, until: number) {
     const { startedAt } = part.about;
     this.#startedAt = startedAt;
     this.#until = until - startedAt;
-    this.#unpacked = unpacked;
     this.add(first, part, false);
   }
 
@@ -254,8 +237,8 @@ class Stretch {
     for (const one of gone) this.#gone.push({ ...one, at: one.at + later });
   }
 
-  trial(): Trial {
-    const observations = Array.from(this.#senders.values(), (one) => one.observation(this.#unpacked));
+  trial(store: OneAtATime): Trial {
+    const observations = Array.from(this.#senders.values(), (one) => one.observation(store));
     const watch = { listened: this.#listened, pauses: this.#pauses, gone: this.#gone };
     return { observations, truth: [], marks: this.#marks, startedAt: this.#startedAt, watch };
   }
@@ -266,14 +249,12 @@ function movedTime(time: Ms, by: Ms): Ms {
   return Math.round(1000 * (time + by)) / 1000;
 }
 
-function moved(times: Float64Array, by: Ms): Float64Array {
-  return times.map((time) => movedTime(time, by));
-}
-
-interface Rows {
-  readonly count: number;
-  readonly packed: Packed;
-  readonly incarnation?: Uint32Array | undefined;
+/** Rows `from` to `to` (exclusive) of an observation in one part, and what to add to their times. */
+interface Piece {
+  readonly observation: Observation;
+  readonly from: number;
+  readonly to: number;
+  readonly later: Ms;
 }
 
 /** What one observer received from one sender, in all parts. */
@@ -283,8 +264,8 @@ class Joined {
   #until: Ms = 0;
   /** The last arrival. */
   last = Number.NEGATIVE_INFINITY;
-  readonly #heard: Rows[] = [];
-  readonly #lost: Rows[] = [];
+  readonly #heard: Piece[] = [];
+  readonly #lost: Piece[] = [];
   readonly #stalls: Span[] = [];
 
   constructor(link: Link, from: Ms) {
@@ -297,90 +278,49 @@ class Joined {
     this.#until = this.last;
   }
 
-  add({ heard, lost, until, stalls }: Observation, later: Ms, end: Ms): void {
-    const all = moved(heard.at, later);
-    const at = all.subarray(0, firstFrom(all, end));
+  add(observation: Observation, later: Ms, end: Ms): void {
+    const { heard, lost, until, stalls } = observation;
+    const to = heard.at.findLastIndex((time) => movedTime(time, later) < end) + 1;
     // a part begins with the last heartbeat of the one before, so that it has the whole gap between them
-    const first = at.findIndex((time) => time > this.last);
-    if (first >= 0) {
-      this.#heard.push(
-        rowsOf({
-          at: at.subarray(first),
-          seq: heard.seq.subarray(first, at.length),
-          sentAt: moved(heard.sentAt.subarray(first, at.length), later),
-          incarnation: heard.incarnation?.subarray(first, at.length),
-        }),
-      );
-      this.last = at.at(-1)!;
+    const from = heard.at.subarray(0, to).findIndex((time) => movedTime(time, later) > this.last);
+    if (from >= 0) {
+      this.#heard.push({ observation, from, to, later });
+      this.last = movedTime(heard.at[to - 1]!, later);
     }
-    if (lost.seq.length > 0) {
-      const sentAt = moved(lost.sentAt, later);
-      this.#lost.push(rowsOf({ at: sentAt, seq: lost.seq, sentAt }));
-    }
+    if (lost.seq.length > 0) this.#lost.push({ observation, from: 0, to: lost.seq.length, later });
     this.#until = Math.max(Math.min(until + later, end), this.last);
     for (const stall of stalls) this.#stalls.push({ from: stall.from + later, until: stall.until + later });
   }
 
-  observation(unpacked: Unpacked): Observation {
-    const rowsOfThis = (): Pick<Observation, 'heard' | 'lost'> => unpacked.of(this);
-    return {
-      ...{ link: this.#link, life: 0, from: this.#from, until: this.#until },
-      ...{ stalls: this.#stalls, opinions: [] },
-      rows: { heard: countOf(this.#heard), lost: countOf(this.#lost) },
-      get heard() {
-        return rowsOfThis().heard;
-      },
-      get lost() {
-        return rowsOfThis().lost;
-      },
-    };
-  }
-
-  unpack(): Pick<Observation, 'heard' | 'lost'> {
-    const { at: _, ...lost } = columnsOf(this.#lost);
-    return { heard: columnsOf(this.#heard), lost };
+  observation(store: OneAtATime): Observation {
+    const known = { link: this.#link, life: 0, from: this.#from, until: this.#until, stalls: this.#stalls };
+    const rows = { heard: countOf(this.#heard), lost: countOf(this.#lost) };
+    return store.observation({ ...known, opinions: [], rows }, () => {
+      const { at: _, ...lost } = columnsOf(this.#lost, ({ lost }) => ({ ...lost, at: lost.sentAt }));
+      return { heard: columnsOf(this.#heard, ({ heard }) => heard), lost };
+    });
   }
 }
 
-function rowsOf({
-  incarnation,
-  ...columns
-}: Omit<Heard, 'incarnation'> & { readonly incarnation?: Uint32Array | undefined }): Rows {
-  return { count: columns.at.length, packed: packedColumns(columns)!, incarnation };
+function countOf(pieces: readonly Piece[]): number {
+  return pieces.reduce((sum, { from, to }) => sum + to - from, 0);
 }
 
-function countOf(parts: readonly Rows[]): number {
-  return parts.reduce((sum, { count }) => sum + count, 0);
-}
-
-function columnsOf(parts: readonly Rows[]): Heard & Lost {
-  const count = countOf(parts);
-  const [at, seq, sentAt] = [sharedFloats(count), sharedInts(count), sharedFloats(count)];
-  const incarnation = parts.some((part) => part.incarnation) ? sharedInts(count) : undefined;
+function columnsOf(pieces: readonly Piece[], rowsOf: (observation: Observation) => Heard): Heard {
+  const { at, seq, sentAt } = emptyColumns(countOf(pieces));
+  let incarnation: Uint32Array | undefined;
   let next = 0;
-  for (const { count: rows, packed, incarnation: lives } of parts) {
-    const to = next + rows;
-    unpackInto(
-      { at: at.subarray(next, to), seq: seq.subarray(next, to), sentAt: sentAt.subarray(next, to) },
-      packed,
-      0,
-    );
-    if (lives) incarnation!.set(lives, next);
-    next = to;
+  for (const { observation, from, to, later } of pieces) {
+    const own = rowsOf(observation);
+    seq.set(own.seq.subarray(from, to), next);
+    if (own.incarnation) {
+      incarnation ??= new Uint32Array(at.length);
+      incarnation.set(own.incarnation.subarray(from, to), next);
+    }
+    for (let row = from; row < to; row++, next++) {
+      at[next] = movedTime(own.at[row]!, later);
+      sentAt[next] = movedTime(own.sentAt[row]!, later);
+    }
   }
   return { at, seq, sentAt, ...(incarnation && { incarnation }) };
-}
-
-/** The heartbeats of one sender. Those of all would not fit into memory. */
-class Unpacked {
-  #sender: Joined | undefined;
-  #rows: Pick<Observation, 'heard' | 'lost'> | undefined;
-
-  of(sender: Joined): Pick<Observation, 'heard' | 'lost'> {
-    if (this.#sender !== sender || !this.#rows) {
-      this.#rows = undefined;
-      [this.#sender, this.#rows] = [sender, sender.unpack()];
-    }
-    return this.#rows;
-  }
 }

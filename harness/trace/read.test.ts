@@ -154,13 +154,11 @@ test('rejects a missing file and a folder', () => {
   expect(() => readTrace(folder)).toThrow(expect.objectContaining({ code: 'invalid-file', where: folder }));
 });
 
-test('unpacks a few observations at a time, with the same heartbeats', () => {
+test('unpacks one observation at a time, with the same heartbeats', () => {
   const path = join(temporaryFolder(), 'x.fltrace');
   writeFileSync(path, writeSmall().bytes);
   const whole = observationsIn(readTrace(path));
-  for (const together of [1, 15, 1000]) {
-    const inParts = observationsIn(readTrace(path, together));
-    // in any order
-    for (const i of [1, 0, 0, 1]) expect(plain(inParts[i]!)).toEqual(plain(whole[i]!));
-  }
+  const packed = observationsIn(readTrace(path, { isPacked: true }));
+  // in any order
+  for (const i of [1, 0, 0, 1]) expect(plain(packed[i]!)).toEqual(plain(whole[i]!));
 });

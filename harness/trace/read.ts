@@ -20,6 +20,15 @@ import {
   unpack,
 } from './format.ts';
 import { dropUnusedIncarnation, SharedColumns } from './rows.ts';
+import {
+  emptyColumns,
+  MOST_UNPACKED,
+  type ObservedRows,
+  OneAtATime,
+  type Packed,
+  Packer,
+  unpacked,
+} from './store.ts';
 import type { Span } from './timeline.ts';
 import type {
   About,
@@ -37,13 +46,9 @@ import type {
 } from './trace.ts';
 import { restoreTrial, restoreTruth, type TrialDescription } from './trial.ts';
 
-/**
- * Throws if the file is no trace, damaged or truncated. Of a `.part` file, what is readable is used.
- * @param together heartbeats to unpack at once. Others stay compressed, so take one observation after the other, and keep none [all]
- * @param last leaves out earlier heartbeats, which then take no memory
- */
-export function readTrace(path: string, together = Number.POSITIVE_INFINITY, last?: LastHeartbeats): Trace {
-  const file = new TraceFile(path, together, last);
+/** Throws if the file is no trace, damaged or truncated. Of a `.part` file, what is readable is used. */
+export function readTrace(path: string, reading: Reading = {}): Trace {
+  const file = new TraceFile(path, reading);
   try {
     const trials = [...file.batches()].flat();
     const { about, run, unfinished, damage } = file;
@@ -52,6 +57,13 @@ export function readTrace(path: string, together = Number.POSITIVE_INFINITY, las
   } finally {
     file.close();
   }
+}
+
+interface Reading {
+  /** Leaves out earlier heartbeats, which then take no memory. */
+  readonly last?: LastHeartbeats | undefined;
+  /** Whether heartbeats stay in the store, and are unpacked when somebody reads them (default: those of a large recording). */
+  readonly isPacked?: boolean;
 }
 
 /** The last heartbeats of each sender, also of one that has long been silent. Read the newest trace first. */
@@ -73,8 +85,7 @@ export class TraceFile {
   /** Why the rest of an unfinished recording is left out. */
   damage: string | undefined;
   readonly #path: string;
-  readonly #together: number;
-  readonly #last: LastHeartbeats | undefined;
+  readonly #reading: Reading;
   readonly #file: number;
   #offset = 0;
   readonly #links: Link[] = [];
@@ -86,11 +97,9 @@ export class TraceFile {
   #listened: Span | undefined;
   readonly #gone: Gone[] = [];
 
-  /** Takes what `readTrace` takes. */
-  constructor(path: string, together = Number.POSITIVE_INFINITY, last?: LastHeartbeats) {
+  constructor(path: string, reading: Reading = {}) {
     this.#path = path;
-    this.#together = together;
-    this.#last = last;
+    this.#reading = reading;
     this.#file = openFile(path);
     try {
       this.#checkSignature();
@@ -184,8 +193,8 @@ export class TraceFile {
     descriptions: readonly TrialDescription[],
     stalls: readonly Span[] = [],
   ): Trial[] {
-    const from = { links: this.#links, interval: this.about.interval, stalls, last: this.#last };
-    const found = observationsIn(sections, from, descriptions, this.#together);
+    const from = { links: this.#links, interval: this.about.interval, stalls, ...this.#reading };
+    const found = observationsIn(sections, from, descriptions);
     return descriptions.map((description, i) => {
       const { observations, others } = found[i] ?? { observations: [], others: [] };
       const trial = restoreTrial(description, this.run, observations, others);
@@ -307,17 +316,18 @@ interface Found {
   readonly others: LinkMessages[];
 }
 
+/** What all observations of a file have in common. */
+interface Shared {
+  readonly links: readonly Link[];
+  readonly interval: number;
+  readonly stalls: readonly Span[];
+}
+
 /** By trial. First counts the rows of each observation, then fills its columns, so that nothing is copied twice. */
 function observationsIn(
   sections: readonly Section[],
-  {
-    links,
-    interval,
-    stalls,
-    last,
-  }: { links: readonly Link[]; interval: number; stalls: readonly Span[]; last: LastHeartbeats | undefined },
+  { links, interval, stalls, last, isPacked }: Reading & Shared,
   descriptions: readonly TrialDescription[],
-  together: number,
 ): Found[] {
   const trials = descriptions.map(() => ({ observed: [] as Assembly[], others: [] as Assembly[] }));
   const chunks = (last ? lastChunks(sections, links, last) : chunksOf(sections)).map((chunk) => ({
@@ -326,49 +336,24 @@ function observationsIn(
   }));
   // some are missing if only the newest heartbeats are read
   const all = trials.flatMap(({ observed, others }) => [...Object.values(observed), ...others]);
-  const restarts = sections.some(({ kind }) => kind === SECTION.heardRestarted);
-  const unpackInto = (own: readonly Assembly[]): void => {
-    const rows = (of: 'heardRows' | 'lostRows'): number => own.reduce((sum, one) => sum + one[of], 0);
+  const rows = (of: 'heardRows' | 'lostRows'): number => all.reduce((sum, one) => sum + one[of], 0);
+  // a single observation is needed as a whole anyway
+  const isLarge = rows('heardRows') + rows('lostRows') > MOST_UNPACKED && all.length > 1;
+  if ((isPacked ?? isLarge) && trials.every(({ others }) => others.length === 0)) {
+    for (const one of all) one.packers = { heard: new Packer(one.heardRows), lost: new Packer(one.lostRows) };
+  } else {
+    const restarts = sections.some(({ kind }) => kind === SECTION.heardRestarted);
     const columns = new SharedColumns(rows('heardRows'), rows('lostRows'), restarts);
-    for (const one of own) one.allocate(columns);
-    for (const chunk of chunks) fillHeartbeats(chunk, Math.round(1000 * interval));
-  };
-  const parts = trials.every(({ others }) => others.length === 0) ? partsOf(all, together) : [];
-  const open = parts.length > 1 ? openerOf(parts, unpackInto) : undefined;
-  if (!open) unpackInto(all);
-  for (const chunk of chunks) fillOpinions(chunk);
+    for (const one of all) [one.heard, one.lost] = [columns.heard(one.heardRows), columns.lost(one.lostRows)];
+  }
+  for (const chunk of chunks) {
+    fillHeartbeats(chunk, Math.round(1000 * interval));
+    fillOpinions(chunk);
+  }
   return trials.map(({ observed, others: besides }, trial) => ({
-    observations: observed.flatMap((one, i) =>
-      one.observation(descriptions[trial]!.stalls?.[i] ?? stalls, open),
-    ),
+    observations: observed.flatMap((one, i) => one.observation(descriptions[trial]!.stalls?.[i] ?? stalls)),
     others: besides.map((one) => one.messages()),
   }));
-}
-
-/** Consecutive observations with about as many rows each. */
-function partsOf(all: readonly Assembly[], together: number): Assembly[][] {
-  let rows = 0;
-  const parts = Map.groupBy(all, ({ heardRows, lostRows }) => {
-    rows += heardRows + lostRows;
-    return Math.floor(rows / together);
-  });
-  return [...parts.values()];
-}
-
-/** Unpacks the part of an observation, and forgets the one before. */
-function openerOf(
-  parts: readonly Assembly[][],
-  unpackInto: (own: readonly Assembly[]) => void,
-): (one: Assembly) => void {
-  const partOf = new Map(parts.flatMap((part) => part.map((one) => [one, part] as const)));
-  let current: readonly Assembly[] = [];
-  return (one) => {
-    const part = partOf.get(one)!;
-    if (part === current) return;
-    for (const other of current) other.forget();
-    current = part;
-    unpackInto(part);
-  };
 }
 
 type Table = readonly Float64Array[];
@@ -465,6 +450,8 @@ class Assembly {
   lostRows = 0;
   heard!: Heard;
   lost!: Lost;
+  /** Instead of these columns. */
+  packers: { readonly heard: Packer; readonly lost: Packer } | undefined;
   readonly opinions: OpinionChange[][] = [];
   #nextHeard = 0;
   #nextLost = 0;
@@ -475,18 +462,6 @@ class Assembly {
     this.from = from;
   }
 
-  allocate(columns: SharedColumns): void {
-    this.heard = columns.heard(this.heardRows);
-    this.lost = columns.lost(this.lostRows);
-    [this.#nextHeard, this.#nextLost] = [0, 0];
-  }
-
-  /** Frees the memory of its heartbeats, unless somebody else has them. */
-  forget(): void {
-    this.heard = undefined!;
-    this.lost = undefined!;
-  }
-
   /** Adds rows `from` to `to` of a chunk. Times are in microseconds. */
   addHeard(
     { seq, sent, delay, incarnation }: Columns,
@@ -495,7 +470,8 @@ class Assembly {
     first: Sending,
     interval: number,
   ): void {
-    const { at, seq: seqs, sentAt, incarnation: lives } = this.heard;
+    const into = this.packers ? toPack() : this.heard;
+    const { at, seq: seqs, sentAt, incarnation: lives } = into;
     let row = this.#nextHeard;
     let slot = first.seq - 1;
     let time = first.sent - interval;
@@ -509,19 +485,24 @@ class Assembly {
       row++;
     }
     if (incarnation) lives!.set(incarnation.subarray(from, to), this.#nextHeard);
-    this.#nextHeard = row;
+    if (!this.packers) this.#nextHeard = row;
+    else this.packers.heard.add(incarnation ? into : { at, seq: seqs, sentAt }, row);
   }
 
   addLost({ seq, sent }: Columns, from: number, to: number, first: Sending, interval: number): void {
+    const { seq: seqs, sentAt } = this.packers ? toPack() : this.lost;
+    let row = this.#nextLost;
     let slot = first.seq - 1;
     let time = first.sent - interval;
     for (let i = from; i < to; i++) {
       const steps = 1 + seq[i]!;
       time += sent[i]! + interval * steps;
       slot += steps;
-      this.lost.seq[this.#nextLost] = slot;
-      this.lost.sentAt[this.#nextLost++] = time / 1000;
+      seqs[row] = slot;
+      sentAt[row++] = time / 1000;
     }
+    if (!this.packers) this.#nextLost = row;
+    else this.packers.lost.add({ at: sentAt, seq: seqs, sentAt }, row);
   }
 
   messages(): LinkMessages {
@@ -529,27 +510,36 @@ class Assembly {
     return { link, heard: dropUnusedIncarnation(heard), lost };
   }
 
-  /** @param open unpacks its heartbeats when somebody reads them (default: they are unpacked already) */
-  observation(stalls: Observation['stalls'], open?: (one: this) => void): Observation {
-    const { link, life, from, opinions } = this;
+  observation(stalls: Observation['stalls']): Observation {
+    const { link, life, from, packers } = this;
+    const rowsOf = packers
+      ? unpacking(packers.heard.finish(), packers.lost.finish())
+      : () => ({ heard: dropUnusedIncarnation(this.heard), lost: this.lost });
+    const until = this.until < 0 ? Math.max(from, rowsOf().heard.at.at(-1) ?? from) : this.until;
     // candidates without any opinion leave holes
-    const all = Array.from(opinions, (changes) => changes ?? []);
-    const heard = (): Heard => {
-      open?.(this);
-      return dropUnusedIncarnation(this.heard);
-    };
-    const until = this.until < 0 ? Math.max(from, heard().at.at(-1) ?? from) : this.until;
-    const known = { link, life, from, until, stalls, opinions: all };
-    if (!open) return { ...known, heard: heard(), lost: this.lost };
-    const lost = (): Lost => {
-      open(this);
-      return this.lost;
-    };
-    return Object.defineProperties(known, {
-      heard: { get: heard, enumerable: true },
-      lost: { get: lost, enumerable: true },
-    }) as unknown as Observation;
+    const opinions = Array.from(this.opinions, (changes) => changes ?? []);
+    const known = { link, life, from, until, stalls, opinions };
+    const rows = { heard: this.heardRows, lost: this.lostRows };
+    return packers ? store.observation({ ...known, rows }, rowsOf) : { ...known, ...rowsOf() };
   }
+}
+
+/** For all files: a recording can have hundreds. */
+const store = new OneAtATime();
+
+function unpacking(heard: Packed, lost: Packed): () => ObservedRows {
+  return () => {
+    const { seq, sentAt } = unpacked(lost);
+    return { heard: unpacked(heard), lost: { seq, sentAt } };
+  };
+}
+
+let onePiece: Required<Heard> | undefined;
+
+/** Memory for one piece on its way into the store. */
+function toPack(): Required<Heard> {
+  onePiece ??= { ...emptyColumns(MAX_ROWS), incarnation: new Uint32Array(MAX_ROWS) };
+  return onePiece;
 }
 
 interface Sending {
@@ -582,20 +572,18 @@ function readColumns({ kind, rows, body }: Section): Columns {
   return { seq, sent, delay, incarnation: kind === SECTION.heardRestarted ? next(3) : undefined };
 }
 
-/** Fills all observations that have memory for their heartbeats. */
 function fillHeartbeats(
   { table, heard, lost, owners }: Chunk & { readonly owners: readonly Assembly[] },
   interval: number,
 ): void {
-  if (owners.every((owner) => !owner.heard)) return;
   const fill = (section: Section, count: number, firstSeq: number, firstSent: number): void => {
     const columns = readColumns(section);
     let from = 0;
     owners.forEach((owner, row) => {
       const to = from + table[count]![row]!;
       if (from === to) return;
-      // it is not wanted now
-      if (!owner.heard) {
+      // it is not among the last ones
+      if (!owner.heard && !owner.packers) {
         from = to;
         return;
       }

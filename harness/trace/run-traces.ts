@@ -187,7 +187,8 @@ export class ScenarioTrace {
     this.#path = path;
     this.#running = running;
     const unfinished = !existsSync(path);
-    this.#file = new TraceFile(unfinished ? `${path}${PART}` : path);
+    // scoring needs all observations of a trial at once
+    this.#file = new TraceFile(unfinished ? `${path}${PART}` : path, { isPacked: false });
     const { about, run } = this.#file;
     if (!run) {
       this.#file.close();

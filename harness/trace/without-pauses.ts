@@ -6,16 +6,9 @@
 import type { Ms } from '../base/model.ts';
 import { wholeMicroseconds } from '../base/util/units.ts';
 import { clockTime, gapsIn, type OneRecording, oneRecording } from './one-recording.ts';
+import { emptyColumns, OneAtATime } from './store.ts';
 import { BLINK, type Span } from './timeline.ts';
-import {
-  FreshnessFilter,
-  type Heard,
-  type Observation,
-  type Shift,
-  sharedFloats,
-  sharedInts,
-  type Trace,
-} from './trace.ts';
+import { FreshnessFilter, type Heard, type Observation, type Shift, type Trace } from './trace.ts';
 
 /** A pause, after which the watch reads what has waited for it, or a gap, of which nothing is known. */
 export interface Break extends Span {
@@ -164,13 +157,9 @@ export function withoutPauses(trace: Trace): Trace {
 export function withoutBreaks(recording: OneRecording): Trace {
   const { about, unfinished, parts, damaged, trials } = recording;
   const breaks = breaksIn(recording);
-  let latest: (Unpaused & { readonly observation: Observation }) | undefined;
+  const store = new OneAtATime();
   const observations = trials[0].observations.map((observation): Observation => {
-    const unpaused = (): Unpaused => {
-      if (latest?.observation !== observation)
-        latest = { observation, ...heardWithout(breaks, observation, recording) };
-      return latest;
-    };
+    const unpaused = store.lazy(() => heardWithout(breaks, observation, recording));
     let span: Span | undefined;
     const spanOf = (): Span =>
       (span ??= { from: unpaused().heard.at[0]!, until: unpaused().heard.at.at(-1)! });
@@ -208,12 +197,8 @@ interface Unpaused {
 function heardWithout(breaks: readonly Break[], { heard }: Observation, recording: OneRecording): Unpaused {
   if (breaks.length === 0) return { heard, clock: [] };
   const { incarnation } = heard;
-  const [at, seq, sentAt] = [
-    sharedFloats(heard.at.length),
-    sharedInts(heard.at.length),
-    sharedFloats(heard.at.length),
-  ];
-  const lives = incarnation && sharedInts(heard.at.length);
+  const { at, seq, sentAt } = emptyColumns(heard.at.length);
+  const lives = incarnation && new Uint32Array(heard.at.length);
   const peer = new UnpausedPeer(recording.about.interval);
   const clock: Shift[] = [];
   const setClock = (from: Ms, now: Ms): void => {

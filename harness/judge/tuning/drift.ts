@@ -1,6 +1,5 @@
 /** The clocks of two machines drift apart, by seconds in a week. Systems that limit the time of an answer would take that for slow answers. */
 import type { Ms } from '../../base/model.ts';
-import { sharedFloats } from '../../trace/trace.ts';
 import type { SenderLife } from '../candidates/judging.ts';
 
 /** Clocks are hardly ever worse. Delays that change faster are those of the network. */
@@ -20,7 +19,7 @@ export function withoutDrift(life: SenderLife): SenderLife {
   const change = last.delay - first.delay;
   const rate = change / (last.at - first.at);
   if (Math.abs(change) < LEAST || Math.abs(rate) > MOST) return life;
-  const corrected = sharedFloats(at.length);
+  const corrected = new Float64Array(at.length);
   // traces have whole microseconds
   for (let i = 0; i < at.length; i++)
     corrected[i] = Math.round(1000 * (sentAt[i]! + rate * (at[i]! - at[0]!))) / 1000;

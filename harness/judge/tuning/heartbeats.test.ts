@@ -34,8 +34,8 @@ test.each([
 });
 
 test('takes a quarter of the memory', () => {
-  const { packed } = placed(life(COUNT), 0, true).heartbeats;
-  expect(packed!.bytes.length).toBeLessThan((20 * COUNT) / 3);
+  const { blocks } = placed(life(COUNT), 0, true).heartbeats.packed!;
+  expect(blocks.reduce((sum, { bytes }) => sum + bytes.length, 0)).toBeLessThan((20 * COUNT) / 3);
 });
 
 test('finds heartbeats by time, and shows each part with the row after it', () => {
@@ -44,7 +44,7 @@ test('finds heartbeats by time, and shows each part with the row after it', () =
     const one = withLongerGaps(placed(given, 0, true), longer, 150);
     const { at } = whole(one);
     const window = new LifeWindow(one);
-    for (const row of [0, 1, 8191, 8192, 8193, 65_535, 65_536, COUNT - 1]) {
+    for (const row of [0, 1, 4095, 4096, 4097, 65_535, 65_536, COUNT - 1]) {
       expect(window.firstFrom(at[row]!)).toBe(firstFrom(at, at[row]!));
       expect(window.arrival(row)).toBe(at[row]);
       expect([...window.show(row, row + 5).at]).toEqual([...at.subarray(row, row + 6)]);

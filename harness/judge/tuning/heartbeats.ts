@@ -1,7 +1,4 @@
-/**
- * The heartbeats of long lives, in a quarter of the memory that columns of numbers take, and a window on those that a replay needs at once. A
- * week of a hundred senders has sixty million.
- */
+/** The heartbeats of a life, from the store if they are many, and a window on those that a replay needs at once. */
 import type { Ms } from '../../base/model.ts';
 import { firstFrom } from '../../base/stats/arrays.ts';
 import {
@@ -9,7 +6,8 @@ import {
   emptyColumns,
   type HeartbeatColumns,
   type Packed,
-  packedColumns,
+  Packer,
+  sharedColumns,
   unpackInto,
 } from '../../trace/index.ts';
 import type { Shift } from '../../trace/trace.ts';
@@ -48,13 +46,15 @@ const FEWEST = 1000;
 /** @param small takes less memory, and more time in each replay */
 export function placed({ at, seq, sentAt, ...life }: SenderLife, start: Ms, small = false): PlacedLife {
   const columns = { at, seq, sentAt };
-  const packed = small && at.length >= FEWEST ? packedColumns(columns) : undefined;
-  const heartbeats = { count: at.length, ...(packed ? { packed } : { columns }) };
+  const packer = small && at.length >= FEWEST ? new Packer(at.length).add(columns) : undefined;
+  const packed = packer?.finish();
+  const rows = packed && packer!.isExact ? { packed } : { columns: sharedColumns(columns) };
+  const heartbeats = { count: at.length, ...rows };
   return { ...life, start, heartbeats };
 }
 
 /** So many rows are unpacked at once, because the next ones are needed soon. */
-export const AHEAD = 8 * BLOCK;
+export const AHEAD = 16 * BLOCK;
 
 /** A part of a life, which detectors take like a whole one. Its heartbeats are valid until it shows others. */
 export class LifeWindow implements SenderLife {
@@ -101,10 +101,10 @@ export class LifeWindow implements SenderLife {
     const { heartbeats, longer } = this.#life;
     const { packed, count } = heartbeats;
     if (!packed) return firstFrom(this.show(0, count).at, time);
-    let [low, high] = [0, packed.at.length];
+    let [low, high] = [0, packed.blocks.length];
     while (high - low > 1) {
       const middle = (low + high) >>> 1;
-      if (packed.at[middle]! / 1000 + (longer?.added[middle] ?? 0) < time) low = middle;
+      if (packed.blocks[middle]!.at / 1000 + (longer?.added[middle] ?? 0) < time) low = middle;
       else high = middle;
     }
     const from = low * BLOCK;

@@ -3,14 +3,7 @@ import { existsSync } from 'node:fs';
 import type { Ms, NodeId } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { DAY } from '../../base/util/units.ts';
-import {
-  breaksIn,
-  clockTime,
-  type OneRecording,
-  oneRecording,
-  readParts,
-  TOGETHER,
-} from '../../trace/index.ts';
+import { breaksIn, clockTime, type OneRecording, oneRecording, readParts } from '../../trace/index.ts';
 import type { LastHeartbeat } from '../../trace/record/index.ts';
 import { type Observation, observationsIn, type Trace } from '../../trace/trace.ts';
 import { readEvents } from './events.ts';
@@ -82,11 +75,11 @@ function lastHeartbeats(folder: string, from: number): { trace: Trace; each: num
   if (!existsSync(folder)) return undefined;
   try {
     const { fewest, most, together } = HEARTBEATS;
-    const trace = readParts(folder, TOGETHER, { from, last: fewest });
+    const trace = readParts(folder, { from, last: fewest });
     const peers = new Set(observationsIn(trace).map(({ link }) => link.from)).size;
     const each = Math.min(most, Math.floor(together / peers));
     if (each <= fewest) return { trace, each: fewest };
-    return { trace: readParts(folder, TOGETHER, { from, last: each }), each };
+    return { trace: readParts(folder, { from, last: each }), each };
   } catch (error) {
     // it has just begun, or is damaged: then there is less to know
     if (error instanceof FlatlineError) return undefined;

@@ -6,7 +6,7 @@ import { FlatlineError } from '../../../base/util/errors.ts';
 import { version } from '../../../base/util/host.ts';
 import { WEEK } from '../../../base/util/units.ts';
 import type { SystemInUse } from '../../../catalogue/systems/today.ts';
-import { RecordingParts, readParts, TOGETHER, withoutPauses } from '../../../trace/index.ts';
+import { RecordingParts, readParts, withoutPauses } from '../../../trace/index.ts';
 import type { About } from '../../../trace/trace.ts';
 import { type AdviceResult, advise, type Target } from '../../tuning/index.ts';
 import { type JudgedBy, readWeek, type Week } from './week.ts';
@@ -80,7 +80,7 @@ async function adviceFor({
 }: LetterRequest): Promise<Pick<LetterResult, 'advice' | 'noAdvice'>> {
   if (!system) return {};
   try {
-    const trace = withoutPauses(readParts(folder, TOGETHER, { until }));
+    const trace = withoutPauses(readParts(folder, { until }));
     const threads = { jobs: availableParallelism(), cache: undefined, stop, progress: () => undefined };
     return { advice: await advise({ ...system, ...threads, trace, file: folder, targets }) };
   } catch (error) {

@@ -11,7 +11,6 @@ import {
   oneRecording,
   readParts,
   type Span,
-  TOGETHER,
   union,
 } from '../../../trace/index.ts';
 import { observationsIn, type Trace } from '../../../trace/trace.ts';
@@ -106,7 +105,7 @@ function recordingOf(
   { from, until }: Span,
 ): Pick<Trace, 'damaged'> & { recording?: OneRecording } {
   try {
-    const recording = oneRecording(readParts(folder, TOGETHER, { from: from - LEARNING, until }));
+    const recording = oneRecording(readParts(folder, { from: from - LEARNING, until }));
     return { recording, ...(recording.damaged && { damaged: recording.damaged }) };
   } catch (error) {
     if (!(error instanceof FlatlineError)) throw error;
