@@ -11,6 +11,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import type { Ms } from '../../base/model.ts';
+import type { FlatlineError } from '../../base/util/errors.ts';
 import { sizeOf, writeFiles } from '../../base/util/files.ts';
 import { DAY } from '../../base/util/units.ts';
 import type { WatchEvent, What } from './peer.ts';
@@ -88,14 +89,19 @@ export function readEvents(folder: string, since = 0): WatchEvent[] {
   });
 }
 
-/** @param now in ms since 1970 */
+/** On a full disk, they stay until the next time. @param now in ms since 1970 */
 export function deleteOldEvents(folder: string, now: number): void {
   const path = join(folder, EVENTS_FILE);
   if (!existsSync(path)) return;
   const isLarge = sizeOf(path) > MOST_BYTES;
   const all = linesSince(folder, 0);
   const kept = linesSince(folder, now - KEPT).slice(isLarge ? all.length >> 1 : 0);
-  if (kept.length < all.length) writeFiles(folder, { [EVENTS_FILE]: `${kept.join('\n')}\n` });
+  if (kept.length === all.length) return;
+  try {
+    writeFiles(folder, { [EVENTS_FILE]: kept.map((line) => `${line}\n`).join('') });
+  } catch (error) {
+    if ((error as FlatlineError).code !== 'disk-full') throw error;
+  }
 }
 
 const START = '{"time":"';

@@ -47,6 +47,14 @@ test.each([
   expect(() => new FolderLock(folder, NOW)).not.toThrow();
 });
 
+test('a lock that a full disk has left empty gets its owner when it is renewed', () => {
+  const folder = temporaryFolder();
+  const lock = new FolderLock(folder, NOW);
+  writeFileSync(join(folder, 'watch.lock'), '');
+  lock.renew(NOW);
+  expect(JSON.parse(readFileSync(join(folder, 'watch.lock'), 'utf8')).process).toBe(process.pid);
+});
+
 test('a folder that cannot be written to is an error before anything starts', () => {
   const file = join(temporaryFolder(), 'file');
   writeFileSync(file, '');

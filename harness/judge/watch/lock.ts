@@ -1,10 +1,10 @@
 /** One watch for each folder: two would write into the same files. */
 import { existsSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { Ms } from '../../base/model.ts';
 import { diskFull, FlatlineError, messageOf } from '../../base/util/errors.ts';
-import { makeFolder } from '../../base/util/files.ts';
+import { makeFolder, sizeOf } from '../../base/util/files.ts';
 import { isRunning } from '../../base/util/host.ts';
 
 export const LOCK_FILE = 'watch.lock';
@@ -26,18 +26,24 @@ export class FolderLock {
         where: this.#path,
         fix: 'stop it, or choose another folder with --out',
       });
-    orExplain(folder, () => {
-      writeFileSync(this.#path, JSON.stringify({ process: process.pid, host: hostname() }));
-      this.renew(now);
-    });
+    this.#write();
+    this.renew(now);
   }
 
   renew(now: number): void {
-    if (existsSync(this.#path)) utimesSync(this.#path, now / 1000, now / 1000);
+    if (!existsSync(this.#path)) return;
+    // the disk was full
+    if (sizeOf(this.#path) === 0) this.#write();
+    utimesSync(this.#path, now / 1000, now / 1000);
   }
 
   release(): void {
     rmSync(this.#path, { force: true });
+  }
+
+  #write(): void {
+    const owner = JSON.stringify({ process: process.pid, host: hostname() });
+    orExplain(dirname(this.#path), () => writeFileSync(this.#path, owner));
   }
 }
 

@@ -1,9 +1,9 @@
 /** A recording for weeks: one trace per day, and the oldest are deleted. A gap that crosses midnight is in the later trace. */
-import { existsSync, readdirSync, rmSync, statfsSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Link, Ms } from '../../base/model.ts';
 import { FlatlineError, messageOf } from '../../base/util/errors.ts';
-import { makeFolder } from '../../base/util/files.ts';
+import { hasRoom, makeFolder } from '../../base/util/files.ts';
 import { dateInName, PART, RecordingParts, type Span, sortedAt, TraceWriter } from '../../trace/index.ts';
 import type { RecorderOutput } from '../../trace/record/index.ts';
 import type { About, Gone } from '../../trace/trace.ts';
@@ -37,8 +37,6 @@ export interface Rolling {
 const SILENT_INTERVALS = 10;
 /** A trace ends early if it would fill so much of the allowed space: then there is something older to delete. */
 const LARGEST_SHARE = 1 / 8;
-/** Free bytes with which it is worth starting again on a disk that was full. */
-const ROOM = 500_000;
 
 export class RollingTrace implements RecorderOutput {
   readonly #how: Rolling;
@@ -304,15 +302,4 @@ function problemOf(error: unknown, folder: string): FlatlineError {
   if (error instanceof FlatlineError) return error;
   if (!(error instanceof Error && 'syscall' in error)) throw error;
   return new FlatlineError('write-failed', messageOf(error), { where: folder, cause: error });
-}
-
-function hasRoom(folder: string): boolean {
-  try {
-    makeFolder(folder);
-    const { bavail, bsize } = statfsSync(folder);
-    return bavail * bsize >= ROOM;
-  } catch {
-    // the disk is gone
-    return false;
-  }
 }

@@ -13,7 +13,8 @@ import {
   type SenderClock,
 } from '../../trace/record/index.ts';
 import type { About } from '../../trace/trace.ts';
-import { appendEvents, EVENTS_FILE } from './events.ts';
+import { EventLog } from './event-log.ts';
+import { EVENTS_FILE } from './events.ts';
 import type { WatchEvent } from './peer.ts';
 import { type EarlierWatch, recall } from './recall.ts';
 import { type Rolling, RollingTrace } from './rolling-trace.ts';
@@ -45,7 +46,6 @@ const MOST_PEERS = 1000;
 /** The recording begins when it is known how often senders send, at the latest after this time. */
 const LONGEST_HOLD: Ms = 60_000;
 const LOOK_EVERY: Ms = 60_000;
-const MOST_UNSAVED = 10_000;
 /** By so much, the clock of this machine can differ from that of the watch before it counts as set. */
 const CLOCK_SET: Ms = 1000;
 
@@ -54,13 +54,12 @@ export class WatchSession {
   readonly folder: string;
   readonly ignored = new Ignored((line, at) => this.watch.note(at, line));
   readonly gate: Gate;
+  readonly events: EventLog;
   /** The last events, the newest at the end. */
   readonly recent: WatchEvent[] = [];
   /** Something has happened to a peer since everything was saved, and somebody may want it explained. */
   #hasNews = false;
   #listens = false;
-  /** Events that did not fit on the disk. */
-  #unsaved: WatchEvent[] = [];
   /** Why heartbeats are not recorded. */
   #traceProblem: string | undefined;
   readonly #setting: About['setting'];
@@ -77,6 +76,7 @@ export class WatchSession {
     const { interval, folder, keep, most, earlier, clock, origin } = options;
     const { startedAt } = earlier;
     this.folder = folder;
+    this.events = new EventLog(folder);
     this.#begin = now;
     this.#setting = options.setting;
     this.#interval = earlier.interval ?? interval;
@@ -109,7 +109,9 @@ export class WatchSession {
         this.#trace.describe(about);
         return this.#trace;
       },
-      mostPeers: MOST_PEERS,
+      // peers of an earlier watch keep their places
+      hasRoom: (name, recorded) =>
+        this.watch.peers.has(name) || Math.max(recorded, this.watch.peers.size) < MOST_PEERS,
       heard: (heartbeat) => this.#judge(heartbeat),
       ignored: this.ignored,
       // the watch has its own words for what happens to a peer
@@ -121,7 +123,7 @@ export class WatchSession {
 
   /** Why heartbeats or events are not saved at the moment; undefined if they are. */
   get notRecording(): string | undefined {
-    return this.#traceProblem ?? (this.#unsaved.length > 0 ? `cannot write ${EVENTS_FILE}` : undefined);
+    return this.#traceProblem ?? (this.events.waiting > 0 ? `cannot write ${EVENTS_FILE}` : undefined);
   }
 
   /** Heartbeats can be heard from now on. Peers of an earlier watch were not silent before. */
@@ -176,7 +178,7 @@ export class WatchSession {
     this.#recorder.flush();
     // also if no peer has sent anything
     this.#trace.flush();
-    this.#saveEvents();
+    this.events.retry();
   }
 
   /** Saves the heartbeats around new events. */
@@ -189,7 +191,7 @@ export class WatchSession {
     this.#trace.flush();
     this.#recorder.end(now);
     this.#trace.finish();
-    this.#saveEvents();
+    this.events.save();
   }
 
   #judge(heartbeat: RecordedHeartbeat): void {
@@ -218,17 +220,7 @@ export class WatchSession {
   #event(event: WatchEvent): void {
     this.#hasNews ||= event.what !== 'note';
     if (this.recent.push(event) > RECENT) this.recent.shift();
-    if (this.#unsaved.push(event) > MOST_UNSAVED) this.#unsaved.shift();
-    this.#saveEvents();
-  }
-
-  #saveEvents(): void {
-    try {
-      appendEvents(this.folder, this.#unsaved);
-      this.#unsaved = [];
-    } catch {
-      // they wait for room, and `notRecording` says so
-    }
+    this.events.add(event);
   }
 
   /** Returns the last heartbeats, by peer. */

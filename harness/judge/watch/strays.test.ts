@@ -50,6 +50,29 @@ test('a peer of the watch before counts from its first heartbeat', async () => {
   second.end(now);
 });
 
+test('after a restart, new senders do not take the places of peers that are late', async () => {
+  const folder = temporaryFolder();
+  const names = Array.from({ length: 1000 }, (_, i) => `db${i}`);
+  const send = (session, peers: string[], from: number) => {
+    for (let second = from; second < from + 4; second++)
+      for (const peer of peers)
+        session.received(
+          Buffer.from(`${peer} ${second}`),
+          'a:1',
+          NOON + second * SECOND - session.watch.dateOf(0),
+        );
+  };
+  const first = await watchSession(folder, NOON, []);
+  send(first, names, 0);
+  first.end(4 * SECOND);
+  const second = await watchSession(folder, NOON + 10 * SECOND, []);
+  send(second, ['new', ...names.slice(1)], 10);
+  send(second, ['db0'], 14);
+  expect([...second.watch.peers.keys()].sort()).toEqual(names.sort());
+  expect(second.watch.peers.get('db0')!.lastDate).toBe(NOON + 17 * SECOND);
+  second.end(18 * SECOND);
+});
+
 test('a machine that was suspended counts as paused', async () => {
   const metrics = new Metrics(SECOND);
   const session = await watchSession(temporaryFolder(), NOON, [metrics]);

@@ -1,4 +1,5 @@
 /** `--peers`: the names that may send heartbeats, and the networks from which they may. */
+import { existsSync } from 'node:fs';
 import { BlockList, isIP } from 'node:net';
 import type { NodeId } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
@@ -16,7 +17,7 @@ interface Entry {
 }
 
 /** Also what is none by a slip, such as `10.0.0/8`: as a name, it would lock out everybody. */
-const LIKE_A_NETWORK = /^(?:[\d*]+(?:\.[\d*]+){3}|(?:[\d*]+\.[\d.*]+|[\da-f]*:[\da-f:.]*)\/\d*)$/i;
+const LIKE_A_NETWORK = /^(?:\d+[./][\d.*/-]*|[\da-f]*:[\da-f:.]*\/\d*|\[[\da-f:.]+\](?:\/\d*)?)$/i;
 const isNetwork = (text: string): boolean => isIP(text) !== 0 || LIKE_A_NETWORK.test(text);
 const SEPARATORS = /[\s,;]+/;
 const LONGEST_QUOTE = 80;
@@ -52,6 +53,15 @@ function entriesOf(given: string): Entry[] {
   const parts = given.split(SEPARATORS).filter(Boolean);
   if (parts.length > 0 && parts.every(isNetwork))
     return parts.map((text) => ({ text, where: 'flag --peers' }));
+  if (!existsSync(given))
+    throw new FlatlineError(
+      'file-not-found',
+      `"${given.slice(0, LONGEST_QUOTE)}" is neither a file nor a network`,
+      {
+        where: 'flag --peers',
+        fix: 'write names of peers into a file, one in each line, and networks as 10.0.0.0/8',
+      },
+    );
   const entries = readText(given, 'file of --peers')
     .text.split(/\r\n?|\n/)
     .flatMap((line, i) =>
@@ -69,9 +79,9 @@ function entriesOf(given: string): Entry[] {
 }
 
 function addNetwork(networks: BlockList, { text, where }: Entry): void {
-  const [address = '', bits] = text.split('/');
+  const [, address = '', bits] = /^([^/]+)(?:\/(\d+))?$/.exec(text) ?? [];
   const most = isIP(address) === 6 ? 128 : 32;
-  if (isIP(address) === 0 || bits === '' || Number(bits) > most)
+  if (isIP(address) === 0 || Number(bits) > most)
     throw new FlatlineError('invalid-value', `"${text}" is no network`, {
       where,
       fix: 'write it as 10.0.0.0/8 or fd00::/8, or name one address',

@@ -33,8 +33,8 @@ describe('a sender is a peer', () => {
     ['with rising numbers', ['db1 7', 'db1 8', 'db1 12'], 'db1'],
     ['although heartbeats overtake each other', ['db1 1', 'db1 0', 'db1 0', 'db1 2', 'db1 3'], 'db1'],
     ['after it has restarted', ['db1 500', 'db1 501', 'db1 0', 'db1 1', 'db1 2'], 'db1'],
-    ['without numbers', ['db1', 'db1', 'db1'], 'db1'],
-    ['without a name', ['', '{"alive": true}', ''], '10.0.0.1:999'],
+    ['without numbers', Array(10).fill('db1'), 'db1'],
+    ['without a name', [...Array(9).fill(''), '{"alive": true}'], '10.0.0.1:999'],
   ])('%s, and none of its heartbeats is lost', (_, texts, name) => {
     const { gate, send, peers, counts } = gateFor();
     texts.slice(0, -1).forEach((text, i) => send(text, i * SECOND));
@@ -76,7 +76,7 @@ describe('nobody is a peer for', () => {
     expect(said).toEqual([expect.stringContaining('hello at 10.0.0.1')]);
   });
 
-  test('a health check over HTTP, however often it comes', () => {
+  test('a health check of several lines, however often it comes', () => {
     const { gate, send, peers, counts, said } = gateFor();
     const request = ['GET /health HTTP/1.1\r', 'Host: watch\r', 'Content-Length: 0\r', 'Accept: */*\r', '\r'];
     for (let i = 0; i < 720; i++) {
@@ -87,9 +87,9 @@ describe('nobody is a peer for', () => {
     expect([peers.size, counts.stray, said.length]).toEqual([0, 5 * 720, 2]);
   });
 
-  test('a word that somebody sends now and then', () => {
+  test('a client that tries again five times', () => {
     const { send, peers } = gateFor();
-    for (const second of [0, 3, 40, 45, 200]) send('hello', second * SECOND);
+    for (const second of [0, 1, 2, 3, 4, 5]) send('hello', second * SECOND);
     expect(peers.size).toBe(0);
   });
 });

@@ -5,15 +5,14 @@ import type { AllowedPeers } from './allowed-peers.ts';
 import type { Ignored } from './ignored.ts';
 import { type HeartbeatFields, hostOf, parseHeartbeat } from './receiver.ts';
 
-const IN_ORDER = 3;
-/** What has no numbers and comes closer together is one message, such as the lines of an HTTP request. */
+/** So many make a peer. Without numbers it takes more, because a client that tries again looks the same. */
+const IN_ORDER = { numbered: 3, unnumbered: 10 };
+/** What has no numbers and comes closer together is one message, such as the lines of a request. */
 const APART: Ms = 20;
-/** Without numbers, heartbeats are in order if no gap is so many times as long as the one before, or as short. */
-const STEADY = 2;
 /** A newcomer is forgotten after so long a silence, or after so many intervals if that is longer. */
 const [PATIENCE, PATIENT_INTERVALS] = [10 * MINUTE, 10];
 /** These limit memory. A node gets in unless so many strangers come between two of its heartbeats. */
-const [MOST_NEWCOMERS, MOST_HELD] = [10_000, 32];
+const [MOST_NEWCOMERS, MOST_HELD] = [10_000, 64];
 
 interface Arrival {
   readonly heartbeat: HeartbeatFields;
@@ -33,9 +32,9 @@ interface GateOptions {
 class Newcomer {
   readonly held: Arrival[] = [];
   latest: Arrival;
-  /** The latest one that counted, and how long after the one before. */
+  sendsHeartbeats = false;
+  /** The latest one that counted. */
   #counted: Arrival;
-  #gap: Ms | undefined;
   #inOrder = 1;
 
   constructor(first: Arrival) {
@@ -43,25 +42,16 @@ class Newcomer {
     this.#counted = first;
   }
 
-  get sendsHeartbeats(): boolean {
-    return this.#inOrder >= IN_ORDER;
-  }
-
   /** @param apart what comes sooner, and has no number, does not count */
   heard(arrival: Arrival, apart: Ms): void {
     this.latest = arrival;
     if (this.sendsHeartbeats) return;
     const [seq, before] = [arrival.heartbeat.seq, this.#counted.heartbeat.seq];
-    const gap = arrival.at - this.#counted.at;
-    if (seq !== undefined && before !== undefined) {
-      if (seq === before) return;
-      this.#inOrder = seq > before ? this.#inOrder + 1 : 1;
-    } else {
-      if (gap < apart) return;
-      const last = this.#gap ?? gap;
-      this.#inOrder = Math.max(gap / last, last / gap) < STEADY ? this.#inOrder + 1 : 2;
-    }
-    [this.#counted, this.#gap] = [arrival, gap];
+    const isNumbered = seq !== undefined && before !== undefined;
+    if (isNumbered ? seq === before : arrival.at - this.#counted.at < apart) return;
+    this.#inOrder = isNumbered && seq < before ? 1 : this.#inOrder + 1;
+    this.#counted = arrival;
+    this.sendsHeartbeats = this.#inOrder >= (isNumbered ? IN_ORDER.numbered : IN_ORDER.unnumbered);
   }
 }
 

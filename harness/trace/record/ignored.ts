@@ -4,7 +4,7 @@ import { HOUR } from '../../base/util/units.ts';
 
 /** Why a message is ignored, in words, and how many of its senders are named within an hour. */
 const REASONS = {
-  stray: { why: 'it has sent no three heartbeats in order', mostNamed: 1 },
+  stray: { why: 'it has sent too few heartbeats in order', mostNamed: 1 },
   'not allowed': { why: '--peers does not allow it', mostNamed: 10 },
   'too many peers': { why: 'there is no room for more peers', mostNamed: 10 },
 } as const;

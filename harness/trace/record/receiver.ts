@@ -7,6 +7,7 @@ import { FlatlineError } from '../../base/util/errors.ts';
 /** Requested socket buffer in bytes, for datagrams that arrive while this process is busy. The kernel may grant less. */
 const RECEIVE_BUFFER = 1 << 22;
 const MAX_CONNECTIONS = 4096;
+const HTTP_REQUEST = /^[A-Z]+ \S+ HTTP\/\d/;
 
 export interface ListeningPorts {
   readonly host: string;
@@ -67,9 +68,14 @@ function listenTcp(host: string, port: number, now: () => Ms, onHeartbeat: OnHea
     open.add(socket);
     const source = formatAddress(socket.remoteAddress ?? 'unknown', socket.remotePort ?? 0);
     const lines = new Lines();
+    // an HTTP request is one message: `Content-Length: 17` is no heartbeat
+    let isHttp: boolean | undefined;
     socket.on('data', (chunk) => {
       const at = now();
-      for (const line of lines.push(chunk)) onHeartbeat(line, source, at);
+      for (const line of lines.push(chunk)) {
+        if (!isHttp) onHeartbeat(line, source, at);
+        isHttp ??= HTTP_REQUEST.test(line.toString('latin1'));
+      }
     });
     // a closed connection says nothing about the sender: only heartbeats do
     socket.on('error', () => undefined);

@@ -15,7 +15,7 @@ export interface RecordingSummary {
   readonly foreign: number;
   /** Heartbeats of peers beyond the maximum. */
   readonly ignored: number;
-  /** Messages of senders that have sent no few heartbeats in order. */
+  /** Messages of senders that have sent too few heartbeats in order. */
   readonly strays: number;
   /** Heartbeats of senders that `--peers` does not allow. */
   readonly notAllowed: number;
@@ -45,8 +45,8 @@ interface RecorderOptions {
   open(about: About): RecorderOutput;
   /** The last heartbeats of an earlier recording, so that restarts since then are noticed. */
   readonly known?: ReadonlyMap<NodeId, LastHeartbeat>;
-  /** Others are ignored (default: 4096). */
-  readonly mostPeers?: number;
+  /** Whether it takes this peer, beside so many others (default: up to 4096). */
+  readonly hasRoom?: (peer: NodeId, others: number) => boolean;
   readonly ignored: Ignored;
   /** Gets what is recorded, as it arrives. */
   readonly heard?: (heartbeat: RecordedHeartbeat) => void;
@@ -213,10 +213,10 @@ export class Recorder {
   }
 
   #addPeer(name: NodeId, stamped: boolean, at: Ms): Peer | undefined {
-    const { mostPeers = MAX_PEERS, ignored } = this.#options;
-    if (this.#peers.size >= mostPeers) {
+    const { hasRoom = (_, others) => others < MAX_PEERS, ignored } = this.#options;
+    if (!hasRoom(name, this.#peers.size)) {
       if (ignored.counts['too many peers'] === 0)
-        this.#marks.push({ at, text: `more than ${mostPeers} peers: ignoring ${name} and all later ones` });
+        this.#marks.push({ at, text: `too many peers: ignoring ${name} and all later ones` });
       ignored.add('too many peers', name, at);
       return undefined;
     }

@@ -132,6 +132,9 @@ test('takes any bytes: binary, 64 kB, lines in pieces or without an end; peers a
   ];
   for (const bytes of datagrams) await new Promise((sent) => socket.send(bytes, udp, '127.0.0.1', sent));
   await until(/receiving heartbeats from db1/);
+  const request = connect(tcp, '127.0.0.1');
+  request.end('POST / HTTP/1.1\r\nContent-Length: 18\r\n\r\ndb9 1\ndb9 2\ndb9 3\n');
+  await new Promise((closed) => request.resume().on('close', closed));
   const connection = connect(tcp, '127.0.0.1');
   for (const piece of ['d', 'b2 1', '7 30', '0\ndb2 18\ndb2 19\nhello\ndb3 ', '1\r\ndb3 2\ndb3 3\ndb3 4']) {
     await new Promise((sent) => connection.write(piece, sent));
@@ -149,9 +152,8 @@ test('takes any bytes: binary, 64 kB, lines in pieces or without an end; peers a
     ['db2', 3, 17],
     ['db3', 3, 1],
   ]);
-  // on a busy machine, the three without a name can come as steadily as heartbeats
   const { strays, notAllowed } = JSON.parse(stdout);
-  expect(strays + notAllowed).toBe(4);
+  expect([strays, notAllowed]).toEqual([5, 0]);
 });
 
 test.each([

@@ -26,7 +26,7 @@ Send one heartbeat per datagram, or per line of a TCP connection:
   peer seq sent_ms        for example: db1 17 1203.441
 
 sent_ms and seq are optional. Without a peer name, the address and port of the sender are its name. A number that starts
-again from the beginning counts as a restart. A sender is a peer once it has sent three heartbeats in order.
+again from the beginning counts as a restart. A sender is a peer once it has sent three heartbeats in order, or ten without numbers.
 
 Heartbeats are saved as they arrive, so a recording that is killed can still be read (<file>.part). Any host that reaches
 the port can send, unless --peers says who may: use --host only in networks that you trust. The guide has senders in Python and shell.`;
@@ -105,8 +105,8 @@ export function recordCommand(terminal: Terminal) {
           }),
         );
         if (!recorded) {
-          throw new FlatlineError('nothing-recorded', 'no heartbeat arrived', {
-            fix: `check that your senders use this address${allowed ? ', that --peers allows them,' : ''} and send at least three heartbeats`,
+          throw new FlatlineError('nothing-recorded', 'no heartbeat of a peer arrived', {
+            fix: `check that your senders use this address${allowed ? ', that --peers allows them,' : ''} and send at least three heartbeats, or ten without numbers`,
           });
         }
         terminal.print(json ? JSON.stringify({ file: out, ...recorded }) : summary(out, recorded));
@@ -187,7 +187,7 @@ function summary(out: string, recorded: RecordingSummary): string {
     ...(ignored > 0 ? [`  ${ignored} heartbeats ignored: too many peers`] : []),
     ...(notAllowed > 0 ? [`  ${notAllowed} heartbeats ignored: --peers does not allow their senders`] : []),
     ...(strays > 0
-      ? [`  ${strays} stray ${strays === 1 ? 'message' : 'messages'} ignored: no three heartbeats in order`]
+      ? [`  ${strays} stray ${strays === 1 ? 'message' : 'messages'} ignored: too few heartbeats in order`]
       : []),
   ].join('\n');
 }

@@ -184,9 +184,11 @@ export function watchCommand(terminal: Terminal) {
         } finally {
           metrics?.close();
           session.end(now());
-          output.flush();
           lock.release();
           screen?.close();
+          const { waiting } = session.events;
+          if (waiting > 0) output.log(`warning: ${session.notRecording}; events that are lost: ${waiting}`);
+          output.close();
         }
       });
     });

@@ -15,7 +15,7 @@ test('on a full disk, which has its log too, it goes on, says so to Prometheus, 
 }) => {
   const disk = join(temporaryFolder(), 'disk');
   mkdirSync(disk);
-  const mounted = await execa('mount', ['-t', 'tmpfs', '-o', 'size=1m', 'tmpfs', disk], { reject: false });
+  const mounted = await execa('mount', ['-t', 'tmpfs', '-o', 'size=8m', 'tmpfs', disk], { reject: false });
   if (mounted.failed) skip('needs the right to mount a small disk');
   onTestFinished(async () => void (await execa('umount', ['-l', disk], { reject: false })));
   const ports = await Ports.open();
@@ -46,7 +46,7 @@ test('on a full disk, which has its log too, it goes on, says so to Prometheus, 
   await expect.poll(() => sum('flatline_heartbeat_gap_seconds_count')).toBeGreaterThan(2000);
   expect(await sum('flatline_recording')).toBe(1);
 
-  expect(() => writeFileSync(join(disk, 'ballast'), Buffer.alloc(2_000_000))).toThrow(/ENOSPC/);
+  expect(() => writeFileSync(join(disk, 'ballast'), Buffer.alloc(9_000_000))).toThrow(/ENOSPC/);
   await expect.poll(() => sum('flatline_recording')).toBe(0);
   // more events than the last block of each file has room for
   peers = ['db0'];
@@ -56,7 +56,7 @@ test('on a full disk, which has its log too, it goes on, says so to Prometheus, 
       .split('\n')
       .slice(0, -1)
       .map((line) => JSON.parse(line));
-  expect(readFileSync(join(disk, 'rec/events.jsonl'), 'utf8')).toMatch(/(^|\n)$/);
+  await expect.poll(() => readFileSync(join(disk, 'rec/events.jsonl'), 'utf8')).toMatch(/(^|\n)$/);
 
   rmSync(join(disk, 'ballast'));
   await expect.poll(() => sum('flatline_recording')).toBe(1);
