@@ -27,7 +27,6 @@ export {
   dateInName,
   joinParts,
   MOST_HEARTBEATS,
-  type PartFile,
   RecordingParts,
   readParts,
   sortedAt,

@@ -5,7 +5,7 @@ import { Rng } from '../../base/stats/random.ts';
 import { DAY, wholeMicroseconds } from '../../base/util/units.ts';
 import { earlierWatch, settingsAround, type WatchEvent, WatchSession } from '../../judge/watch/index.ts';
 
-export type Trouble = 'stop' | 'kill' | 'pause' | 'clock' | 'no disk';
+type Trouble = 'stop' | 'kill' | 'pause' | 'clock' | 'no disk';
 
 interface TroubledWatch {
   readonly seed: number;
