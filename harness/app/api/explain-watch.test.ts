@@ -5,9 +5,12 @@ import { describe, expect, test } from 'vitest';
 import { DAY } from '../../base/util/units.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { MIDNIGHT, troubledWatch } from '../../dev/testing/troubled-watch.ts';
+import { namedCandidate } from '../../judge/candidates/index.ts';
+import { explainedCandidate, explainPeriods } from '../../judge/explain/index.ts';
 import { EVENTS_FILE, readEvents } from '../../judge/watch/events.ts';
 import { readWeek } from '../../judge/watch/letter/week.ts';
 import type { WatchEvent } from '../../judge/watch/peer.ts';
+import { joinParts, RecordingParts } from '../../trace/index.ts';
 import { explainRecording } from './explain.ts';
 
 const SEEDS = Number(process.env.FLATLINE_SEEDS ?? 3);
@@ -77,4 +80,39 @@ describe.each([
     // of a peer that it has only just met, a watch decides by the clock
     if (forget === DAY) expect(sum(peers, (one) => one.restarts)).toBe(count(events, 'restarted'));
   });
+});
+
+test('a recording that is too large to be read at once has the same events', async () => {
+  const folder = temporaryFolder();
+  const detector = 'fixed:timeout=4s';
+  const { told } = await troubledWatch(folder, {
+    seed: 1,
+    detector,
+    troubles: ['stop'],
+    length: 900_000,
+    calm: 100_000,
+  });
+  const files = new RecordingParts(folder);
+  const setting = await explainedCandidate(await namedCandidate(detector, 1000, 'test'), 1000);
+  const sizes: number[] = [];
+  const recording = {
+    parts: files.all.map((part) => ({ ...part, run: undefined, heard: 15_000_000 })),
+    read(parts: readonly { path: string }[]) {
+      sizes.push(parts.length);
+      return joinParts(
+        files,
+        files.all.filter(({ path }) => parts.some((one) => one.path === path)),
+        1000,
+      );
+    },
+    ...{ told, isAsWatched: true, inUse: async () => ({ setting, interval: 1000 }) },
+  };
+  for (const { peer, at } of told.filter(({ what }) => what === 'suspected').filter((_, i) => i % 4 === 0)) {
+    const { incident, startedAt, suspectedAt } = await explainPeriods(recording, {
+      peer,
+      at: new Date(at).toISOString(),
+    });
+    expect(Math.abs(startedAt! + (suspectedAt ?? incident!.at + incident!.allowed!) - at)).toBeLessThan(3);
+  }
+  expect([files.all.length > 6, Math.max(...sizes)]).toEqual([true, 4]);
 });

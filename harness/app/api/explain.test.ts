@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { explanationLines } from '../../../reports/watch/index.ts';
 import type { Result } from '../../base/result.ts';
 import { flatline } from '../../dev/testing/cli.ts';
@@ -263,4 +263,55 @@ test('a near miss at the time that was asked about is explained', async () => {
   const { incident, nothing } = await explainWatch(folder, { at: '05:00:05', peer: 'db1' });
   expect(incident).toMatchObject({ kind: 'close call', at: 4901 });
   expect(nothing).toEqual({ at: '05:00:05' });
+});
+
+/** The same process, which the watch does not hear for 50 seconds. */
+const restartedWatch = () =>
+  writeWatch([
+    { timeout: '300ms', beats: steady(100, 100) },
+    { timeout: '300ms', beats: interrupted.map((one) => ({ ...one, seq: one.seq + 600 })) },
+  ]);
+
+test('says when the watch was off, and takes that for no crash', async () => {
+  const folder = restartedWatch();
+  const explanation = await explainWatch(folder, { at: '05:00:30', peer: 'db1' });
+  const { gap, incident, nothing, basis } = explanation;
+  expect(gap).toMatchObject({ why: 'off', until: 60_000, isAsked: true });
+  expect([incident, nothing!.nearest]).toEqual([
+    undefined,
+    { kind: 'false positive', peer: 'db1', at: 65_201 },
+  ]);
+  expect(basis.length).toBeLessThan(21_000);
+  expect(explanationLines(explanation)[0]).toMatch(
+    /^The watch was off from 24 December at 05:00:\d\d UTC until 05:01:00/,
+  );
+});
+
+test('what a watch has told while it could not record is counted and shown', async () => {
+  const folder = restartedWatch();
+  const event = { peer: 'db1', left: -700, missing: 9, silence: 1000 } as const;
+  appendEvents(folder, [{ ...event, what: 'false positive', at: START + 30_500 }]);
+  const { outcomes } = await explainWatch(folder);
+  expect(outcomes.find(({ isToday }) => isToday)).toMatchObject({ falsePositives: 2, unrecorded: 1 });
+  const { gap } = await explainWatch(folder, { at: '05:00:30', peer: 'db1' });
+  expect(gap).toMatchObject({ why: 'not recorded', told: [{ what: 'false positive', at: 30_500 }] });
+});
+
+test('times are UTC on any machine, unless people name a time zone', async () => {
+  vi.stubEnv('TZ', 'Europe/Berlin');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const ask = async (...flags: string[]) => {
+    const { stdout, stderr } = await flatline(['explain', folder, ...flags], { cwd: folder });
+    return `${stdout}${stderr}`.replaceAll('\n', ' ');
+  };
+  const folder = restartedWatch();
+  expect(await ask('--at', '05:01')).toMatch(/add: --time-zone Europe\/Berlin .* at 05:01:05.20 UTC/);
+  expect(await ask('--at', '06:01')).toMatch(/nothing was recorded at 06:01 UTC.*--time-zone Europe\/Berlin/);
+  const local = await ask('--at', '06:01', '--time-zone', 'Europe/Berlin');
+  expect(local).toMatch(
+    /^db1 was taken for dead on 24 December at 06:01:05.20 Europe\/Berlin.* 06:01:04.90 /,
+  );
+  expect(await ask('--at', '06:00:30', '--time-zone', 'Europe/Berlin')).toContain(
+    '--at 2026-12-24T05:01:05Z --time-zone Europe/Berlin',
+  );
 });

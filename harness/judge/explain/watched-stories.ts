@@ -1,7 +1,8 @@
 /** What happened to each peer in the recording of a watch, as the watch itself has judged it. */
 import type { Ms } from '../../base/model.ts';
 import { clockTime, type OneRecording, type Span, withoutBreaks } from '../../trace/index.ts';
-import { observationsIn } from '../../trace/trace.ts';
+import { observationsIn, type Shift } from '../../trace/trace.ts';
+import type { SenderLife } from '../candidates/judging.ts';
 import type { PeerStory } from '../scoring/index.ts';
 import { suspectedAfter, type WatchEvent } from '../watch/index.ts';
 import { endsSuspicion, gapsByClock, reachesInto, SAME_TIME } from './gaps.ts';
@@ -16,6 +17,21 @@ interface Told {
   readonly watched: Span | undefined;
 }
 
+/** From the first heartbeat of a peer until the watch forgot it, or until the end. All times are by the clock. */
+interface Stay {
+  readonly lives: readonly SenderLife[];
+  readonly clock: readonly Shift[];
+  readonly until: Ms;
+  readonly isForgotten: boolean;
+  /** When its next stay begins. */
+  readonly again: Ms | undefined;
+  /** How the watch told that it suspects the peer now; null if it does not, undefined if nobody knows. */
+  readonly suspected: WatchEvent | null | undefined;
+  /** Suspicions that the watch told the end of; undefined if nobody knows what it told. */
+  readonly returns: readonly WatchEvent[] | undefined;
+  readonly told: NonNullable<PeerStory['told']>;
+}
+
 const NEVER = Number.POSITIVE_INFINITY;
 
 /** Takes what `storiesIn` takes. */
@@ -28,68 +44,72 @@ export function* watchedStories(
   const steady = withoutBreaks(recording);
   const every = everyIn(steady, file, interval);
   const stays = observationsIn(recording);
-  const events = (told?.events ?? []).map((one) => ({ ...one, at: one.at - recording.about.startedAt! }));
-  const silent = suspectedAfter(told?.isNewest ? events : []);
-  const returns = Map.groupBy(events.filter(endsSuspicion), ({ peer }) => peer);
-  const gaps = gapsByClock(recording, told?.isNewest ? NEVER : undefined);
-  const byClock = (at: Ms): Ms => clockTime(recording.clock, at);
+  const { events: dated = [], isNewest = false, watched } = told ?? {};
+  const events = dated.map((one) => ({ ...one, at: one.at - recording.about.startedAt! }));
+  const silent = suspectedAfter(events);
+  const byPeer = Map.groupBy(events.filter(endsSuspicion), ({ peer }) => peer);
+  const gaps = gapsByClock(recording, isNewest ? NEVER : undefined);
   for (const [i, observation] of observationsIn(steady).entries()) {
-    const { link, until: forgotten } = stays[i]!;
-    const again = stays[i + 1]?.link === link ? byClock(stays[i + 1]!.from) : undefined;
-    const lives = livesOf(steady, steady.trials[0]!, observation, every);
-    const shifts = observation.clock!;
-    const time = (own: Ms): Ms => clockTime(shifts, own);
-    const ownReturns = returns.get(link.from) ?? [];
-    const unrecorded = ownReturns
-      .filter((one) => one.what === 'false positive' && gaps.some((gap) => reachesInto(one, gap)))
-      .map(({ at, silence }) => {
-        const { watched } = told!;
-        return {
-          from: at - silence,
-          until: at,
+    const [{ link, until }, next] = [stays[i]!, stays[i + 1]];
+    const again = next?.link === link ? clockTime(recording.clock, next.from) : undefined;
+    const returns = byPeer.get(link.from) ?? [];
+    const stay: Stay = {
+      lives: livesOf(steady, steady.trials[0]!, observation, every),
+      clock: observation.clock!,
+      until: clockTime(recording.clock, until),
+      isForgotten: until < recording.end,
+      again,
+      suspected: isNewest && again === undefined ? (silent.get(link.from) ?? null) : undefined,
+      returns: told && returns,
+      told: returns
+        .filter((one) => one.what === 'false positive' && gaps.some((gap) => reachesInto(one, gap)))
+        .map(({ at, silence }) => ({
+          ...{ from: at - silence, until: at },
           byToday: watched !== undefined && at >= watched.from && at < watched.until,
-        };
-      });
-    const afterAll = (last: Ms): PeerStory['after'] => {
-      const suspected = again === undefined ? silent.get(link.from) : undefined;
-      // nobody tells that a peer was forgotten while the watch was off
-      if (suspected && (forgotten === recording.end || suspected.at > byClock(forgotten))) {
-        const isLater = suspected.at > time(last + suspected.silence) + interval;
-        return {
-          what: 'silent now',
-          until: NEVER,
-          unrecorded: isLater ? suspected.at - suspected.silence : undefined,
-        };
-      }
-      if (again !== undefined) return { what: 'heard again', until: again };
-      const isGone =
-        forgotten < recording.end || (!told?.isNewest && byClock(forgotten) - time(last) > GONE * interval);
-      return isGone ? { what: 'recording ended', until: byClock(forgotten) } : undefined;
+        })),
     };
-    // a watch does not begin to learn again when a peer restarts
-    let heard = 0;
-    for (const [k, life] of lives.entries()) {
-      const next = lives[k + 1];
-      const after = next
-        ? ({ what: 'heard again', until: time(next.at[0]!) } as const)
-        : afterAll(life.at.at(-1)!);
-      const { isScored, isEarly } = scoredIn(life.at, heard);
-      const isTold = (at: Ms): boolean =>
-        ownReturns.some((one) => one.at > at && one.at - one.silence - SAME_TIME <= at);
-      yield {
-        ...life,
-        met: [],
-        ...(after && { ending: next ? 'restarted' : 'gone', after }),
-        ...(!next &&
-          forgotten < recording.end &&
-          after?.what !== 'silent now' && { forgotten: byClock(forgotten) }),
-        time,
-        isScored,
-        isEarly: (at) => isEarly(at) && (!told || isTold(time(at))),
-        ...(unrecorded.length > 0 && { told: unrecorded }),
-        adapt: (detector) => detector,
-      };
-      heard += life.at.length;
-    }
+    yield* storiesOf(stay, interval);
   }
+}
+
+/** Whoever keeps one of them keeps no other heartbeats of the recording. */
+function storiesOf(stay: Stay, interval: Ms): PeerStory[] {
+  const { lives, clock, returns, told } = stay;
+  const time = (own: Ms): Ms => clockTime(clock, own);
+  const isTold = (at: Ms): boolean =>
+    returns?.some((one) => one.at > at && one.at - one.silence - SAME_TIME <= at) ?? true;
+  let heard = 0;
+  return lives.map((life, i) => {
+    const next = lives[i + 1];
+    // a watch does not begin to learn again when a peer restarts
+    const { isScored, isEarly } = scoredIn(life.at, heard);
+    heard += life.at.length;
+    return {
+      ...{ ...life, met: [], time, isScored },
+      ...(next
+        ? { ending: 'restarted', after: { what: 'heard again', until: time(next.at[0]!) } }
+        : endOf(stay, life.at.at(-1)!, interval)),
+      isEarly: (at) => isEarly(at) && isTold(time(at)),
+      ...(told.length > 0 && { told }),
+      adapt: (detector) => detector,
+    };
+  });
+}
+
+/** @param last heartbeat, in the time of the peer */
+function endOf(
+  { clock, until, isForgotten, again, suspected }: Stay,
+  last: Ms,
+  interval: Ms,
+): Pick<PeerStory, 'ending' | 'after' | 'forgotten'> {
+  // nobody tells that a peer was forgotten while the watch was off
+  if (suspected && (!isForgotten || suspected.at > until)) {
+    const isLater = suspected.at > clockTime(clock, last + suspected.silence) + interval;
+    const unrecorded = isLater ? suspected.at - suspected.silence : undefined;
+    return { ending: 'gone', after: { what: 'silent now', until: NEVER, unrecorded } };
+  }
+  if (again !== undefined)
+    return { ending: 'gone', after: { what: 'heard again', until: again }, forgotten: until };
+  const isGone = isForgotten || (suspected === undefined && until - clockTime(clock, last) > GONE * interval);
+  return isGone ? { ending: 'gone', after: { what: 'recording ended', until } } : {};
 }
