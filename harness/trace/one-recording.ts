@@ -126,6 +126,7 @@ export function oneRecording(trace: Trace): OneRecording {
 
 /** The heartbeats of one peer, each once, with its restarts counted from 0. */
 function joined(pieces: readonly Piece[], gaps: readonly Span[]): Heard {
+  if (pieces.length === 1 && pieces[0]!.later === 0 && gaps.length === 0) return pieces[0]!.observation.heard;
   const size = pieces.reduce(
     (sum, { observation: one }) => sum + (one.rows?.heard ?? one.heard.at.length),
     0,

@@ -7,12 +7,15 @@ import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { MIDNIGHT, troubledWatch } from '../../dev/testing/troubled-watch.ts';
 import { namedCandidate } from '../../judge/candidates/index.ts';
 import { explainedCandidate, explainPeriods } from '../../judge/explain/index.ts';
+import { prepareReplay } from '../../judge/tuning/replay-input.ts';
+import { silencesIn } from '../../judge/tuning/silences.ts';
 import { EVENTS_FILE, readEvents } from '../../judge/watch/events.ts';
 import { readWeek } from '../../judge/watch/letter/week.ts';
 import type { WatchEvent } from '../../judge/watch/peer.ts';
-import { joinParts, RecordingParts } from '../../trace/index.ts';
+import { joinParts, RecordingParts, readParts, withoutPauses } from '../../trace/index.ts';
 import { explainRecording } from './explain.ts';
 
+/** More find rarer faults: `FLATLINE_SEEDS=100 npx vitest run explain-watch`. */
 const SEEDS = Number(process.env.FLATLINE_SEEDS ?? 3);
 const WEEK = { from: MIDNIGHT - DAY, until: MIDNIGHT + DAY };
 
@@ -72,6 +75,11 @@ describe.each([
     // the screen
     if (forget === DAY)
       expect(sum([...watch.peers.values()], (one) => one.falsePositives[one.today]!)).toBe(wrong.length);
+    if (detector.startsWith('fixed') && forget === DAY) {
+      // what tune replays
+      const input = prepareReplay(withoutPauses(readParts(folder)), folder, { warmup: 0 });
+      expect(silencesIn(input).filter(({ length }) => length > 4000)).toHaveLength(wrong.length);
+    }
     // from the heartbeats alone
     rmSync(join(folder, EVENTS_FILE));
     const { peers } = readWeek(folder, WEEK, setting)!;

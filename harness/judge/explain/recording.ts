@@ -3,7 +3,7 @@ import type { Ms } from '../../base/model.ts';
 import { greatest } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDuration, writtenIn } from '../../base/util/units.ts';
-import { clockTime, type Span } from '../../trace/index.ts';
+import { clockTime, oneRecording, type Span } from '../../trace/index.ts';
 import {
   aboutSetting,
   BasisTally,
@@ -147,10 +147,16 @@ function inOrder(periods: readonly Period[], span: Span | undefined): readonly P
 }
 
 /** Since the start of the recording. Throws if it is before that, or after its end. */
-function recordedSpan({ parts, told }: Recording, periods: readonly Period[], named: NamedEvent): Span {
+function recordedSpan({ parts, told, read }: Recording, periods: readonly Period[], named: NamedEvent): Span {
   const { startedAt } = parts[0]!.about;
   const lastTold = told?.at(-1) && told.at(-1)!.at - startedAt!;
-  const end = Math.max(endOf(periods.at(-1)!), lastTold ?? 0);
+  const newest = periods.at(-1)!;
+  // reading all of a period takes long, and the time may be in another one
+  const trace = newest.offset > 0 && newest.part.about.watched ? read([newest.part]) : undefined;
+  const last = trace
+    ? { recording: oneRecording(trace), trace, offset: trace.about.startedAt! - startedAt! }
+    : newest;
+  const end = Math.max(endOf(last), lastTold ?? 0);
   // if the clock was set back, a later part is earlier
   const start = parts.reduce(
     (least, { began }) => Math.min(least, (began ?? 0) - (began ? startedAt! : 0)),
@@ -159,14 +165,14 @@ function recordedSpan({ parts, told }: Recording, periods: readonly Period[], na
   const span = readInstant(named.at!, startedAt, end + CLOSE, named.timeZone);
   const period = periods.findLast(({ span: own }) => own.from <= span.until)!;
   // a watch knows its gaps
-  const last = period.part.about.watched ? end : endOf(period);
-  if (span.until >= start && span.from <= last + CLOSE) return span;
+  const ownEnd = period.part.about.watched ? end : endOf(period);
+  if (span.until >= start && span.from <= ownEnd + CLOSE) return span;
   const [from, until] = [start, end].map((time) => written(time, startedAt, named));
   throw notRecorded(named, `the recording is from ${from} to ${until}`);
 }
 
 /** The latest time that the clock showed, since the start of the recording. */
-function endOf({ recording, trace, offset }: Period): Ms {
+function endOf({ recording, trace, offset }: Pick<Period, 'recording' | 'trace' | 'offset'>): Ms {
   if (recording)
     return (
       offset + greatest([0, ...recording.listened.map(({ until }) => clockTime(recording.clock, until))])
