@@ -189,7 +189,7 @@ function suspectedIn(week: Week): PeerWeek[] {
 }
 
 /** Shorter pauses and breaks of flatline itself are normal. */
-const [LONG_PAUSE, LONG_BREAK]: [Ms, Ms] = [1000, 600_000];
+const [LONG_PAUSE, LONG_BREAK]: [Ms, Ms] = [1000, 120_000];
 
 function otherLines(week: Week, before: Week | null, { timeZone }: LetterStyle): string[] {
   const { paused, peers, damaged = [] } = week;

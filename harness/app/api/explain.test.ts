@@ -7,6 +7,7 @@ import { flatline } from '../../dev/testing/cli.ts';
 import { writeIncident } from '../../dev/testing/incidents.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { observationOf, steady, traceOf, writeTrace } from '../../dev/testing/traces.ts';
+import { watchSession } from '../../dev/testing/watch-session.ts';
 import type { Explanation } from '../../judge/explain/explain.ts';
 import { appendEvents } from '../../judge/watch/events.ts';
 import { explainRecording, recordingNamed } from './explain.ts';
@@ -203,6 +204,28 @@ test('a peer that is silent now may have sent heartbeats that were not recorded'
   expect(explanationLines(explanation)[0]).toBe(
     'db1 fell silent on 24 December at 05:00:20.00 UTC, and was taken for dead after',
   );
+});
+
+test('so may one that died in the middle of a gap, after which others were recorded again', async () => {
+  const folder = temporaryFolder();
+  for (const [from, peers] of [
+    [0, ['db1', 'db2']],
+    [100, ['db1']],
+  ] as const) {
+    const session = await watchSession(folder, START + 1000 * from, []);
+    const time = (second: number) => START + 1000 * second - session.watch.dateOf(0);
+    for (let seq = from; seq < from + 30; seq++) {
+      for (const peer of peers) session.heard({ peer, seq }, peer, time(seq));
+      session.watch.expire(time(seq));
+    }
+    session.end(time(from + 30));
+    if (from === 0)
+      appendEvents(folder, [
+        { what: 'suspected', peer: 'db2', at: START + 64_000, silence: 4000, left: 0, missing: 0 },
+      ]);
+  }
+  const { after } = await explainWatch(folder, { peer: 'db2', detector: 'fixed:timeout=4s' });
+  expect(after).toEqual({ what: 'silent now', unrecorded: 60_000 });
 });
 
 test('a watch remembers which setting was in use', async () => {

@@ -104,8 +104,10 @@ function endOf(
 ): Pick<PeerStory, 'ending' | 'after' | 'forgotten'> {
   // nobody tells that a peer was forgotten while the watch was off
   if (suspected && (!isForgotten || suspected.at > until)) {
-    const isLater = suspected.at > clockTime(clock, last + suspected.silence) + interval;
-    const unrecorded = isLater ? suspected.at - suspected.silence : undefined;
+    // the recording would have it suspected at another time: earlier, or after the gap in which the watch told it
+    const differs = Math.abs(suspected.at - clockTime(clock, last + suspected.silence)) > interval;
+    const told = suspected.at - suspected.silence;
+    const unrecorded = differs && told > clockTime(clock, last) + interval ? told : undefined;
     return { ending: 'gone', after: { what: 'silent now', until: NEVER, unrecorded } };
   }
   if (again !== undefined)

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { Rng } from '../../base/stats/random.ts';
 import { DAY } from '../../base/util/units.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { appendEvents } from './events.ts';
 import type { WatchEvent } from './peer.ts';
 import { earlierWatch } from './recall.ts';
 import { WatchSession } from './session.ts';
@@ -61,6 +62,18 @@ test('a watch that restarts often remembers more than the last one, and counts s
   const { heard, falsePositives, today } = watch.peers.get('db1')!;
   expect([heard, falsePositives[today]]).toEqual([115, 1]);
   expect(Math.abs(watch.since - START)).toBeLessThan(201);
+});
+
+test('a peer that died while the disk was full is silent since the time that the watch told', async () => {
+  const folder = temporaryFolder();
+  const peersAt = (second: number) => (second < 30 ? ['db1', 'db2', 'db3'] : ['db1']);
+  await watched(folder, 'fixed:timeout=4s', [0, 30], peersAt);
+  const told = { what: 'suspected', silence: 4000, left: 0, missing: 0 } as const;
+  appendEvents(folder, [{ ...told, peer: 'db2', at: START + 64_000 }]);
+  await watched(folder, 'fixed:timeout=4s', [100, 130], peersAt);
+  const { watch } = await watched(folder, 'fixed:timeout=4s', [140, 141], peersAt);
+  const since = (peer: string) => Math.floor((watch.peers.get(peer)!.lastDate - START) / 1000);
+  expect([since('db2'), since('db3')]).toEqual([60, 29]);
 });
 
 test('a peer that was silent when the watch ended has its whole timeout again', async () => {

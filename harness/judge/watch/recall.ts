@@ -3,7 +3,14 @@ import { existsSync } from 'node:fs';
 import type { Ms, NodeId } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { DAY } from '../../base/util/units.ts';
-import { breaksIn, clockTime, type OneRecording, oneRecording, readParts } from '../../trace/index.ts';
+import {
+  breaksIn,
+  clockTime,
+  gapsIn,
+  type OneRecording,
+  oneRecording,
+  readParts,
+} from '../../trace/index.ts';
 import type { LastHeartbeat } from '../../trace/record/index.ts';
 import { type Observation, observationsIn, type Trace } from '../../trace/trace.ts';
 import { readEvents } from './events.ts';
@@ -109,8 +116,12 @@ export function recall(watch: Watch, earlier: EarlierWatch): Map<NodeId, LastHea
     // the next heartbeat has the number of restarts that the recorder knows
     replayPeer(watch, observation, breaks, { since, incarnation: last.incarnation });
     const peer = watch.peers.get(link.from);
-    if (suspected.has(link.from)) peer?.wasSuspected();
-    else if (peer?.isSuspected && back.has(link.from)) {
+    const told = suspected.get(link.from);
+    if (told !== undefined) {
+      peer?.wasSuspected();
+      // it fell silent while the disk was full
+      if (peer && isUnrecorded(recording, told)) peer.lastDate = Math.max(peer.lastDate, told);
+    } else if (peer?.isSuspected && back.has(link.from)) {
       // it stands for those that were not recorded, or the end of this suspicion would be told twice
       const next = { seq: last.seq + 1, incarnation: last.incarnation };
       const delay = heard.at.at(-1)! - heard.sentAt.at(-1)!;
@@ -119,6 +130,15 @@ export function recall(watch: Watch, earlier: EarlierWatch): Map<NodeId, LastHea
     }
   }
   return known;
+}
+
+/** Not the last interval of a gap: from there, a restarted watch counts the silence of a peer that it never hears. */
+function isUnrecorded(recording: OneRecording, date: number): boolean {
+  const { about, clock, end } = recording;
+  const at = date - about.startedAt!;
+  return [...gapsIn(recording), { from: end, until: Number.POSITIVE_INFINITY }].some(
+    ({ from, until }) => at > clockTime(clock, from) && at < clockTime(clock, until) - about.interval,
+  );
 }
 
 /** Whom the watch of a folder takes for dead, with the dates of their last heartbeats. @param since in ms since 1970 */
