@@ -7,8 +7,10 @@ import type { Observation, Trace } from './trace.ts';
 export function overTcp(trace: Trace): Trace {
   const store = new OneAtATime();
   const carried = (observation: Observation): Observation => {
-    const { link, life, from, until, stalls, opinions } = observation;
-    return store.observation({ link, life, from, until, stalls, opinions }, () => sentAgain(observation));
+    const { link, life, from, until, stalls, opinions, clock } = observation;
+    return store.observation({ link, life, from, until, stalls, opinions, ...(clock && { clock }) }, () =>
+      sentAgain(observation),
+    );
   };
   const trials = trace.trials.map((trial) => ({ ...trial, observations: trial.observations.map(carried) }));
   return { ...trace, trials };
