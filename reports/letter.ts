@@ -264,7 +264,9 @@ function callLines({ folder }: LetterResult, { peers }: Week, { timeZone, flags 
     const others = rest.filter((one) => Math.abs(one.closest.at - closest.at) < TOGETHER).length - 1;
     rest = rest.filter((one) => Math.abs(one.closest.at - closest.at) >= TOGETHER);
     const at = new Date(closest.at).toISOString().slice(0, 16);
-    const words = ['explain', folder, ...flags, '--peer', peer, '--at', at].map(shellQuoted);
+    // UTC, because a local time can come twice
+    const when = timeZone === 'UTC' ? [at] : [`${at}Z`, '--time-zone', timeZone];
+    const words = ['explain', folder, ...flags, '--peer', peer, '--at', ...when].map(shellQuoted);
     const who = `${code(peer)}${others > 0 ? ` and ${counted(others, 'other')} at once` : ''}`;
     lines.push(
       `- ${who}, ${clock(closest.at, timeZone)}, ${leftText(closest)}${calls > 1 ? `, the closest of ${calls}` : ''}: ${code(`${commandLine()} ${words.join(' ')}`)}`,

@@ -22,5 +22,8 @@ services:
       - 127.0.0.1:9464:9464
     volumes:
       - recordings:/flatline/.flatline
+      # files for --peers peers.txt and --settings application.conf
+      # - ./peers.txt:/flatline/peers.txt:ro
+      # - ./application.conf:/flatline/application.conf:ro
 volumes:
   recordings:

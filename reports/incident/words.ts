@@ -209,7 +209,8 @@ function nothingLines(explanation: Explanation): string[] {
 }
 
 /** If a watch knows what followed. */
-function crashWords({ incident, after, setting }: Explanation, clock: IncidentClock): string[] | undefined {
+function crashWords(explanation: Explanation, clock: IncidentClock): string[] | undefined {
+  const { incident, after, setting, gap, suspectedAt } = explanation;
   const { kind, peer, at, allowed } = incident!;
   if (!after) return undefined;
   const noticed = `was taken for dead ${kind === 'detection' ? 'after' : 'only after'} ${span(allowed!)}`;
@@ -217,6 +218,11 @@ function crashWords({ incident, after, setting }: Explanation, clock: IncidentCl
   if (after.what === 'silent now' && after.unrecorded !== undefined)
     return [
       `${peer} fell silent ${clock.on(after.unrecorded)}, and ${noticed}. Its last heartbeats were not recorded: the last one here came ${clock.on(at)}.`,
+      ...why,
+    ];
+  if (gap?.until != null && suspectedAt !== undefined && at <= gap.from && suspectedAt >= gap.until)
+    return [
+      `${peer} fell silent between ${clock.short(at)} and ${clock.short(gap.until)}: nobody knows what it sent in the gap. It was taken for dead ${clock.on(suspectedAt)}, after ${span(allowed!)} of listening.${after.what === 'silent now' ? '' : ` Nothing came from it until ${clock.short(after.until)}.`}`,
       ...why,
     ];
   if (after.what === 'silent now')

@@ -228,6 +228,26 @@ test('so may one that died in the middle of a gap, after which others were recor
   expect(after).toEqual({ what: 'silent now', unrecorded: 60_000 });
 });
 
+test('of a peer that died while the watch was off, it tells when the alarm came, whatever the last words of the watch', async () => {
+  const folder = temporaryFolder();
+  for (const [from, peers] of [
+    [0, ['db1', 'db2']],
+    [100, ['db1']],
+  ] as const) {
+    const session = await watchSession(folder, START + 1000 * from, []);
+    const time = (second: number) => START + 1000 * second - session.watch.dateOf(0);
+    for (let seq = from; seq < from + 30; seq++) {
+      for (const peer of peers) session.heard({ peer, seq }, peer, time(seq));
+      session.watch.expire(time(seq));
+    }
+    session.received(Buffer.from('hello'), 'a:1', time(from + 29));
+    session.end(time(from + 30));
+  }
+  const explanation = await explainWatch(folder, { peer: 'db2', detector: 'fixed:timeout=4s' });
+  expect(explanation).toMatchObject({ gap: { why: 'off', told: [] }, suspectedAt: 104_000 });
+  expect(explanationLines(explanation).join(' ')).toMatch(/between 05:00:29 and 05:01:40.* 05:01:44 /);
+});
+
 test('a watch remembers which setting was in use', async () => {
   const folder = writeWatch([
     { timeout: '300ms', beats: interrupted },

@@ -49,6 +49,11 @@ export function reachesInto({ at, silence }: WatchEvent, { from, until }: Span):
   return at > from + SAME_TIME && at - silence <= until + SAME_TIME;
 }
 
+/** A note that says nothing about the recording, such as the last words of a watch that ends. */
+function isAside({ what, text = '' }: WatchEvent): boolean {
+  return what === 'note' && !/^(?:records|the clock) /.test(text);
+}
+
 interface Question {
   readonly peer: string | undefined;
   /** The time that was asked about. */
@@ -98,12 +103,12 @@ export function gapFor(
       : at > gap.from + SAME_TIME && at < gap.until - SAME_TIME;
   const away = ({ at }: WatchEvent): Ms => Math.max(0, (asked ?? gap).from - at, at - (asked ?? gap).until);
   return {
-    why: events.some(isWithin) ? 'not recorded' : 'off',
+    why: events.some((one) => isWithin(one) && !isAside(one)) ? 'not recorded' : 'off',
     from: gap.from,
     until: Number.isFinite(gap.until) ? gap.until : null,
     isAsked: includes(gap),
     told: own
-      .filter((one) => isWithin(one) || returns.includes(one))
+      .filter((one) => (isWithin(one) && !isAside(one)) || returns.includes(one))
       .sort((a, b) => away(a) - away(b))
       .slice(0, MOST_TOLD)
       .sort((a, b) => a.at - b.at),

@@ -23,8 +23,8 @@ test('strays are never suspected and take no place; a node that comes after them
     if (second === 100) expect(await scrape(second * SECOND)).toContain('flatline_newcomers 2000');
   }
   expect(readEvents(folder).map(({ peer, what }) => `${peer} ${what}`)).toEqual([
-    'db1 suspected',
     'flatline note',
+    'db1 suspected',
   ]);
   expect(await scrape(700 * SECOND)).toEqual(
     expect.arrayContaining([

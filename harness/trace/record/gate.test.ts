@@ -66,9 +66,13 @@ describe('a sender is a peer', () => {
 });
 
 describe('nobody is a peer for', () => {
-  test('one packet, which is forgotten after ten minutes', () => {
+  test('one packet, which is named after ten intervals, and forgotten after ten minutes', () => {
     const { gate, send, peers, counts, said } = gateFor();
     send('hello', 0);
+    gate.forgetSilent(10 * SECOND);
+    expect(said).toHaveLength(0);
+    gate.forgetSilent(11 * SECOND);
+    expect(said).toHaveLength(1);
     gate.forgetSilent(10 * MINUTE - 1);
     expect([gate.newcomers, counts.stray]).toEqual([1, 0]);
     gate.forgetSilent(10 * MINUTE);
@@ -85,6 +89,13 @@ describe('nobody is a peer for', () => {
     }
     gate.end(2 * HOUR);
     expect([peers.size, counts.stray, said.length]).toEqual([0, 5 * 720, 2]);
+  });
+
+  test('what is malformed, whose beginning is quoted as plain text', () => {
+    const { gate, send, said } = gateFor();
+    send(`db1,5 \u001b[2J${'x'.repeat(100)}`, 0);
+    gate.end(0);
+    expect(said).toEqual([expect.stringContaining(`"db1,5 ?[2J${'x'.repeat(30)}"`)]);
   });
 
   test('a client that tries again five times', () => {

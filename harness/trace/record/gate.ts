@@ -11,6 +11,9 @@ const IN_ORDER = { numbered: 3, unnumbered: 10 };
 const APART: Ms = 20;
 /** A newcomer is forgotten after so long a silence, or after so many intervals if that is longer. */
 const [PATIENCE, PATIENT_INTERVALS] = [10 * MINUTE, 10];
+/** A stray is named sooner: after so many intervals of silence. */
+const NAMED_AFTER = 10;
+const LONGEST_QUOTE = 40;
 /** These limit memory. A node gets in unless so many strangers come between two of its heartbeats. */
 const [MOST_NEWCOMERS, MOST_HELD] = [10_000, 64];
 
@@ -18,6 +21,8 @@ interface Arrival {
   readonly heartbeat: HeartbeatFields;
   readonly source: string;
   readonly at: Ms;
+  /** How it begins, if it is malformed. */
+  quote?: string;
 }
 
 interface GateOptions {
@@ -76,10 +81,11 @@ export class Gate {
    */
   received(bytes: Uint8Array, source: string, at: Ms): Arrival[] {
     const { allowed, ignored, isPeer, interval } = this.#options;
-    const arrival = { heartbeat: parseHeartbeat(bytes), source, at };
+    const arrival: Arrival = { heartbeat: parseHeartbeat(bytes), source, at };
     const name = arrival.heartbeat.peer ?? source;
     const isAllowed = !allowed || (allowed.hasName(name) && allowed.hasAddress(hostOf(source)));
     if (isAllowed && isPeer(name)) return [arrival];
+    if (arrival.heartbeat.malformed) arrival.quote = quoteOf(bytes);
     // no name has a space, so a stranger never speaks for a peer of the same name
     const key = isAllowed ? name : `${name} refused`;
     const newcomer = this.#newcomers.get(key) ?? new Newcomer(arrival);
@@ -96,13 +102,16 @@ export class Gate {
     return [];
   }
 
-  /** Forgets newcomers that have fallen silent, and the oldest beyond the limit. */
+  /** Names a newcomer that has fallen silent. Forgets those that stay so, and the oldest beyond the limit. */
   forgetSilent(now: Ms): void {
     const since = now - Math.max(PATIENCE, PATIENT_INTERVALS * this.#options.interval);
     for (const [key, { latest }] of this.#newcomers) {
-      if (latest.at > since && this.#newcomers.size <= MOST_NEWCOMERS) return;
+      if (latest.at > since && this.#newcomers.size <= MOST_NEWCOMERS) break;
       this.#forget(key, now);
     }
+    const [oldest] = this.#newcomers.values();
+    if (oldest && oldest.held.length > 0 && now - oldest.latest.at > NAMED_AFTER * this.#options.interval)
+      this.#options.ignored.add('stray', senderOf(oldest.latest), now, 0);
   }
 
   /** Whoever is no peer by now was a stray. */
@@ -117,6 +126,13 @@ export class Gate {
   }
 }
 
-function senderOf({ heartbeat: { peer }, source }: Arrival): string {
-  return peer === undefined ? source : `${peer} at ${hostOf(source)}`;
+function senderOf({ heartbeat: { peer }, source, quote }: Arrival): string {
+  if (peer !== undefined) return `${peer} at ${hostOf(source)}`;
+  return quote === undefined ? source : `${source}, which sent "${quote}"`;
+}
+
+/** Strangers write it, so nothing of it may steer a terminal. */
+function quoteOf(bytes: Uint8Array): string {
+  const text = Buffer.from(bytes.subarray(0, LONGEST_QUOTE)).toString('latin1').trim();
+  return text.replace(/[^ -~]/g, '?');
 }
