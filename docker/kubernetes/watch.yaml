@@ -61,9 +61,9 @@ spec:
           resources:
             requests:
               cpu: 100m
-              memory: 256Mi
+              memory: 320Mi
             limits:
-              # for flatline explain, which runs here too: the watch itself needs 256Mi
+              # for flatline explain, which runs here too: the watch itself needs 320Mi
               memory: 1536Mi
           volumeMounts:
             - name: recordings
