@@ -117,7 +117,8 @@ export function watchCommand(terminal: Terminal) {
       const lock = new FolderLock(out, date);
       deleteOldEvents(out, date);
       const earlier = earlierWatch(out, date, forget);
-      const clock = LiveClock.fromNow(date - earlier.startedAt);
+      // asked again, because recalling can take seconds
+      const clock = LiveClock.fromNow(Date.now() - earlier.startedAt);
       const now = (): number => clock.now();
       const session = new WatchSession(
         {

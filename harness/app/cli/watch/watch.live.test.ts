@@ -1,9 +1,11 @@
 /** A watch of real senders: what it says and leaves behind, never how long something took. */
+import { createSocket } from 'node:dgram';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { spawnFlatline } from '../../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../../dev/testing/projects.ts';
+import { writeWatched } from '../../../dev/testing/watched.ts';
 import { readEvents } from '../../../judge/watch/events.ts';
 
 const WATCH = ['watch', '-d', 'fixed:timeout=1s', '--flush', '100ms', '--udp', '0', '-o', 'rec'];
@@ -50,4 +52,21 @@ test('a dead peer stays suspected when the watch was killed, and whoever is aliv
   await expect.poll(() => eventsOf('db3')).toEqual(['suspected', 'gone']);
   third.run.kill('SIGINT');
   await third.run;
+});
+
+test('the time that it takes to recall a recording does not put the clock of a watch back', async () => {
+  const cwd = temporaryFolder();
+  const peers = Array.from({ length: 100 }, (_, i) => `db${i}`);
+  writeWatched(join(cwd, 'rec'), { peers, length: 1_200_000, startedAt: Date.now() - 1_260_000 });
+  const { run, address } = await watching(cwd, '--peers', '192.0.2.0/24');
+  const socket = createSocket('udp4');
+  onTestFinished(() => void socket.close());
+  const sentAt = Date.now();
+  for (const seq of [0, 1, 2]) socket.send(`new ${seq}`, Number(address.split(':')[1]), '127.0.0.1');
+  const notes = () => readEvents(join(cwd, 'rec')).filter(({ text }) => text?.startsWith('ignores'));
+  await expect.poll(notes).toHaveLength(1);
+  // dates have whole milliseconds
+  expect(notes()[0]!.at).toBeGreaterThanOrEqual(sentAt - 5);
+  run.kill('SIGINT');
+  await run;
 });
