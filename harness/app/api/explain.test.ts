@@ -206,44 +206,33 @@ test('a peer that is silent now may have sent heartbeats that were not recorded'
   );
 });
 
-test('so may one that died in the middle of a gap, after which others were recorded again', async () => {
+/** For 30 s, a watch hears db1 and db2. From 100 s on, the next one hears only db1. @param told in between */
+async function diedInGap(told: Parameters<typeof appendEvents>[1] = []) {
   const folder = temporaryFolder();
-  for (const [from, peers] of [
-    [0, ['db1', 'db2']],
-    [100, ['db1']],
-  ] as const) {
+  for (const from of [0, 100]) {
     const session = await watchSession(folder, START + 1000 * from, []);
     const time = (second: number) => START + 1000 * second - session.watch.dateOf(0);
     for (let seq = from; seq < from + 30; seq++) {
-      for (const peer of peers) session.heard({ peer, seq }, peer, time(seq));
+      for (const peer of from === 0 ? ['db1', 'db2'] : ['db1']) session.heard({ peer, seq }, peer, time(seq));
       session.watch.expire(time(seq));
     }
+    // its last words are about this stray
+    session.received(Buffer.from('hello'), 'a:1', time(from + 29));
     session.end(time(from + 30));
-    if (from === 0)
-      appendEvents(folder, [
-        { what: 'suspected', peer: 'db2', at: START + 64_000, silence: 4000, left: 0, missing: 0 },
-      ]);
+    if (from === 0) appendEvents(folder, told);
   }
-  const { after } = await explainWatch(folder, { peer: 'db2', detector: 'fixed:timeout=4s' });
+  return explainWatch(folder, { peer: 'db2', detector: 'fixed:timeout=4s' });
+}
+
+test('so may one that died in the middle of a gap, after which others were recorded again', async () => {
+  const { after } = await diedInGap([
+    { what: 'suspected', peer: 'db2', at: START + 64_000, silence: 4000, left: 0, missing: 0 },
+  ]);
   expect(after).toEqual({ what: 'silent now', unrecorded: 60_000 });
 });
 
 test('of a peer that died while the watch was off, it tells when the alarm came, whatever the last words of the watch', async () => {
-  const folder = temporaryFolder();
-  for (const [from, peers] of [
-    [0, ['db1', 'db2']],
-    [100, ['db1']],
-  ] as const) {
-    const session = await watchSession(folder, START + 1000 * from, []);
-    const time = (second: number) => START + 1000 * second - session.watch.dateOf(0);
-    for (let seq = from; seq < from + 30; seq++) {
-      for (const peer of peers) session.heard({ peer, seq }, peer, time(seq));
-      session.watch.expire(time(seq));
-    }
-    session.received(Buffer.from('hello'), 'a:1', time(from + 29));
-    session.end(time(from + 30));
-  }
-  const explanation = await explainWatch(folder, { peer: 'db2', detector: 'fixed:timeout=4s' });
+  const explanation = await diedInGap();
   expect(explanation).toMatchObject({ gap: { why: 'off', told: [] }, suspectedAt: 104_000 });
   expect(explanationLines(explanation).join(' ')).toMatch(/between 05:00:29 and 05:01:40.* 05:01:44 /);
 });
