@@ -6,39 +6,67 @@ import { type Output, Terminal } from '../terminal.ts';
 /** Later lines are left out. */
 const MOST_WAITING = 10_000;
 
-export class PatientTerminal extends Terminal {
-  readonly #waiting: { readonly file: number; readonly bytes: Buffer; written: number }[] = [];
+class PatientFile implements Output {
+  readonly #file: number;
+  readonly #waiting: Buffer[] = [];
+  /** Bytes of the first that waits. */
+  #written = 0;
 
-  constructor({ stdout, stderr, env }: Terminal) {
-    const patient = (output: Output): Output => {
-      const { fd } = output as { readonly fd?: number };
-      return fd !== undefined && fstatSync(fd).isFile() ? { write: (text) => this.#add(fd, text) } : output;
-    };
-    super({ stdout: patient(stdout), stderr: patient(stderr), env });
+  constructor(file: number) {
+    this.#file = file;
   }
 
-  /** Writes what waits, as far as there is room. */
+  write(text: string): void {
+    if (this.#waiting.length < MOST_WAITING) this.#waiting.push(Buffer.from(text));
+    this.flush();
+  }
+
   flush(): void {
     try {
       for (let first = this.#waiting[0]; first; first = this.#waiting[0]) {
-        first.written += writeSync(first.file, first.bytes, first.written);
-        if (first.written === first.bytes.length) this.#waiting.shift();
+        this.#written += writeSync(this.#file, first, this.#written);
+        if (this.#written < first.length) continue;
+        this.#waiting.shift();
+        this.#written = 0;
       }
     } catch (error) {
       if (!diskFull(error)) throw error;
     }
   }
 
-  /** What still waits is lost. */
   close(): void {
     this.flush();
-    const [first] = this.#waiting.splice(0);
-    if (first?.written) ftruncateSync(first.file, Math.max(0, fstatSync(first.file).size - first.written));
+    if (this.#written > 0) ftruncateSync(this.#file, Math.max(0, fstatSync(this.#file).size - this.#written));
+    [this.#waiting.length, this.#written] = [0, 0];
+  }
+}
+
+export class PatientTerminal extends Terminal {
+  readonly #files: readonly PatientFile[];
+
+  constructor({ stdout, stderr, env }: Terminal) {
+    // after 2>&1, both wait in one line; otherwise, one may be on a disk that has room
+    const files = new Map<string, PatientFile>();
+    const patient = (output: Output): Output => {
+      const { fd } = output as { readonly fd?: number };
+      if (fd === undefined) return output;
+      const stats = fstatSync(fd);
+      if (!stats.isFile()) return output;
+      const key = `${stats.dev} ${stats.ino}`;
+      if (!files.has(key)) files.set(key, new PatientFile(fd));
+      return files.get(key)!;
+    };
+    super({ stdout: patient(stdout), stderr: patient(stderr), env });
+    this.#files = [...files.values()];
   }
 
-  #add(file: number, text: string): void {
-    if (this.#waiting.length < MOST_WAITING)
-      this.#waiting.push({ file, bytes: Buffer.from(text), written: 0 });
-    this.flush();
+  /** Writes what waits, as far as there is room. */
+  flush(): void {
+    for (const file of this.#files) file.flush();
+  }
+
+  /** What still waits is lost. */
+  close(): void {
+    for (const file of this.#files) file.close();
   }
 }
