@@ -1,0 +1,22 @@
+/** Lists Stryker's mutants without running them, so that a seeded sample can be drawn. */
+import { readFileSync } from 'node:fs';
+import type { Location, Mutant } from '@stryker-mutator/api/core';
+import type { Logger } from '@stryker-mutator/api/logging';
+import { Instrumenter } from '@stryker-mutator/instrumenter';
+import { Rng } from '../../base/stats/random.ts';
+
+const silentLogger = new Proxy({}, { get: () => () => false }) as Logger;
+
+/** Draws uniformly from all mutants of the files. Lines and columns of the result count from 0. */
+export async function drawMutants(files: readonly string[], size: number, seed: number): Promise<Mutant[]> {
+  const { mutants } = await new Instrumenter(silentLogger).instrument(
+    files.map((name) => ({ name, content: readFileSync(name, 'utf8'), mutate: true })),
+    { plugins: null, excludedMutations: [], ignorers: [] },
+  );
+  return new Rng(seed, 'mutants').shuffled(mutants).slice(0, size);
+}
+
+/** The place of a mutant as an entry of Stryker's option `mutate`, where lines count from 1. */
+export function formatRange(file: string, { start, end }: Location): string {
+  return `${file}:${start.line + 1}:${start.column}-${end.line + 1}:${end.column}`;
+}
