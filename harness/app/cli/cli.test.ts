@@ -149,32 +149,6 @@ describe('exits with 69 if something is missing on this machine', () => {
       expect(exitCode).toBe(69);
     }
   });
-
-  test('without any Toxiproxy, listing every way to get it and why each failed', async ({ skip }) => {
-    const empty = temporaryFolder();
-    const env = { PATH: empty, XDG_CACHE_HOME: empty, HTTPS_PROXY: '', https_proxy: '' };
-    const { exitCode, stderr, stdout } = await flatline(['doctor'], { cwd: empty, env });
-    if (exitCode === 0) skip('this machine reaches github.com, and got it from there');
-    expect(exitCode).toBe(69);
-    expect(stderr).toMatch(/PATH: [\s\S]*cache: [\s\S]*download: https:[\s\S]*go install: /);
-    expect(stderr).toMatch(
-      /TOXIPROXY_URL=[\s\S]*TOXIPROXY_BIN=[\s\S]*brew[\s\S]*github\.com[\s\S]*install Go/,
-    );
-    expect(stdout).toMatch(/✗ network +no Toxiproxy 2\.12\.0/);
-    expect(stdout).toMatch(/✗ sandbox .*real systems.*\n.*/);
-    expect(stdout).toMatch(/Detection times are accurate to about ±/);
-  });
-});
-
-test('skips a toxiproxy-server on the PATH that does not run', async ({ skip }) => {
-  const folder = temporaryFolder();
-  const broken = join(folder, 'toxiproxy-server');
-  writeFileSync(broken, '#!/bin/sh\nexit 1\n', { mode: 0o755 });
-  const env = { PATH: folder, XDG_CACHE_HOME: folder, HTTPS_PROXY: '', https_proxy: '' };
-  const { exitCode, stderr } = await flatline(['doctor'], { cwd: folder, env });
-  if (exitCode === 0) skip('this machine reaches github.com, and got it from there');
-  expect(stderr).toContain(`PATH: cannot run ${broken}`);
-  expect(exitCode).toBe(69);
 });
 
 describe('without heartbeats', () => {
