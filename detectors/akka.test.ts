@@ -34,3 +34,16 @@ test('ignores the gap that ends a suspicion', () => {
   const after = [25_000, 26_000, 27_000, 28_000].map((at, i) => [25 + i, at] as const);
   expect(lastDeadline(akka, [...beats, ...after]) - 28_000).toBeCloseTo(1522.6, 1);
 });
+
+test('learns a gap that ends just before the deadline, but not one that ends at it', () => {
+  // at φ = log10 2, the margin is 0 deviations
+  const params = { threshold: Math.log10(2), window: 2, pause: '50ms', firstEstimate: '100ms' };
+  const timeoutAfterGap = (early: number) => {
+    const akka = create('akka', params);
+    const at = akka.heartbeat(1000, 0, 1000) - early;
+    return akka.heartbeat(at, 1, at) - at;
+  };
+  // the first estimate is the gaps 75 and 125
+  expect(timeoutAfterGap(0)).toBeCloseTo((75 + 125) / 2 + 50, 6);
+  expect(timeoutAfterGap(1)).toBeCloseTo((125 + 149) / 2 + 50, 6);
+});

@@ -20,3 +20,10 @@ test('reads fall anywhere between heartbeats', () => {
   // 30 ms of a period are over, so the first read is 70 ms later
   expect(make('pull-score', {}, 100, 0.3).heartbeat(1000, 0, 0)).toBeCloseTo(1170, 9);
 });
+
+test('follows alive, gain, most and period', () => {
+  const detector = make('pull-score', { alive: 1, gain: 2, most: 4, period: '50ms' }, 100, 0.2);
+  const deadlines = [1000, 1050, 1100, 1290, 1300].map((at, seq) => detector.heartbeat(at, seq, at));
+  // the reads at 1040, 1090 and 1140 raise the score to 2, 4 and 4; three without a heartbeat leave 1; the one at 1340 makes 3
+  expect(deadlines).toEqual([1040 + 50, 1090 + 3 * 50, 1140 + 3 * 50, 1340 + 2 * 50, 1340 + 2 * 50]);
+});

@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { Rng } from '../../harness/base/stats/random.ts';
 import { fc, prop } from '../../harness/dev/testing/scenarios.ts';
-import { BinnedRanks, HdrQuantile, P2Quantile, RankWindow } from './moving-quantile.ts';
+import { closeTo } from '../testdata/timeouts.ts';
+import { BinnedRanks, HdrQuantile, P2Quantile, quantileWindow, RankWindow } from './moving-quantile.ts';
 
 const samples = fc.array(fc.integer({ min: 0, max: 20 }), { minLength: 1, maxLength: 200 });
 const size = fc.integer({ min: 1, max: 30 });
@@ -72,4 +73,83 @@ test('before five samples the five markers are the samples themselves', () => {
     return p2.value;
   });
   expect(medians).toEqual([5, 1, 3]);
+});
+
+test.each(['exact', 'hdr', 'p2'] as const)('the %s quantile of no samples is NaN', (mode) => {
+  expect(quantileWindow(mode, 0.5, 10).value).toBeNaN();
+});
+
+test('an empty RankWindow has no sample of any rank', () => {
+  const window = new RankWindow(3, () => 1);
+  expect([window.count, window.value, window.countUpTo(5)]).toEqual([0, Number.NaN, 0]);
+});
+
+// 64 bins from 2^i to 2^(i+1), for i from −10 to 29
+test.each([
+  [1, 1 + 0.5 / 64],
+  [100, 100.5],
+  [100.999, 100.5],
+  [101, 101.5],
+  [0, 2 ** -10 * (1 + 0.5 / 64)],
+  [-5, 2 ** -10 * (1 + 0.5 / 64)],
+  [1e12, 2 ** 29 * (1 + 63.5 / 64)],
+])('the logarithmic bin of %d has its middle at %d', (sample, middle) => {
+  const hdr = new HdrQuantile(0.5, 10);
+  hdr.push(sample);
+  expect(hdr.value).toBe(middle);
+});
+
+test('the share up to a bin includes that bin, and is 0 without samples', () => {
+  const ranks = new BinnedRanks(4, 0.5, 100);
+  expect(ranks.shareUpTo(3)).toBe(0);
+  for (const bin of [0, 2, 2, 9]) ranks.push(bin);
+  expect([-1, 0, 1, 2, 3, 4].map((bin) => ranks.shareUpTo(bin))).toEqual([0, 0.25, 0.25, 0.75, 1, 1]);
+});
+
+describe('P²', () => {
+  function estimate(p: number, list: number[]) {
+    const p2 = new P2Quantile(p);
+    for (const sample of list) p2.push(sample);
+    return p2;
+  }
+
+  test('counts samples before and after the markers are complete', () => {
+    expect([0, 4, 5, 6, 9].map((count) => estimate(0.5, new Array(count).fill(1)).count)).toEqual([
+      0, 4, 5, 6, 9,
+    ]);
+  });
+
+  test('takes the sample of the rank until there are five, then the middle marker', () => {
+    expect(estimate(0.9, [40, 10, 30, 20]).value).toBe(40);
+    expect(estimate(0.9, [40, 10, 30, 20, 50]).value).toBe(30);
+  });
+
+  // After seven samples, the inner markers belong at the ranks 2.5, 4 and 5.5.
+  test.each([
+    // ranks 1, 2, 3, 4, 7: the fourth marker has slopes of 10 and 20, and rises by (2·10 + 2·20) / 4
+    ['rises along a parabola', [0, 10, 20, 30, 40, 60, 90], [0, 10, 20, 45, 90]],
+    // slopes of 5 and 1: the parabola would reach 10
+    ['rises along a line if the parabola reaches its neighbour', [0, 1, 2, 7, 10, 10, 10], [0, 1, 2, 8, 10]],
+    // ranks 1, 4, 5, 6, 7: the parabola of the second would reach 0. The third then falls by (1·1 + 2·3) / 3
+    [
+      'falls along a line if the parabola reaches its neighbour',
+      [0, 3, 8, 9, 10, 0, 0],
+      [0, 2, 8 - 7 / 3, 9, 10],
+    ],
+    // ranks 1, 2, 5, 6, 7: the third has slopes of 10/3 and 10, and falls by (2·10 + 2·10/3) / 4
+    ['stays below samples that equal the second', [0, 10, 20, 30, 40, 10, 10], [0, 10, 20 - 20 / 3, 30, 40]],
+    // ranks 1, 2, 3, 6, 7: the third rises likewise
+    ['stays below samples that equal the third', [0, 10, 20, 30, 40, 20, 20], [0, 10, 20 + 20 / 3, 30, 40]],
+    // ranks 1, 2, 3, 4, 7: the fourth rises likewise
+    ['stays below samples that equal the fourth', [0, 10, 20, 30, 40, 30, 30], [0, 10, 20, 30 + 20 / 3, 40]],
+  ])('a marker %s', (_, list, markers) => {
+    expect(estimate(0.5, list).markers).toEqual(closeTo(markers));
+  });
+
+  test('a marker does not move to the rank of its neighbour', () => {
+    // ranks 1, 2, 3, 4, 6: the inner markers belong at 1.25, 1.5 and 3.75
+    expect(estimate(0.1, [0, 10, 20, 30, 40, 50]).markers).toEqual([0, 10, 20, 30, 50]);
+    // ranks 1, 3, 4, 5, 6: they belong at 3.25, 5.5 and 5.75
+    expect(estimate(0.9, [10, 20, 30, 40, 50, 0]).markers).toEqual([0, 20, 30, 40, 50]);
+  });
 });

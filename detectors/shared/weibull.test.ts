@@ -35,3 +35,25 @@ prop.prop([fc.integer({ min: 1, max: 400 }), fc.double({ min: 0.1, max: 16, noNa
     expect((silence / law.scale) ** law.shape).toBeCloseTo(level, 9);
   },
 );
+
+// with shape 1/n, the mean is scale · n! and the second moment scale² · (2n)!
+test.each([
+  [2, Math.sqrt(4 / Math.PI - 1), 2 / Math.sqrt(Math.PI)],
+  [1 / 2, Math.sqrt(24 / 2 ** 2 - 1), 1 / 2],
+  [1 / 5, Math.sqrt(3_628_800 / 120 ** 2 - 1), 1 / 120],
+])('finds the shape %d', (shape, variation, scalePerMean) => {
+  const law = new WeibullLaw();
+  law.fit(100, 100 * variation);
+  expect(law.shape).toBeCloseTo(shape, 9);
+  expect(law.scale).toBeCloseTo(100 * scalePerMean, 7);
+});
+
+test.each([
+  [0, 0.01],
+  [1e6, 50],
+])('a deviation of %d is limited to %d times the mean', (deviation, limit) => {
+  const law = new WeibullLaw();
+  law.fit(100, deviation);
+  const variation = Math.sqrt(Math.expm1(lnGamma(1 + 2 / law.shape) - 2 * lnGamma(1 + 1 / law.shape)));
+  expect(variation / limit).toBeCloseTo(1, 6);
+});

@@ -1,0 +1,20 @@
+import { expect, test } from 'vitest';
+import { create } from '../harness/dev/testing/heartbeats.ts';
+import { closeTo, timeoutsAfter } from './testdata/timeouts.ts';
+
+/** φ(y) at y = 1, so the margin is one deviation. */
+const threshold = Math.log10(1 + Math.exp(1.5976 + 0.070566));
+const params = { threshold, window: 2, minStd: '10ms', pause: '50ms', firstEstimate: '100ms' };
+
+test('suspects after mean + pause + deviation, and learns the gap of an outage', () => {
+  // the window holds 75 and 125, then 125 and 125, then 125 and 325
+  expect(timeoutsAfter(create('hazelcast', params), [125, 325])).toEqual(
+    closeTo([100 + 50 + 25, 125 + 50 + 10, 225 + 50 + 100]),
+  );
+});
+
+test('the level is log10 2 after mean + pause, and the threshold one deviation later', () => {
+  const hazelcast = create('hazelcast', params);
+  hazelcast.heartbeat(1000, 0, 1000);
+  expect([1150, 1175].map((now) => hazelcast.suspicion!(now))).toEqual(closeTo([Math.log10(2), threshold]));
+});

@@ -1,0 +1,44 @@
+/** What holds for every wrapper. */
+import { describe, expect, test } from 'vitest';
+import type { Detector } from '../../harness/base/detector.ts';
+import { RecordingDetector, scriptedDetector } from '../testdata/inner-detectors.ts';
+import { wrappers } from './index.ts';
+
+const VALUES: Record<string, unknown> = { samples: 'clamp:1s', health: 8 };
+const ADDS_PAUSES = ['health', 'pauseGuard'];
+
+describe.each(wrappers)('$name', ({ name, cite, value, wrap }) => {
+  const wrapped = (inner: Detector) => wrap(inner, value.parse(VALUES[name] ?? '1s'), { interval: 100 });
+
+  test('cites its source and describes its parameter', () => {
+    expect(cite).not.toBe('');
+    expect(value.description).toMatch(/\.$/);
+  });
+
+  test('passes on heartbeats, pauses and the level', () => {
+    const inner = new RecordingDetector();
+    const detector = wrapped(inner);
+    detector.heartbeat(1000, 7, 990);
+    detector.stalled!(1010, 1020);
+    expect(inner.heartbeats).toEqual([[1000, 7, 990]]);
+    expect(inner.pauses).toEqual([[1010, 1020]]);
+    expect(detector.suspicion!(1040)).toBe(40);
+  });
+
+  test('offers no method that needs one which the wrapped detector lacks', () => {
+    const detector = wrapped(scriptedDetector([]));
+    expect(detector.overtaken).toBeUndefined();
+    expect(detector.suspicion).toBeUndefined();
+    expect(detector.stalled !== undefined).toBe(ADDS_PAUSES.includes(name));
+  });
+});
+
+// `samples` renumbers heartbeats, so an overtaken one has no place in its sequence
+test.each(wrappers.filter(({ name }) => name !== 'samples'))(
+  '$name passes on overtaken heartbeats',
+  ({ name, value, wrap }) => {
+    const inner = new RecordingDetector();
+    wrap(inner, value.parse(VALUES[name] ?? '1s'), { interval: 100 }).overtaken!(1000, 7, 990);
+    expect(inner.overtakenHeartbeats).toEqual([[1000, 7, 990]]);
+  },
+);
