@@ -185,11 +185,14 @@ export async function main(argv: readonly string[], terminal = processTerminal()
   }
 }
 
-/** If memory was the reason, it says so, and how to get more. */
+/** Hides the passwords among the arguments, which errors may quote. After running out of memory, says how to get more. */
 async function explained(error: unknown, argv: readonly string[]): Promise<unknown> {
+  const hasLogin = argv[0] === 'outage' || argv.some((arg) => /:.*@/s.test(arg));
+  const secrets = hasLogin ? await import('../../base/secrets/index.ts') : undefined;
+  const hide = secrets?.secretHider(argv) ?? ((text: string): string => text);
   const known = asFlatlineError(error);
-  if (known.code !== 'out-of-memory') return error;
-  return (await import('../../base/util/memory.ts')).withLargerHeap(known, argv);
+  if (known.code !== 'out-of-memory') return secrets?.hideInError(error, hide) ?? error;
+  return (await import('../../base/util/memory.ts')).withLargerHeap(known, argv.map(hide));
 }
 
 /** The command that was typed. If it is unknown, all of them by name, for the help and for suggestions. */

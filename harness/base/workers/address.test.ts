@@ -7,6 +7,8 @@ test.each([
   ['redis://queue', { host: 'queue', port: 6379, db: 0, tls: false, password: undefined }],
   ['rediss://queue:7000/3', { host: 'queue', port: 7000, db: 3, tls: true }],
   ['redis://ann:p%40ss%3A@[::1]:6380', { host: '::1', port: 6380, username: 'ann', password: 'p@ss:' }],
+  ['redis://:secret%@queue', { host: 'queue', password: 'secret%' }],
+  ['redis://u:12?secret@queue', { host: 'queue', username: 'u', password: '12?secret' }],
 ])('%s', (text, expected) => {
   expect(queueAddress(text, {}, where)).toMatchObject(expected);
 });
@@ -20,8 +22,7 @@ test('user and password come from the environment too, and are never shown', () 
 
 test.each([
   ...['queue:6379', 'http://queue', 'redis://', 'redis://u:secret@', 'redis://queue/name', ''],
-  // a % and a ? that belong to the password
-  ...['redis://:secret%@queue', 'redis://u:12?secret@queue', 'redis://queue/3#secret'],
+  'redis://queue/3#secret',
 ])('refuses %j without repeating it', (text) => {
   const read = () => queueAddress(text, {}, where);
   expect(read).toThrow(expect.objectContaining({ code: 'invalid-value', where }));

@@ -1,4 +1,5 @@
 /** Where the queue is. Its password appears in nothing that flatline prints. */
+import { parseAddress } from '../secrets/index.ts';
 import { FlatlineError } from '../util/errors.ts';
 
 export interface QueueAddress {
@@ -24,8 +25,9 @@ export function queueAddress(
   env: Readonly<Record<string, string | undefined>>,
   where: string,
 ): QueueAddress {
-  const url = URL.parse(text);
-  if (!url || !/^rediss?:$/.test(url.protocol) || url.hostname === '')
+  const address = /^rediss?:\/\//i.test(text) ? parseAddress(text, where) : undefined;
+  const url = address && URL.parse(address.withoutLogin);
+  if (!url || address.hosts.length > 1)
     // the text may contain a password
     throw new FlatlineError('invalid-value', 'this is not the address of a Redis or Valkey server', {
       where,
@@ -44,24 +46,9 @@ export function queueAddress(
     host: url.hostname.replace(/^\[|\]$/g, ''),
     port,
     db: Number(db || 0),
-    username: decoded(url.username, where) || env['FLATLINE_REDIS_USERNAME'] || undefined,
-    password: decoded(url.password, where) || env['FLATLINE_REDIS_PASSWORD'] || undefined,
+    username: address.login?.user || env['FLATLINE_REDIS_USERNAME'] || undefined,
+    password: address.login?.password || env['FLATLINE_REDIS_PASSWORD'] || undefined,
     tls,
     shown: `${url.protocol}//${url.hostname}:${port}${db ? `/${db}` : ''}`,
   };
-}
-
-function decoded(text: string, where: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    throw new FlatlineError(
-      'invalid-value',
-      'the user or password in the address has a % that stands alone',
-      {
-        where,
-        fix: 'write it as %25, or set FLATLINE_REDIS_PASSWORD, where every character stands for itself',
-      },
-    );
-  }
 }

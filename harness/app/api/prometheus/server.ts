@@ -1,10 +1,9 @@
 /** Asks the Prometheus that the user names, and nobody else. */
-import { unescape as decoded } from 'node:querystring';
 import type { Ms } from '../../../base/model.ts';
+import { basicAuthorization, type Login, parseAddress, secretHider } from '../../../base/secrets/index.ts';
 import { FlatlineError, messageOf } from '../../../base/util/errors.ts';
 import { formatDuration, MINUTE } from '../../../base/util/units.ts';
 import type { Series } from '../../../judge/tuning/index.ts';
-import { secretHider } from '../secrets.ts';
 import { MOST_BYTES, readSeries, refusalIn, tooLarge } from './read.ts';
 
 export const TOKEN = 'FLATLINE_PROMETHEUS_TOKEN';
@@ -33,14 +32,15 @@ export function serverAt(
   written: string,
   { token = '', signal, patience = 2 * MINUTE }: Access,
 ): PrometheusServer {
-  const url = URL.parse(written);
-  // a password with / or # ends the name of the host early
-  if (!url || !/^https?:$/.test(url.protocol) || `${url.pathname}${url.search}${url.hash}`.includes('@'))
+  const { login, withoutLogin, rest } = parseAddress(written, 'flag --prometheus');
+  const url = URL.parse(withoutLogin);
+  // no path of Prometheus has an @, so the start of a password was taken for host and port
+  if (!url || !/^https?:$/.test(url.protocol) || rest.includes('@'))
     throw new FlatlineError('invalid-value', 'this is no address with http:// or https://', {
       where: 'flag --prometheus',
       fix: `${ADDRESS}. In a password, write / as %2F, # as %23 and ? as %3F`,
     });
-  const authorization = authorizationOf(url, token.trim());
+  const authorization = authorizationOf(login, token.trim());
   const hide = secretHider([written, authorization ?? ''], { [TOKEN]: token.trim() });
   const isProcess = /\/metrics(\/probes)?$/.test(url.pathname);
   const address = url.origin + url.pathname.replace(PAGE, '');
@@ -75,9 +75,8 @@ export function serverAt(
 
 const LESS = 'ask for less, with --labels or --last 1d';
 
-function authorizationOf({ username, password }: URL, token: string): string | undefined {
-  if (username || password)
-    return `Basic ${Buffer.from(`${decoded(username)}:${decoded(password)}`).toString('base64')}`;
+function authorizationOf(login: Login | undefined, token: string): string | undefined {
+  if (login?.user || login?.password) return basicAuthorization(login);
   if (token === '') return undefined;
   const bare = token.replace(/^Bearer /i, '');
   if (/^[!-~]+$/.test(bare)) return `Bearer ${bare}`;

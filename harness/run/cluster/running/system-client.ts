@@ -1,5 +1,6 @@
 /** The clients of systems that flatline can start, for clusters that others have started: with ports, passwords and TLS. */
 import type { Ms } from '../../../base/model.ts';
+import type { Address } from '../../../base/secrets/index.ts';
 import { FlatlineError, messageOf } from '../../../base/util/errors.ts';
 import { loadSystem } from '../../../catalogue/systems/load.ts';
 import {
@@ -20,20 +21,20 @@ const READ_LIMIT: Ms = 10_000;
 const FIND_LIMIT: Ms = 500;
 const REDIS = 6379;
 
-const PARTS =
-  /^(?<scheme>[\w-]+):\/\/(?:(?<user>[^:@/]*)(?::(?<password>[^@/]*))?@)?(?<hosts>[^/?]+)(?:\/(?<path>[^?]*))?/;
-
 /** `redis://host` writes to one server. `redis-sentinel://a,b,c` and the like find out where to write, as the clients of the system do. */
-export async function systemWriter(address: string, patience: Ms): Promise<RunningWriter> {
-  const { scheme = '', user = '', password, hosts = '', path = '' } = PARTS.exec(address)?.groups ?? {};
+export async function systemWriter(
+  { scheme, login, hosts, rest }: Address,
+  patience: Ms,
+): Promise<RunningWriter> {
+  const path = /^\/([^?]*)/.exec(rest)?.[1] ?? '';
   const isRedis = /^(?:redis|valkey)/.test(scheme);
-  if (password !== undefined && !isRedis)
+  if (login?.password !== undefined && !isRedis)
     throw new FlatlineError('unsupported', `the client of ${scheme} has no passwords`, {
       where: 'flag --write',
       fix: 'write with a command instead, such as --write "etcdctl --user … put key {n}"',
     });
   const client = await clientOf(scheme, hosts, path);
-  const members = hosts.split(',').map(
+  const members = hosts.map(
     (host, i): Member => ({
       ...{ number: i + 1, name: host, address: host, folder: '' },
     }),
@@ -41,9 +42,7 @@ export async function systemWriter(address: string, patience: Ms): Promise<Runni
   const tls = scheme.startsWith('rediss');
   const within = (limit: Ms): Ask => {
     const ask = reaching(askWithin(limit), tls);
-    return password === undefined
-      ? ask
-      : loggedIn(ask, decodeURIComponent(user), decodeURIComponent(password));
+    return login?.password === undefined ? ask : loggedIn(ask, login.user, login.password);
   };
   const [ask, quickly, patiently] = [patience, Math.min(patience, FIND_LIMIT), READ_LIMIT].map(within) as [
     Ask,
@@ -65,9 +64,9 @@ export async function systemWriter(address: string, patience: Ms): Promise<Runni
   };
 }
 
-async function clientOf(scheme: string, hosts: string, path: string): Promise<SystemClient> {
+async function clientOf(scheme: string, hosts: readonly string[], path: string): Promise<SystemClient> {
   if (/^(?:redis|valkey)s?$/.test(scheme)) {
-    const [address, port = REDIS] = hosts.split(':') as [string, string?];
+    const [address, port = REDIS] = hosts[0]!.split(':') as [string, string?];
     return { ...sentinelClient(''), find: async () => ({ address, port: Number(port) }) };
   }
   const name = scheme.replace(/^rediss-/, 'redis-');

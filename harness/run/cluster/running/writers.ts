@@ -1,6 +1,7 @@
 /** Who writes to a cluster that already runs: a command, a program that stays open, or the client of an address. */
 import type { ChildProcess } from 'node:child_process';
 import type { Ms } from '../../../base/model.ts';
+import { parseAddress } from '../../../base/secrets/index.ts';
 import { PACE } from '../write-loop.ts';
 import type { Commands } from './commands.ts';
 import { misleading } from './exit-codes.ts';
@@ -22,7 +23,7 @@ export interface WriterOrder {
   readonly patience: Ms;
 }
 
-const ADDRESS = /^(?:(?<method>[A-Z]+) )?(?<address>(?<scheme>[a-z][\w-]*):\/\/\S+)$/;
+const ADDRESS = /^(?:(?<method>[A-Z]+) )?(?<written>[a-z][\w-]*:\/\/.+)$/s;
 
 export async function writerOf(
   order: WriterOrder,
@@ -32,8 +33,10 @@ export async function writerOf(
   const { write = '', client, read, patience } = order;
   const reader = read === undefined ? {} : { read: readerOf(read, commands) };
   if (client !== undefined) return { ...clientWriter(client, commands, over), ...reader };
-  const { method = 'GET', address = '', scheme } = ADDRESS.exec(write)?.groups ?? {};
-  if (scheme === undefined) return { ...commandWriter(order, commands), ...reader };
+  const { method = 'GET', written } = ADDRESS.exec(write)?.groups ?? {};
+  if (written === undefined) return { ...commandWriter(order, commands), ...reader };
+  const address = parseAddress(written, 'flag --write');
+  const { scheme } = address;
   if (/^https?$/.test(scheme)) return { ...httpWriter(method, address), ...reader };
   if (/^postgres(ql)?$/.test(scheme)) return { ...postgresWriter(address, patience), ...reader };
   return { ...(await systemWriter(address, patience)), ...reader };

@@ -4,6 +4,7 @@ import { chmod, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import type { Ms } from '../../../../base/model.ts';
+import { secretHider } from '../../../../base/secrets/index.ts';
 import { FlatlineError, messageOf } from '../../../../base/util/errors.ts';
 import { cacheFolder } from '../../../../base/util/host.ts';
 import { goInstall as build, type InstallLog, inNewFolder, STAMP } from '../../installing.ts';
@@ -46,8 +47,9 @@ export async function provisionToxiproxy(log: InstallLog, stop?: AbortSignal): P
 
 async function fromUrl(url: string): Promise<Toxiproxies> {
   const fix = `start toxiproxy-server ${TOXIPROXY_VERSION} there, or unset TOXIPROXY_URL to let flatline find one`;
+  const shown = secretHider([url])(url);
   if (!URL.canParse(url) || new URL(url).protocol !== 'http:') {
-    throw new FlatlineError('toxiproxy-unavailable', `"${url}" is not an http URL`, {
+    throw new FlatlineError('toxiproxy-unavailable', `"${shown}" is not an http URL`, {
       where: 'TOXIPROXY_URL',
       fix,
     });
@@ -58,17 +60,17 @@ async function fromUrl(url: string): Promise<Toxiproxies> {
     if (version !== TOXIPROXY_VERSION) {
       throw new FlatlineError(
         'toxiproxy-unavailable',
-        `the server at ${url} is ${describeVersion(version)}`,
+        `the server at ${shown} is ${describeVersion(version)}`,
         {
           where: 'TOXIPROXY_URL',
           fix,
         },
       );
     }
-    return { url, origin: `TOXIPROXY_URL: ${url}` };
+    return { url, origin: `TOXIPROXY_URL: ${shown}` };
   } catch (error) {
     if (error instanceof Error && error.name === 'FlatlineError') throw error;
-    throw new FlatlineError('toxiproxy-unavailable', `no answer from ${url}: ${messageOf(error)}`, {
+    throw new FlatlineError('toxiproxy-unavailable', `no answer from ${shown}: ${messageOf(error)}`, {
       where: 'TOXIPROXY_URL',
       fix,
       cause: error,

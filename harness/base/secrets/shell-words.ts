@@ -1,0 +1,56 @@
+/**
+ * Splits a command into words by the quoting rules of a POSIX shell. Libraries such as shell-quote report no
+ * offsets, and full parsers reject the commands that a pasted password has broken; hiding secrets needs both.
+ */
+
+export interface ShellWord {
+  /** Without quotes and escapes. Variables are not expanded. */
+  readonly value: string;
+  /** For each character of `value`, its index in the command. */
+  readonly offsets: readonly number[];
+  /** For each character of `value`, whether single quotes or a backslash keep the shell from expanding it. */
+  readonly isLiteral: readonly boolean[];
+}
+
+/** Within double quotes, a backslash before any other character stays. */
+const ESCAPED_IN_DOUBLE_QUOTES = '"\\$`';
+
+/**
+ * Only whitespace ends a word, because an unquoted `&` or `;` may be part of a password. An unclosed quote lasts to
+ * the end of the command.
+ */
+export function splitShellWords(command: string): ShellWord[] {
+  const words: ShellWord[] = [];
+  let offsets: number[] = [];
+  let isLiteral: boolean[] = [];
+  let quote: string | undefined;
+  const append = (offset: number, literal: boolean): void => {
+    offsets.push(offset);
+    isLiteral.push(literal);
+  };
+  const endWord = (): void => {
+    if (offsets.length === 0) return;
+    words.push({ value: offsets.map((offset) => command[offset]).join(''), offsets, isLiteral });
+    offsets = [];
+    isLiteral = [];
+  };
+  for (let index = 0; index < command.length; index++) {
+    const character = command[index]!;
+    const next = command[index + 1];
+    const isEscape =
+      character === '\\' &&
+      next !== undefined &&
+      (quote === undefined || (quote === '"' && ESCAPED_IN_DOUBLE_QUOTES.includes(next)));
+    if (isEscape) {
+      index++;
+      // a backslash before a line break continues the line
+      if (next !== '\n') append(index, true);
+    } else if (character === quote) quote = undefined;
+    else if (quote !== undefined) append(index, quote === "'");
+    else if (character === "'" || character === '"') quote = character;
+    else if (/[ \t\r\n]/.test(character)) endWord();
+    else append(index, false);
+  }
+  endWord();
+  return words;
+}

@@ -1,0 +1,55 @@
+/** Generated passwords, and the places where people write them. */
+import { fc } from '@fast-check/vitest';
+import { shellQuoted } from '../../base/util/text.ts';
+
+const PUNCTUATION = [...'!"#$%&\'()*+,-./:;<=>?@[\\]^_`{|}~ €é😀', '%40', '%zz', '://', '@@', '$$'];
+const PART = /Zq[a-f]\d{3}Jx/g;
+
+const part = fc
+  .tuple(fc.constantFrom(...'abcdef'), fc.integer({ min: 100, max: 999 }))
+  .map(([letter, number]) => `Zq${letter}${number}Jx`);
+const punctuation = fc.array(fc.constantFrom(...PUNCTUATION), { maxLength: 2 }).map((all) => all.join(''));
+
+/** Punctuation around up to three parts that occur in no other text, so that a partial leak is found too. */
+export const passwords: fc.Arbitrary<string> = fc
+  .tuple(fc.array(fc.tuple(punctuation, part), { minLength: 1, maxLength: 3 }), punctuation)
+  .map(([pairs, last]) => pairs.flat().join('') + last);
+
+/** The parts of a generated password that the output shows, in any letter case. */
+export function leakedParts(password: string, output: string): string[] {
+  const lowerCase = output.toLowerCase();
+  return (password.match(PART) ?? []).filter((text) => lowerCase.includes(text.toLowerCase()));
+}
+
+function doubleQuoted(text: string): string {
+  return `"${text.replace(/["\\$`]/g, '\\$&')}"`;
+}
+
+function backslashed(text: string): string {
+  return text.replace(/[^\w\u0080-\uffff]/g, '\\$&');
+}
+
+/** Addresses with the password as it is, and correctly quoted shell commands, also inside of `ssh`. */
+export function commandsWith(password: string): string[] {
+  const commands = [shellQuoted, doubleQuoted, backslashed].flatMap((quote) => [
+    `PGPASSWORD=${quote(password)} psql -h db`,
+    `psql ${quote(`postgres://me:${password}@db1,db2/shop`)}`,
+    `psql ${quote(`postgres://db/shop?password=${encodeURIComponent(password)}&user=me`)}`,
+    `redis-cli -h db -a ${quote(password)} incr n`,
+    `mysql -uroot -p${quote(password)} shop`,
+    `mongosh -u me -p ${quote(password)}`,
+    `etcdctl --user=${quote(`me:${password}`)} put k v`,
+    `curl -f -u ${quote(`me:${password}`)} http://shop`,
+    `curl -f -H ${quote(`X-Api-Key: ${password.trim()}`)} http://shop`,
+    `curl -f -d ${quote(JSON.stringify({ password }))} http://shop`,
+    `mycli --password ${quote(password)} put`,
+    `mycli --db-password=${quote(password)} put`,
+  ]);
+  return [
+    `POST http://me:${password}@shop:8080/orders/{n}`,
+    `redis://:${password}@db:6379`,
+    `postgres://me:${password}@db1,db2/shop?sslmode=require`,
+    ...commands,
+    ...commands.map((command) => `ssh db1 ${doubleQuoted(command)}`),
+  ];
+}
