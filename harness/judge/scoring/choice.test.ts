@@ -1,127 +1,398 @@
-import { expect, test } from 'vitest';
-import type { ScenarioResult } from '../../base/result.ts';
-import { poissonInterval } from '../../base/stats/intervals.ts';
-import { Rng } from '../../base/stats/random.ts';
-import { result, withCrashes } from '../../dev/testing/results.ts';
-import { run } from '../../index.ts';
-import { choiceOf } from './choice.ts';
-import { groupsOf } from './summary.ts';
+/** The choice among settings with given figures. `choice.long.test.ts` tests it on simulated runs. */
+import { describe, expect, test } from 'vitest';
+import type { Check } from '../../base/result.ts';
+import { HOUR } from '../../base/util/units.ts';
+import { choiceOf, isWrongTooOften, quietestOf, ranFor, trialsOf } from './choice.ts';
+import type { ScoredRow, Setting } from './summary.ts';
 
-/** True false positives an hour and mean detection times, ms: from the fastest to the quietest. */
-const truth = {
-  a: [40, 200],
-  b: [3, 300],
-  c: [0.8, 400],
-  d: [0.1, 500],
-  e: [0.1, 510],
-  f: [0, 900],
-} as const;
+/** False positives per hour. */
+type Rate = readonly [low: number | null, value: number, high: number | null];
 
-type Truth = Readonly<Record<string, readonly [rate: number, time: number]>>;
-
-function runOf(seed: number, hours: number, crashes: number, of: Truth = truth): ScenarioResult {
-  const random = new Rng(seed);
-  const [scenario] = result.scenarios as [ScenarioResult];
-  const phase = 50 * random.float();
-  const rows = Object.entries(of).map(([label, [rate, time]]) => {
-    const count = eventsIn(hours * rate, random);
-    const { low, high } = poissonInterval(count);
-    const metrics = {
-      false_positives: { value: count },
-      false_positive_rate: { value: count / hours, low: low / hours, high: high / hours },
-      observed_time: { value: hours },
-    };
-    const times = Array.from({ length: crashes }, () => [time + phase + 100 * random.normal()]);
-    return withCrashes({ ...scenario.rows[0]!, label, metrics }, times);
-  });
-  return { ...scenario, invalid: [], warnings: [], rows };
+/** What a setting did in a scenario. By default it had no false positives in an hour, and 20 crashes. */
+interface Outcome {
+  readonly rate?: Rate;
+  readonly falsePositives?: number;
+  readonly observedHours?: number;
+  readonly crashes?: number;
+  readonly checks?: readonly Partial<Check>[];
+  /** Detection times. Without them, it is a replay. */
+  readonly times?: readonly number[];
 }
 
-function eventsIn(mean: number, random: Rng): number {
-  let count = 0;
-  for (let at = random.exponential(1); at < mean; at += random.exponential(1)) count++;
-  return count;
+/** Its totals, which are also the outcome of its only scenario unless it lists some. */
+interface Given extends Outcome {
+  readonly mean: number;
+  readonly unnoticed?: number;
+  readonly scenarios?: readonly Outcome[];
 }
 
-function choose(seed: number, hours: number, crashes: number, of?: Truth) {
-  return choiceOf(groupsOf([runOf(seed, hours, crashes, of)])[0]!.settings);
+const QUIET: Rate = [0, 0, 0.5];
+/** Three times the data would bring its upper bound down to the 1/h that are allowed. */
+const UNSURE: Rate = [0, 0, 3];
+const NOISY: Rate = [8, 10, 12];
+
+function figuresOf({ rate = QUIET, falsePositives = 0, observedHours = 1, crashes = 20 }: Outcome) {
+  const [low, value, high] = rate;
+  return { perHour: { low, value, high }, falsePositives, observedTime: observedHours * HOUR, crashes };
 }
 
-const SEEDS = Array.from({ length: 100 }, (_, seed) => seed);
-
-test('short runs name no winner', () => {
-  const kinds = SEEDS.map((seed) => choose(seed, 0.05, 9).kind);
-  expect(new Set(kinds)).toEqual(new Set(['too short']));
-});
-
-test('two seeds never name two winners', () => {
-  const chosen = SEEDS.map((seed) => {
-    const choice = choose(seed, 24, 100);
-    return choice.kind === 'chosen' ? choice.settings.map(({ label }) => label) : [];
-  });
-  for (const labels of chosen) {
-    // c is about as often wrong as a setting may be; d and e are equally fast
-    expect(labels).toContain('c');
-    expect(['c', 'd', 'e']).toEqual(expect.arrayContaining(labels));
-  }
-});
-
-test('where every setting is often wrong, the one with the fewest false positives wins, or nobody yet', () => {
-  const noisy = { a: [400, 200], b: [60, 300], c: [58, 500], d: [40, 900] } as const;
-  const chosen = (hours: number): string[] =>
-    SEEDS.flatMap((seed) => {
-      const choice = choose(seed, hours, 50, noisy);
-      return choice.kind === 'chosen' ? choice.settings.map(({ label }) => label) : [];
-    });
-  expect(chosen(0.05)).toEqual([]);
-  expect(new Set(chosen(3))).toEqual(new Set(['d']));
-  expect(chosen(24)).toEqual(SEEDS.map(() => 'd'));
-});
-
-test.each([
-  // a longer timeout outlives most bursts
-  ['bursty-loss', '30m', 'fixed timeout=1s'],
-  // neither timeout outlives the outage, so speed decides
-  ['systems-outage', '30m', 'fixed timeout=300ms'],
-])('%s: false positives decide, also while the link is silent', async (scenario, simulate, best) => {
-  const detectors = ['fixed:timeout=300ms', 'fixed:timeout=1s'];
-  const { json } = await run({ scenario, detectors, simulate });
-  const { metrics } = json.scenarios[0]!.rows.find(({ label }) => label === best)!;
-  const falsePositives = metrics['false_positives']!.value!;
-  expect(falsePositives).toBeGreaterThan(100);
-  const [answer] = json.findings;
-  expect(answer).toMatchObject({ kind: 'nobody without false positives', candidate: best, falsePositives });
-});
-
-test('says who would be the best if suspicions that the truth policy allows counted', async () => {
-  const cut = { fault: 'partition', at: '2s', for: '4s' } as const;
-  const phases = [
-    { name: 'cut', for: '10s', faults: [cut] },
-    { name: 'crash', for: '10s', faults: [{ fault: 'crash', node: 'senders', at: '1s' }] },
-  ] as const;
-  const { json } = await run({
-    scenario: { name: 'cuts', truth: { partitioned: 'suspect' }, phases },
-    detectors: ['fixed:timeout=1s', 'fixed:timeout=5s'],
-    simulate: '10h',
-  });
-  expect(json.findings[0]).toMatchObject({
-    kind: 'fastest without false positives',
-    candidate: 'fixed timeout=1s',
-    ifCounted: { allowed: ['partitioned'], candidates: ['fixed timeout=5s'] },
-  });
-});
-
-test('many short scenarios rule out together what none does alone, but not one of two equal settings', () => {
-  const left = (seed: number, of: Truth): string[] => {
-    const short = Array.from({ length: 100 }, (_, i) => ({
-      ...runOf(100 * seed + i, 0.03, 1, of),
-      id: `t${i}`,
-    }));
-    const choice = choiceOf(groupsOf(short)[0]!.settings);
-    return choice.kind === 'nobody' ? [] : choice.settings.map(({ label }) => label).sort();
+function rowOf(label: string, outcome: Outcome) {
+  const { times } = outcome;
+  const trials = times && {
+    falsePositives: [[0]],
+    detection: [times],
+    outcomes: ['d'.repeat(times.length)],
+    observed: { crashes: [times.map((_, i) => `n${i}.0`)] },
   };
-  for (const seed of SEEDS.slice(0, 10)) {
-    expect(left(seed, { noisy: [8, 200], quiet: [0, 900] })).toEqual(['quiet']);
-    expect(left(seed, { a: [0.5, 200], b: [0.5, 200] })).toEqual(['a', 'b']);
-  }
+  return { label, figures: figuresOf(outcome), trials };
+}
+
+/** @param hours how long each scenario ran */
+function settingsOf(given: Record<string, Given>, hours = 1): Setting[] {
+  const entries = Object.entries(given);
+  const count = entries[0]?.[1].scenarios?.length ?? 1;
+  const scenarios = Array.from({ length: count }, (_, i) => {
+    const outcomes = entries.map(([label, setting]) => ({ label, ...(setting.scenarios?.[i] ?? setting) }));
+    return {
+      phases: [{ from: 0, until: hours * HOUR, score: true }],
+      trials: { crashes: [] },
+      rows: outcomes.map((outcome) => rowOf(outcome.label, outcome)),
+      checks: outcomes.flatMap(({ label, checks = [] }) => checks.map((check) => ({ ...check, row: label }))),
+    };
+  });
+  return entries.map(([label, setting], i) => ({
+    ...figuresOf(setting),
+    label,
+    mean: setting.mean,
+    unnoticed: setting.unnoticed ?? 0,
+    rows: scenarios.map((scenario) => ({ scenario, row: scenario.rows[i] })),
+  })) as unknown as Setting[];
+}
+
+const labelsOf = (settings: readonly Setting[]) => settings.map(({ label }) => label);
+
+/** The choice, with labels for settings and hours for times. */
+function choose(given: Record<string, Given>, hours?: number) {
+  const choice = choiceOf(settingsOf(given, hours));
+  if (choice.kind === 'nobody') return choice;
+  const settings = labelsOf(choice.settings);
+  if (choice.kind !== 'too short') return { ...choice, settings };
+  return { ...choice, settings, slower: labelsOf(choice.slower), observe: choice.observe / HOUR };
+}
+
+const chosen = (...settings: string[]) => ({ kind: 'chosen', settings });
+const onlyOneLeft = (label: string) => ({ kind: 'only one left', settings: [label] });
+
+function tooShort(settings: string[], hours: number, slower: string[] = []) {
+  return { kind: 'too short', settings, slower, observe: expect.closeTo(hours, 9) };
+}
+
+describe('among quiet settings', () => {
+  test('the fastest wins, together with those at most 5 % slower', () => {
+    expect(choose({ c: { mean: 106 }, a: { mean: 100 }, b: { mean: 105 } })).toEqual(chosen('a', 'b'));
+  });
+
+  const crashes = (count: number, time: number): Given => ({
+    mean: time,
+    crashes: count,
+    times: new Array(count).fill(time),
+  });
+
+  // n crashes that all agree have the chance (1.05 / 2.05)^n or (1 / 2.05)^n: at most 2.5 % from n = 6 on
+  test('six crashes tell whether a setting is slower or as fast', () => {
+    expect(choose({ a: crashes(6, 100), b: crashes(6, 101), c: crashes(6, 200) })).toEqual(chosen('a', 'b'));
+  });
+
+  test.each([101, 200])('five crashes do not tell 100 ms from %d ms', (time) => {
+    // 20 crashes / 5 × 1.2
+    expect(choose({ a: crashes(5, 100), b: crashes(5, time) })).toEqual(tooShort(['a', 'b'], 4.8));
+  });
+
+  test('a single setting needs no comparison', () => {
+    expect(choose({ a: crashes(2, 100) })).toEqual(chosen('a'));
+  });
+
+  test('the crashes of all scenarios count together', () => {
+    const twice = (time: number) => ({ mean: time, scenarios: [crashes(3, time), crashes(3, time)] });
+    expect(choose({ a: twice(100), b: twice(200) })).toEqual(chosen('a'));
+  });
+
+  test('crashes are compared in pairs, so their spread hides no difference', () => {
+    const times = [100, 200, 300, 400, 500, 600];
+    const later = times.map((time) => time + 100);
+    expect(choose({ a: { mean: 350, times }, b: { mean: 450, times: later } })).toEqual(chosen('a'));
+  });
+
+  test('means decide if either setting has no single crashes', () => {
+    expect(choose({ a: crashes(2, 100), b: { mean: 200 } })).toEqual(chosen('a'));
+    expect(choose({ a: { mean: 100 }, b: crashes(2, 200) })).toEqual(chosen('a'));
+  });
+});
+
+describe('one false positive per hour is allowed', () => {
+  test.each([
+    [[0, 0, 1], chosen('fast')],
+    [[0, 0, 1.5], tooShort(['fast', 'slow'], 1.8)], // 1.5 × 1.2
+    [[1, 2, 4], tooShort(['fast', 'slow'], 4.8)], // 4 × 1.2
+    [[1.01, 2, 4], chosen('slow')],
+    // nothing says how long a run would have to be
+    [[null, 0, null], chosen('fast', 'slow')],
+  ] as const)('the faster setting has %j per hour', (rate, choice) => {
+    expect(choose({ fast: { mean: 100, rate }, slow: { mean: 200 } })).toEqual(choice);
+  });
+
+  test.each([
+    [null, false],
+    [1, false],
+    [1.01, true],
+  ])('a lower bound of %s is too often: %s', (low, expected) => {
+    expect(isWrongTooOften(settingsOf({ a: { mean: 100, rate: [low, 2, 4] } })[0]!)).toBe(expected);
+  });
+
+  test('settings slower than a quiet one are out, even if the run is too short', () => {
+    const slow = { mean: 300, rate: [0, 0, 9] } as const;
+    // 3 × 1.2: the slow one does not count
+    expect(choose({ slow, quiet: { mean: 200 }, fast: { mean: 100, rate: UNSURE } })).toEqual(
+      tooShort(['fast', 'quiet'], 3.6, ['slow']),
+    );
+  });
+
+  test('a setting must be quiet in every scenario', () => {
+    const fast = (rate: Rate) => ({ mean: 100, scenarios: [{}, { rate }] });
+    const slow = { mean: 200, scenarios: [{}, {}] };
+    expect(choose({ fast: fast(NOISY), slow })).toEqual(chosen('slow'));
+    expect(choose({ fast: fast(UNSURE), slow })).toEqual(tooShort(['fast', 'slow'], 3.6));
+  });
+
+  test('nobody wins if each setting is noisy in some scenario', () => {
+    const a = { mean: 100, scenarios: [{ rate: NOISY }, {}] };
+    const b = { mean: 200, scenarios: [{}, { rate: NOISY }] };
+    expect(choose({ a, b })).toEqual({ kind: 'nobody' });
+    expect(choose({})).toEqual({ kind: 'nobody' });
+  });
+});
+
+describe('if one setting may be quiet and the other is not', () => {
+  test.each([
+    [3, 3.01, onlyOneLeft('unsure')],
+    // 6 × 1.2, for the noisy one
+    [3, 3, tooShort(['unsure', 'noisy'], 7.2)],
+    [null, 4, tooShort(['unsure', 'noisy'], 7.2)],
+  ])('at most %s against at least %s per hour', (high, low, choice) => {
+    expect(
+      choose({ noisy: { mean: 100, rate: [low, 5, 6] }, unsure: { mean: 200, rate: [0, 0, high] } }),
+    ).toEqual(choice);
+  });
+
+  test('the noisy one stays out if two may be quiet', () => {
+    const noisy = { mean: 100, rate: [2, 5, 6] } as const;
+    expect(choose({ noisy, a: { mean: 200, rate: UNSURE }, b: { mean: 300, rate: UNSURE } })).toEqual(
+      tooShort(['a', 'b'], 3.6),
+    );
+  });
+});
+
+describe('checks', () => {
+  const slow = { mean: 200 };
+  const passed = (condition: string) => ({ condition, verdict: 'pass' }) as const;
+  const open = {
+    condition: 'detection_time p(99) < 1s',
+    verdict: 'inconclusive',
+    moreObservedTime: 5,
+  } as const;
+
+  test.each([
+    ['false_positive_rate < 20/h', 'fast'],
+    ['false_positives <= 20', 'fast'],
+    ['query_accuracy > 99%', 'fast'],
+    ['missed{phase:false_positives} <= 0', 'slow'],
+  ])('if a noisy setting passes %s, %s wins', (condition, winner) => {
+    const checks = [passed('undetected <= 0'), passed(condition)];
+    expect(choose({ fast: { mean: 100, rate: NOISY, checks }, slow })).toEqual(chosen(winner));
+  });
+
+  test('an inconclusive check keeps a quiet setting from winning, and does not save a noisy one', () => {
+    const checks = [passed('missed <= 0'), open];
+    // 5 × 1.2
+    expect(choose({ fast: { mean: 100, checks }, slow })).toEqual(tooShort(['fast', 'slow'], 6));
+    expect(choose({ fast: { mean: 100, rate: NOISY, checks }, slow })).toEqual(chosen('slow'));
+  });
+
+  test.each([
+    [50, tooShort(['fast', 'slow'], 100)],
+    [51, chosen('fast', 'slow')],
+    [null, chosen('fast', 'slow')],
+  ])('a check may ask for 100 hours at most: %s times 2 hours', (moreObservedTime, choice) => {
+    expect(choose({ fast: { mean: 100, checks: [{ ...open, moreObservedTime }] }, slow }, 2)).toEqual(choice);
+  });
+});
+
+describe('scenarios that are too short by themselves', () => {
+  const unsure = [{ rate: UNSURE }, { rate: UNSURE }];
+  const slow = (high: number): Given => ({ mean: 200, rate: [0, 0, high], scenarios: [{}, {}] });
+  const fast = (low: number, scenarios: Outcome[] = unsure): Given => ({
+    mean: 100,
+    rate: [low, 3, 4],
+    scenarios,
+  });
+  const undecided = tooShort(['fast', 'slow'], 3.6);
+
+  test('rule out a setting that is noisy in their sum, and worse than another', () => {
+    expect(choose({ fast: fast(2), slow: slow(1.9) })).toEqual(chosen('slow'));
+    expect(choose({ fast: fast(2), slow: slow(2) })).toEqual(undecided);
+    expect(choose({ fast: fast(1), slow: slow(0.5) })).toEqual(undecided);
+  });
+
+  test('do not rule it out if a threshold limits its false positives in one of them', () => {
+    const limited = { checks: [{ condition: 'false_positive_rate < 20/h', verdict: 'pass' }] } as const;
+    expect(choose({ fast: fast(2, [limited, { rate: UNSURE }]), slow: slow(0.5) })).toEqual(undecided);
+  });
+
+  test('do not rule out a setting that is quiet in each', () => {
+    expect(choose({ fast: fast(2, [{}, {}]), slow: slow(0.5) })).toEqual(chosen('fast'));
+  });
+
+  test('do not rule it out for a setting that is out itself', () => {
+    const out = { ...slow(0.5), scenarios: [{ rate: NOISY }, {}] };
+    // 12 × 1.2, for the noisy scenario
+    expect(choose({ fast: fast(2), out })).toEqual(tooShort(['fast', 'out'], 14.4));
+  });
+});
+
+describe('if every setting is noisy', () => {
+  /** So many false positives in an hour, ± 5. */
+  const noisy = (mean: number, count: number): Given => ({
+    mean,
+    falsePositives: count,
+    rate: [count - 5, count, count + 5],
+  });
+
+  test('the one with clearly the fewest false positives wins, however slow it is', () => {
+    // at most 15 against at least 16
+    expect(choose({ a: noisy(100, 21), b: noisy(300, 10), c: noisy(200, 40) })).toEqual({
+      ...chosen('b'),
+      leastWrong: 1,
+    });
+  });
+
+  test('intervals that touch decide nothing', () => {
+    // 20 hours × 1.2
+    expect(choose({ a: noisy(100, 20), b: noisy(300, 10), c: noisy(200, 40) })).toEqual(
+      tooShort(['a', 'b'], 24),
+    );
+  });
+
+  test('from 20 false positives on, counts within 5 % are equal, and speed decides', () => {
+    expect(choose({ a: noisy(100, 21), b: noisy(200, 20) })).toEqual({ ...chosen('a'), leastWrong: 2 });
+    expect(choose({ a: noisy(100, 22), b: noisy(200, 20) })).toEqual(tooShort(['a', 'b'], 24));
+    expect(choose({ a: noisy(100, 19), b: noisy(200, 19) })).toEqual(tooShort(['a', 'b'], (20 / 19) * 1.2));
+  });
+
+  test('one such scenario is enough to say so', () => {
+    expect(choose({ a: { mean: 100, scenarios: [{}, noisy(100, 10)] } })).toEqual({
+      ...chosen('a'),
+      leastWrong: 1,
+    });
+  });
+});
+
+describe('how long a run must be', () => {
+  const pair = (a: Outcome, b: Outcome) => ({
+    a: { mean: 100, rate: UNSURE, ...a },
+    b: { mean: 200, rate: UNSURE, ...b },
+  });
+  const counts = (a: number, b: number) =>
+    pair({ falsePositives: a, observedHours: 4 }, { falsePositives: b, observedHours: 4 });
+
+  test.each([
+    [0, 0, 3.6], // an upper bound of 3/h / 1/h × 1.2
+    [0, 1, 6], // 20 observed hours / 4 × 1.2
+    [20, 22, 6],
+    [2, 2, 12], // 20 false positives / 2 × 1.2
+  ])('after an hour with %d and %d false positives: %d hours', (a, b, hours) => {
+    expect(choose(counts(a, b))).toEqual(tooShort(['a', 'b'], hours));
+  });
+
+  test('20 and 21 false positives are enough to call it a tie', () => {
+    expect(choose(counts(20, 21))).toEqual(chosen('a', 'b'));
+  });
+
+  test('long enough for 20 crashes, if the scenario has any', () => {
+    // 20 / 4 × 1.2
+    expect(choose(pair({}, { crashes: 4 }))).toEqual(tooShort(['a', 'b'], 6));
+    expect(choose(pair({}, { crashes: 0 }))).toEqual(tooShort(['a', 'b'], 3.6));
+  });
+
+  test.each([
+    [10, tooShort(['a', 'b'], 36)], // 10 × 3 × 1.2
+    [99, tooShort(['a', 'b'], 100)],
+    [100, chosen('a', 'b')],
+  ])('never longer than 100 hours: after %d hours', (hours, choice) => {
+    expect(choose(pair({}, {}), hours)).toEqual(choice);
+  });
+});
+
+describe('the quietest settings', () => {
+  const quietest = (given: Record<string, Given>) => labelsOf(quietestOf(settingsOf(given)));
+  const some = (mean: number, falsePositives: number, rate: Rate = NOISY): Given => ({
+    mean,
+    falsePositives,
+    rate,
+  });
+
+  test('one false positive is worse than none', () => {
+    expect(quietest({ a: some(100, 1, UNSURE), b: { mean: 300 }, c: { mean: 200 } })).toEqual(['c', 'b']);
+  });
+
+  test('false positives count first, then missed crashes', () => {
+    const missing = (mean: number, unnoticed: number) => ({ mean, unnoticed });
+    expect(quietest({ a: missing(100, 2), b: missing(200, 1), c: some(50, 1), d: missing(150, 3) })).toEqual([
+      'b',
+    ]);
+  });
+
+  test('settings whose intervals reach that of the best are as quiet, the fastest first', () => {
+    const given = { a: some(100, 20, [12.1, 20, 30]), b: some(300, 10), c: some(200, 19, [12, 19, 30]) };
+    expect(quietest(given)).toEqual(['c', 'b']);
+  });
+
+  test('missing bounds rule nobody out', () => {
+    expect(quietest({ a: some(100, 10, [8, 10, null]), b: some(200, 50, [40, 50, 60]) })).toEqual(['a', 'b']);
+    expect(quietest({ a: some(100, 10), b: some(200, 50, [null, 50, null]) })).toEqual(['a', 'b']);
+  });
+
+  test('of equal counts, the faster setting is the yardstick', () => {
+    const given = { a: some(200, 10, [5, 10, 20]), b: some(100, 10), c: some(300, 18, [15, 18, 21]) };
+    expect(quietest(given)).toEqual(['b', 'a']);
+  });
+
+  test('being noisier in one scenario is enough', () => {
+    const a = { ...some(200, 10), scenarios: [{ rate: NOISY }, {}] };
+    const b = { ...some(100, 20), scenarios: [{ rate: NOISY }, { rate: NOISY }] };
+    expect(quietest({ a, b })).toEqual(['a']);
+  });
+});
+
+describe('trials and scored time', () => {
+  const phases = [
+    { from: 1000, until: 4000, score: true },
+    { from: 4000, until: 9000, score: false },
+  ];
+  const falsePositives = [[0], [0], [0]];
+
+  test.each([
+    ['a replay', undefined, {}, 1],
+    ['three entries', { falsePositives }, {}, 3],
+    ['entries of four trials', { falsePositives }, { trialsPerEntry: 4 }, 12],
+    [
+      'a pattern with its own entries',
+      { falsePositives, observed: { trialsPerEntry: 2 } },
+      { trialsPerEntry: 4 },
+      6,
+    ],
+  ])('%s', (_, own, shared, count) => {
+    const scored = { row: { trials: own }, scenario: { phases, trials: shared } } as unknown as ScoredRow;
+    expect(trialsOf(scored)).toBe(count);
+    expect(ranFor(scored)).toBe(count * 3000);
+  });
 });
