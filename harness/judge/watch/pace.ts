@@ -6,6 +6,10 @@ import { isSent, slotFor, thinningFor } from '../tuning/index.ts';
 const FIRST = 6;
 /** Intervals that differ by less are the same. */
 const TOLERANCE = 0.05;
+/** Over so many heartbeats, lateness of less than one interval stays within the tolerance. */
+const MOST = 1 + 1 / TOLERANCE;
+/** Gaps that agree to within this share of the interval show no jitter. */
+const PUNCTUAL = 0.02;
 
 export class SenderPace {
   /** Time between heartbeats of the sender, as people choose it. Assumed until `isKnown`. */
@@ -14,6 +18,8 @@ export class SenderPace {
   readonly #wanted: Ms | undefined;
   /** Of so many heartbeats, one counts. */
   #every = 1;
+  /** False while lateness could explain why the heartbeats differ from `interval`. */
+  #isSettled = false;
   #first: { readonly seq: number; readonly sentAt: Ms }[] = [];
 
   /** @param wanted interval of the system; undefined if any will do */
@@ -35,22 +41,30 @@ export class SenderPace {
   /** The sender was replaced by another process, which may send more often or less. */
   restart(): void {
     this.isKnown = false;
+    this.#isSettled = false;
     this.#first = [];
   }
 
   /** Returns true when the interval turns out to be another one than assumed. */
   learn(seq: number, sentAt: Ms): boolean {
-    if (this.isKnown || this.#first.push({ seq, sentAt }) < FIRST) return false;
+    if (this.#isSettled || this.#first.push({ seq, sentAt }) < FIRST) return false;
     const gaps = this.#first
       .slice(1)
       .map((one, i) => (one.sentAt - this.#first[i]!.sentAt) / (one.seq - this.#first[i]!.seq))
       .sort((a, b) => a - b);
     const median = gaps[gaps.length >> 1]!;
-    this.#first = [];
     // what came together says nothing
-    if (!(median >= 1)) return false;
+    if (!(median >= 1)) {
+      this.#first = [];
+      return false;
+    }
     this.isKnown = true;
-    if (Math.abs(median / this.interval - 1) <= TOLERANCE) return false;
+    const isSame = Math.abs(median / this.interval - 1) <= TOLERANCE;
+    const mayBeLate = !isSame && this.#mayBeLate(gaps);
+    if (mayBeLate && this.#first.length < MOST) return false;
+    this.#isSettled = true;
+    this.#first = [];
+    if (isSame || mayBeLate) return false;
     const every = this.#wanted === undefined ? 1 : thinningFor(this.#wanted, median);
     this.interval =
       this.#wanted !== undefined && Number.isInteger(every)
@@ -58,5 +72,17 @@ export class SenderPace {
         : Number(median.toPrecision(2));
     this.#every = every ?? 1;
     return true;
+  }
+
+  /**
+   * Whether a sender with jitter may still be on the assumed schedule. Lateness changes single gaps, but only another interval adds up.
+   * @param gaps in ascending order
+   */
+  #mayBeLate(gaps: readonly Ms[]): boolean {
+    const first = this.#first[0]!;
+    const last = this.#first.at(-1)!;
+    const drift = last.sentAt - first.sentAt - (last.seq - first.seq) * this.interval;
+    const hasJitter = gaps.at(-1)! - gaps[0]! > PUNCTUAL * this.interval;
+    return hasJitter && Math.abs(drift) < this.interval;
   }
 }
