@@ -152,12 +152,13 @@ function findJsonValues(word: string): SecretRange[] {
 function findLogins(text: string, extent: 'whole text' | 'up to a space'): SecretRange[] {
   const ranges: SecretRange[] = [];
   const lastAt = text.lastIndexOf('@');
+  let bodyEnd = extent === 'whole text' ? text.length : 0;
   for (const { 0: prefix, 1: scheme, index } of text.matchAll(ADDRESS_START)) {
     if (index < (ranges.at(-1)?.end ?? 0) || index > lastAt) continue;
     const bodyStart = index + prefix.length;
     const remainder = text.slice(bodyStart);
-    const body = extent === 'whole text' ? remainder : remainder.slice(0, remainder.search(/\s|$/));
-    const range = findPassword(scheme!, body, remainder);
+    if (bodyEnd < bodyStart) bodyEnd = bodyStart + remainder.search(/\s|$/);
+    const range = findPassword(scheme!, text.slice(bodyStart, bodyEnd), remainder);
     if (range) ranges.push({ start: bodyStart + range.start, end: bodyStart + range.end });
   }
   return ranges.filter(({ start, end }) => start < end);
