@@ -8,6 +8,7 @@ import { packageRoot } from '../../base/util/host.ts';
 import { flatline, LOG_MODULES, packagesIn } from '../../dev/testing/cli.ts';
 import { guideFiles } from '../../dev/testing/guides.ts';
 import { temporaryFolder, write } from '../../dev/testing/projects.ts';
+import { provisionNode } from './pinned-node/install.ts';
 
 /** The guides have a detector, a fault, a reporter, scenarios and a test, each in a file. */
 const guides = [
@@ -15,8 +16,10 @@ const guides = [
   ...['scenarios', 'detectors', 'results', 'ci'].map((name) => `docs/${name}.md`),
 ].map(guideFiles);
 
-test('the files of all guides work in an empty project', async () => {
-  const root = packageRoot();
+const root = packageRoot();
+
+/** An empty project with the packed package in its node_modules. */
+async function installPackage() {
   const project = temporaryFolder();
   const { stdout } = await execa('npm', ['pack', '--json', '--pack-destination', project], { cwd: root });
   // what npm's scripts print comes before the JSON
@@ -37,9 +40,14 @@ test('the files of all guides work in an empty project', async () => {
   }
   // as a fresh `npm init` writes it
   writeFileSync(join(project, 'package.json'), '{ "type": "commonjs" }\n');
+  const bin = join(modules, 'flatline', 'dist', 'harness', 'app', 'cli', 'bin.js');
+  return { project, modules, bin };
+}
+
+test('the files of all guides work in an empty project', async () => {
+  const { project, modules, bin } = await installPackage();
   const files = Object.assign({}, ...guides) as Record<string, string>;
   write(project, files);
-  const bin = join(modules, 'flatline', 'dist', 'harness', 'app', 'cli', 'bin.js');
   // the package brings no vitest
   symlinkSync(join(root, 'node_modules', 'vitest'), join(modules, 'vitest'));
   const vitest = join(root, 'node_modules', 'vitest', 'vitest.mjs');
@@ -127,3 +135,33 @@ void run({ scenario: 'crash' }).then((result) => result.candidate('phi').detecti
   ]);
   // it builds the package, and runs it live
 }, 300_000);
+
+const NODE_20_INTEGRITY = {
+  'linux-arm64':
+    'sha512-LCXJnNTFiyGuYBw2gZSI5OBFMbkjAPt8sqD/NKrWoE2QmDgSubTqFng6GaNJ9EJ8HpxBMGcWWpbbcs4Vo+CnGg==',
+  'linux-x64':
+    'sha512-PeHQM8wAdmHtZA1mBocygZxs5LiUWtsJezQTkBd0iY987KpGrD1O2tVEydvMZiuXceRanxt7rjTnDEBwOPujoQ==',
+}[`${process.platform}-${process.arch}`];
+
+test.runIf(NODE_20_INTEGRITY)(
+  'under Node.js 20, the command installs the pinned Node.js, and run() refuses',
+  async () => {
+    const release = { name: `node-linux-${process.arch}`, version: '20.20.2', integrity: NODE_20_INTEGRITY! };
+    const node20 = await provisionNode(release, () => undefined, new AbortController().signal);
+    const { project, bin } = await installPackage();
+    const options = { cwd: project, env: { XDG_CACHE_HOME: join(project, 'cache') }, reject: false } as const;
+    // only a newer Node.js can load a detector in TypeScript
+    const created = await execa(node20, [bin, 'detectors', 'new', 'mine'], options);
+    expect(created.stderr).toMatch(/^installing Node\.js 24.*\nNode\.js v20\.20\.2 is too old/);
+    const run = await execa(
+      node20,
+      [bin, 'run', 'crash', '-d', './mine.ts', '--simulate', '--json'],
+      options,
+    );
+    expect(run.stderr).toMatch(/^Node\.js v20\.20\.2 is too old/);
+    expect([run.exitCode, (JSON.parse(run.stdout) as Result).scenarios.length]).toEqual([0, 1]);
+    const program = "import { run } from 'flatline'; await run({ scenario: 'crash', simulate: true });";
+    const imported = await execa(node20, ['--input-type=module', '-e', program], options);
+    expect(imported.stderr).toContain('flatline needs Node.js 22.18 or newer, but this is v20.20.2');
+  },
+);

@@ -1,48 +1,10 @@
-/** What installations of programs have in common: an incomplete one is never used, and leaves nothing. */
-import { existsSync } from 'node:fs';
-import { mkdtemp, readdir, rm, stat } from 'node:fs/promises';
-import { join } from 'node:path';
+/** Runs the programs that install other programs. */
 import { execa } from 'execa';
 import { makeFolder } from '../../base/util/files.ts';
+import { INSTALL_TIMEOUT_MS } from '../../base/util/install-folder.ts';
 
 /** Receives a line before something is installed, and the work that it announces. A text that this ends with is shown. */
 export type InstallLog = (line: string, work: Promise<unknown>) => void;
-
-/** Written last, so a folder without it is incomplete. */
-export const STAMP = 'installed.json';
-
-/** Go on a busy machine with two cores needed 215 s. */
-const LIMIT_MS = 600_000;
-
-/** Makes something in a new folder of the cache, which stays only if it has a stamp afterwards. */
-export async function inNewFolder<T>(
-  cache: string,
-  name: string,
-  make: (folder: string) => Promise<T>,
-): Promise<T> {
-  makeFolder(cache);
-  await removeAbandoned(cache);
-  const folder = await mkdtemp(join(cache, `${name}-`));
-  try {
-    return await make(folder);
-  } finally {
-    if (!isComplete(folder)) await rm(folder, { recursive: true, force: true });
-  }
-}
-
-export function isComplete(folder: string): boolean {
-  return existsSync(join(folder, STAMP));
-}
-
-/** Removes folders of installations that were killed. */
-async function removeAbandoned(cache: string): Promise<void> {
-  for (const entry of await readdir(cache, { withFileTypes: true })) {
-    const folder = join(cache, entry.name);
-    if (!entry.isDirectory() || isComplete(folder)) continue;
-    const { mtimeMs } = await stat(folder).catch(() => ({ mtimeMs: Date.now() }));
-    if (Date.now() - mtimeMs > 2 * LIMIT_MS) await rm(folder, { recursive: true, force: true });
-  }
-}
 
 /** Runs a program that installs another one. Rejects with the last line that it wrote. */
 export async function runInstaller(
@@ -52,7 +14,7 @@ export async function runInstaller(
   const done = await execa(program, args, {
     cwd: folder,
     ...(env && { env }),
-    timeout: LIMIT_MS,
+    timeout: INSTALL_TIMEOUT_MS,
     ...(stop && { cancelSignal: stop }),
     stdin: 'ignore',
     all: true,

@@ -7,7 +7,8 @@ import type { Ms } from '../../../../base/model.ts';
 import { secretHider } from '../../../../base/secrets/index.ts';
 import { FlatlineError, messageOf } from '../../../../base/util/errors.ts';
 import { cacheFolder } from '../../../../base/util/host.ts';
-import { goInstall as build, type InstallLog, inNewFolder, STAMP } from '../../installing.ts';
+import { inNewFolder, STAMP } from '../../../../base/util/install-folder.ts';
+import { goInstall as build, type InstallLog } from '../../installing.ts';
 import { PROGRAM_SUFFIX, which } from '../../programs.ts';
 import { ToxiproxyControl } from './client.ts';
 

@@ -1,0 +1,73 @@
+/** The old Node.js is pretended here; `package.long.test.ts` uses a real one. */
+import { once } from 'node:events';
+import { mkdirSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { descendants, spawnFlatline, survivors } from '../../../dev/testing/cli.ts';
+import { temporaryFolder, write } from '../../../dev/testing/projects.ts';
+import { PINNED_NODES } from './install.ts';
+
+const pinned = PINNED_NODES[`${process.platform}-${process.arch}`];
+const PRETEND_OLD = `--import=data:text/javascript,${encodeURIComponent(`
+  if (process.ppid === ${process.pid}) Object.defineProperty(process.versions, 'node', { value: '20.0.0' });
+`)}`;
+
+function spawnOnOldNode(args: readonly string[], env: Record<string, string> = {}) {
+  const cwd = temporaryFolder();
+  const cache = join(cwd, 'flatline', `${pinned!.name}-${pinned!.version}`);
+  mkdirSync(cache, { recursive: true });
+  symlinkSync(
+    join(import.meta.dirname, '../../../../node_modules', pinned!.name, 'bin/node'),
+    join(cache, 'node'),
+  );
+  // a client that stores every write
+  write(cwd, { 'client.js': 'process.stdin.pipe(process.stdout);' });
+  const allVariables = { NODE_OPTIONS: PRETEND_OLD, XDG_CACHE_HOME: cwd, ...env };
+  return spawnFlatline(args, { cwd, env: allVariables, detached: true });
+}
+
+/** Resolves when `outage` has broken its cluster and has to heal it, which takes a second. */
+async function startOutage() {
+  const client = ['--client', `"${process.execPath}" client.js`, '--calm', '100ms', '--times', '1000'];
+  const run = spawnOnOldNode(['outage', ...client, '--break', 'true', '--heal', 'sleep 1']);
+  let printed = '';
+  run.stderr!.on('data', (chunk) => {
+    printed += chunk;
+  });
+  await expect.poll(() => printed).toContain('1 of 1000');
+  return { run, children: await descendants(run.pid!) };
+}
+
+describe.runIf(pinned)('on a Node.js that is too old', () => {
+  test('the command runs on the pinned one, says so in one line, and keeps its exit code', async () => {
+    const { exitCode, stderr } = await spawnOnOldNode(['list', 'nonsense']);
+    const [note, error] = String(stderr).split('\n');
+    expect(note).toMatch(/too old.*v24\.\d+\.\d+.*FLATLINE_NO_PINNED_NODE/);
+    expect([error, exitCode]).toEqual([expect.stringMatching(/^error: /), 64]);
+  });
+
+  test('FLATLINE_NO_PINNED_NODE refuses instead', async () => {
+    const { exitCode, stdout, stderr } = await spawnOnOldNode(['list'], { FLATLINE_NO_PINNED_NODE: '1' });
+    expect([exitCode, stdout]).toEqual([69, '']);
+    expect(stderr).toMatch(/^flatline needs Node\.js 22\.18 or newer, but this is v20\.0\.0.*\nInstall/);
+  });
+
+  test.each([
+    ['the launcher', 1],
+    ['the process group', -1],
+  ])('one SIGINT to %s is a graceful shutdown', async (_, sign) => {
+    const { run, children } = await startOutage();
+    process.kill(sign * run.pid!, 'SIGINT');
+    const { exitCode, stdout } = await run;
+    expect([exitCode, stdout]).toEqual([130, expect.stringMatching(/^No write failed/)]);
+    expect(await survivors(children)).toEqual([]);
+  });
+
+  test('SIGKILL of the launcher ends the command too', async () => {
+    const { run, children } = await startOutage();
+    const closed = once(run.stderr!, 'close');
+    process.kill(run.pid!, 'SIGKILL');
+    await closed;
+    expect(await survivors(children, 60_000)).toEqual([]);
+  });
+});

@@ -1,0 +1,71 @@
+/** On a Node.js that is too old, runs the command on the pinned one. The old process stays, as its launcher. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { constants } from 'node:os';
+import { EXIT, messageOf } from '../../../base/util/errors.ts';
+import { NEWER_NODE } from '../../../base/util/node-version.ts';
+import { onceOrphaned } from '../orphaned.ts';
+import { type NodeRelease, PINNED_NODES, provisionNode } from './install.ts';
+import { LAUNCHER_PID } from './launched.ts';
+
+const OPT_OUT = 'FLATLINE_NO_PINNED_NODE';
+const FORWARDED_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const;
+
+function log(line: string): void {
+  process.stderr.write(`${line}\n`);
+}
+
+/**
+ * @param tooOld the message to print if there is no pinned Node.js to use
+ * @returns the exit code of the command
+ */
+export async function launchOnPinnedNode(tooOld: string): Promise<number> {
+  const release = process.env[OPT_OUT] ? undefined : PINNED_NODES[`${process.platform}-${process.arch}`];
+  if (!release) {
+    log(`${tooOld}\n${NEWER_NODE}`);
+    return EXIT.environment;
+  }
+  const stop = new AbortController();
+  try {
+    const executable = await withSignalHandler(
+      () => stop.abort(),
+      () => provisionNode(release, log, stop.signal),
+    );
+    stop.signal.throwIfAborted();
+    return await launch(executable, release);
+  } catch (error) {
+    if (stop.signal.aborted) return EXIT.interrupted;
+    log(`${tooOld}\nInstalling Node.js ${release.version} failed: ${messageOf(error)}\n${NEWER_NODE}`);
+    return EXIT.environment;
+  }
+}
+
+async function launch(executable: string, { version }: NodeRelease): Promise<number> {
+  log(
+    `Node.js ${process.version} is too old, so flatline and your code run on Node.js v${version} (${OPT_OUT}=1 turns this off)`,
+  );
+  const child = spawn(executable, [...process.execArgv, ...process.argv.slice(1)], {
+    stdio: 'inherit',
+    env: { ...process.env, [LAUNCHER_PID]: String(process.pid) },
+  });
+  const [code, signal] = (await withSignalHandler(
+    (received) => child.kill(received),
+    () => once(child, 'exit'),
+  )) as [number, null] | [null, NodeJS.Signals];
+  // as a shell reports a process that a signal has ended
+  return signal === null ? code : 128 + constants.signals[signal];
+}
+
+async function withSignalHandler<T>(
+  handle: (signal: NodeJS.Signals) => void,
+  work: () => Promise<T>,
+): Promise<T> {
+  for (const signal of FORWARDED_SIGNALS) process.on(signal, handle);
+  const orphanCheck = process.env['npm_lifecycle_event'] ? onceOrphaned(() => handle('SIGTERM')) : undefined;
+  try {
+    return await work();
+  } finally {
+    clearInterval(orphanCheck);
+    for (const signal of FORWARDED_SIGNALS) process.off(signal, handle);
+  }
+}
