@@ -1,0 +1,65 @@
+/** Evidence written out as plain data, for tests that compute estimates by hand. */
+import type { Ms } from '../../base/model.ts';
+import { sum } from '../../base/stats/arrays.ts';
+import { type CrashOutcome, listOf, type Stretch } from '../../base/stats/index.ts';
+import { Rng } from '../../base/stats/random.ts';
+import { CrashTally, EventTally } from '../../judge/scoring/events.ts';
+import type { Evidence } from '../../judge/scoring/evidence.ts';
+import { Lateness } from '../../judge/scoring/lateness.ts';
+import { NO_FALSE_POSITIVES, NO_SUMS } from '../../judge/scoring/sums.ts';
+
+export function literalEvidence(given: Partial<Evidence> = {}): Evidence {
+  const noEvents = new EventTally().events();
+  return {
+    ...NO_SUMS,
+    crashes: new CrashTally().crashes(),
+    firstCrashes: listOf([]),
+    unreachable: noEvents,
+    retrust: noEvents,
+    outages: noEvents,
+    stretches: [],
+    maxPairsPerFault: 1,
+    lateness: new Lateness(),
+    stateBytes: undefined,
+    random: new Rng(1),
+    ...given,
+  };
+}
+
+/** What one observer saw of a crash: by default, it detected it after that time. */
+export function crashView(time: Ms, given: Partial<CrashOutcome> = {}): CrashOutcome {
+  return { crash: 'n1.0', kind: 'detected', time, already: false, wavered: false, ...given };
+}
+
+/** @param crashes each with one view, or with a list of views */
+export function crashEvidence(
+  crashes: readonly (CrashOutcome | readonly CrashOutcome[])[],
+  given: Partial<Evidence> = {},
+): Evidence {
+  const events = crashes.map((views) => [views].flat());
+  const tally = new CrashTally();
+  for (const views of events) tally.add(views);
+  return literalEvidence({ crashes: tally.crashes(), firstCrashes: listOf(events), ...given });
+}
+
+/**
+ * Blocks of one second.
+ * @param count false positives in each block; by default, each lasts 50 ms
+ */
+export function blockEvidence(count: readonly number[], given: Partial<Stretch> = {}): Evidence {
+  const stretch: Stretch = {
+    count,
+    observedTime: count.map(() => 1000),
+    suspected: count.map((events) => 50 * events),
+    ...given,
+  };
+  return literalEvidence({
+    stretches: [stretch],
+    blocks: count.length,
+    falsePositives: { ...NO_FALSE_POSITIVES, clean: sum(count) },
+    observedTime: sum(stretch.observedTime),
+    reachable: sum(stretch.observedTime),
+    suspected: sum(stretch.suspected),
+    suspectedReachable: sum(stretch.suspectedReachable ?? stretch.suspected),
+  });
+}

@@ -1,0 +1,128 @@
+/**
+ * Recorded trials written out as plain data, for tests that compute their figures by hand. Nothing is planned, simulated or read from disk.
+ *
+ * By default, n1 and n2 send to an observer every 100 ms. The first second is the warm-up, and the next two are scored.
+ */
+import type { Effect, FaultEvent, Link, Ms, NodeId, Scenario, TrialPlan } from '../../base/model.ts';
+import type { FaultRecord, Life, NodeHistory, Observation, RecordedTrial } from '../../trace/trace.ts';
+
+const END: Ms = 3000;
+
+export const FROM_N1: Link = { from: 'n1', to: 'observer' };
+export const FROM_N2: Link = { from: 'n2', to: 'observer' };
+
+export function literalScenario(given: Partial<Scenario> = {}): Scenario {
+  return {
+    name: 'test',
+    file: 'test.yaml',
+    description: 'a test',
+    topology: { shape: 'star', senders: 2 },
+    groups: {},
+    heartbeat: { interval: 100, pattern: [], transport: 'oneshot', bytes: 64 },
+    truth: { paused: 'trust', partitioned: 'trust' },
+    warmup: 1000,
+    background: [],
+    phases: [{ name: 'only', for: 2000, score: true, faults: [], expect: [] }],
+    trials: 1,
+    thresholds: {},
+    simulated: { delay: '0ms', lag: '0ms', restart: '0ms' },
+    seed: 42,
+    lateness: 0.1,
+    delivery: { tolerance: 0.1 },
+    ...given,
+  };
+}
+
+export function literalPlan(given: Partial<TrialPlan> = {}): TrialPlan {
+  return {
+    scenario: literalScenario(),
+    trialIndex: 0,
+    seed: 42,
+    nodes: ['n1', 'n2', 'observer'].map((id) => ({ id, offset: 0 })),
+    links: [FROM_N1, FROM_N2],
+    phases: [
+      { name: 'warmup', from: 0, until: 1000, score: false },
+      { name: 'only', from: 1000, until: END, score: true },
+    ],
+    faultEvents: [],
+    end: END,
+    ...given,
+  };
+}
+
+/** Unless `given` says otherwise, all nodes stay up, faults happen exactly as planned, and no heartbeat arrives. */
+export function literalTrial(
+  givenPlan: Partial<TrialPlan> = {},
+  given: Partial<RecordedTrial> = {},
+): RecordedTrial {
+  const plan = literalPlan(givenPlan);
+  return {
+    cluster: 'live',
+    plan,
+    end: { end: plan.end, how: 'complete', detectorFailures: [] },
+    faultRecords: plan.faultEvents.map(({ from, until }, i) => faultRecord(i, [from, from], [until, until])),
+    nodes: plan.nodes.map(({ id }) => nodeHistory(id)),
+    observations: plan.links.map((link) => observation(link, [])),
+    truth: [],
+    marks: [],
+    harnessLags: [],
+    unheard: [],
+    traffic: {},
+    opened: {},
+    ...given,
+  };
+}
+
+export function faultEvent(effect: Effect, from: Ms, until: Ms): FaultEvent {
+  return { fault: effect.kind, effect, from, until };
+}
+
+export function partition(...links: readonly Link[]): Extract<Effect, { kind: 'impairment' }> {
+  return { kind: 'impairment', links, impairment: { cut: 'drop' } };
+}
+
+/** @param index of the fault event in the plan */
+export function faultRecord(
+  index: number,
+  began: FaultRecord['began'],
+  ended: FaultRecord['ended'],
+  late: Ms = 0,
+): FaultRecord {
+  return { faultEvent: index, began, ended, faultLateness: { began: late, ended: 0 } };
+}
+
+export function life(from: Ms, until: Ms, given: Partial<Life> = {}): Life {
+  return { incarnation: 0, from, until, crashed: false, bracket: 0, ...given };
+}
+
+export function nodeHistory(id: NodeId, given: Partial<NodeHistory> = {}): NodeHistory {
+  return { id, lives: [life(0, END)], stalls: [], lags: [], usage: [], ...given };
+}
+
+/** Heartbeats in the slots of a 100 ms schedule. */
+export function heartbeats(sentAt: readonly Ms[], delay: Ms = 0): Observation['heard'] {
+  return {
+    at: Float64Array.from(sentAt, (time) => time + delay),
+    sentAt: Float64Array.from(sentAt),
+    seq: Uint32Array.from(sentAt, (time) => time / 100),
+  };
+}
+
+/** @param sentAt of the heartbeats that arrived, without delay */
+export function observation(
+  link: Link,
+  sentAt: readonly Ms[],
+  given: Partial<Observation> = {},
+): Observation {
+  return {
+    link,
+    life: 0,
+    from: 0,
+    until: END,
+    heard: heartbeats(sentAt),
+    lost: heartbeats([]),
+    stalls: [],
+    opinions: [],
+    ...given,
+  };
+}

@@ -1,0 +1,17 @@
+/** Compares computed figures with reference values that were written down with six significant digits. */
+import { expect } from 'vitest';
+
+const RELATIVE_TOLERANCE = 1e-5;
+
+/** A copy of `expected` for `toEqual` or `toMatchObject`, in which each number other than 0 matches to about six digits. */
+export function sixDigits<T>(expected: T): T {
+  if (typeof expected === 'number' && expected !== 0) {
+    // closeTo allows half of 10^-decimals
+    const decimals = -Math.log10(2 * RELATIVE_TOLERANCE * Math.abs(expected));
+    return expect.closeTo(expected, decimals) as T;
+  }
+  if (Array.isArray(expected)) return expected.map(sixDigits) as T;
+  if ((expected as object | null | undefined)?.constructor !== Object) return expected;
+  const entries = Object.entries(expected as object).map(([key, value]) => [key, sixDigits(value)]);
+  return Object.fromEntries(entries) as T;
+}

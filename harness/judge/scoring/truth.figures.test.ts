@@ -1,0 +1,121 @@
+import { describe, expect, test } from 'vitest';
+import {
+  FROM_N1,
+  FROM_N2,
+  faultEvent,
+  faultRecord,
+  life,
+  literalScenario,
+  literalTrial,
+  nodeHistory,
+  observation,
+  partition,
+} from '../../dev/testing/literal-trials.ts';
+import type { RecordedTrial } from '../../trace/trace.ts';
+import { phaseSpan, restartsIn, rewarmOf, scoredPhases, scoredSpans, truthOf } from './truth.ts';
+
+const span = (from: number, until: number) => ({ from, until });
+const truthOfN1 = (trial: RecordedTrial) => truthOf(trial, observation(FROM_N1, []));
+const product = { blind: [], leaders: [] };
+
+test('the truth of a pair has the lives of the sender, one life of the observer, and their merged stalls', () => {
+  const lives = [life(0, 1500, { crashed: true }), life(1700, 3000, { incarnation: 1 })];
+  const observed = life(900, 3000, { incarnation: 2 });
+  const nodes = [
+    nodeHistory('n1', { lives, stalls: [span(150, 300), span(100, 200)] }),
+    nodeHistory('observer', { lives: [life(0, 800), observed], stalls: [span(400, 500), span(500, 600)] }),
+  ];
+  expect(truthOf(literalTrial({}, { nodes }), observation(FROM_N1, [], { life: 2 }))).toEqual({
+    sender: 'n1',
+    lives,
+    observed,
+    senderStalls: [span(100, 300)],
+    observerStalls: [span(400, 600)],
+    blocked: [],
+  });
+});
+
+describe('a link is blocked', () => {
+  test('from the request to cut it to the request to heal it', () => {
+    const faultEvents = [
+      faultEvent(partition(FROM_N1), 1000, 1500),
+      faultEvent(partition(FROM_N1), 1400, 1800),
+    ];
+    const faultRecords = [
+      faultRecord(0, [1002, 1009], [1503, 1508]),
+      faultRecord(1, [1401, 1404], [1805, 1807]),
+    ];
+    expect(truthOfN1(literalTrial({ faultEvents }, { faultRecords })).blocked).toEqual([span(1002, 1805)]);
+  });
+
+  test('neither by latency nor by a partition of another link', () => {
+    const faultEvents = [
+      faultEvent({ kind: 'impairment', links: [FROM_N1], impairment: { delay: 500 } }, 1000, 1500),
+      faultEvent(partition(FROM_N2), 2000, 2500),
+    ];
+    expect(truthOfN1(literalTrial({ faultEvents })).blocked).toEqual([]);
+  });
+
+  test('by a partition of the opposite direction only in a real system', () => {
+    const faultEvents = [faultEvent(partition({ from: 'observer', to: 'n1' }), 1000, 1500)];
+    const pattern = { label: 'ring', name: 'ring', params: {} };
+    expect(truthOfN1(literalTrial({ faultEvents })).blocked).toEqual([]);
+    expect(truthOfN1(literalTrial({ faultEvents, pattern })).blocked).toEqual([]);
+    const real = literalTrial({ faultEvents, pattern: { ...pattern, isProduct: true } });
+    expect(truthOfN1(real).blocked).toEqual([span(1000, 1500)]);
+  });
+});
+
+describe('a member of a real system', () => {
+  const faultEvents = [
+    faultEvent({ kind: 'process', node: 'n1', process: 'agent' }, 1000, 1200),
+    faultEvent({ kind: 'process', node: 'n2', process: 'agent' }, 1500, 1700),
+    faultEvent({ kind: 'down', node: 'n1' }, 2000, 2200),
+  ];
+  const faultRecords = [
+    faultRecord(0, [1001, 1005], [1202, 1290]),
+    faultRecord(1, [1501, 1505], [1702, 1790]),
+    faultRecord(2, [2001, 2005], [2202, 2600]),
+  ];
+  const trial = literalTrial({ faultEvents }, { faultRecords, product });
+
+  test('lacks a process from the earliest instant of the kill until it is surely back', () => {
+    expect(truthOfN1(trial).lacking).toEqual([span(1001, 1290)]);
+  });
+
+  test('restarts from the end of its crash until it is ready', () => {
+    expect(restartsIn(trial)).toEqual([span(2202, 2600)]);
+    expect(restartsIn(literalTrial({ faultEvents }, { faultRecords }))).toEqual([]);
+  });
+});
+
+describe('scored time', () => {
+  const phases = [
+    { name: 'warmup', from: 0, until: 1000, score: false },
+    { name: 'first', from: 1000, until: 1500, score: true },
+    { name: 'second', from: 1500, until: 2000, score: true },
+    { name: 'recovery', from: 2000, until: 2400, score: false },
+    { name: 'third', from: 2400, until: 3000, score: true },
+  ];
+  const interrupted = literalTrial(
+    { phases },
+    { end: { end: 2700, how: 'interrupted', detectorFailures: [] } },
+  );
+
+  test('as planned joins adjacent scored phases', () => {
+    expect(scoredPhases(interrupted)).toEqual([span(1000, 2000), span(2400, 3000)]);
+    expect(phaseSpan(interrupted, 'second')).toEqual([span(1500, 2000)]);
+  });
+
+  test('ends when the trial is interrupted', () => {
+    expect(scoredSpans(interrupted)).toEqual([span(1000, 2000), span(2400, 2700)]);
+  });
+});
+
+test.each([
+  [undefined, 20 * 100],
+  [0, 0],
+  [350, 350],
+])('with rewarm %s, the warm-up after a restart takes %d ms', (rewarm, expected) => {
+  expect(rewarmOf(literalTrial({ scenario: literalScenario({ rewarm }) }))).toBe(expected);
+});
