@@ -1,22 +1,23 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { packageRoot } from '../../base/util/host.ts';
 import { LENGTHS, yardsticksFor } from './yardsticks.ts';
 
-const PHONE = join(packageRoot(), '../shared/traces/tyrell-rtt/tyrell_roundtrip003.csv');
+test.each([
+  // at a counted length, both bounds are the count
+  [1000, { atLeast: 26, atMost: 26 }],
+  // between the counts for 1 s and 1.5 s
+  [1001, { atLeast: 5, atMost: 26 }],
+  // after the last count, only the longest silence is known to be longer
+  [4691, { atLeast: 1, atMost: 2 }],
+  [4692, { atLeast: 0, atMost: 0 }],
+])('silences of over %d ms on 4G', (time, bounds) => {
+  expect(yardsticksFor(time)[0]).toMatchObject({ where: 'one phone on 4G', observed: 87_840_000, ...bounds });
+});
 
-test.skipIf(!existsSync(PHONE))('the counts of the phone are those of its recording, or enclose them', () => {
-  const all = readFileSync(PHONE, 'utf8').trim().split('\n').map(Number);
-  const long = all.filter((time) => time > LENGTHS[0]!);
-  const longer = (time: number) => long.filter((one) => one > time).length;
-  expect(all.reduce((sum, time) => sum + time) / yardsticksFor(0)[0]!.observed!).toBeCloseTo(1, 2);
-  for (const time of LENGTHS)
-    expect(yardsticksFor(time)[0]).toMatchObject({ atLeast: longer(time), atMost: longer(time) });
-  for (let time = 200; time < 6000; time += 37) {
-    const { atLeast, atMost } = yardsticksFor(time)[0]!;
-    expect([atLeast! <= longer(time), longer(time) <= atMost!]).toEqual([true, true]);
-  }
+test.each([0, 1])('the counts of recording %d are exact at every length, and never rise', (place) => {
+  const yardsticks = LENGTHS.map((time) => yardsticksFor(time)[place]!);
+  const counts = yardsticks.map(({ atLeast }) => atLeast!);
+  expect(yardsticks.map(({ atMost }) => atMost)).toEqual(counts);
+  expect(counts).toEqual(counts.toSorted((a, b) => b - a));
 });
 
 test.each([

@@ -121,3 +121,13 @@ test('says so if a comma may have been a decimal one', async () => {
   const { said } = await importText('1,5\n2,5\n', { from: 'arrivals', unit: 's' });
   expect(said.at(-1)).toMatch(/^warning: .*"1,5"/);
 });
+
+test('measures the mean interval of a packet capture in nanoseconds, with a payload in hex', async () => {
+  const capture = ['000000120', '102000120', '205000120', '312000120']
+    .map((nanoseconds, i) => `1773403198${nanoseconds},3${i}0a\n`)
+    .join('');
+  const { trial, imported, said } = await importText(capture, { from, unit: 'ns' });
+  expect([...trial.observations[0]!.heard.at]).toEqual([0, 102, 205, 312]);
+  expect(imported).toMatchObject({ heard: 4, lost: 0, measuredInterval: 312 / 3 });
+  expect(said).toEqual([]);
+});

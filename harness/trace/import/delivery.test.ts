@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { heardIn, importText } from '../../dev/testing/logs.ts';
+import { gapsOver, heardIn, importText } from '../../dev/testing/logs.ts';
 
 const from = 'delivery';
 
@@ -29,4 +29,12 @@ test.each([
   ['a log without deliveries', '\n', 'not-enough-data', 'x.log'],
 ])('rejects %s', async (_, text, code, where) => {
   await expect(importText(text, { from })).rejects.toMatchObject({ code, where });
+});
+
+test('an outage of the link is one gap of its length, and the queue drains afterwards', async () => {
+  const { trial } = await importText('0\n100\n1600\n1601\n1601\n1650\n', { from, interval: 500 });
+  const [observation] = trial.observations;
+  // nothing waits at 100 ms; the heartbeats of 500, 1000 and 1500 ms leave together
+  expect([...observation!.heard.at]).toEqual([0, 1600, 1601, 1601]);
+  expect([gapsOver(1599, observation!), gapsOver(1600, observation!)]).toEqual([1, 0]);
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { heardIn, importText } from '../../dev/testing/logs.ts';
+import { gapsOver, heardIn, importText } from '../../dev/testing/logs.ts';
 
 /** Pauses of 250 ms at 0.15 s, and of 1 ms at 1 s. */
 const CLASSIC = `0.150: [GC 0.150: [ParNew: 8064K->0K(8128K), 0.2400000 secs] 8064K->840K(131008K), 0.2500000 secs]
@@ -174,4 +174,21 @@ test.each([
   ['a pause without a duration', '2.000: [GC 1K->1K(2K)]\n', 'invalid-file', 'x.log:1'],
 ])('rejects %s', async (_, text, code, where) => {
   await expect(importText(text, { from: 'gc-log' })).rejects.toMatchObject({ code, where });
+});
+
+test('reads every pause of a CMS cycle of Java 5, and none of its concurrent phases', async () => {
+  const { trial } = await importText(`1.000: [GC [1 CMS-initial-mark: 60K(90K)] 70K(99K), 0.0020000 secs]
+1.002: [CMS-concurrent-mark-start]
+1.400: [CMS-concurrent-mark: 0.390/0.398 secs]
+1.500: [GC[YG occupancy: 4 K (9 K)]1.500: [Rescan (parallel) , 0.0100000 secs]1.510: [weak refs processing, 0.0010000 secs] [1 CMS-remark: 60K(90K)] 64K(99K), 0.0120000 secs]
+1.600: [CMS-concurrent-sweep: 0.080/0.088 secs]
+2.050: [Full GC 2.050: [CMS (concurrent mode failure): 89K->50K(90K), 0.9400000 secs] 98K->50K(99K), [CMS Perm : 9K->8K(10K)], 0.9600000 secs]
+`);
+  expect(trial.truth.map(({ from, until }) => [from, until])).toEqual([
+    [1000, 1002],
+    [1500, 1512],
+    [2050, 3010],
+  ]);
+  // the gap is longer than the pause: it starts with the heartbeat of 2000 ms
+  expect([gapsOver(1009, trial.observations[0]!), gapsOver(1010, trial.observations[0]!)]).toEqual([1, 0]);
 });

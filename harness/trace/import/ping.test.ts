@@ -177,3 +177,20 @@ test.each([
   expect([...trial.observations[0]!.lost.seq]).toEqual([3, 4, 6]);
   expect(trace.about.interval).toBe(2000);
 });
+
+test('reads replies with a host name, a lost first request, and a measured interval with a fraction', async () => {
+  const named = (seq: number, time: string): string =>
+    `64 bytes from 5g.example.org (192.0.2.1): icmp_seq=${seq} ttl=57 time=${time} ms\n`;
+  const { trace, trial, said } = await importText(
+    `PING 5g.example.org (192.0.2.1) 56(84) bytes of data.\n${named(2, '2500')}${named(3, '1490')}${named(4, '480')}\n--- 5g.example.org ping statistics ---\n4 packets transmitted, 3 received, 25% packet loss, time 3037ms\nrtt min/avg/max/mdev = 480.000/1490.000/2500.000/824.662 ms, pipe 3\n`,
+  );
+  expect(said).toEqual(['recognized as ping']);
+  // 3037 ms / 3
+  expect(trace.about.interval).toBe(1012.333);
+  expect(heardIn(trial.observations[0]!)).toEqual([
+    [2, 2024.666, 4524.666],
+    [3, 3036.999, 4526.999],
+    [4, 4049.332, 4529.332],
+  ]);
+  expect(lostIn(trial.observations[0]!)).toEqual([[1, 1012.333]]);
+});
