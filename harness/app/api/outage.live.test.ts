@@ -2,11 +2,13 @@ import { readFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { afterEach, expect, test } from 'vitest';
+import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { isRunning } from '../../base/util/host.ts';
 import { spawnFlatline } from '../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { readOutage } from '../../judge/stored/index.ts';
+import { WRITES_JOURNAL } from '../../trace/index.ts';
+import { JournalReader } from '../../trace/journal.ts';
 import { measureOutages, type OutageOptions } from './outage.ts';
 
 /** How long the server is silent after it was asked to be. */
@@ -102,10 +104,20 @@ test('heals the cluster if the command that breaks it fails halfway, and keeps w
 
 test('breaks nothing if no write succeeds, and says why', async () => {
   const url = await address();
+  const folder = temporaryFolder();
+  // the clock stands still until the shell has answered
+  const start = process.hrtime.bigint();
+  const clock = vi.spyOn(process.hrtime, 'bigint').mockReturnValue(start);
+  onTestFinished(() => clock.mockRestore());
   const measured = measure({
-    ...{ write: 'echo no such table >&2; exit 3', ok: /./, limit: 1500 },
+    write: 'echo no such table >&2; exit 3',
+    ok: /./,
+    limit: 1500,
     break: get(`${url}/break`),
+    folder,
   });
+  await expect.poll(() => new JournalReader(join(folder, WRITES_JOURNAL)).length).toBe(1);
+  clock.mockReturnValue(start + 2_000_000_000n);
   await expect(measured).rejects.toMatchObject({
     code: 'invalid-run',
     message: expect.stringContaining('no such table'),

@@ -1,35 +1,44 @@
 /** However a run ends, it says why, saves its results, and leaves nothing running. */
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { execa } from 'execa';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import {
   commandOf,
-  descendants,
   leftovers,
+  NO_REPORTS,
   recorded,
   resultIn,
+  runningTrial,
   scenario,
   spawnFlatline,
   started,
   survivors,
 } from '../../dev/testing/cli.ts';
+import { processLog } from '../../dev/testing/process-log.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 
+async function completeRun() {
+  const cwd = temporaryFolder();
+  writeFileSync(join(cwd, 'long.yaml'), scenario('2s'));
+  const { env, processes } = await processLog();
+  const ended = await spawnFlatline(['run', 'long.yaml', '-o', 'out'], { cwd, env });
+  return { cwd, ended, children: processes() };
+}
+
 test('two runs at the same time do not affect each other, and end with all their processes', async () => {
-  const runs = await Promise.all([started(scenario('2s')), started(scenario('2s'))]);
-  for (const { run, children, cwd, result } of runs) {
+  for (const { cwd, ended, children } of await Promise.all([completeRun(), completeRun()])) {
     expect(commandOf(children, 'toxiproxy-server')).toBe(1);
     expect(commandOf(children, 'reaper-process')).toBe(1);
     expect(commandOf(children, '/node.')).toBe(3);
-    const { exitCode, stdout, stderr } = await run;
+    const { exitCode, stdout, stderr } = ended;
     expect(exitCode).toBe(0);
     expect(stdout).toMatch(/^No node crashed/);
     expect(stderr).toMatch(/network: toxiproxy 2\.12\.0 \([\s\S]*✓ long: complete/);
     expect(await survivors(children)).toEqual([]);
     expect(leftovers(cwd)).toEqual([]);
-    expect(result()).toMatchObject({ state: 'complete', scenarios: [{ invalid: [] }] });
+    expect(resultIn(cwd)).toMatchObject({ state: 'complete', scenarios: [{ invalid: [] }] });
     expect(readdirSync(join(cwd, 'out', 'latest')).sort()).toEqual([
       'metrics.csv',
       'report.html',
@@ -42,8 +51,10 @@ test('two runs at the same time do not affect each other, and end with all their
 });
 
 test('Ctrl-C saves the results so far, and exits with 130', async () => {
-  const { run, children, cwd, result } = await started(scenario('40s'));
+  const { run, children, cwd, result } = await started(scenario('10m'), NO_REPORTS);
+  const heard = () => runningTrial(cwd).observations.flatMap(({ heard }) => [...heard.at]).length;
   await recorded(cwd, 2000);
+  await expect.poll(heard).toBeGreaterThan(20);
   run.kill('SIGINT');
   const { exitCode, stderr } = await run;
   expect(exitCode).toBe(130);
@@ -57,7 +68,7 @@ test('Ctrl-C saves the results so far, and exits with 130', async () => {
 });
 
 test('a second Ctrl-C stops at once, and leaves nothing running', async () => {
-  const { run, children } = await started(scenario('40s'));
+  const { run, children } = await started(scenario('10m'));
   run.kill('SIGINT');
   run.kill('SIGTERM');
   expect((await run).exitCode).toBe(130);
@@ -81,26 +92,30 @@ test('Ctrl-C before anything runs says that there is no result', async () => {
 
 test('only the scenario of a node that died is invalid', async () => {
   const cwd = temporaryFolder();
-  for (const name of ['one', 'two']) writeFileSync(join(cwd, `${name}.yaml`), scenario('4s'));
-  const run = spawnFlatline(['run', 'one.yaml', 'two.yaml', '-o', 'out'], { cwd });
+  // the first one lasts until its node is killed
+  writeFileSync(join(cwd, 'one.yaml'), scenario('10m'));
+  writeFileSync(join(cwd, 'two.yaml'), scenario('4s'));
+  const { env, processes } = await processLog();
+  const run = spawnFlatline(['run', 'one.yaml', 'two.yaml', '-j', '2', '-o', 'out', ...NO_REPORTS], {
+    cwd,
+    env,
+  });
   let seen = '';
-  await new Promise<void>((resolve) =>
-    run.stderr!.on('data', (chunk: Buffer) => {
-      seen += String(chunk);
-      if (/▸ one[\s\S]*▸ two|▸ two[\s\S]*▸ one/.test(seen)) resolve();
-    }),
-  );
-  const children = await descendants(run.pid!);
-  const journal = children.filter(({ command }) => command.includes('/node.'))[1]!;
-  process.kill(journal.pid, 'SIGKILL');
+  run.stderr!.on('data', (chunk: Buffer) => {
+    seen += String(chunk);
+  });
+  await expect.poll(() => seen).toMatch(/▸ one[\s\S]*▸ two|▸ two[\s\S]*▸ one/);
+  const [id] = readdirSync(join(cwd, 'out', 'runs'));
+  const log = statSync(join(cwd, 'out', 'runs', id!, 'traces', 'one.1', 'n1.0.log'));
+  process.kill(processes().find(({ stderr }) => stderr === log.ino)!.pid, 'SIGKILL');
   const { exitCode, stderr } = await run;
   expect(stderr).toMatch(
-    /✗ (one|two): failed: node \w+ ended by itself \(signal SIGKILL\); run again: .* run \1\.yaml --seed 42$/m,
+    /✗ one: failed: node n1 ended by itself \(signal SIGKILL\); run again: .* run one\.yaml --seed 42$/m,
   );
   expect(exitCode).toBe(3);
   const verdicts = resultIn(cwd).scenarios.map(({ invalid: reasons }) => reasons.length);
-  expect(verdicts.sort()).toEqual([0, 1]);
-  expect(await survivors(children)).toEqual([]);
+  expect(verdicts).toEqual([1, 0]);
+  expect(await survivors(processes())).toEqual([]);
 });
 
 describe('a full disk', () => {

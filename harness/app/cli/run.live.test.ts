@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Result } from '../../base/result.ts';
-import { resultIn, scenario, spawnFlatline } from '../../dev/testing/cli.ts';
+import { NO_REPORTS, resultIn, scenario, spawnFlatline } from '../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 
 test('runs a detector from a file; reports one that throws, and exits with 64', async () => {
@@ -18,8 +18,9 @@ export default defineDetector({
   writeFileSync(join(cwd, 'package.json'), '{ "type": "commonjs" }\n');
   writeFileSync(join(cwd, 'long.yaml'), scenario('2s'));
   writeFileSync(join(cwd, 'mine.ts'), source(''));
-  writeFileSync(join(cwd, 'bad.ts'), source("if (seq === 22) throw new Error('out of ideas');"));
-  const flags = ['-d', './mine.ts:timeout=450', './bad.ts'];
+  // after the heartbeats with which a detector is checked before the run; a late sender may skip number 22
+  writeFileSync(join(cwd, 'bad.ts'), source("if (seq >= 22) throw new Error('out of ideas');"));
+  const flags = ['-d', './mine.ts:timeout=450', './bad.ts', '--reporter', 'terminal,json'];
   const { exitCode, stdout, stderr } = await spawnFlatline(['run', 'long.yaml', '-o', 'out', ...flags], {
     cwd,
   });
@@ -43,7 +44,7 @@ export default defineDetector({
 test('accepts any file name for a scenario, and prints only the result with --json', async () => {
   const cwd = temporaryFolder();
   writeFileSync(join(cwd, 'half the #1 ünk?.yaml'), scenario('1s'));
-  const args = ['run', './half the #1 ünk?.yaml', '-o', 'out', '--json', '--seed', '7'];
+  const args = ['run', './half the #1 ünk?.yaml', '-o', 'out', '--json', '--seed', '7', ...NO_REPORTS];
   const { exitCode, stdout } = await spawnFlatline(args, { cwd });
   expect(exitCode).toBe(0);
   const printed = JSON.parse(stdout) as Result;

@@ -6,32 +6,46 @@ import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import {
   descendants,
+  NO_REPORTS,
   recorded,
   resultIn,
+  runningTrial,
   scenario,
   spawnFlatline,
   started,
   survivors,
 } from '../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { causedBy, recordedSuspicions, trialIn } from '../../dev/testing/suspicions.ts';
 
 test('Ctrl-C does not wait for a stalled node, and counts its stall so far', async () => {
-  const stall = '      - { fault: stall, node: n1, at: 1s, for: 35s }\n';
-  const { run, children, cwd, result } = await started(scenario('40s', stall));
-  // it begins at 2 s, and the detector waits for 0.4 s
-  await recorded(cwd, 4000);
-  const since = performance.now();
+  // longer than a test may take, so a run that waits for the node is killed and has no exit code
+  const stall = '      - { fault: stall, node: n1, at: 1s, for: 15m }\n';
+  const { run, children, cwd, result } = await started(scenario('20m', stall), NO_REPORTS);
+  const isStalledAndSuspected = () => {
+    const trial = runningTrial(cwd);
+    const [stalled] = trial.nodes.find(({ id }) => id === 'n1')!.stalls;
+    const { opinions, heard } = trial.observations.find(({ link }) => link.from === 'n1')!;
+    const latest = opinions[0]!.at(-1)!;
+    return stalled !== undefined && latest.state === 'suspect' && latest.at > heard.at.at(-1)!;
+  };
+  await expect.poll(isStalledAndSuspected).toBe(true);
   run.kill('SIGINT');
   expect((await run).exitCode).toBe(130);
-  expect(performance.now() - since).toBeLessThan(20_000);
-  expect(result().scenarios[0]!.rows[0]!.metrics['false_positives_stall']!.value).toBe(2);
+  const trial = trialIn(cwd);
+  expect(trial.nodes.find(({ id }) => id === 'n1')!.stalls).toMatchObject([{ until: trial.end.end }]);
+  const suspicions = recordedSuspicions(trial);
+  const byStalls = trial.nodes.flatMap(({ id, stalls }) =>
+    stalls.flatMap((span) => causedBy(span, suspicions).filter(({ peer }) => peer === id)),
+  );
+  expect(result().scenarios[0]!.rows[0]!.metrics['false_positives_stall']!.value).toBe(byStalls.length);
   expect(await survivors(children)).toEqual([]);
 });
 
 test('Ctrl-C does not wait for nodes that are starting', async () => {
   const cwd = temporaryFolder();
   writeFileSync(join(cwd, 'many.yaml'), scenario('5s').replace('senders: 2', 'senders: 60'));
-  const run = spawnFlatline(['run', 'many.yaml', '-o', 'out'], { cwd });
+  const run = spawnFlatline(['run', 'many.yaml', '-o', 'out', ...NO_REPORTS], { cwd });
   await expect.poll(async () => (await descendants(run.pid!)).length).toBeGreaterThan(3);
   const children = await descendants(run.pid!);
   run.kill('SIGINT');
@@ -45,7 +59,8 @@ test('Ctrl-C does not wait for nodes that are starting', async () => {
 test('Ctrl-C ends a simulation, however fast its results arrive', async () => {
   const cwd = temporaryFolder();
   writeFileSync(join(cwd, 'many.yaml'), scenario('10m'));
-  const run = spawnFlatline(['run', 'many.yaml', '--simulate', '300h', '-d', 'fixed', '-o', 'out'], { cwd });
+  const flags = ['--simulate', '300h', '-d', 'fixed', '-o', 'out', ...NO_REPORTS];
+  const run = spawnFlatline(['run', 'many.yaml', ...flags], { cwd });
   await new Promise<void>((resolve) => {
     run.stderr!.on('data', (chunk: Buffer) => chunk.includes('recording to') && resolve());
   });

@@ -23,6 +23,9 @@ test('does not call back after cancelling', async () => {
 
 test('calls back at once for a time in the past', async () => {
   const clock = new LiveClock(process.hrtime.bigint());
-  await new Promise<void>((resolve) => clock.at(-1000, resolve));
-  expect(clock.now()).toBeLessThan(1000);
+  const calls: string[] = [];
+  clock.at(-1000, () => calls.push('past'));
+  // timers of the same delay fire in order, however late they are
+  await new Promise((resolve) => setTimeout(resolve, 0));
+  expect(calls).toEqual(['past']);
 });

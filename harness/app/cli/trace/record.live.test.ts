@@ -8,10 +8,18 @@ import { spawnFlatline } from '../../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../../dev/testing/projects.ts';
 import { heardSoFar, INTERVAL, recorder, send } from '../../../dev/testing/recorder.ts';
 import { readTrace } from '../../../trace/read.ts';
-import type { Observation, Trial } from '../../../trace/trace.ts';
+import { type Observation, observationsIn, type Trial } from '../../../trace/trace.ts';
 
 function inOrder({ heard, from, until }: Observation): boolean {
   return heard.at.every((at, i) => at >= (heard.at[i - 1] ?? from) && at <= until);
+}
+
+/** How many sequence numbers are missing between the heartbeats of each life. */
+function skipped({ heard: { seq, incarnation } }: Observation): number {
+  const gaps = seq.map((own, i) =>
+    i > 0 && incarnation![i] === incarnation![i - 1] ? own - seq[i - 1]! - 1 : 0,
+  );
+  return gaps.reduce((sum, gap) => sum + gap, 0);
 }
 
 describe('two senders, one killed and started again', () => {
@@ -28,14 +36,21 @@ describe('two senders, one killed and started again', () => {
     steady.kill('SIGINT');
     const sent = await steady;
     expect(sent.exitCode).toBe(0);
+    const sentAgain = Number.parseInt((await second).stdout, 10);
+    const heardAgain = () =>
+      observationsIn(readTrace(`${path}.part`))
+        .find(({ link }) => link.from === 'db2')!
+        .heard.incarnation?.filter((life) => life === 1).length;
+    await expect.poll(heardAgain).toBe(sentAgain);
+    await expect.poll(() => heardSoFar(path, 'db1')).toBe(Number.parseInt(sent.stdout, 10));
     run.kill('SIGINT');
     const { exitCode, stdout } = await run;
     expect(exitCode, said()).toBe(0);
     expect(readdirSync(cwd)).toEqual(['a.fltrace']);
     expect(stdout).toMatch(/^a.fltrace: \d+ heartbeats of 2 peers in .*\n/);
-    // a busy machine may drop a datagram
-    expect(stdout).toMatch(/db2: \d+ heard, \d lost, 1 restarts/);
     const [db1, db2] = [observation('db1'), observation('db2')];
+    // a late sender skips sequence numbers, and only these count as lost
+    expect(stdout).toContain(`db2: ${db2.heard.at.length} heard, ${skipped(db2)} lost, 1 restarts`);
     expect(inOrder(db1) && inOrder(db2)).toBe(true);
     // all that was sent on a connection is heard
     expect(`${db1.heard.at.length} heartbeats`).toBe(/^\d+ heartbeats/.exec(sent.stdout)![0]);

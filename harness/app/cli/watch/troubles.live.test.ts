@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
+import { watchPorts } from '../../../dev/testing/printed-ports.ts';
 import { temporaryFolder } from '../../../dev/testing/projects.ts';
-import { Ports } from '../../../run/cluster/live/ports.ts';
 
 const bin = fileURLToPath(new URL('../bin.ts', import.meta.url));
 
@@ -18,12 +18,11 @@ test('on a full disk, which has its log too, it goes on, says so to Prometheus, 
   const mounted = await execa('mount', ['-t', 'tmpfs', '-o', 'size=8m', 'tmpfs', disk], { reject: false });
   if (mounted.failed) skip('needs the right to mount a small disk');
   onTestFinished(async () => void (await execa('umount', ['-l', disk], { reject: false })));
-  const ports = await Ports.open();
-  const [udp, metrics] = [await ports.take(), await ports.take()];
-  const flags = `-d fixed:timeout=300ms --interval 50ms --flush 100ms --udp ${udp} --metrics ${metrics} -o rec --json`;
-  const command = `exec "$0" --conditions=flatline-source "$1" watch ${flags} > log 2> /dev/null`;
+  const flags = '-d fixed:timeout=300ms --interval 50ms --flush 100ms --udp 0 --metrics 0 -o rec --json';
+  const command = `exec "$0" --conditions=flatline-source "$1" watch ${flags} > log`;
   const run = execa('sh', ['-c', command, process.execPath, bin], { cwd: disk, reject: false });
   onTestFinished(() => void run.kill('SIGKILL'));
+  const { udp, metrics } = await watchPorts(run.stderr);
   const sum = async (name: string) => {
     const text = await fetch(`http://127.0.0.1:${metrics}/metrics`).then(
       (answer) => answer.text(),

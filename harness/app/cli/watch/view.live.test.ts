@@ -4,30 +4,41 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
-import { descendants, resultIn, scenario, spawnFlatline, survivors } from '../../../dev/testing/cli.ts';
+import {
+  descendants,
+  NO_REPORTS,
+  resultIn,
+  scenario,
+  spawnFlatline,
+  survivors,
+} from '../../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../../dev/testing/projects.ts';
+import { recordedSuspicions, trialIn } from '../../../dev/testing/suspicions.ts';
 import { readEvents } from '../../../judge/watch/events.ts';
-import { Ports } from '../../../run/cluster/live/ports.ts';
 
 const inTerminal = test.skipIf(process.platform !== 'linux' || !existsSync('/usr/bin/script'));
 
-/** Starts `flatline …` in a terminal of 80 × 24. @param isRead whether the terminal shows anything */
-function onScreen(args: string, cwd: string, env: Record<string, string> = {}, isRead = true) {
+/** Starts `flatline …` in a terminal of 80 × 24. */
+function onScreen(args: string, cwd: string, env: Record<string, string> = {}) {
   const bin = fileURLToPath(new URL('../bin.ts', import.meta.url));
   const command = `stty cols 80 rows 24; exec ${process.execPath} --conditions=flatline-source ${bin} ${args}`;
   const run = execa('script', ['-qec', command, '/dev/null'], {
-    ...{ cwd, reject: false, timeout: 240_000, killSignal: 'SIGKILL', stdin: 'pipe', buffer: isRead },
+    cwd,
+    reject: false,
+    timeout: 240_000,
+    killSignal: 'SIGKILL',
+    stdin: 'pipe',
+    // so that a test can stop reading
+    buffer: false,
     env: { TERM: 'xterm', CI: undefined, NO_COLOR: '1', ...env },
   });
   onTestFinished(async () => {
     for (const { pid } of await descendants(run.pid!)) process.kill(pid, 'SIGKILL');
   });
   let text = '';
-  if (!isRead) run.stdout.pause();
-  else
-    run.stdout.on('data', (chunk: Buffer) => {
-      text += String(chunk);
-    });
+  run.stdout.on('data', (chunk: Buffer) => {
+    text += String(chunk);
+  });
   return { run, text: () => text, press: (keys: string) => run.stdin.write(keys) };
 }
 
@@ -78,7 +89,7 @@ inTerminal('a terminal without cursor movement gets lines', async () => {
 inTerminal('run --watch shows a live trial, and reaches the same result', async () => {
   const cwd = temporaryFolder();
   writeFileSync(join(cwd, 'long.yaml'), scenario('5s'));
-  const { run, text } = onScreen('run long.yaml --watch -o out', cwd);
+  const { run, text } = onScreen(`run long.yaml --watch -o out ${NO_REPORTS.join(' ')}`, cwd);
   const { exitCode } = await run;
   const parts = text().split(ENTER);
   expect(parts).toHaveLength(2);
@@ -88,16 +99,19 @@ inTerminal('run --watch shows a live trial, and reaches the same result', async 
   expect(view).toMatch(/n2 SUSPECTED after/);
   expect(after).toMatch(/✓ long/);
   const [row] = resultIn(cwd).scenarios[0]!.rows;
-  expect(row!.metrics['false_positives']!.value).toBe(1);
+  const suspicions = recordedSuspicions(trialIn(cwd));
+  expect(suspicions.map(({ peer }) => peer)).toContain('n2');
+  expect(row!.metrics['false_positives']!.value).toBe(suspicions.length);
   expect(exitCode).toBe(0);
 });
 
 inTerminal('a terminal that hangs stops neither the recording nor its end', async () => {
   const cwd = temporaryFolder();
-  const port = await (await Ports.open()).take();
-  const { run, press } = onScreen(`watch -d fixed:timeout=300ms --udp ${port} -o rec`, cwd, {}, false);
+  const { run, text, press } = onScreen('watch -d fixed:timeout=300ms --udp 0 -o rec', cwd);
   const events = () => readEvents(join(cwd, 'rec')).map(({ what }) => what);
-  await expect.poll(() => existsSync(join(cwd, 'rec'))).toBe(true);
+  await expect.poll(text).toMatch(/udp 127\.0\.0\.1:\d+\D/);
+  const [, port] = /udp 127\.0\.0\.1:(\d+)/.exec(text())!;
+  run.stdout.pause();
   // each press draws a whole page, which nobody reads
   press('?'.repeat(1000));
   const send = () =>
@@ -119,5 +133,6 @@ inTerminal('a terminal that hangs stops neither the recording nor its end', asyn
   const complete = () => readdirSync(join(cwd, 'rec')).filter((name) => name.endsWith('.fltrace'));
   await expect.poll(complete).toHaveLength(1);
   run.kill('SIGKILL');
+  run.stdout.resume();
   await run;
 });

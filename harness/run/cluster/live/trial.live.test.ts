@@ -1,7 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { ownToxiproxy } from '../../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../../dev/testing/projects.ts';
 import { plan } from '../../../dev/testing/scenarios.ts';
@@ -11,22 +11,6 @@ import { startReaper } from './reaper.ts';
 import { openToxiproxy } from './toxiproxy/engine.ts';
 import { runTrial } from './trial.ts';
 
-/** Lends a port that is in use, but only the first time. */
-class TakenOnce extends Ports {
-  #first: number | undefined;
-
-  constructor(port: number, taken: number) {
-    super(port, port);
-    this.#first = taken;
-  }
-
-  override async take(): Promise<number> {
-    const taken = this.#first;
-    this.#first = undefined;
-    return taken ?? super.take();
-  }
-}
-
 test('a trial whose port is in use starts again, and frees all ports and proxies', async () => {
   const other = createServer();
   await new Promise<void>((resolve) => other.listen(0, '127.0.0.1', resolve));
@@ -34,7 +18,6 @@ test('a trial whose port is in use starts again, and frees all ports and proxies
   const { port: taken } = other.address() as { port: number };
   const { url, client } = await ownToxiproxy();
   const ports = await Ports.open();
-  const free = new TakenOnce(await ports.take(), taken);
   const folder = temporaryFolder();
   const reaper = await startReaper();
   const engine = await openToxiproxy({ url, origin: 'a test' }, ports, reaper, folder);
@@ -46,12 +29,19 @@ test('a trial whose port is in use starts again, and frees all ports and proxies
   const trial = join(folder, 'traces', 'test.1');
   const short = plan({ phases: [{ name: 'only', for: '1s' }] });
   const stop = new AbortController().signal;
-  const end = await runTrial(short, [], trial, { engine, ports: free, reaper, stop }, () => undefined);
+  const take = vi.spyOn(ports, 'take').mockResolvedValueOnce(taken);
+  const giveBack = vi.spyOn(ports, 'giveBack');
+  const end = await runTrial(short, [], trial, { engine, ports, reaper, stop }, () => undefined);
   expect(end.how).toBe('complete');
-  expect(readLiveTrial(trial).observations.every(({ heard }) => heard.at.length > 5)).toBe(true);
+  const { observations } = readLiveTrial(trial);
+  // a late sender skips heartbeats, but all that it sends must arrive
+  expect(observations.map(({ heard, lost }) => [heard.at.length > 0, lost.seq.length])).toEqual(
+    short.links.map(() => [true, 0]),
+  );
   expect(await client.getAll()).toEqual({});
-  // the only port is free again
-  expect(await free.take()).toBeGreaterThan(0);
+  const lent = await Promise.all(take.mock.results.map(({ value }) => value));
+  expect(lent).toContain(taken);
+  expect(giveBack.mock.calls.flat().sort()).toEqual(lent.sort());
 });
 
 /** Each node gets SIGINT at once, as from a terminal before it has left the group. */

@@ -21,6 +21,8 @@ const goCache = hasGo ? (await execa('go', ['env', 'GOCACHE'])).stdout : '';
 
 beforeEach(() => {
   vi.stubEnv('XDG_CACHE_HOME', temporaryFolder());
+  vi.stubEnv('TOXIPROXY_URL', '');
+  vi.stubEnv('TOXIPROXY_BIN', '');
   // GOCACHE depends on XDG_CACHE_HOME; keep it, or Go compiles everything again
   vi.stubEnv('GOCACHE', goCache);
 });

@@ -1,0 +1,24 @@
+/** Waits for what a process prints, such as the port that the system gave it. */
+import type { Readable } from 'node:stream';
+import { expect } from 'vitest';
+
+/** Resolves with the first group of `pattern` as a number, once the stream has printed it. Call it before the process prints. */
+export async function printedPort(stream: Readable, pattern: RegExp): Promise<number> {
+  let text = '';
+  const append = (chunk: Buffer): void => {
+    text += String(chunk);
+  };
+  stream.on('data', append);
+  await expect.poll(() => text).toMatch(pattern);
+  stream.off('data', append);
+  return Number(pattern.exec(text)![1]);
+}
+
+/** The ports of `flatline watch --udp 0 --metrics 0`. */
+export async function watchPorts(stderr: Readable): Promise<{ udp: number; metrics: number }> {
+  const [udp, metrics] = await Promise.all([
+    printedPort(stderr, /udp 127\.0\.0\.1:(\d+)\D/),
+    printedPort(stderr, /metrics on http:\/\/127\.0\.0\.1:(\d+)\//),
+  ]);
+  return { udp, metrics };
+}

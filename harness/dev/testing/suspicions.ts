@@ -1,0 +1,59 @@
+/**
+ * The suspicions that live observers recorded. A hiccup of the machine adds false positives, so live tests compare metrics with these
+ * instead of with a constant.
+ */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Ms, NodeId } from '../../base/model.ts';
+import type { Result } from '../../base/result.ts';
+import { opinionTimeline } from '../../judge/candidates/opinions.ts';
+import type { Span } from '../../trace/index.ts';
+import { ScenarioTrace, traceFile } from '../../trace/run-traces.ts';
+import type { RecordedTrial } from '../../trace/trace.ts';
+
+export interface RecordedSuspicion extends Span {
+  readonly peer: NodeId;
+  /** When the peer sent the last heartbeat that arrived before the suspicion. */
+  readonly lastSentAt: Ms;
+}
+
+/** @param folder of a run */
+function recordedTrials(folder: string, scenario: string): RecordedTrial[] {
+  return [...new ScenarioTrace(traceFile(folder, scenario)).trials()];
+}
+
+/** The trials in which a real system ran, without those of its model. @param folder of a run with one scenario */
+export function productTrials(folder: string): RecordedTrial[] {
+  const { scenarios } = JSON.parse(readFileSync(join(folder, 'result.json'), 'utf8')) as Result;
+  return recordedTrials(folder, scenarios[0]!.id).filter(({ product }) => product !== undefined);
+}
+
+/** The only trial of `flatline run long.yaml -o out`. */
+export function trialIn(cwd: string): RecordedTrial {
+  return recordedTrials(join(cwd, 'out', 'latest'), 'long')[0]!;
+}
+
+/**
+ * Those that began after the warm-up. In a trial without crashes, each is a false positive.
+ * @param candidate index of the detector
+ */
+export function recordedSuspicions(trial: RecordedTrial, candidate = 0): RecordedSuspicion[] {
+  const { end } = trial.end;
+  const scoredFrom = trial.plan.phases.find(({ score }) => score)!.from;
+  return trial.observations.flatMap(({ link, heard, opinions }) =>
+    opinionTimeline(opinions[candidate] ?? [], end, trial.plan.pattern?.counts)
+      .spans('suspect', 0, end)
+      .filter(({ from }) => from > scoredFrom)
+      .map(({ from, until }) => ({
+        peer: link.from,
+        from,
+        until,
+        lastSentAt: Math.max(0, ...heard.sentAt.filter((_, row) => heard.at[row]! < from)),
+      })),
+  );
+}
+
+/** Those whose preceding silence overlaps a fault. */
+export function causedBy(fault: Span, suspicions: readonly RecordedSuspicion[]): RecordedSuspicion[] {
+  return suspicions.filter(({ from, lastSentAt }) => lastSentAt <= fault.until && from >= fault.from);
+}
