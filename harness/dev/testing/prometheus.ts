@@ -2,7 +2,9 @@
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
+import { onTestFinished } from 'vitest';
 import { cacheFolder } from '../../base/util/host.ts';
+import { printedPort } from './printed-ports.ts';
 
 /** Undefined where neither exists. The first time, this downloads 19 MB. */
 export async function findPrometheus(): Promise<{ prometheus: string; promtool: string } | undefined> {
@@ -12,6 +14,31 @@ export async function findPrometheus(): Promise<{ prometheus: string; promtool: 
   if (!existsSync(folder) && !(await unpack(folder))) return undefined;
   const bin = join(folder, 'usr', 'bin');
   return { prometheus: join(bin, 'prometheus'), promtool: join(bin, 'promtool') };
+}
+
+/**
+ * Starts Prometheus until the test ends, and returns its port when it is ready.
+ * @param cwd has `prometheus.yml`
+ */
+export async function startPrometheus(
+  program: string,
+  cwd: string,
+  flags: readonly string[] = [],
+): Promise<number> {
+  const own = [
+    '--config.file=prometheus.yml',
+    '--storage.tsdb.path=data',
+    '--web.listen-address=127.0.0.1:0',
+  ];
+  const server = execa(program, [...own, ...flags], { cwd, reject: false });
+  onTestFinished(async () => {
+    server.kill('SIGKILL');
+    await server;
+  });
+  return printedPort(
+    server.stderr,
+    /^(?=[\s\S]*Server is ready)[\s\S]*?"Listening on".* address=127\.0\.0\.1:(\d+)\s/,
+  );
 }
 
 /** Needs no root. */

@@ -1,14 +1,17 @@
 /** The files in docker/watch/ as Prometheus itself uses them. */
 import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
+import { type AddressInfo, connect, createServer } from 'node:net';
 import { join } from 'node:path';
+import { pipeline } from 'node:stream';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
 import { packageRoot } from '../../base/util/host.ts';
 import { spawnFlatline } from '../../dev/testing/cli.ts';
+import { watchPorts } from '../../dev/testing/printed-ports.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { findPrometheus } from '../../dev/testing/prometheus.ts';
-import { Ports } from '../../run/cluster/live/ports.ts';
+import { findPrometheus, startPrometheus } from '../../dev/testing/prometheus.ts';
 
 const programs = await findPrometheus();
 const NEEDS = 'needs Prometheus, or a Debian that can download it';
@@ -28,23 +31,24 @@ test('a peer is paused, one cut, one killed: Prometheus says so, also while flat
 }) => {
   if (!programs) return skip(NEEDS);
   const folder = temporaryFolder();
-  const ports = await Ports.open();
-  const [udp, cable, metrics, web] = [
-    await ports.take(),
-    await ports.take(),
-    await ports.take(),
-    await ports.take(),
-  ];
-  const watch = () => {
-    const flags = ['--interval', '200ms', '--flush', '1s', '--udp', `${udp}`, '--metrics', `${metrics}`];
-    return start(['watch', '-d', 'fixed:timeout=1s', ...flags], folder);
+  // each watch gets new ports, so senders and Prometheus reach it through relays
+  let ports: { udp: number; metrics: number } | undefined;
+  const watch = async () => {
+    const flags = ['--interval', '200ms', '--flush', '1s', '--udp', '0', '--metrics', '0'];
+    const run = start(['watch', '-d', 'fixed:timeout=1s', ...flags], folder);
+    ports = await watchPorts(run.stderr!);
+    return { run };
   };
   const send = (peer: string, port: number) =>
     start(['trace', 'send', `127.0.0.1:${port}`, '--peer', peer, '--interval', '200ms', '--quiet'], folder);
-  const before = watch();
-  const [paused, , killed] = [send('db1', udp), send('db2', cable), send('db3', udp)];
-  const cut = await openCable(cable, udp);
-  const query = await startPrometheus(programs.prometheus, folder, metrics, web);
+  const { run: before } = await watch();
+  const { port: udp } = await relayDatagrams(() => ports?.udp);
+  const cable = await relayDatagrams(() => ports?.udp);
+  const metrics = await relayConnections(() => ports?.metrics);
+  const [paused, , killed] = [send('db1', udp), send('db2', cable.port), send('db3', udp)];
+  writeConfiguration(folder, metrics);
+  const web = await startPrometheus(programs.prometheus, folder);
+  const query = (expression: string) => queryAt(web, expression);
   const firing = async (): Promise<string[]> => {
     const alerts = await query('ALERTS{alertstate="firing"}');
     return alerts.map(({ metric }) => `${metric['alertname']} ${metric['peer']}`).sort();
@@ -60,7 +64,7 @@ test('a peer is paused, one cut, one killed: Prometheus says so, also while flat
   await seconds(2);
   paused.kill('SIGCONT');
   for (let time = 0; time < 3; time++) {
-    cut(3);
+    cable.drop(3);
     await seconds(3);
   }
   const expected = ['HeartbeatFalsePositive db1', 'HeartbeatNearMisses db2', 'HeartbeatPeerSuspected db3'];
@@ -78,9 +82,10 @@ test('a peer is paused, one cut, one killed: Prometheus says so, also while flat
   }
 
   before.kill('SIGKILL');
+  ports = undefined;
   await before;
   await expect.poll(() => query('up == 0')).toHaveLength(1);
-  void watch();
+  await watch();
   await expect.poll(() => query('up == 1')).toHaveLength(1);
   expect(await query('flatline_suspected == 1')).toMatchObject([{ metric: { peer: 'db3' } }]);
   await seconds(5);
@@ -99,27 +104,41 @@ function start(args: readonly string[], cwd: string) {
   return run;
 }
 
-/** Carries datagrams to a port. @returns loses as many of the next ones as it is told */
-async function openCable(from: number, to: number): Promise<(lost: number) => void> {
+/** Forwards datagrams to the current port, if there is one. `drop` loses so many of the next ones. */
+async function relayDatagrams(target: () => number | undefined) {
   const socket = createSocket('udp4');
   let losing = 0;
   socket.on('message', (bytes) => {
+    const port = target();
     if (losing > 0) losing--;
-    else socket.send(bytes, to, '127.0.0.1');
+    else if (port !== undefined) socket.send(bytes, port, '127.0.0.1');
   });
-  await new Promise<void>((resolve) => socket.bind(from, '127.0.0.1', resolve));
+  await once(socket.bind(0, '127.0.0.1'), 'listening');
   onTestFinished(() => void socket.close());
-  return (lost) => {
-    losing = lost;
+  const drop = (count: number) => {
+    losing = count;
   };
+  return { port: socket.address().port, drop };
+}
+
+/** Forwards connections to the current port, or closes them if there is none. Returns its own port. */
+async function relayConnections(target: () => number | undefined): Promise<number> {
+  const server = createServer((client) => {
+    const port = target();
+    if (port === undefined) client.destroy();
+    else pipeline(client, connect(port, '127.0.0.1'), client, () => client.destroy());
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void server.close());
+  return (server.address() as AddressInfo).port;
 }
 
 interface Sample {
   readonly metric: Readonly<Record<string, string>>;
 }
 
-/** With the files that users copy, but it looks every second and is less patient. @returns asks it */
-async function startPrometheus(program: string, folder: string, metrics: number, web: number) {
+/** The files that users copy, but Prometheus scrapes every second and alerts sooner. */
+function writeConfiguration(folder: string, metrics: number): void {
   const rules = readFileSync(join(files, 'flatline.rules.yml'), 'utf8');
   writeFileSync(join(folder, 'flatline.rules.yml'), rules.replaceAll('for: 30s', 'for: 5s'));
   const config = readFileSync(join(files, 'prometheus.yml'), 'utf8');
@@ -127,24 +146,13 @@ async function startPrometheus(program: string, folder: string, metrics: number,
     join(folder, 'prometheus.yml'),
     config.replaceAll('15s', '1s').replace('9464', String(metrics)),
   );
-  const flags = [
-    '--config.file=prometheus.yml',
-    '--storage.tsdb.path=data',
-    `--web.listen-address=127.0.0.1:${web}`,
-  ];
-  const server = execa(program, flags, { cwd: folder, reject: false });
-  onTestFinished(async () => {
-    server.kill('SIGKILL');
-    await server;
-  });
-  return async (expression: string): Promise<Sample[]> => {
-    const url = `http://127.0.0.1:${web}/api/v1/query?query=${encodeURIComponent(expression)}`;
-    const answer = await fetch(url).catch(() => undefined);
-    if (!answer) return [];
-    const { data, error } = (await answer.json()) as { data?: { result: Sample[] }; error?: string };
-    if (!data) throw new Error(`${expression}: ${error}`);
-    return data.result;
-  };
+}
+
+async function queryAt(web: number, expression: string): Promise<Sample[]> {
+  const answer = await fetch(`http://127.0.0.1:${web}/api/v1/query?query=${encodeURIComponent(expression)}`);
+  const { data, error } = (await answer.json()) as { data?: { result: Sample[] }; error?: string };
+  if (!data) throw new Error(`${expression}: ${error}`);
+  return data.result;
 }
 
 /** Arguments of flatline that the texts of alerts name. */

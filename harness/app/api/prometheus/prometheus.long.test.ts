@@ -1,13 +1,12 @@
 /** The queries on a real Prometheus. */
 import { once } from 'node:events';
 import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
 import { systems } from '../../../catalogue/systems/index.ts';
 import { temporaryFolder, write } from '../../../dev/testing/projects.ts';
-import { findPrometheus } from '../../../dev/testing/prometheus.ts';
-import { Ports } from '../../../run/cluster/live/ports.ts';
+import { findPrometheus, startPrometheus } from '../../../dev/testing/prometheus.ts';
 import { askPrometheus } from './index.ts';
 import { samplesQuery } from './query.ts';
 
@@ -18,31 +17,20 @@ test('Prometheus scrapes a member that restarts: each slow write counts once, al
   skip,
 }) => {
   if (!programs) return skip('needs Prometheus, or a Debian that can download it');
-  const ports = await Ports.open();
-  const [member, web] = [await ports.take(), await ports.take()];
   let counts = [100, 105, 107];
   const server = createServer((_, response) => {
     const lines = ['0.512', '1.024', '+Inf'].map((le, i) => `${DISK}_bucket{le="${le}"} ${counts[i]}\n`);
     response.setHeader('content-type', 'text/plain; version=0.0.4').end(lines.join(''));
   });
-  await once(server.listen(member, '127.0.0.1'), 'listening');
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const { port: member } = server.address() as AddressInfo;
   onTestFinished(() => server.close().closeAllConnections());
   const cwd = temporaryFolder();
   write(cwd, {
     'prometheus.yml': `scrape_configs: [{ job_name: etcd, scrape_interval: 1s, static_configs: [{ targets: ['127.0.0.1:${member}'] }] }]`,
   });
+  const web = await startPrometheus(programs.prometheus, cwd, ['--web.route-prefix=/behind/a/path']);
   const address = `http://127.0.0.1:${web}/behind/a/path`;
-  const flags = [
-    '--config.file=prometheus.yml',
-    '--storage.tsdb.path=data',
-    `--web.listen-address=127.0.0.1:${web}`,
-    `--web.external-url=${address}`,
-  ];
-  const running = execa(programs.prometheus, flags, { cwd, reject: false });
-  onTestFinished(async () => {
-    running.kill('SIGKILL');
-    await running;
-  });
   const last = 600_000;
   const ask = async () =>
     (await askPrometheus({ prometheus: address, system: 'etcd', labels: 'job=etcd', last })).result;
