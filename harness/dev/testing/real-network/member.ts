@@ -2,7 +2,7 @@
 import { createSocket } from 'node:dgram';
 import { on, once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import type { FromMember, Probe, ToMember } from './messages.ts';
 
 const PORT = 7000;
@@ -86,6 +86,8 @@ async function answer(message: ToMember): Promise<FromMember> {
     await send(message.send, message.send.id, message.send.address);
     return {};
   }
+  // first read what arrived together with the question
+  await nextTurn();
   if ('list' in message) return { arrived: heard.get(message.list) ?? [] };
   const error = errors.get(message.count);
   return { count: heard.get(message.count)?.length ?? 0, ...(error !== undefined && { error }) };

@@ -26,6 +26,8 @@ export type TestStep =
   /** A silent crash ends with `heal`, but the member does not start again. */
   | { readonly do: 'crash'; readonly member: number; readonly silent: boolean }
   | { readonly do: 'probe'; readonly probe: Probe }
+  /** Sends one datagram from member 1 to member 3, and waits for it. It does not count as a probe. */
+  | { readonly do: 'fence' }
   /** What has arrived of the last probe by now. */
   | { readonly do: 'look' };
 

@@ -13,6 +13,11 @@ export interface NetworkTrial {
   /** Ends all impairments. */
   heal(): Promise<void>;
   probe(probe: Partial<Probe> & Pick<Probe, 'transport'>): Promise<Arrivals>;
+  /**
+   * Waits until a datagram from member 1 has reached member 3. If that link is impaired, the datagram queues in the relay behind what member
+   * 1 sent before, so it shows the relay’s progress however slow the machine is.
+   */
+  fence(): Promise<void>;
   /** What has arrived of the last probe by now. */
   look(): Promise<Arrivals>;
   close(): Promise<void>;
@@ -36,8 +41,9 @@ export async function startNetworkTrial(): Promise<NetworkTrial> {
     probe: async (probe) =>
       (await ask({
         do: 'probe',
-        probe: { from: 1, to: 2, count: 20, every: 2, bytes: 100, patience: 5000, ...probe },
+        probe: { from: 1, to: 2, count: 20, every: 2, bytes: 100, patience: 60_000, ...probe },
       })) as Arrivals,
+    fence: async () => void (await ask({ do: 'fence' })),
     look: async () => (await ask({ do: 'look' })) as Arrivals,
     async close() {
       lab.kill();

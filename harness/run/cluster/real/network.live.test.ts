@@ -52,7 +52,11 @@ describe.skipIf(problem)(`a network of three members${problem ? `: ${problem.mes
       expect(numbers(arrivals)).toEqual(inOrder(20));
       expect(delays(arrivals)[0]).toBeGreaterThanOrEqual(40);
       expect(delays(arrivals)[10]).toBeGreaterThan(45);
-      expect(delays(arrivals)[10]).toBeLessThan(200);
+      // at most 60 ms, so it arrives before a later datagram with a delay of 70 ms
+      await network.impair([[1, 3]], { delay: 70 });
+      await network.probe({ transport, count: 1, patience: 0 });
+      await network.fence();
+      expect(count(await network.look())).toBe(1);
     });
 
     test('what is held back arrives in a burst', async () => {
@@ -88,9 +92,16 @@ describe.skipIf(problem)(`a network of three members${problem ? `: ${problem.mes
 
   test('a lossy link loses its share of datagrams', async () => {
     await network.impair([[1, 2]], { loss: 0.3 });
-    const lossy = { transport: 'udp', count: 500, every: 0.5, patience: 4 * BRIEF } as const;
+    await network.impair([[1, 3]], { delay: 1 });
+    let arrived = 0;
+    // in batches that fit into every receive buffer
+    for (let batch = 0; batch < 20; batch++) {
+      await network.probe({ transport: 'udp', count: 25, every: 0, patience: 0 });
+      await network.fence();
+      arrived += count(await network.look());
+    }
     // five standard errors
-    expect(Math.abs(count(await network.probe(lossy)) - 350)).toBeLessThan(52);
+    expect(Math.abs(arrived - 350)).toBeLessThan(52);
   });
 
   test('a reset breaks a connection that carries data, and the next one', async () => {
