@@ -9,12 +9,15 @@ import type { Result, Row } from '../../../base/result.ts';
 import { messageOf } from '../../../base/util/errors.ts';
 import redisSentinel from '../../../catalogue/systems/redis-sentinel.ts';
 import { recorded, spawnFlatline, started, survivors } from '../../../dev/testing/cli.ts';
+import { preciseCrashes } from '../../../dev/testing/fault-checks.ts';
 import { temporaryFolder } from '../../../dev/testing/projects.ts';
+import { productTrials, recordedSuspicions } from '../../../dev/testing/suspicions.ts';
 import { run } from '../../../index.ts';
 import { provisionPrograms, wantedBy } from './install.ts';
 import { sandboxProblem } from './sandbox-problem.ts';
 
 const small = fileURLToPath(new URL('../../../dev/testing/real-system/system.ts', import.meta.url));
+const sentinel = fileURLToPath(new URL('../../../dev/testing/real-system/sentinel.ts', import.meta.url));
 const problem = await sandboxProblem();
 const LONG = `warmup: 500ms
 duration: 60s
@@ -69,12 +72,32 @@ describe.skipIf(problem)(`a small product${problem ? `: ${problem.message}` : ''
   });
 
   test('survives a pause shorter than its timeout, and no longer one', async () => {
-    const [product] = await findTippingPoints({
-      ...{ what: 'pause', system: small, step: 100, upTo: 800, trials: 1, trying: () => undefined },
+    const out = temporaryFolder();
+    const [product, model] = await findTippingPoints({
+      what: 'pause',
+      system: small,
+      step: 100,
+      upTo: 800,
+      trials: 1,
+      trying: () => undefined,
+      out,
     });
-    // it tolerates 400 ms, and is late on a busy machine
-    expect(product!.survived).toBeGreaterThanOrEqual(100);
-    expect(product!.tipped!.length).toBeLessThanOrEqual(800);
+    // a pause of 400 ms and the time since the last heartbeat exceed the timeout
+    expect(model).toMatchObject({ survived: 300, tipped: { length: 400 } });
+    // a hiccup can lengthen a real silence, so the members’ own suspicions decide
+    const trials = readdirSync(join(out, 'runs')).flatMap((id) => productTrials(join(out, 'runs', id)));
+    const suspicionsByPause = new Map(
+      trials.map((trial) => {
+        const [pause] = trial.plan.faultEvents;
+        return [pause ? Math.round(pause.until - pause.from) : 0, recordedSuspicions(trial).length];
+      }),
+    );
+    const { survived, tipped } = product!;
+    expect(suspicionsByPause.get(800)).toBeGreaterThan(0);
+    expect(tipped!.falsePositives).toBeGreaterThan(0);
+    expect(tipped!.falsePositives).toBe(suspicionsByPause.get(tipped!.length));
+    if (tipped!.length === 0) expect(survived).toBe(0);
+    else expect([survived, suspicionsByPause.get(survived)]).toEqual([tipped!.length - 100, 0]);
   });
 
   test('Ctrl-C saves what was recorded, and leaves nothing running', async () => {
@@ -135,9 +158,12 @@ const missing =
 test.skipIf(missing)(
   `Redis Sentinel replaces a master that crashed${missing ? `: ${missing}` : ''}`,
   async () => {
-    const { json } = await run({
-      system: 'redis-sentinel:down-after-milliseconds=1000',
-      ...{ trials: 4, jobs: 4 },
+    const { json, folder } = await run({
+      system: `${sentinel}:down-after-milliseconds=1000`,
+      trials: 4,
+      jobs: 4,
+      out: temporaryFolder(),
+      reporters: [],
       scenario: {
         warmup: '1s',
         // a Sentinel that has just started again names the old master, where the reader would find nothing
@@ -146,11 +172,13 @@ test.skipIf(missing)(
       },
     });
     const { figures, failovers } = json.scenarios[0]!.rows[0]!;
-    expect(figures).toMatchObject({ crashes: 4, unnoticed: 0, writes: { faults: 4 } });
-    expect(figures.slowest).toBeGreaterThan(900);
-    // by chance, both Sentinels vote for themselves: then nobody takes over, and the master comes back empty
-    const replaced = failovers!.map(({ outage }) => outage!).filter(({ end }) => end === 'took over');
-    expect(replaced).not.toEqual([]);
+    const crashes = preciseCrashes(productTrials(folder!));
+    expect(figures).toMatchObject({ crashes, unnoticed: 0, writes: { faults: 4 } });
+    expect(Math.max(...failovers!.map(({ noticed }) => noticed!))).toBeGreaterThan(900);
+    expect(failovers!.map(({ node, outage }) => [node, outage!.end])).toEqual(
+      Array(4).fill(['n1', 'took over']),
+    );
+    const replaced = failovers!.map(({ outage }) => outage!);
     for (const { time } of replaced) expect(time).toBeGreaterThan(900);
     // a replica takes over, long before the master is back, and has what was written
     expect(replaced.some(({ time, forgotten }) => time < 11_000 && forgotten === 0)).toBe(true);

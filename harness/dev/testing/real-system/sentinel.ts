@@ -1,0 +1,26 @@
+/**
+ * Redis Sentinel without split votes. The Sentinel of n3 has a quorum of 3, which it cannot reach while a member is down. So it never
+ * starts a failover itself, but votes for that of n2.
+ */
+import type { System } from '../../../catalogue/systems/define.ts';
+import redisSentinel from '../../../catalogue/systems/redis-sentinel.ts';
+
+const run = redisSentinel.run!;
+
+const system: System = {
+  ...redisSentinel,
+  run: {
+    ...run,
+    start: (me, ...rest) =>
+      run.start(me, ...rest).map((process) => {
+        const configuration = process.files?.['sentinel.conf'];
+        if (me.name !== 'n3' || configuration === undefined) return process;
+        return {
+          ...process,
+          files: { 'sentinel.conf': configuration.replace(/^(sentinel monitor .*) 2$/m, '$1 3') },
+        };
+      }),
+  },
+};
+
+export default system;
