@@ -114,7 +114,12 @@ test.each([
 
 describe('the most pairs that one fault affects', () => {
   const nodes = ['n1', 'n2', 'n3', 'n4', 'observer'].map((id) => ({ id, offset: 0 }));
-  const links = [FROM_N1, FROM_N2, { from: 'observer', to: 'n3' }, { from: 'n4', to: 'n3' }];
+  const links = [
+    FROM_N1,
+    FROM_N2,
+    { from: 'observer', to: 'n3' },
+    ...['n1', 'n2', 'n3'].map((to) => ({ from: 'n4', to })),
+  ];
   const most = (plan: Partial<TrialPlan>) =>
     scope(literalTrial({ nodes, links, ...plan }, { observations: [] }), [span(1000, 2000), span(2800, 3000)])
       .maxPairsPerFault;
