@@ -3,7 +3,9 @@ import { chmodSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFile
 import { delimiter, join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
+import { median } from '../../base/stats/arrays.ts';
 import { packageRoot } from '../../base/util/host.ts';
+import { observationsIn, readTrace } from '../../trace/index.ts';
 import { temporaryFolder } from '../testing/projects.ts';
 
 const folder = join(packageRoot(), 'docs/learn');
@@ -24,6 +26,14 @@ function project(): string {
   return cwd;
 }
 
+/** Whether the solved sender of chapter 1 kept its schedule, but the host delayed a heartbeat past the timeout. */
+function hasStall(file: string): boolean {
+  const { at } = observationsIn(readTrace(file))[0]!.heard;
+  const gaps = Array.from(at.slice(1), (arrival, index) => arrival - at[index]!);
+  expect(Math.round(median(gaps)! / 100)).toBe(5);
+  return gaps.some((gap) => gap > 800);
+}
+
 test.each(chapters)('%s', { timeout: 300_000 }, async (chapter) => {
   const cwd = project();
   const text = readFileSync(join(folder, chapter), 'utf8');
@@ -41,7 +51,11 @@ test.each(chapters)('%s', { timeout: 300_000 }, async (chapter) => {
       timeout: 120_000,
     });
     const [, end] = / {2,}# (fails|passes)\n$/.exec(code!) ?? [];
-    expect([code, exitCode], all).toEqual([code, end === 'fails' ? 1 : 0]);
+    const hostStalled =
+      end === 'passes' && code!.includes('trace record') && hasStall(join(cwd, 'shop.fltrace'));
+    // the check rightly fails on a real silence, unless the recorder itself stalled and subtracts that
+    const expected = hostStalled ? expect.toBeOneOf([0, 1]) : end === 'fails' ? 1 : 0;
+    expect([code, exitCode], all).toEqual([code, expected]);
     if (end) ends[end as keyof typeof ends]++;
   }
   // each of the two exercises has a try that fails, and one that passes
