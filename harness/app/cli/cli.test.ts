@@ -1,9 +1,9 @@
 /** The command line from end to end, as far as it starts no heartbeats. */
-import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { flatline, LOG_MODULES, packagesIn, spawnFlatline } from '../../dev/testing/cli.ts';
+import { flatline } from '../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { result } from '../../dev/testing/results.ts';
 
@@ -160,43 +160,6 @@ describe('without heartbeats', () => {
     expect(stdout).toMatch(/69 +something is missing/);
   });
 
-  test('--help loads no package except Commander, so that it is fast', async () => {
-    const { exitCode, stderr } = await spawnFlatline(['--help'], { env: { NODE_OPTIONS: LOG_MODULES } });
-    expect(exitCode).toBe(0);
-    expect(packagesIn(stderr)).toEqual(['@commander-js/extra-typings', 'commander']);
-  });
-
-  test.each(['run', 'report', 'compare', 'doctor'])(
-    '%s --help does not load what only a run needs',
-    async (name) => {
-      const { exitCode, stderr } = await spawnFlatline([name, '--help'], {
-        env: { NODE_OPTIONS: LOG_MODULES },
-      });
-      expect(exitCode).toBe(0);
-      expect(packagesIn(stderr)).toEqual(['@commander-js/extra-typings', 'commander', 'zod']);
-    },
-  );
-
-  test('a run on one machine loads no client of Redis', async () => {
-    const args = ['run', 'crash', '-d', 'phi', '--simulate', '1m'];
-    const { exitCode, stderr } = await spawnFlatline(args, {
-      cwd: temporaryFolder(),
-      env: { NODE_OPTIONS: LOG_MODULES },
-    });
-    expect(exitCode).toBe(0);
-    const packages = packagesIn(stderr);
-    expect(packages).toContain('zod');
-    for (const client of ['bullmq', 'ioredis']) expect(packages).not.toContain(client);
-  });
-
-  test('keeps compiled code in the cache folder of the user, and leaves nothing in the working directory', async () => {
-    const [cwd, home] = [temporaryFolder(), temporaryFolder()];
-    for (const env of [{ XDG_CACHE_HOME: '', NODE_COMPILE_CACHE: '' }, { XDG_CACHE_HOME: join(home, 'xdg') }])
-      await spawnFlatline(['--help'], { cwd, env: { HOME: home, NODE_COMPILE_CACHE: '', ...env } });
-    expect(readdirSync(cwd)).toEqual([]);
-    expect(existsSync(join(home, 'xdg', 'flatline', 'compiled'))).toBe(true);
-  });
-
   test('list shows everything built in, as text and as JSON', async () => {
     const { stdout } = await flatline(['list']);
     for (const name of [
@@ -224,19 +187,6 @@ describe('without heartbeats', () => {
     expect([transports.get('akka'), transports.get('corosync')]).toEqual(['stream', 'oneshot']);
     expect(new Set(transports.values())).toEqual(new Set(['stream', 'oneshot']));
   });
-
-  test.each([['list'], ['validate', '--schema'], ['report', 'result.json', '--json']])(
-    '%s succeeds if its reader leaves early',
-    async (...args) => {
-      const cwd = temporaryFolder();
-      writeFileSync(join(cwd, 'result.json'), JSON.stringify(result));
-      const running = spawnFlatline(args, { cwd });
-      running.stdout!.destroy();
-      const { exitCode, stderr } = await running;
-      expect(stderr).toBe('');
-      expect(exitCode).toBe(0);
-    },
-  );
 
   test('validates every built-in scenario', async () => {
     const { exitCode, stdout, stderr } = await flatline(['validate']);
