@@ -1,9 +1,9 @@
 /** Checks the effect of faults against the recorded heartbeats. These hold however late the processes of a trial were. */
 import { expect } from 'vitest';
 import type { Ms } from '../../base/model.ts';
-import type { Span } from '../../trace/index.ts';
+import { type Span, touches } from '../../trace/index.ts';
 import { sentOn } from '../../trace/sent.ts';
-import type { FaultRecord, RecordedTrial } from '../../trace/trace.ts';
+import type { FaultRecord, Observation, RecordedTrial } from '../../trace/trace.ts';
 
 /** Traces store whole microseconds. */
 const ROUNDING: Ms = 0.002;
@@ -29,9 +29,24 @@ export function expectStandstill(trial: RecordedTrial, times: Iterable<Ms>, unde
   expect([...times].filter((time) => time > from && time < until).length).toBeLessThanOrEqual(underway);
 }
 
+/** When lost heartbeats were sent, without the last ones, which a late process may still have held when the trial ended. */
+export function droppedAt({ heard, lost }: Observation): Ms[] {
+  const lastHeard = Math.max(...heard.sentAt);
+  return [...lost.sentAt].filter((sentAt) => sentAt < lastHeard);
+}
+
+/** Whether a pause of the observer, which it records separately, explains each suspicion that came too late. */
+export function isLateByHiccups({ observations, plan }: RecordedTrial): boolean {
+  const limit = plan.scenario.lateness * plan.scenario.heartbeat.interval;
+  return observations.every(({ opinions, stalls }) =>
+    opinions.flat().every(({ late, exact }) => late <= limit || touches(stalls, exact, exact + late)),
+  );
+}
+
 /** No heartbeat passed during a burst, and each lost one met a burst. */
-export function expectBurstLoss({ observations, faultRecords, plan, end }: RecordedTrial): void {
-  for (const { link, heard, lost } of observations) {
+export function expectBurstLoss({ observations, faultRecords, plan }: RecordedTrial): void {
+  for (const observation of observations) {
+    const { link, heard } = observation;
     const bursts = faultRecords.filter(({ faultEvent }) => {
       const { effect } = plan.faultEvents[faultEvent]!;
       return effect.kind === 'impairment' && effect.links.some(({ from }) => from === link.from);
@@ -40,14 +55,14 @@ export function expectBurstLoss({ observations, faultRecords, plan, end }: Recor
       bursts.some(({ began, ended }) => sentAt > began[1] && heard.at[row]! < ended[0]),
     );
     expect([...passed]).toEqual([]);
-    const unexplained = lost.sentAt.filter((sentAt) => {
+    const unexplained = droppedAt(observation).filter((sentAt) => {
       // by the next arrival, the proxy has handled this heartbeat
-      const handled = heard.at.find((_, row) => heard.sentAt[row]! > sentAt) ?? end.end;
+      const handled = heard.at.find((_, row) => heard.sentAt[row]! > sentAt)!;
       return !bursts.some(({ began, ended }) => sentAt <= ended[1] && handled >= began[0]);
     });
-    expect([...unexplained]).toEqual([]);
+    expect(unexplained).toEqual([]);
   }
-  expect(observations.some(({ lost }) => lost.seq.length > 0)).toBe(true);
+  expect(observations.flatMap(droppedAt)).not.toEqual([]);
 }
 
 /** The median times to suspect and to trust again follow from the arrivals around the first fault, a partition. */

@@ -3,6 +3,7 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { ownToxiproxy } from '../../../dev/testing/cli.ts';
+import { droppedAt } from '../../../dev/testing/fault-checks.ts';
 import { temporaryFolder } from '../../../dev/testing/projects.ts';
 import { plan } from '../../../dev/testing/scenarios.ts';
 import { readLiveTrial } from '../../../trace/live-trial.ts';
@@ -35,9 +36,8 @@ test('a trial whose port is in use starts again, and frees all ports and proxies
   expect(end.how).toBe('complete');
   const { observations } = readLiveTrial(trial);
   // a late sender skips heartbeats, but all that it sends must arrive
-  expect(observations.map(({ heard, lost }) => [heard.at.length > 0, lost.seq.length])).toEqual(
-    short.links.map(() => [true, 0]),
-  );
+  expect(observations.map(({ heard }) => heard.at.length > 0)).toEqual(short.links.map(() => true));
+  expect(observations.flatMap(droppedAt)).toEqual([]);
   expect(await client.getAll()).toEqual({});
   const lent = await Promise.all(take.mock.results.map(({ value }) => value));
   expect(lent).toContain(taken);
