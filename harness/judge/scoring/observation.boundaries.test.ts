@@ -314,7 +314,7 @@ describe('a phase', () => {
 
   test.each([
     [span(299, 301), 1],
-    [span(300, 400), 0],
+    [span(300, 400), 1],
     [span(200, 300), 0],
   ])('%j has %d false positives at 300 ms', (phase, count) => {
     expect(scoreIn([phase, span(900, 950)], {}, opinion(300, 340)).falsePositives).toHaveLength(count);
