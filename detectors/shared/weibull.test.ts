@@ -36,16 +36,27 @@ prop.prop([fc.integer({ min: 1, max: 400 }), fc.double({ min: 0.1, max: 16, noNa
   },
 );
 
+/** A module solves its grid at the first fit. This copy does so here, whichever test files ran before. */
+const unsolved: typeof import('./weibull.ts') = await import(
+  new URL('./weibull.ts?unsolved', import.meta.url).href
+);
+
 // with shape 1/n, the mean is scale · n! and the second moment scale² · (2n)!
-test.each([
-  [2, Math.sqrt(4 / Math.PI - 1), 2 / Math.sqrt(Math.PI)],
-  [1 / 2, Math.sqrt(24 / 2 ** 2 - 1), 1 / 2],
-  [1 / 5, Math.sqrt(3_628_800 / 120 ** 2 - 1), 1 / 120],
-])('finds the shape %d', (shape, variation, scalePerMean) => {
-  const law = new WeibullLaw();
-  law.fit(100, 100 * variation);
-  expect(law.shape).toBeCloseTo(shape, 9);
-  expect(law.scale).toBeCloseTo(100 * scalePerMean, 7);
+test('solves for shapes whose moments have a closed form', () => {
+  const law = new unsolved.WeibullLaw();
+  for (const { shape, variation, scalePerMean } of [
+    { shape: 2, variation: Math.sqrt(4 / Math.PI - 1), scalePerMean: 2 / Math.sqrt(Math.PI) },
+    { shape: 1, variation: 1, scalePerMean: 1 },
+    { shape: 1 / 2, variation: Math.sqrt(24 / 2 ** 2 - 1), scalePerMean: 1 / 2 },
+    { shape: 1 / 5, variation: Math.sqrt(3_628_800 / 120 ** 2 - 1), scalePerMean: 1 / 120 },
+  ]) {
+    law.fit(100, 100 * variation);
+    expect(law.shape).toBeCloseTo(shape, 9);
+    expect(law.scale).toBeCloseTo(100 * scalePerMean, 7);
+  }
+  // the last cell of the grid
+  law.fit(100, 5000);
+  expect(lnGamma(1 + 2 / law.shape) - 2 * lnGamma(1 + 1 / law.shape)).toBeCloseTo(Math.log(1 + 50 ** 2), 6);
 });
 
 test.each([
