@@ -11,7 +11,7 @@ import type { Span } from '../../trace/index.ts';
 import { ScenarioTrace, traceFile } from '../../trace/run-traces.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 
-export interface RecordedSuspicion extends Span {
+interface RecordedSuspicion extends Span {
   readonly peer: NodeId;
   /** When the peer sent the last heartbeat that arrived before the suspicion. */
   readonly lastSentAt: Ms;
