@@ -1,0 +1,63 @@
+/** Builds Toxiproxy with Go, which takes minutes without its build cache. */
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { execa } from 'execa';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { temporaryFolder } from '../../../../dev/testing/projects.ts';
+import { which } from '../../programs.ts';
+import {
+  cachedBinary,
+  goInstall,
+  programVersion,
+  provisionToxiproxy,
+  TOXIPROXY_VERSION,
+  toxiproxyFolder,
+} from './install.ts';
+
+const silent = (): void => undefined;
+const hasGo = (await which('go')) !== undefined;
+
+const goCache = hasGo ? (await execa('go', ['env', 'GOCACHE'])).stdout : '';
+
+beforeEach(() => {
+  vi.stubEnv('XDG_CACHE_HOME', temporaryFolder());
+  vi.stubEnv('TOXIPROXY_URL', '');
+  vi.stubEnv('TOXIPROXY_BIN', '');
+  // GOCACHE depends on XDG_CACHE_HOME; keep it, or Go compiles everything again
+  vi.stubEnv('GOCACHE', goCache);
+});
+afterEach(() => {
+  vi.unstubAllEnvs();
+});
+
+test.skipIf(!hasGo)(
+  'two installations at once both succeed, with the pinned version',
+  { timeout: 300_000 },
+  async () => {
+    const lines: string[] = [];
+    const both = await Promise.all([
+      goInstall((line) => lines.push(line)),
+      goInstall((line) => lines.push(line)),
+    ]);
+    expect(new Set(both.map(({ path }) => path)).size).toBe(1);
+    expect(await programVersion(both[0]!.path)).toBe(TOXIPROXY_VERSION);
+    expect(lines).toEqual([expect.stringContaining('go install'), expect.stringContaining('go install')]);
+    expect(readdirSync(toxiproxyFolder()).filter((name) => name.startsWith('making-'))).toEqual([]);
+
+    // the next run finds it in the cache
+    vi.stubEnv('PATH', temporaryFolder());
+    expect((await provisionToxiproxy(silent)).origin).toMatch(/^cache: .*\(go install .*@v2\.12\.0\)$/);
+    for (const path of new Set(both.map((one) => one.path))) {
+      writeFileSync(path, Buffer.concat([readFileSync(path), Buffer.from('x')]));
+    }
+    await expect(cachedBinary()).rejects.toThrow('has changed since it was installed');
+  },
+);
+
+test.skipIf(!hasGo)('an interrupted installation leaves no files', async () => {
+  const interrupt = new AbortController();
+  await expect(goInstall(() => interrupt.abort(), interrupt.signal)).rejects.toThrow();
+  expect(readdirSync(toxiproxyFolder())).toEqual([]);
+  // and no other way is tried
+  vi.stubEnv('PATH', temporaryFolder());
+  await expect(provisionToxiproxy(silent, interrupt.signal)).rejects.toThrow(/aborted/);
+});
