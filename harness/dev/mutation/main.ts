@@ -92,11 +92,15 @@ if (unknown.length > 0) {
   process.stderr.write(`${unknown.join(', ')}: not a file of harness/dev/mutation/targets.ts\n`);
   process.exit(64);
 }
+if (flags.sample !== undefined && named.some((target) => target.includes(':'))) {
+  process.stderr.write('--sample draws from whole files: remove the line numbers\n');
+  process.exit(64);
+}
 const targets = named.length > 0 ? named : allSources;
 const sample =
   flags.sample === undefined
     ? undefined
-    : await drawMutants(targets.map(withoutLines), Number(flags.sample), Number(flags.seed ?? DEFAULT_SEED));
+    : await drawMutants(targets, Number(flags.sample), Number(flags.seed ?? DEFAULT_SEED));
 const sampled = new Set(sample?.map((mutant) => identify(mutant, 0)));
 const ranges = sample?.map(({ fileName, location }) => formatRange(fileName, location)) ?? targets;
 sampledLocations.push(...(sample?.map(({ location }) => location) ?? []));
@@ -118,5 +122,7 @@ for (const [name, area] of Object.entries(MUTATION_AREAS)) {
   );
   for (const survivor of survivors) process.stdout.write(`  ${describeSurvivor(survivor)}\n`);
 }
+if (sample && tested !== sample.length)
+  throw new Error(`Stryker tested ${tested} of the ${sample.length} mutants that were drawn`);
 process.stdout.write(`${killed} of ${tested} mutants killed (${((100 * killed) / tested).toFixed(1)} %)\n`);
 process.exitCode = killed >= MIN_KILLED_SHARE * tested && tested > 0 ? 0 : 1;
