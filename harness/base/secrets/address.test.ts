@@ -18,6 +18,11 @@ test.each([
   ['http://shop:8080/users/a@b.c', undefined, 'http://shop:8080/users/a@b.c'],
   ['postgres://me@a:1,b:2/shop', { user: 'me', password: undefined }, 'postgres://a:1,b:2/shop'],
   ['postgres://db:5432/shop?user=me@server', undefined, 'postgres://db:5432/shop?user=me@server'],
+  ['postgres://me:pw@db/sh@op', { user: 'me', password: 'pw' }, 'postgres://db/sh@op'],
+  ['postgres://me:12#a@db/shop', { user: 'me', password: '12#a' }, 'postgres://db/shop'],
+  ['redis-sentinel://a,b/my@master', undefined, 'redis-sentinel://a,b/my@master'],
+  ['redis://:pa@ss?x=1@db', { user: '', password: 'pa@ss?x=1' }, 'redis://db'],
+  [' redis://db:6379\r', undefined, 'redis://db:6379'],
   ['postgres:///shop?host=/run', undefined, 'postgres:///shop?host=/run'],
 ])('%s', (text, login, withoutLogin) => {
   expect(parseAddress(text, where)).toMatchObject({ login, withoutLogin });

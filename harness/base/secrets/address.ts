@@ -34,7 +34,9 @@ const ESCAPES = 'In a password, write @ as %40, / as %2F, ? as %3F and # as %23'
  * of RFC 3986 wins: `http://shop:8080/users/a@b` has no login.
  * @param where the flag or variable, for errors. Errors never repeat the address.
  */
-export function parseAddress(text: string, where: string): Address {
+export function parseAddress(written: string, where: string): Address {
+  // a variable from a file with CRLF line endings has a trailing \r
+  const text = written.trim();
   const [prefix, scheme] = SCHEME.exec(text) ?? [];
   if (prefix === undefined || scheme === undefined)
     throw new FlatlineError('invalid-value', 'the address has no scheme', {
@@ -93,9 +95,13 @@ function isHost(text: string): boolean {
   return match !== null && Number(match[1] ?? 0) <= MAX_PORT;
 }
 
-/** Only HTTP has `@` in paths. Elsewhere it can occur in a parameter, as in `?user=me@server`. */
+/** Whether an `@` in what follows the hosts can be meant as that, and not as the end of a password. */
 function mayFollowHosts(scheme: string, rest: string): boolean {
-  return /^https?$/.test(scheme) || !rest.replace(/\?\w+=.*/s, '').includes('@');
+  if (!rest.includes('@') || /^https?$/.test(scheme)) return true;
+  // only a database number follows a Redis server
+  if (/^(?:redis|valkey)s?$/.test(scheme)) return false;
+  // the name of a database or master, or a parameter such as `?user=me@server`
+  return /^(?:\/|\?\w+=)/.test(rest);
 }
 
 function readLogin(text: string): Login {

@@ -16,10 +16,23 @@ export interface FoundSecret extends SecretRange {
 export const SECRET_NAME: RegExp =
   /pass|pwd(?<!^pwd|oldpwd)|token|secret|key|auth|credential|cookie|^sig(?:nature)?$/i;
 
-/** The next word is a secret after these flags, and after these words of Redis and SQL. */
+/** The values of options such as `StrictHostKeyChecking=no` and `AUTH_ENABLED=false`. */
+export const SWITCH: RegExp = /^(?:yes|no|true|false|on|off)$/;
+
+/** The next word is a secret after these flags and words of Redis and SQL, but not after the error `-NOAUTH`. */
 const BEFORE_SECRET =
-  /^(?:--?[\w.-]*(?:pass(?:word|wd|phrase)?|token|secret|(?:api|access|secret)-?key|auth|bearer)|requirepass|masterauth|auth-pass)$/i;
+  /^(?:(?:--[\w.-]*|-(?:[\w.-]*[-_.])?)(?:pass(?:word|wd|phrase)?|token|secret|(?:api|access|secret)-?key|auth|bearer)|requirepass|masterauth|auth-pass)$/i;
 const KEYWORD_BEFORE_SECRET = /^(?:AUTH|PASSWORD|Bearer|Basic)$/;
+
+/** Secrets inside of code or SQL that is passed as one word. The group `secret` is hidden. */
+const IN_CODE: readonly RegExp[] = [
+  /\b(?:Bearer|Basic) +(?<secret>[\w+/=.~-]+)/dg,
+  // JSON, JavaScript and Python: "password": "…", password: '…'
+  /(?<![\w-])(?<name>[\w-]+)["']?\s*:\s*(?<quote>["'])(?:(?:Bearer|Basic) +)?(?<secret>(?:(?!\k<quote>)[^\\]|\\.)*)/dgs,
+  /\b(?:password|identified by) +'(?<secret>(?:[^']|'')*)/dgi,
+  // libpq allows spaces around the =
+  /\bpassword += *(?<secret>'[^']*|\S+)/dgi,
+];
 
 interface ProgramFlag {
   readonly program: RegExp;
@@ -27,16 +40,23 @@ interface ProgramFlag {
   readonly flag: RegExp;
   /** The value is `user:password`. */
   readonly hasUser?: true;
+  /** The rest of the line is another program, to which the flag means something else. */
+  readonly isWrapper?: true;
 }
+
+const REDIS_CLI = /\b(?:redis|valkey|keydb)-(?:cli|benchmark)\b/;
+const COMMAND_SEPARATOR = /^(?:&&?|\|\|?|;)$/;
 
 /** Flags that mean a password only to some programs. */
 const PROGRAM_FLAGS: readonly ProgramFlag[] = [
-  { program: /\b(?:redis|valkey|keydb)-(?:cli|benchmark)\b/, flag: /^-a$/ },
+  { program: REDIS_CLI, flag: /^-a$/ },
   // `mysql -p shop` asks for the password, and shop is the database
   { program: /\b(?:mysql|mariadb)/, flag: /^-p(?=.)/s },
-  { program: /\b(?:mongo\w*|sshpass|cqlsh|cypher-shell|rabbitmqadmin|login)$/, flag: /^-p/ },
+  { program: /\bsshpass$/, flag: /^-p/, isWrapper: true },
+  { program: /\b(?:mongo\w*|cqlsh|cypher-shell|rabbitmqadmin|login)$/, flag: /^-p/ },
   { program: /\b(?:sqlcmd|mosquitto_[ps]ub)$/, flag: /^-P/ },
   { program: /\bcurl\b/, flag: /^(?:-[fsSLkiv]*[uU]|--(?:proxy-)?user(?:=|$))/, hasUser: true },
+  { program: /\bcurl\b/, flag: /^(?:-b|--cookie)$/ },
   { program: /\betcdctl\b/, flag: /^--user(?:=|$)/, hasUser: true },
 ];
 
@@ -61,11 +81,15 @@ function withValue(text: string, { start, end }: SecretRange): FoundSecret {
 
 function findInCommand(command: string, nesting: number): FoundSecret[] {
   const words = splitShellWords(command);
-  const activeFlags = new Set<ProgramFlag>();
+  const afterFlags = findAfterFlags(words);
+  const ssh = words.findIndex(({ value }) => value === 'ssh');
+  const sshIndex = ssh < 0 ? words.length : ssh;
   const inWords = words.flatMap((word, index) => {
-    const previous = words[index - 1]?.value ?? '';
-    const ranges = [...findAfterFlag(word.value, previous, [...activeFlags]), ...findInWord(word.value)];
-    for (const flag of PROGRAM_FLAGS) if (flag.program.test(word.value)) activeFlags.add(flag);
+    // in `ssh db "PGPASSWORD=… psql"`, the password ends where the nested command says
+    const startsQuoted = /['"]/.test(command[word.offsets[0]! - 1] ?? '');
+    const isScript = startsQuoted && (index > sshIndex || /^-l?c$/.test(words[index - 1]?.value ?? ''));
+    const assignments = isScript && word.value.includes(' ') ? [] : findAssignments(word.value);
+    const ranges = [...afterFlags[index]!, ...assignments, ...findInWord(word.value)];
     const isQuotedCommand = nesting < MAX_NESTING && /[\s'"]/.test(word.value);
     return [
       ...ranges
@@ -97,25 +121,51 @@ function isVariable(word: ShellWord, { start, value }: FoundSecret): boolean {
   return !word.isLiteral[start] && VARIABLE.test(value);
 }
 
-function findAfterFlag(word: string, previous: string, flags: readonly ProgramFlag[]): SecretRange[] {
-  if (BEFORE_SECRET.test(previous) || KEYWORD_BEFORE_SECRET.test(previous))
-    return [{ start: 0, end: word.length }];
-  return flags.flatMap(({ flag, hasUser }) => {
-    const followsFlag = flag.exec(previous)?.[0] === previous;
-    const valueStart = followsFlag ? 0 : flag.exec(word)?.[0].length;
-    if (valueStart === undefined) return [];
-    if (!hasUser) return [{ start: valueStart, end: word.length }];
-    const colon = word.indexOf(':', valueStart);
-    if (colon < 0) return [];
-    // `curl -u API_KEY:` passes a key as the user
-    const isKeyAsUser = colon === word.length - 1;
-    return [isKeyAsUser ? { start: valueStart, end: colon } : { start: colon + 1, end: word.length }];
+/** For each word, what the words before it mark as a secret. */
+function findAfterFlags(words: readonly ShellWord[]): SecretRange[][] {
+  const activeFlags = new Set<ProgramFlag>();
+  return words.map(({ value, isLiteral }, index) => {
+    if (COMMAND_SEPARATOR.test(value) && !isLiteral[0]) {
+      activeFlags.clear();
+      return [];
+    }
+    const previous = words[index - 1]?.value ?? '';
+    const isRedis = [...activeFlags].some(({ program }) => program === REDIS_CLI);
+    // AUTH takes a password, or a user and a password
+    const followsAuth =
+      isRedis && [previous, words[index - 2]?.value].some((word) => /^auth$/i.test(word ?? ''));
+    const isSecret = followsAuth || BEFORE_SECRET.test(previous) || KEYWORD_BEFORE_SECRET.test(previous);
+    const ranges = isSecret ? [{ start: 0, end: value.length }] : [];
+    for (const flag of activeFlags) {
+      const range = findFlagValue(value, previous, flag);
+      if (range) ranges.push(range);
+      if (range && flag.isWrapper) activeFlags.delete(flag);
+    }
+    for (const flag of PROGRAM_FLAGS) if (flag.program.test(value)) activeFlags.add(flag);
+    if (value.endsWith(';') && !isLiteral.at(-1)) activeFlags.clear();
+    return ranges;
   });
+}
+
+function findFlagValue(
+  word: string,
+  previous: string,
+  { flag, hasUser }: ProgramFlag,
+): SecretRange | undefined {
+  const followsFlag = flag.exec(previous)?.[0] === previous;
+  const start = followsFlag ? 0 : flag.exec(word)?.[0].length;
+  if (start === undefined || start === word.length) return undefined;
+  if (!hasUser) return { start, end: word.length };
+  const colon = word.indexOf(':', start);
+  if (colon < 0) return undefined;
+  // `curl -u API_KEY:` passes a key as the user
+  const isKeyAsUser = colon === word.length - 1;
+  return isKeyAsUser ? { start, end: colon } : { start: colon + 1, end: word.length };
 }
 
 function findInWord(word: string): SecretRange[] {
   const logins = findLogins(word, WHOLE_ADDRESS.test(word) ? 'whole text' : 'up to a space');
-  return [...logins, ...findAssignments(word), ...findHeader(word), ...findJsonValues(word)];
+  return [...logins, ...findHeader(word), ...findInCode(word)];
 }
 
 /** `PGPASSWORD=…`, `--token=…` and `?password=…`. An assignment after a space is found in the nested command. */
@@ -128,7 +178,7 @@ function findAssignments(word: string): SecretRange[] {
     const start = index + assignment.length;
     const isParameter = /[?&]/.test(word[index - 1] ?? '');
     const length = isParameter ? word.slice(start).search(/&\w+=|$/) : word.length - start;
-    ranges.push({ start, end: start + length });
+    if (!SWITCH.test(word.slice(start, start + length))) ranges.push({ start, end: start + length });
   }
   return ranges;
 }
@@ -136,13 +186,19 @@ function findAssignments(word: string): SecretRange[] {
 /** `X-Api-Key: …`. In `Authorization: Bearer …`, the scheme stays visible. */
 function findHeader(word: string): SecretRange[] {
   const header = /^(?:-H|--header=)?([\w-]+):(?!\/\/)\s*(?:(?:Bearer|Basic|Token|ApiKey) +)?/i.exec(word);
-  return header && SECRET_NAME.test(header[1]!) ? [{ start: header[0].length, end: word.length }] : [];
+  const isImageTag = /^[a-z]+:\S+$/.test(word) && !/^(?:authorization|cookie|apikey):/.test(word);
+  return header && !isImageTag && SECRET_NAME.test(header[1]!)
+    ? [{ start: header[0].length, end: word.length }]
+    : [];
 }
 
-function findJsonValues(word: string): SecretRange[] {
-  return [...word.matchAll(/"([\w-]+)"\s*:\s*"((?:[^"\\]|\\.)*)"/dgs)]
-    .filter(([, name]) => SECRET_NAME.test(name!))
-    .map(({ indices }) => ({ start: indices![2]![0], end: indices![2]![1] }));
+function findInCode(word: string): SecretRange[] {
+  return IN_CODE.flatMap((pattern) => [...word.matchAll(pattern)])
+    .filter(({ groups }) => groups!['name'] === undefined || SECRET_NAME.test(groups!['name']))
+    .map(({ indices }) => {
+      const [start, end] = indices!.groups!['secret']!;
+      return { start, end };
+    });
 }
 
 /**
@@ -177,7 +233,7 @@ function findPassword(scheme: string, body: string, remainder: string): SecretRa
   if (user.includes('@'))
     return /^(?:redis|valkey|http)/i.test(scheme) ? { start: 0, end: user.lastIndexOf('@') } : undefined;
   // neither a port nor a variable follows the colon, so it is a password with a space
-  const isCutAtSpace = body[user.length] === ':' && !/^(?:\d+(?![\w])|\$)/.test(body.slice(start));
+  const isCutAtSpace = body[user.length] === ':' && !/^(?:\d+(?![\w])|\$|\{n\})/.test(body.slice(start));
   const nextAt = remainder.indexOf('@', start);
   return isCutAtSpace && nextAt > 0 ? { start, end: nextAt } : undefined;
 }

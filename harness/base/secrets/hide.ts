@@ -1,7 +1,7 @@
 /** Hides secrets in what users type and in what their programs print, because reports get shared. */
 import { FlatlineError } from '../util/errors.ts';
 import { decodeLoginPart } from './address.ts';
-import { findSecrets, SECRET_NAME, type SecretRange } from './find.ts';
+import { findSecrets, SECRET_NAME, type SecretRange, SWITCH } from './find.ts';
 
 export type HideSecrets = (text: string) => string;
 
@@ -31,7 +31,7 @@ export function secretHider(
     ]),
   );
   const variables = Object.entries(env).flatMap(([name, value = '']) =>
-    SECRET_NAME.test(name) && value.length >= MIN_DISTINCTIVE_LENGTH ? [value] : [],
+    SECRET_NAME.test(name) && value.length >= MIN_DISTINCTIVE_LENGTH && !SWITCH.test(value) ? [value] : [],
   );
   // with postgres://postgres:postgres@db, hiding the word everywhere would give the password away
   const publicNames = typed.flatMap((text) =>

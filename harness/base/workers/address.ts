@@ -25,7 +25,7 @@ export function queueAddress(
   env: Readonly<Record<string, string | undefined>>,
   where: string,
 ): QueueAddress {
-  const address = /^rediss?:\/\//i.test(text) ? parseAddress(text, where) : undefined;
+  const address = /^\s*rediss?:\/\//i.test(text) ? parseAddress(text, where) : undefined;
   const url = address && URL.parse(address.withoutLogin);
   if (!url || address.hosts.length > 1)
     // the text may contain a password

@@ -57,7 +57,7 @@ export async function systemWriter(
       write(number).catch((error: unknown) => {
         const why = messageOf(error);
         throw why.includes('NOAUTH')
-          ? new Error(`${why} Write it into the address: ${scheme}://:password@…`)
+          ? new Error(`${why} Write it into the address: ${scheme}://:$PASSWORD@…`)
           : error;
       }),
     read: () => stored(patiently),
