@@ -2,16 +2,20 @@
 import { once } from 'node:events';
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
-import { descendants, spawnFlatline, survivors } from '../../../dev/testing/cli.ts';
+import { descendants, survivors } from '../../../dev/testing/cli.ts';
 import { temporaryFolder, write } from '../../../dev/testing/projects.ts';
 import { PINNED_NODES } from './install.ts';
+import { LAUNCHER_PID } from './launched.ts';
 
 const pinned = PINNED_NODES[`${process.platform}-${process.arch}`];
 const PRETEND_OLD = `--import=data:text/javascript,${encodeURIComponent(`
-  if (process.ppid === ${process.pid}) Object.defineProperty(process.versions, 'node', { value: '20.0.0' });
+  if (!process.env.${LAUNCHER_PID}) Object.defineProperty(process.versions, 'node', { value: '20.0.0' });
 `)}`;
 
+/** @param env with `npm_lifecycle_event`, a shell stays between the test and the command, as under npx */
 function spawnOnOldNode(args: readonly string[], env: Record<string, string> = {}) {
   const cwd = temporaryFolder();
   const cache = join(cwd, 'flatline', `${pinned!.name}-${pinned!.version}`);
@@ -23,13 +27,22 @@ function spawnOnOldNode(args: readonly string[], env: Record<string, string> = {
   // a client that stores every write
   write(cwd, { 'client.js': 'process.stdin.pipe(process.stdout);' });
   const allVariables = { NODE_OPTIONS: PRETEND_OLD, XDG_CACHE_HOME: cwd, ...env };
-  return spawnFlatline(args, { cwd, env: allVariables, detached: true });
+  const script = env['npm_lifecycle_event'] ? '"$@"; exit $?' : 'exec "$@"';
+  const command = [process.execPath, '--conditions=flatline-source', join(import.meta.dirname, '../bin.ts')];
+  return execa('sh', ['-c', script, 'sh', ...command, ...args], {
+    cwd,
+    env: { npm_lifecycle_event: '', ...allVariables },
+    stdin: 'ignore',
+    detached: true,
+    reject: false,
+    timeout: 240_000,
+  });
 }
 
 /** Resolves when `outage` has broken its cluster and has to heal it, which takes a second. */
-async function startOutage() {
+async function startOutage(env: Record<string, string> = {}) {
   const client = ['--client', `"${process.execPath}" client.js`, '--calm', '100ms', '--times', '1000'];
-  const run = spawnOnOldNode(['outage', ...client, '--break', 'true', '--heal', 'sleep 1']);
+  const run = spawnOnOldNode(['outage', ...client, '--break', 'true', '--heal', 'sleep 1'], env);
   let printed = '';
   run.stderr!.on('data', (chunk) => {
     printed += chunk;
@@ -52,6 +65,11 @@ describe.runIf(pinned)('on a Node.js that is too old', () => {
     expect(stderr).toMatch(/^flatline needs Node\.js 22\.18 or newer, but this is v20\.0\.0.*\nInstall/);
   });
 
+  test('a cache that cannot be written names the variable that moves it', async () => {
+    const { exitCode, stderr } = await spawnOnOldNode(['list'], { XDG_CACHE_HOME: '/dev/null' });
+    expect([exitCode, stderr]).toEqual([69, expect.stringContaining('Set XDG_CACHE_HOME')]);
+  });
+
   test.each([
     ['the launcher', 1],
     ['the process group', -1],
@@ -61,6 +79,33 @@ describe.runIf(pinned)('on a Node.js that is too old', () => {
     const { exitCode, stdout } = await run;
     expect([exitCode, stdout]).toEqual([130, expect.stringMatching(/^No write failed/)]);
     expect(await survivors(children)).toEqual([]);
+  });
+
+  test.each([
+    ['the shell of npx', 1],
+    ['the process group of npx', -1],
+  ])('one SIGTERM to %s is a graceful shutdown', async (_, sign) => {
+    const { run, children } = await startOutage({ npm_lifecycle_event: 'npx' });
+    process.kill(sign * run.pid!, 'SIGTERM');
+    expect((await run).stdout).toMatch(/^No write failed/);
+    expect(await survivors(children)).toEqual([]);
+  });
+
+  test('under npx and nohup, a watch outlives its terminal', async () => {
+    const run = spawnOnOldNode(['watch', '-d', 'fixed:timeout=1s', '--udp', '0'], {
+      npm_lifecycle_event: 'npx',
+    });
+    let printed = '';
+    run.stderr!.on('data', (chunk) => {
+      printed += chunk;
+    });
+    await expect.poll(() => printed).toMatch(/udp 127\.0\.0\.1:\d+/);
+    process.kill(-run.pid!, 'SIGHUP');
+    // the launcher looks for its parent five times a second
+    await sleep(1000);
+    expect(printed).not.toContain('press again');
+    process.kill(-run.pid!, 'SIGINT');
+    expect((await run).stderr).toContain('press again');
   });
 
   test('SIGKILL of the launcher ends the command too', async () => {

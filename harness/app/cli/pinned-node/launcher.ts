@@ -20,7 +20,8 @@ function log(line: string): void {
  * @returns the exit code of the command
  */
 export async function launchOnPinnedNode(tooOld: string): Promise<number> {
-  const release = process.env[OPT_OUT] ? undefined : PINNED_NODES[`${process.platform}-${process.arch}`];
+  const isOff = !['', '0', 'false'].includes(process.env[OPT_OUT] ?? '');
+  const release = isOff ? undefined : PINNED_NODES[`${process.platform}-${process.arch}`];
   if (!release) {
     log(`${tooOld}\n${NEWER_NODE}`);
     return EXIT.environment;
@@ -35,14 +36,18 @@ export async function launchOnPinnedNode(tooOld: string): Promise<number> {
     return await launch(executable, release);
   } catch (error) {
     if (stop.signal.aborted) return EXIT.interrupted;
-    log(`${tooOld}\nInstalling Node.js ${release.version} failed: ${messageOf(error)}\n${NEWER_NODE}`);
+    const isUnwritable = /^E(?:ACCES|ROFS|NOTDIR|NOSPC)$/.test((error as NodeJS.ErrnoException).code ?? '');
+    const cacheHint = isUnwritable ? '. Set XDG_CACHE_HOME to a writable directory' : '';
+    log(
+      `${tooOld}\nInstalling Node.js ${release.version} failed: ${messageOf(error)}${cacheHint}\n${NEWER_NODE}`,
+    );
     return EXIT.environment;
   }
 }
 
 async function launch(executable: string, { version }: NodeRelease): Promise<number> {
   log(
-    `Node.js ${process.version} is too old, so flatline and your code run on Node.js v${version} (${OPT_OUT}=1 turns this off)`,
+    `Node.js ${process.version} is too old, so flatline and your code run on Node.js v${version} (${OPT_OUT}=1 exits instead)`,
   );
   const child = spawn(executable, [...process.execArgv, ...process.argv.slice(1)], {
     stdio: 'inherit',
@@ -60,12 +65,20 @@ async function withSignalHandler<T>(
   handle: (signal: NodeJS.Signals) => void,
   work: () => Promise<T>,
 ): Promise<T> {
-  for (const signal of FORWARDED_SIGNALS) process.on(signal, handle);
-  const orphanCheck = process.env['npm_lifecycle_event'] ? onceOrphaned(() => handle('SIGTERM')) : undefined;
+  let hasReceivedSignal = false;
+  const receive = (signal: NodeJS.Signals): void => {
+    hasReceivedSignal = true;
+    handle(signal);
+  };
+  // npm passes SIGTERM to its shell only, so the end of the shell stands for it. A signal to the process group also
+  // ends the shell, and must not count twice: the event loop delivers it before the immediate.
+  const onOrphaned = (): void => void setImmediate(() => hasReceivedSignal || receive('SIGTERM'));
+  const orphanCheck = process.env['npm_lifecycle_event'] ? onceOrphaned(onOrphaned) : undefined;
+  for (const signal of FORWARDED_SIGNALS) process.on(signal, receive);
   try {
     return await work();
   } finally {
     clearInterval(orphanCheck);
-    for (const signal of FORWARDED_SIGNALS) process.off(signal, handle);
+    for (const signal of FORWARDED_SIGNALS) process.off(signal, receive);
   }
 }
