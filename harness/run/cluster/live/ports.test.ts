@@ -1,11 +1,20 @@
-import { expect, test } from 'vitest';
+import { once } from 'node:events';
+import { type AddressInfo, createServer } from 'node:net';
+import { expect, onTestFinished, test } from 'vitest';
 import { Ports } from './ports.ts';
 
 test('lends each port once until it is given back', async () => {
-  const port = await (await Ports.open()).take();
-  const one = new Ports(port, port);
-  expect(await one.take()).toBe(port);
-  await expect(one.take()).rejects.toThrow(`no free port between ${port} and ${port}`);
-  one.giveBack(port);
-  expect(await one.take()).toBe(port);
+  const ports = new Ports(20_000, 20_000, async () => true);
+  expect(await ports.take()).toBe(20_000);
+  await expect(ports.take()).rejects.toThrow('no free port between 20000 and 20000');
+  ports.giveBack(20_000);
+  expect(await ports.take()).toBe(20_000);
+});
+
+test('does not lend a port on which a server listens', async () => {
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  onTestFinished(() => void server.close());
+  const { port } = server.address() as AddressInfo;
+  await expect(new Ports(port, port).take()).rejects.toMatchObject({ code: 'network-unavailable' });
 });

@@ -22,9 +22,11 @@ export class Ports {
   readonly #first: number;
   readonly #count: number;
   readonly #lent = new Set<number>();
+  readonly #isFree: typeof isFree;
   #next: number;
 
-  constructor(first: number, last: number) {
+  constructor(first: number, last: number, checkPort: typeof isFree = isFree) {
+    this.#isFree = checkPort;
     this.#first = first;
     this.#count = last - first + 1;
     this.#next = (process.pid * 577) % this.#count;
@@ -41,7 +43,7 @@ export class Ports {
       const port = this.#first + (this.#next++ % this.#count);
       if (this.#lent.has(port)) continue;
       this.#lent.add(port);
-      if (await isFree(port)) return port;
+      if (await this.#isFree(port)) return port;
       this.#lent.delete(port);
     }
     throw new FlatlineError(

@@ -92,6 +92,11 @@ describe.skipIf(problem)(`a small product${problem ? `: ${problem.message}` : ''
         return [pause ? Math.round(pause.until - pause.from) : 0, recordedSuspicions(trial).length];
       }),
     );
+    // a hiccup lengthens one pause; only a fault in the harness lengthens all of them
+    const overruns = trials.flatMap(({ faultRecords, plan }) =>
+      faultRecords.map(({ ended, faultEvent }) => ended[0] - plan.faultEvents[faultEvent]!.until),
+    );
+    expect(Math.abs(Math.min(...overruns))).toBeLessThan(50);
     const { survived, tipped } = product!;
     expect(suspicionsByPause.get(800)).toBeGreaterThan(0);
     expect(tipped!.falsePositives).toBeGreaterThan(0);
