@@ -1,0 +1,113 @@
+/** Arrival times on transport oneshot, computed by hand. Unless a test says otherwise, the link itself takes 1 ms. */
+import { describe, expect, test } from 'vitest';
+import type { Impairment } from '../../../base/model.ts';
+import { ScriptedLink } from '../../../dev/testing/scripted-link.ts';
+import { OneShotLink } from './oneshot.ts';
+
+const NEVER = Number.POSITIVE_INFINITY;
+
+const linkWith = (impairment: Impairment) =>
+  new ScriptedLink((queue, callbacks) => new OneShotLink(queue, callbacks)).set(0, impairment);
+
+describe('delay', () => {
+  test.each<[Impairment, number, number]>([
+    [{}, 0.5, 13], // 10 + 3
+    [{ delay: 20 }, 0.5, 33], // 10 + 20 + 3
+    [{ delay: 20, jitter: 8 }, 0.25, 29], // 10 + (20 − 8 + 0.25 × 16) + 3
+    [{ jitter: 8 }, 0.75, 17], // 10 + (−8 + 0.75 × 16) + 3
+  ])('%j with jitter chance %d: predicted and actual arrival at %d ms', (impairment, jitterChance, at) => {
+    const script = linkWith(impairment).advanceTo(10);
+    expect(script.link.arrivalOf(3, jitterChance, 0.5)).toBe(at);
+    expect(script.send(10, { travel: 3, jitterChance }).drain()).toEqual([`10→${at}`]);
+  });
+
+  test('a heartbeat may overtake another', () => {
+    expect(linkWith({}).send(0, { travel: 30 }).send(10).drain()).toEqual(['10→11', '0→30']);
+  });
+});
+
+describe('loss', () => {
+  test.each<Impairment>([{ cut: 'refuse' }, { cut: 'drop' }, { reset: true }, { loss: 0.51 }])(
+    '%j loses a heartbeat with loss chance 0.5',
+    (impairment) => {
+      const script = linkWith(impairment).send(10);
+      expect(script.link.arrivalOf(1, 0.9, 0.5)).toBe(NEVER);
+      expect(script.drain()).toEqual([]);
+      expect(script.lost).toEqual([10]);
+    },
+  );
+
+  test('a loss chance equal to the loss rate is delivered', () => {
+    const script = linkWith({ loss: 0.5 }).send(10, { lossChance: 0.5 });
+    expect(script.drain()).toEqual(['10→11']);
+    expect(script.lost).toEqual([]);
+  });
+
+  test('a heartbeat is lost while the observer is down', () => {
+    const script = linkWith({});
+    script.isListening = false;
+    expect(script.send(10).drain()).toEqual([]);
+    expect(script.lost).toEqual([10]);
+  });
+
+  test('a crash at either end breaks no connection', () => {
+    expect(linkWith({ delay: 20 }).send(0).stopSender(5).stopObserver(6).drain()).toEqual(['0→21']);
+  });
+});
+
+describe('a change of the link', () => {
+  test.each<Impairment>([{}, { delay: 90 }, { delay: 20, jitter: 1 }, { cut: 'hold' }])(
+    'to %j releases all delayed heartbeats',
+    (impairment) => {
+      const script = linkWith({ delay: 20 }).send(0).send(5).set(10, impairment);
+      expect(script.drain()).toEqual(['0→11', '5→11']);
+      expect(script.lost).toEqual([]);
+    },
+  );
+
+  test('releases nothing if delay and jitter stay the same', () => {
+    expect(linkWith({ delay: 20 }).send(0).set(10, { delay: 20, loss: 1 }).drain()).toEqual(['0→21']);
+  });
+
+  test('does not move a heartbeat whose delay is over', () => {
+    // 0 + 20 + 30
+    expect(linkWith({ delay: 20 }).send(0, { travel: 30 }).set(25, {}).drain()).toEqual(['0→50']);
+  });
+
+  test('to refuse loses delayed heartbeats once, but not one that is due at that instant', () => {
+    const script = linkWith({ delay: 20 }).send(0).send(5).send(10);
+    script.set(20, { delay: 20, cut: 'refuse' }).set(22, { cut: 'refuse' });
+    expect(script.drain()).toEqual(['0→21']);
+    expect(script.lost).toEqual([5, 10]);
+  });
+});
+
+describe('hold', () => {
+  test('keeps heartbeats until it ends', () => {
+    const script = linkWith({ delay: 5 }).send(0, { travel: 90 }).set(10, { cut: 'hold' }).send(20).send(30);
+    expect(script.held()).toEqual([20, 30]);
+    expect(script.link.arrivalOf(1, 0.5, 0.5)).toBe(NEVER);
+    expect(script.set(40, {}).held()).toEqual([]);
+    expect(script.drain()).toEqual(['20→41', '30→41', '0→95']);
+  });
+
+  test('delivers nothing if it never ends', () => {
+    expect(linkWith({ cut: 'hold' }).send(10).drain()).toEqual([]);
+  });
+
+  test('followed by refuse loses the held heartbeats', () => {
+    const script = linkWith({ cut: 'hold' }).send(10).set(20, { cut: 'refuse' });
+    expect(script.held()).toEqual([]);
+    expect(script.lost).toEqual([10]);
+  });
+});
+
+test.each<Impairment>([{ cut: 'hold' }, { delay: 500 }])(
+  '%j releases a backlog of 60 in full',
+  (impairment) => {
+    const script = linkWith(impairment);
+    const sendTimes = Array.from({ length: 60 }, (_, i) => i);
+    for (const at of sendTimes) script.send(at);
+    expect(script.set(100, {}).drain()).toEqual(sendTimes.map((at) => `${at}→101`));
+  },
+);

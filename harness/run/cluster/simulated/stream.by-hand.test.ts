@@ -1,0 +1,227 @@
+/** Arrival times on transport stream, computed by hand. Unless a test says otherwise, a heartbeat has 100 bytes and the link itself takes 1 ms. */
+import { describe, expect, test } from 'vitest';
+import type { Impairment } from '../../../base/model.ts';
+import type { Rng } from '../../../base/stats/random.ts';
+import { ScriptedLink } from '../../../dev/testing/scripted-link.ts';
+import type { Flight } from './link.ts';
+import { StreamLink } from './stream.ts';
+
+/** @param draws decide the loss of connections; the link removes those that it uses */
+function linkWith(impairment: Impairment, draws: number[] = [], sizeOf = (_: Flight) => 100) {
+  const random = { float: () => draws.shift() } as Rng;
+  return new ScriptedLink((queue, callbacks) => new StreamLink(queue, callbacks, sizeOf, random)).set(
+    0,
+    impairment,
+  );
+}
+
+describe('connections', () => {
+  test('the first heartbeat opens one, and the others reuse it', () => {
+    const script = linkWith({}).send(10).send(20);
+    expect(script.drain()).toEqual(['10→11', '20→21']);
+    expect(script.opened).toEqual([10]);
+  });
+
+  test('an arrival cannot be predicted', () => {
+    expect(linkWith({}).link.arrivalOf(1, 0.5, 0.5)).toBe(Number.POSITIVE_INFINITY);
+  });
+
+  test('refuse loses what is in flight and opens none until it ends', () => {
+    const script = linkWith({ delay: 20 }).send(0).set(5, { cut: 'refuse' }).send(10).set(15, {}).send(30);
+    expect(script.drain()).toEqual(['30→31']);
+    expect(script.lost).toEqual([0, 10]);
+    expect(script.opened).toEqual([0, 30]);
+  });
+
+  test('reset loses each heartbeat, and the next one reconnects', () => {
+    const script = linkWith({}).send(0).set(5, { reset: true }).send(10).send(20).set(25, {}).send(30);
+    expect(script.drain()).toEqual(['0→1', '30→31']);
+    expect(script.lost).toEqual([10, 20]);
+    expect(script.opened).toEqual([0, 20, 30]);
+  });
+
+  test('each heartbeat reconnects and is lost while the observer is down', () => {
+    const script = linkWith({});
+    script.isListening = false;
+    expect(script.send(10).send(20).drain()).toEqual([]);
+    expect(script.lost).toEqual([10, 20]);
+    expect(script.opened).toEqual([10, 20]);
+  });
+
+  test('after a sender crash, the new connection may overtake the old one', () => {
+    const script = linkWith({}).send(0, { travel: 30 }).stopSender(5).send(10);
+    expect(script.drain()).toEqual(['10→11', '0→30']);
+    expect(script.opened).toEqual([0, 10]);
+  });
+
+  test('an observer crash loses delayed and queued heartbeats, once', () => {
+    // 10 ms each: at 15 ms, the first is delayed, the second is being sent, the third is queued
+    const script = linkWith({ rate: 10, delay: 50 })
+      .send(0)
+      .send(1)
+      .send(2)
+      .stopObserver(15)
+      .stopObserver(16);
+    expect(script.held()).toEqual([]);
+    expect(script.send(30).drain()).toEqual(['30→91']); // 30 + 10 + 50 + 1
+    expect(script.lost).toEqual([0, 1, 2]);
+    expect(script.opened).toEqual([0, 30]);
+  });
+
+  test.each<Impairment>([{ delay: 50 }, { rate: 2 }])(
+    'an observer crash also breaks an old connection that waits for %j',
+    (impairment) => {
+      const script = linkWith(impairment).send(0).stopSender(5).send(10).stopObserver(20);
+      expect(script.drain()).toEqual([]);
+      expect(script.lost).toEqual([0, 10]);
+    },
+  );
+
+  test('an observer crash loses only what has not arrived, on any connection', () => {
+    const script = linkWith({}).send(0).send(2, { travel: 8 }).send(3, { travel: 90 }).stopSender(4);
+    script.send(5).send(7, { travel: 90 }).stopObserver(20);
+    expect(script.drain()).toEqual(['0→1', '5→6', '2→10']);
+    expect(script.lost).toEqual([3, 7]);
+  });
+});
+
+describe('loss', () => {
+  test('a draw below the loss rate loses every heartbeat of the connection', () => {
+    const script = linkWith({ loss: 0.5 }, [0.49, 0.9]).send(0).send(10);
+    expect(script.drain()).toEqual([]);
+    expect(script.lost).toEqual([0, 10]);
+  });
+
+  test('a draw equal to the loss rate loses none', () => {
+    expect(linkWith({ loss: 0.5 }, [0.5, 0]).send(0).send(10).drain()).toEqual(['0→1', '10→11']);
+  });
+
+  test('is drawn again after each change', () => {
+    const script = linkWith({ loss: 0.5 }, [0.9, 0.1, 0.9]).send(0);
+    script.set(5, { loss: 0.5 }).send(10).set(15, { loss: 0.5 }).send(20);
+    expect(script.drain()).toEqual(['0→1', '20→21']);
+    expect(script.lost).toEqual([10]);
+  });
+
+  test.each([
+    { loss: 0, lost: [] },
+    { loss: 1, lost: [10] },
+  ])('of $loss needs no draw', ({ loss, lost }) => {
+    const draws = [0.5];
+    expect(linkWith({ loss }, draws).send(10).lost).toEqual(lost);
+    expect(draws).toEqual([0.5]);
+  });
+
+  test.each<[string, (script: ScriptedLink) => unknown]>([
+    [
+      'drained after the sender crashed',
+      (script) => script.send(0, { travel: 8 }).stopSender(5).advanceTo(9),
+    ],
+    ['was empty when the sender crashed', (script) => script.send(0).stopSender(5).send(10)],
+    ['broke', (script) => script.send(0).stopObserver(5)],
+  ])('is not drawn for a connection that %s', (_, endConnection) => {
+    const script = linkWith({}, [0.1, 0.9, 0.9]);
+    endConnection(script);
+    // the first draw goes to the live connection
+    expect(script.set(20, { loss: 0.5 }).send(30).lost).toEqual([30]);
+  });
+
+  test('strikes a heartbeat when it leaves the bandwidth queue', () => {
+    // they leave at 10 and 20 ms
+    const script = linkWith({ rate: 10 }).send(0).send(1).set(15, { rate: 10, cut: 'drop' });
+    expect(script.drain()).toEqual(['0→11']);
+    expect(script.lost).toEqual([1]);
+  });
+});
+
+describe('delay', () => {
+  test('a slow heartbeat blocks those behind it', () => {
+    expect(linkWith({}).send(0, { travel: 30 }).send(10).send(40).drain()).toEqual([
+      '0→30',
+      '10→30',
+      '40→41',
+    ]);
+  });
+
+  test('jitter does not reorder', () => {
+    // due at 0 + (20 − 8 + 12) = 24 and at 2 + (20 − 8) = 14, which waits until 24 and then travels 5
+    const script = linkWith({ delay: 20, jitter: 8 }).send(0, { jitterChance: 0.75 });
+    expect(script.send(2, { jitterChance: 0, travel: 5 }).drain()).toEqual(['0→25', '2→29']);
+  });
+
+  test.each([
+    { delay: 50, arrivals: ['0→11', '4→55', '8→59'] }, // 4 + 50 + 1, 8 + 50 + 1
+    { delay: 5, arrivals: ['0→11', '4→11', '8→14'] }, // 4 + 5 is past; 8 + 5 + 1
+  ])(
+    'a change to $delay ms releases the first heartbeat and delays the others anew',
+    ({ delay, arrivals }) => {
+      expect(linkWith({ delay: 20 }).send(0).send(4).send(8).set(10, { delay }).drain()).toEqual(arrivals);
+    },
+  );
+
+  test('a change of something else releases nothing', () => {
+    expect(linkWith({ delay: 20 }).send(0).set(10, { delay: 20, rate: 5 }).drain()).toEqual(['0→21']);
+  });
+
+  test('a change does not move a heartbeat whose delay is over', () => {
+    // 0 + 10 + 50
+    expect(linkWith({ delay: 10 }).send(0, { travel: 50 }).set(20, {}).drain()).toEqual(['0→60']);
+  });
+
+  test('a change skips a heartbeat that is due at that instant; the released one stays behind it', () => {
+    // 0 + 10 + 3 = 13; the second is released at 10 and would arrive at 11; 8 + 100 + 1
+    const script = linkWith({ delay: 10 }).send(0, { travel: 3 }).send(5).send(8).set(10, { delay: 100 });
+    expect(script.drain()).toEqual(['0→13', '5→13', '8→109']);
+  });
+});
+
+describe('hold', () => {
+  test('releases the first delayed heartbeat, and keeps the others until it ends', () => {
+    const script = linkWith({ delay: 20 }).send(0).send(5).set(10, { cut: 'hold' });
+    expect(script.held()).toEqual([5]);
+    expect(script.send(40).held()).toEqual([5, 40]);
+    expect(script.set(50, {}).held()).toEqual([]);
+    expect(script.drain()).toEqual(['0→11', '5→51', '40→51']);
+  });
+
+  test('delivers nothing if it never ends', () => {
+    expect(linkWith({ cut: 'hold' }).send(10).drain()).toEqual([]);
+  });
+});
+
+describe('bandwidth limit', () => {
+  const backlog = () => linkWith({ rate: 10 }).send(0).send(1).send(2);
+
+  test('heartbeats queue, and each takes size / rate', () => {
+    // 100 / 10 = 10 ms each
+    const script = backlog();
+    expect(script.held()).toEqual([0, 1, 2]);
+    expect(script.send(50).drain()).toEqual(['0→11', '1→21', '2→31', '50→61']);
+  });
+
+  test('each heartbeat has its own size', () => {
+    // 40 / 4 = 10 ms, then 200 / 4 = 50 ms
+    const script = linkWith({ rate: 4 }, [], ({ sentAt }) => (sentAt === 0 ? 40 : 200));
+    expect(script.send(0).send(1).drain()).toEqual(['0→11', '1→61']);
+  });
+
+  test('without one, nothing queues', () => {
+    expect(linkWith({}).send(0).held()).toEqual([]);
+  });
+
+  test('a new rate releases the heartbeat being sent, and applies to the others', () => {
+    // at 4 ms, then 100 / 5 = 20 ms each
+    expect(backlog().set(4, { rate: 5 }).drain()).toEqual(['0→5', '1→25', '2→45']);
+  });
+
+  test('lifting it flushes the queue at once', () => {
+    const script = backlog().set(4, {});
+    expect(script.held()).toEqual([]);
+    expect(script.drain()).toEqual(['0→5', '1→5', '2→5']);
+  });
+
+  test('a new delay at the same rate releases nothing, and starts when a heartbeat is sent', () => {
+    // 10 + 7 + 1, 20 + 7 + 1, 30 + 7 + 1
+    expect(backlog().set(4, { rate: 10, delay: 7 }).drain()).toEqual(['0→18', '1→28', '2→38']);
+  });
+});
