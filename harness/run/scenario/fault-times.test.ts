@@ -1,0 +1,203 @@
+/** Fault times computed by hand. Unless a test says otherwise, the phase lasts 1000 ms and the interval is 10 ms. */
+import { describe, expect, test } from 'vitest';
+import type { Effect } from '../../base/model.ts';
+import { Rng } from '../../base/stats/random.ts';
+import type { Span } from '../../trace/index.ts';
+import {
+  type FaultSchedule,
+  isRandom,
+  NO_MARGINS,
+  nodeSpreadBy,
+  possibleTimes,
+  sharesOfPeriod,
+  spreadCrashes,
+  timesOf,
+  timingProblems,
+} from './fault-times.ts';
+
+const level = (spec: FaultSchedule, margins = NO_MARGINS) => ({ spec, margins });
+const written = (spans: readonly Span[]) => spans.map(({ from, until }) => `${from}–${until}`);
+
+/** Its exponential draws are these multiples of the mean, and then the mean. */
+const multiples = (...factors: number[]) =>
+  ({ exponential: (mean: number) => mean * (factors.shift() ?? 1) }) as Rng;
+
+const spansOf = (spec: FaultSchedule, margins = NO_MARGINS, random = multiples()) =>
+  written(timesOf([level(spec, margins)], 1000, 10, [random]));
+
+test.each<[FaultSchedule, boolean]>([
+  [{ at: 0 }, false],
+  [{ at: 0, for: 5, every: 10 }, false],
+  [{ at: 0, for: { mean: 5 }, every: 10 }, true],
+  [{ at: 0, for: 5, every: { mean: 10 } }, true],
+])('isRandom(%j) is %s', (spec, expected) => {
+  expect(isRandom(spec)).toBe(expected);
+});
+
+describe('fixed times', () => {
+  test.each<[string, FaultSchedule, string[]]>([
+    ['without `for`, it lasts until the phase ends', { at: 300 }, ['300–1000']],
+    ['without `every`, it strikes once', { at: 300, for: 50, times: 3 }, ['300–350']],
+    ['it does not start at the end of the phase', { at: 1000 }, []],
+    [
+      'a repetition may end with the phase',
+      { at: 100, for: 100, every: 400 },
+      ['100–200', '500–600', '900–1000'],
+    ],
+    ['one that would outlast it is dropped', { at: 100, for: 101, every: 400 }, ['100–201', '500–601']],
+    ['a rounding error of 1 ns is tolerated', { at: 0, for: 1000.000001 }, ['0–1000.000001']],
+    ['one of 2 ns is not', { at: 0, for: 1000.000002 }, []],
+    [
+      '`times` limits repetitions, which may touch',
+      { at: 0, for: 50, every: 50, times: 2 },
+      ['0–50', '50–100'],
+    ],
+  ])('%s', (_, spec, expected) => {
+    expect(spansOf(spec)).toEqual(expected);
+  });
+
+  test('a crash must leave room for its shift', () => {
+    const margins = { shift: 10, recovery: 500 };
+    expect(spansOf({ at: 990 }, margins)).toEqual(['990–1000']);
+    expect(spansOf({ at: 991 }, margins)).toEqual([]);
+  });
+
+  test('without `times`, it stops after 20 000 repetitions', () => {
+    expect(timesOf([level({ at: 0, for: 1, every: 1 })], 20_005, 10, [multiples()]).length).toBe(20_000);
+  });
+});
+
+describe('random times', () => {
+  test('the first start is one draw after `at`, and each next one a draw later', () => {
+    // 100 + 0.5 × 200 = 200, + 2 × 200 = 600, + 3 × 200 is too late
+    const spec = { at: 100, for: 30, every: { mean: 200 } };
+    expect(spansOf(spec, NO_MARGINS, multiples(0.5, 2, 3))).toEqual(['200–230', '600–630']);
+  });
+
+  test('a random duration is cut off at the end of the phase', () => {
+    // 100 + 0.5 × 200; 700 + 2 × 200 = 1100
+    const spec = { at: 100, for: { mean: 200 }, every: 600 };
+    expect(spansOf(spec, NO_MARGINS, multiples(0.5, 2))).toEqual(['100–200', '700–1000']);
+  });
+
+  test.each([
+    { margins: NO_MARGINS, second: '120–220' }, // 100 + 2 × 10
+    { margins: { shift: 10, recovery: 50 }, second: '160–260' }, // 100 + 10 + 50
+  ])('with margins $margins, an overlapping repetition moves to $second', ({ margins, second }) => {
+    expect(spansOf({ at: 0, for: { mean: 100 }, every: 30, times: 2 }, margins)).toEqual(['0–100', second]);
+  });
+});
+
+describe('parts of a composed fault', () => {
+  const whole = level({ at: 100, for: 200, every: 500 }); // 100–300 and 600–800
+
+  test('strike in each occurrence of the whole, and are cut off at its end', () => {
+    const part = level({ at: 20, for: 50, every: 150 }); // 20–70 and 170–220
+    const spans = timesOf([whole, part], 1000, 10, [multiples(), multiples()]);
+    expect(written(spans)).toEqual(['120–170', '270–300', '620–670', '770–800']);
+  });
+
+  test('draw from their own random stream', () => {
+    // the whole lasts 3 × 100, the part 0.5 × 100
+    const levels = [level({ at: 100, for: { mean: 100 } }), level({ at: 200, for: { mean: 100 } })];
+    expect(written(timesOf(levels, 1000, 10, [multiples(3), multiples(0.5)]))).toEqual(['300–350']);
+  });
+
+  test.each([
+    { levels: [whole, level({ at: 20, for: 50 })], random: false, spans: ['120–170', '620–670'] },
+    { levels: [whole, level({ at: 20, for: { mean: 5 } })], random: true, spans: ['120–300', '620–800'] },
+    { levels: [level({ at: 40, for: { mean: 5 } }), whole], random: true, spans: ['40–1000'] },
+  ])('can strike in $spans', ({ levels, random, spans }) => {
+    const possible = possibleTimes(levels, 1000, 10);
+    expect(possible.random).toBe(random);
+    expect(written(possible.times)).toEqual(spans);
+  });
+});
+
+describe('timingProblems', () => {
+  const problemsOf = (spec: FaultSchedule, shift = 0, phase = 'load') =>
+    timingProblems(level(spec, { shift, recovery: 0 }), 1000, phase);
+
+  test.each<[FaultSchedule, number]>([
+    [{ at: 999 }, 0],
+    [{ at: 990 }, 10],
+    [{ at: 400, for: 600 }, 10],
+    [{ at: 0, for: 50, every: 50, times: 2 }, 0],
+    [{ at: 0, for: { mean: 5000 }, every: 50 }, 0],
+    [{ at: 0, for: 50, every: { mean: 5 } }, 0],
+  ])('accepts %j with a shift of %d ms', (spec, shift) => {
+    expect(problemsOf(spec, shift)).toEqual([]);
+  });
+
+  test.each<[FaultSchedule, number, string, RegExp]>([
+    [{ at: 1000, for: 5 }, 10, 'at', /never.*"load".* 1s/],
+    [{ at: 991, for: 50 }, 10, 'at', /too late.*"load".* 1s.*10ms/],
+    [{ at: 400, for: 601 }, 0, 'for', /too long.*"load".* 1s/],
+    [{ at: 0, every: 50 }, 0, 'every', /needs `for`/],
+    [{ at: 0, for: 51, every: 50 }, 0, 'for', /`every`.*overlap/],
+    [{ at: 0, times: 2 }, 0, 'times', /needs `every`/],
+  ])('rejects %j with a shift of %d ms at `%s`', (spec, shift, key, facts) => {
+    expect(problemsOf(spec, shift)).toEqual([{ key, message: expect.stringMatching(facts) }]);
+  });
+
+  test.each([
+    ['background', 'the trial'],
+    ['main', 'the scenario'],
+  ])('calls the implicit phase %s "%s"', (phase, name) => {
+    expect(problemsOf({ at: 1000 }, 0, phase)[0]!.message).toContain(name);
+  });
+});
+
+describe('spreading crashes over the heartbeat period', () => {
+  const crash = (node: string): Effect => ({ kind: 'down', node });
+  const EXACT: Effect = { kind: 'down', node: 'n1', exact: true };
+  const PAUSE: Effect = { kind: 'paused', node: 'n1' };
+  const NODES = [
+    { id: 'n1', offset: 10 },
+    { id: 'n2', offset: 70 },
+  ];
+  const event = (effect: Effect, from: number, until: number) => ({
+    faultEvent: { fault: 'mine', effect, from, until },
+    phaseEnd: 1000,
+  });
+  const spread = (events: ReturnType<typeof event>[], ...shares: number[]) =>
+    spreadCrashes(events, NODES, 100, Float64Array.from(shares));
+
+  test('applies only to crashes that are not exact', () => {
+    expect([crash('n2'), EXACT, PAUSE].map(nodeSpreadBy)).toEqual(['n2', undefined, undefined]);
+  });
+
+  test('each crash gets its own stratum of the period', () => {
+    // (i + 0.5) / 4, rotated by one, then read from the end
+    const rotated = ([first, ...rest]: number[]) => [...rest, first];
+    const random = { float: () => 0.5, shuffled: rotated } as unknown as Rng;
+    expect([...sharesOfPeriod(4, random)]).toEqual([0.125, 0.875, 0.625, 0.375]);
+    expect(sharesOfPeriod(0, new Rng(1))).toHaveLength(0);
+  });
+
+  test('a crash moves forward to its share of the period of its node', () => {
+    const events = [event(crash('n1'), 220, 300), event(PAUSE, 5, 9), event(crash('n2'), 450, 500)];
+    expect(spread(events, 0.25, 0.5)).toEqual([
+      event(crash('n1'), 235, 315), // 10 + 25 = 35 in the period
+      event(PAUSE, 5, 9),
+      event(crash('n2'), 520, 570), // 70 + 50 = 120, or 20 in the next period
+    ]);
+  });
+
+  test('a crash that is at its share already stays', () => {
+    expect(spread([event(crash('n1'), 235, 300)], 0.25)).toEqual([event(crash('n1'), 235, 300)]);
+  });
+
+  test('a shifted crash still ends with its phase', () => {
+    expect(spread([event(crash('n1'), 800, 990)], 0.25)).toEqual([event(crash('n1'), 835, 1000)]);
+  });
+
+  test('a crash beyond the last share moves to the next heartbeat', () => {
+    const events = [event(crash('n1'), 0, 50), event(crash('n2'), 200, 250)];
+    expect(spread(events, 0.25)[1]).toEqual(event(crash('n2'), 270, 320));
+  });
+
+  test('without shares, nothing moves', () => {
+    expect(spread([event(crash('n1'), 0, 50)])).toEqual([event(crash('n1'), 0, 50)]);
+  });
+});
