@@ -3,7 +3,7 @@ import { expect } from 'vitest';
 import type { Detector, Ms } from '../../harness/base/detector.ts';
 
 /** Not 0, where the sum and the difference of two times are equal. */
-export const FIRST_ARRIVAL: Ms = 1000;
+const FIRST_ARRIVAL: Ms = 1000;
 
 /** The time from arrival to deadline, after the first heartbeat and after each gap. No heartbeat is lost. */
 export function timeoutsAfter(detector: Detector, gaps: readonly Ms[]): Ms[] {
