@@ -1,0 +1,114 @@
+import { describe, expect, test } from 'vitest';
+import type { Figures } from '../../base/result.ts';
+import { detectionTimes } from '../../base/stats/index.ts';
+import { literalRow } from '../../dev/testing/literal-rows.ts';
+import { sumOf } from './figures.ts';
+
+const HOUR = 3_600_000;
+const sum = (...all: Partial<Figures>[]) => sumOf(all.map((figures) => literalRow('fixed', figures)));
+const detected = (...times: number[]) =>
+  literalRow(
+    'fixed',
+    { typical: 1, mean: 1 },
+    { detectionTimes: detectionTimes(times.map((time) => ({ kind: 'detected', time }))) },
+  );
+
+test('counts add up, the slowest detection is the greatest, and phases and clusters have no sum', () => {
+  const { perHour: _, ...figures } = sum(
+    {
+      crashes: 9,
+      unnoticed: 1,
+      falsePositives: 4,
+      suspectedWhileCut: 2,
+      excused: 3,
+      observedTime: 500,
+      slowest: 700,
+    },
+    {
+      crashes: 90,
+      unnoticed: 10,
+      falsePositives: 40,
+      suspectedWhileCut: 20,
+      excused: 30,
+      observedTime: 5000,
+      slowest: 300,
+    },
+    { observedTime: 0, phases: [{ phase: 'calm', typical: 5 }], cluster: { knownToAll: 5, traffic: 5 } },
+  );
+  expect(figures).toStrictEqual({
+    crashes: 99,
+    unnoticed: 11,
+    falsePositives: 44,
+    suspectedWhileCut: 22,
+    excused: 33,
+    observedTime: 5500,
+    slowest: 700,
+    typical: null,
+    mean: null,
+    phases: [],
+  });
+});
+
+test('median and mean are those of all detection times together', () => {
+  // 1500 / 5
+  expect(sumOf([detected(100, 150, 600), detected(200, 450)])).toMatchObject({ typical: 200, mean: 300 });
+});
+
+test('median and mean of replays stand for their crashes', () => {
+  const replays = [
+    { typical: 100, mean: 110 },
+    { typical: 300, mean: 320 },
+    { typical: 800, mean: 830 },
+  ];
+  // 1260 / 3
+  expect(sum(...replays, {}, {})).toMatchObject({ typical: 300, mean: 420 });
+});
+
+test('without a detection there are no times', () => {
+  expect(sumOf([detected(), detected()])).toMatchObject({ typical: null, mean: null, slowest: null });
+});
+
+test('write outages are listed together, and lost writes are unknown if any part of them is', () => {
+  const first = { failed: [800, 700], unended: [700], faults: 3, lost: 5 };
+  const second = { failed: [900], unended: [900], faults: 4, lost: 6 };
+  expect(sum({ writes: first }, {}, { writes: second }).writes).toEqual({
+    failed: [800, 700, 900],
+    unended: [700, 900],
+    faults: 7,
+    lost: 11,
+  });
+  expect(sum({ writes: first }, { writes: { ...second, lost: null } }).writes!.lost).toBeNull();
+});
+
+describe('the false positive rate', () => {
+  // errors in events: 3 below and 5 above, and 4 below and 12 above
+  const short = { falsePositives: 5, observedTime: HOUR / 2, perHour: { value: 10, low: 4, high: 20 } };
+  const long = { falsePositives: 20, observedTime: 2 * HOUR, perHour: { value: 10, low: 8, high: 16 } };
+  const near = (value: number) => expect.closeTo(value, 5) as number;
+
+  test('adds errors in squares, on each side', () => {
+    // (25 − 5) / 2.5 h and (25 + 13) / 2.5 h
+    expect(sum(short, long).perHour).toEqual({ value: near(10), low: near(8), high: near(15.2) });
+  });
+
+  test('treats quiet scenarios as one long one', () => {
+    // ln 20 = 2.995732 in 2 h
+    expect(sum({}, {}).perHour).toEqual({ value: 0, low: 0, high: near(1.497866) });
+    // (5 − 3) / 2.5 h and (5 + √(5² + 2.995732²)) / 2.5 h
+    expect(sum(short, {}, {}).perHour).toEqual({ value: near(2), low: near(0.8), high: near(4.331503) });
+  });
+
+  test('has no upper bound if a part has none, and takes 0 for a missing lower bound', () => {
+    const unbounded = {
+      falsePositives: 3,
+      observedTime: 2 * HOUR,
+      perHour: { value: 1.5, low: null, high: null },
+    };
+    // (23 − √(3² + 4²)) / 4 h
+    expect(sum(unbounded, long).perHour).toEqual({ value: near(5.75), low: near(4.5), high: null });
+  });
+
+  test('is unknown without observed time', () => {
+    expect(sum({ observedTime: 0 }, { observedTime: 0 }).perHour).toEqual({ value: null });
+  });
+});

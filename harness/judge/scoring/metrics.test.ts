@@ -1,0 +1,380 @@
+import { describe, expect, test } from 'vitest';
+import {
+  blockEvidence,
+  crashEvidence,
+  crashView,
+  literalEvidence,
+} from '../../dev/testing/literal-evidence.ts';
+import type { ClusterEvidence } from './cluster.ts';
+import { EventTally } from './events.ts';
+import type { Evidence } from './evidence.ts';
+import { Lateness } from './lateness.ts';
+import type { ReplayedFigures } from './metric.ts';
+import { detectorMetrics, metricNamed, targetMetrics, thresholdMetrics } from './metrics.ts';
+
+const estimate = (id: string, evidence: Evidence) =>
+  detectorMetrics.find((figure) => figure.id === id)!.compute(evidence);
+const metrics = Object.keys(thresholdMetrics).map(metricNamed);
+const idsOf = (rows: readonly { id: string }[]) => rows.map(({ id }) => id);
+const MEDIAN = { quantile: 0.5 };
+
+/** For each event, how long each of its observers took. */
+function events(...all: number[][]) {
+  const tally = new EventTally();
+  for (const times of all) tally.add(times.map((time) => ({ kind: 'detected', time })));
+  return tally.events();
+}
+
+const cluster: ClusterEvidence = {
+  traffic: { heartbeat: { messages: 600, bytes: 48_000 } },
+  upSeconds: 20,
+  scored: 8000,
+  disagreed: 1000,
+  refuted: 17,
+  peakMessages: 19,
+  writes: { confirmed: 900, lost: 13 },
+  blind: { times: 4, length: 1800 },
+  bystanders: 14,
+  failovers: [],
+};
+
+const lateness = new Lateness();
+for (const late of [1.5, 2.5, 3.5]) lateness.add(late);
+
+// 16 observations of 5 crashes: 9 detected, 3 missed, 4 censored
+const evidence = crashEvidence(
+  [
+    [crashView(0, { already: true }), crashView(200), crashView(500)],
+    [crashView(100), crashView(300), crashView(700)],
+    [crashView(150), crashView(400, { wavered: true }), crashView(900, { wavered: true })],
+    Array.from({ length: 3 }, () => crashView(5000, { kind: 'missed' })),
+    Array.from({ length: 4 }, () => crashView(5000, { kind: 'censored' })),
+  ],
+  {
+    planned: 18,
+    discarded: 6,
+    falsePositives: { clean: 20, stall: 9, partition: 11, byObserver: 8 },
+    excused: { clean: 1, stall: 5, partition: 15, byObserver: 2 },
+    observedTime: 7_200_000,
+    suspected: 72_000,
+    reachable: 3_600_000,
+    suspectedReachable: 7200,
+    stretches: [{ count: [40], observedTime: [7_200_000], suspected: [72_000], suspectedReachable: [7200] }],
+    unreachable: events([310], [320], [330]),
+    retrust: events([10, 60], [20, 70], [30, 80]),
+    outages: events([1100], [1200], [1300], [1400], [1500]),
+    struck: 10,
+    lateness,
+    stateBytes: 256,
+    cluster,
+  },
+);
+
+describe('each metric has its value, unit and direction', () => {
+  test.each([
+    // the 8th of 16 observations
+    ['detection_time_p50', 700, 'ms', 'lower'],
+    // (3250 + 7 × 5000) / 16
+    ['detection_time_mean', 2390.625, 'ms', 'lower'],
+    // the 3rd of 5 crashes: 0, 100, 150 and 500, 700, 900
+    ['first_detection_p50', 150, 'ms', 'lower'],
+    ['full_detection_p50', 900, 'ms', 'lower'],
+    ['already_suspected', 1 / 16, 'share', 'lower'],
+    ['wavered', 2 / 16, 'share', 'lower'],
+    ['missed', 3, 'count', 'lower'],
+    ['undetected', 4, 'count', 'neither'],
+    ['crashes_discarded', 6, 'count', 'lower'],
+    ['crashes_unobserved', 18 - 5 - 6, 'count', 'lower'],
+    ['observed_time', 2, 'h', 'neither'],
+    ['false_positives', 20 + 9 + 11, 'count', 'lower'],
+    ['false_positives_clean', 20, 'count', 'lower'],
+    ['false_positives_stall', 9, 'count', 'lower'],
+    ['false_positives_healthy', 40 - 8, 'count', 'lower'],
+    ['false_positives_partition', 11, 'count', 'lower'],
+    ['excused_suspicions', 1 + 5 + 15, 'count', 'neither'],
+    ['false_positive_rate', 40 / 2, '1/h', 'lower'],
+    ['false_positive_duration', 72_000 / 40, 'ms', 'lower'],
+    // 72 s of 2 h, and 7.2 s of 1 h
+    ['query_accuracy', 0.99, 'share', 'higher'],
+    ['query_accuracy_reachable', 0.998, 'share', 'higher'],
+    ['unreachable_time_p50', 320, 'ms', 'neither'],
+    // the 3rd of all 6 waits, and the median of the last ones
+    ['retrust_time_p50', 30, 'ms', 'lower'],
+    ['convergence_time_p50', 70, 'ms', 'lower'],
+    ['write_outage_p50', 1300, 'ms', 'lower'],
+    ['write_outage_p99', 1500, 'ms', 'lower'],
+    ['write_outages', 5, 'count', 'lower'],
+    ['writes_lost', 13, 'count', 'lower'],
+    ['blind_time', 1800 / 4, 'ms', 'lower'],
+    ['bystanders', 14, 'count', 'lower'],
+    ['disagreement', 1000 / 8000, 'share', 'lower'],
+    ['refuted', 17, 'count', 'lower'],
+    ['messages_sent', 600 / 20, '1/s', 'lower'],
+    ['bytes_sent', 48_000 / 20, 'B/s', 'lower'],
+    ['peak_messages', 19, 'count', 'lower'],
+    ['state_bytes', 256, 'B', 'lower'],
+    ['lateness_p50', 2.5, 'ms', 'lower'],
+    ['lateness_p99', 3.5, 'ms', 'lower'],
+  ])('%s is %d (%s, %s is better)', (id, value, unit, better) => {
+    expect(detectorMetrics.find((figure) => figure.id === id)).toMatchObject({ unit, better });
+    expect(estimate(id, evidence).value).toBeCloseTo(value, 9);
+  });
+
+  test('p90 and p99 of the detection times 1 to 100 ms are 90 and 99 ms', () => {
+    const hundred = crashEvidence(Array.from({ length: 100 }, (_, i) => crashView(i + 1)));
+    expect(estimate('detection_time_p90', hundred).value).toBe(90);
+    expect(estimate('detection_time_p99', hundred).value).toBe(99);
+  });
+
+  test('lost writes and blind time have their sample sizes', () => {
+    expect(estimate('writes_lost', evidence).n).toBe(900);
+    expect(estimate('blind_time', evidence).n).toBe(4);
+  });
+});
+
+describe('what was not measured has no value', () => {
+  const ofCluster = ['writes_lost', 'blind_time', 'bystanders', 'refuted', 'peak_messages'];
+
+  test.each([...ofCluster, 'disagreement', 'messages_sent', 'bytes_sent', 'state_bytes'])('%s', (id) => {
+    expect(estimate(id, literalEvidence())).toEqual({ value: null });
+  });
+
+  test.each(ofCluster)('%s in a cluster that does not report it', (id) => {
+    const silent = {
+      ...cluster,
+      writes: undefined,
+      blind: undefined,
+      bystanders: undefined,
+      refuted: undefined,
+      peakMessages: undefined,
+    };
+    expect(estimate(id, literalEvidence({ cluster: silent }))).toEqual({ value: null });
+  });
+
+  test('blind time, if no member was ever blind', () => {
+    const alert = literalEvidence({ cluster: { ...cluster, blind: { times: 0, length: 0 } } });
+    expect(estimate('blind_time', alert)).toEqual({ value: null });
+  });
+
+  test.each([
+    ['first_detection_p50', 'crashes'],
+    ['unreachable_time_p50', 'partitions'],
+    ['retrust_time_p50', 'partitions'],
+    ['write_outage_p50', 'faults'],
+  ])('the upper bound of %s, for lack of %s', (id, what) => {
+    // 0.5^6 < 0.025 < 0.5^5
+    expect(estimate(id, evidence)).toMatchObject({ high: null, note: `an upper bound needs 6 ${what}` });
+  });
+});
+
+describe('the table', () => {
+  test('gives every figure a label of its own and a definition', () => {
+    expect(new Set(detectorMetrics.map(({ label }) => label)).size).toBe(detectorMetrics.length);
+    expect(
+      idsOf([...metrics, ...detectorMetrics].filter(({ label, definition }) => !label || !definition)),
+    ).toEqual([]);
+  });
+
+  test('names the figures that are computed per phase', () => {
+    expect(idsOf(detectorMetrics.filter(({ perPhase }) => perPhase))).toEqual([
+      'detection_time_p50',
+      'detection_time_p90',
+      'already_suspected',
+      'missed',
+      'crashes_discarded',
+      'crashes_unobserved',
+      'observed_time',
+      'false_positives',
+      'false_positives_clean',
+      'false_positives_stall',
+      'false_positives_partition',
+      'false_positive_rate',
+      'query_accuracy',
+      'unreachable_time_p50',
+      'retrust_time_p50',
+      'write_outage_p50',
+      'write_outage_p99',
+      'write_outages',
+    ]);
+  });
+
+  test('says how figures are compared; all others are not', () => {
+    const compared = detectorMetrics.filter(({ compare }) => compare !== false);
+    expect(Object.fromEntries(compared.map(({ id, compare }) => [id, compare ?? 'intervals']))).toEqual({
+      detection_time_p50: 'detection times',
+      detection_time_p99: 'detection times',
+      detection_time_mean: 'detection times',
+      undetected: 'undetected crashes',
+      observed_time: 'intervals',
+      false_positive_rate: 'false positives',
+      query_accuracy: 'time in suspicion',
+      unreachable_time_p50: 'intervals',
+      messages_sent: 'sizes',
+      bytes_sent: 'sizes',
+      state_bytes: 'sizes',
+    });
+  });
+
+  test('says which events explain a failed threshold', () => {
+    const explained = metrics.filter(({ explainedBy }) => explainedBy !== undefined);
+    expect(Object.fromEntries(explained.map(({ id, explainedBy }) => [id, explainedBy]))).toEqual({
+      detection_time: 'slow detections',
+      already_suspected: 'false positives',
+      missed: 'missed',
+      undetected: 'censored',
+      false_positives: 'false positives',
+      false_positive_rate: 'false positives',
+      false_positive_duration: 'time in suspicion',
+      query_accuracy: 'time in suspicion',
+    });
+  });
+
+  test('says why a figure has no interval, or cannot be replayed', () => {
+    expect(idsOf(metrics.filter(({ unbounded }) => unbounded))).toEqual([
+      'writes_lost',
+      'blind_time',
+      'bystanders',
+      'disagreement',
+      'refuted',
+      'peak_messages',
+      'lateness',
+    ]);
+    expect(idsOf(metrics.filter(({ notReplayed }) => notReplayed === ''))).toEqual([]);
+  });
+
+  test('offers as targets what a replay measures, except counts and figures without a direction', () => {
+    expect(Object.keys(targetMetrics)).toEqual([
+      'detection_time',
+      'false_positive_rate',
+      'false_positive_duration',
+      'query_accuracy',
+    ]);
+  });
+
+  test('allows the tag cause only for false positives', () => {
+    expect(idsOf(metrics.filter(({ hasCause }) => hasCause))).toEqual(['false_positives']);
+  });
+
+  test('refuses an unknown name', () => {
+    expect(() => metricNamed('speed')).toThrow('there is no metric speed');
+  });
+});
+
+describe('a threshold', () => {
+  test.each([
+    ['detection_time', {}, 700],
+    ['already_suspected', {}, 1 / 16],
+    ['missed', {}, 3],
+    ['undetected', {}, 4],
+    ['false_positives', {}, 40],
+    ['false_positives', { tags: {} }, 40],
+    ['false_positives', { tags: { cause: 'stall' } }, 9],
+    ['false_positives', { tags: { cause: 'partition' } }, 11],
+    ['false_positive_rate', {}, 20],
+    ['false_positive_duration', {}, 1800],
+    ['query_accuracy', {}, 0.99],
+    ['unreachable_time', {}, 320],
+    ['retrust_time', {}, 30],
+    ['write_outage', {}, 1300],
+    ['write_outages', {}, 5],
+  ] as const)('on %s %j measures %d', (id, given, value) => {
+    const threshold = { aggregate: MEDIAN, confidence: 0.95, ...given };
+    expect(metricNamed(id).forThreshold!(evidence, threshold).value).toBeCloseTo(value, 9);
+  });
+
+  test('on the false positive rate agrees with the figure in the table', () => {
+    // 8 in 8 s
+    const blocks = blockEvidence([1, 1, 1, 1, 1, 1, 1, 1]);
+    const { value } = metricNamed('false_positive_rate').forThreshold!(blocks, { confidence: 0.95 } as never);
+    expect([value, estimate('false_positive_rate', blocks).value]).toEqual([3600, 3600]);
+  });
+
+  test.each([
+    // 0.9^29 < 0.05 < 0.9^28
+    ['detection_time', { aggregate: { quantile: 0.9 }, op: '<=' }, { of: 'crashes', least: 29 }],
+    // 0.1^2 < 0.05 < 0.1
+    ['detection_time', { aggregate: { quantile: 0.9 }, op: '>' }, { of: 'crashes', least: 2 }],
+    ['detection_time', { aggregate: 'avg' }, { of: 'crashes', least: 10 }],
+    // 1.645² × (1 / 0.1 − 1) = 24.3
+    ['already_suspected', { value: 0.1 }, { of: 'crashes', least: 25 }],
+    ['missed', {}, { of: 'restarts' }],
+    ['undetected', {}, { of: 'crashes' }],
+    ['false_positives', {}, { of: 'observedTime' }],
+    ['false_positives', { tags: { cause: 'clean' } }, { of: 'observedTime' }],
+    ['false_positives', { tags: { cause: 'stall' } }, { of: 'stalls' }],
+    ['false_positives', { tags: { cause: 'partition' } }, { of: 'partitions' }],
+    // ln 20 = 2.995732 events at 2 per hour take 1.497866 h
+    [
+      'false_positive_rate',
+      { value: 2 },
+      { of: 'observedTime', least: expect.closeTo(5_392_318, 0) as number },
+    ],
+    ['false_positive_duration', {}, { of: 'blocks', least: 8 }],
+    // 0.99^299 < 0.05 < 0.99^298
+    ['query_accuracy', { value: 0.99 }, { of: 'blocks', least: 299 }],
+    // 5 would do, but no interval comes from fewer than 8
+    ['query_accuracy', { value: 0.5 }, { of: 'blocks', least: 8 }],
+    // 0.5^5 < 0.05 < 0.5^4
+    ['unreachable_time', {}, { of: 'partitions', least: 5 }],
+    ['retrust_time', {}, { of: 'partitions', least: 5 }],
+    ['write_outage', {}, { of: 'crashes', least: 5 }],
+    ['write_outages', {}, { of: 'crashes' }],
+  ])('on %s %j needs its smallest sample', (id, given, sample) => {
+    const threshold = { aggregate: MEDIAN, confidence: 0.95, op: '<', tags: {}, ...given };
+    expect(metricNamed(id).needs!(threshold as never)).toEqual(sample);
+  });
+});
+
+describe('a replay', () => {
+  const plain: ReplayedFigures = {
+    falsePositives: 6,
+    rate: { value: 12, low: 4, high: 26 },
+    observedTime: 1_800_000,
+    clustering: 1,
+    accuracy: 0.98,
+    falsePositiveDuration: 45,
+    detection: { mean: 260, p50: 250, p90: 290, p99: null, worst: 300 },
+  };
+  const bounded: ReplayedFigures = {
+    ...plain,
+    bounds: {
+      accuracy: { low: 0.97, high: 0.99 },
+      falsePositiveDuration: { low: 30, high: 70 },
+      chances: 100,
+    },
+    detection: { ...plain.detection, intervals: { p50: { low: 240, high: 255 } } },
+  };
+  const none = { low: null, high: null };
+
+  test.each([
+    ['observed_time', { value: 0.5 }, {}],
+    ['false_positives', { value: 6 }, {}],
+    ['false_positive_rate', { value: 12, low: 4, high: 26 }, {}],
+    ['false_positive_duration', { value: 45, n: 6, ...none }, { low: 30, high: 70 }],
+    ['query_accuracy', { value: 0.98, ...none }, { low: 0.97, high: 0.99 }],
+  ])('gives %s, with bounds if it has them', (id, expected, bounds) => {
+    expect(metricNamed(id).replayed!(plain)).toEqual(expected);
+    expect(metricNamed(id).replayed!(bounded)).toEqual({ ...expected, ...bounds });
+  });
+
+  test('gives the mean detection time, or the quantile that is asked for', () => {
+    const { replayed } = metricNamed('detection_time');
+    expect(replayed!(plain)).toEqual({ value: 260, ...none, note: 'for a crash at every instant' });
+    expect(replayed!(bounded, MEDIAN)).toMatchObject({ value: 250, low: 240, high: 255 });
+    expect(replayed!(bounded, { quantile: 0.9 })).toMatchObject({ value: 290, ...none });
+    expect(replayed!(bounded, { quantile: 0.75 }).value).toBeNull();
+  });
+
+  test('without false positives gives no duration', () => {
+    const quiet = { ...bounded, falsePositiveDuration: null };
+    expect(metricNamed('false_positive_duration').replayed!(quiet)).toEqual({ value: null });
+  });
+
+  test('counts the rate for a target anew', () => {
+    const { replayedForThreshold } = metricNamed('false_positive_rate');
+    // 9 in half an hour
+    expect(replayedForThreshold!({ ...plain, falsePositives: 9 }, { confidence: 0.95 } as never).value).toBe(
+      18,
+    );
+  });
+});

@@ -1,0 +1,63 @@
+import { expect, test } from 'vitest';
+import { add, NO_SUMS, SumTally } from './sums.ts';
+
+/** Amounts that all differ. */
+const times = (factor: number) => ({
+  planned: factor,
+  discarded: 2 * factor,
+  falsePositives: { clean: 3 * factor, stall: 4 * factor, partition: 5 * factor, byObserver: 6 * factor },
+  excused: { clean: 7 * factor, stall: 8 * factor, partition: 9 * factor, byObserver: 10 * factor },
+  observedTime: 11 * factor,
+  blocks: 12 * factor,
+  suspected: 13 * factor,
+  reachable: 14 * factor,
+  suspectedReachable: 15 * factor,
+  struck: 16 * factor,
+});
+const suspected = (time: number) => ({ ...NO_SUMS, suspected: time });
+
+test.each([3, 2001])(
+  'adds up trials and other tallies of %d planned trials, and nothing but their sums',
+  (planned) => {
+    const tally = new SumTally(planned);
+    expect(tally.sums()).toEqual(times(0));
+    tally.add(2, { ...times(1), crashes: ['n1.0'] } as never);
+    tally.add(0, times(10));
+    const other = new SumTally(planned);
+    other.add(1, times(100));
+    tally.join(other.parts);
+    expect(tally.sums()).toEqual(times(111));
+  },
+);
+
+test('adds trials in the order of their indexes, whichever ends first', () => {
+  const tally = new SumTally(3);
+  tally.add(1, suspected(0.2));
+  tally.add(2, suspected(0.3));
+  tally.add(0, suspected(0.1));
+  // 0.2 + 0.3 + 0.1 would be 0.6
+  expect(tally.sums().suspected).toBe(0.1 + 0.2 + 0.3);
+});
+
+test('keeps up to 2000 trials one by one and exactly', () => {
+  const tally = new SumTally(2000);
+  tally.add(7, suspected(1.0004));
+  expect(tally.parts).toEqual({ trials: [[7, suspected(1.0004)]], total: NO_SUMS });
+  tally.join({ trials: [], total: suspected(5) });
+  expect(tally.parts.total).toEqual(NO_SUMS);
+});
+
+test('keeps only the total of more trials, in whole microseconds', () => {
+  const tally = new SumTally(2001);
+  tally.add(7, suspected(1.0004));
+  tally.join({ trials: [], total: suspected(2.0004) });
+  expect(tally.parts).toEqual({ trials: [], total: suspected(3) });
+});
+
+test('rounds what is added and the sum, also of nested amounts', () => {
+  // round(0.3 + round(1.4)) = 1, but round(1.7) = 2
+  expect(add({ a: 0.3, inner: { b: 0.3 } }, { a: 1.4, inner: { b: 2.4 } }, Math.round)).toEqual({
+    a: 1,
+    inner: { b: 2 },
+  });
+});
