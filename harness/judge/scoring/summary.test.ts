@@ -124,6 +124,7 @@ describe('a setting', () => {
       { label: 'phi', falsePositives: 0, isComparable: false, isBest: false },
       { label: 'chen', falsePositives: 0, isComparable: false, isBest: false },
     ]);
+    expect(settings.map(({ byScenario }) => [...byScenario.keys()])).toEqual([['a', 'b'], ['a'], ['a']]);
   });
 
   test.each<[Row['metrics'], boolean]>([
