@@ -14,7 +14,7 @@ import { detectorMetrics, metricNamed, targetMetrics, thresholdMetrics } from '.
 
 const estimate = (id: string, evidence: Evidence) =>
   detectorMetrics.find((figure) => figure.id === id)!.compute(evidence);
-const metrics = Object.keys(thresholdMetrics).map(metricNamed);
+const allMetrics = () => Object.keys(thresholdMetrics).map(metricNamed);
 const idsOf = (rows: readonly { id: string }[]) => rows.map(({ id }) => id);
 const MEDIAN = { quantile: 0.5 };
 
@@ -171,7 +171,7 @@ describe('the table', () => {
   test('gives every figure a label of its own and a definition', () => {
     expect(new Set(detectorMetrics.map(({ label }) => label)).size).toBe(detectorMetrics.length);
     expect(
-      idsOf([...metrics, ...detectorMetrics].filter(({ label, definition }) => !label || !definition)),
+      idsOf([...allMetrics(), ...detectorMetrics].filter(({ label, definition }) => !label || !definition)),
     ).toEqual([]);
   });
 
@@ -216,7 +216,7 @@ describe('the table', () => {
   });
 
   test('says which events explain a failed threshold', () => {
-    const explained = metrics.filter(({ explainedBy }) => explainedBy !== undefined);
+    const explained = allMetrics().filter(({ explainedBy }) => explainedBy !== undefined);
     expect(Object.fromEntries(explained.map(({ id, explainedBy }) => [id, explainedBy]))).toEqual({
       detection_time: 'slow detections',
       already_suspected: 'false positives',
@@ -230,7 +230,7 @@ describe('the table', () => {
   });
 
   test('says why a figure has no interval, or cannot be replayed', () => {
-    expect(idsOf(metrics.filter(({ unbounded }) => unbounded))).toEqual([
+    expect(idsOf(allMetrics().filter(({ unbounded }) => unbounded))).toEqual([
       'writes_lost',
       'blind_time',
       'bystanders',
@@ -239,7 +239,7 @@ describe('the table', () => {
       'peak_messages',
       'lateness',
     ]);
-    expect(idsOf(metrics.filter(({ notReplayed }) => notReplayed === ''))).toEqual([]);
+    expect(idsOf(allMetrics().filter(({ notReplayed }) => notReplayed === ''))).toEqual([]);
   });
 
   test('offers as targets what a replay measures, except counts and figures without a direction', () => {
@@ -252,7 +252,7 @@ describe('the table', () => {
   });
 
   test('allows the tag cause only for false positives', () => {
-    expect(idsOf(metrics.filter(({ hasCause }) => hasCause))).toEqual(['false_positives']);
+    expect(idsOf(allMetrics().filter(({ hasCause }) => hasCause))).toEqual(['false_positives']);
   });
 
   test('refuses an unknown name', () => {
