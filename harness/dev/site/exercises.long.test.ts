@@ -5,7 +5,8 @@ import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { median } from '../../base/stats/arrays.ts';
 import { packageRoot } from '../../base/util/host.ts';
-import { observationsIn, readTrace } from '../../trace/index.ts';
+import { readTrace } from '../../trace/read.ts';
+import { observationsIn } from '../../trace/trace.ts';
 import { temporaryFolder } from '../testing/projects.ts';
 
 const folder = join(packageRoot(), 'docs/learn');
