@@ -18,3 +18,8 @@ test('advice with targets makes nothing worse on networks whose future is known,
   expect(met!.value).toBeGreaterThan(0.9);
   expect(found!.value).toBeGreaterThan(0.8);
 });
+
+test('half a day is too little for a change, as tune says', async () => {
+  const outcomes = await backtest(generateNetwork(0, 1));
+  expect(new Set(outcomes.map(({ decision }) => decision))).toEqual(new Set(['too little data']));
+});

@@ -1,12 +1,6 @@
 import { expect, test } from 'vitest';
-import { type AdviceOutcome, backtest } from './backtest.ts';
-import { generateNetwork } from './networks.ts';
+import type { AdviceOutcome } from './backtest.ts';
 import { tallyOf } from './page.ts';
-
-test('half a day is too little for a change, as tune says', async () => {
-  const outcomes = await backtest(generateNetwork(0, 1));
-  expect(new Set(outcomes.map(({ decision }) => decision))).toEqual(new Set(['too little data']));
-});
 
 test('a change for speed alone that costs false positives is counted, although no target forbids it', () => {
   const change: AdviceOutcome = {
