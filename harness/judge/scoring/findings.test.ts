@@ -343,3 +343,48 @@ test('a run with real systems begins with how long nobody could write, or until 
     { kind: 'known to all', systems: [{ candidate: serf.label, typical: 5000, crashes: 10 }] },
   ]);
 });
+
+test('a setting whose crashes were all discarded was not measured, and missed none', () => {
+  const given = run({ times: [100], hours: 0.1 }, { times: [200], hours: 0.1 }, { hours: 0.1 });
+  expect(given.findings).toMatchObject([
+    { kind: 'too short to choose', ruledOut: [{ why: 'not measured', candidates: ['fixed timeout=3s'] }] },
+  ]);
+  expect(said(given)[0]).toMatch(/^Fixed 3s had no crash that could be timed \(not measured/);
+});
+
+test('a setting that was not measured does not hide that the others missed every crash', () => {
+  expect(run({ times: [null] }, {}).findings).toMatchObject([{ kind: 'nothing to compare', crashes: 10 }]);
+});
+
+/** A run of real systems with these changes to their rows. */
+function realRun(...changes: readonly ((row: Row) => Partial<Row>)[]): Result {
+  const given = run(...changes.map(() => ({})));
+  const scenarios = given.scenarios.map((scenario) => ({
+    ...scenario,
+    cluster: 'real' as const,
+    rows: scenario.rows.map((row, i) => ({ ...row, ...changes[i]!(row) })),
+  }));
+  return { ...given, scenarios, findings: findingsOf({ ...given, scenarios }) };
+}
+
+test('a graceful handover is neither a missed crash nor a run without faults', () => {
+  const failovers = [{ trial: 0, at: 1000, kind: 'stopped', fault: 'shutdown' }] as const;
+  expect(realRun(() => ({ failovers })).findings).toMatchObject([{ reason: 'crashes unwatched' }]);
+});
+
+test.each([
+  [[0], 'Writes never failed.'],
+  [[7], 'No write failed, but 7 confirmed writes were lost.'],
+  [[null], 'No write failed, but acknowledged writes could not be read back.'],
+  [
+    [0, 7],
+    'Writes failed not at all with fixed 1s and not at all with fixed 2s, and 7 confirmed writes were lost with fixed 2s.',
+  ],
+])('the headline names lost writes, and those that were not read back: %j', (losses, headline) => {
+  const given = realRun(
+    ...losses.map((lost) => ({ figures }: Row) => ({
+      figures: { ...figures, writes: { failed: [], unended: [], faults: 1, lost } },
+    })),
+  );
+  expect(statementsOf(given)[0]!.text).toBe(headline);
+});

@@ -91,6 +91,9 @@ function impliedHeartbeats(trial: RecordedTrial, { link, from, until, opinions }
   return { at, seq: Uint32Array.from(at, (_, i) => i), sentAt: at, starts, stalls: [] };
 }
 
+/** Real systems need seconds to detect a crash, so its instant may be uncertain by this much. */
+export const WIDEST_PRODUCT_BRACKET: Ms = 50;
+
 export function viewOf(trial: RecordedTrial, { fresh, truth }: Pair, scored: readonly Span[]): PairView {
   const { plan, end } = trial;
   const view = {
@@ -102,8 +105,7 @@ export function viewOf(trial: RecordedTrial, { fresh, truth }: Pair, scored: rea
     interval: plan.scenario.heartbeat.interval,
     end: end.end,
     stopped: end.how !== 'complete',
-    // they need seconds to notice a crash, so some milliseconds do not matter
-    ...(plan.pattern?.isProduct && { widestBracket: 50, restarts: restartsIn(trial) }),
+    ...(plan.pattern?.isProduct && { widestBracket: WIDEST_PRODUCT_BRACKET, restarts: restartsIn(trial) }),
   };
   return { ...view, time: observedTimeOf(view) };
 }

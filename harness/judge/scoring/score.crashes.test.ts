@@ -52,6 +52,13 @@ test('discards crashes whose time is not known precisely, and warns about them',
   expect(result.warnings.map(({ id }) => id)).toEqual(['late-crashes', 'discarded-crashes']);
 });
 
+test('warns that detection time was not measured if every crash is discarded', async () => {
+  const { result } = await scoreTrials(crashes, { began: ({ from }) => [from, from + 40] });
+  expect(result.rows[0]!.figures).toMatchObject({ crashes: 0, unnoticed: 0 });
+  const warning = result.warnings.find(({ id }) => id === 'discarded-crashes');
+  expect(warning!.message).toMatch(/^24 of 24 crashes .* detection time was not measured$/);
+});
+
 test('counts planned crashes that did not happen or that no observer could notice', async () => {
   const unheard = await scoreTrials(crashes, {
     // nothing from n1 arrives after its first crash
