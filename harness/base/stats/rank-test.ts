@@ -1,39 +1,59 @@
-/** Compares two small samples without assumptions about their distribution. */
+/** Compares two samples without assumptions about their distribution. */
 import { sum } from './arrays.ts';
+import { logUpperTail } from './normal.ts';
 
-/** More ways to split both samples would take seconds. */
-const MOST_SPLITS = 500_000;
+/** Above this many values in both samples together, the exact distribution would take seconds. */
+const MAX_EXACT_SIZE = 100;
 
 /**
- * The chance that samples of the same distribution differ at least that much in the sum of their ranks (Wilcoxon 1945, two-sided, exact). With three
+ * The two-sided p-value of the Wilcoxon rank-sum test (Wilcoxon 1945): exact up to 100 values, and by the normal approximation beyond. With three
  * against three it is never below 10 %.
- * @returns undefined for samples that are too large
+ * @returns undefined if a sample is empty
  */
 export function rankTest(a: readonly number[], b: readonly number[]): number | undefined {
-  const all = [...a, ...b];
-  if (a.length === 0 || b.length === 0 || splits(all.length, a.length) > MOST_SPLITS) return undefined;
-  // equal values share the mean of their ranks
-  const ranks = all.map(
-    (one) =>
-      all.filter((other) => other < one).length + (all.filter((other) => other === one).length + 1) / 2,
-  );
-  const usual = (a.length * (all.length + 1)) / 2;
-  const seen = Math.abs(sum(ranks.slice(0, a.length)) - usual);
-  let [extreme, count] = [0, 0];
-  const choose = (from: number, left: number, total: number): void => {
-    if (left === 0) {
-      count++;
-      if (Math.abs(total - usual) >= seen - 1e-9) extreme++;
-      return;
-    }
-    for (let i = from; i <= ranks.length - left; i++) choose(i + 1, left - 1, total + ranks[i]!);
-  };
-  choose(0, a.length, 0);
-  return extreme / count;
+  if (a.length === 0 || b.length === 0) return undefined;
+  const ranks = midRanks([...a, ...b]);
+  const distance = Math.abs(rankShift(a, b));
+  if (distance === 0) return 1;
+  const size = Math.min(a.length, b.length);
+  return ranks.length <= MAX_EXACT_SIZE
+    ? exactPValue(ranks, size, distance)
+    : normalPValue(ranks, size, distance);
 }
 
-function splits(all: number, chosen: number): number {
-  let count = 1;
-  for (let i = 1; i <= chosen; i++) count *= (all - chosen + i) / i;
-  return count;
+/** The rank sum of `b` minus its expectation: positive if the values of `b` tend to be larger. */
+export function rankShift(a: readonly number[], b: readonly number[]): number {
+  const ranks = midRanks([...a, ...b]);
+  return sum(ranks.slice(a.length)) - (b.length * (ranks.length + 1)) / 2;
+}
+
+/** Equal values share the mean of their ranks. */
+function midRanks(values: readonly number[]): number[] {
+  const sorted = values.toSorted((a, b) => (a === b ? 0 : a - b));
+  return values.map((value) => (sorted.indexOf(value) + sorted.lastIndexOf(value)) / 2 + 1);
+}
+
+/** The share of all subsets of `size` ranks whose sum is at least `distance` from its expectation. */
+function exactPValue(ranks: readonly number[], size: number, distance: number): number {
+  // subsets[k][s] counts subsets of k ranks whose doubled sum is s; doubling makes shared ranks whole
+  const maxSum = 2 * size * ranks.length;
+  const subsets = Array.from({ length: size + 1 }, () => new Float64Array(maxSum + 1));
+  subsets[0]![0] = 1;
+  for (const rank of ranks) {
+    for (let k = size; k > 0; k--) {
+      const [larger, smaller] = [subsets[k]!, subsets[k - 1]!];
+      for (let s = 2 * rank; s <= maxSum; s++) larger[s]! += smaller[s - 2 * rank]!;
+    }
+  }
+  const counts = [...subsets[size]!];
+  const expected = size * (ranks.length + 1);
+  return sum(counts.filter((_, s) => Math.abs(s - expected) >= 2 * distance)) / sum(counts);
+}
+
+/** With the corrections for ties and for continuity. */
+function normalPValue(ranks: readonly number[], size: number, distance: number): number {
+  const n = ranks.length;
+  const squares = sum(ranks.map((rank) => (rank - (n + 1) / 2) ** 2));
+  const deviation = Math.sqrt((size * (n - size) * squares) / (n * (n - 1)));
+  return Math.min(1, 2 * Math.exp(logUpperTail((distance - 0.5) / deviation)));
 }
