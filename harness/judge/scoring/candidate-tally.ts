@@ -1,6 +1,6 @@
 /** Adds up what one candidate did in a scenario. */
 import type { DetectorDefinition } from '../../base/detector.ts';
-import type { Candidate, Checks, PlannedScenario } from '../../base/model.ts';
+import type { Candidate, Checks, ClusterKind, PlannedScenario } from '../../base/model.ts';
 import type { Check, Row } from '../../base/result.ts';
 import { Tallies } from '../../base/stats/index.ts';
 import { Rng } from '../../base/stats/random.ts';
@@ -8,7 +8,7 @@ import type { RecordedTrial } from '../../trace/trace.ts';
 import { stateBytes } from '../candidates/bench/memory.ts';
 import { isProgram, isReplayed } from '../candidates/kinds.ts';
 import { ContextTally } from './causes/context.ts';
-import { brokenChecks, thresholdChecks } from './checks.ts';
+import { appliesTo, brokenChecks, type RunFacts, thresholdChecks } from './checks.ts';
 import { addClusterEvidence, type ClusterEvidence } from './cluster.ts';
 import { type Evidence, EvidenceTally } from './evidence.ts';
 import { ExpectationTally } from './expectations.ts';
@@ -16,7 +16,9 @@ import { Lateness } from './lateness.ts';
 import { LongestTally } from './longest.ts';
 import { detectorMetrics } from './metrics.ts';
 import { brokenRow, metricsOf, plainRow, withFigures } from './row.ts';
+import { TrafficTally } from './traffic.ts';
 import type { CandidateScore, Failure } from './trial.ts';
+import { needsDetectorState } from './unmeasured.ts';
 import { unsettledAfterWarmup } from './warnings.ts';
 
 /** What it needs to know of a scenario. Plain data. */
@@ -30,11 +32,14 @@ interface Sums {
   readonly expectations: readonly ExpectationTally[];
   readonly longest: LongestTally;
   readonly lateness: Lateness;
+  readonly traffic: TrafficTally;
 }
 
 export class CandidateTally extends Tallies<Sums> {
   readonly #scenario: PlannedScenario['scenario'];
+  readonly #clusterKind: ClusterKind;
   readonly #simulated: boolean;
+  readonly #hasStateLimit: boolean;
   readonly #candidate: Candidate;
   readonly #definition: DetectorDefinition;
   readonly #random: Rng;
@@ -60,10 +65,15 @@ export class CandidateTally extends Tallies<Sums> {
       expectations: checks.expectations.map((expectation) => new ExpectationTally(expectation)),
       longest: new LongestTally(candidate, definition),
       lateness: new Lateness(),
+      traffic: new TrafficTally(),
     });
     this.#phases = phases;
     this.#scenario = scenario;
+    this.#clusterKind = cluster;
     this.#simulated = cluster === 'simulated';
+    this.#hasStateLimit = checks.thresholds.some(
+      (threshold) => threshold.metric === 'state_bytes' && appliesTo(threshold, candidate),
+    );
     this.#candidate = candidate;
     this.#definition = definition;
     this.#random = new Rng(seed, scenario.name, 'resampling', candidate.label);
@@ -106,6 +116,7 @@ export class CandidateTally extends Tallies<Sums> {
     all.phases.forEach((tally, i) => void tally.add(trialIndex, phases[i]!));
     all.expectations.forEach((tally, i) => void tally.add(expected[i]));
     all.lateness.join(lateness);
+    all.traffic.add(trial);
     if (cluster) this.#cluster = addClusterEvidence(this.#cluster, cluster);
     if (this.failed) return;
     all.longest.add(trial, longest);
@@ -122,13 +133,20 @@ export class CandidateTally extends Tallies<Sums> {
     super.join(parts);
   }
 
-  checks({ thresholds, expectations }: Checks): Check[] {
+  checks({ thresholds, expectations }: Checks, run: Pick<RunFacts, 'isPartial' | 'plansCrashes'>): Check[] {
     // a model shows what to expect; the product has to keep the limits
     if (this.#candidate.modelOf !== undefined) return [];
     const [failure] = this.failures;
     if (failure) return brokenChecks({ thresholds, expectations }, this.#candidate, failure.message);
+    const facts: RunFacts = {
+      ...run,
+      candidate: this.#candidate,
+      cluster: this.#clusterKind,
+      // a part of a run may have no trial of this system
+      hasWrites: this.#cluster && this.#cluster.writes !== undefined,
+    };
     return [
-      ...thresholdChecks(thresholds, this.#candidate, (phase) => this.#evidence(phase)),
+      ...thresholdChecks(thresholds, this.#candidate, (phase) => this.#evidence(phase), facts),
       ...(expectations.length === 0
         ? []
         : this.all.expectations.map((one) => one.check(this.#candidate.label))),
@@ -140,18 +158,22 @@ export class CandidateTally extends Tallies<Sums> {
     return this.failed ? [] : [[this.#candidate.label, this.#evidence()]];
   }
 
+  /** A heap size is not reproducible and simulated results are, so a simulation measures it only for a threshold. */
+  async measureState(): Promise<void> {
+    const candidate = this.#candidate;
+    const isWanted = this.#hasStateLimit || (!this.#isReplayed && !this.#simulated);
+    const isPossible = needsDetectorState({ candidate, cluster: this.#clusterKind }) === undefined;
+    if (!isWanted || !isPossible || this.#stateBytes !== undefined) return;
+    const { interval } = this.#scenario.heartbeat;
+    // undefined if the detector throws
+    this.#stateBytes = await stateBytes(this.#definition, candidate, interval).catch(() => undefined);
+    this.#pooled.clear();
+  }
+
   async row(): Promise<Row> {
     const [failure] = this.failures;
     if (failure) return brokenRow(this.#name, failure.message);
-    // simulated results are the same on every machine, and a measured size is not
-    if (!this.#isReplayed && !this.#simulated)
-      // undefined if the detector throws, which its row reports, or runs as a program of its own
-      this.#stateBytes = await stateBytes(
-        this.#definition,
-        this.#candidate,
-        this.#scenario.heartbeat.interval,
-      ).catch(() => undefined);
-    this.#pooled.clear();
+    await this.measureState();
     const phases = this.#phases.map((phase) => ({
       phase,
       metrics: metricsOf(
@@ -185,7 +207,9 @@ export class CandidateTally extends Tallies<Sums> {
     const isWhole = phase === undefined;
     const { lateness } = this;
     const cluster = isWhole ? this.#cluster : undefined;
-    const evidence = tally.evidence({ lateness, stateBytes: this.#stateBytes, random, cluster }, isWhole);
+    const heartbeats = isWhole ? this.all.traffic.sent() : undefined;
+    const extra = { lateness, stateBytes: this.#stateBytes, random, cluster, heartbeats };
+    const evidence = tally.evidence(extra, isWhole);
     this.#pooled.set(phase, evidence);
     return evidence;
   }

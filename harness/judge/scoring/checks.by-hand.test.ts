@@ -26,6 +26,7 @@ const CANDIDATES = [
   { detector: 'fixed', label: 'fixed timeout=2s' },
   { detector: 'phi', label: 'phi' },
 ] as Candidate[];
+const FACTS = { candidate: {}, cluster: 'simulated', isPartial: false, plansCrashes: () => true } as const;
 const NAMED = { detectors: ['fixed'], phases: ['calm'] };
 
 function read(thresholds: object, shared?: SharedThresholds[], suspected = 'n1') {
@@ -190,6 +191,7 @@ describe('checking', () => {
       thresholdsOf({ observed_time: limit }),
       ROW,
       () => ({ observedTime: HOUR }) as Evidence,
+      FACTS,
     );
     expect(checks).toMatchObject([{ verdict }]);
   });
@@ -197,7 +199,7 @@ describe('checking', () => {
   test('a threshold with a phase is checked against the evidence of that phase', () => {
     const thresholds = thresholdsOf({ observed_time: '> 2h', 'observed_time{phase:calm}': '> 2h' });
     const evidenceIn = (phase?: string) => ({ observedTime: (phase === 'calm' ? 1 : 3) * HOUR }) as Evidence;
-    expect(thresholdChecks(thresholds, ROW, evidenceIn)).toMatchObject([
+    expect(thresholdChecks(thresholds, ROW, evidenceIn, FACTS)).toMatchObject([
       { phase: null, verdict: 'pass', measured: { value: 3 } },
       { phase: 'calm', verdict: 'fail', measured: { value: 1 } },
     ]);

@@ -81,7 +81,7 @@ test('a run is invalid if a quarter of suspicions came half an interval late', a
   expect((await scoreTrials({ ...crashes, lateness: '70%' }, { late: 60 })).result.invalid).toEqual([]);
 });
 
-test('undetected crashes fail a limit on detection time once they were observed for longer', async () => {
+test('undetected crashes fail a limit on detection time, also one that is longer than they are', async () => {
   const never = [{ use: 'fixed', with: { timeout: '1h' }, grid: {} }];
   const limits = ['p(50) < 1s', 'p(90) < 1m'];
   const { result } = await scoreTrials(
@@ -89,10 +89,13 @@ test('undetected crashes fail a limit on detection time once they were observed 
     { detectors: never },
   );
   expect(result.rows[0]!.metrics['detection_time_p50']!.value).toBeNull();
-  expect(result.checks.map(({ verdict }) => verdict)).toEqual(['fail', 'inconclusive']);
-  expect(result.checks[0]!.why).toBe(
-    'at least 2s with 95 % confidence (too few events were noticed in time)',
-  );
+  expect(result.checks).toMatchObject([
+    {
+      verdict: 'fail',
+      why: expect.stringMatching(/^24 of 24 crashes went undetected .* 2s; .*shorten its timeout$/),
+    },
+    { verdict: 'fail', why: expect.stringMatching(/^24 of 24 crashes .* make crashes last longer than 1m/) },
+  ]);
 });
 
 test('no false positives prove less if one fault affects many pairs at once', async () => {

@@ -5,12 +5,14 @@ import type { Candidate, Checks, Placed, Scenario, Threshold } from '../../base/
 import type { Check } from '../../base/result.ts';
 import type { Problem } from '../../base/util/problems.ts';
 import { placeOf, problemsError, type Source } from '../../base/util/source-file.ts';
+import { settleIfCensored } from './censored.ts';
 import type { Evidence } from './evidence.ts';
 import { readExpectations } from './expectations.ts';
 import type { MeasuredThreshold } from './metric.ts';
 import { detectorMetrics, metricNamed } from './metrics.ts';
 import { type Named, readThresholds, type thresholdsSchema } from './thresholds.ts';
-import { type ThresholdEstimate, verdictOf } from './verdict.ts';
+import type { JudgedSubject } from './unmeasured.ts';
+import { type SettledVerdict, type ThresholdEstimate, verdictOf } from './verdict.ts';
 
 /** Thresholds that a configuration sets for all its scenarios. */
 export interface SharedThresholds {
@@ -92,15 +94,74 @@ export function applyShared(
   return thresholds.map((one) => ({ ...one, where: placeOf(source, [...at, ...one.path]) }));
 }
 
+/** What verdicts need to know about a run, besides its evidence. */
+export interface RunFacts extends JudgedSubject {
+  /** Other trials are still to come, or are in other shards. */
+  readonly isPartial: boolean;
+  /** Whether a node is planned to crash while one of its observers is up. */
+  plansCrashes(phase: string | undefined): boolean;
+}
+
 /** @param evidenceIn a phase, or all scored time if undefined */
 export function thresholdChecks(
   thresholds: readonly (Threshold & Placed)[],
   row: CandidateName,
   evidenceIn: (phase: string | undefined) => Evidence,
+  facts: RunFacts,
 ): Check[] {
-  return limitChecks(thresholds, row, (threshold) =>
-    estimateFor(threshold, evidenceIn(threshold.tags.phase)),
-  );
+  return limitChecks(thresholds, row, (threshold) => {
+    const estimate = settledEstimate(threshold, evidenceIn(threshold.tags.phase), facts);
+    if (!facts.isPartial || !estimate.settled?.needsAllTrials) return estimate;
+    const why = `this is only a part of the run, in which ${estimate.settled.why}`;
+    return { ...estimate, settled: { verdict: 'inconclusive', why } };
+  });
+}
+
+/** The estimate for a threshold, with a failed verdict if more trials would not decide it. */
+function settledEstimate(threshold: Threshold, evidence: Evidence, facts: RunFacts): ThresholdEstimate {
+  const { timed, ofCrashes, whyMissing } = metricNamed(threshold.metric);
+  const unmeasured = whyUnmeasured(threshold, facts);
+  if (unmeasured !== undefined) return { value: null, settled: notMeasured(unmeasured) };
+
+  const estimate = estimateFor(threshold, evidence);
+  if (estimate.value === null && whyMissing !== undefined)
+    return { value: null, settled: { ...notMeasured(whyMissing), needsAllTrials: true } };
+
+  if (ofCrashes && evidence.crashes.count === 0) {
+    const settled = withoutCrashes(evidence, () => facts.plansCrashes(threshold.tags.phase));
+    if (settled) return { value: null, settled };
+  }
+  return timed ? settleIfCensored(estimate, timed.eventsIn(evidence), threshold, timed.words) : estimate;
+}
+
+/** Why this kind of run never measures what a threshold limits, and the remedy; undefined if it does. */
+export function whyUnmeasured({ metric: id, tags }: Threshold, subject: JudgedSubject): string | undefined {
+  const metric = metricNamed(id);
+  const why = metric.whyUnmeasured?.(subject);
+  if (why !== undefined || !metric.wholeTrials || tags.phase === undefined) return why;
+  return 'only whole trials have this metric; remove the tag `phase`';
+}
+
+function notMeasured(why: string): SettledVerdict {
+  return { verdict: 'fail', why: `not measured: ${why}`, undecidable: true };
+}
+
+/** The verdict if no crash was scored; undefined if the scenario has none to judge. */
+function withoutCrashes(
+  { planned, discarded }: Evidence,
+  plansCrashes: () => boolean,
+): SettledVerdict | undefined {
+  if (discarded > 0) {
+    const why = `no crash counts: ${discarded} of ${planned} were discarded (see crashes_discarded)`;
+    return { verdict: 'inconclusive', why };
+  }
+  if (planned === 0 || !plansCrashes()) return undefined;
+  return {
+    ...notMeasured(
+      `none of ${planned} crashes could be observed, because no observer had heard from the node; check that heartbeats arrive before the crash, and crash a node that another one watches`,
+    ),
+    needsAllTrials: true,
+  };
 }
 
 /** What was measured of the metric that a threshold limits. */
@@ -180,7 +241,7 @@ export function invalidate(checks: readonly Check[], reasons: readonly string[])
   return checks.map(({ moreObservedTime: _, ...check }) => ({ ...check, verdict: 'invalid', why: first }));
 }
 
-function appliesTo({ tags: { detector } }: Threshold, row: CandidateName): boolean {
+export function appliesTo({ tags: { detector } }: Threshold, row: CandidateName): boolean {
   return detector === undefined || detector === row.detector || detector === row.label;
 }
 

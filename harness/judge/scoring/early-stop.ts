@@ -22,7 +22,8 @@ export function watchThresholds(
       ...threshold,
       confidence: 1 - (1 - threshold.confidence) / 2 ** look,
     }));
-    const failed = scorer.thresholdChecks(stricter).find(({ verdict }) => verdict === 'fail');
+    const checks = await scorer.thresholdChecks(stricter);
+    const failed = checks.find(({ verdict }) => verdict === 'fail');
     if (!failed) return false;
     onStop({ condition: failed.condition, row: failed.row, trials: completed });
     return true;

@@ -10,6 +10,7 @@ import type { Wait } from './observation.ts';
 import { groups, type ScopeScore } from './scope.ts';
 import { StretchTally } from './stretches.ts';
 import { add, NO_SUMS, type Sums, SumTally } from './sums.ts';
+import type { SentTraffic } from './traffic.ts';
 
 /** What metrics are computed from. */
 export interface Evidence extends Sums, Pick<ScopeScore, 'stretches' | 'maxPairsPerFault'> {
@@ -25,6 +26,8 @@ export interface Evidence extends Sums, Pick<ScopeScore, 'stretches' | 'maxPairs
   /** How late each suspicion was, except during requested stalls. */
   readonly lateness: Lateness;
   readonly stateBytes: number | undefined;
+  /** What was sent without a pattern; absent for phases and pooled scenarios. */
+  readonly heartbeats?: SentTraffic | undefined;
   /** Only for heartbeat patterns. */
   readonly cluster?: ClusterEvidence | undefined;
   /** The same by trial; absent for phases and pooled scenarios. */
@@ -70,7 +73,7 @@ export class EvidenceTally extends Tallies<ReturnType<typeof nothing>> {
 
   /** @param withColumns whether results keep it by trial */
   evidence(
-    extra: Pick<Evidence, 'lateness' | 'stateBytes' | 'random' | 'cluster'>,
+    extra: Pick<Evidence, 'lateness' | 'stateBytes' | 'random' | 'cluster' | 'heartbeats'>,
     withColumns: boolean,
   ): Evidence {
     const { sums, crashes, unreachable, retrust, outages, maxPairsPerFault, first, time } = this.all;

@@ -2,7 +2,10 @@
 import type { Aggregate, LimitedMetric, Ms, Threshold } from '../../base/model.ts';
 import type { Estimate, MetricInfo } from '../../base/result.ts';
 import type { Bounds } from '../../base/stats/index.ts';
+import type { TimedEvents } from './censored.ts';
+import type { Events } from './events.ts';
 import type { Evidence } from './evidence.ts';
+import type { WhyUnmeasured } from './unmeasured.ts';
 import type { ThresholdEstimate } from './verdict.ts';
 
 /** A row of the table. Everything below `compute` is optional. Metrics of a whole scenario are in `overhead.ts`. */
@@ -22,6 +25,18 @@ export interface Metric extends Omit<MetricInfo, 'scope'> {
   readonly compare?: PairedComparison | false;
   /** Measures it for a threshold. (default: `compute`, with its 95 % interval scaled to the confidence of the threshold) */
   forThreshold?(evidence: Evidence, threshold: MeasuredThreshold): ThresholdEstimate;
+  /** For a time that a restart or the end of a trial can censor. */
+  readonly timed?: { readonly words: TimedEvents; eventsIn(evidence: Evidence): Events };
+  /** It is computed from observed crashes, so a threshold fails if none of the planned crashes could be observed. */
+  readonly ofCrashes?: true;
+  /** Which kinds of run never measure it. (default: all measure it) */
+  readonly whyUnmeasured?: WhyUnmeasured;
+  /** It is only measured for whole trials, so a threshold with the tag `phase` fails. */
+  readonly wholeTrials?: true;
+  /** Why a run that should have measured it has no value, and the remedy. (default: it had nothing to judge) */
+  readonly whyMissing?: string;
+  /** Another name that thresholds accept. */
+  readonly alias?: string;
   /** The smallest sample with which a perfect detector keeps a threshold. (default: any) */
   needs?(threshold: Threshold): RequiredSample;
   /** The events that explain why a threshold failed. (default: none do) */

@@ -66,7 +66,10 @@ describe('traffic', () => {
   test('is divided by the time in which senders were up', () => {
     // in each trial, 45 messages and 2250 bytes in 1.5 s + 3 s
     const overhead = overheadOf(literalTrial({}, given), literalTrial({}, given));
-    expect(overhead).toMatchObject({ messages: 90, bytes: 4500, upSeconds: 9 });
+    expect(overhead.heartbeats).toEqual({
+      traffic: { heartbeat: { messages: 90, bytes: 4500 } },
+      upSeconds: 9,
+    });
     expect(metricsOf(overhead)).toMatchObject({
       messages_per_node: { value: 10 },
       bytes_per_node: { value: 500 },
@@ -75,7 +78,10 @@ describe('traffic', () => {
 
   test('of a heartbeat pattern is left out', () => {
     const trial = literalTrial({ pattern: { label: 'ring', name: 'ring', params: {} } }, given);
-    expect(overheadOf(trial)).toMatchObject({ messages: 0, bytes: 0, upSeconds: 0 });
+    expect(overheadOf(trial).heartbeats).toEqual({
+      traffic: { heartbeat: { messages: 0, bytes: 0 } },
+      upSeconds: 0,
+    });
   });
 });
 

@@ -124,8 +124,15 @@ describe('figures', () => {
     expect(figures).not.toHaveProperty('writes');
   });
 
+  test('of a detector with traffic are not those of a cluster', () => {
+    expect(withFigures(rowWith({ bytes_sent: 640 }), crashes).figures).not.toHaveProperty('cluster');
+  });
+
   test('of a cluster count all crashes, unobserved ones too', () => {
-    const row = rowWith({ crashes_unobserved: 5, bytes_sent: 640, full_detection_p50: 410.0004 });
+    const row = {
+      ...rowWith({ crashes_unobserved: 5, bytes_sent: 640, full_detection_p50: 410.0004 }),
+      traffic: { ping: { messages: 10, bytes: 640 } },
+    };
     expect(withFigures(row, crashes).figures).toMatchObject({
       crashes: 9,
       unnoticed: 7,

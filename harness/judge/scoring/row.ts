@@ -80,7 +80,7 @@ function figuresOf(crashes: Crashes | undefined, { metrics, phases, ...row }: Pl
   const slowest = same.typical === null && longest === 0 ? null : longest;
   const { count = 0, outlived = 0, noticed = 0 } = crashes ?? {};
   // in a cluster, somebody should have watched every node
-  const isCluster = traffic !== null || row.traffic !== undefined;
+  const isCluster = row.traffic !== undefined;
   const expected = !isCluster ? outlived : count + countOf('crashes_unobserved');
   return {
     ...same,

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { ClusterEvidence } from './cluster.ts';
-import { perNode } from './estimates.ts';
+import { perNode } from './traffic.ts';
 
 const cluster = (traffic: ClusterEvidence['traffic'], upSeconds: number) =>
   ({ traffic, upSeconds }) as ClusterEvidence;
