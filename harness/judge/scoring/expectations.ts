@@ -6,10 +6,11 @@ import { Tallies } from '../../base/stats/index.ts';
 import type { Problem } from '../../base/util/problems.ts';
 import { exactDuration, formatDuration, positiveDuration } from '../../base/util/units.ts';
 import { nodesOf, topologyOf } from '../../catalogue/patterns/index.ts';
-import type { Span, Timeline } from '../../trace/index.ts';
+import { intersection, type Span, type Timeline } from '../../trace/index.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import type { Pair } from './pairs.ts';
 import { level } from './thresholds.ts';
+import { phaseSpan } from './truth.ts';
 
 const opinion = z.strictObject({
   nodes: z
@@ -90,12 +91,12 @@ export interface Expected {
  */
 export function judgeExpectation(
   expectation: Expectation,
-  { end, plan: { trialIndex } }: RecordedTrial,
+  trial: RecordedTrial,
   pairs: readonly Pair[],
   opinions: readonly Timeline[],
 ): Expected | undefined {
-  if (end.end < expectation.until) return undefined;
-  return { trialIndex, violation: violationIn(expectation, pairs, opinions) };
+  if (trial.end.end < expectation.until) return undefined;
+  return { trialIndex: trial.plan.trialIndex, violation: violationIn(expectation, trial, pairs, opinions) };
 }
 
 const noTrials = () => ({
@@ -142,12 +143,19 @@ interface Watcher {
 /** What was not as expected in a trial; undefined if everything was. */
 function violationIn(
   expectation: Expectation,
+  trial: RecordedTrial,
   pairs: readonly Pair[],
   opinions: readonly Timeline[],
 ): string | undefined {
   for (const node of expectation.nodes) {
-    const watchers = pairs.flatMap(({ observation, truth }, i): Watcher[] =>
-      observation.link.from === node ? [{ observed: truth.observed, opinion: opinions[i]! }] : [],
+    const ofNode = [...pairs.keys()].filter((i) => pairs[i]!.observation.link.from === node);
+    const watching = ofNode.filter((i) => {
+      const { watched } = pairs[i]!;
+      return !watched || intersection(watched, phaseSpan(trial, expectation.phase)).length > 0;
+    });
+    // an expectation about a node that nobody watches is not met by default
+    const watchers = (watching.length > 0 ? watching : ofNode).map(
+      (i): Watcher => ({ observed: pairs[i]!.truth.observed, opinion: opinions[i]! }),
     );
     const { from, until } = expectation;
     if (!watchers.some(({ observed }) => observed.from < until && observed.until > from)) {

@@ -92,11 +92,18 @@ describe('where members judge only their leader', () => {
     ]);
     expect(heard(crashed(0, 1000), [leads('n1', 0), leads('n2', 1000)])).toEqual([2000]);
     expect(heard(crashed(0, 1000), [leads('n1', 1001)])).toEqual([2000]);
-    expect(heard(crashed(0, 1000))).toEqual([2000]);
   });
 
-  test('a leader that shuts down has handed over', () => {
-    expect(heard(crashed(0, 1000, { leaving: 30 }), [leads('n1', 0)])).toEqual([2000]);
+  test('every crash counts if nothing says who led', () => {
+    expect(heard(crashed(0, 1000))).toEqual([0, 2000]);
+  });
+
+  test('a leader that shuts down has handed over, if another member leads before it is back', () => {
+    const shutdown = crashed(0, 1000, { leaving: 30 });
+    expect(heard(shutdown, [leads('n1', 0), leads('n2', 990)])).toEqual([2000]);
+    expect(heard(shutdown, [leads('n1', 0), leads('n2', 1999)])).toEqual([2000]);
+    expect(heard(shutdown, [leads('n1', 0), leads('n2', 2000)])).toEqual([0, 2000]);
+    expect(heard(shutdown, [leads('n1', 0)])).toEqual([0, 2000]);
   });
 });
 

@@ -1,16 +1,19 @@
 /** Each observer with each of its peers: what it heard, and what was true. */
-import type { Link, Ms, NodeId } from '../../base/model.ts';
-import { lookups, type Span, type Timeline } from '../../trace/index.ts';
-import type { Life, Observation, RecordedTrial } from '../../trace/trace.ts';
+import type { Ms } from '../../base/model.ts';
+import { intersection, lookups, type Span, type Timeline } from '../../trace/index.ts';
+import type { Observation, RecordedTrial } from '../../trace/trace.ts';
 import { dropStale, type Fresh } from '../candidates/judging.ts';
 import { observedTimeOf, type PairView } from './observation.ts';
 import { type PairTruth, restartsIn, rewarmOf, truthOf } from './truth.ts';
+import { shouldDetect, watchedSpans } from './watchers.ts';
 
 /** One observer and one of its peers, in one trial. */
 export interface Pair {
   readonly observation: Observation;
   readonly fresh: Fresh;
   readonly truth: PairTruth;
+  /** When the observer watched this peer. Nothing outside it is scored (default: always). */
+  readonly watched?: readonly Span[];
 }
 
 /** What candidates thought of each pair in a trial. */
@@ -25,52 +28,27 @@ export function pairsOf(trial: RecordedTrial): Pair[] {
 }
 
 export function pairOf(trial: RecordedTrial, observation: Observation): Pair {
+  const watched = watchedSpans(trial, observation);
   return {
     observation,
     fresh: trial.plan.pattern?.counts ? impliedHeartbeats(trial, observation) : dropStale(observation),
     truth: truthOf(trial, observation),
+    ...(watched && { watched }),
   };
 }
 
 /** How long before a protocol changes its opinion the reason may lie, in intervals. */
 const REASON = 5;
 
-/** Where not all members judge one another, only some can notice a crash. */
-function judgedLives(trial: RecordedTrial, { from, to }: Link): readonly Life[] {
-  const { lives } = lookups(trial).node(from);
-  const { judgesLeader, oneJudges } = trial.plan.pattern!;
-  if (!judgesLeader && !oneJudges) return lives;
-  const ledAt = (time: Ms): boolean => trial.product?.leaders.findLast(({ at }) => at <= time)?.node === from;
-  return lives.filter(
-    (life) =>
-      !life.crashed ||
-      // one that is asked to end hands over first
-      (judgesLeader && life.leaving === undefined && ledAt(life.until)) ||
-      (oneJudges && judgeOf(trial, from, life) === to),
-  );
-}
-
-/** Of the members that were up, the first one that noticed a crash, or any if nobody did. */
-function judgeOf(trial: RecordedTrial, node: NodeId, { until: crash }: Life): NodeId | undefined {
-  const back =
-    lookups(trial)
-      .node(node)
-      .lives.find(({ from }) => from >= crash)?.from ?? trial.end.end;
-  const noticed = trial.observations
-    .filter(({ link, from, until }) => link.from === node && from <= crash && crash < until)
-    .map(({ link, opinions }) => {
-      const last = opinions[0]!.findLast(({ at }) => at < back);
-      return { by: link.to, at: last && last.state !== 'trust' ? last.at : Number.POSITIVE_INFINITY };
-    });
-  return noticed.toSorted((a, b) => (a.at < b.at ? -1 : 1))[0]?.by;
-}
-
 /**
  * A protocol that decides by itself does not say what it heard. It must have heard of a peer at the start of its life, and some time
  * before it suspected it.
  */
 function impliedHeartbeats(trial: RecordedTrial, { link, from, until, opinions }: Observation): Fresh {
-  const lives = judgedLives(trial, link);
+  // a crash is scored only for observers that heard of that life
+  const lives = lookups(trial)
+    .node(link.from)
+    .lives.filter((life) => !life.crashed || shouldDetect(trial, link, life));
   const before = REASON * trial.plan.scenario.heartbeat.interval;
   const changes = opinions[0]!;
   const suspected = changes.flatMap(({ state, at }, i) =>
@@ -94,12 +72,16 @@ function impliedHeartbeats(trial: RecordedTrial, { link, from, until, opinions }
 /** Real systems need seconds to detect a crash, so its instant may be uncertain by this much. */
 export const WIDEST_PRODUCT_BRACKET: Ms = 50;
 
-export function viewOf(trial: RecordedTrial, { fresh, truth }: Pair, scored: readonly Span[]): PairView {
+export function viewOf(
+  trial: RecordedTrial,
+  { fresh, truth, watched }: Pair,
+  scored: readonly Span[],
+): PairView {
   const { plan, end } = trial;
   const view = {
     truth,
     fresh,
-    scored,
+    scored: watched ? intersection(scored, watched) : scored,
     policy: plan.scenario.truth,
     rewarm: rewarmOf(trial),
     interval: plan.scenario.heartbeat.interval,

@@ -1,11 +1,11 @@
 /** When the nodes of a cluster did not agree about a peer. They can change their minds a million times, so this sorts numbers, not objects. */
 import type { Ms } from '../../base/model.ts';
-import type { Span, Timeline } from '../../trace/index.ts';
+import { intersection, type Span, type Timeline } from '../../trace/index.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import type { Pair } from './pairs.ts';
 
 /**
- * When some nodes suspected a peer and others did not.
+ * When some of the nodes that watched a peer suspected it, and others did not.
  * @param opinions by pair
  */
 export function splitOpinions(
@@ -20,11 +20,12 @@ export function splitOpinions(
     const quiet = quietPairs === undefined ? 0 : nodes.length - 1 - observers.size;
     const [suspicions, lives] = [new Edges(), new Edges()];
     for (const i of ofPeer) {
-      const { truth, observation } = pairs[i]!;
-      const { from, until } = truth.observed;
-      lives.add(from, until);
-      for (const span of opinions[i]!.spans('suspect', Math.max(from, observation.from), until))
-        suspicions.add(span.from, span.until);
+      const { truth, observation, watched } = pairs[i]!;
+      for (const { from, until } of watched ? intersection([truth.observed], watched) : [truth.observed]) {
+        lives.add(from, until);
+        for (const span of opinions[i]!.spans('suspect', Math.max(from, observation.from), until))
+          suspicions.add(span.from, span.until);
+      }
     }
     eachSpan(suspicions, lives, (suspect, up) => suspect > 0 && suspect < quiet + up, split.add);
   }

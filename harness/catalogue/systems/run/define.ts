@@ -75,12 +75,17 @@ export interface RealSystem<Setting extends string = string> {
   readonly log?: SystemLog;
   /** The id of the member that writes this line, if logs name members by ids. */
   idOf?(line: string): string | undefined;
-  /** Who notices a crash (default: `all`): all, but only that of the `leader`; only `one` member; or `both`, so one notices the others. */
+  /**
+   * Who watches whom; only those pairs are scored. All members watch their `leader`; `one` member watches all others; `both`; or `all`
+   * watch each other. (default: `all`, except for clients of the only member that accepts connections)
+   */
   readonly judges?: 'all' | 'leader' | 'one' | 'both';
   /** By how much it can notice a crash later than its model says (default: 0). Faults last longer by that. */
   readonly slower?: Ms;
   /** Finds the `peer` that leads from now on. Without such a group, it is the member that writes the line. */
   readonly leads?: readonly RegExp[];
+  /** The same for the member that watches all others, if that role moves and is not the leader's. */
+  readonly controls?: readonly RegExp[];
   /**
    * After such a line, a member has new records of the processes at the same `port`, and suspects none of them, except at the `peer`. It does
    * not say so.

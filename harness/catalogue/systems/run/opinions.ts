@@ -67,7 +67,23 @@ export class MemberOpinions {
 
   /** Who leads from now on, if the line says so. */
   leader(observer: number, line: string): number | undefined {
-    for (const pattern of this.#run.leads ?? []) {
+    return this.#holder(this.#run.leads, observer, line);
+  }
+
+  /** Who watches all others from now on, if the line says so. */
+  controller(observer: number, line: string): number | undefined {
+    return this.#holder(this.#run.controls, observer, line);
+  }
+
+  /** The members that a member has logged an opinion of since it started. */
+  reportedBy(observer: number): number[] {
+    return this.#members
+      .map(({ number }) => number)
+      .filter((about) => this.#suspected.has(`${observer} ${about}`));
+  }
+
+  #holder(patterns: readonly RegExp[] | undefined, observer: number, line: string): number | undefined {
+    for (const pattern of patterns ?? []) {
       const found = pattern.exec(line);
       if (found) return found.groups?.['peer'] ? this.memberOf(found.groups['peer']) : observer;
     }

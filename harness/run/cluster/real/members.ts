@@ -64,7 +64,10 @@ export class Members {
   readonly #distrusted = new Map<number, Map<number, OpinionState>>();
   /** Since when members judge nobody. */
   readonly #blindSince = new Map<number, Ms>();
+  /** The peers that each member's current journal names as reported. */
+  readonly #reported = new Map<number, Set<number>>();
   #leader: number | undefined;
+  #controller: number | undefined;
   #clock: Clock | undefined;
   #fail: (error: unknown) => void = () => undefined;
   /** Rejects when a process ends by itself, or when nothing can be written; never resolves. */
@@ -90,11 +93,16 @@ export class Members {
     await Promise.all(this.all.map((member) => this.#start(member)));
   }
 
-  /** From now on, opinions are recorded. */
-  go(clock: Clock): void {
+  /**
+   * From now on, opinions are recorded.
+   * @param server the only member that accepts connections
+   */
+  go(clock: Clock, server?: number): void {
     this.#clock = clock;
     for (const { number } of this.all) this.#begin(number);
     if (this.#leader !== undefined) this.leads(this.#leader);
+    if (this.#controller !== undefined) this.#controls(this.#controller);
+    if (server !== undefined) this.#journal(server, { kind: KIND.serves, at: this.#now() });
   }
 
   /** Who leads now, unless it is down or nobody knows. */
@@ -108,6 +116,11 @@ export class Members {
     if (this.#clock && !this.#journals.has(observer)) return;
     this.#leader = who;
     this.#journal(observer, { kind: KIND.leads, peer: who - 1, at: this.#now() });
+  }
+
+  #controls(who: number, observer: number = who): void {
+    this.#controller = who;
+    this.#journal(observer, { kind: KIND.controls, peer: who - 1, at: this.#now() });
   }
 
   signal(member: number, name: 'SIGSTOP' | 'SIGCONT'): void {
@@ -278,6 +291,8 @@ export class Members {
   #hear(observer: number, line: string): void {
     const leader = this.#opinions.leader(observer, line);
     if (leader !== undefined) this.leads(leader, observer);
+    const controller = this.#opinions.controller(observer, line);
+    if (controller !== undefined) this.#controls(controller, observer);
     this.#noticeBlindness(observer, line);
     for (const { about, state } of this.#opinions.hear(observer, line)) {
       const known = this.#distrusted.get(observer) ?? new Map<number, OpinionState>();
@@ -285,6 +300,18 @@ export class Members {
       if (state === 'trust') known.delete(about);
       else known.set(about, state);
       this.#write(observer, about, state);
+    }
+    this.#journalReported(observer);
+  }
+
+  /** A line such as "n2 connected" changes no opinion, but shows who watches whom. */
+  #journalReported(observer: number): void {
+    const known = this.#reported.get(observer);
+    if (!known) return;
+    for (const about of this.#opinions.reportedBy(observer)) {
+      if (!known.has(about))
+        this.#journal(observer, { kind: KIND.reported, peer: about - 1, at: this.#now() });
+      known.add(about);
     }
   }
 
@@ -327,5 +354,7 @@ export class Members {
     for (const { number } of this.all)
       if (number !== member) journal.write({ kind: KIND.watches, peer: number - 1, at });
     for (const [about, state] of this.#distrusted.get(member) ?? []) this.#write(member, about, state);
+    this.#reported.set(member, new Set());
+    this.#journalReported(member);
   }
 }

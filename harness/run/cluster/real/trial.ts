@@ -12,6 +12,7 @@ import type { TrialEnd } from '../../../trace/trace.ts';
 import { injectFaults } from '../inject-faults.ts';
 import { askWithin } from './ask.ts';
 import { RealCluster } from './cluster.ts';
+import { findServer } from './listening.ts';
 import { Members } from './members.ts';
 import { RealNetwork } from './network.ts';
 import { quietMoments } from './quiet-moments.ts';
@@ -81,9 +82,10 @@ export async function runLabTrial({
       patience: plan.scenario.patience,
     });
     await Promise.race([clients.ready, clients.failure, members.failure, aborted]);
+    const server = system.run!.judges === 'all' ? undefined : findServer(network);
     const origin = process.hrtime.bigint() + BigInt(LEAD * 1e6);
     clock = new LiveClock(origin);
-    members.go(clock);
+    members.go(clock, server);
     clients.go(origin);
     clock.at(0, started);
     await clients.findLeader();
