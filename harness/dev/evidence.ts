@@ -9,6 +9,7 @@ const CLAIMS: readonly (readonly [about: string, page: string, heading?: string]
   ['advice of `tune`', 'backtest.md'],
   ['detectors', 'validation.md'],
   ['intervals', 'validation.md', 'Intervals'],
+  ['intervals over several scenarios', 'pooled-rates.md'],
   ['SWIM, gossip and Lifeguard', 'patterns.md'],
   ['Raft', 'raft.md'],
 ];

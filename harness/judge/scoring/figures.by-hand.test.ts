@@ -84,6 +84,7 @@ describe('the false positive rate', () => {
   // errors in events: 3 below and 5 above, and 4 below and 12 above
   const short = { falsePositives: 5, observedTime: HOUR / 2, perHour: { value: 10, low: 4, high: 20 } };
   const long = { falsePositives: 20, observedTime: 2 * HOUR, perHour: { value: 10, low: 8, high: 16 } };
+  const quiet = { observedTime: HOUR, perHour: { value: 0, low: 0, high: Math.log(20) } };
   const near = (value: number) => expect.closeTo(value, 5) as number;
 
   test('adds errors in squares, on each side', () => {
@@ -93,9 +94,26 @@ describe('the false positive rate', () => {
 
   test('treats quiet scenarios as one long one', () => {
     // ln 20 = 2.995732 in 2 h
-    expect(sum({}, {}).perHour).toEqual({ value: 0, low: 0, high: near(1.497866) });
+    expect(sum(quiet, quiet).perHour).toEqual({ value: 0, low: 0, high: near(1.497866) });
     // (5 − 3) / 2.5 h and (5 + √(5² + 2.995732²)) / 2.5 h
-    expect(sum(short, {}, {}).perHour).toEqual({ value: near(2), low: near(0.8), high: near(4.331503) });
+    expect(sum(short, quiet, quiet).perHour).toEqual({
+      value: near(2),
+      low: near(0.8),
+      high: near(4.331503),
+    });
+  });
+
+  test('keeps the wider bound of a quiet scenario in which one fault can hit four pairs', () => {
+    const together = { observedTime: 3 * HOUR, perHour: { value: 0, low: 0, high: (4 * Math.log(20)) / 3 } };
+    // 4 · ln 20 in 4 h
+    expect(sum(quiet, together).perHour).toEqual({ value: 0, low: 0, high: near(2.995732) });
+    // (5 + √(5² + 11.982929²)) / 3.5 h
+    expect(sum(short, together).perHour.high).toEqual(near(5.138356));
+  });
+
+  test('has no upper bound if a peer was never trusted in one scenario', () => {
+    const neverTrusted = { observedTime: HOUR, perHour: { value: 0, low: 0, high: null } };
+    expect(sum(quiet, neverTrusted).perHour).toEqual({ value: 0, low: 0, high: null });
   });
 
   test('has no upper bound if a part has none, and takes 0 for a missing lower bound', () => {

@@ -1,9 +1,14 @@
 import { expect, test } from 'vitest';
 import type { Pooled } from '../../base/result.ts';
 import { result, withCrashes } from '../../dev/testing/results.ts';
-import { scoreTrials } from '../../dev/testing/trials.ts';
+import { plan } from '../../dev/testing/scenarios.ts';
+import { scenarioOf, simulated } from '../../dev/testing/simulated.ts';
+import { scoreTrials, sourceOf } from '../../dev/testing/trials.ts';
+import type { ScenarioInput } from '../../run/scenario/schema.ts';
+import { resolveCandidates } from '../candidates/resolve.ts';
 import { sumOf } from './figures.ts';
-import { pool } from './pool.ts';
+import { pool, type ScoredScenario } from './pool.ts';
+import { scoreScenario } from './score.ts';
 import { groupsOf } from './summary.ts';
 
 const detectors = [{ use: 'fixed', with: {}, grid: { timeout: ['300ms', '3s'] } }];
@@ -45,6 +50,31 @@ test('the typical detection is the median in the table, also over several scenar
   ]);
   expect(pooled.rows[1]!.figures).toMatchObject({ crashes: 8, unnoticed: 6 });
 });
+
+test('a pooled row and its setting have one interval of the false-positive rate', async () => {
+  const stalled = (name: string, length: string) => {
+    const faults = [{ fault: 'stall', node: 'observer', at: '5s', for: length }] as const;
+    return scoreSimulated({ phases: [{ name: 'a', for: '20s', faults: [...faults] }] }, name);
+  };
+  const scored = [await stalled('short', '100ms'), await stalled('long', '1s')];
+  const [{ rows }] = pool(scored) as [Pooled];
+  const { settings } = groupsOf(scored.map((one) => one.result))[0]!;
+  expect(rows.map(({ figures }) => figures.falsePositives)).toEqual([3, 0]);
+  for (const [i, { figures, metrics }] of rows.entries()) {
+    expect(metrics['false_positive_rate']).toMatchObject(figures.perHour);
+    expect(settings[i]!.perHour).toEqual(figures.perHour);
+  }
+  // 3 links, twice for 20 s, are 1/30 h; a stall of the observer could have hit all 3 together
+  expect(rows[1]!.figures.perHour.high).toBeCloseTo(3 * Math.log(20) * 30, 6);
+  // the two-sided bound of a count of 0 is ln 40
+  expect(rows[1]!.metrics['false_positives']!.high).toBeCloseTo(3 * Math.log(40), 4);
+});
+
+async function scoreSimulated(given: Partial<ScenarioInput>, name: string): Promise<ScoredScenario> {
+  const { candidates } = await resolveCandidates(detectors, 100, '.');
+  const trial = await simulated(plan(given));
+  return (await scoreScenario(scenarioOf([trial.plan], candidates, name), () => sourceOf([trial])))!;
+}
 
 test('a crash that one observer did not notice is unnoticed', () => {
   const [row] = result.scenarios[0]!.rows;

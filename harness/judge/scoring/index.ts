@@ -28,7 +28,7 @@ export { type FalsePositive, scoreObservation } from './observation.ts';
 export { scenarioMetrics } from './overhead.ts';
 export { type Crash, crashesOf, ENOUGH_TRIALS, timePairing } from './paired-crashes.ts';
 export { type Pair, pairsOf } from './pairs.ts';
-export { pool, type ScoredScenario } from './pool.ts';
+export { pool, type ScoredScenario, withPooledFigures } from './pool.ts';
 export { brokenRow, figuresIn, recordedRow, withFigures } from './row.ts';
 export { RunningScenario } from './running-scenario.ts';
 export { MAX_TRIALS, type UndecidableCheck, undecidableChecks } from './sample-size.ts';

@@ -1,10 +1,11 @@
 /** Adds up what candidates did in several scenarios. */
 import { isDeepStrictEqual } from 'node:util';
-import type { Pooled, Row, ScenarioResult } from '../../base/result.ts';
+import type { Estimate, Figures, Pooled, Row, ScenarioResult } from '../../base/result.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { checkHeap } from '../../base/util/memory.ts';
 import { type Evidence, poolEvidence } from './evidence.ts';
 import { sumOf } from './figures.ts';
+import { pooledCount } from './pooled-rate.ts';
 import { plainRow } from './row.ts';
 import { pooledStretches } from './stretches.ts';
 
@@ -51,9 +52,42 @@ function poolGroup(scenarios: readonly ScoredScenario[]): Pooled | undefined {
     );
     if (evidence.length < pooled.length || own.length < pooled.length) return [];
     const row = plainRow(first, poolEvidence(evidence, random.fork(label)));
-    return [{ ...row, figures: sumOf(own) }];
+    return [withPooledFigures(row, own)];
   });
   if (rows.length === 0) return undefined;
   const titles = pooled.map(({ result }) => result.title);
   return { ...(project !== undefined && { project }), cluster, interval, scenarios: titles, rows };
+}
+
+function rateMetric({ perHour, falsePositives }: Figures): Estimate {
+  const rate = { ...perHour, n: falsePositives };
+  if (perHour.high === null) return { ...rate, note: 'one of the scenarios has no upper bound' };
+  return falsePositives > 0
+    ? rate
+    : { ...rate, note: 'none occurred; the upper bound has one-sided 95 % confidence' };
+}
+
+/** Ids of the metrics that count suspicions of live peers. */
+const SUSPICION_COUNTS = /^(false_positives(_|$)|excused_suspicions$)/;
+
+/**
+ * Completes a pooled row. Its metrics of false positives get the intervals of its figures: those of the pooled evidence
+ * would miss the true rate where one scenario hides rare, large bursts.
+ * @param parts the rows of the same candidate in the pooled scenarios
+ */
+export function withPooledFigures<T extends Pick<Row, 'metrics'>>(
+  row: T,
+  parts: readonly Row[],
+): T & Pick<Row, 'figures'> {
+  const figures = sumOf(parts);
+  const observed = parts.filter((part) => part.figures.observedTime > 0);
+  const pooledMetric = (id: string, estimate: Estimate): Estimate => {
+    if (observed.length === 0) return estimate;
+    if (id === 'false_positive_rate') return rateMetric(figures);
+    if (!SUSPICION_COUNTS.test(id)) return estimate;
+    const { low, high } = pooledCount(observed.flatMap(({ metrics }) => metrics[id] ?? []));
+    return { ...estimate, low, high };
+  };
+  const metrics = Object.entries(row.metrics).map(([id, estimate]) => [id, pooledMetric(id, estimate)]);
+  return { ...row, metrics: Object.fromEntries(metrics), figures };
 }

@@ -85,3 +85,21 @@ test('headlines of 0.2.0 left out what came while a link was silent', async () =
   const folder = folderWith(JSON.stringify({ ...json, findings: [], scenarios: json.scenarios.map(old) }));
   expect(readResult(folder, '.').result).toEqual(JSON.parse(JSON.stringify(json)));
 });
+
+test('a pooled row of 0.3.0 with two upper bounds gets one', async () => {
+  const { json } = await run({
+    scenario: ['crash', 'gc-pause'],
+    detectors: ['fixed:timeout=5s'],
+    simulate: true,
+  });
+  const pooled = json.pooled.map((group) => ({
+    ...group,
+    rows: group.rows.map((row) => ({
+      ...row,
+      figures: { ...row.figures, perHour: { value: 0, low: 0, high: 0.24 } },
+    })),
+  }));
+  const { result: read } = readResult(folderWith(JSON.stringify({ ...json, pooled })), '.');
+  expect(read.pooled[0]!.rows[0]!.figures.perHour.high).toBeGreaterThan(10);
+  expect(read).toEqual(JSON.parse(JSON.stringify(json)));
+});
