@@ -119,6 +119,17 @@ describe.each(readdirSync(RELEASED))('flatline %s', (version) => {
     expect(verdicts).toEqual(before);
   });
 
+  test('its baseline is compared with a run of today, and the redefined metrics are named', async () => {
+    const cwd = project();
+    const asStored = ['--no-config', '--simulate', '--trials', '2', '-d', 'fixed:timeout=1s'];
+    await verdictOf(cwd, 'run', './cable.yaml', ...asStored, '--name', 'today');
+    const compared = await verdictOf(cwd, 'compare', 'stored/baseline.json', 'today', '--json');
+    const { verdicts, redefined } = JSON.parse(compared) as CompareResult;
+    expect(verdicts).toMatchObject({ worse: 0, better: 0 });
+    expect(verdicts['no difference']).toBeGreaterThan(0);
+    expect(redefined!.flatMap(({ metrics }) => metrics)).toContain('false_positive_rate');
+  });
+
   test('a killed run is recovered', async () => {
     const cwd = project();
     await verdictOf(cwd, 'report', 'stored/runs/killed', '--reporter', 'json', '--out', 'copy');

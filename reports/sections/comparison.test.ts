@@ -49,6 +49,19 @@ test('the headline leaves no figure out that a version computes differently', as
   expect(text).not.toContain('More observed time');
 });
 
+test('names the metrics that were redefined since a baseline, and says to save it again', async () => {
+  const before = {
+    ...sideWith(rows(300, 4), { flatline: '0.3.0' }),
+    what: 'baseline flatline-baseline.json',
+  };
+  const now = sideWith(rows(300, 12), { flatline: '0.4.0' }, 'b');
+  const text = (await compareText(compareSides(before, now, usual))).replace(/\s+/g, ' ');
+  expect(text).toMatch(/^b is worse than a in 1 of/);
+  expect(text).toContain('Definition changed in flatline 0.4.0: false_positives, false_positive_rate (');
+  expect(text).toContain('false_positive_duration, query_accuracy, observed_time (');
+  expect(text).toContain('save the baseline again with --update-baseline');
+});
+
 test('explains rows that trade speed for false positives', async () => {
   const scenarios = found.scenarios.map((scenario) => ({
     ...scenario,

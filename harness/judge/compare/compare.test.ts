@@ -5,7 +5,7 @@ import { sideWith, usual } from '../../dev/testing/comparisons.ts';
 import { detectorMetrics } from '../scoring/metrics.ts';
 import { compareSides } from './compare.ts';
 import { BY_TRUTH, CORRECTIONS } from './corrections.ts';
-import type { Comparison } from './result.ts';
+import type { Comparison, Side, SideScenario } from './result.ts';
 
 /** False positives in bursts, which depend on an impairment that both sides share, and four crashes for each trial. */
 function columns(impairment: readonly number[], random: Rng, rate = 1, time = 1): TrialColumns {
@@ -265,6 +265,68 @@ describe('figures that both sides compute differently', () => {
     const known = (metric: string) => ids.some((id) => id === metric || id.startsWith(`${metric}_`));
     const named = [...BY_TRUTH, ...CORRECTIONS.flatMap(({ metrics }) => metrics)];
     expect(named.filter((metric) => !known(metric))).toEqual([]);
+  });
+});
+
+describe('a baseline from before 0.4.0', () => {
+  const TRIALS = 30;
+  /** Each trial has about so many false positives of 100 ms. */
+  const side = (
+    flatline: string,
+    count: number,
+    given: Partial<SideScenario> = {},
+    observedTime = 60_000,
+  ) => {
+    const falsePositives = Array.from({ length: TRIALS }, (_, i) => [count + (i % 2)]);
+    const suspected = falsePositives.map(([one]) => [100 * one!]);
+    const trials = {
+      observedTime: falsePositives.map(() => [observedTime]),
+      crashes: falsePositives.map(() => ['n1.0']),
+    };
+    const scenario = { cluster: 'simulated', flatline, trials, ...given } as const;
+    return sideWith({ 'x y=1': { falsePositives, suspected } }, scenario, flatline);
+  };
+  const verdictsOf = (a: Side, b: Side): string[] => {
+    const found = compareSides(a, b, usual);
+    return ['false_positive_rate', 'query_accuracy'].map((metric) => only(found, metric).verdict);
+  };
+
+  test('still fails more false positives', () => {
+    expect(verdictsOf(side('0.3.0', 20), side('0.4.0', 40))).toEqual(['worse', 'worse']);
+  });
+
+  test('passes an unchanged subject, and names the redefined metrics all the same', () => {
+    const found = compareSides(side('0.3.0', 20), side('0.4.0', 20), usual);
+    expect(found.verdicts).toMatchObject({ worse: 0, better: 0, inconclusive: 0 });
+    expect(found.redefined!.flatMap(({ metrics }) => metrics).sort()).toEqual([...BY_TRUTH].sort());
+    expect(compareSides(side('0.4.0', 20), side('0.10.0', 20), usual)).not.toHaveProperty('redefined');
+  });
+
+  test('gives no verdict on an improvement that the definition could explain', () => {
+    expect(verdictsOf(side('0.3.0', 40), side('0.4.0', 20))).toEqual(['better', 'inconclusive']);
+    expect(verdictsOf(side('0.4.0', 40), side('0.3.0', 20))).toEqual(['inconclusive', 'inconclusive']);
+    expect(verdictsOf(side('0.4.0', 40), side('0.4.0', 20))).toEqual(['better', 'better']);
+  });
+
+  test('may have another observed time, but no other crashes', () => {
+    expect(verdictsOf(side('0.3.0', 20), side('0.4.0', 40, {}, 59_000))).toEqual(['worse', 'worse']);
+    const each = <T>(value: T): T[][] => Array.from({ length: TRIALS }, () => [value]);
+    const other = side('0.4.0', 20, { trials: { observedTime: each(60_000), crashes: each('n2.0') } });
+    expect(() => compareSides(side('0.3.0', 20), other, usual)).toThrow(/had different trials/);
+  });
+
+  test('of a real system is compared on the pairs that watch each other', () => {
+    const real = { cluster: 'real' } as const;
+    // a server with 3 clients: 3 of 12 pairs
+    const before = side('0.3.0', 20, real, 240_000);
+    const unchanged = compareSides(before, side('0.4.0', 20, real), usual);
+    // 20.5 in a minute
+    expect(only(unchanged, 'false_positive_rate')).toMatchObject({ a: 1230, b: 1230 });
+    expect(unchanged.verdicts.worse).toBe(0);
+    expect(unchanged.redefined!.flatMap(({ metrics }) => metrics)).toEqual(
+      expect.arrayContaining(['missed', 'undetected', 'disagreement', 'writes_lost']),
+    );
+    expect(verdictsOf(before, side('0.4.0', 40, real))).toEqual(['worse', 'worse']);
   });
 });
 
