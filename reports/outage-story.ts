@@ -12,15 +12,17 @@ export function outageStory(recording: StopwatchRecording, { settings }: OutageR
   const { struck, broken, healed, end } = own[results.indexOf(longest)]!;
   const { name, tries } = settings.find((setting) => setting.tries.includes(longest))!;
   const zero = struck + longest.began;
+  const { unrecovered } = longest;
   const events: (readonly [at: Ms, what: string])[] = [
     [-longest.began, `--break: ${recording.commands['break']![0]}`],
     [broken - zero, '--break has ended'],
     ...longest.gaps.flatMap(({ from, until }, i) => [
       [from, 'nobody could write any more'] as const,
-      ...(longest.isLonger && i === longest.gaps.length - 1
+      ...(unrecovered && until >= unrecovered.after && i === longest.gaps.length - 1
         ? []
         : [[until, 'somebody could write again'] as const]),
     ]),
+    ...(unrecovered ? [[unrecovered.after, 'the cluster had not recovered'] as const] : []),
     ...recording.milestones
       .filter(({ at }) => at >= struck && at < end)
       .map(({ at, what, line }) => [at - zero, `${what}: ${line}`] as const),

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
@@ -7,7 +7,7 @@ import { isRunning } from '../../base/util/host.ts';
 import { spawnFlatline } from '../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { readOutage } from '../../judge/stored/index.ts';
-import { WRITES_JOURNAL } from '../../trace/index.ts';
+import { TRIES_FILE, WRITES_JOURNAL } from '../../trace/index.ts';
 import { JournalReader } from '../../trace/journal.ts';
 import { measureOutages, type OutageOptions } from './outage.ts';
 
@@ -133,4 +133,38 @@ test('a folder can be used again until it has a measurement', async () => {
   const { result } = await measure({ write: `${url}/write`, folder });
   await expect(measure({ write: `${url}/write`, folder })).rejects.toMatchObject({ code: 'invalid-value' });
   expect(readOutage(folder)!.result).toEqual(result);
+});
+
+test('a running measurement keeps others out of its folder, and a killed one does not', async () => {
+  const url = await address();
+  const folder = temporaryFolder();
+  const write = `${url}/write`;
+  const first = spawnFlatline([
+    'outage',
+    '--write',
+    write,
+    '--break',
+    'exit 0',
+    '--calm',
+    '10m',
+    '-o',
+    folder,
+  ]);
+  onTestFinished(() => void first.kill('SIGKILL'));
+  await expect.poll(() => existsSync(join(folder, WRITES_JOURNAL))).toBe(true);
+  await expect(measure({ write, folder })).rejects.toMatchObject({ code: 'file-exists' });
+  expect(existsSync(join(folder, WRITES_JOURNAL))).toBe(true);
+  first.kill('SIGKILL');
+  await first;
+  const { result } = await measure({ write, folder });
+  expect(result.settings[0]!.tries).toHaveLength(1);
+  expect(readdirSync(folder).sort()).toEqual([TRIES_FILE, WRITES_JOURNAL]);
+});
+
+test('two measurements that start at the same time get folders of their own', async () => {
+  const url = await address();
+  const options = { write: `${url}/write`, folder: join(temporaryFolder(), 'now'), uniqueFolder: true };
+  const both = await Promise.all([measure(options), measure(options)]);
+  expect(both.map(({ folder }) => folder)).toEqual([options.folder, `${options.folder}-2`]);
+  for (const { folder, result } of both) expect(readOutage(folder)!.result).toEqual(result);
 });

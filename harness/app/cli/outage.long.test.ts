@@ -38,6 +38,7 @@ test('limits decide the exit code, and other commands read the recording', async
   });
   expect((await flatline(['compare', 'long', 'short'], { cwd })).exitCode).toBe(0);
   expect((await flatline(['compare', 'short', 'long'], { cwd })).exitCode).toBe(1);
+  expect(await measure(cwd, 'longer', 2000, '--compare', 'short')).toMatchObject({ exitCode: 1 });
   expect((await flatline(['explain', 'long'], { cwd })).stdout).toContain('somebody could write again');
   const report = await flatline(['report', 'long', '--json'], { cwd });
   expect(JSON.parse(report.stdout).settings[0].tries).toHaveLength(4);
@@ -48,6 +49,8 @@ test.each([
   [['--break', 'x', '--write', './write.sh {n}'], 'invalid-value'],
   [['--break', 'x', '--write', 'redis://db', '--log', 'tail -f x'], 'missing-value'],
   [['--break', 'x', '--write', 'redis://db', '--threshold', 'soon'], 'invalid-value'],
+  [['--break', 'x', '--write', 'POST http://127.0.0.1:1/{n}', '--max-lost', '0'], 'missing-value'],
+  [['--break', 'x', '--client', 'cat', '--max-lost', '0'], 'missing-value'],
 ])('refuses %j before anything runs', async (args, code) => {
   const { exitCode, stderr } = await flatline(['outage', ...args], { cwd: temporaryFolder() });
   expect(stderr).toContain(`[${code}]`);

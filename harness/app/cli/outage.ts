@@ -5,6 +5,7 @@ import type { Reporter } from '../../../reports/define.ts';
 import type { Ms } from '../../base/model.ts';
 import type { Policy } from '../../base/result.ts';
 import { EXIT, type Exit, FlatlineError } from '../../base/util/errors.ts';
+import type { OutageResult, TriesComparison } from '../../judge/scoring/index.ts';
 import type { MeasuredOutages } from '../api/index.ts';
 import { policy } from '../config/run-options.ts';
 import { duration, OPEN, pattern, wholeNumber } from './options.ts';
@@ -30,11 +31,14 @@ Examples
     flatline outage --write … --break 'docker pause db1' --heal 'docker unpause db1' \\
       --before './set-timeout 5s' --before './set-timeout 2s'
 
+With --max or --threshold, a try that never recovers fails. So does losing a write that was acknowledged over 1 s
+before the fault, unless --max-lost sets another limit.
+
 Exit codes
   0   measured, and all limits were kept
-  1   a try took longer than --max, or --threshold failed
-  2   with --inconclusive fail: too few tries to decide
-  3   the cluster was not well, so nothing was broken`;
+  1   --max, --threshold or --max-lost failed, or --compare found a regression
+  2   with --inconclusive fail: too few tries to decide, or --break had no effect on writes
+  3   the cluster was not well, so nothing more was broken`;
 
 export function outageCommand(terminal: Terminal) {
   return new Command('outage')
@@ -48,10 +52,19 @@ export function outageCommand(terminal: Terminal) {
     .option('--ready <command>', 'ends with 0 when the cluster is well (default: when writes succeed)')
     .option('--before <command>', 'runs before each try; several are compared', collect)
     .option('--read <command>', 'prints the numbers of all writes that are stored, to find lost ones')
-    .option('--ok <pattern>', 'what --write prints when the write is stored', pattern)
+    .option(
+      '--ok <pattern>',
+      "what --write prints when the write is stored; for HTTP, redirects that count, such as '^302'",
+      pattern,
+    )
     .option('--times <number>', 'how often to break it, with each --before', wholeNumber(1), 5)
     .option('--max <time>', 'fail if nobody can write for longer in any of these tries', duration)
     .option('--threshold <limit>', 'for all failovers, as far as these tries can tell, such as "p(50) < 10s"')
+    .option(
+      '--max-lost <number>',
+      'fail if more acknowledged writes are lost, of any age, in all tries together',
+      wholeNumber(0),
+    )
     .addOption(
       new Option('--inconclusive <policy>', 'how to treat inconclusive checks (default: warn)').choices(
         policy.options,
@@ -68,7 +81,11 @@ export function outageCommand(terminal: Terminal) {
       'a try is over when somebody could always write for so long (default: 5s)',
       duration,
     )
-    .option('--limit <time>', 'how long to wait for a recovery (default: 2m)', duration)
+    .option(
+      '--limit <time>',
+      'how long to wait for a recovery (default: 2m; never less than --max or --threshold)',
+      duration,
+    )
     .option('--system <name>', 'whose logs they are, such as redis-sentinel:down-after-milliseconds=5000')
     .option('--settings <file>', 'with --system: its settings file')
     .option('--log <command>', 'follows a log of the cluster, to tell what clients waited for', collect)
@@ -111,6 +128,7 @@ export function outageCommand(terminal: Terminal) {
         await interruptible(terminal, 'stopping when the cluster is healed', async (stop) => {
           const measured = await measureOutages({
             ...{ ...given, before, logs, folder, stop, date, env: terminal.env },
+            uniqueFolder: out === undefined,
             // a program that stays open gives up by itself
             patience: given.patience ?? (client === undefined ? 5000 : (given.limit ?? LIMIT)),
             calm: given.calm ?? 5000,
@@ -121,13 +139,18 @@ export function outageCommand(terminal: Terminal) {
               const done = tried.flatMap(({ tries }) => tries).length;
               const last = tried[(done - 1) % tried.length]!.tries.at(-1)!;
               const time = `${last.isLonger ? 'over ' : ''}${(last.failed / 1000).toFixed(2)} s`;
-              terminal.log(`  ${done} of ${count}: ${time}`);
+              terminal.log(`  ${done} of ${count}: ${time}${last.unrecovered ? ', not recovered' : ''}`);
             },
           });
-          await show(measured, { earlier, folder, open, json }, terminal);
-          if (measured.failure) terminal.exitCode = terminal.fail(measured.failure);
-          else if (stop.aborted) terminal.exitCode = EXIT.interrupted;
-          else terminal.exitCode = exitOf(measured, inconclusive ?? 'warn');
+          const { result, failure } = measured;
+          const comparison = earlier && (await compareWith(earlier, result));
+          await show(measured, { comparison, open, json }, terminal);
+          const verdict = exitOf(result, comparison, inconclusive ?? 'warn');
+          if (failure) {
+            const exit = terminal.fail(failure);
+            // a cluster that failed a check and then stayed unwell is a finding, not an invalid measurement
+            terminal.exitCode = exit === EXIT.invalid && verdict === EXIT.failed ? verdict : exit;
+          } else terminal.exitCode = stop.aborted ? EXIT.interrupted : verdict;
         });
       },
     );
@@ -137,23 +160,19 @@ export function outageCommand(terminal: Terminal) {
 const LIMIT: Ms = 120_000;
 
 interface Shown {
-  readonly earlier: MeasuredOutages['result'] | undefined;
-  readonly folder: string;
+  readonly comparison: TriesComparison | undefined;
   readonly open: true | undefined;
   readonly json: true | undefined;
 }
 
 async function show(
-  { result }: MeasuredOutages,
-  { earlier, folder, open, json }: Shown,
+  { result, folder }: MeasuredOutages,
+  { comparison, open, json }: Shown,
   terminal: Terminal,
 ): Promise<void> {
   const { outageReport, toMarkdown } = await import('../../../reports/sections/index.ts');
-  const { compareTries } = await import('../../judge/scoring/index.ts');
   const { showFiles, writeReports } = await import('./output.ts');
-  const [first] = result.settings;
-  const compared = earlier && compareTries(['before', earlier.settings[0]!], ['now', first!]);
-  const whole = compared ? { ...result, comparisons: [compared, ...result.comparisons] } : result;
+  const whole = comparison ? { ...result, comparisons: [comparison, ...result.comparisons] } : result;
   // the summary of a CI job
   const summary: Reporter = { render: (report) => ({ summary: toMarkdown(report) }) };
   const formats = [
@@ -172,7 +191,12 @@ async function show(
   );
 }
 
-async function earlierResult(named: string): Promise<MeasuredOutages['result']> {
+async function compareWith(earlier: OutageResult, now: OutageResult): Promise<TriesComparison> {
+  const { compareTries } = await import('../../judge/scoring/index.ts');
+  return compareTries(['before', earlier.settings[0]!], ['now', now.settings[0]!]);
+}
+
+async function earlierResult(named: string): Promise<OutageResult> {
   const { readOutage } = await import('../../judge/stored/index.ts');
   const found = readOutage(named);
   if (found?.result.settings.some(({ tries }) => tries.length > 0)) return found.result;
@@ -190,11 +214,14 @@ async function limitOf(text: string) {
   const { isParseError, parseExpression, thresholdMetrics } = await import('../../judge/scoring/index.ts');
   const limit = parseExpression(text, 'write_outage', thresholdMetrics['write_outage']!);
   if (!isParseError(limit)) return { text: `write_outage ${text}`, limit };
-  throw new FlatlineError('invalid-value', limit.message, { where: 'flag --threshold', fix: limit.fix });
+  const fix = text.includes('writes_lost')
+    ? 'limit lost writes with --max-lost, such as --max-lost 0'
+    : limit.fix;
+  throw new FlatlineError('invalid-value', limit.message, { where: 'flag --threshold', fix });
 }
 
-function exitOf({ result }: MeasuredOutages, inconclusive: Policy): Exit {
+function exitOf(result: OutageResult, comparison: TriesComparison | undefined, inconclusive: Policy): Exit {
   const verdicts = result.checks.map(({ verdict }) => verdict);
-  if (verdicts.includes('fail')) return EXIT.failed;
+  if (verdicts.includes('fail') || comparison?.regressions.length) return EXIT.failed;
   return verdicts.includes('inconclusive') && inconclusive === 'fail' ? EXIT.inconclusive : EXIT.ok;
 }

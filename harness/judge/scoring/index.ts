@@ -25,6 +25,8 @@ export type {
 } from './metric.ts';
 export { detectorMetrics, metricNamed, targetMetrics, thresholdMetrics } from './metrics.ts';
 export { type FalsePositive, scoreObservation } from './observation.ts';
+export { longestAcceptedOutage, type OutageLimits, type TriesCheck } from './outage-checks.ts';
+export { type ComparedTries, compareTries, type TriesComparison } from './outage-comparison.ts';
 export { scenarioMetrics } from './overhead.ts';
 export { type Crash, crashesOf, ENOUGH_TRIALS, timePairing } from './paired-crashes.ts';
 export { type Pair, pairsOf } from './pairs.ts';
@@ -41,7 +43,6 @@ export {
   outageResult,
   type StopwatchPlan,
   type StopwatchRecording,
-  type TriesCheck,
 } from './stopwatch.ts';
 export { type PeerStory, storiesOf } from './stories.ts';
 export {
@@ -66,11 +67,8 @@ export {
 } from './thresholds.ts';
 export { type ScoringPlan, scoringPlan, TrialScorer } from './trial.ts';
 export {
-  compareTries,
-  differenceOf,
   failedLater,
   type TriedSetting,
-  type TriesComparison,
   type TryResult,
 } from './tries.ts';
 export { scoredPhases } from './truth.ts';

@@ -1,18 +1,10 @@
 /** The result of `flatline outage`, which can be computed again from its recording. */
-import { join } from 'node:path';
-import type { Expression, Ms } from '../../base/model.ts';
-import { type RecordedTries, WRITES_JOURNAL } from '../../trace/index.ts';
-import { JournalReader } from '../../trace/journal.ts';
-import {
-  compareTries,
-  figuresOfTries,
-  judgeLongest,
-  judgeTries,
-  type TriedSetting,
-  type TriesComparison,
-  type TriesFigures,
-} from './tries.ts';
-import type { ThresholdVerdict } from './verdict.ts';
+import type { Ms } from '../../base/model.ts';
+import type { RecordedTries } from '../../trace/index.ts';
+import { openWritesJournal } from '../../trace/writes-journal.ts';
+import { checksOf, type OutageLimits, type TriesCheck } from './outage-checks.ts';
+import { compareTries, type TriesComparison } from './outage-comparison.ts';
+import { figuresOfTries, type TriesFigures } from './tries.ts';
 
 const OUTAGE_SCHEMA = 'flatline-outage/1';
 
@@ -27,7 +19,7 @@ export interface NoticingSetting {
 }
 
 /** What was asked, as plain JSON. */
-export interface StopwatchPlan {
+export interface StopwatchPlan extends OutageLimits {
   readonly flatline: string;
   /** When it began, in ISO 8601. */
   readonly date: string;
@@ -43,17 +35,13 @@ export interface StopwatchPlan {
     /** That name it with its values, for `tune`. */
     readonly flags?: string;
   };
-  /** No try may take longer. */
-  readonly max?: Ms;
-  /** For all failovers. */
-  readonly threshold?: { readonly text: string; readonly limit: Expression };
 }
 
 export interface StopwatchRecording extends StopwatchPlan, RecordedTries {}
 
 /** What `flatline outage` found out, as plain JSON. */
 export interface OutageResult
-  extends Omit<StopwatchPlan, 'names' | 'max' | 'threshold'>,
+  extends Omit<StopwatchPlan, 'names' | keyof OutageLimits>,
     Pick<RecordedTries, 'pace' | 'patience' | 'reasons'>,
     TriesFigures {
   readonly schema: typeof OUTAGE_SCHEMA;
@@ -61,16 +49,10 @@ export interface OutageResult
   readonly comparisons: readonly TriesComparison[];
 }
 
-export interface TriesCheck extends Pick<ThresholdVerdict, 'verdict' | 'why'> {
-  readonly text: string;
-  /** Absent if there is only one. */
-  readonly setting?: string;
-}
-
 /** @param folder of the recording */
 export function outageResult(recording: StopwatchRecording, folder: string): OutageResult {
   const { flatline, date, commands, system, names, pace, patience, reasons } = recording;
-  const journal = new JournalReader(join(folder, WRITES_JOURNAL));
+  const journal = openWritesJournal(folder, recording);
   const figures = figuresOfTries(recording, journal, names.length > 0 ? names : [undefined]);
   const [first, ...others] = figures.settings;
   return {
@@ -79,19 +61,4 @@ export function outageResult(recording: StopwatchRecording, folder: string): Out
     checks: figures.settings.flatMap((setting) => checksOf(setting, recording)),
     comparisons: others.map((other) => compareTries([first!.name!, first!], [other.name!, other])),
   };
-}
-
-function checksOf({ name, tries }: TriedSetting, { max, threshold }: StopwatchPlan): TriesCheck[] {
-  const about = name === undefined ? {} : { setting: name };
-  return [
-    ...(max === undefined
-      ? []
-      : [{ ...about, text: `the limit of ${max / 1000} s for each try`, ...judgeLongest(tries, max) }]),
-    ...(threshold ? [{ ...about, text: threshold.text, ...judged(tries, threshold.limit) }] : []),
-  ];
-}
-
-function judged(...given: Parameters<typeof judgeTries>): Pick<ThresholdVerdict, 'verdict' | 'why'> {
-  const { verdict, why } = judgeTries(...given);
-  return { verdict, why };
 }

@@ -2,7 +2,7 @@
 import type { Expression, Ms } from '../../base/model.ts';
 import type { TypicalOutage } from '../../base/result.ts';
 import { greatest } from '../../base/stats/arrays.ts';
-import { type Outcome, rankTest } from '../../base/stats/index.ts';
+import type { Outcome } from '../../base/stats/index.ts';
 import { formatPercent } from '../../base/util/units.ts';
 import {
   intersection,
@@ -17,9 +17,11 @@ import {
   writesIn,
 } from '../../trace/index.ts';
 import { type JournalReader, KIND } from '../../trace/journal.ts';
+import type { GaveUp } from '../../trace/tries.ts';
 import { quantileForThreshold } from './estimates.ts';
 import { EventTally } from './events.ts';
 import { typicalOutage } from './failovers.ts';
+import { type LostWrites, lostWritesByTry, totalLost } from './lost-writes.ts';
 import { gapsAfter, longestOf, outagesAfter, type Strike } from './outages.ts';
 import { type ThresholdVerdict, verdictOf } from './verdict.ts';
 
@@ -33,8 +35,15 @@ export interface TryResult {
   readonly error: Ms;
   /** When nobody could write. There can be several outages after one fault. */
   readonly gaps: readonly Span[];
-  /** For how long the cluster confirmed only writes that it lost. */
-  readonly forgotten: Ms;
+  /** For how long the cluster confirmed only writes that it lost; null if nothing was read back. */
+  readonly forgotten: Ms | null;
+  /** Null if nothing was read back. */
+  readonly lost: LostWrites | null;
+  /**
+   * Set if the cluster had not recovered `after` this time. `stopped`: writes were failing when the try was interrupted, or the recording does
+   * not say why it ended.
+   */
+  readonly unrecovered?: { readonly state: GaveUp['state'] | 'stopped'; readonly after: Ms };
   /** From the first write that failed or was late to the last one. Others may have succeeded between them. */
   readonly trouble: Ms;
   /** The longest time that a client waited for the answer to one write. */
@@ -86,9 +95,16 @@ export function figuresOfTries(
   ).sort((a, b) => a.from - b.from);
   const writes = writesIn(journal, end, journal, shortest);
   const failed = writes.failed.filter((gap) => isOutage(gap, tried, pace));
-  const results = tries.map((one) => ({
+  const lost = lostWritesByTry(recorded, journal);
+  const results = tries.map((one, i) => ({
     setting: one.setting,
-    result: resultOf(one, tries, { recorded, tried, writes: { ...writes, failed }, shortest }),
+    result: resultOf(one, tries, {
+      recorded,
+      tried,
+      writes: { ...writes, failed },
+      shortest,
+      lost: lost[i]!,
+    }),
   }));
   return {
     // what a client needs to start is no outage
@@ -103,7 +119,8 @@ export function figuresOfTries(
       const own = results.filter(({ setting }) => setting === i).map(({ result }) => result);
       return { ...(name !== undefined && { name }), tries: own, typical: typicalOf(own) };
     }),
-    ...{ confirmed: writes.confirmed, lost: writes.lost },
+    confirmed: writes.confirmed,
+    lost: totalLost(results.map(({ result }) => result))?.total ?? null,
   };
 }
 
@@ -112,27 +129,32 @@ interface Surroundings {
   readonly tried: readonly Tried[];
   readonly writes: Writes;
   readonly shortest: Ms;
+  readonly lost: LostWrites | null;
 }
 
 function resultOf(
   one: RecordedTry,
   all: readonly RecordedTry[],
-  { recorded, tried, writes, shortest }: Surroundings,
+  { recorded, tried, writes, shortest, lost }: Surroundings,
 ): TryResult {
   const { struck, healed = Number.POSITIVE_INFINITY, end } = one;
   const repair = Math.min(healed, end);
   const next = all[all.indexOf(one) + 1]?.struck ?? Number.POSITIVE_INFINITY;
   const strike: Strike = { at: struck, healed };
-  // what begins after the repair is no work of the fault
-  const during = writes.failed.filter(({ from, until }) => from < repair && until > struck);
+  // a gap begins with the last good write, so one that the repair causes begins shortly before the repair
+  const hadRecovered = one.gaveUp === undefined || one.gaveUp.at > repair;
+  const faultUntil = hadRecovered ? repair - shortest : repair;
+  const during = writes.failed.filter(({ from, until }) => from < faultUntil && until > struck);
   const [gaps = []] = gapsAfter([strike], during, shortest);
   const forgotten = intersection(writes.forgotten ?? [], [{ from: struck, until: next }]);
   const [outage] = outagesAfter([strike], { failed: during, forgotten }, recorded.end, shortest);
   const isLonger = outage!.end !== 'took over';
   const longest = longestOf(gaps);
   const zero = gaps[0]?.from ?? struck;
-  const after = (from: Ms, until: Ms): Ms =>
-    Math.max(0, ...writes.failed.filter((gap) => gap.from >= from && gap.until <= until).map(lengthOf));
+  const longestGap = (counts: (gap: Span) => boolean): Ms =>
+    Math.max(0, ...writes.failed.filter(counts).map(lengthOf));
+  const healing = longestGap(({ from }) => from >= faultUntil && from < end - shortest);
+  const unrecovered = unrecoveredIn(one, writes.failed, shortest);
   const own = tried.filter(({ from }) => from >= struck && from < repair);
   const bad = own.filter(({ from, until, flag }) => flag !== 1 || until - from > shortest);
   const first = (what: Milestone['what'], from: Ms): Ms | undefined =>
@@ -145,7 +167,9 @@ function resultOf(
     ...(isLonger && { isLonger }),
     error: longest ? errorOf(longest, tried) : 0,
     gaps: gaps.map(({ from, until }) => ({ from: from - zero, until: Math.min(until, repair) - zero })),
-    forgotten: outage!.forgotten,
+    forgotten: lost === null ? null : outage!.forgotten,
+    lost,
+    ...(unrecovered && { unrecovered: { state: unrecovered.state, after: unrecovered.at - zero } }),
     trouble: bad.length === 0 ? 0 : bad.at(-1)!.from - bad[0]!.from + recorded.pace,
     stuck: Math.max(0, greatest(own.map(lengthOf))),
     refused: own.filter(({ flag }) => flag === 0).length,
@@ -153,9 +177,22 @@ function resultOf(
     began: zero - struck,
     ...(noticed !== undefined && { noticed: Math.max(0, noticed - zero) }),
     ...(tookOver !== undefined && { tookOver: Math.max(0, tookOver - zero) }),
-    ...(Number.isFinite(healed) && { healed: { at: healed - zero, failed: after(healed, end) } }),
-    later: after(end, next),
+    ...(Number.isFinite(healed) && { healed: { at: healed - zero, failed: healing } }),
+    later: longestGap(({ from, until }) => from >= Math.max(faultUntil, end - shortest) && until <= next),
   };
+}
+
+/** The longest outage of a try can have ended while its last one has not. */
+function unrecoveredIn(
+  { gaveUp, healed, end }: RecordedTry,
+  gaps: readonly Span[],
+  shortest: Ms,
+): { state: GaveUp['state'] | 'stopped'; at: Ms } | undefined {
+  if (gaveUp) return gaveUp;
+  const isDown = (time: Ms): boolean =>
+    gaps.some(({ from, until }) => from < time - shortest && until >= time);
+  const at = [healed ?? end, end].find(isDown);
+  return at === undefined ? undefined : { state: 'stopped', at };
 }
 
 const lengthOf = ({ from, until }: Span): Ms => until - from;
@@ -220,7 +257,10 @@ export function judgeLongest(
   if (tries.length === 0 || tries.some(({ isLonger }) => isLonger))
     return { verdict: 'inconclusive', why: 'it was stopped before writes succeeded again' };
   if (tries.every(({ trouble, noticed }) => trouble === 0 && noticed === undefined))
-    return { verdict: 'inconclusive', why: 'no write failed or was late: does --break break anything?' };
+    return {
+      verdict: 'inconclusive',
+      why: 'no write failed or was late: check that --break hits the member that takes the writes',
+    };
   // if a larger share took longer, so many tries would have found one in 95 % of all cases
   const share = 1 - 0.05 ** (1 / tries.length);
   return {
@@ -232,36 +272,4 @@ export function judgeLongest(
 /** Not because of the fault itself, as far as anybody can tell. */
 export function failedLater({ later, healed }: Pick<TryResult, 'later' | 'healed'>): Ms {
   return Math.max(later, healed?.failed ?? 0);
-}
-
-export interface TriesComparison {
-  readonly a: NamedOutage;
-  readonly b: NamedOutage;
-  /** The chance of such a difference if there was none; null if nobody can tell. */
-  readonly chance: number | null;
-}
-
-interface NamedOutage extends TypicalOutage {
-  readonly name: string;
-}
-
-/** Differences that chance makes more often say nothing. */
-const RARE = 0.05;
-
-/** Undefined if it can be chance, or if there is nothing to compare. */
-export function differenceOf({ a, b, chance }: TriesComparison): 'shorter' | 'longer' | undefined {
-  if (a.typical === null || b.typical === null || chance === null || chance > RARE) return undefined;
-  return b.typical < a.typical ? 'shorter' : 'longer';
-}
-
-export function compareTries(
-  [a, first]: readonly [string, TriedSetting],
-  [b, second]: readonly [string, TriedSetting],
-): TriesComparison {
-  const sample = ({ tries }: TriedSetting): Ms[] => tries.map(({ failed }) => failed);
-  return {
-    a: { name: a, ...first.typical },
-    b: { name: b, ...second.typical },
-    chance: rankTest(sample(first), sample(second)) ?? null,
-  };
 }

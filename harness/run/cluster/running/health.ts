@@ -3,6 +3,7 @@ import type { Clock, Ms } from '../../../base/model.ts';
 import { messageOf } from '../../../base/util/errors.ts';
 import { shortestOutage, TOO_LONG } from '../../../trace/index.ts';
 import type { FinishedWrite, WriteLoop } from '../write-loop.ts';
+import { Streaks } from './streaks.ts';
 
 export class Health {
   /** Why writes failed, and how many. */
@@ -11,6 +12,7 @@ export class Health {
   readonly #loop: Pick<WriteLoop, 'waitingSince'>;
   readonly #shortest: Ms;
   readonly #calm: Ms;
+  readonly #streaks = new Streaks();
   #back: Ms = 0;
   #lastGood = Number.NEGATIVE_INFINITY;
   /** When the last write began that failed. */
@@ -30,12 +32,13 @@ export class Health {
     this.#calm = calm;
   }
 
-  saw({ began, at, isStored }: FinishedWrite, why?: unknown): void {
+  saw({ seq, began, at, isStored }: FinishedWrite, why?: unknown): void {
     if (isStored) {
       // as in the report: on a busy machine, there are gaps in which nothing failed, or nobody tried
       const gap = at - this.#lastGood;
       const isOutage = gap > this.#shortest && (this.#hasFailed || Math.min(gap, this.#waited) >= TOO_LONG);
       if (isOutage || !this.hasWritten) this.#back = at;
+      this.#streaks.add({ seq, began });
       this.#lastGood = at;
       this.#hasFailed = false;
       return;
@@ -67,6 +70,11 @@ export class Health {
   /** Whether somebody can always write. Some clients can still be stuck, or ask a member that is silent. */
   get isBack(): boolean {
     return this.canWrite && this.#clock.now() - this.#back >= this.#calm;
+  }
+
+  /** Whether it is back, and every write has succeeded for the calm time. Writes may be slow, and earlier ones may still hang. */
+  get isFullyBack(): boolean {
+    return this.isBack && this.#streaks.longestSince(Math.max(this.#back, this.#lastBad)) >= this.#calm;
   }
 
   /** Whether nobody has any trouble. */

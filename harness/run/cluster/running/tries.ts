@@ -2,19 +2,23 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Ms } from '../../../base/model.ts';
+import { greatest } from '../../../base/stats/arrays.ts';
 import type { Rng } from '../../../base/stats/random.ts';
 import { FlatlineError, messageOf } from '../../../base/util/errors.ts';
 import { formatDuration } from '../../../base/util/units.ts';
 import type { System } from '../../../catalogue/systems/define.ts';
 import { type RecordedTries, type RecordedTry, WRITES_JOURNAL } from '../../../trace/index.ts';
-import { JournalWriter } from '../../../trace/journal.ts';
+import { type JournalRecord, JournalWriter } from '../../../trace/journal.ts';
 import { LiveClock } from '../../../trace/record/clock.ts';
+import { type GaveUp, REPLICATION_GRACE } from '../../../trace/tries.ts';
+import { RunningChecksum } from '../../../trace/writes-journal.ts';
 import { startReaper } from '../live/reaper.ts';
 import { ReadBack } from '../read-back.ts';
 import { WriteLoop } from '../write-loop.ts';
 import { type Changes, startChanges } from './changes.ts';
 import { Commands } from './commands.ts';
 import { Health } from './health.ts';
+import { RedirectError } from './http.ts';
 import { LogListener } from './listen.ts';
 import { reasonIn } from './shell.ts';
 import type { RunningWriter } from './writer.ts';
@@ -37,6 +41,8 @@ export interface TryOrder extends WriterOrder {
   readonly calm: Ms;
   /** After that, the cluster does not recover by itself. */
   readonly limit: Ms;
+  /** Set if the measurement has limits to check. It then waits for full recoveries, and also reads the writes back before each fault. */
+  readonly gate?: Gate | undefined;
   /** Tries begin at a random moment of this length, because heartbeats have a rhythm too. */
   readonly spread: Ms;
   readonly random: Rng;
@@ -48,6 +54,13 @@ export interface TryOrder extends WriterOrder {
   say(line: string): void;
   /** Called after each try. */
   tried?(recorded: RecordedTries): void;
+}
+
+interface Gate {
+  /** The longest outage that the limits accept. */
+  readonly acceptedOutage: Ms;
+  /** With a limit on lost writes, nothing is broken unless the writes can be read back. */
+  readonly limitsLostWrites: boolean;
 }
 
 /** What was recorded until a command failed, or the cluster did not get well again. */
@@ -62,6 +75,9 @@ const ASK_EVERY: Ms = 1000;
 const SILENCE: Ms = 30_000;
 const FIRST_SILENCE: Ms = 3000;
 const MOST_REASONS = 5;
+/** A verdict depends on the reading, and a cluster that has just recovered can refuse one. */
+const GATED_READ_ATTEMPTS = 3;
+const MIN_READ_TIMEOUT: Ms = 120_000;
 
 export async function breakAgainAndAgain(order: TryOrder): Promise<EndedTries> {
   const reaper = await startReaper();
@@ -98,7 +114,13 @@ class Stopwatch {
   readonly #pace: Ms;
   readonly #tries: RecordedTry[] = [];
   readonly #health: Health;
+  readonly #checksum = new RunningChecksum();
   #well: Ms = 0;
+  #lastWriteError: unknown;
+  #newestAcknowledged = 0;
+  /** Of this measurement, in the last reading; undefined if no reading has succeeded. */
+  #newestFound: number | undefined;
+  #readFailure: string | undefined;
 
   constructor(order: TryOrder, tools: Tools) {
     this.#order = order;
@@ -106,14 +128,28 @@ class Stopwatch {
     const { writer } = tools;
     this.#pace = order.pace ?? writer.pace;
     this.#journal = new JournalWriter(join(order.folder, WRITES_JOURNAL));
-    this.#readings = new ReadBack(this.#journal);
+    const journal = {
+      write: (record: JournalRecord): void => {
+        this.#journal.write(record);
+        this.#checksum.add(record);
+      },
+    };
+    this.#readings = new ReadBack(journal);
     this.#logs = order.logs.map((_, i) => new LogListener(i, order.system!, this.#clock));
     const { patience, first } = order;
     this.#loop = new WriteLoop({
-      ...{ clock: this.#clock, journal: this.#journal, first },
-      ...{ pace: this.#pace, patience, atOnce: writer.atOnce },
+      clock: this.#clock,
+      journal,
+      first,
+      pace: this.#pace,
+      patience,
+      atOnce: writer.atOnce,
       write: (number, stop) => writer.write(number, stop),
-      done: (write, why) => this.#health.saw(write, why),
+      done: (write, why) => {
+        this.#lastWriteError = why;
+        if (write.isStored) this.#newestAcknowledged = Math.max(this.#newestAcknowledged, write.seq);
+        this.#health.saw(write, why);
+      },
     });
     this.#health = new Health(this.#clock, this.#loop, { pace: this.#pace, calm: order.calm });
   }
@@ -154,18 +190,21 @@ class Stopwatch {
 
   /** @returns whether somebody can write afterwards */
   async #try(setting: number): Promise<boolean> {
-    const { heal, limit, spread, random, stop, say } = this.#order;
+    const { heal, spread, random, stop, say, gate } = this.#order;
+    if (gate) await this.#readBeforeFault(gate);
     do {
       await this.#untilWell();
       await sleep(spread * random.float(), undefined, { signal: stop });
     } while (!this.#isWell());
     const struck = this.#clock.now();
-    let [broken, healed, isBack]: [Ms, Ms | undefined, boolean] = [struck, undefined, false];
+    let broken = struck;
+    let healed: Ms | undefined;
+    let afterFault: GaveUp | undefined;
     try {
       this.#tools.changes.healWith(heal);
       await this.#change('break', this.#order.break);
       broken = this.#clock.now();
-      isBack = await this.#recovers(limit);
+      afterFault = await this.#awaitRecovery();
     } finally {
       // also after Ctrl-C, and if the command that breaks has failed halfway
       if (heal !== undefined) {
@@ -176,21 +215,69 @@ class Stopwatch {
         await this.#change('heal', heal);
       }
     }
-    if (healed !== undefined) isBack = await this.#recovers(limit);
+    const atEnd = healed === undefined ? afterFault : await this.#awaitRecovery();
+    const gaveUp = afterFault ?? atEnd;
     this.#tries.push({
-      ...{ setting, struck, broken, end: this.#clock.now() },
+      setting,
+      struck,
+      broken,
+      end: this.#clock.now(),
       ...(healed !== undefined && { healed }),
+      ...(gaveUp && { gaveUp }),
     });
     if (stop.aborted) return false;
     const { end } = this.#tries.at(-1)!;
     // clients that are still stuck tell for how long
     while (!stop.aborted && (this.#loop.waitingSince ?? end) < end) await sleep(LOOK_EVERY);
+    const acknowledged = this.#newestAcknowledged;
     await this.#readBack();
-    if (!isBack)
+    if (!atEnd && gate && !gate.limitsLostWrites && !(await this.#storesAgain(acknowledged))) {
+      this.#giveUpOnLastTry('discarding');
+      say('the cluster acknowledges writes without storing them, so there are no more tries');
+      return false;
+    }
+    if (atEnd) {
+      const waited = formatDuration(this.#recoveryLimit);
       say(
-        `nobody can write ${formatDuration(limit)} later, so there are no more tries: ${this.#health.trouble}`,
+        `the cluster has not recovered after ${waited}, so there are no more tries: ${this.#health.trouble}`,
       );
-    return isBack;
+    }
+    return atEnd === undefined;
+  }
+
+  /**
+   * A deposed primary can acknowledge writes for a while that the new one never gets. Reads until the write `seq` or a later one is found.
+   * @returns false if none was found within the limit
+   */
+  async #storesAgain(seq: number): Promise<boolean> {
+    const deadline = this.#clock.now() + this.#recoveryLimit;
+    while (!this.#order.stop.aborted && this.#readFailure === undefined && (this.#newestFound ?? seq) < seq) {
+      if (this.#clock.now() > deadline) return false;
+      await sleep(ASK_EVERY);
+      await this.#readBack();
+    }
+    return true;
+  }
+
+  /** Tells losses of the last try from those of the next one. */
+  async #readBeforeFault({ limitsLostWrites }: Gate): Promise<void> {
+    const { stop } = this.#order;
+    if (!this.#tools.writer.read) return;
+    await this.#untilWell();
+    // a fault that loses everything must find writes that are too old to be excused
+    const oldEnoughAt = this.#well + 2 * REPLICATION_GRACE;
+    await sleep(Math.max(0, oldEnoughAt - this.#clock.now()), undefined, { signal: stop });
+    const failure = await this.#readBack();
+    stop.throwIfAborted();
+    if (failure === undefined || !limitsLostWrites || this.#tries.length > 0) return;
+    throw new FlatlineError(
+      'invalid-run',
+      `the writes cannot be read back, so nothing was broken: ${failure}`,
+      {
+        where: 'flag --max-lost',
+        fix: 'give --read a command that prints the numbers of all stored writes, or leave out --max-lost',
+      },
+    );
   }
 
   /** Whether nobody has any trouble, so that the next one has only one cause. */
@@ -198,17 +285,38 @@ class Stopwatch {
     return this.#health.isWell && !this.#logs.some((log) => log.isBlind);
   }
 
-  async #recovers(limit: Ms): Promise<boolean> {
-    const { stop, calm } = this.#order;
+  /** An outage can begin up to `calm` after the command that breaks has ended, and gets all the time that the limits accept from then on. */
+  get #recoveryLimit(): Ms {
+    const { limit, calm, gate } = this.#order;
+    return gate?.acceptedOutage ? Math.max(limit, gate.acceptedOutage + calm) : limit;
+  }
+
+  /** @returns undefined if the cluster has recovered, or the measurement was interrupted */
+  async #awaitRecovery(): Promise<GaveUp | undefined> {
+    const { stop, calm, gate } = this.#order;
+    const health = this.#health;
+    const limit = this.#recoveryLimit;
     const from = this.#clock.now();
     // nothing may happen at all, or only a moment later
-    this.#health.doubt();
-    while (!this.#health.isBack) {
-      const waited = this.#clock.now() - from;
-      if (stop.aborted || waited > limit + calm || (waited > limit && !this.#health.canWrite)) return false;
+    health.doubt();
+    while (!stop.aborted && !(gate ? health.isFullyBack : health.isBack)) {
+      const at = this.#clock.now();
+      const waited = at - from;
+      if (waited > limit + calm || (waited > limit && !health.canWrite))
+        return { state: health.isBack ? 'partial' : 'down', at };
       await sleep(LOOK_EVERY);
     }
-    return true;
+    return undefined;
+  }
+
+  /** Writes that fail for good between two tries count against the last one, unless a command of `before` may have caused that. */
+  #recordRelapse(): void {
+    if (this.#order.before.length === 0 && !this.#health.isFullyBack) this.#giveUpOnLastTry('relapsed');
+  }
+
+  #giveUpOnLastTry(state: GaveUp['state']): void {
+    const last = this.#tries.pop();
+    if (last) this.#tries.push({ ...last, gaveUp: last.gaveUp ?? { state, at: this.#clock.now() } });
   }
 
   async #untilWell(): Promise<void> {
@@ -230,19 +338,28 @@ class Stopwatch {
         ? 'a member stood still, and judges nobody for a while'
         : (unready ?? this.#health.trouble);
       const isFirst = !this.#health.hasWritten;
+      const isOverdue = waited > limit + calm;
+      if (isFirst && this.#lastWriteError instanceof RedirectError && (isOverdue || waited > FIRST_SILENCE))
+        throw new FlatlineError('invalid-run', `writes are redirected, so nothing was broken: ${why}`, {
+          where: 'flag --write',
+          fix: "write to the address that it redirects to; if this status means that the write is stored, name it, as in --ok '^302'",
+        });
       if (!hasSaid && waited > (isFirst ? FIRST_SILENCE : SILENCE)) {
         say(`${isFirst ? 'no write has succeeded yet' : 'waiting until the cluster is well'}: ${why}`);
         hasSaid = true;
       }
-      if (waited > limit + calm)
+      if (isOverdue) {
+        this.#recordRelapse();
+        const outcome = this.#tries.length === 0 ? 'nothing was broken' : 'there are no more tries';
         throw new FlatlineError(
           'invalid-run',
-          `the cluster was not well within ${formatDuration(limit)}, so nothing was broken: ${why}`,
+          `the cluster was not well within ${formatDuration(limit)}, so ${outcome}: ${why}`,
           {
             where: `flag --${unready ? 'ready' : client === undefined ? 'write' : 'client'}`,
             fix: 'try the command by itself, or wait longer with --limit',
           },
         );
+      }
       await sleep(LOOK_EVERY, undefined, { signal: stop });
     }
   }
@@ -257,15 +374,34 @@ class Stopwatch {
     });
   }
 
-  async #readBack(): Promise<void> {
+  /** @returns why it failed */
+  async #readBack(): Promise<string | undefined> {
+    const { gate, read, limit, stop, say } = this.#order;
     const { writer, over } = this.#tools;
-    if (!writer.read) return;
-    const at = this.#clock.now();
-    try {
-      this.#readings.found(await writer.read(over), at);
-    } catch (error) {
-      this.#order.say(`cannot read what is stored: ${messageOf(error)}`);
+    if (!writer.read) return undefined;
+    for (let attempt = 1; !stop.aborted; attempt++) {
+      const at = this.#clock.now();
+      const timeout = AbortSignal.timeout(Math.ceil(Math.max(limit, MIN_READ_TIMEOUT)));
+      try {
+        const numbers = await writer.read(AbortSignal.any([over, stop, timeout]));
+        this.#readings.found(numbers, at);
+        this.#newestFound = greatest([0, ...numbers.filter((number) => number <= this.#newestAcknowledged)]);
+        this.#readFailure = undefined;
+        return undefined;
+      } catch (error) {
+        if (stop.aborted) break;
+        if (gate && attempt < GATED_READ_ATTEMPTS && !timeout.aborted) {
+          await sleep(ASK_EVERY);
+          continue;
+        }
+        const failure = timeout.aborted ? 'no answer in time' : messageOf(error);
+        say(`cannot read what is stored: ${failure}`);
+        // an account that may only write has never been able to read, and its user has not asked for it
+        if (read !== undefined || this.#newestFound !== undefined) this.#readFailure = failure;
+        return failure;
+      }
     }
+    return undefined;
   }
 
   get #recorded(): RecordedTries {
@@ -275,6 +411,8 @@ class Stopwatch {
       ...{ pace: this.#pace, patience, well: this.#well, tries: [...this.#tries], reasons },
       milestones: this.#logs.flatMap(({ milestones }) => milestones).sort((a, b) => a.at - b.at),
       end: this.#clock.now(),
+      ...(this.#readFailure !== undefined && { readFailure: this.#readFailure }),
+      journal: this.#checksum.value,
     };
   }
 }

@@ -18,12 +18,19 @@ export interface WriterOrder {
   readonly client?: string | undefined;
   /** A command that prints the numbers that are stored. */
   readonly read?: string | undefined;
-  /** What a command prints if the write is stored. */
+  /** What a command prints if the write is stored. For an HTTP address: the redirects that count as stored. */
   readonly ok?: RegExp | undefined;
   readonly patience: Ms;
 }
 
 const ADDRESS = /^(?:(?<method>[A-Z]+) )?(?<written>[a-z][\w-]*:\/\/.+)$/s;
+
+/** Whether the writer of this order can list the stored writes. Commands, clients and HTTP addresses need `read` for that. */
+export function canReadBack({ write = '', client, read }: WriterOrder): boolean {
+  if (read !== undefined) return true;
+  const written = client === undefined ? ADDRESS.exec(write)?.groups?.['written'] : undefined;
+  return written !== undefined && !/^https?:/.test(written);
+}
 
 export async function writerOf(
   order: WriterOrder,
@@ -37,7 +44,7 @@ export async function writerOf(
   if (written === undefined) return { ...commandWriter(order, commands), ...reader };
   const address = parseAddress(written, 'flag --write');
   const { scheme } = address;
-  if (/^https?$/.test(scheme)) return { ...httpWriter(method, address), ...reader };
+  if (/^https?$/.test(scheme)) return { ...httpWriter(method, address, order.ok), ...reader };
   if (/^postgres(ql)?$/.test(scheme)) return { ...postgresWriter(address, patience), ...reader };
   return { ...(await systemWriter(address, patience)), ...reader };
 }
@@ -55,11 +62,14 @@ function commandWriter({ write = '', ok }: WriterOrder, commands: Commands): Run
   };
 }
 
+/** Numbers of writes have 32 bits, and are never 0. */
+const isWriteNumber = (number: number): boolean => number > 0 && number < 2 ** 32;
+
 function readerOf(command: string, commands: Commands): NonNullable<RunningWriter['read']> {
   return async (stop) => {
     const end = await commands.run(command, stop);
     if (end.code !== 0) throw new Error(reasonIn(end));
-    return Array.from(end.output.matchAll(/\b\d+\b/g), Number);
+    return Array.from(end.output.matchAll(/\b\d+\b/g), Number).filter(isWriteNumber);
   };
 }
 

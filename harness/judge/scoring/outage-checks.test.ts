@@ -1,0 +1,81 @@
+import { expect, test } from 'vitest';
+import { outageOf, type RecordingOrder, recordOutage } from '../../dev/testing/outage-recording.ts';
+import { readOutage } from '../stored/index.ts';
+
+/** The first fault strikes at 20 s, and its try ends at 35 s. The second: 40 s and 55 s. */
+function resultOf(order: RecordingOrder) {
+  return readOutage(recordOutage({ max: 10_000, isDown: outageOf(2000), ...order }))!.result;
+}
+
+const verdictsOf = (order: RecordingOrder): string[] => resultOf(order).checks.map(({ verdict }) => verdict);
+
+test.each([
+  [18_900, 'fail', 1],
+  [19_000, 'pass', 0],
+  [25_000, 'pass', 0],
+])('losing the write of %i ms to a fault at 20 s: %s', (lostAt, verdict, old) => {
+  const { checks, settings } = resultOf({ readings: [35_000], isMissing: (at) => at === lostAt });
+  expect(checks).toMatchObject([{ verdict, why: expect.stringContaining('1 acknowledged write was lost') }]);
+  expect(settings[0]!.tries[0]!.lost).toEqual({ total: 1, old });
+});
+
+test.each([
+  ['was never found', [35_000, 55_000], 0, { total: 1, old: 0 }, { total: 0, old: 0 }],
+  ['was read back only after the next try', [55_000], 0, { total: 1, old: 0 }, { total: 0, old: 0 }],
+  [
+    'vanished before the next fault',
+    [35_000, 39_000, 55_000],
+    39_000,
+    { total: 1, old: 0 },
+    { total: 0, old: 0 },
+  ],
+  [
+    'vanished with the next fault',
+    [35_000, 39_000, 55_000],
+    55_000,
+    { total: 0, old: 0 },
+    { total: 1, old: 1 },
+  ],
+])('a write of the first try that %s', (_, readings, missingFrom, first, second) => {
+  const isMissing = (at: number, readAt: number): boolean => at === 25_000 && readAt >= missingFrom;
+  const { settings } = resultOf({ tries: [{}, {}], readings, isMissing });
+  expect(settings[0]!.tries.map(({ lost }) => lost)).toEqual([first, second]);
+});
+
+test.each([
+  [2, 'fail'],
+  [3, 'pass'],
+])('three lost writes, old or not, under a limit of %i: %s', (maxLost, verdict) => {
+  for (const from of [5000, 25_000]) {
+    const isMissing = (at: number): boolean => at >= from && at < from + 300;
+    expect(verdictsOf({ maxLost, readings: [35_000], isMissing })).toEqual(['pass', verdict]);
+  }
+});
+
+test.each([[[]], [[19_000]]])('readings at %j say nothing about losses at 20 s', (readings) => {
+  const { lost, settings, checks } = resultOf({ readings, maxLost: 0 });
+  expect(lost).toBeNull();
+  expect(settings[0]!.tries[0]).toMatchObject({ lost: null, forgotten: null });
+  expect(checks[1]).toMatchObject({ verdict: 'inconclusive', why: expect.stringContaining('not checked') });
+});
+
+test('a try fails if flatline gave up on it, although its longest outage has ended', () => {
+  const isDown = (at: number): boolean => at > 20_000 && at % 3000 > 0;
+  expect(verdictsOf({ isDown, tries: [{ gaveUp: { state: 'down', at: 35_000 } }] })).toEqual(['fail']);
+  // as flatline 0.3.0 recorded it
+  expect(verdictsOf({ isDown })).toEqual(['fail']);
+});
+
+test('a try that was interrupted before the limit is neither passed nor failed', () => {
+  expect(verdictsOf({ isDown: (at) => at > 20_000, tries: [{ end: 24_000 }] })).toEqual(['inconclusive']);
+});
+
+test.each([
+  [3000, 'pass'],
+  [11_000, 'fail'],
+])('an outage of %i ms right after the repair belongs to the repair: %s', (length, verdict) => {
+  const isDown = (at: number): boolean => outageOf(2000)(at) || (at > 23_000 && at < 23_000 + length);
+  const { settings, checks } = resultOf({ isDown, tries: [{ healed: 23_050 }] });
+  expect(settings[0]!.tries[0]).toMatchObject({ failed: 2000, healed: { failed: length } });
+  expect(checks).toMatchObject([{ verdict }]);
+});

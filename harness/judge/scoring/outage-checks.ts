@@ -1,0 +1,124 @@
+/** The verdicts of `flatline outage`. */
+import type { Expression, Ms } from '../../base/model.ts';
+import type { RecordedTries } from '../../trace/index.ts';
+import { totalLost } from './lost-writes.ts';
+import { judgeLongest, judgeTries, type TriedSetting, type TryResult } from './tries.ts';
+import type { ThresholdVerdict } from './verdict.ts';
+
+export interface OutageLimits {
+  /** No try may take longer. */
+  readonly max?: Ms | undefined;
+  /** For all failovers. */
+  readonly threshold?: { readonly text: string; readonly limit: Expression } | undefined;
+  /** How many acknowledged writes all tries of a setting may lose together. Replaces the default rule on lost writes. */
+  readonly maxLost?: number | undefined;
+}
+
+type Judgement = Pick<ThresholdVerdict, 'verdict' | 'why'>;
+
+export interface TriesCheck extends Judgement {
+  readonly text: string;
+  /** Absent if there is only one. */
+  readonly setting?: string;
+}
+
+/** The longest outage that a limit on time accepts; 0 without such a limit. */
+export function longestAcceptedOutage({ max = 0, threshold }: OutageLimits): Ms {
+  return Math.max(max, threshold?.limit.value ?? 0);
+}
+
+export function checksOf(
+  { name, tries }: TriedSetting,
+  recording: OutageLimits & Pick<RecordedTries, 'readFailure'>,
+): TriesCheck[] {
+  const { max, threshold, maxLost, readFailure } = recording;
+  const recovery = judgeRecovery(tries, longestAcceptedOutage(recording));
+  const losses = judgeLosses(tries, maxLost, readFailure);
+  // without a limit of their own, lost writes are part of each limit on time
+  const alongside = maxLost === undefined ? [losses] : [];
+  const checks: TriesCheck[] = [];
+  const add = (text: string, judgements: readonly Judgement[]): void => {
+    checks.push({ ...(name !== undefined && { setting: name }), text, ...combine(judgements) });
+  };
+  // the times of a cluster that did not recover are only lower bounds
+  const unlessUnrecovered = (judgement: Judgement): Judgement =>
+    recovery && (recovery.verdict === 'fail' || judgement.verdict !== 'fail') ? recovery : judgement;
+  if (max !== undefined)
+    add(`the limit of ${max / 1000} s for each try`, [
+      unlessUnrecovered(judgeLongest(tries, max)),
+      ...alongside,
+    ]);
+  if (threshold) add(threshold.text, [unlessUnrecovered(judgeTries(tries, threshold.limit)), ...alongside]);
+  if (maxLost !== undefined) {
+    const isOnlyCheck = checks.length === 0;
+    add(`the limit of ${writes(maxLost, 'lost')}`, isOnlyCheck && recovery ? [recovery, losses] : [losses]);
+  }
+  return checks;
+}
+
+const WORST_FIRST = ['fail', 'inconclusive', 'pass'] as const;
+
+/** The worst verdict, with the reasons for it first. */
+function combine(judgements: readonly Judgement[]): Judgement {
+  const sorted = WORST_FIRST.flatMap((verdict) => judgements.filter((one) => one.verdict === verdict));
+  return { verdict: sorted[0]!.verdict, why: sorted.map(({ why }) => why).join('; ') };
+}
+
+const NOT_RECOVERED = {
+  down: 'did not recover',
+  partial: 'recovered only partly: some writes kept failing',
+  discarding: 'did not recover: it kept acknowledging writes without storing them',
+  relapsed: 'failed again, and did not recover',
+  stopped: 'had not recovered when flatline stopped waiting',
+} as const;
+
+/** Undefined if every try recovered. A try that was stopped early fails only if it had outlasted the limit by then. */
+function judgeRecovery(tries: readonly TryResult[], accepted: Ms): Judgement | undefined {
+  const unrecovered = tries.flatMap(({ unrecovered: one }, i) => (one ? [{ ...one, number: i + 1 }] : []));
+  if (unrecovered.length === 0) return undefined;
+  const failed = unrecovered.find(
+    ({ state, after }) => state !== 'stopped' || (accepted > 0 && after > accepted),
+  );
+  if (!failed) return { verdict: 'inconclusive', why: 'it was stopped before writes succeeded again' };
+  const { healed } = tries[failed.number - 1]!;
+  const when = healed === undefined ? '' : ` ${failed.after <= healed.at ? 'before' : 'after'} --heal`;
+  return {
+    verdict: 'fail',
+    why: `in try ${failed.number}${when}, the cluster ${NOT_RECOVERED[failed.state]}`,
+  };
+}
+
+function judgeLosses(
+  tries: readonly TryResult[],
+  maxLost: number | undefined,
+  readFailure: string | undefined,
+): Judgement {
+  const lost = totalLost(tries);
+  const wereLost = (count: number): string =>
+    `${writes(count, 'acknowledged')} ${count === 1 ? 'was' : 'were'} lost`;
+  if (lost && maxLost !== undefined && lost.total > maxLost)
+    return { verdict: 'fail', why: wereLost(lost.total) };
+  if (lost && maxLost === undefined && lost.old > 0) {
+    const why = `${wereLost(lost.total)}, ${lost.old} of them acknowledged over 1 s before the fault (--max-lost sets another limit)`;
+    return { verdict: 'fail', why };
+  }
+  const isComplete = lost !== null && tries.every((one) => one.lost !== null);
+  if (!isComplete && readFailure !== undefined) {
+    const why = `lost writes were not checked, because reading them back failed (${readFailure}): give --read a command that works after the fault`;
+    return { verdict: 'fail', why };
+  }
+  if (!isComplete) {
+    const verdict = maxLost === undefined ? 'pass' : 'inconclusive';
+    if (!lost)
+      return { verdict, why: 'lost writes were not checked, because nothing was read back (--read)' };
+    return { verdict, why: `${wereLost(lost.total)}, but the last try was not read back` };
+  }
+  if (lost.total === 0) return { verdict: 'pass', why: 'no acknowledged write was lost' };
+  if (maxLost !== undefined) return { verdict: 'pass', why: wereLost(lost.total) };
+  const why = `${wereLost(lost.total)}, none acknowledged over 1 s before the fault, as is usual with asynchronous replication (--max-lost limits them)`;
+  return { verdict: 'pass', why };
+}
+
+function writes(count: number, adjective: string): string {
+  return `${count} ${adjective} ${count === 1 ? 'write' : 'writes'}`;
+}
