@@ -56,6 +56,11 @@ export interface PatternUse {
   readonly params: Record<string, unknown>;
   /** The opinion that counts, if the pattern decides by itself. Otherwise, detectors judge what nodes hear. */
   readonly counts?: 'suspect' | 'dead';
+  /**
+   * The longest time that it needs to trust, or to hear from, a peer that is up and reachable again. Absent if that is unknown, as in
+   * traces of flatline 0.3 and earlier.
+   */
+  readonly allowance?: Ms;
   /** Set if these are the processes of a real system, which has this name. */
   readonly isProduct?: true;
   /** The one to start, as `7.2` (default: what is there). */
@@ -182,6 +187,8 @@ export interface FaultEvent {
 export interface TruthPolicy {
   readonly paused: Opinion;
   readonly partitioned: Opinion;
+  /** How long a subject may go on suspecting a peer that is up and reachable (default: follows from the subject). */
+  readonly allowance?: Ms | undefined;
 }
 
 /** A fault as a scenario describes it: its targets, its times, and its own parameters. */

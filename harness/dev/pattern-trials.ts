@@ -23,7 +23,10 @@ export async function* eachTrial(
   { trials, seed = 42, name = pattern }: Setup,
 ): AsyncGenerator<RecordedTrial> {
   const scenario = { ...scenarioSchema.parse(input), trials, name, file: name };
-  const { patterns, problems } = await resolvePatterns([pattern], '.', 0);
+  const { patterns, problems } = await resolvePatterns([pattern], '.', {
+    size: 0,
+    interval: scenario.heartbeat.interval,
+  });
   const planned = planTrials(scenario, seed, () => undefined, {}, patterns);
   for (const { message } of [...problems, ...planned.problems]) throw new Error(`${name}: ${message}`);
   for (const index of planned.trials)

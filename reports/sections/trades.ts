@@ -177,10 +177,15 @@ function withModels(settings: readonly Setting[]): readonly Setting[] {
 
 function quietFirst(a: Setting, b: Setting): number {
   return (
+    Number(hasPersistent(a)) - Number(hasPersistent(b)) ||
     a.falsePositives - b.falsePositives ||
     a.unnoticed - b.unnoticed ||
     (a.mean ?? Number.MAX_VALUE) - (b.mean ?? Number.MAX_VALUE)
   );
+}
+
+function hasPersistent({ rows }: Setting): boolean {
+  return rows.some(({ row }) => row.persistent !== undefined);
 }
 
 /** Why a setting cannot be the best; empty if it can. */
@@ -188,7 +193,11 @@ export function ruledOutBy(setting: Setting): string {
   const { flaw } = setting;
   // who is often wrong needs no other reason
   if (flaw === undefined || (flaw === 'on a cliff' && isWrongTooOften(setting))) return '';
-  return { 'failed a check': 'a check', 'on a cliff': 'a cliff' }[flaw];
+  return {
+    'failed a check': 'a check',
+    'persistent suspicion': 'a persistent suspicion',
+    'on a cliff': 'a cliff',
+  }[flaw];
 }
 
 /** Scenarios in which a setting had false positives, most of them first. */

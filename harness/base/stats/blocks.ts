@@ -10,6 +10,8 @@ export interface Stretch {
   readonly suspected: readonly number[];
   /** The part of it in which the link let heartbeats through (default: all of it). */
   readonly suspectedReachable?: readonly number[];
+  /** The part of the observed time that is the same for all candidates (default: all of it). */
+  readonly sharedTime?: readonly number[];
 }
 
 export function observedBlocks(stretches: readonly Stretch[]): number {

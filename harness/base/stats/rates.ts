@@ -192,8 +192,10 @@ export function accuracyAfter(blocks: number, tail: number): number | null {
   return blocks < FEWEST_BLOCKS ? null : tail ** (1 / blocks);
 }
 
+type Amount = Exclude<keyof Stretch, 'sharedTime'>;
+
 /** Blocks without observed time are left out. */
-function residualsOf(stretches: readonly Stretch[], x: keyof Stretch, y: keyof Stretch): number[][] {
+function residualsOf(stretches: readonly Stretch[], x: Amount, y: Amount): number[][] {
   const totals = totalsOf(stretches);
   const ratio = totals[x] / totals[y];
   return stretches.map((stretch) => {
@@ -207,20 +209,18 @@ function residualsOf(stretches: readonly Stretch[], x: keyof Stretch, y: keyof S
 
 /** Without partitions, all suspicions are outside them. */
 export function amountsOf(stretch: Stretch, what: keyof Stretch): readonly number[] {
-  return stretch[what] ?? stretch.suspected;
+  return stretch[what] ?? (what === 'sharedTime' ? stretch.observedTime : stretch.suspected);
 }
 
-const totalsOf = oncePer(
-  (stretches: readonly Stretch[]): Required<Readonly<Record<keyof Stretch, number>>> => {
-    const totals = { count: 0, observedTime: 0, suspected: 0, suspectedReachable: 0 };
-    for (const { count, observedTime, suspected, suspectedReachable = suspected } of stretches) {
-      for (let i = 0; i < count.length; i++) {
-        totals.count += count[i]!;
-        totals.observedTime += observedTime[i]!;
-        totals.suspected += suspected[i]!;
-        totals.suspectedReachable += suspectedReachable[i]!;
-      }
+const totalsOf = oncePer((stretches: readonly Stretch[]): Readonly<Record<Amount, number>> => {
+  const totals = { count: 0, observedTime: 0, suspected: 0, suspectedReachable: 0 };
+  for (const { count, observedTime, suspected, suspectedReachable = suspected } of stretches) {
+    for (let i = 0; i < count.length; i++) {
+      totals.count += count[i]!;
+      totals.observedTime += observedTime[i]!;
+      totals.suspected += suspected[i]!;
+      totals.suspectedReachable += suspectedReachable[i]!;
     }
-    return totals;
-  },
-);
+  }
+  return totals;
+});

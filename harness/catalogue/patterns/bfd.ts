@@ -1,6 +1,6 @@
 import type { Ms } from '../../base/model.ts';
 import { param, wholeParam } from '../../base/util/params.ts';
-import { definePattern, type NodeNumber, type PatternNode } from './define.ts';
+import { defaultAllowance, definePattern, type NodeNumber, type PatternNode } from './define.ts';
 
 const BYTES = 24;
 
@@ -18,6 +18,9 @@ export default definePattern({
       'The shortest interval at which a node wants to receive packets. The slower side decides.',
     ),
   },
+  // the handshake runs at the slow rate
+  allowance: ({ receive }, { size, interval }) =>
+    defaultAllowance({ size, interval: Math.max(SLOW, interval, receive) }),
   create({ multiplier, receive }, node) {
     const sessions = Array.from({ length: node.size }, (_, peer) =>
       peer === node.self ? undefined : startSession(node, peer, multiplier, receive),

@@ -75,10 +75,13 @@ export interface Pattern {
   readonly counts: 'suspect' | 'dead' | undefined;
   readonly most: Limit;
   watches(node: NodeNumber, peer: NodeNumber, size: number, params: Params): boolean;
+  allowance(params: Params, cluster: PatternCluster): Ms;
   create(params: Params, node: PatternNode): Handlers;
 }
 
 type Params = Readonly<Record<string, unknown>>;
+
+export type PatternCluster = Pick<PatternNode, 'size' | 'interval'>;
 
 interface Description<S extends ParamFields> {
   /** (default: the name of its file) */
@@ -94,6 +97,11 @@ interface Description<S extends ParamFields> {
   readonly counts?: 'suspect' | 'dead';
   /** Whether a node should notice the crash of a peer. (default: every node should) */
   watches?(node: NodeNumber, peer: NodeNumber, size: number, params: ParamValues<S>): boolean;
+  /**
+   * The longest time, in milliseconds, that a node needs to trust a peer again, or to hear from it, once the peer is up and reachable.
+   * A suspicion that lasts longer is a false positive. (default: 10 intervals, times log10(size) in clusters of more than 10 nodes)
+   */
+  allowance?(params: ParamValues<S>, cluster: PatternCluster): Ms;
   /** (default: 100,000 nodes; 200 if detectors judge what each node hears of every other) */
   readonly most?: Limit;
   /** Starts a node. Returns what it does with messages. */
@@ -106,10 +114,19 @@ export const MOST_PAIRS = {
   why: 'each node hears of every other, and detectors judge each pair',
 };
 
+/** Time for a message or a rumour to reach every node. */
+export function defaultAllowance({ size, interval }: PatternCluster): Ms {
+  return 10 * Math.max(1, Math.log10(size)) * interval;
+}
+
 /** Defines a pattern: the default export of every pattern file. */
 export function definePattern<const S extends ParamFields>(description: Description<S>): Pattern {
   const { name = '', description: text = '', cite = '', params = {}, counts } = description;
-  const defaults = { most: counts ? MOST_MEMBERS : MOST_PAIRS, watches: () => true };
+  const defaults = {
+    most: counts ? MOST_MEMBERS : MOST_PAIRS,
+    watches: () => true,
+    allowance: (_: Params, cluster: PatternCluster) => defaultAllowance(cluster),
+  };
   return {
     ...defaults,
     ...description,

@@ -1,6 +1,6 @@
 import { wholeParam } from '../../base/util/params.ts';
 import { Counters, type News } from './counters.ts';
-import { definePattern } from './define.ts';
+import { defaultAllowance, definePattern } from './define.ts';
 
 export default definePattern({
   name: 'gossip',
@@ -8,6 +8,8 @@ export default definePattern({
   cite: 'van Renesse, Minsky and Hayden, A Gossip-Style Failure Detection Service, Middleware 1998; Cassandra’s Gossiper',
   most: { nodes: 200, why: 'each message has the counters of all nodes' },
   params: { fanout: wholeParam(1, 'How many nodes get the counters each time.') },
+  // a counter reaches a given node only by chance, so the slowest of all pairs takes long
+  allowance: (_, cluster) => 3 * defaultAllowance(cluster),
   create({ fanout }, node) {
     const { self, size } = node;
     const counters = new Counters(node);

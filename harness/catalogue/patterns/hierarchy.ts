@@ -1,6 +1,6 @@
 import { positiveParam, wholeParam } from '../../base/util/params.ts';
 import { Counters, type News } from './counters.ts';
-import { definePattern, type NodeNumber } from './define.ts';
+import { defaultAllowance, definePattern, type NodeNumber } from './define.ts';
 
 export default definePattern({
   name: 'hierarchy',
@@ -17,6 +17,7 @@ export default definePattern({
       'The first node of a zone represents it. After this silence, in intervals, the next one does.',
     ),
   },
+  allowance: ({ takeover }, cluster) => takeover * cluster.interval + defaultAllowance(cluster),
   create({ zone, takeover }, node) {
     const { self, size, interval } = node;
     const length = zone || Math.round(Math.sqrt(size));

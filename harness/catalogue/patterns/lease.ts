@@ -1,6 +1,12 @@
 import type { Ms } from '../../base/model.ts';
 import { positiveParam } from '../../base/util/params.ts';
-import { definePattern, type Handlers, type NodeNumber, type PatternNode } from './define.ts';
+import {
+  defaultAllowance,
+  definePattern,
+  type Handlers,
+  type NodeNumber,
+  type PatternNode,
+} from './define.ts';
 
 const STORE = 0;
 /** It holds the lease at the start. */
@@ -22,6 +28,7 @@ export default definePattern({
     duration: positiveParam(7.5, 'Intervals until a lease expires.'),
     deadline: positiveParam(5, 'Intervals in which the holder tries to renew it before it gives up.'),
   },
+  allowance: ({ duration }, cluster) => duration * cluster.interval + defaultAllowance(cluster),
   create: ({ duration, deadline }, node) =>
     node.self === STORE ? store(node) : replica(node, node.interval * duration, node.interval * deadline),
 });

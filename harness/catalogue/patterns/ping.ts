@@ -1,5 +1,5 @@
 import { param, positiveParam, wholeParam } from '../../base/util/params.ts';
-import { definePattern } from './define.ts';
+import { defaultAllowance, definePattern } from './define.ts';
 
 const SEQ_BYTES = 4;
 
@@ -22,6 +22,8 @@ export default definePattern({
       0,
     ),
   },
+  allowance: ({ timeout, pause, backoff, longest }, cluster) =>
+    (timeout + (backoff > 1 ? longest : pause)) * cluster.interval + defaultAllowance(cluster),
   create({ timeout, pause, backoff, longest, spread, failures, window }, node) {
     const { self, size, interval } = node;
     const counted = Math.max(window, failures);

@@ -1,9 +1,10 @@
 import type { Ms, OpinionState } from '../../base/model.ts';
 import { param, positiveParam, wholeParam } from '../../base/util/params.ts';
-import { definePattern, type NodeNumber } from './define.ts';
+import { defaultAllowance, definePattern, type NodeNumber } from './define.ts';
 import { MEASURED_BYTES, Measurements, Pacer, type TimedBeat, type Wish } from './dynatune.ts';
 
 const TERM_BYTES = 8;
+const ELECTION_ROUNDS = 4;
 
 /**
  * Raft as in the paper, so without PreVote, except with Dynatune. Of their logs, nodes only know how much they have. A follower suspects the
@@ -40,6 +41,9 @@ export default definePattern({
       'With `dynatune`, how likely one heartbeat at least should arrive in time. Its manual says 99.9 %, its code 99 %.',
     ),
   },
+  // followers learn of the first node from a leader, whose election can split several times
+  allowance: ({ heartbeat, timeout, spread }, cluster) =>
+    (heartbeat + ELECTION_ROUNDS * timeout * (1 + spread)) * cluster.interval + defaultAllowance(cluster),
   create({ heartbeat, timeout, spread, write, behind, dynatune, safety, reach }, node) {
     const { self, size, interval } = node;
     const log = Math.min(0, size - 1 - behind - self);

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { wholeParam } from '../../base/util/params.ts';
-import { definePattern, type NodeNumber } from './define.ts';
+import { defaultAllowance, definePattern, type NodeNumber } from './define.ts';
 import { CutDetector } from './rapid-cut.ts';
 import { Rings } from './rapid-rings.ts';
 
@@ -32,6 +32,8 @@ export default definePattern({
       .default(4)
       .describe('Nothing is decided while a node has so many reports, but fewer than `high`.'),
   },
+  // an observer repeats its report after `failures` intervals, and others join in after as many
+  allowance: ({ failures }, cluster) => 3 * failures * cluster.interval + defaultAllowance(cluster),
   create({ failures, high, low }, node) {
     const { self, size, interval } = node;
     const rings = new Rings(size);

@@ -1,6 +1,6 @@
 import type { Ms, OpinionState } from '../../base/model.ts';
 import { positiveParam } from '../../base/util/params.ts';
-import { definePattern, type NodeNumber } from './define.ts';
+import { defaultAllowance, definePattern, type NodeNumber } from './define.ts';
 
 const HEADER_BYTES = 2256;
 const ENTRY_BYTES = 104;
@@ -25,6 +25,9 @@ export default definePattern({
     timeout: positiveParam(15, 'Time without an answer until a node is suspected, in intervals.'),
   },
   watches: (_, _peer, size) => size > 2,
+  // a failure is final for two timeouts, and the next ping can be half a timeout away
+  allowance: ({ timeout }, cluster) =>
+    (VALIDITY + 0.5) * timeout * cluster.interval + defaultAllowance(cluster),
   create({ timeout: intervals }, node) {
     const { self, size, interval } = node;
     const timeout = intervals * interval;

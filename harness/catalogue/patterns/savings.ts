@@ -274,6 +274,11 @@ export function withSavings(pattern: Pattern): Pattern {
   return {
     ...pattern,
     params: pattern.params.safeExtend(shape) as unknown as ParamSchema,
+    allowance(params, cluster) {
+      const own = params as { readonly interval?: Ms; readonly stretch?: number; readonly batch?: Ms };
+      const longestInterval = (own.interval ?? cluster.interval) * (own.stretch ?? 1) + (own.batch ?? 0);
+      return pattern.allowance(params, { size: cluster.size, interval: longestInterval });
+    },
     create(params, node) {
       const wrapped = all.reduce(
         (create, [name, { wrap }]) => {

@@ -2,6 +2,7 @@ import * as z from 'zod';
 import type { Ms } from '../../base/model.ts';
 import { param, positiveParam, wholeParam } from '../../base/util/params.ts';
 import {
+  defaultAllowance,
   definePattern,
   type Handlers,
   type NodeNumber,
@@ -49,6 +50,10 @@ export default definePattern({
       'Lifeguard: a ping tells a suspected node that it is suspected, so it does not have to wait for the news.',
     ),
   },
+  // a reconnect reaches one dead node at random, so a heal can take several. Lifeguard slows down the node that was cut off
+  allowance: ({ reconnect, probeByHealth }, cluster) =>
+    RECONNECT_ROUNDS * reconnect * cluster.interval +
+    (probeByHealth ? WORST_HEALTH + 1 : 1) * defaultAllowance(cluster),
   create: (params, node) => new Member(params, node).handlers,
 });
 
@@ -97,6 +102,7 @@ const NEWS_BYTES = 50;
 const HELPER_SHARE = 0.8;
 /** Lifeguard's local health: 0 is healthy. */
 const WORST_HEALTH = 8;
+const RECONNECT_ROUNDS = 4;
 
 class Member {
   readonly #params: Params;

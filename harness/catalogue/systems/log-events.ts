@@ -15,6 +15,8 @@ export interface SystemLog {
   readonly showsFailovers?: true;
   /** A pattern that finds suspicions, but not the peer. Members of a real cluster write into logs of their own, so nobody would know whom they mean. */
   readonly nameless?: RegExp;
+  /** No line says that a peer is trusted again, so nobody can tell how long a suspicion lasted. */
+  readonly lacksTrust?: true;
   /** What a line says: nothing, for most lines. */
   read(line: string): readonly LogEvent[];
 }

@@ -9,7 +9,7 @@ type Patterns = readonly RegExp[];
  * Groups of patterns: `peer`, perhaps with its `port`, or `peers` for several; `instance` tells peers with the same name apart; for times `ms`, `s`, `ns`, or `time` with a unit; `number` for other values.
  * A time can have a part that was `expected`, in the same unit.
  */
-interface LogLines extends Omit<SystemLog, 'read' | 'nameless' | 'showsFailovers'> {
+interface LogLines extends Omit<SystemLog, 'read' | 'nameless' | 'lacksTrust' | 'showsFailovers'> {
   /** Whom the following lines are about, if they name nobody. */
   readonly named?: Patterns;
   readonly suspect: Patterns;
@@ -67,6 +67,7 @@ export function logLines(lines: LogLines): SystemLog {
   return {
     suspicion,
     ...(nameless && { nameless }),
+    ...(!lines.trust?.length && { lacksTrust: true }),
     ...(lines.failover && { showsFailovers: true }),
     ...(means && { means }),
     ...(heartbeats !== undefined && { heartbeats }),

@@ -19,6 +19,7 @@ export function literalEvidence(given: Partial<Evidence> = {}): Evidence {
     outages: noEvents,
     stretches: [],
     maxPairsPerFault: 1,
+    longestPersistent: 0,
     lateness: new Lateness(),
     stateBytes: undefined,
     random: new Rng(1),

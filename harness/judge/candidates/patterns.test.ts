@@ -3,7 +3,7 @@ import { patterns } from '../../catalogue/patterns/index.ts';
 import { resolvePatterns } from './patterns.ts';
 
 const problemsOf = async (written: string): Promise<string[]> =>
-  (await resolvePatterns([written], '.', 10)).problems.map(({ message }) => message);
+  (await resolvePatterns([written], '.', { size: 10, interval: 100 })).problems.map(({ message }) => message);
 
 test('settings that have no effect on a pattern are refused', async () => {
   const accepting = async (setting: string): Promise<string[]> => {

@@ -5,7 +5,7 @@ import { importNamed } from '../../base/util/modules.ts';
 import { explain, type Problem } from '../../base/util/problems.ts';
 import { didYouMean } from '../../base/util/text.ts';
 import { formatDuration } from '../../base/util/units.ts';
-import { isPattern, type Pattern } from '../../catalogue/patterns/define.ts';
+import { isPattern, type Pattern, type PatternCluster } from '../../catalogue/patterns/define.ts';
 import { patterns, uselessSavings } from '../../catalogue/patterns/index.ts';
 import { loadPattern } from '../../catalogue/patterns/load.ts';
 import { partsOfLabel } from './label.ts';
@@ -26,7 +26,7 @@ interface ResolvedPatterns {
 export async function resolvePatterns(
   written: readonly string[],
   folder: string,
-  size: number,
+  cluster: PatternCluster,
 ): Promise<ResolvedPatterns> {
   const problems: Problem[] = [];
   const leftOut = new Set<string>();
@@ -39,8 +39,8 @@ export async function resolvePatterns(
       continue;
     }
     const { name, most } = known.pattern;
-    if (size > most.nodes) leftOut.add(`${name} is limited to ${most.nodes} nodes: ${most.why}`);
-    else found.push(...usesOf(spec, known, problems));
+    if (cluster.size > most.nodes) leftOut.add(`${name} is limited to ${most.nodes} nodes: ${most.why}`);
+    else found.push(...usesOf(spec, known, cluster, problems));
   }
   if (found.length === 0)
     problems.push(...[...leftOut].map((message) => ({ path: ['topology', 'nodes'], message })));
@@ -72,7 +72,12 @@ async function findPattern(use: string, folder: string): Promise<FoundPattern | 
   return 'message' in found ? found : { pattern: found.value, file };
 }
 
-function usesOf(spec: CandidateSpec, { pattern, file }: FoundPattern, problems: Problem[]): PatternUse[] {
+function usesOf(
+  spec: CandidateSpec,
+  { pattern, file }: FoundPattern,
+  cluster: PatternCluster,
+  problems: Problem[],
+): PatternUse[] {
   const { name, counts, params: schema } = pattern;
   return combinations(spec).flatMap((settings): PatternUse[] => {
     const parsed = schema.safeParse(settings);
@@ -96,7 +101,15 @@ function usesOf(spec: CandidateSpec, { pattern, file }: FoundPattern, problems: 
     const isTaken = file !== undefined && Object.hasOwn(patterns, name);
     const label = [isTaken ? spec.use : name, ...shown].join(' ');
     const params = parsed.data as PatternUse['params'];
-    return [{ label, name, ...(file !== undefined && { file }), params, ...(counts && { counts }) }];
+    const allowance = pattern.allowance(params, cluster);
+    if (!(Number.isFinite(allowance) && allowance > 0)) {
+      const message = `${name}: allowance() must return a time in milliseconds, above 0, not ${allowance}`;
+      problems.push({ path: PATH, message });
+      return [];
+    }
+    return [
+      { label, name, ...(file !== undefined && { file }), params, ...(counts && { counts }), allowance },
+    ];
   });
 }
 

@@ -116,10 +116,12 @@ async function productOf(text: string, { folder, settings }: WantedSystems) {
     ...shown.map((pair) => pair.join('=')),
   ].join(' ');
   const { interval } = system.model(today);
+  const slowest = atWorst((luck) => outlookOf(system, today).takeover(luck)) + (run.slower ?? 0);
   const heartbeat = { interval, transport: system.transport ?? 'oneshot' } as const;
   const pattern: PatternUse = {
     ...{ label, name, ...(file !== undefined && { file }), params: values },
     ...({ counts: 'suspect', isProduct: true, heartbeat } as const),
+    ...(!(run.log ?? system.log)?.lacksTrust && { allowance: allowanceOfSystem(slowest, interval) }),
     ...(version !== undefined && { version }),
     ...((run.judges === 'leader' || run.judges === 'both') && { judgesLeader: true as const }),
     ...((run.judges === 'one' || run.judges === 'both') && { oneJudges: true as const }),
@@ -130,8 +132,16 @@ async function productOf(text: string, { folder, settings }: WantedSystems) {
     model: await modelOf(product, { name, file }, Object.fromEntries(shown), folder),
     run,
     title: system.title,
-    slowest: atWorst((luck) => outlookOf(system, today).takeover(luck)) + (run.slower ?? 0),
+    slowest,
   };
+}
+
+/**
+ * Redis Cluster keeps a failure for two node timeouts, and others take no longer to readmit a member than to replace it. The intervals
+ * cover a reconnect and a few heartbeats.
+ */
+function allowanceOfSystem(slowestFailover: Ms, interval: Ms): Ms {
+  return 2 * slowestFailover + 5 * interval;
 }
 
 function shownValue({ settings }: System, name: string, value: number): string {

@@ -15,7 +15,7 @@ const span = (from: number, until: number) => ({ from, until });
 type Spans = ReturnType<typeof span>[];
 const view = (...observedTime: Spans) => ({ time: { observedTime } }) as unknown as PairView;
 const score = (suspected: Spans, suspectedReachable = suspected) =>
-  ({ falsePositives: [], suspected, suspectedReachable }) as unknown as PairScore;
+  ({ falsePositives: [], extraTime: [], suspected, suspectedReachable }) as unknown as PairScore;
 const falsePositives = (times: number[], excused = false) =>
   ({ ...score([]), falsePositives: times.map((at) => ({ at, excused })) }) as unknown as PairScore;
 

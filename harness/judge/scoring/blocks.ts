@@ -33,8 +33,13 @@ export class BlockedSpan {
     const suspected = nothing();
     /** The same as `suspected`, until a pair comes that was cut. */
     let suspectedReachable: number[] | undefined;
+    let observedTime: number[] | undefined;
     return {
       add: (score) => {
+        if (score.extraTime.length > 0) {
+          observedTime ??= [...this.#observedTime];
+          this.#add(score.extraTime, observedTime);
+        }
         for (const { at, excused } of score.falsePositives) {
           if (!excused && at >= this.#from && at < this.#until) count[this.#blockAt(at)]!++;
         }
@@ -44,8 +49,9 @@ export class BlockedSpan {
       },
       stretch: () => ({
         count,
-        observedTime: this.#observedTime,
+        observedTime: observedTime ?? this.#observedTime,
         suspected,
+        ...(observedTime && { sharedTime: this.#observedTime }),
         ...(suspectedReachable && { suspectedReachable }),
       }),
     };

@@ -4,6 +4,7 @@ import type { Candidate } from '../../base/model.ts';
 import type { Check } from '../../base/result.ts';
 import { moduleSource } from '../../base/util/source-file.ts';
 import { HOUR } from '../../base/util/units.ts';
+import { literalEvidence } from '../../dev/testing/literal-evidence.ts';
 import { scenario } from '../../dev/testing/scenarios.ts';
 import {
   applyShared,
@@ -190,7 +191,7 @@ describe('checking', () => {
     const checks = thresholdChecks(
       thresholdsOf({ observed_time: limit }),
       ROW,
-      () => ({ observedTime: HOUR }) as Evidence,
+      () => literalEvidence({ observedTime: HOUR }),
       FACTS,
     );
     expect(checks).toMatchObject([{ verdict }]);
@@ -198,7 +199,8 @@ describe('checking', () => {
 
   test('a threshold with a phase is checked against the evidence of that phase', () => {
     const thresholds = thresholdsOf({ observed_time: '> 2h', 'observed_time{phase:calm}': '> 2h' });
-    const evidenceIn = (phase?: string) => ({ observedTime: (phase === 'calm' ? 1 : 3) * HOUR }) as Evidence;
+    const evidenceIn = (phase?: string) =>
+      literalEvidence({ observedTime: (phase === 'calm' ? 1 : 3) * HOUR });
     expect(thresholdChecks(thresholds, ROW, evidenceIn, FACTS)).toMatchObject([
       { phase: null, verdict: 'pass', measured: { value: 3 } },
       { phase: 'calm', verdict: 'fail', measured: { value: 1 } },

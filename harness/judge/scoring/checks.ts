@@ -6,6 +6,7 @@ import type { Check } from '../../base/result.ts';
 import type { Problem } from '../../base/util/problems.ts';
 import { placeOf, problemsError, type Source } from '../../base/util/source-file.ts';
 import { settleIfCensored } from './censored.ts';
+import { verdictOnEndless } from './endless.ts';
 import type { Evidence } from './evidence.ts';
 import { readExpectations } from './expectations.ts';
 import type { MeasuredThreshold } from './metric.ts';
@@ -124,6 +125,9 @@ function settledEstimate(threshold: Threshold, evidence: Evidence, facts: RunFac
   if (unmeasured !== undefined) return { value: null, settled: notMeasured(unmeasured) };
 
   const estimate = estimateFor(threshold, evidence);
+  const onEndless = verdictOnEndless(threshold, evidence);
+  if (onEndless) return { value: estimate.value, settled: onEndless };
+
   if (estimate.value === null && whyMissing !== undefined)
     return { value: null, settled: { ...notMeasured(whyMissing), needsAllTrials: true } };
 

@@ -29,7 +29,7 @@ export function columnsOf(
       ).map(wholeMicroseconds),
     );
   const shared = {
-    observedTime: cells('observedTime'),
+    observedTime: cells('sharedTime'),
     ...(time.trialsPerEntry > 1 && { trialsPerEntry: time.trialsPerEntry }),
     crashes: trials.map(({ crashes }) => crashes.map(({ crash }) => crash)),
   };

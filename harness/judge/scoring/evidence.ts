@@ -13,7 +13,9 @@ import { add, NO_SUMS, type Sums, SumTally } from './sums.ts';
 import type { SentTraffic } from './traffic.ts';
 
 /** What metrics are computed from. */
-export interface Evidence extends Sums, Pick<ScopeScore, 'stretches' | 'maxPairsPerFault'> {
+export interface Evidence
+  extends Sums,
+    Pick<ScopeScore, 'stretches' | 'maxPairsPerFault' | 'longestPersistent'> {
   readonly crashes: Crashes;
   /** Those of the first trials, one by one. */
   readonly firstCrashes: ViewList;
@@ -42,6 +44,7 @@ const nothing = (planned: number) => ({
   retrust: new EventTally(),
   outages: new EventTally(),
   maxPairsPerFault: new Most(1),
+  longestPersistent: new Most(0),
   first: new FirstTrials(),
   time: new StretchTally(planned),
 });
@@ -67,6 +70,7 @@ export class EvidenceTally extends Tallies<ReturnType<typeof nothing>> {
     for (const waits of score.retrust) all.retrust.add(waits.map(outcomeOf));
     for (const outage of score.outages) all.outages.add([outage]);
     all.maxPairsPerFault.join(score.maxPairsPerFault);
+    all.longestPersistent.join(score.longestPersistent);
     all.first.add({ index: trialIndex, crashes });
     all.time.add(trialIndex, score.stretches);
   }
@@ -76,7 +80,8 @@ export class EvidenceTally extends Tallies<ReturnType<typeof nothing>> {
     extra: Pick<Evidence, 'lateness' | 'stateBytes' | 'random' | 'cluster' | 'heartbeats'>,
     withColumns: boolean,
   ): Evidence {
-    const { sums, crashes, unreachable, retrust, outages, maxPairsPerFault, first, time } = this.all;
+    const { sums, crashes, unreachable, retrust, outages, maxPairsPerFault, longestPersistent, first, time } =
+      this.all;
     return {
       ...sums.sums(),
       crashes: crashes.crashes(),
@@ -86,6 +91,7 @@ export class EvidenceTally extends Tallies<ReturnType<typeof nothing>> {
       firstCrashes: listOf(first.parts.flatMap((trial) => groups(trial.crashes, ({ crash }) => crash))),
       stretches: time.byTrial().flat(),
       maxPairsPerFault: maxPairsPerFault.parts,
+      longestPersistent: longestPersistent.parts,
       ...(withColumns && { columns: columnsOf(first, time, extra.cluster !== undefined) }),
       ...extra,
     };
@@ -108,6 +114,7 @@ export function poolEvidence(all: readonly Evidence[], random: Rng): Evidence {
     outages: sumOfEvents(all.map(({ outages }) => outages)),
     stretches: all.flatMap(({ stretches }) => stretches),
     maxPairsPerFault: Math.max(...all.map((one) => one.maxPairsPerFault)),
+    longestPersistent: Math.max(...all.map(({ longestPersistent }) => longestPersistent)),
     lateness: sumOfLateness(all.map(({ lateness }) => lateness)),
     stateBytes: all[0]!.stateBytes,
     random,

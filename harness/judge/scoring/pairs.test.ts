@@ -8,7 +8,7 @@ const noticedBy = (crashed: string, judges: object, opinions: Readonly<Record<st
   const trial = {
     plan: {
       pattern: { counts: 'suspect', ...judges },
-      scenario: { heartbeat: { interval: 100 } },
+      scenario: { heartbeat: { interval: 100 }, truth: {} },
       faultEvents: [],
     },
     nodes: names.map((id) => {

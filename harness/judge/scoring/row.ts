@@ -23,7 +23,7 @@ export function plainRow(
   evidence: Evidence,
   phases: Row['phases'] = [],
 ): PlainRow {
-  const { crashes, columns, cluster } = evidence;
+  const { crashes, columns, cluster, persistent, longestPersistent } = evidence;
   return {
     ...{ label, detector, title, params, phases },
     metrics: metricsOf(evidence, detectorMetrics),
@@ -31,6 +31,9 @@ export function plainRow(
     crashes: crashes.count,
     views: crashes.views,
     ...(columns && { trials: columns.own }),
+    ...(persistent.count > 0 && {
+      persistent: { ...persistent, longest: wholeMicroseconds(longestPersistent) },
+    }),
     ...(cluster && { traffic: trafficOf(cluster) }),
     ...(cluster && cluster.failovers.length > 0 && { failovers: cluster.failovers }),
     ...(modelOf !== undefined && { modelOf }),

@@ -106,8 +106,8 @@ test('warns if a detector suspects live peers all the time', async () => {
     { network: (_, at) => at + 150, detectors },
   );
   const [row] = result.rows;
-  expect(row!.metrics).toMatchObject({ false_positives: { value: 0 }, query_accuracy: { value: 0 } });
-  expect(row!.metrics['false_positive_rate']!.high).toBe(null);
+  // one endless suspicion on each of the three links
+  expect(row!.metrics).toMatchObject({ false_positives: { value: 3 }, query_accuracy: { value: 0 } });
   expect(result.warnings.map(({ id }) => id)).toContain('never-trusted');
 });
 

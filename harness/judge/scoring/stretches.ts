@@ -124,6 +124,7 @@ function stretchOf(parts: readonly Stretch[], cells: (what: keyof Stretch) => re
     ...(parts.some(({ suspectedReachable }) => suspectedReachable) && {
       suspectedReachable: cells('suspectedReachable'),
     }),
+    ...(parts.some(({ sharedTime }) => sharedTime) && { sharedTime: cells('sharedTime') }),
   };
 }
 

@@ -2,6 +2,7 @@
 import type { Ms } from '../../base/model.ts';
 import { wholeMicroseconds } from '../../base/util/units.ts';
 import type { FalsePositiveCause } from './observation.ts';
+import type { Readmissions } from './persistence.ts';
 
 export interface Sums {
   /** Crashes planned in scored time. */
@@ -12,6 +13,9 @@ export interface Sums {
   readonly falsePositives: FalsePositiveCounts;
   /** Suspicions of live peers that the truth policy excuses. */
   readonly excused: FalsePositiveCounts;
+  /** Suspicions that outlasted their allowance, and those of them that never ended. */
+  readonly persistent: { readonly count: number; readonly endless: number };
+  readonly readmissions: Readmissions;
   readonly observedTime: Ms;
   /** Independent blocks of time with some of it. */
   readonly blocks: number;
@@ -35,6 +39,8 @@ export const NO_SUMS: Sums = {
   discarded: 0,
   falsePositives: NO_FALSE_POSITIVES,
   excused: NO_FALSE_POSITIVES,
+  persistent: { count: 0, endless: 0 },
+  readmissions: { expected: 0, seen: 0 },
   observedTime: 0,
   blocks: 0,
   suspected: 0,

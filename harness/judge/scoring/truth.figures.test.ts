@@ -32,6 +32,7 @@ test('the truth of a pair has the lives of the sender, one life of the observer,
     senderStalls: [span(100, 300)],
     observerStalls: [span(400, 600)],
     blocked: [],
+    allowance: { afterFirstHeartbeat: { time: 500, heartbeats: 5 } },
   });
 });
 

@@ -2,7 +2,7 @@
 import type { Detector } from '../../base/detector.ts';
 import type { Scenario } from '../../base/model.ts';
 import { formatDuration, formatPercent } from '../../base/util/units.ts';
-import { total } from '../../trace/index.ts';
+import { difference, union } from '../../trace/index.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import { changesOf, opinionTimeline, suspicionsOf } from '../candidates/judging.ts';
 import type { Lateness } from './lateness.ts';
@@ -55,10 +55,12 @@ function wrongWithNever(score: PairScore, { fresh }: PairView): string | undefin
 function wrongWithAlways({
   falsePositives,
   suspected,
+  allowed,
   observedTime,
   crashes,
 }: PairScore): string | undefined {
-  if (falsePositives.length > 0 || total(suspected) !== total(observedTime)) {
+  const trusted = difference(observedTime, union([...suspected, ...allowed]));
+  if (trusted.length > 0 || falsePositives.some(({ persisted }) => !persisted)) {
     return 'a detector that always suspects trusted a peer';
   }
   const late = crashes.some(({ kind, time }) => kind !== 'detected' || time > 0);

@@ -7,7 +7,7 @@ import { simulatePattern } from './pattern-trial.ts';
 const undisturbed = { stopped: () => false, reached: () => undefined };
 
 test('a listener hears of every message, and whether it arrived', async () => {
-  const { patterns } = await resolvePatterns(['push'], '.', 3);
+  const { patterns } = await resolvePatterns(['push'], '.', { size: 3, interval: 100 });
   const cut = { fault: 'partition', from: 'n1', to: 'n2', ways: 'one', at: '2s', for: '3s' } as const;
   const { plans } = planned({
     topology: { shape: 'all-to-all', nodes: 3 },

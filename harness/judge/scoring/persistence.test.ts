@@ -1,0 +1,228 @@
+import { describe, expect, test } from 'vitest';
+import {
+  FROM_N1,
+  faultEvent,
+  life,
+  literalPlan,
+  literalScenario,
+  literalTrial,
+  partition,
+} from '../../dev/testing/literal-trials.ts';
+import { Timeline } from '../../trace/timeline.ts';
+import { allowanceEnd, allowanceOf, detectorAllowance } from './allowance.ts';
+import { type PairView, scoreObservation, scorePart } from './observation.ts';
+import { type PairTruth, truthOf } from './truth.ts';
+
+const span = (from: number, until: number) => ({ from, until });
+
+/** A heartbeat every 10 ms in these spans, delivered after 1 ms. */
+function heartbeats(...spans: { from: number; until: number }[]) {
+  const sentAt = spans.flatMap(({ from, until }) =>
+    Array.from({ length: (until - from) / 10 }, (_, i) => from + 10 * i),
+  );
+  return {
+    at: Float64Array.from(sentAt, (time) => time + 1),
+    sentAt: Float64Array.from(sentAt),
+    seq: Uint32Array.from(sentAt.keys()),
+    starts: [0],
+    stalls: [],
+  };
+}
+
+/** A trial of one second, scored from 100 ms on. The allowance of its detector is 50 ms. */
+function view(truth: Partial<PairTruth> = {}, given: Partial<PairView> = {}): PairView {
+  return {
+    truth: {
+      sender: 'n1',
+      lives: [life(0, 1000)],
+      observed: life(0, 1000),
+      senderStalls: [],
+      observerStalls: [],
+      blocked: [],
+      allowance: { afterFirstHeartbeat: detectorAllowance(10) },
+      ...truth,
+    },
+    fresh: heartbeats(span(0, 1000)),
+    scored: [span(100, 1000)],
+    policy: { paused: 'trust', partitioned: 'trust' },
+    rewarm: 200,
+    interval: 10,
+    end: 1000,
+    ...given,
+  };
+}
+
+/** Trust from the first heartbeat on; the first of `flips` is a suspicion. */
+const opinion = (...flips: number[]) => new Timeline('suspect', [1, ...flips]);
+const persisted = (at: number, until: number) => ({
+  at,
+  until,
+  cause: 'clean',
+  byObserver: false,
+  excused: false,
+  persisted: true,
+});
+
+describe('after the warm-up', () => {
+  test('a peer that is never trusted is one false positive, for all scored time', () => {
+    const score = scoreObservation(view(), new Timeline('suspect'));
+    expect(score.falsePositives).toEqual([persisted(100, 1000)]);
+    expect(score.persistent).toEqual([{ since: 0, overdue: [span(100, 1000)], endless: true }]);
+    expect(score.suspected).toEqual([span(100, 1000)]);
+  });
+
+  test('a short suspicion across its end is no false positive, and lowers accuracy as before', () => {
+    const score = scoreObservation(view(), opinion(95, 111));
+    expect(score.falsePositives).toEqual([]);
+    expect(score.suspected).toEqual([span(100, 111)]);
+  });
+});
+
+describe('after a heal', () => {
+  const healed = (partitioned: 'trust' | 'suspect', deliveredFrom = 400) =>
+    view(
+      { blocked: [span(300, 400)] },
+      {
+        policy: { paused: 'trust', partitioned },
+        fresh: heartbeats(span(0, 300), span(deliveredFrom, 1000)),
+      },
+    );
+  const counted = (pair: PairView, timeline: Timeline) =>
+    scoreObservation(pair, timeline).falsePositives.filter(({ excused }) => !excused);
+
+  test('trust at the very end of the allowance is no mistake', () => {
+    const score = scoreObservation(healed('suspect'), opinion(320, 451));
+    expect(score.persistent).toEqual([]);
+    expect(score.suspected).toEqual([]);
+    expect(score.allowed).toEqual([span(420, 451)]);
+    expect(score.readmissions).toEqual({ expected: 1, seen: 1 });
+  });
+
+  test('one millisecond later it is a false positive, which ended', () => {
+    const score = scoreObservation(healed('suspect'), opinion(320, 452));
+    expect(counted(healed('suspect'), opinion(320, 452))).toEqual([persisted(451, 452)]);
+    expect(score.persistent).toEqual([{ since: 400, overdue: [span(451, 452)], endless: false }]);
+    expect(score.suspected).toEqual([span(451, 452)]);
+  });
+
+  test('the allowance waits for the first heartbeat, however long TCP backs off', () => {
+    expect(counted(healed('suspect', 800), opinion(320, 801))).toEqual([]);
+    expect(counted(healed('suspect', 800), opinion(320))).toEqual([persisted(851, 1000)]);
+  });
+
+  test('if the partition was a false positive, a suspicion that outlasts it is another one', () => {
+    expect(counted(healed('trust'), opinion(320))).toEqual([
+      { at: 320, until: 1000, cause: 'partition', byObserver: false, excused: false },
+      persisted(451, 1000),
+    ]);
+  });
+
+  test('a readmission that the trial cuts off within the allowance is expected, but not seen', () => {
+    const score = scoreObservation(healed('suspect', 970), opinion(320));
+    expect(score.persistent).toEqual([]);
+    expect(score.readmissions).toEqual({ expected: 1, seen: 0 });
+  });
+});
+
+test('a false positive that never ends counts once, and is endless', () => {
+  const score = scoreObservation(view(), opinion(505));
+  expect(score.falsePositives).toEqual([
+    { at: 505, until: 1000, cause: 'clean', byObserver: false, excused: false },
+  ]);
+  expect(score.persistent).toEqual([{ since: 505, overdue: [span(561, 1000)], endless: true }]);
+});
+
+describe('after a restart', () => {
+  const lives = [life(0, 300, { crashed: true }), life(600, 1000, { incarnation: 1 })];
+  const fresh = { ...heartbeats(span(0, 300), span(600, 1000)), starts: [0, 30] };
+
+  test('a suspicion counts during rewarm too, and that time is then observed', () => {
+    const score = scoreObservation(view({ lives }, { fresh }), opinion(320));
+    expect(score.falsePositives).toEqual([persisted(651, 1000)]);
+    expect(score.observedTime).toEqual([span(100, 300), span(801, 1000)]);
+    expect(score.extraTime).toEqual([span(651, 801)]);
+    expect(score.suspected).toEqual([span(651, 1000)]);
+  });
+
+  test('short suspicions during rewarm still do not count', () => {
+    const score = scoreObservation(view({ lives }, { fresh }), opinion(320, 601, 700, 711));
+    expect([score.falsePositives, score.extraTime, score.suspected]).toEqual([[], [], []]);
+  });
+
+  test('a protocol has its own allowance, from the restart on', () => {
+    const pair = view({ lives, allowance: { afterRecovery: 300 } }, { fresh });
+    expect(scoreObservation(pair, opinion(320, 900)).suspected).toEqual([]);
+    expect(scoreObservation(pair, opinion(320, 901)).falsePositives).toEqual([persisted(900, 901)]);
+  });
+
+  test('a phase has the false positive if it began there, and the persistent suspicion as long as it lasts', () => {
+    const whole = scoreObservation(view({ lives }, { fresh }), opinion(320));
+    const phase = (from: number, until: number) =>
+      scorePart(view({ lives }, { fresh, scored: [span(from, until)] }), opinion(320), whole);
+    expect(phase(100, 651)).toMatchObject({ falsePositives: [], persistent: [], suspected: [] });
+    expect(phase(651, 700)).toMatchObject({
+      falsePositives: [persisted(651, 1000)],
+      extraTime: [span(651, 700)],
+    });
+    expect(phase(700, 1000)).toMatchObject({
+      falsePositives: [],
+      persistent: [{ overdue: [span(700, 1000)], endless: true }],
+      suspected: [span(700, 1000)],
+    });
+  });
+});
+
+describe('the end of an allowance', () => {
+  const detector = { afterFirstHeartbeat: detectorAllowance(10) };
+
+  test('waits for five more heartbeats if some are lost', () => {
+    expect(allowanceEnd(detector, heartbeats(span(0, 30), span(200, 300)), 0)).toBe(221);
+  });
+
+  test('waits for five intervals if a backlog arrives at once, and ignores what was sent before', () => {
+    const sentAt = Float64Array.from([80, 90, 100, 110, 120, 130, 140, 150]);
+    const at = Float64Array.from([105, 105, 160, 160, 160, 160, 160, 160]);
+    expect(allowanceEnd(detector, { at, sentAt }, 100)).toBe(210);
+  });
+
+  test('never comes for a detector without heartbeats, but does for a pattern that delivers none', () => {
+    const silence = heartbeats(span(0, 100));
+    expect(allowanceEnd(detector, silence, 400)).toBe(Number.POSITIVE_INFINITY);
+    expect(allowanceEnd({ ...detector, afterRecovery: 150 }, silence, 400)).toBe(550);
+  });
+});
+
+describe('the allowance of a trial', () => {
+  const pattern = { label: 'own', name: 'own', params: {}, allowance: 3000 };
+  const scenario = literalScenario({ truth: { paused: 'trust', partitioned: 'trust', allowance: 70 } });
+
+  test.each([
+    ['a detector', {}, { afterFirstHeartbeat: { time: 500, heartbeats: 5 } }],
+    ['a detector, overridden', { scenario }, { afterFirstHeartbeat: { time: 70, heartbeats: 0 } }],
+    ['a pattern', { pattern }, { afterFirstHeartbeat: { time: 500, heartbeats: 5 }, afterRecovery: 3500 }],
+    ['a protocol', { pattern: { ...pattern, counts: 'dead' } }, { afterRecovery: 3000 }],
+    ['a protocol, overridden', { scenario, pattern: { ...pattern, counts: 'dead' } }, { afterRecovery: 70 }],
+    [
+      'a protocol in an older trace',
+      { pattern: { ...pattern, counts: 'dead', allowance: undefined } },
+      undefined,
+    ],
+  ])('%s', (_, plan, expected) => {
+    expect(allowanceOf(literalPlan(plan))).toEqual(expected);
+  });
+
+  test('of a real system starts after its restart, and after TCP backoff as long as the outage', () => {
+    const faultEvents = [
+      faultEvent(partition(FROM_N1), 1000, 1200),
+      faultEvent({ kind: 'down', node: 'n1' }, 1500, 1600),
+      faultEvent({ kind: 'down', node: 'n1', silent: true }, 2000, 2300),
+    ];
+    const product = { ...pattern, counts: 'suspect', isProduct: true };
+    const trial = literalTrial({ pattern: product, faultEvents }, { product: { leaders: [], blind: [] } });
+    expect(truthOf(trial, trial.observations[0]).reconnecting).toEqual([
+      span(1000, 1400),
+      span(1500, 1600),
+      span(2000, 2600),
+    ]);
+  });
+});

@@ -1,0 +1,112 @@
+/** Finds suspicions that outlast their allowance although the peer is up and reachable. */
+import type { Ms } from '../../base/model.ts';
+import { lastFrom } from '../../base/stats/arrays.ts';
+import { difference, intersection, type Span, type Timeline, union } from '../../trace/index.ts';
+import type { Fresh } from '../candidates/judging.ts';
+import { allowanceEnd } from './allowance.ts';
+import type { PairTruth } from './truth.ts';
+
+interface JudgedPair {
+  readonly truth: PairTruth;
+  readonly fresh: Fresh;
+  readonly scored: readonly Span[];
+}
+
+export interface PairTimes {
+  /** When both nodes were up. */
+  readonly running: readonly Span[];
+  /** The part of it without any fault that explains a suspicion. */
+  readonly healthy: readonly Span[];
+  /** When the truth policy allows suspicions. */
+  readonly excused: readonly Span[];
+  readonly observedTime: readonly Span[];
+}
+
+export interface PersistentSuspicion {
+  /** Since when the peer was up, reachable and suspected. */
+  readonly since: Ms;
+  /** The scored time after the allowance. Never empty. */
+  readonly overdue: readonly Span[];
+  /** The observer never trusted the peer again, until one of them crashed or the trial ended. */
+  readonly endless: boolean;
+}
+
+/** When nothing stands in the way of trust: both nodes are up and running, and the link works. Each span starts a new allowance. */
+export function healthySpans({ truth }: JudgedPair, running: readonly Span[]): Span[] {
+  const { blocked, senderStalls, observerStalls, lacking = [], reconnecting = [] } = truth;
+  const obstacles = union([...blocked, ...senderStalls, ...observerStalls, ...lacking, ...reconnecting]);
+  return difference(running, obstacles);
+}
+
+export function findPersistentSuspicions(
+  view: JudgedPair,
+  suspicions: readonly Span[],
+  { running, healthy, excused }: PairTimes,
+): PersistentSuspicion[] {
+  const { allowance } = view.truth;
+  if (!allowance) return [];
+  const found: PersistentSuspicion[] = [];
+  for (const { from: since, until } of intersection(suspicions, healthy)) {
+    const due = allowanceEnd(allowance, view.fresh, since);
+    if (due >= until) continue;
+    const overdue = difference(intersection([{ from: due, until }], view.scored), excused);
+    if (overdue.length === 0) continue;
+    const endless =
+      suspicions[lastFrom(suspicions, since)]!.until >= running[lastFrom(running, since)]!.until;
+    found.push({ since, overdue, endless });
+  }
+  return found;
+}
+
+/**
+ * The observed time in which the observer had not yet caught up with a restart or a heal, and was still within its allowance.
+ * A suspicion then is no mistake.
+ */
+export function findAllowedTime(
+  view: JudgedPair,
+  suspicions: readonly Span[],
+  time: PairTimes,
+  overdue: readonly Span[],
+): Span[] {
+  if (!view.truth.allowance) return [];
+  const carriedOver = time.observedTime.flatMap(({ from, until }): Span[] => {
+    const suspicion = suspicions[lastFrom(suspicions, from)];
+    if (!suspicion || suspicion.until <= from || !spansRecovery(suspicion.from, from, view, time)) return [];
+    return [{ from, until: Math.min(until, suspicion.until) }];
+  });
+  if (carriedOver.length === 0) return carriedOver;
+  const { blocked, senderStalls, observerStalls } = view.truth;
+  return difference(carriedOver, union([...overdue, ...blocked, ...senderStalls, ...observerStalls]));
+}
+
+/** Whether a suspicion that lasts from `from` to `now` covers a restart of either node, or a time that the truth policy excuses. */
+function spansRecovery(from: Ms, now: Ms, { truth }: JudgedPair, { running, excused }: PairTimes): boolean {
+  const index = lastFrom(running, now);
+  const hasRestarted = index > 0 || truth.observed.incarnation > 0;
+  if (hasRestarted && from <= running[index]!.from) return true;
+  const lastExcuse = excused[lastFrom(excused, now)];
+  return lastExcuse !== undefined && from < lastExcuse.until;
+}
+
+/** How often an observer suspected a peer when it recovered, and how often it then trusted the peer again. */
+export interface Readmissions {
+  readonly expected: number;
+  readonly seen: number;
+}
+
+export function countReadmissions(
+  { scored }: JudgedPair,
+  opinion: Timeline,
+  { healthy }: PairTimes,
+): Readmissions {
+  let expected = 0;
+  let seen = 0;
+  // the first span starts with the observer, which has no opinion to revise
+  for (const { from, until } of healthy.slice(1)) {
+    const isScored = from < (scored[lastFrom(scored, from)]?.until ?? 0);
+    if (!isScored || opinion.at(from) === 'trust') continue;
+    expected++;
+    if (opinion.flipsUntil(until) > opinion.flipsUntil(from)) seen++;
+  }
+  return { expected, seen };
+}
