@@ -87,3 +87,13 @@ test('what could be read once can be lost later', () => {
   ]);
   expect(lost).toBe(10 + 3 + 10);
 });
+
+test('writes after the last reading are unread, not known to be stored', () => {
+  const path = join(temporaryFolder(), 'client.journal');
+  const journal = new JournalWriter(path);
+  for (const seq of [1, 2, 3]) journal.write({ kind: KIND.wrote, seq, at: 100 * seq, flag: 1 });
+  journal.write({ kind: KIND.readBack, seq: 1, at: 100 });
+  journal.write({ kind: KIND.readBack, at: 100 });
+  journal.close();
+  expect(writesIn(new JournalReader(path), 300)).toMatchObject({ confirmed: 3, lost: 0, unread: 2 });
+});

@@ -31,15 +31,20 @@ export function writesOf(
   return (number) => stay((to) => client.write(number, to, ask));
 }
 
-/** Looks where a new client would: an old one may still write to a member that the others have replaced. */
+/**
+ * Reads from the newest leader, or else where a new client would: an old one may still write to a member that the others have replaced.
+ * The result takes `quickly` to ask all members, so that a silent one does not delay the read.
+ */
 export function readsOf(
   client: SystemClient,
   members: readonly Member[],
-): (ask: Ask) => Promise<readonly number[]> {
+): (ask: Ask, quickly: Ask) => Promise<readonly number[]> {
   let failures = 0;
-  return async (ask) => {
+  return async (ask, quickly) => {
     try {
-      return await client.read(await client.find(inTurn(members, failures), ask), ask);
+      const all = inTurn(members, failures);
+      const from = await (client.findNewest?.(all, quickly) ?? client.find(all, ask));
+      return await client.read(from, ask);
     } catch (error) {
       failures++;
       throw error;

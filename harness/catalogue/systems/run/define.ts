@@ -104,6 +104,11 @@ export interface RealSystem<Setting extends string = string> {
 export interface SystemClient {
   /** Where to write now. Rejects if nobody knows. After each failure, `all` begins with another member. */
   find(all: readonly Member[], ask: Ask): Promise<Endpoint>;
+  /**
+   * Where to read writes back: the leader of the newest epoch (default: `find`). Needed if a deposed leader still answers reads, which
+   * would hide lost writes or invent some.
+   */
+  findNewest?(all: readonly Member[], ask: Ask): Promise<Endpoint>;
   /** Resolves when the product says that it has stored this number. */
   write(number: number, to: Endpoint, ask: Ask): Promise<void>;
   /**

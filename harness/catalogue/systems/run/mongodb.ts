@@ -1,4 +1,6 @@
-import type { Ask, Endpoint, RealSystem } from './define.ts';
+import { intAt } from './big-endian.ts';
+import type { Ask, Endpoint, Member, RealSystem } from './define.ts';
+import { findNewestLeader, type LeaderView } from './newest-leader.ts';
 
 const PORT = 27_017;
 
@@ -36,6 +38,7 @@ export const mongodb: RealSystem = {
       }
       throw new Error('no member knows the primary');
     },
+    findNewest: (all, ask) => findNewestLeader(all, (member) => viewOf(member, ask)),
     async write(number, to, ask) {
       const documents = [{ _id: `write ${number};` }];
       await command(ask, to, {
@@ -54,12 +57,25 @@ export const mongodb: RealSystem = {
   },
 };
 
-/** Sends a command without MongoDB's driver. The texts in an answer can be read as they are. */
-async function command(ask: Ask, to: Endpoint, what: object): Promise<string> {
+/** Only a primary has an `electionId`: an ObjectId of 12 bytes that ends with its election term. */
+async function viewOf({ address }: Member, ask: Ask): Promise<LeaderView | undefined> {
+  const leader = { address, port: PORT };
+  const answer = await send(ask, leader, { hello: 1, $db: 'admin' });
+  const label = '\u0007electionId\0';
+  const found = new TextDecoder('latin1').decode(answer).indexOf(label);
+  return found < 0 ? undefined : { leader, epoch: intAt(answer, found + label.length + 8) };
+}
+
+/** Sends a command without MongoDB's driver. */
+function send(ask: Ask, to: Endpoint, what: object): Promise<Uint8Array> {
   const message = [...int(0), 0, ...bson(what)];
   const header = [message.length + 16, 1, 0, 2013].flatMap(int);
-  const answer = await ask(to, Uint8Array.from([...header, ...message]), isWhole);
-  const reply = new TextDecoder('latin1').decode(answer);
+  return ask(to, Uint8Array.from([...header, ...message]), isWhole);
+}
+
+/** The texts in an answer can be read as they are. */
+async function command(ask: Ask, to: Endpoint, what: object): Promise<string> {
+  const reply = new TextDecoder('latin1').decode(await send(ask, to, what));
   const problem = textIn(reply, 'errmsg');
   if (problem !== undefined) throw new Error(problem);
   return reply;

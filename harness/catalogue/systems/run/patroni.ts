@@ -3,6 +3,7 @@ import { logLines } from '../log-lines.ts';
 import { int } from './big-endian.ts';
 import type { Ask, Endpoint, Member, RealSystem } from './define.ts';
 import { ETCD, etcdFile } from './etcd.ts';
+import { findNewestLeader, type LeaderView } from './newest-leader.ts';
 
 const POSTGRES = 5432;
 const API = 8008;
@@ -59,6 +60,7 @@ export const patroni: RealSystem = {
     // libpq sets no limit: Linux gives up after about 15 minutes
     usual: { name: 'libpq', patience: 900_000 },
     find: findPrimary,
+    findNewest: (all, ask) => findNewestLeader(all, (member) => viewOf(member, ask)),
     async write(number, { address }, ask) {
       await query(ask, address, `INSERT INTO flatline VALUES (${number})`);
     },
@@ -71,12 +73,20 @@ export const patroni: RealSystem = {
 
 /** As a load balancer does. */
 async function findPrimary(all: readonly Member[], ask: Ask): Promise<Endpoint> {
-  for (const { address } of all) {
-    const answer = await ask({ address, port: API }, 'GET /primary HTTP/1.0\r\n\r\n').catch(() => undefined);
-    if (answer && /^HTTP\S+ 200/.test(new TextDecoder('latin1').decode(answer)))
-      return { address, port: POSTGRES };
+  for (const member of all) {
+    const view = await viewOf(member, ask).catch(() => undefined);
+    if (view) return view.leader;
   }
   throw new Error('no member is the primary');
+}
+
+/** Only a member that takes itself for the primary answers 200. Each promotion starts a new timeline. */
+async function viewOf({ address }: Member, ask: Ask): Promise<LeaderView | undefined> {
+  const answer = await ask({ address, port: API }, 'GET /primary HTTP/1.0\r\n\r\n');
+  const reply = new TextDecoder('latin1').decode(answer);
+  if (!/^HTTP\S+ 200/.test(reply)) return undefined;
+  const [, timeline = 0] = /"timeline": *(\d+)/.exec(reply) ?? [];
+  return { leader: { address, port: POSTGRES }, epoch: Number(timeline) };
 }
 
 const [QUERY, END] = [81, 88];

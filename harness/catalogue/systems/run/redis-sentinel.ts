@@ -1,5 +1,6 @@
 /** Each member runs a data node and a Sentinel, as people deploy them. */
 import type { Ask, Endpoint, Member, ProgramSource, RealSystem, SystemClient } from './define.ts';
+import { findNewestLeader, type LeaderView } from './newest-leader.ts';
 
 const DATA = 6379;
 const SENTINEL = 26_379;
@@ -46,6 +47,7 @@ export function sentinelClient(master: string): SystemClient {
   return {
     usual: { name: 'redis-py 8.2', patience: 5000 },
     find: (all, ask) => findMaster(all, ask, master),
+    findNewest: (all, ask) => findNewestLeader(all, (member) => viewOf(member, ask, master)),
     async write(number, to, ask) {
       expect(await command(ask, to, `SADD flatline ${number}`), /^:1/);
     },
@@ -56,15 +58,27 @@ export function sentinelClient(master: string): SystemClient {
   };
 }
 
-/** The first Sentinel that answers knows it. */
+/** Clients believe the first Sentinel that answers. */
 async function findMaster(all: readonly Member[], ask: Ask, name: string): Promise<Endpoint> {
-  for (const { address } of all) {
-    const question = `SENTINEL get-master-addr-by-name ${name}`;
-    const reply = await command(ask, { address, port: SENTINEL }, question).catch(() => '');
-    const [, master, port] = /^\*2\r\n\$\d+\r\n(\S+)\r\n\$\d+\r\n(\d+)/.exec(reply) ?? [];
-    if (master !== undefined) return { address: master, port: Number(port) };
+  for (const member of all) {
+    const master = await askForMaster(member, ask, name).catch(() => undefined);
+    if (master) return master;
   }
   throw new Error('no Sentinel knows the master');
+}
+
+async function askForMaster({ address }: Member, ask: Ask, name: string): Promise<Endpoint | undefined> {
+  const reply = await command(ask, { address, port: SENTINEL }, `SENTINEL get-master-addr-by-name ${name}`);
+  const [, master, port] = /^\*2\r\n\$\d+\r\n(\S+)\r\n\$\d+\r\n(\d+)/.exec(reply) ?? [];
+  return master === undefined ? undefined : { address: master, port: Number(port) };
+}
+
+/** During a failover, `SENTINEL MASTER` already has the new epoch but still the old address. So the address is asked for afterwards. */
+async function viewOf(member: Member, ask: Ask, name: string): Promise<LeaderView | undefined> {
+  const reply = await command(ask, { address: member.address, port: SENTINEL }, `SENTINEL MASTER ${name}`);
+  const [, epoch] = /\nconfig-epoch\r\n\$\d+\r\n(\d+)/.exec(expect(reply, /^\*/)) ?? [];
+  const leader = await askForMaster(member, ask, name);
+  return leader && { leader, epoch: Number(epoch ?? 0) };
 }
 
 async function command(ask: Ask, to: Endpoint, text: string): Promise<string> {

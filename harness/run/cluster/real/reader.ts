@@ -23,6 +23,8 @@ export interface ReaderOrder {
 const READ_LIMIT: Ms = 10_000;
 /** Before the end, the next fault may come first. */
 const QUICK_READ_LIMIT: Ms = 1000;
+/** The part of a limit in which members have to say who leads. */
+const FIND_SHARE = 0.25;
 const PAUSE: Ms = 20;
 
 takeOrders<ReaderOrder>(readAll);
@@ -39,7 +41,7 @@ async function readAll(
   const stored = readsOf(client, members);
   const read = async (limit: Ms): Promise<void> => {
     const at = clock.now();
-    readings.found(await stored(askWithin(limit)), at);
+    readings.found(await stored(askWithin(limit), askWithin(limit * FIND_SHARE)), at);
   };
   for (const moment of client.readsOnce ? [] : quiet) {
     await Promise.race([sleep(Math.max(0, moment - clock.now())), me.over]);

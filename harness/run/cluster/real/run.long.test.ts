@@ -171,8 +171,9 @@ test.skipIf(missing)(
       reporters: [],
       scenario: {
         warmup: '1s',
-        // a Sentinel that has just started again names the old master, where the reader would find nothing
-        duration: '26s',
+        // the trial ends while the restarted Sentinel may still name the old master, which is empty
+        duration: '13.5s',
+        stretch: false,
         faults: [{ fault: 'crash', node: 'senders', at: '1s', for: '12s' }],
       },
     });
@@ -186,6 +187,30 @@ test.skipIf(missing)(
     const replaced = failovers!.map(({ outage }) => outage!);
     for (const { time } of replaced) expect(time).toBeGreaterThan(900);
     // a replica takes over, long before the master is back, and has what was written
-    expect(replaced.some(({ time, forgotten }) => time < 11_000 && forgotten === 0)).toBe(true);
+    expect(replaced.some(({ time }) => time < 11_000)).toBe(true);
+    expect(replaced.map(({ forgotten }) => forgotten)).toEqual([0, 0, 0, 0]);
+    expect(figures.writes!.lost).toBe(0);
+  },
+);
+
+test.skipIf(missing)(
+  `a deposed Redis master loses the writes that it goes on acknowledging${missing ? `: ${missing}` : ''}`,
+  async () => {
+    const { json } = await run({
+      system: `${sentinel}:down-after-milliseconds=1000`,
+      out: temporaryFolder(),
+      reporters: [],
+      scenario: {
+        warmup: '1s',
+        duration: '12s',
+        stretch: false,
+        faults: [{ fault: 'partition', from: 'leader', to: 'all', at: '1s' }],
+      },
+    });
+    const { figures, failovers } = json.scenarios[0]!.rows[0]!;
+    expect(failovers).toMatchObject([{ node: 'n1', wasLeader: true, leader: expect.anything() }]);
+    // the client stays with n1 for the 11 s of the partition
+    expect(failovers![0]!.outage!.forgotten).toBeGreaterThan(9000);
+    expect(figures.writes!.lost).toBeGreaterThan(0);
   },
 );

@@ -19,6 +19,8 @@ import type { RunningWriter } from './writer.ts';
 const READ_LIMIT: Ms = 10_000;
 /** A member that takes longer is passed over. */
 const FIND_LIMIT: Ms = 500;
+/** The same before a read, which can wait for a busy member. */
+const READ_FIND_LIMIT: Ms = 2000;
 const REDIS = 6379;
 
 /** `redis://host` writes to one server. `redis-sentinel://a,b,c` and the like find out where to write, as the clients of the system do. */
@@ -60,14 +62,15 @@ export async function systemWriter(
           ? new Error(`${why} Write it into the address: ${scheme}://:$PASSWORD@…`)
           : error;
       }),
-    read: () => stored(patiently),
+    read: () => stored(patiently, within(READ_FIND_LIMIT)),
   };
 }
 
 async function clientOf(scheme: string, hosts: readonly string[], path: string): Promise<SystemClient> {
   if (/^(?:redis|valkey)s?$/.test(scheme)) {
     const [address, port = REDIS] = hosts[0]!.split(':') as [string, string?];
-    return { ...sentinelClient(''), find: async () => ({ address, port: Number(port) }) };
+    const { write, read } = sentinelClient('');
+    return { write, read, find: async () => ({ address, port: Number(port) }) };
   }
   const name = scheme.replace(/^rediss-/, 'redis-');
   if (name === 'redis-sentinel') return sentinelClient(path || 'mymaster');

@@ -1,0 +1,93 @@
+import { describe, expect, test } from 'vitest';
+import { readsOf } from '../../../run/cluster/system-writes.ts';
+import { int } from './big-endian.ts';
+import type { Ask, Endpoint, Member, SystemClient } from './define.ts';
+import { mongodb } from './mongodb.ts';
+import { patroni } from './patroni.ts';
+import { sentinelClient } from './redis-sentinel.ts';
+
+const members: Member[] = ['n1', 'n2', 'n3'].map((name, i) => ({
+  number: i + 1,
+  name,
+  address: name,
+  folder: '',
+}));
+
+type Server = (request: string) => string | Uint8Array;
+
+/** Members without a server refuse the connection. */
+function askOf(servers: Readonly<Record<string, Server>>): Ask {
+  const ask = async ({ address }: Endpoint, request: string | Uint8Array): Promise<Uint8Array> => {
+    const server = servers[address];
+    if (!server) throw new Error('connection refused');
+    const answer = server(String(request));
+    return typeof answer === 'string' ? new TextEncoder().encode(answer) : answer;
+  };
+  return ask as Ask;
+}
+
+async function newest(client: SystemClient, servers: Readonly<Record<string, Server>>): Promise<string> {
+  return (await client.findNewest!(members, askOf(servers))).address;
+}
+
+describe('Redis Sentinel', () => {
+  const client = sentinelClient('mymaster');
+  const list = (...words: string[]): string =>
+    `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`;
+  /** `SENTINEL MASTER` always has the first master, as it does until a failover has ended. */
+  const sentinel =
+    (master: string, epoch: number, ...stored: string[]): Server =>
+    (request) => {
+      if (request.startsWith('SMEMBERS')) return list(...stored);
+      if (request.startsWith('SENTINEL MASTER')) return list('ip', 'n1', 'config-epoch', String(epoch));
+      return list(master, '6379');
+    };
+
+  test('writes are read from the master of the newest epoch, not from the one that the first Sentinel names', async () => {
+    const ask = askOf({
+      n1: sentinel('n1', 9, '1', '2'),
+      n2: sentinel('n1', 9),
+      n3: sentinel('n3', 10, '1'),
+    });
+    expect((await client.find(members, ask)).address).toBe('n1');
+    expect(await readsOf(client, members)(ask, ask)).toEqual([1]);
+  });
+
+  test('one Sentinel may be down, but a minority cannot say who leads', async () => {
+    expect(await newest(client, { n2: sentinel('n1', 0), n3: sentinel('n2', 1) })).toBe('n2');
+    await expect(newest(client, { n1: sentinel('n1', 0) })).rejects.toThrow('connection refused');
+  });
+
+  test('the error of a Sentinel is passed on', async () => {
+    const locked: Server = () => '-NOAUTH Authentication required.\r\n';
+    await expect(newest(client, { n1: locked, n2: locked, n3: locked })).rejects.toThrow('NOAUTH');
+  });
+});
+
+describe('MongoDB', () => {
+  const primary =
+    (term: number): Server =>
+    () =>
+      Uint8Array.from([7, ...new TextEncoder().encode('electionId\0'), ...int(0x7fffffff), ...int(term, 8)]);
+  const secondary: Server = () => '\u0002primary\0';
+
+  test('of two primaries, the one with the later election term counts', async () => {
+    expect(await newest(mongodb.client!, { n1: primary(127), n2: secondary, n3: primary(130) })).toBe('n3');
+  });
+
+  test('nothing is read during an election', async () => {
+    await expect(newest(mongodb.client!, { n2: secondary, n3: secondary })).rejects.toThrow(
+      'no member knows',
+    );
+  });
+});
+
+test('of two Patroni primaries, the one with the later timeline counts', async () => {
+  const member =
+    (status: number, timeline: number): Server =>
+    () =>
+      `HTTP/1.0 ${status} \r\n\r\n{"state": "running", "timeline": ${timeline}}`;
+  expect(await newest(patroni.client!, { n1: member(200, 1), n2: member(503, 2), n3: member(200, 2) })).toBe(
+    'n3',
+  );
+});
