@@ -16,6 +16,8 @@ export const NEGLIGIBLE_SHARE = 0.001;
 
 /** How messages speak of the events that a metric times. */
 export interface TimedEvents {
+  /** The planned faults whose length ends the wait, if plans tell it. */
+  readonly lastAsLongAs?: 'crashes' | 'partitions';
   readonly plural: string;
   /** What happened to a censored event. */
   readonly outcome: string;
@@ -28,6 +30,7 @@ export interface TimedEvents {
 }
 
 export const CRASH_WAITS: TimedEvents = {
+  lastAsLongAs: 'crashes',
   plural: 'crashes',
   outcome: 'went undetected',
   cutoff: 'the node restarted or the trial ended',
@@ -36,6 +39,7 @@ export const CRASH_WAITS: TimedEvents = {
 };
 
 export const PARTITION_WAITS: TimedEvents = {
+  lastAsLongAs: 'partitions',
   plural: 'partitions',
   outcome: 'went undetected',
   cutoff: 'the partition healed or the trial ended',

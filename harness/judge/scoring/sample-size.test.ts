@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import type { Candidate } from '../../base/model.ts';
 import { plannedBy } from '../../base/model.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { yamlSource } from '../../base/util/source-file.ts';
@@ -88,12 +89,14 @@ test('extrapolates from some of the trials if there are very many', () => {
   expect(plannedSample(many).crashes).toBe(3000);
 });
 
-function messagesFor(given: Partial<ScenarioInput>): string[] {
+function messagesFor(given: Partial<ScenarioInput>, candidates: readonly Candidate[] = []): string[] {
   const { plans } = planned(given);
   const source = yamlSource('test.yaml', JSON.stringify(given, undefined, 1));
-  const { checks, problems } = readChecks(scenario(given), [], source);
+  const { checks, problems } = readChecks(scenario(given), candidates, source);
   expect(problems).toEqual([]);
-  return undecidableChecks({ ...plannedBy(plans), candidates: [], checks }).map(({ message }) => message);
+  return undecidableChecks({ ...plannedBy(plans), candidates, cluster: 'simulated', checks }).map(
+    ({ message }) => message,
+  );
 }
 
 const crashes = [
@@ -142,6 +145,41 @@ test('counts crashes in the phase that the tag selects', () => {
   expect(messagesFor({ phases: crashes, thresholds: { missed: '<= 0' } })).toEqual([]);
 });
 
+test.each([
+  [
+    'detection_time',
+    'p(50) < 2001ms',
+    /longer than the crashes, which last at most 2s: .* crashes last longer than/,
+  ],
+  ['full_detection', 'p(50) < 5s', /longer than the crashes/],
+  ['detection_time', 'p(50) < 1999ms', undefined],
+])('crashes of 2 s and %s %s', (metric, limit, message) => {
+  const messages = messagesFor({ phases: crashes, thresholds: { [metric]: limit } });
+  expect(messages).toEqual(message ? [expect.stringMatching(message)] : []);
+});
+
+test('a crash without a restart lasts until the trial ends, and so does a partition', () => {
+  const phases = [
+    { name: 'cut', for: '10s', faults: [{ fault: 'partition', for: '3s' }] },
+    { name: 'dead', for: '4s', faults: [{ fault: 'crash', node: 'senders' }] },
+  ] satisfies ScenarioInput['phases'];
+  const thresholds = { detection_time: 'p(50) < 5s', unreachable_time: 'p(50) < 5s' };
+  expect(messagesFor({ phases, trials: 10, thresholds })).toEqual([
+    expect.stringMatching(/crashes, which last at most (4|3\.9\d*)s/),
+    expect.stringMatching(/partitions, which last at most 3s/),
+  ]);
+});
+
+test('finds thresholds on what this kind of run never measures', () => {
+  const phi = { label: 'phi', detector: 'phi', params: {} };
+  const model = { label: 'model', detector: 'fixed', params: {}, modelOf: 'redis' };
+  const thresholds = { write_outages: '<= 0', 'missed{detector:model}': '<= 0', bytes_sent: '< 1kB/s' };
+  expect(messagesFor({ thresholds }, [phi, model])).toEqual([
+    expect.stringMatching(/^write_outages <= 0 will fail for phi: .*--system/),
+    expect.stringMatching(/^missed.* checks nothing: .*model/),
+  ]);
+});
+
 test('finds expectations that cannot pass', () => {
   const [calm, dead] = crashes as [PhaseInput, PhaseInput];
   const expectIn = (phase: typeof calm, ...expected: NonNullable<typeof calm.expect>) => ({
@@ -163,7 +201,12 @@ test('points to the threshold in the file', () => {
   const given = { thresholds: { false_positive_rate: '< 1/h' } };
   const source = yamlSource('test.yaml', 'thresholds:\n  false_positive_rate: "< 1/h"\n');
   const { checks } = readChecks(scenario(given), [], source);
-  expect(undecidableChecks({ ...plannedBy(planned(given).plans), candidates: [], checks })[0]!.where).toBe(
-    'test.yaml:2:24',
-  );
+  expect(
+    undecidableChecks({
+      ...plannedBy(planned(given).plans),
+      candidates: [],
+      cluster: 'simulated',
+      checks,
+    })[0]!.where,
+  ).toBe('test.yaml:2:24');
 });

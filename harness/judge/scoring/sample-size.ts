@@ -1,6 +1,8 @@
 /** Finds checks that cannot fail, cannot pass or need a longer run, before a run starts. */
 import { linksCutBy, nodeCrashedBy, nodeStalledBy, strikesHost, strikesLinks } from '../../base/effects.ts';
 import {
+  type Candidate,
+  type ClusterKind,
   type Expectation,
   linkName,
   type Ms,
@@ -12,10 +14,11 @@ import {
   type TrialPlan,
 } from '../../base/model.ts';
 import { scoredTime } from '../../base/result.ts';
-import { lastFrom } from '../../base/stats/arrays.ts';
+import { greatest, lastFrom } from '../../base/stats/arrays.ts';
 import { formatDuration, round } from '../../base/util/units.ts';
 import { difference, intersection, type Span, total, union } from '../../trace/index.ts';
 import { blockLength } from './blocks.ts';
+import { appliesTo, whyUnmeasured } from './checks.ts';
 import type { PlannedSample } from './metric.ts';
 import { metricNamed } from './metrics.ts';
 
@@ -28,9 +31,10 @@ export interface UndecidableCheck {
 export function undecidableChecks({
   checks,
   candidates,
+  cluster,
   trials,
   planOf,
-}: Pick<PlannedScenario, 'checks' | 'candidates' | 'trials' | 'planOf'>): UndecidableCheck[] {
+}: Pick<PlannedScenario, 'checks' | 'candidates' | 'cluster' | 'trials' | 'planOf'>): UndecidableCheck[] {
   if (trials.length === 0) return [];
   // each heartbeat pattern has trials of its own
   const patterns = Math.max(1, new Set(candidates.map(({ pattern }) => pattern?.label)).size);
@@ -50,9 +54,44 @@ export function undecidableChecks({
       return message === undefined ? [] : [{ where: check.where, message }];
     });
   return [
-    ...problemsOf(checks.thresholds, (limit) => wrongWithLimit(limit, sampleOf(limit.tags.phase), planned)),
+    ...problemsOf(
+      checks.thresholds,
+      (limit) =>
+        neverMeasured(limit, candidates, cluster) ??
+        wrongWithLimit(limit, sampleOf(limit.tags.phase), planned),
+    ),
+    ...problemsOf(checks.thresholds, (limit) => faultsTooShort(limit, planned)),
     ...problemsOf(checks.expectations, (expectation) => wrongWithExpectation(expectation, planned)),
   ];
+}
+
+function neverMeasured(
+  limit: Threshold,
+  candidates: readonly Candidate[],
+  cluster: ClusterKind,
+): string | undefined {
+  const selected = candidates.filter((candidate) => appliesTo(limit, candidate));
+  const judged = selected.filter(({ modelOf }) => modelOf === undefined);
+  if (selected.length > 0 && judged.length === 0)
+    return `${limit.text} checks nothing: thresholds never apply to the model of a system. Name the system in the tag.`;
+  for (const candidate of judged) {
+    const why = whyUnmeasured(limit, { candidate, cluster });
+    if (why !== undefined) return `${limit.text} will fail for ${candidate.label}: ${why}.`;
+  }
+  return undefined;
+}
+
+/** A subject that needs longer than the faults last fails the limit, even if it would have kept it. */
+function faultsTooShort(limit: Threshold, planned: PlannedTrials): string | undefined {
+  const words = metricNamed(limit.metric).timed?.words;
+  const kind = words?.lastAsLongAs;
+  if (!words || !kind) return undefined;
+  const lengths = sampledPlans(planned).flatMap((plan) =>
+    scoredFaults(plan, limit.tags.phase)[kind].map(({ from, until }) => until - from),
+  );
+  if (lengths.length === 0 || greatest(lengths) >= limit.value) return undefined;
+  const [longest, wanted] = [formatDuration(greatest(lengths)), formatDuration(limit.value)];
+  return `${limit.text} is longer than the ${kind}, which last at most ${longest}: a subject that needs more than ${longest} cannot pass. To test the limit itself, ${words.lengthen(wanted)}.`;
 }
 
 /** For messages: the unit of a sample, what it means to have none, and how to get some. */
@@ -154,11 +193,9 @@ const MOST_SEARCHED = 1000;
 const GRACE_INTERVALS = 2;
 
 /** @param phase (default: all scored phases) */
-export function plannedSample({ trials, planOf }: PlannedTrials, phase?: string): PlannedSample {
-  const step = Math.max(1, trials.length / MAX_PLANS);
-  const parts = Array.from({ length: Math.min(trials.length, MAX_PLANS) }, (_, i) =>
-    ofTrial(planOf(trials[Math.floor(i * step)]!), phase),
-  );
+export function plannedSample(planned: PlannedTrials, phase?: string): PlannedSample {
+  const { trials } = planned;
+  const parts = sampledPlans(planned).map((plan) => ofTrial(plan, phase));
   const sum = (of: keyof PlannedSample): number =>
     (parts.reduce((all, part) => all + part[of], 0) * trials.length) / parts.length;
   return {
@@ -171,12 +208,24 @@ export function plannedSample({ trials, planOf }: PlannedTrials, phase?: string)
   };
 }
 
-function ofTrial(plan: TrialPlan, phase: string | undefined): PlannedSample {
-  const scored = union(
+function sampledPlans({ trials, planOf }: PlannedTrials): TrialPlan[] {
+  const step = Math.max(1, trials.length / MAX_PLANS);
+  return Array.from({ length: Math.min(trials.length, MAX_PLANS) }, (_, i) =>
+    planOf(trials[Math.floor(i * step)]!),
+  );
+}
+
+function scoredIn(plan: TrialPlan, phase: string | undefined): Span[] {
+  return union(
     plan.phases
       .filter(({ name, score }) => score && (phase === undefined || name === phase))
       .map(({ from, until }) => ({ from, until })),
   );
+}
+
+/** The faults that begin in scored time: crashes that an observer can notice, and partitions link by link. */
+function scoredFaults(plan: TrialPlan, phase: string | undefined): Record<'crashes' | 'partitions', Span[]> {
+  const scored = scoredIn(plan, phase);
   const isScored = (at: Ms): boolean => scored.some(({ from, until }) => from <= at && at < until);
   const downs = downsOf(plan);
   const isUp = (node: NodeId, at: Ms): boolean =>
@@ -185,10 +234,16 @@ function ofTrial(plan: TrialPlan, phase: string | undefined): PlannedSample {
     const watchers = plan.links.filter((link) => link.from === node);
     return spans.filter(({ from }) => isScored(from) && watchers.some(({ to }) => isUp(to, from)));
   });
+  return { crashes, partitions: [...cutsOf(plan).values()].flat().filter(({ from }) => isScored(from)) };
+}
+
+function ofTrial(plan: TrialPlan, phase: string | undefined): PlannedSample {
+  const scored = scoredIn(plan, phase);
+  const { crashes, partitions: scoredCuts } = scoredFaults(plan, phase);
+  const downs = downsOf(plan);
   const cuts = cutsOf(plan);
-  const allCuts = [...cuts.values()].flat();
   // cuts that overlap are one partition
-  const partitions = union(allCuts);
+  const partitions = union([...cuts.values()].flat());
   const stalls = plan.faultEvents.filter(
     ({ effect }) => strikesHost(effect) || nodeStalledBy(effect) !== undefined,
   );
@@ -201,9 +256,7 @@ function ofTrial(plan: TrialPlan, phase: string | undefined): PlannedSample {
     ),
     crashes: crashes.length,
     restarts: crashes.filter(({ until }) => until < plan.end).length,
-    partitions: new Set(
-      allCuts.filter(({ from }) => isScored(from)).map(({ from }) => lastFrom(partitions, from)),
-    ).size,
+    partitions: new Set(scoredCuts.map(({ from }) => lastFrom(partitions, from))).size,
     stalls: stalls.filter(({ from, until }) => scored.some((span) => from < span.until && until > span.from))
       .length,
     blocks: scored.reduce(
