@@ -274,7 +274,15 @@ export interface Scenario extends ScenarioBody {
   readonly file: string;
   /** A hash of all fault events, if some come from fault files: the scenario does not contain those. */
   readonly faultEvents?: string;
+  /**
+   * Set if a limit on detection time stretched it further than its system needs. These times identify it in `compare`, so that a
+   * baseline still fits after a threshold has changed.
+   */
+  readonly timesWithoutLimits?: ScenarioTimes;
 }
+
+/** The fields that are stretched for a real system. */
+export type ScenarioTimes = Pick<ScenarioBody, 'warmup' | 'rewarm' | 'background' | 'phases'>;
 
 /** The unit of a metric. A share is a number from 0 to 1. */
 export type Unit = 'ms' | '1/h' | 'count' | 'share' | '1/s' | 'B/s' | 'us' | 'B' | 'MB' | 'h';

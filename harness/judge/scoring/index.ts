@@ -61,6 +61,7 @@ export {
   detectorIn,
   exampleLimit,
   isParseError,
+  longestDetectionLimit,
   type Named,
   parseExpression,
   thresholdsSchema,

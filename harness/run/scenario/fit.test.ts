@@ -1,6 +1,7 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { movedTo, nodeCrashedBy } from '../../base/effects.ts';
-import { plansOf } from '../../base/model.ts';
+import { type PlannedScenario, plansOf } from '../../base/model.ts';
+import { moduleSource } from '../../base/util/source-file.ts';
 import { REAL } from '../cluster/cluster.ts';
 import { loadScenario } from './load.ts';
 
@@ -19,6 +20,44 @@ test('each crash outlasts the slowest of several settings, and all of them have 
   // the product and its model, for each setting
   expect(planned.candidates.map(({ modelOf }) => modelOf !== undefined)).toEqual([false, true, false, true]);
   expect(new Set(plans.map(({ pattern }) => pattern!.label)).size).toBe(4);
+});
+
+describe('limits on detection time', () => {
+  const systems = { written: ['redis-sentinel:down-after-milliseconds=2000'], folder: '.', where: '' };
+  const crashing = {
+    name: 'crashing',
+    duration: '10s',
+    faults: [{ fault: 'crash' as const, node: 'senders', every: '4s', for: '2s' }],
+  };
+  const shortestCrash = ({ planOf }: PlannedScenario): number =>
+    Math.min(...planOf(0).faultEvents.map(({ from, until }) => until - from));
+
+  test.each(['detection_time', 'first_detection', 'full_detection{phase:main}'])(
+    'crashes outlast %s, in the scenario or in the configuration',
+    async (metric) => {
+      const thresholds = { [metric]: 'p(50) < 1m' };
+      const imposed = [{ thresholds, source: moduleSource('flatline.config.ts'), at: [] }];
+      const own = await loadScenario({ ...crashing, thresholds }, REAL, { systems });
+      const configured = await loadScenario(crashing, REAL, { systems, imposed });
+      expect(shortestCrash(own)).toBeGreaterThan(60_000);
+      expect(shortestCrash(configured)).toBe(shortestCrash(own));
+    },
+  );
+
+  test('a short one, and other limits, change nothing', async () => {
+    const thresholds = { detection_time: 'p(50) < 1s', false_positive_duration: '< 1m' };
+    const plain = await loadScenario(crashing, REAL, { systems });
+    const limited = await loadScenario({ ...crashing, thresholds }, REAL, { systems });
+    expect(limited.scenario.phases).toEqual(plain.scenario.phases);
+    expect(limited.scenario).not.toHaveProperty('timesWithoutLimits');
+  });
+
+  test('a long one keeps the times that identify the scenario in a baseline', async () => {
+    const thresholds = { detection_time: 'p(50) < 1m' };
+    const { warmup, background, phases } = (await loadScenario(crashing, REAL, { systems })).scenario;
+    const limited = await loadScenario({ ...crashing, thresholds }, REAL, { systems });
+    expect(limited.scenario.timesWithoutLimits).toEqual({ warmup, background, phases });
+  });
 });
 
 test('a scenario that leaves enough time is not stretched', async () => {

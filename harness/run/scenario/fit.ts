@@ -1,9 +1,10 @@
 /** Fits a scenario to real systems: to the number of their members, and to the time that they need to notice a crash. */
 import { nodeCrashedBy } from '../../base/effects.ts';
-import type { FaultSpec, Ms, ScenarioBody } from '../../base/model.ts';
+import type { FaultSpec, Ms, Scenario, ScenarioBody, ScenarioTimes } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { faults as builtIn } from '../../catalogue/faults/index.ts';
 import type { Products } from '../../judge/candidates/index.ts';
+import { longestDetectionLimit, type SharedThresholds } from '../../judge/scoring/index.ts';
 import { type Faults, scheduledFaults } from './fault-events.ts';
 import { planPhases } from './plan.ts';
 
@@ -14,11 +15,23 @@ const WARMUP_INTERVALS = 10;
 /** Parameters of faults that say for how long something lasts. Others, such as delays, are what a network does, whoever uses it. */
 const LENGTHS = ['up', 'down', 'good', 'bad'];
 
+export interface FittedScenario {
+  readonly body: ScenarioBody & Pick<Scenario, 'timesWithoutLimits'>;
+  /** The factor on all times. */
+  readonly stretched: number;
+}
+
+/**
+ * Crashes outlast the slowest model, and every limit on detection time. The model alone is not enough: it describes the system
+ * before a regression.
+ * @param imposed thresholds besides those of the scenario
+ */
 export function fitted(
   body: ScenarioBody,
   { members, title, slowest, patterns }: Products,
   own: Faults,
-): { readonly body: ScenarioBody; readonly stretched: number } {
+  imposed: readonly SharedThresholds[] = [],
+): FittedScenario {
   const needed = highestNode(body);
   if (needed > members)
     throw new FlatlineError('unsupported', `this scenario needs ${needed} members; ${title} has ${members}`, {
@@ -28,27 +41,41 @@ export function fitted(
   const { heartbeat } = patterns[0]!;
   const interval = Math.max(...patterns.map((pattern) => pattern.heartbeat!.interval));
   const shortest = body.stretch === false ? undefined : shortestFault(body, own);
-  // crashes start up to an interval later than written, and end with their phase
-  const wanted = shortest === undefined ? 1 : (SPARE * slowest + interval) / shortest;
-  const stretched = wanted <= 1 ? 1 : roundedUp(wanted);
-  const later = (time: Ms): Ms => stretched * time;
-  const faults = (specs: readonly FaultSpec[]): FaultSpec[] =>
-    specs.map((spec) => stretchedFault(spec, later));
+  const factorFor = (wait: Ms): number => {
+    // crashes start up to an interval later than written, and end with their phase
+    const wanted = shortest === undefined ? 1 : (SPARE * wait + interval) / shortest.length;
+    return wanted <= 1 ? 1 : roundedUp(wanted);
+  };
+  const thresholds = [body, ...imposed].map((one) => one.thresholds);
+  const phases = body.phases.map(({ name }) => name);
+  const limit = shortest?.isCrash ? longestDetectionLimit(thresholds, phases) : 0;
+  const forModel = factorFor(slowest);
+  const stretched = Math.max(forModel, factorFor(limit));
   return {
     stretched,
     body: {
       ...body,
       topology: { shape: 'members', nodes: members },
       heartbeat: { ...body.heartbeat, ...heartbeat, interval, pattern: [] },
-      warmup: Math.min(later(body.warmup), WARMUP_INTERVALS * interval),
-      ...(body.rewarm !== undefined && { rewarm: later(body.rewarm) }),
-      background: faults(body.background),
-      phases: body.phases.map((phase) => ({
-        ...phase,
-        for: later(phase.for),
-        faults: faults(phase.faults),
-      })),
+      ...stretchedTimes(body, stretched, interval),
+      ...(stretched > forModel && { timesWithoutLimits: stretchedTimes(body, forModel, interval) }),
     },
+  };
+}
+
+function stretchedTimes(body: ScenarioBody, factor: number, interval: Ms): ScenarioTimes {
+  const later = (time: Ms): Ms => factor * time;
+  const faults = (specs: readonly FaultSpec[]): FaultSpec[] =>
+    specs.map((spec) => stretchedFault(spec, later));
+  return {
+    warmup: Math.min(later(body.warmup), WARMUP_INTERVALS * interval),
+    ...(body.rewarm !== undefined && { rewarm: later(body.rewarm) }),
+    background: faults(body.background),
+    phases: body.phases.map((phase) => ({
+      ...phase,
+      for: later(phase.for),
+      faults: faults(phase.faults),
+    })),
   };
 }
 
@@ -67,7 +94,7 @@ function roundedUp(factor: number): number {
 }
 
 /** Without a crash, all other faults count. Of random lengths, the mean does. */
-function shortestFault(body: ScenarioBody, own: Faults): Ms | undefined {
+function shortestFault(body: ScenarioBody, own: Faults): { length: Ms; isCrash: boolean } | undefined {
   const { faults } = scheduledFaults(body, planPhases(body, []), { ...builtIn, ...own } as Faults);
   const lengths = faults.flatMap(({ spec: { for: length }, sample }) =>
     sample.map(({ effect, from, until }) => ({
@@ -77,7 +104,7 @@ function shortestFault(body: ScenarioBody, own: Faults): Ms | undefined {
   );
   const crashes = lengths.filter((one) => one.crashes);
   const counted = (crashes.length > 0 ? crashes : lengths).map((one) => one.length);
-  return counted.length === 0 ? undefined : Math.min(...counted);
+  return counted.length === 0 ? undefined : { length: Math.min(...counted), isCrash: crashes.length > 0 };
 }
 
 function stretchedFault(spec: FaultSpec, later: (time: Ms) => Ms): FaultSpec {

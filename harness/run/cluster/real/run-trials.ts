@@ -108,7 +108,7 @@ function announce({ scenarios, progress }: TrialRequest, atOnce: number): void {
   for (const { title, stretched = 1 } of scenarios)
     if (stretched > 1)
       progress.log(
-        `${title}: all times are ${stretched} × as long as written, so that faults outlast the slowest system`,
+        `${title}: all times are ${stretched} × as long as written, so that faults outlast the slowest system and any limit on detection time`,
       );
 }
 
