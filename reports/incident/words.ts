@@ -24,10 +24,12 @@ export function incidentWords(
   suspectedAt?: Ms,
 ): string[] {
   const { kind, peer, at, allowed, silence, cause } = incident;
+  if (cause.what === 'not trusted again') return notTrustedAgainWords(incident, setting, clock);
   if (kind === 'false positive')
     return [
       `${peer} was taken for dead ${suspectedAt === undefined ? whenSuspected(incident, clock) : clock.on(suspectedAt)}, ${cause.what === 'late' ? 'and came back' : 'although it was alive'}.`,
       whyFalse(incident, setting, clock),
+      ...stayedSuspectedWords(incident),
     ];
   if (kind === 'close call')
     return [
@@ -44,6 +46,29 @@ export function incidentWords(
   return [
     `${stopped}, but was taken for dead only ${span(allowed!)} later.`,
     whySlow(incident, setting, clock),
+  ];
+}
+
+/** A suspicion from the warm-up, a crash or a partition that outlasted its allowance. */
+function notTrustedAgainWords(incident: Incident, setting: Setting, clock: IncidentClock): string[] {
+  const { peer, observer, persistence } = incident;
+  const { from, until, heartbeats } = persistence!;
+  const arrived = heartbeats ? `, although ${counted(heartbeats, 'heartbeat')} arrived` : '';
+  return [
+    `${peer} was up and reachable from ${clock.on(from)}, but ${observer} did not trust it again: it stayed suspected for ${span(until - from)}${arrived}.`,
+    `A suspicion that outlasts its allowance is a false positive.`,
+    heartbeats
+      ? `${nameOf(setting, clock)} did not set a deadline in the future when they arrived.`
+      : `Check how ${setting.title} readmits a peer, or set truth.allowance if it needs longer.`,
+  ];
+}
+
+function stayedSuspectedWords({ persistence }: Incident): string[] {
+  if (!persistence) return [];
+  const { from, until, heartbeats } = persistence;
+  const arrived = heartbeats ? `, although ${counted(heartbeats, 'heartbeat')} arrived` : '';
+  return [
+    `It was not trusted again within the allowance: it stayed suspected for ${span(until - from)}${arrived}.`,
   ];
 }
 
@@ -97,6 +122,7 @@ function whyFalse(incident: Incident, setting: Setting, clock: IncidentClock): s
     case 'restarted':
     case 'gone':
     case 'unknown':
+    case 'not trusted again':
       return `Nothing came from it for ${length}. ${allows} Heartbeats without numbers and send times do not tell more: ${peer} may have been slow or restarted, or the network lost some.`;
   }
 }
@@ -143,7 +169,7 @@ function inWords(count: number): string {
 /** The whole answer, in lines of at most 80 characters. */
 export function explanationLines(explanation: Explanation): string[] {
   const { incident, setting, basis, startedAt, trial, scenario, outcomes, nothing, timeZone } = explanation;
-  const calm = `No live peer was taken for dead, and no crash was noticed late: this is about ${basisWords(basis)}.`;
+  const calm = calmWords(explanation);
   if (!incident && nothing) return [...nothingLines(explanation), ...damageLines(explanation)];
   if (!incident) {
     const few = 'There are too few heartbeats for a close call.';
@@ -166,12 +192,28 @@ export function explanationLines(explanation: Explanation): string[] {
     ...(incident.heartbeats.length > 0
       ? [...wrapText(pictureTitle(incident), WIDTH), '', ...picture(incident, clock.short), '']
       : []),
-    ...(outcomes.length > 0 ? comparison(explanation) : []),
+    ...(outcomes.length > 0 ? comparison(explanation) : countLines(explanation)),
     ...damageLines(explanation),
   ]
     .join('\n')
     .trimEnd()
     .split('\n');
+}
+
+/** No event was found. A run may have some that concern other peers, and missed crashes, which leave no suspicion to explain. */
+function calmWords({ basis, counts }: Explanation): string {
+  const about = `this is about ${basisWords(basis)}`;
+  if (counts?.falsePositives)
+    return `This peer was never falsely suspected; the others had ${counted(counts.falsePositives, 'false positive')}.`;
+  if (counts?.missedCrashes)
+    return `No live peer was taken for dead: ${about}. Crashes not detected before the restart: ${counts.missedCrashes}.`;
+  return `No live peer was taken for dead, and no crash was noticed late: ${about}.`;
+}
+
+/** For protocols, which have no table of other settings. */
+function countLines({ incident, counts }: Explanation): string[] {
+  if (incident!.kind !== 'false positive' || !counts) return [];
+  return [`It has ${counted(counts.falsePositives, 'false positive')} in this scenario.`];
 }
 
 function damageLines({ damaged }: Explanation): string[] {

@@ -6,10 +6,12 @@ import { version } from '../../base/util/host.ts';
 import { didYouMean } from '../../base/util/text.ts';
 import type { DamagedFile, Span } from '../../trace/index.ts';
 import type { About, TracedRun } from '../../trace/trace.ts';
-import { incidentOf, incidentOfOpinion, type PeerStory } from '../scoring/index.ts';
+import { incidentOfFalsePositive } from '../scoring/incident.ts';
+import { incidentOf, type PeerStory } from '../scoring/index.ts';
 import type { WatchedSetting } from '../watch/index.ts';
 import { type Gap, SAME_TIME } from './gaps.ts';
 import { outcomeOf, remedyAmong, type SettingOutcome } from './remedies.ts';
+import type { ExplainedStory } from './run-stories.ts';
 import { type EventChoice, type FoundEvent, Search } from './search.ts';
 import type { ExplainedSetting } from './settings.ts';
 
@@ -22,6 +24,8 @@ export interface Explanation {
   readonly recording: string;
   /** Of a run: its scenario. */
   readonly scenario?: string;
+  /** Of a run: what it counts for this setting in that scenario, or in all if nothing went wrong. */
+  readonly counts?: RunCounts;
   /** Of a run, from 0. */
   readonly trial?: number;
   /** When the times of the incident begin, in ms since 1970, if known. */
@@ -76,6 +80,12 @@ export interface Explanation {
   readonly damaged?: readonly DamagedFile[];
 }
 
+export interface RunCounts {
+  readonly falsePositives: number;
+  /** Once per observer. */
+  readonly missedCrashes: number;
+}
+
 interface Basis {
   readonly heartbeats: number;
   readonly peers: number;
@@ -91,7 +101,7 @@ export interface Chapter {
   readonly own?: Span;
   /** How long it was recorded (default: until the end of its stories). */
   readonly length?: Ms;
-  stories(): Iterable<PeerStory>;
+  stories(): Iterable<ExplainedStory>;
 }
 
 /** A trace file with what stands at its beginning. */
@@ -147,14 +157,19 @@ export function findIn(
   { settings }: Pick<ExplainedSetting, 'settings'>,
   wanted: EventChoice,
   tally: BasisTally,
-): { readonly found?: FoundEvent | undefined; readonly closest?: Search['closest'] } {
+): {
+  readonly found?: FoundEvent | undefined;
+  readonly closest?: Search['closest'];
+  readonly counts: RunCounts;
+} {
   const search = new Search(settings.all.find(({ isToday }) => isToday)!, { ...wanted, within: chapter.own });
   for (const story of chapter.stories()) {
     tally.add(story);
     search.add(story);
   }
   tally.endChapter(chapter);
-  return { found: search.found, closest: search.closest };
+  const { found, closest, tried, missedCrashes } = search;
+  return { found, closest, counts: { falsePositives: tried.falsePositives, missedCrashes } };
 }
 
 /** @param chapters from which the price of other settings comes; the one with the event is the first */
@@ -167,7 +182,7 @@ export function explainEvent(
   const incident = onClock(incidentIn(event, interval, setting.memory), event.story);
   const { settings } = setting;
   const tries =
-    event.story.decided || event.kind === 'close call'
+    event.story.isImplied || event.kind === 'close call'
       ? []
       : [...worthTrying(event, settings), ...setting.against(incident.cause)];
   const searches = tries.map((one) => new Search(one));
@@ -291,9 +306,8 @@ export function aboutSetting({ kind, title, settings, repeats, isPast }: Explain
 }
 
 function incidentIn(event: FoundEvent, interval: Ms, memory: number | undefined): Incident {
-  const { kind, row, from, story, judged } = event;
-  const suspicion = story.decided?.find((one) => one.from === from);
-  if (suspicion) return incidentOfOpinion(story, suspicion, interval);
+  const { kind, row, from, story, judged, counted } = event;
+  if (counted) return incidentOfFalsePositive(story, judged, counted, interval);
   return incidentOf(
     story,
     judged,

@@ -1,10 +1,10 @@
 /** Explains an event in a run of flatline, which brings its own settings. */
 import type { Candidate, Ms } from '../../base/model.ts';
+import { sum } from '../../base/stats/arrays.ts';
 import { ScenarioTrace } from '../../trace/index.ts';
 import type { TracedRun } from '../../trace/trace.ts';
 import { namedCandidates } from '../candidates/index.ts';
-import { partsOfLabel } from '../candidates/judging.ts';
-import { pairsOf, storiesOf } from '../scoring/index.ts';
+import { loadDetector, partsOfLabel } from '../candidates/judging.ts';
 import {
   aboutSetting,
   BasisTally,
@@ -13,62 +13,94 @@ import {
   explainEvent,
   findIn,
   type NamedEvent,
+  type RunCounts,
   requirePeer,
   type TracePart,
 } from './explain.ts';
 import { readInstant } from './instant.ts';
+import { type RunSubject, storiesInTrial } from './run-stories.ts';
 import type { FoundEvent, Search } from './search.ts';
 import { type ExplainedSetting, explainedCandidate } from './settings.ts';
 
 /** People mean an event by a time that is so many heartbeat intervals away. */
 const CLOSE = 60;
 
+/** One setting in one scenario. */
+interface SearchedRow {
+  readonly chapter: Chapter;
+  readonly setting: ExplainedSetting;
+  readonly interval: Ms;
+  readonly counts: RunCounts;
+}
+
+type Answer = Omit<Explanation, 'recording'>;
+
 export async function explainRun(
   parts: readonly TracePart[],
   options: NamedEvent & { readonly detector?: string | undefined },
-): Promise<Omit<Explanation, 'recording'>> {
+): Promise<Answer> {
   const tally = new BasisTally();
-  let nearest: { readonly found: FoundEvent; readonly setting: ExplainedSetting } | undefined;
   const at = options.at === undefined ? undefined : readInstant(options.at, undefined, 0);
   const wanted = { peer: options.peer, at };
-  let best:
-    | { closest: NonNullable<Search['closest']>; chapter: Chapter; setting: ExplainedSetting; interval: Ms }
-    | undefined;
-  let setting: ExplainedSetting | undefined;
-  for (const { path, run, about } of parts.toReversed()) {
+  const searched: SearchedRow[] = [];
+  let nearest: { readonly event: FoundEvent; readonly row: SearchedRow } | undefined;
+  let closeCall: { readonly event: NonNullable<Search['closest']>; readonly row: SearchedRow } | undefined;
+  for (const { path, run, about } of partsWith(options.detector, parts).toReversed()) {
     const { interval } = about;
-    const rows = await rowsOf(run!, options.detector, interval);
-    for (const [i, candidate] of rows.entries()) {
-      setting = await explainedCandidate(candidate, interval);
-      const chapter: Chapter = {
-        scenario: run!.scenario.name,
-        *stories() {
-          for (const trial of new ScenarioTrace(path).trials())
-            if (trial.plan.pattern?.label === candidate.pattern?.label)
-              for (const pair of pairsOf(trial)) yield* storiesOf(trial, pair);
-        },
-      };
-      const { found, closest } = findIn(chapter, setting, wanted, i === 0 ? tally : new BasisTally());
-      if (found && found.away <= CLOSE * interval)
-        return explainEvent({ event: found, chapter }, [chapter], setting, interval);
-      if (found && found.away < (nearest?.found.away ?? Number.POSITIVE_INFINITY))
-        nearest = { found, setting };
-      if (closest && (!best || closest.used > best.closest.used))
-        best = { closest, chapter, setting, interval };
+    for (const [i, candidate] of (await rowsOf(run!, options.detector, interval)).entries()) {
+      const setting = await explainedCandidate(candidate, interval);
+      const chapter = chapterOf(path, run!, await subjectOf(candidate, run!));
+      const { found, closest, counts } = findIn(chapter, setting, wanted, i === 0 ? tally : new BasisTally());
+      const row = { chapter, setting, interval, counts };
+      if (found?.away === 0) return explainIn(row, found);
+      searched.push(row);
+      if (found && (!nearest || found.away < nearest.event.away)) nearest = { event: found, row };
+      if (closest && (!closeCall || closest.used > closeCall.event.used)) closeCall = { event: closest, row };
     }
   }
   requirePeer(options.peer, tally);
+  const { basis } = tally;
   if (options.at !== undefined && nearest) {
-    const { kind, story, from } = nearest.found;
-    const place = { kind, peer: story.link.from, at: story.time(from) };
-    return {
-      ...aboutSetting(nearest.setting),
-      ...{ outcomes: [], basis: tally.basis, nothing: { at: options.at, nearest: place } },
-    };
+    const { event, row } = nearest;
+    if (event.away <= CLOSE * row.interval) return explainIn(row, event);
+    const place = { kind: event.kind, peer: event.story.link.from, at: event.story.time(event.from) };
+    return { ...aboutSetting(row.setting), outcomes: [], basis, nothing: { at: options.at, nearest: place } };
   }
-  if (!best) return { ...aboutSetting(setting!), outcomes: [], basis: tally.basis };
-  const { closest, chapter, interval } = best;
-  return { ...explainEvent({ event: closest, chapter }, [], best.setting, interval), basis: tally.basis };
+  const counts = totalOf(searched);
+  if (!closeCall) return { ...aboutSetting(searched.at(-1)!.setting), outcomes: [], basis, counts };
+  const { chapter, setting, interval } = closeCall.row;
+  return { ...explainEvent({ event: closeCall.event, chapter }, [], setting, interval), basis, counts };
+}
+
+function explainIn({ chapter, setting, interval, counts }: SearchedRow, event: FoundEvent): Answer {
+  return { ...explainEvent({ event, chapter }, [chapter], setting, interval), counts };
+}
+
+function totalOf(rows: readonly SearchedRow[]): RunCounts {
+  return {
+    falsePositives: sum(rows.map(({ counts }) => counts.falsePositives)),
+    missedCrashes: sum(rows.map(({ counts }) => counts.missedCrashes)),
+  };
+}
+
+function chapterOf(path: string, run: TracedRun, subject: RunSubject): Chapter {
+  return {
+    scenario: run.scenario.name,
+    *stories() {
+      for (const trial of new ScenarioTrace(path).trials()) yield* storiesInTrial(trial, subject);
+    },
+  };
+}
+
+async function subjectOf(candidate: Candidate, { candidates }: TracedRun): Promise<RunSubject> {
+  const index = candidates.indexOf(candidate);
+  return { candidate, definition: await loadDetector(candidate), index: index < 0 ? undefined : index };
+}
+
+/** The scenarios that ran this detector; all of them if none did. */
+function partsWith(detector: string | undefined, parts: readonly TracePart[]): readonly TracePart[] {
+  const own = parts.filter(({ run }) => run!.candidates.some((one) => isNamed(one, detector)));
+  return own.length > 0 ? own : parts;
 }
 
 /** The rows that are meant, or a detector that the run did not have. */
@@ -78,6 +110,12 @@ async function rowsOf(
   interval: Ms,
 ): Promise<readonly Candidate[]> {
   if (wanted === undefined) return candidates;
-  const rows = candidates.filter((one) => one.label === wanted || partsOfLabel(one).name === wanted);
+  // the label of one row can be the name of several
+  const labelled = candidates.filter(({ label }) => label === wanted);
+  const rows = labelled.length > 0 ? labelled : candidates.filter((one) => isNamed(one, wanted));
   return rows.length > 0 ? rows : namedCandidates([wanted], interval, 'flag --detector');
+}
+
+function isNamed(candidate: Candidate, name: string | undefined): boolean {
+  return candidate.label === name || partsOfLabel(candidate).name === name;
 }

@@ -3,9 +3,12 @@ import type { Ms, NodeId } from '../../base/model.ts';
 import type { Incident } from '../../base/result.ts';
 import { firstFrom, median } from '../../base/stats/arrays.ts';
 import type { Span } from '../../trace/index.ts';
+import type { CountedFalsePositive } from '../scoring/counted-false-positives.ts';
+import { rowBefore } from '../scoring/incident.ts';
 import { type JudgedLife, judgeLife, type PeerStory } from '../scoring/index.ts';
 import type { WatchedSetting } from '../watch/index.ts';
 import { SAME_TIME } from './gaps.ts';
+import type { ExplainedStory } from './run-stories.ts';
 
 /** Which event people ask about. */
 export interface EventChoice {
@@ -24,6 +27,8 @@ export interface FoundEvent {
   readonly row: number;
   /** When the peer was suspected; of a close call, when the heartbeat came. */
   readonly from: Ms;
+  /** Set for the false positives of a run. */
+  readonly counted?: CountedFalsePositive;
   /** Time between the silence and the instant that people ask about; zero within it. */
   readonly away: Ms;
 }
@@ -53,6 +58,8 @@ export class Search {
   /** By peer of which a watch has told more than it has recorded. */
   readonly #told = new Map<NodeId, ToldAndFound>();
   found: FoundEvent | undefined;
+  /** Only known in a run. */
+  missedCrashes = 0;
   /** The silence that used most of what was allowed. */
   closest: (FoundEvent & { readonly used: number }) | undefined;
 
@@ -76,19 +83,25 @@ export class Search {
     };
   }
 
-  add(story: PeerStory): void {
-    const { at, decided } = story;
-    const judged = decided
-      ? { deadlines: at.map(() => Number.POSITIVE_INFINITY), suspicions: decided }
+  add(story: ExplainedStory): void {
+    const { at, isImplied } = story;
+    const judged = isImplied
+      ? { deadlines: at.map(() => Number.POSITIVE_INFINITY), suspicions: [] }
       : judgeLife(story, story.adapt(this.#setting.create(undefined, story.phase)));
     const own: Ms[] = [];
     const step = Math.max(1, Math.floor(at.length / SAMPLES));
     for (let row = at.length - 1; row >= 0; row -= step) own.push(judged.deadlines[row]! - at[row]!);
     for (const one of own) this.#allowed.push(one);
-    const wrong = judged.suspicions.filter(
-      ({ from }) => story.isScored(from) && from >= at[0]! && from < Math.max(story.until, at.at(-1)!),
-    );
-    this.#falsePositives += wrong.length;
+    const score = story.scoreOf?.(this.#setting);
+    const counted = score?.falsePositives ?? [];
+    // a recording from elsewhere has no truth to score with
+    const wrong = score
+      ? []
+      : judged.suspicions.filter(
+          ({ from }) => story.isScored(from) && from >= at[0]! && from < Math.max(story.until, at.at(-1)!),
+        );
+    this.#falsePositives += counted.length + wrong.length;
+    this.missedCrashes += score?.missedCrashes ?? 0;
     if (story.told) {
       const own = this.#told.get(story.link.from) ?? { told: story.told, found: [] };
       for (const { from, until } of wrong)
@@ -111,6 +124,10 @@ export class Search {
     });
     for (const { from } of [...early, ...wrong])
       this.#compare({ kind: 'false positive', story, judged, row: rowAt(from), from });
+    for (const one of counted) {
+      const row = Math.max(0, rowBefore(story, judged, one.at));
+      this.#compare({ kind: 'false positive', story, judged, row, from: one.at, counted: one });
+    }
     const last = at.length - 1;
     const from = judged.deadlines[last]!;
     const { what, until = Number.POSITIVE_INFINITY } = story.after ?? {};
@@ -125,7 +142,7 @@ export class Search {
 
   #compare(event: Omit<FoundEvent, 'away'>): void {
     if (!this.#isWithin(event.story, event.from)) return;
-    const found = { ...event, away: this.#away(event.story, event.row, event.from) };
+    const found = { ...event, away: this.#distanceTo(event) };
     const [best, own] = [this.found && this.#rank(this.found), this.#rank(found)];
     const first = best ? own.findIndex((one, i) => one !== best[i]) : 0;
     if (!best || (first >= 0 && own[first]! > best[first]!)) this.found = found;
@@ -145,6 +162,14 @@ export class Search {
     // the next silence can begin in the second that an alarm names
     const isThen = time >= this.#wanted.at.from - SAME_TIME && time < this.#wanted.at.until;
     return [-away, kind === 'detection' ? 0 : 1, isThen ? 1 : 0, time];
+  }
+
+  /** Any instant of a false positive of a run is as good, also if heartbeats arrive meanwhile. */
+  #distanceTo({ story, row, from, counted }: Omit<FoundEvent, 'away'>): Ms {
+    const { at: wanted } = this.#wanted!;
+    if (!counted || !wanted) return this.#away(story, row, from);
+    const start = story.isImplied ? from : Math.min(from, story.at[row]!);
+    return Math.max(0, wanted.from - story.time(counted.until), story.time(start) - wanted.until);
   }
 
   /** Any instant of a silence is as good. Of a crash, it lasts until the peer is heard again, if people ask about this peer. */

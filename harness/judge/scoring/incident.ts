@@ -8,9 +8,11 @@ import {
   type IncidentHeartbeat,
   type Met,
 } from '../../base/result.ts';
+import { firstFrom } from '../../base/stats/arrays.ts';
 import { wholeMicroseconds } from '../../base/util/units.ts';
 import type { Span } from '../../trace/index.ts';
 import { newTally, Replay, type SenderLife } from '../candidates/judging.ts';
+import type { CountedFalsePositive } from './counted-false-positives.ts';
 
 /** What an observer heard of one life of a peer, and what happened meanwhile. */
 export interface LifeStory extends SenderLife {
@@ -18,6 +20,8 @@ export interface LifeStory extends SenderLife {
   readonly met: readonly Met[];
   /** How it ended. Absent if the observation ended first. */
   readonly ending?: 'restarted' | 'gone';
+  /** Its heartbeats only stand for the life: a protocol decides by itself, or nothing was heard. */
+  readonly isImplied?: true;
   /** By the clock, if pauses of the observer are no part of its time. */
   time?(at: Ms): Ms;
 }
@@ -88,11 +92,49 @@ export function incidentOf(
   };
 }
 
+/** The last heartbeat before a suspicion; -1 if there is none. */
+export function rowBefore(
+  { at }: LifeStory,
+  { deadlines }: Pick<JudgedLife, 'deadlines'>,
+  suspected: Ms,
+): number {
+  let row = firstFrom(at, suspected) - 1;
+  // a heartbeat of the same instant ends the silence, as after a stall of the observer, unless it caused the suspicion
+  if (row >= 0 && deadlines[row]! <= suspected) return row;
+  while (at[row + 1] === suspected) row++;
+  return row;
+}
+
+/** A false positive that the scoring of a run has found. */
+export function incidentOfFalsePositive(
+  life: LifeStory,
+  judged: Pick<JudgedLife, 'deadlines'>,
+  { at, until, persisted, persistence }: CountedFalsePositive,
+  interval: Ms,
+): Incident {
+  const row = life.isImplied ? -1 : rowBefore(life, judged, at);
+  const incident =
+    row < 0
+      ? incidentOfOpinion(life, { from: at, until }, interval)
+      : incidentOf(life, judged, { kind: 'false positive', row, suspected: at }, interval);
+  if (!persistence) return incident;
+  const heard = firstFrom(life.at, persistence.until) - firstFrom(life.at, persistence.from);
+  return {
+    ...incident,
+    ...(persisted && { cause: { what: 'not trusted again' } }),
+    persistence: {
+      from: wholeMicroseconds(persistence.from),
+      until: wholeMicroseconds(persistence.until),
+      heartbeats: life.isImplied ? null : heard,
+    },
+  };
+}
+
 /** How long before a protocol changes its opinion the reason may lie, in intervals. */
 const REASON = 5;
 
 /** A suspicion of a protocol that decides by itself. Nobody knows which heartbeats it heard. */
-export function incidentOfOpinion(life: LifeStory, { from, until }: Span, interval: Ms): Incident {
+function incidentOfOpinion(life: LifeStory, { from, until }: Span, interval: Ms): Incident {
   const since = from - REASON * interval;
   const [longest] = meetings(life, since, from).sort((a, b) => b.until - b.from - (a.until - a.from));
   return {

@@ -17,7 +17,7 @@ export { typicalFailovers, typicalOutage } from './failovers.ts';
 export { sumOf } from './figures.ts';
 export { findingsOf, isSlowed } from './findings.ts';
 export { followUpWith, groupSums, type SummingPlan } from './follow-up.ts';
-export { incidentOf, incidentOfOpinion, type JudgedLife, judgeLife, type LifeStory } from './incident.ts';
+export { incidentOf, type JudgedLife, judgeLife, type LifeStory } from './incident.ts';
 export type {
   DetectorMetric,
   PairedComparison,

@@ -1,32 +1,31 @@
 /** The longest false positive of a candidate, with the heartbeats before it. */
 import type { DetectorDefinition } from '../../base/detector.ts';
 import type { Candidate, Ms } from '../../base/model.ts';
-import type { Row } from '../../base/result.ts';
+import type { Incident, Row } from '../../base/result.ts';
 import { wholeMicroseconds } from '../../base/util/units.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import { isProgram } from '../candidates/kinds.ts';
-import { incidentOf, incidentOfOpinion, judgeLife } from './incident.ts';
+import { type CountedFalsePositive, countedFalsePositives } from './counted-false-positives.ts';
+import { incidentOfFalsePositive, judgeLife } from './incident.ts';
 import type { PairScore } from './observation.ts';
 import { pairOf } from './pairs.ts';
-import { type PeerStory, storiesOf } from './stories.ts';
+import { type PeerStory, storiesOf, storyAt } from './stories.ts';
 
 /** A false positive in a trial. */
-export interface LongestMistake {
+export interface LongestMistake extends CountedFalsePositive {
   /** Index of the observation. */
   readonly pair: number;
-  readonly at: Ms;
-  readonly until: Ms;
 }
 
 /** The longest of all pairs so far, with one more. */
 export function longerMistake(
   before: LongestMistake | undefined,
-  { falsePositives }: PairScore,
+  score: PairScore,
   pair: number,
 ): LongestMistake | undefined {
   let longest = before;
-  for (const { at, until, excused } of falsePositives)
-    if (!excused && until - at > (longest ? longest.until - longest.at : 0)) longest = { pair, at, until };
+  for (const one of countedFalsePositives(score))
+    if (one.until - one.at > (longest ? longest.until - longest.at : 0)) longest = { ...one, pair };
   return longest;
 }
 
@@ -51,10 +50,7 @@ export class LongestTally {
     // a program would take too long
     if (!mistake || mistake.until - mistake.at <= this.#lasted || isProgram(this.#candidate.file)) return;
     this.#lasted = mistake.until - mistake.at;
-    const story = storiesOf(trial, pairOf(trial, trial.observations[mistake.pair]!)).find(
-      ({ at, until }) => at[0]! <= mistake.at && mistake.at <= until,
-    );
-    if (!story) return;
+    const story = storyAt(storiesOf(trial, pairOf(trial, trial.observations[mistake.pair]!)), mistake.at);
     this.longest = {
       trial: trial.plan.trialIndex,
       lasted: wholeMicroseconds(this.#lasted),
@@ -71,16 +67,15 @@ export class LongestTally {
     if (lasted > this.#lasted) [this.#lasted, this.longest] = [lasted, longest ?? this.longest];
   }
 
-  #incident(story: PeerStory, { at, until }: LongestMistake, interval: Ms) {
-    if (story.decided) return incidentOfOpinion(story, { from: at, until }, interval);
-    const row = story.at.findLastIndex((one) => one <= at);
-    const known = upTo(story, row + 2);
+  #incident(story: PeerStory, mistake: LongestMistake, interval: Ms): Incident {
+    if (story.isImplied) return incidentOfFalsePositive(story, { deadlines: story.at }, mistake, interval);
+    const row = story.at.findLastIndex((one) => one <= mistake.at);
     const detector = this.#definition.create(this.#candidate.params, {
       interval,
       ...(story.phase !== undefined && { phase: story.phase }),
     });
-    const judged = judgeLife(known, story.adapt(detector));
-    return incidentOf(known, judged, { kind: 'false positive', row, suspected: at }, interval);
+    const judged = judgeLife(upTo(story, row + 2), story.adapt(detector));
+    return incidentOfFalsePositive(story, judged, mistake, interval);
   }
 }
 

@@ -4,18 +4,16 @@ import type { Ms } from '../../base/model.ts';
 import type { Met } from '../../base/result.ts';
 import { clockOf, lookups, onClocks, type Span } from '../../trace/index.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
-import { livesIn, opinionTimeline } from '../candidates/judging.ts';
+import { type Fresh, livesIn } from '../candidates/judging.ts';
 import { checkPhase } from '../candidates/monitor.ts';
 import type { LifeStory } from './incident.ts';
-import { falsePositiveOf, observedTimeOf } from './observation.ts';
+import { observedTimeOf } from './observation.ts';
 import { type Pair, viewOf } from './pairs.ts';
 import { scoredSpans } from './truth.ts';
 
 export interface PeerStory extends LifeStory {
   /** In a run, from 0. */
   readonly trial?: number;
-  /** When a protocol that decides by itself suspected the peer. What it had heard is not known. */
-  readonly decided?: readonly Span[];
   /** Since the start of the recording or run, if all trials followed one another. */
   time(at: Ms): Ms;
   /** What ended the silence after the last heartbeat, and when, as `time` gives it. Absent in a run. */
@@ -29,7 +27,7 @@ export interface PeerStory extends LifeStory {
   readonly forgotten?: Ms;
   /** Of all lives of the peer: silences that a watch told of as false positives, but did not record completely, and whether it had today's setting. */
   readonly told?: readonly (Span & { readonly byToday: boolean })[];
-  /** Whether a suspicion that begins then counts as a false positive. */
+  /** Whether a suspicion that begins then would be wrong. In a run, scoring decides which ones count. */
   isScored(at: Ms): boolean;
   /** Whether detectors still learned then, so that a suspicion does not count, although people may ask about it. */
   isEarly?(at: Ms): boolean;
@@ -39,7 +37,7 @@ export interface PeerStory extends LifeStory {
   adapt(detector: Detector): Detector;
 }
 
-/** Of one observer and one of its peers. In a run, flatline knows what really happened. */
+/** Of one observer and one of its peers. In a run, flatline knows what really happened. Never empty. */
 export function storiesOf(trial: RecordedTrial, pair: Pair): PeerStory[] {
   const { plan, end } = trial;
   const { clocks } = lookups(trial);
@@ -47,36 +45,38 @@ export function storiesOf(trial: RecordedTrial, pair: Pair): PeerStory[] {
   const { link } = observation;
   const view = viewOf(trial, pair, scoredSpans(trial));
   const { observedTime } = view.time ?? observedTimeOf(view);
-  // reports count suspicions of a peer that is cut off by themselves
-  const isWrong = (from: Ms): boolean =>
-    observedTime.some((span) => span.from < from && from < span.until) &&
-    falsePositiveOf(view, { from, until: from }, []).cause !== 'partition';
   const crashes = truth.lives.filter(({ crashed }) => crashed).map(({ until }) => until);
   const met = [
     ...truth.observerStalls.map((one): Met => ({ what: 'observer paused', ...one })),
     ...truth.senderStalls.map((one): Met => ({ what: 'peer paused', ...one })),
     ...truth.blocked.map((one): Met => ({ what: 'link cut', ...one })),
   ].sort((a, b) => a.from - b.from);
-  const decided = plan.pattern?.counts && {
-    decided: opinionTimeline(observation.opinions[0]!, end.end, plan.pattern.counts).spans(
-      'suspect',
-      0,
-      end.end,
-    ),
-  };
-  return livesIn(link, fresh, Math.min(end.end, observation.until)).map((life): PeerStory => {
-    const last = life.at.at(-1)!;
+  const isUnheard = fresh.at.length === 0;
+  const isImplied = isUnheard || plan.pattern?.counts !== undefined;
+  const heard = isUnheard ? oneHeartbeatAt(observation.from) : fresh;
+  return livesIn(link, heard, Math.min(end.end, observation.until)).map((life): PeerStory => {
     const hasCrashed = crashes.some((crash) => crash >= life.at[0]! && crash <= life.until);
     return {
       ...life,
-      ...{ trial: plan.trialIndex, phase: checkPhase(plan, link), met, ...decided },
+      ...{ trial: plan.trialIndex, phase: checkPhase(plan, link), met },
+      ...(isImplied && { isImplied }),
       ...(hasCrashed && { ending: 'gone' }),
       time: (own) => plan.trialIndex * plan.end + own,
-      isScored: (from) => (from < last || decided !== undefined) && isWrong(from),
+      isScored: (from) => observedTime.some((span) => span.from < from && from < span.until),
       adapt: (detector) =>
         clocks.length === 0
           ? detector
           : onClocks(detector, clockOf(clocks, link.to), clockOf(clocks, link.from)),
     };
   });
+}
+
+function oneHeartbeatAt(time: Ms): Fresh {
+  const at = Float64Array.of(time);
+  return { at, seq: Uint32Array.of(0), sentAt: at, starts: [0], stalls: [] };
+}
+
+/** The life that the observer had last heard of at that time, or else the first one. */
+export function storyAt(stories: readonly PeerStory[], time: Ms): PeerStory {
+  return stories.findLast(({ at }) => at[0]! <= time) ?? stories[0]!;
 }

@@ -30,11 +30,11 @@ export class FalsePositives {
     return `${count} (${formatDuration(this.#weight(some))} of ${formatDuration(this.#weight(this.all))} in total)`;
   }
 
-  /** The false positives that fit, if they are most of them. */
+  /** The false positives that fit, if they are most of them. One that only persisted has no trigger, so it never fits. */
   most(
     fits: (falsePositive: FalsePositiveInContext) => boolean,
   ): readonly FalsePositiveInContext[] | undefined {
-    const some = this.all.filter(fits);
+    const some = this.all.filter((falsePositive) => !falsePositive.persisted && fits(falsePositive));
     return some.length > 0 && this.share(some) >= MOST ? some : undefined;
   }
 
@@ -42,6 +42,17 @@ export class FalsePositives {
     return this.#byDuration ? some.reduce((sum, { at, until }) => sum + until - at, 0) : some.length;
   }
 }
+
+/** Shown even if they are few: each is a bug of the detector, which no timeout cures. */
+export const persistence: Cause<FalsePositives> = {
+  id: 'not-trusted-again',
+  sentence: (falsePositives) => {
+    const some = falsePositives.all.filter(({ isPersistent }) => isPersistent);
+    if (some.length === 0) return undefined;
+    const longest = greatest(some.map(({ at, until }) => until - at));
+    return `in ${falsePositives.countOf(some)}, the peer was up and reachable but was not trusted again within the allowance (for up to ${formatDuration(longest)})`;
+  },
+};
 
 /** What triggered them. The first one that explains most of them is shown. */
 export const mechanisms: readonly Cause<FalsePositives>[] = [
@@ -167,7 +178,8 @@ export const places: readonly Cause<FalsePositives>[] = [
   {
     id: 'burst',
     sentence: (falsePositives) => {
-      const { all, context } = falsePositives;
+      const { context } = falsePositives;
+      const all = falsePositives.all.filter(({ persisted }) => !persisted);
       const observedTime = [...context.observedTime.values()].reduce((sum, one) => sum + one, 0);
       const within = Math.max(
         BURST * (observedTime / (context.senders * context.observers)),

@@ -4,7 +4,7 @@ import type { Check } from '../../../base/result.ts';
 import { greatest } from '../../../base/stats/arrays.ts';
 import { metricNamed } from '../metrics.ts';
 import type { Cause, FailureContext } from './context.ts';
-import { FalsePositives, mechanisms, places } from './false-positives.ts';
+import { FalsePositives, mechanisms, persistence, places } from './false-positives.ts';
 import { detectionCauses, type SlowDetections } from './slow-detection.ts';
 
 export function needsCause({ verdict }: Check): boolean {
@@ -73,9 +73,11 @@ function causeOfExpectation(
 
 function causeOfFalsePositives(falsePositives: FalsePositives): string | undefined {
   if (falsePositives.all.length === 0) return undefined;
-  const sentences = [first(mechanisms, falsePositives), first(places, falsePositives)].filter(
-    (sentence) => sentence !== undefined,
-  );
+  const sentences = [
+    persistence.sentence(falsePositives),
+    first(mechanisms, falsePositives),
+    first(places, falsePositives),
+  ].filter((sentence) => sentence !== undefined);
   return sentences.length > 0 ? sentences.join('; ') : undefined;
 }
 

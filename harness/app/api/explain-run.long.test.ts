@@ -1,0 +1,190 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import type { Result } from '../../base/result.ts';
+import { patterns } from '../../catalogue/patterns/index.ts';
+import { flatline } from '../../dev/testing/cli.ts';
+import { temporaryFolder } from '../../dev/testing/projects.ts';
+import type { Explanation } from '../../judge/explain/index.ts';
+
+const DEFINE = new URL('../../index.ts', import.meta.url).href;
+
+const FILES = {
+  'always.ts': `import { defineDetector } from '${DEFINE}';
+    export default defineDetector({ params: {}, create: () => ({ heartbeat: (at) => at }) });`,
+  'grudge.ts': `import { defineDetector } from '${DEFINE}';
+    export default defineDetector({
+      params: {},
+      create() {
+        let deadline = Infinity;
+        let isDead = false;
+        return {
+          heartbeat(at) {
+            isDead ||= at > deadline;
+            deadline = at + 250;
+            return isDead ? at : deadline;
+          },
+        };
+      },
+    });`,
+  'unforgiving.ts': `import { definePattern } from '${DEFINE}';
+    export default definePattern({
+      counts: 'suspect',
+      params: {},
+      create(_, node) {
+        const dead = new Set();
+        const peers = Array.from({ length: node.size }, (_, peer) => peer);
+        const timers = peers.map((peer) => node.timer(() => (dead.add(peer), node.think(peer, 'suspect'))));
+        node.every(node.interval, () => {
+          for (const peer of peers) if (peer !== node.self) node.send(peer, 'beat');
+        });
+        return {
+          beat(from) {
+            if (dead.has(from)) return;
+            timers[from].set(5 * node.interval);
+            node.think(from, 'trust');
+          },
+        };
+      },
+    });`,
+  'cut.yaml': 'duration: 10s\nfaults: [{ fault: partition, at: 1s, for: 2s }]',
+  'excused.yaml':
+    'duration: 20s\ntruth: { partitioned: suspect }\nfaults: [{ fault: partition, at: 1s, for: 2s }]\nthresholds: { false_positives: <= 0 }',
+  'lossy.yaml': 'duration: 60s\nfaults: [{ fault: loss, rate: 20% }]\nthresholds: { false_positives: <= 10 }',
+  'restart.yaml':
+    'duration: 60s\ntopology: { shape: all-to-all, nodes: 4 }\nfaults: [{ fault: crash, node: n1, at: 2s, for: 3s }]\nthresholds: { false_positives: <= 0 }',
+  'troubles.yaml': `duration: 30s
+topology: { shape: all-to-all, nodes: 5 }
+faults:
+  - { fault: loss, rate: 10% }
+  - { fault: partition, from: n2, at: 2s, for: 6s }
+  - { fault: pause, node: n3, at: 10s, for: 5s }
+  - { fault: crash, node: n1, at: 18s, for: 3s }`,
+};
+
+function project(): string {
+  const cwd = temporaryFolder();
+  for (const [name, text] of Object.entries(FILES)) writeFileSync(join(cwd, name), text);
+  return cwd;
+}
+
+async function explain(cwd: string, ...flags: string[]): Promise<Explanation> {
+  const { stdout, stderr } = await flatline(['explain', 'latest', ...flags, '--json'], { cwd });
+  expect(stderr).toBe('');
+  return JSON.parse(stdout) as Explanation;
+}
+
+/** Returns the number of false positives that were compared. */
+async function expectSameCounts(...args: string[]): Promise<number> {
+  const cwd = project();
+  const { stdout } = await flatline(['run', ...args, '--seed', '5', '--json'], { cwd });
+  let total = 0;
+  for (const { name, rows } of (JSON.parse(stdout) as Result).scenarios) {
+    for (const { label, figures } of rows) {
+      const { counts, outcomes } = await explain(cwd, '--scenario', name, '-d', label);
+      const inTable = outcomes.find(({ isToday }) => isToday)?.falsePositives ?? counts!.falsePositives;
+      const expected = figures.falsePositives;
+      expect([name, label, counts!.falsePositives, inTable]).toEqual([name, label, expected, expected]);
+      total += expected;
+    }
+  }
+  return total;
+}
+
+describe('explain counts the false positives of the run', () => {
+  const DETECTORS = [
+    '-d',
+    'fixed:timeout=150ms',
+    'phi:threshold=3',
+    'system:akka',
+    './always.ts',
+    './grudge.ts',
+  ];
+
+  test.each([
+    'lossy-link',
+    'bursty-loss',
+    'gc-pause',
+    'sick-observer',
+    'slow-observer',
+    'clock-jump',
+    'restart-storm',
+    'flapping',
+    'partition-drop',
+    'partition-hold',
+    'crash-after-heal',
+    'systems-outage',
+    './troubles.yaml',
+  ])('of detectors in %s', async (scenario) => {
+    expect(await expectSameCounts(scenario, '--simulate', '--trials', '2', ...DETECTORS)).toBeGreaterThan(0);
+  });
+
+  test('of all patterns', async () => {
+    const names = [...Object.keys(patterns), './unforgiving.ts'];
+    const flags = ['--simulate', '--trials', '2', '-d', 'fixed:timeout=250ms', '-p', ...names];
+    expect(await expectSameCounts('./troubles.yaml', ...flags)).toBeGreaterThan(100);
+  });
+});
+
+test('a false positive behind a partition is explained by it', async () => {
+  const cwd = project();
+  await flatline(['run', './cut.yaml', '--simulate', '-d', 'fixed:timeout=500ms'], { cwd });
+  expect(await explain(cwd)).toMatchObject({
+    counts: { falsePositives: 3 },
+    incident: { kind: 'false positive', allowed: 500, cause: { what: 'link cut', from: 6000, until: 8000 } },
+  });
+});
+
+/** Runs the command that a failed run prints. */
+async function followHint(...args: string[]) {
+  const cwd = project();
+  const { stdout: summary, exitCode } = await flatline(['run', ...args, '--simulate'], { cwd });
+  expect(exitCode).toBe(1);
+  const [, command] = /^why it was wrong .*? explain (.*)$/m.exec(summary)!;
+  const words = command!.match(/'[^']*'|\S+/g)!.map((word) => word.replaceAll("'", ''));
+  const { stdout } = await flatline(['explain', ...words], { cwd });
+  const oneLine = (text: string): string => text.replace(/\s+/g, ' ');
+  return { summary: oneLine(summary), command, explanation: oneLine(stdout) };
+}
+
+describe('the command after a failed check', () => {
+  test('names the detector that failed and its scenario, not one that passed with false positives', async () => {
+    const detectors = ['-d', 'fixed:timeout=550ms', 'fixed:timeout=150ms'];
+    const { command, explanation } = await followHint('./lossy.yaml', './cut.yaml', ...detectors);
+    expect(command).toContain("-d 'fixed timeout=150ms' --scenario lossy ");
+    expect(explanation).toMatch(/^Scenario lossy: n\d was taken for dead .* lost on the way/);
+  });
+
+  test.each([
+    // on each link after the warm-up, and again after the heal
+    ['./always.ts', 6],
+    ['./grudge.ts', 3],
+  ])('says that %s did not trust a peer again', async (detector, count) => {
+    const { summary, explanation } = await followHint('./excused.yaml', '-d', detector);
+    expect(summary).toContain(
+      `in ${count} of ${count} false positives, the peer was up and reachable but was not trusted again`,
+    );
+    expect(summary).not.toMatch(/came (before|within|because)/);
+    expect(explanation).toMatch(
+      /n\d was up and reachable .* did not trust it again.* \d+ heartbeats arrived/,
+    );
+  });
+
+  test('says the same of a protocol that never readmits a restarted node', async () => {
+    const { explanation } = await followHint('./restart.yaml', '-p', './unforgiving.ts');
+    expect(explanation).toMatch(/n1 was up and reachable .* did not trust it again/);
+    expect(explanation).toContain('It has 3 false positives in this scenario.');
+  });
+});
+
+test('a suspicion that begins with a loss and never ends has both in its explanation', async () => {
+  const { explanation } = await followHint('./lossy.yaml', '--trials', '5', '-d', './grudge.ts');
+  expect(explanation).toMatch(/lost on the way.* It was not trusted again within the allowance/);
+});
+
+test('missed crashes are not reported as noticed in time', async () => {
+  const cwd = project();
+  await flatline(['run', './restart.yaml', '--simulate', '-d', 'fixed:timeout=10s'], { cwd });
+  const { stdout } = await flatline(['explain', 'latest'], { cwd });
+  expect(stdout.replace(/\s+/g, ' ')).toContain('Crashes not detected before the restart: 3.');
+});
