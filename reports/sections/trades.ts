@@ -13,6 +13,7 @@ import {
   typicalOutage,
   winnersOf,
 } from '../../harness/judge/scoring/index.ts';
+import { hasPersistentSuspicion } from '../../harness/judge/scoring/summary.ts';
 import { type Cell, figures, type Table, tableOf, words } from '../model.ts';
 import { counted, outageSeconds, seconds, spaced, typicalSeconds } from '../text.ts';
 
@@ -177,15 +178,11 @@ function withModels(settings: readonly Setting[]): readonly Setting[] {
 
 function quietFirst(a: Setting, b: Setting): number {
   return (
-    Number(hasPersistent(a)) - Number(hasPersistent(b)) ||
+    Number(hasPersistentSuspicion(a)) - Number(hasPersistentSuspicion(b)) ||
     a.falsePositives - b.falsePositives ||
     a.unnoticed - b.unnoticed ||
     (a.mean ?? Number.MAX_VALUE) - (b.mean ?? Number.MAX_VALUE)
   );
-}
-
-function hasPersistent({ rows }: Setting): boolean {
-  return rows.some(({ row }) => row.persistent !== undefined);
 }
 
 /** Why a setting cannot be the best; empty if it can. */

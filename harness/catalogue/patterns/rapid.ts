@@ -32,8 +32,8 @@ export default definePattern({
       .default(4)
       .describe('Nothing is decided while a node has so many reports, but fewer than `high`.'),
   },
-  // an observer repeats its report after `failures` intervals, and others join in after as many
-  allowance: ({ failures }, cluster) => 3 * failures * cluster.interval + defaultAllowance(cluster),
+  // an observer repeats its report after `failures` intervals, and others join in after as many. Lost reports need several rounds
+  allowance: ({ failures }, cluster) => 6 * failures * cluster.interval + defaultAllowance(cluster),
   create({ failures, high, low }, node) {
     const { self, size, interval } = node;
     const rings = new Rings(size);

@@ -50,10 +50,9 @@ export default definePattern({
       'Lifeguard: a ping tells a suspected node that it is suspected, so it does not have to wait for the news.',
     ),
   },
-  // a reconnect reaches one dead node at random, so a heal can take several. Lifeguard slows down the node that was cut off
-  allowance: ({ reconnect, probeByHealth }, cluster) =>
-    RECONNECT_ROUNDS * reconnect * cluster.interval +
-    (probeByHealth ? WORST_HEALTH + 1 : 1) * defaultAllowance(cluster),
+  // a reconnect pings one dead node at random and can be lost, so a heal can take several, each followed by gossip
+  allowance: ({ reconnect }, cluster) =>
+    RECONNECT_ROUNDS * (reconnect * cluster.interval + defaultAllowance(cluster)),
   create: (params, node) => new Member(params, node).handlers,
 });
 
@@ -102,7 +101,7 @@ const NEWS_BYTES = 50;
 const HELPER_SHARE = 0.8;
 /** Lifeguard's local health: 0 is healthy. */
 const WORST_HEALTH = 8;
-const RECONNECT_ROUNDS = 4;
+const RECONNECT_ROUNDS = 3;
 
 class Member {
   readonly #params: Params;

@@ -1,0 +1,34 @@
+import { expect, test } from 'vitest';
+import { verdictOnEndless } from './endless.ts';
+
+const evidence = (endless: number, already: number) => ({
+  persistent: { count: 3, endless },
+  longestPersistent: 40_000,
+  crashes: { already, views: 10 },
+});
+
+test.each([
+  ['false_positives', 1, 0, 'fail'],
+  ['false_positive_rate', 1, 0, 'fail'],
+  ['false_positives_clean', 1, 0, 'fail'],
+  ['false_positive_rate', 0, 0, undefined],
+  // these show an endless suspicion by themselves
+  ['false_positive_duration', 1, 0, undefined],
+  ['query_accuracy', 1, 0, undefined],
+  ['detection_time', 1, 6, 'fail'],
+  ['missed', 1, 6, 'fail'],
+  ['detection_time', 1, 5, undefined],
+  ['detection_time', 0, 10, undefined],
+  ['bytes_sent', 1, 10, undefined],
+])(
+  '%s with %d endless suspicions and %d of 10 peers already suspected: %s',
+  (metric, endless, already, verdict) => {
+    expect(verdictOnEndless({ metric }, evidence(endless, already))?.verdict).toBe(verdict);
+  },
+);
+
+test('the reason says how long a live peer stayed suspected', () => {
+  expect(verdictOnEndless({ metric: 'false_positives' }, evidence(2, 0)).why).toBe(
+    '2 false positives never ended, and a live peer stayed suspected for up to 40s',
+  );
+});

@@ -1,0 +1,170 @@
+/** Persistent suspicions from the command line to the summary, in virtual time. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { patterns } from '../../catalogue/patterns/index.ts';
+import { flatline, resultIn } from '../../dev/testing/cli.ts';
+import { temporaryFolder } from '../../dev/testing/projects.ts';
+
+const api = JSON.stringify(new URL('../../index.ts', import.meta.url).href);
+
+/** With `readmitAfter`, a suspected peer stays suspected for so many milliseconds although its heartbeats arrive. */
+const pattern = (allowance = '') => `import { definePattern } from ${api};
+export default definePattern({
+  counts: 'suspect',
+  params: { readmitAfter: 0 },
+  ${allowance}
+  create({ readmitAfter }, node) {
+    const heardAgainAt = new Map();
+    const timers = Array.from({ length: node.size }, (_, peer) => node.timer(() => {
+      heardAgainAt.set(peer, undefined);
+      node.think(peer, 'suspect');
+    }));
+    node.every(node.interval, () => {
+      for (let peer = 0; peer < node.size; peer++) if (peer !== node.self) node.send(peer, 'beat');
+    });
+    return {
+      beat(from) {
+        timers[from].set(3 * node.interval);
+        if (heardAgainAt.has(from)) heardAgainAt.set(from, heardAgainAt.get(from) ?? node.now());
+        if (node.now() - heardAgainAt.get(from) < readmitAfter) return;
+        heardAgainAt.delete(from);
+        node.think(from, 'trust');
+      },
+    };
+  },
+});`;
+
+const GRUDGE = `import { defineDetector } from ${api};
+export default defineDetector({
+  params: { forgives: false },
+  create({ forgives }) {
+    let deadline = Infinity;
+    let dead = false;
+    return {
+      heartbeat(at) {
+        dead ||= at > deadline && !forgives;
+        deadline = at + 300;
+        return dead ? at : deadline;
+      },
+    };
+  },
+});`;
+
+const restart = (more = '') => `topology: { shape: all-to-all, nodes: 3 }
+heartbeat: { interval: 1s }
+warmup: 10s
+duration: 100s
+faults: [{ fault: crash, node: n1, at: 10s, for: 20s }]
+${more}`;
+
+async function run(files: Record<string, string>, ...args: string[]) {
+  const cwd = temporaryFolder();
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, name), text);
+  const flags = ['--simulate', '--no-config', '-o', 'out', '--reporter', 'terminal,json'];
+  const { exitCode, stdout, stderr } = await flatline(['run', 'test.yaml', ...flags, ...args], { cwd });
+  const text = `${stdout}${stderr}`.replace(/\s+/g, ' ');
+  return { exitCode, text, result: () => resultIn(cwd), scenario: () => resultIn(cwd).scenarios[0] };
+}
+
+describe('a protocol that readmits a restarted node', () => {
+  const LIMIT = 'thresholds: { false_positives: <= 0 }';
+  const runProtocol = (time: number, scenario: string, source = pattern()) =>
+    run({ 'test.yaml': scenario, 'own.ts': source }, '-p', `./own.ts:readmitAfter=${time}`, '--trials', '2');
+
+  test('within its allowance passes, with perfect accuracy', async () => {
+    const { exitCode, scenario } = await runProtocol(8000, restart(LIMIT));
+    expect(exitCode).toBe(0);
+    expect(scenario().rows[0].metrics.query_accuracy.value).toBe(1);
+  });
+
+  test('after its allowance fails, although it all happens during rewarm', async () => {
+    const { exitCode, scenario } = await runProtocol(15_000, restart(LIMIT));
+    expect(exitCode).toBe(1);
+    // two observers in two trials
+    expect(scenario().rows[0].persistent).toMatchObject({ count: 4, endless: 0 });
+    expect(scenario().rows[0].metrics.query_accuracy.value).toBeLessThan(0.99);
+  });
+
+  test('passes if its own allowance or that of the scenario is longer', async () => {
+    const own = pattern('allowance: ({ readmitAfter }, { interval }) => readmitAfter + 3 * interval,');
+    expect((await runProtocol(15_000, restart(LIMIT), own)).exitCode).toBe(0);
+    expect((await runProtocol(15_000, restart(`${LIMIT}\ntruth: { allowance: 20s }`))).exitCode).toBe(0);
+  });
+
+  test('never is the headline, with the time that the node stayed suspected', async () => {
+    const { text } = await runProtocol(1e9, restart());
+    expect(text).toMatch(/^ ?Own.* kept a live, reachable peer suspected for up to (69|70)\.\d s in test\./);
+    expect(text).toContain(
+      '4 false positives outlasted the allowance for trusting a peer again, and all never ended.',
+    );
+  });
+
+  test('never gets a warning if the trial ends within the allowance', async () => {
+    const { scenario } = await runProtocol(1e9, restart('truth: { allowance: 5m }'));
+    expect(scenario().warnings.map(({ id }) => id)).toContain('untested-readmission');
+  });
+
+  test('needs an allowance that is a time', async () => {
+    const { exitCode, text } = await runProtocol(0, restart(), pattern('allowance: () => Infinity,'));
+    expect(exitCode).toBe(64);
+    expect(text).toContain('allowance() must return a time in milliseconds');
+  });
+});
+
+describe('one endless suspicion against several short ones', () => {
+  const scenario = (more = '') => `topology: { shape: star, senders: 4 }
+duration: 60s
+faults:
+  - { fault: loss, from: n1, rate: 30% }
+  - { fault: crash, node: senders, at: 55s }
+${more}`;
+  const both = (more?: string) =>
+    run(
+      { 'test.yaml': scenario(more), 'grudge.ts': GRUDGE },
+      ...['-d', './grudge.ts:forgives=false|true', '--trials', '20'],
+    );
+
+  test('has fewer false positives and faster detection, but is never the best', async () => {
+    const { result, scenario, text } = await both();
+    const [grudge, healthy] = scenario().rows.map(({ figures }) => figures);
+    expect(grudge.falsePositives).toBeLessThan(healthy.falsePositives);
+    expect(grudge.mean).toBeLessThan(healthy.mean);
+    expect(result().findings[0].candidates).toEqual(['grudge forgives=true']);
+    expect(text).toMatch(/grudge true .* grudge false .* a persistent suspicion/);
+  });
+
+  test('fails a limit on the rate that the short ones keep', async () => {
+    const { exitCode, scenario } = await both('thresholds: { false_positive_rate: < 1000/h }');
+    expect(exitCode).toBe(1);
+    expect(scenario().checks.map(({ verdict }) => verdict)).toEqual(['fail', 'pass']);
+  });
+});
+
+test.each([
+  ['a long partition', '{ fault: partition, from: n1, to: all, at: 5s, for: 70s }'],
+  ['a restart', '{ fault: crash, node: n1, at: 5s, for: 50s }'],
+  ['a pause', '{ fault: pause, node: n1, at: 5s, for: 50s }'],
+])('no built-in pattern has a persistent suspicion after %s', async (_, fault) => {
+  const scenario = `topology: { shape: all-to-all, nodes: 5 }
+heartbeat: { interval: 1s }
+warmup: 20s
+duration: 300s
+truth: { partitioned: suspect, paused: suspect }
+faults: [${fault}]`;
+  const ran = await run({ 'test.yaml': scenario }, '--trials', '5', '-p', ...Object.keys(patterns));
+  const { rows } = ran.scenario();
+  expect(rows).toHaveLength(Object.keys(patterns).length);
+  expect(rows.filter(({ persistent }) => persistent).map(({ label }) => label)).toEqual([]);
+});
+
+test('a fixed timeout gains no false positive from TCP backoff that outlasts the outage', async () => {
+  const scenario = `heartbeat: { transport: stream }
+duration: 60s
+truth: { partitioned: suspect }
+faults: [{ fault: tcp-outage, from: senders, at: 5s, down: 14s, for: 30s }]
+thresholds: { false_positives: <= 0 }`;
+  const { exitCode, scenario: scored } = await run({ 'test.yaml': scenario }, '-d', 'fixed:timeout=500ms');
+  expect(exitCode).toBe(0);
+  expect(scored().rows[0].metrics.excused_suspicions.value).toBeGreaterThan(0);
+});
