@@ -69,6 +69,8 @@ export interface PatternUse {
   readonly judgesLeader?: true;
   /** Each crash is noticed by one of its members, as by a controller. */
   readonly oneJudges?: true;
+  /** A member that shuts down gracefully tells the others, so they need not suspect it. */
+  readonly announcesShutdown?: true;
   /** Real systems and their models have heartbeats of their own (default: as the scenario says). */
   readonly heartbeat?: Pick<ScenarioBody['heartbeat'], 'interval' | 'transport'>;
 }

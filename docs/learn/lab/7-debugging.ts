@@ -97,6 +97,7 @@ export const accused = (all: readonly Heard[], now: number): string[] =>
 const UNSCORED: Recording['scope'] = {
   views: [],
   planned: 0,
+  unwatched: 0,
   blocks: [],
   cuts: [],
   maxPairsPerFault: 1,

@@ -125,6 +125,7 @@ async function productOf(text: string, { folder, settings }: WantedSystems) {
     ...(version !== undefined && { version }),
     ...((run.judges === 'leader' || run.judges === 'both') && { judgesLeader: true as const }),
     ...((run.judges === 'one' || run.judges === 'both') && { oneJudges: true as const }),
+    ...(run.announcesShutdown && { announcesShutdown: true as const }),
   };
   const product: Candidate = { label, detector: name, params: values, pattern };
   return {

@@ -152,7 +152,7 @@ function notMeasured(why: string): SettledVerdict {
 
 /** The verdict if no crash was scored; undefined if the scenario has none to judge. */
 function withoutCrashes(
-  { planned, discarded }: Evidence,
+  { planned, unwatched, discarded }: Evidence,
   plansCrashes: () => boolean,
 ): SettledVerdict | undefined {
   if (discarded > 0) {
@@ -160,6 +160,11 @@ function withoutCrashes(
     return { verdict: 'inconclusive', why };
   }
   if (planned === 0 || !plansCrashes()) return undefined;
+  if (unwatched >= planned) {
+    const why =
+      'no member watches the members that crashed; crash one that others watch, such as `leader`, or correct `judges` of the system';
+    return { ...notMeasured(why), needsAllTrials: true };
+  }
   return {
     ...notMeasured(
       `none of ${planned} crashes could be observed, because no observer had heard from the node; check that heartbeats arrive before the crash, and crash a node that another one watches`,

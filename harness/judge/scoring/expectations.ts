@@ -150,7 +150,7 @@ function violationIn(
   for (const node of expectation.nodes) {
     const ofNode = [...pairs.keys()].filter((i) => pairs[i]!.observation.link.from === node);
     const watching = ofNode.filter((i) => {
-      const { watched } = pairs[i]!;
+      const { watched } = pairs[i]!.truth;
       return !watched || intersection(watched, phaseSpan(trial, expectation.phase)).length > 0;
     });
     // an expectation about a node that nobody watches is not met by default

@@ -5,15 +5,13 @@ import type { Observation, RecordedTrial } from '../../trace/trace.ts';
 import { dropStale, type Fresh } from '../candidates/judging.ts';
 import { observedTimeOf, type PairView } from './observation.ts';
 import { type PairTruth, restartsIn, rewarmOf, truthOf } from './truth.ts';
-import { shouldDetect, watchedSpans } from './watchers.ts';
+import { shouldDetect } from './watchers.ts';
 
 /** One observer and one of its peers, in one trial. */
 export interface Pair {
   readonly observation: Observation;
   readonly fresh: Fresh;
   readonly truth: PairTruth;
-  /** When the observer watched this peer. Nothing outside it is scored (default: always). */
-  readonly watched?: readonly Span[];
 }
 
 /** What candidates thought of each pair in a trial. */
@@ -28,12 +26,10 @@ export function pairsOf(trial: RecordedTrial): Pair[] {
 }
 
 export function pairOf(trial: RecordedTrial, observation: Observation): Pair {
-  const watched = watchedSpans(trial, observation);
   return {
     observation,
     fresh: trial.plan.pattern?.counts ? impliedHeartbeats(trial, observation) : dropStale(observation),
     truth: truthOf(trial, observation),
-    ...(watched && { watched }),
   };
 }
 
@@ -72,16 +68,12 @@ function impliedHeartbeats(trial: RecordedTrial, { link, from, until, opinions }
 /** Real systems need seconds to detect a crash, so its instant may be uncertain by this much. */
 export const WIDEST_PRODUCT_BRACKET: Ms = 50;
 
-export function viewOf(
-  trial: RecordedTrial,
-  { fresh, truth, watched }: Pair,
-  scored: readonly Span[],
-): PairView {
+export function viewOf(trial: RecordedTrial, { fresh, truth }: Pair, scored: readonly Span[]): PairView {
   const { plan, end } = trial;
   const view = {
     truth,
     fresh,
-    scored: watched ? intersection(scored, watched) : scored,
+    scored: truth.watched ? intersection(scored, truth.watched) : scored,
     policy: plan.scenario.truth,
     rewarm: rewarmOf(trial),
     interval: plan.scenario.heartbeat.interval,

@@ -31,11 +31,11 @@ export interface PersistentSuspicion {
   readonly endless: boolean;
 }
 
-/** When nothing stands in the way of trust: both nodes are up and running, and the link works. Each span starts a new allowance. */
+/** When nothing stands in the way of trust: both nodes are up and running, the link works, and the observer watches the peer. Each span starts a new allowance. */
 export function healthySpans({ truth }: JudgedPair, running: readonly Span[]): Span[] {
   const { blocked, senderStalls, observerStalls, lacking = [], reconnecting = [] } = truth;
   const obstacles = union([...blocked, ...senderStalls, ...observerStalls, ...lacking, ...reconnecting]);
-  return difference(running, obstacles);
+  return difference(truth.watched ? intersection(running, truth.watched) : running, obstacles);
 }
 
 export function findPersistentSuspicions(
@@ -79,11 +79,13 @@ export function findAllowedTime(
   return difference(carriedOver, union([...overdue, ...blocked, ...senderStalls, ...observerStalls]));
 }
 
-/** Whether a suspicion that lasts from `from` to `now` covers a restart of either node, or a time that the truth policy excuses. */
+/** Whether a suspicion that lasts from `from` to `now` covers a restart of either node, or an unwatched or excused time. */
 function spansRecovery(from: Ms, now: Ms, { truth }: JudgedPair, { running, excused }: PairTimes): boolean {
   const index = lastFrom(running, now);
   const hasRestarted = index > 0 || truth.observed.incarnation > 0;
   if (hasRestarted && from <= running[index]!.from) return true;
+  const watchedSince = truth.watched?.[lastFrom(truth.watched, now)]?.from;
+  if (watchedSince !== undefined && from < watchedSince) return true;
   const lastExcuse = excused[lastFrom(excused, now)];
   return lastExcuse !== undefined && from < lastExcuse.until;
 }

@@ -210,3 +210,28 @@ test('points to the threshold in the file', () => {
     })[0]!.where,
   ).toBe('test.yaml:2:24');
 });
+
+test('the planned observed time of a real system counts only pairs that watch each other', () => {
+  const [plan] = planned({
+    topology: { shape: 'all-to-all', nodes: 4 },
+    phases: [{ name: 'a', for: '10s' }],
+  }).plans;
+  const model = { label: 'model', name: 'push', params: {} };
+  const patterns = [model, { ...model, label: 'server', isProduct: true, oneJudges: true } as const];
+  const limit = {
+    metric: 'false_positive_rate',
+    op: '<',
+    value: 1,
+    confidence: 0.95,
+    tags: {},
+    text: 'rate',
+  };
+  const [problem] = undecidableChecks({
+    checks: { thresholds: [limit], expectations: [] } as never,
+    candidates: patterns.map((pattern) => ({ label: pattern.label, detector: 'p', params: {}, pattern })),
+    cluster: 'real',
+    trials: [0, 1],
+    planOf: (index) => ({ ...plan!, pattern: patterns[index]! }),
+  });
+  expect(problem!.message).toContain('this run has 30s');
+});

@@ -21,6 +21,7 @@ import { blockLength } from './blocks.ts';
 import { appliesTo, whyUnmeasured } from './checks.ts';
 import type { PlannedSample } from './metric.ts';
 import { metricNamed } from './metrics.ts';
+import { watchingPairs } from './watchers.ts';
 
 export interface UndecidableCheck {
   /** `file:line:column`, or `file, key` in a module. */
@@ -38,7 +39,9 @@ export function undecidableChecks({
   if (trials.length === 0) return [];
   // each heartbeat pattern has trials of its own
   const patterns = Math.max(1, new Set(candidates.map(({ pattern }) => pattern?.label)).size);
-  const planned = { trials: trials.filter((_, i) => i % patterns === 0), planOf };
+  // thresholds judge a real system, not its model
+  const productAt = trials.slice(0, patterns).findIndex((index) => planOf(index).pattern?.isProduct);
+  const planned = { trials: trials.filter((_, i) => i % patterns === Math.max(0, productAt)), planOf };
   const samples = new Map<string | undefined, PlannedSample>();
   const sampleOf = (phase: string | undefined): PlannedSample => {
     const known = samples.get(phase) ?? plannedSample(planned, phase);
@@ -248,12 +251,15 @@ function ofTrial(plan: TrialPlan, phase: string | undefined): PlannedSample {
     ({ effect }) => strikesHost(effect) || nodeStalledBy(effect) !== undefined,
   );
   const length = blockLength(plan);
+  const observedOnLinks = plan.links.reduce(
+    (sum, link) =>
+      sum + total(intersection(observedTimeOf(plan, link, downs, cuts.get(linkName(link)) ?? []), scored)),
+    0,
+  );
+  // nobody knows yet which member will lead, so each link counts with the share of those that are watched
+  const pairs = watchingPairs(plan);
   return {
-    observedTime: plan.links.reduce(
-      (sum, link) =>
-        sum + total(intersection(observedTimeOf(plan, link, downs, cuts.get(linkName(link)) ?? []), scored)),
-      0,
-    ),
+    observedTime: pairs === undefined ? observedOnLinks : (observedOnLinks * pairs) / plan.links.length,
     crashes: crashes.length,
     restarts: crashes.filter(({ until }) => until < plan.end).length,
     partitions: new Set(scoredCuts.map(({ from }) => lastFrom(partitions, from))).size,

@@ -88,6 +88,7 @@ describe('two links with partitions, and three pairs to which nothing happened',
       retrust: [[wait(1200, 50), wait(1400, 20)]],
       outages: [],
       struck: 0,
+      unwatched: 0,
       stretches: [
         {
           count: [3, 1],

@@ -17,11 +17,13 @@ export function splitOpinions(
   for (const ofPeer of Map.groupBy(pairs.keys(), (i) => pairs[i]!.observation.link.from).values()) {
     const observers = new Set(ofPeer.map((i) => pairs[i]!.observation.link.to));
     // those without an observation trust the peer
-    const quiet = quietPairs === undefined ? 0 : nodes.length - 1 - observers.size;
+    const isWatchedByAll = pairs[ofPeer[0]!]!.truth.watched === undefined;
+    const quiet = quietPairs !== undefined && isWatchedByAll ? nodes.length - 1 - observers.size : 0;
     const [suspicions, lives] = [new Edges(), new Edges()];
     for (const i of ofPeer) {
-      const { truth, observation, watched } = pairs[i]!;
-      for (const { from, until } of watched ? intersection([truth.observed], watched) : [truth.observed]) {
+      const { truth, observation } = pairs[i]!;
+      const { observed, watched } = truth;
+      for (const { from, until } of watched ? intersection([observed], watched) : [observed]) {
         lives.add(from, until);
         for (const span of opinions[i]!.spans('suspect', Math.max(from, observation.from), until))
           suspicions.add(span.from, span.until);

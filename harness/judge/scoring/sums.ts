@@ -7,6 +7,8 @@ import type { Readmissions } from './persistence.ts';
 export interface Sums {
   /** Crashes planned in scored time. */
   readonly planned: number;
+  /** Those of them that no member of a real system had to detect, because none watched that member. */
+  readonly unwatched: number;
   /** Crashes whose instant is not known precisely enough. */
   readonly discarded: number;
   /** Suspicions of live peers that count under the truth policy. */
@@ -36,6 +38,7 @@ export const NO_FALSE_POSITIVES: FalsePositiveCounts = { clean: 0, stall: 0, par
 
 export const NO_SUMS: Sums = {
   planned: 0,
+  unwatched: 0,
   discarded: 0,
   falsePositives: NO_FALSE_POSITIVES,
   excused: NO_FALSE_POSITIVES,

@@ -4,9 +4,10 @@
  * A system has up to two roles: all others watch the leader, and the controller watches all others. A server with clients
  * has one role or both. Without roles, every member watches every other.
  */
-import type { Link, Ms, NodeId, PatternUse } from '../../base/model.ts';
+import { type Link, linkName, type Ms, type NodeId, type TrialPlan } from '../../base/model.ts';
+import { sum } from '../../base/stats/arrays.ts';
 import { oncePer } from '../../base/stats/index.ts';
-import { lookups, type Span, union } from '../../trace/index.ts';
+import { lookups, type Span, total, union } from '../../trace/index.ts';
 import type { Life, Observation, RecordedTrial, RoleChange } from '../../trace/trace.ts';
 
 /** A time in which one member held a role. */
@@ -29,10 +30,6 @@ export function watchedSpans(trial: RecordedTrial, observation: Observation): Sp
   if (!roles) return undefined;
   const { link } = observation;
   const { lives } = lookups(trial).node(link.from);
-  const terms = [
-    ...roles.leaders.filter(({ node }) => node === link.from),
-    ...roles.controllers.filter(({ node }) => node === link.to),
-  ].map(({ from, until }) => ({ from, until }));
   const crashes = lives
     .filter((life) => life.crashed && shouldDetect(trial, link, life))
     .map(({ until: crash }) => ({ from: crash, until: crash + INSTANT }));
@@ -41,7 +38,21 @@ export function watchedSpans(trial: RecordedTrial, observation: Observation): Sp
   const falsePositives = suspicionStarts(observation)
     .filter((at) => lives.some(({ from, until, leaving = 0 }) => from < at && at < until - leaving))
     .map((at) => ({ from: at - interval, until: at + interval }));
-  return union([...terms, ...crashes, ...falsePositives]);
+  return union([...termsOn(roles, link), ...crashes, ...falsePositives]);
+}
+
+/**
+ * How many of the pairs without an observation watched each other, on average. Of real systems, only traces of flatline 0.3.0
+ * and earlier have such pairs.
+ */
+export function watchingQuietPairs(trial: RecordedTrial): number {
+  const { quietPairs = 0, nodes, observations, end } = trial;
+  const roles = rolesIn(trial);
+  if (!roles || quietPairs === 0 || end.end === 0) return quietPairs;
+  const observed = new Set(observations.map(({ link }) => linkName(link)));
+  const links = nodes.flatMap(({ id: from }) => nodes.map(({ id: to }) => ({ from, to })));
+  const quiet = links.filter((link) => link.from !== link.to && !observed.has(linkName(link)));
+  return sum(quiet.map((link) => total(termsOn(roles, link)))) / end.end;
 }
 
 /** Whether the observer of a link has to detect the crash that ended this life of its peer. */
@@ -71,10 +82,10 @@ export function unscoredCrashes(trial: RecordedTrial): {
   return found;
 }
 
-/** The share of all pairs that watch each other at any one time, as far as `judges` says before a run. */
-export function watchingShare(pattern: PatternUse | undefined, members: number): number {
-  const roles = Number(pattern?.judgesLeader ?? false) + Number(pattern?.oneJudges ?? false);
-  return roles === 0 ? 1 : Math.min(1, roles / members);
+/** How many pairs watch each other at any one time, as `judges` says before a run; undefined without it. */
+export function watchingPairs({ pattern, nodes }: Pick<TrialPlan, 'pattern' | 'nodes'>): number | undefined {
+  const roles = [pattern?.judgesLeader, pattern?.oneJudges].filter(Boolean).length;
+  return roles === 0 ? undefined : roles * (nodes.length - 1);
 }
 
 function isWatchedCrash(trial: RecordedTrial, node: NodeId, life: Life): boolean {
@@ -87,9 +98,10 @@ function isWatchedCrash(trial: RecordedTrial, node: NodeId, life: Life): boolean
   return !isUnwatchedServer || firstToDetect(trial, node, life) !== undefined;
 }
 
-/** Whether a leader shut down gracefully, and another member led before it was back. */
+/** Whether a member announced its graceful shutdown, or was a leader that another member replaced before it was back. */
 function handedOver(trial: RecordedTrial, node: NodeId, life: Life): boolean {
   if (life.leaving === undefined) return false;
+  if (trial.plan.pattern?.announcesShutdown) return true;
   const leaders = trial.product?.leaders ?? [];
   const signalledAt = life.until - life.leaving;
   const restart = restartAfter(trial, node, life);
@@ -131,6 +143,15 @@ function restartAfter(trial: RecordedTrial, node: NodeId, { until: crash }: Life
 
 function suspicionStarts({ opinions: [changes = []] }: Observation): Ms[] {
   return changes.filter(({ state }) => state !== 'trust').map(({ at }) => at);
+}
+
+/** When the roles make the observer of a link watch its peer. */
+function termsOn({ leaders, controllers }: Roles, link: Link): Span[] {
+  const terms = [
+    ...leaders.filter(({ node }) => node === link.from),
+    ...controllers.filter(({ node }) => node === link.to),
+  ];
+  return union(terms.map(({ from, until }) => ({ from, until })));
 }
 
 function holderAt(terms: readonly Term[], at: Ms): NodeId | undefined {

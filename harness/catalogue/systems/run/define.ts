@@ -80,6 +80,8 @@ export interface RealSystem<Setting extends string = string> {
    * watch each other. (default: `all`, except for clients of the only member that accepts connections)
    */
   readonly judges?: 'all' | 'leader' | 'one' | 'both';
+  /** A member that gets SIGTERM tells the others that it leaves. If they do not suspect it, they have missed no crash. */
+  readonly announcesShutdown?: true;
   /** By how much it can notice a crash later than its model says (default: 0). Faults last longer by that. */
   readonly slower?: Ms;
   /** Finds the `peer` that leads from now on. Without such a group, it is the member that writes the line. */

@@ -46,6 +46,7 @@ export const kafka: RealSystem = {
   idOf: (line) => /^\s*node\.id = (\d+)/.exec(line)?.[1],
   judges: 'one',
   controls: [/Becoming the active controller at epoch/],
+  announcesShutdown: true,
   // if the controller that judges crashes, the next one gives all brokers a new session
   slower: 5000,
   // the partition that the client writes to

@@ -37,4 +37,5 @@ export const pekko: RealSystem = {
     },
   ],
   settle: 10_000,
+  announcesShutdown: true,
 };

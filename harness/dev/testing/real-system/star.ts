@@ -1,0 +1,25 @@
+/** A server with three clients. It leaves out `judges`, as most first attempts do. */
+import { fileURLToPath } from 'node:url';
+import { defineSystem, milliseconds } from '../../../catalogue/systems/define.ts';
+import { logLines } from '../../../catalogue/systems/log-lines.ts';
+
+const program = fileURLToPath(new URL('./star-member.ts', import.meta.url));
+
+export default defineSystem({
+  title: 'a server with clients',
+  settings: { timeout: milliseconds('400ms', 'Silence after which a client is suspected.') },
+  model: ({ timeout }) => ({ interval: 50, use: 'fixed', with: { timeout } }),
+  log: logLines({
+    suspicion: 'suspects',
+    suspect: [/^suspects (?<peer>\w+)/],
+    trust: [/^trusts (?<peer>\w+)/],
+  }),
+  run: {
+    members: 4,
+    settle: 500,
+    start(me, [server], { timeout }) {
+      const role = me === server ? ['server', String(timeout)] : ['client', me.name, server!.address];
+      return [{ command: [process.execPath, program, ...role], ready: /^ready/ }];
+    },
+  },
+});

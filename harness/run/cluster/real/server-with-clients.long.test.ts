@@ -1,0 +1,37 @@
+import { fileURLToPath } from 'node:url';
+import { expect, test } from 'vitest';
+import { temporaryFolder } from '../../../dev/testing/projects.ts';
+import { productTrials } from '../../../dev/testing/suspicions.ts';
+import { run } from '../../../index.ts';
+import { sandboxProblem } from './sandbox-problem.ts';
+
+const star = fileURLToPath(new URL('../../../dev/testing/real-system/star.ts', import.meta.url));
+const problem = await sandboxProblem();
+
+test.skipIf(problem)(
+  `only the server has to detect the crash of a client, and fails if it does not${problem ? `: ${problem.message}` : ''}`,
+  async () => {
+    const { json, folder } = await run({
+      system: [star, `${star}:timeout=1h`],
+      out: temporaryFolder(),
+      reporters: [],
+      scenario: {
+        warmup: '500ms',
+        stretch: false,
+        phases: [
+          { name: 'calm', for: '2s' },
+          { name: 'crash', for: '6s', faults: [{ fault: 'crash', node: 'n2', at: '1s', for: '3s' }] },
+        ],
+        thresholds: { missed: '<= 0' },
+      },
+    });
+    const { rows, checks } = json.scenarios[0]!;
+    const [healthy, blind] = rows.filter(({ modelOf }) => modelOf === undefined);
+    expect(productTrials(folder!).map(({ product }) => product!.server)).toEqual(['n1', 'n1']);
+    expect(healthy).toMatchObject({ views: 1, figures: { crashes: 1, unnoticed: 0 } });
+    expect(blind).toMatchObject({ views: 1, figures: { crashes: 1, unnoticed: 1 } });
+    expect(checks.map(({ verdict }) => verdict)).toEqual(['pass', 'fail']);
+    // three pairs for 2 s
+    expect(blind!.phases[0]!.metrics['observed_time']!.value! * 3600).toBeCloseTo(6, 3);
+  },
+);
