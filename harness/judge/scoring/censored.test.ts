@@ -88,6 +88,20 @@ describe('the share of undetected crashes', () => {
     expect(check('detection_time', `${aggregate} < 5s`, evidence).verdict).toBe(verdict);
   });
 
+  test.each([
+    [2, 6, 'fail'],
+    [4, 4, 'fail'],
+    [40, 1, 'pass'],
+  ])(
+    'with %d peers that were suspected already, %d missed and no other crash: %s',
+    (already, open, verdict) => {
+      const suspected = Array.from({ length: already }, () => crashView(0, { already: true }));
+      expect(check('detection_time', 'p(50) < 2s', evidenceOf([...suspected, ...missed(open)])).verdict).toBe(
+        verdict,
+      );
+    },
+  );
+
   test('is decided by the run that an inconclusive check asks for', () => {
     const checkWith = (factor: number) =>
       check('detection_time', 'p(90) < 5s', evidenceOf([...detected(16 * factor), ...missed(4 * factor)]));

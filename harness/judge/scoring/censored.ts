@@ -71,7 +71,9 @@ export function settleIfCensored(
   words: TimedEvents,
 ): ThresholdEstimate {
   const quantile = typeof limit.aggregate === 'object' ? limit.aggregate.quantile : 1 - NEGLIGIBLE_SHARE;
-  if (events.count === 0 || detectionQuantile(curveIn(events), quantile) !== undefined) return estimate;
+  if (events.count === 0) return estimate;
+  const isBlind = neverReacted(events);
+  if (!isBlind && detectionQuantile(curveIn(events), quantile) !== undefined) return estimate;
 
   const censoring = censoringOf(events);
   const seen = describe(events, censoring.longestWait, words);
@@ -97,12 +99,20 @@ export function settleIfCensored(
   const { isTooMany, moreObservedTime } = judgeShare(censoring, 1 - quantile, limit.confidence);
   if (isTooMany) return { ...estimate, settled: failed };
   // too few events for a bound, but the run has no evidence that the subject ever reacts
-  if (censoring.share === 1) return { ...estimate, settled: { ...failed, needsAllTrials: true } };
+  if (isBlind) return { ...estimate, settled: { ...failed, needsAllTrials: true } };
   const why = `${seen}; too few to tell whether more than ${formatPercent(1 - quantile)} do`;
   return {
     ...estimate,
     settled: { verdict: 'inconclusive', why, ...(moreObservedTime !== undefined && { moreObservedTime }) },
   };
+}
+
+/**
+ * A time of 0 is no reaction if the peer was suspected already. Only where such times are the majority do they stand for a subject
+ * that is told at once, as by a closed socket.
+ */
+function neverReacted({ times: { detected }, views }: Events): boolean {
+  return detected.times.every((time) => time === 0) && sum(detected.counts) <= views / 2;
 }
 
 interface Censoring {
