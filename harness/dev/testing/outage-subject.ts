@@ -1,0 +1,77 @@
+/** An HTTP store for tests of `flatline outage`, with a failover that behaves as the test says. */
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import type { Ms } from '../../base/model.ts';
+
+export interface SubjectState {
+  /** Time since the last fault; undefined before the first. */
+  readonly sinceFault: Ms | undefined;
+  readonly faults: number;
+  readonly isHealed: boolean;
+  readonly seq: number;
+}
+
+export interface SubjectBehaviour {
+  /** The status of a write. `discard` acknowledges it without storing it, and `hang` never answers. */
+  answer(state: SubjectState): number | 'discard' | 'hang';
+  /** Changes the stored writes when the fault strikes. */
+  atFault?(stored: number[]): void;
+  isReadable?(state: SubjectState): boolean;
+}
+
+export interface OutageSubject {
+  /** The values of the flags of the same names. */
+  readonly write: string;
+  readonly break: string;
+  readonly heal: string;
+  readonly read: string;
+  readonly faults: () => number;
+  close(): void;
+}
+
+/** Refuses writes for so long after each fault. */
+export function downFor(time: Ms): SubjectBehaviour['answer'] {
+  return ({ sinceFault }) => (sinceFault !== undefined && sinceFault < time ? 503 : 201);
+}
+
+export async function startOutageSubject(behaviour: SubjectBehaviour): Promise<OutageSubject> {
+  const stored: number[] = [];
+  let faultAt: Ms | undefined;
+  let faults = 0;
+  let isHealed = false;
+  const server = createServer(({ url = '' }, response) => {
+    const [, action, number] = url.split('/');
+    const sinceFault = faultAt === undefined ? undefined : performance.now() - faultAt;
+    const state: SubjectState = { sinceFault, faults, isHealed, seq: Number(number) };
+    if (action === 'write') {
+      const answer = behaviour.answer(state);
+      if (answer === 'hang') return;
+      if (answer !== 'discard' && answer < 400) stored.push(state.seq);
+      response.writeHead(answer === 'discard' ? 201 : answer, { location: '/login?session=hidden' });
+    } else if (action === 'read') {
+      response.statusCode = behaviour.isReadable?.(state) === false ? 503 : 200;
+      response.write(stored.join('\n'));
+    } else if (action === 'break') {
+      faultAt = performance.now();
+      faults++;
+      isHealed = false;
+      behaviour.atFault?.(stored);
+    } else if (action === 'heal') isHealed = true;
+    response.end();
+  });
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  const address = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const command = (action: string): string =>
+    `"${process.execPath}" -e "http.get('${address}/${action}', (r) => r.statusCode === 200 ? r.pipe(process.stdout) : process.exit(1))"`;
+  return {
+    write: `POST ${address}/write/{n}`,
+    break: command('break'),
+    heal: command('heal'),
+    read: command('read'),
+    faults: () => faults,
+    close() {
+      server.closeAllConnections();
+      server.close();
+    },
+  };
+}
