@@ -75,7 +75,7 @@ test('heals the cluster when it is stopped, and leaves no process', async () => 
   const timer = setInterval(() => asked.includes('/break') && stop.abort(), 20);
   const { result } = await measured;
   clearInterval(timer);
-  expect(result.settings).toHaveLength(1);
+  expect(result.settings).toMatchObject([{ tries: [{ isInterrupted: true }] }]);
   expect(asked).toEqual(['/before', '/break', '/heal']);
   const pid = Number(readFileSync(file, 'utf8'));
   // whoever takes in orphans may need a moment

@@ -79,3 +79,14 @@ test.each([
   expect(settings[0]!.tries[0]).toMatchObject({ failed: 2000, healed: { failed: length } });
   expect(checks).toMatchObject([{ verdict }]);
 });
+
+test('a try that was interrupted before its outage showed does not pass', () => {
+  const tries = [{ end: 20_200, isInterrupted: true }] as const;
+  expect(verdictsOf({ isDown: (at) => at > 20_000, tries })).toEqual(['inconclusive']);
+});
+
+test('lost writes show that the fault had an effect, although no write failed', () => {
+  const order = { isDown: () => false, readings: [35_000] };
+  expect(verdictsOf(order)).toEqual(['inconclusive']);
+  expect(verdictsOf({ ...order, isMissing: (at) => at > 20_000 && at < 31_000 })).toEqual(['pass']);
+});

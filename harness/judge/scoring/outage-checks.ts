@@ -75,11 +75,12 @@ const NOT_RECOVERED = {
 /** Undefined if every try recovered. A try that was stopped early fails only if it had outlasted the limit by then. */
 function judgeRecovery(tries: readonly TryResult[], accepted: Ms): Judgement | undefined {
   const unrecovered = tries.flatMap(({ unrecovered: one }, i) => (one ? [{ ...one, number: i + 1 }] : []));
-  if (unrecovered.length === 0) return undefined;
+  if (unrecovered.length === 0 && !tries.some(({ isInterrupted }) => isInterrupted)) return undefined;
   const failed = unrecovered.find(
     ({ state, after }) => state !== 'stopped' || (accepted > 0 && after > accepted),
   );
-  if (!failed) return { verdict: 'inconclusive', why: 'it was stopped before writes succeeded again' };
+  if (!failed)
+    return { verdict: 'inconclusive', why: 'it was stopped before the cluster was seen to recover' };
   const { healed } = tries[failed.number - 1]!;
   const when = healed === undefined ? '' : ` ${failed.after <= healed.at ? 'before' : 'after'} --heal`;
   return {

@@ -44,6 +44,8 @@ export interface TryResult {
    * not say why it ended.
    */
   readonly unrecovered?: { readonly state: GaveUp['state'] | 'stopped'; readonly after: Ms };
+  /** The user stopped the measurement before this try was over. */
+  readonly isInterrupted?: true;
   /** From the first write that failed or was late to the last one. Others may have succeeded between them. */
   readonly trouble: Ms;
   /** The longest time that a client waited for the answer to one write. */
@@ -169,6 +171,7 @@ function resultOf(
     gaps: gaps.map(({ from, until }) => ({ from: from - zero, until: Math.min(until, repair) - zero })),
     forgotten: lost === null ? null : outage!.forgotten,
     lost,
+    ...(one.isInterrupted && { isInterrupted: true }),
     ...(unrecovered && { unrecovered: { state: unrecovered.state, after: unrecovered.at - zero } }),
     trouble: bad.length === 0 ? 0 : bad.at(-1)!.from - bad[0]!.from + recorded.pace,
     stuck: Math.max(0, greatest(own.map(lengthOf))),
@@ -256,7 +259,7 @@ export function judgeLongest(
     };
   if (tries.length === 0 || tries.some(({ isLonger }) => isLonger))
     return { verdict: 'inconclusive', why: 'it was stopped before writes succeeded again' };
-  if (tries.every(({ trouble, noticed }) => trouble === 0 && noticed === undefined))
+  if (tries.every(({ trouble, noticed, lost }) => trouble === 0 && noticed === undefined && !lost?.total))
     return {
       verdict: 'inconclusive',
       why: 'no write failed or was late: check that --break hits the member that takes the writes',

@@ -224,6 +224,7 @@ class Stopwatch {
       end: this.#clock.now(),
       ...(healed !== undefined && { healed }),
       ...(gaveUp && { gaveUp }),
+      ...(stop.aborted && { isInterrupted: true }),
     });
     if (stop.aborted) return false;
     const { end } = this.#tries.at(-1)!;
