@@ -172,9 +172,9 @@ test.skipIf(missing)(
       scenario: {
         warmup: '1s',
         // the trial ends while the restarted Sentinel may still name the old master, which is empty
-        duration: '13.5s',
+        duration: '13.1s',
         stretch: false,
-        faults: [{ fault: 'crash', node: 'senders', at: '1s', for: '12s' }],
+        faults: [{ fault: 'crash', node: 'senders', at: '1s', for: '12s', exact: true }],
       },
     });
     const { figures, failovers } = json.scenarios[0]!.rows[0]!;
