@@ -1,6 +1,6 @@
 /** What a row of the table of metrics can say, and what follows from it: figures in results, thresholds and targets. */
 import type { Aggregate, LimitedMetric, Ms, Threshold } from '../../base/model.ts';
-import type { Estimate, MetricInfo } from '../../base/result.ts';
+import type { Estimate, MetricInfo, PersistentSuspicions } from '../../base/result.ts';
 import type { Bounds } from '../../base/stats/index.ts';
 import type { TimedEvents } from './censored.ts';
 import type { Events } from './events.ts';
@@ -106,6 +106,8 @@ export interface ReplayedFigures {
   readonly accuracy: number;
   /** Mean; null without any. */
   readonly falsePositiveDuration: Ms | null;
+  /** Absent without any, and for points of a curve, which does not look for them. */
+  readonly persistent?: PersistentSuspicions;
   /** Only for settings that were replayed with intervals. */
   readonly bounds?: {
     readonly accuracy: Bounds;

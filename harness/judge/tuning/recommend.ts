@@ -169,12 +169,17 @@ async function detectorChoices(
     tasksOf.set(setting, task);
     return { ...judged, changed, distance: 0, setting };
   };
+  // a curve does not show persistent suspicions, and those of the second half were not seen when choosing
+  const isOffered = ({ task }: Finalist): boolean => {
+    const { persistent, halves: parts = [] } = figuresOf(task);
+    return !persistent && !parts.some((part) => part.persistent);
+  };
   return {
     today: today.map((one) => choiceOf(one, 0)),
     /** The best change of one value of each. */
-    changes: changes.map((one) => choiceOf(one, 1)),
+    changes: changes.filter(isOffered).map((one) => choiceOf(one, 1)),
     /** The best setting of every detector, the best one first. */
-    others: others.map((one) => choiceOf(one, 2)),
+    others: others.filter(isOffered).map((one) => choiceOf(one, 2)),
     /** All settings, on the heartbeats that choose. */
     curves,
     taskOf: (row: TunedRow): ReplayTask => tasksOf.get(row)!,

@@ -1,0 +1,114 @@
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import type { ScenarioResult } from '../base/result.ts';
+import { completed, selectedIn, temporaryFolder, write, writeConfig } from '../dev/testing/projects.ts';
+import { observationOf, steady, traceOf, writeTrace } from '../dev/testing/traces.ts';
+import { groupsOf } from '../judge/scoring/index.ts';
+import { typedDetectors } from '../judge/tuning/grid.ts';
+import { settingsInUse } from '../judge/tuning/in-use.ts';
+import { recommend } from '../judge/tuning/recommend.ts';
+import { parseTargets } from '../judge/tuning/targets.ts';
+
+const INDEX = new URL('../index.ts', import.meta.url).href;
+
+/** Distrusts heartbeats `from` to `to` (exclusive), and suspects `timeout` after any other. */
+const DISTRUST = `import { defineDetector, z } from '${INDEX}';
+export default defineDetector({
+  params: { from: z.number().default(0), to: z.number().default(1e9), timeout: z.number().default(300) },
+  create: ({ from, to, timeout }) => ({ heartbeat: (at, seq) => (seq >= from && seq < to ? at : at + timeout) }),
+});`;
+
+/** 1000 heartbeats, one every 100 ms. The first 100 are the warm-up. */
+const trace = traceOf([observationOf(steady(1000, 100))]);
+
+async function replay(detectors: readonly string[]): Promise<{ scenario: ScenarioResult; exit: number }> {
+  const folder = temporaryFolder();
+  write(folder, { 'distrust.ts': DISTRUST });
+  writeTrace(join(folder, 'office.fltrace'), trace);
+  const thresholds = { false_positives: '<= 1', detection_time: 'p(50) < 1s' };
+  writeConfig(folder, {
+    projects: [{ name: 'wan', traces: ['*.fltrace'], detectors: [...detectors], thresholds }],
+  });
+  const { result, exit } = await completed([], folder, undefined, (await selectedIn(folder)).traces);
+  return { scenario: result.scenarios[0]!, exit };
+}
+
+test.each([
+  ['from the first heartbeat', 'from=0', 1, { count: 1, endless: 1, longest: 99_900 }, ['fail', 'fail']],
+  ['from the warm-up', 'from=50', 1, { count: 1, endless: 1, longest: 94_900 }, ['fail', 'fail']],
+  [
+    'from the first scored heartbeat',
+    'from=100',
+    1,
+    { count: 1, endless: 1, longest: 89_900 },
+    ['fail', 'fail'],
+  ],
+  ['for the last tenth', 'from=900', 1, { count: 1, endless: 1, longest: 9900 }, ['fail', 'pass']],
+  ['beyond the warm-up', 'from=50,to=200', 1, { count: 1, endless: 0, longest: 15_000 }, ['pass', 'pass']],
+  ['only in the warm-up', 'from=0,to=100', 0, undefined, ['pass', 'pass']],
+  ['from the warm-up, within the allowance', 'from=98,to=103', 0, undefined, ['pass', 'pass']],
+  // the allowance starts with heartbeat 501, the first that was sent after the suspicion began
+  ['until the allowance ends', 'from=500,to=506', 1, undefined, ['pass', 'pass']],
+  ['one heartbeat longer', 'from=500,to=507', 1, { count: 1, endless: 0, longest: 700 }, ['pass', 'pass']],
+])('a suspicion %s in a trace', async (_, params, falsePositives, persistent, verdicts) => {
+  const { scenario, exit } = await replay([`./distrust.ts:${params}`]);
+  const [row] = scenario.rows;
+  expect([row!.figures.falsePositives, row!.persistent]).toEqual([falsePositives, persistent]);
+  expect(scenario.checks.map(({ verdict }) => verdict)).toEqual(verdicts);
+  expect(exit).toBe(verdicts.includes('fail') ? 1 : 0);
+});
+
+test('a recorded row with 1 % accuracy is not ranked, although none of its suspicions persists', async () => {
+  const { scenario } = await replay(['fixed:timeout=1ms|300ms']);
+  expect(scenario.rows[0]!.metrics['query_accuracy']!.value).toBeCloseTo(0.01, 6);
+  expect(scenario.rows[0]!.persistent).toBeUndefined();
+  const { settings } = groupsOf([{ ...scenario, checks: [] }])[0]!;
+  expect(settings.map(({ isComparable, isBest }) => [isComparable, isBest])).toEqual([
+    [false, false],
+    [true, true],
+  ]);
+});
+
+async function tune(
+  detectors: readonly string[],
+  today: readonly string[] = [],
+): ReturnType<typeof recommend> {
+  const folder = temporaryFolder();
+  write(folder, { 'distrust.ts': DISTRUST });
+  return recommend({
+    file: 'office.fltrace',
+    trace,
+    targets: parseTargets(['false_positive_rate < 1000/h']),
+    detectors: typedDetectors(detectors, folder),
+    ...(await settingsInUse(today, folder)),
+    interval: undefined,
+    warmup: undefined,
+    thresholds: 2,
+    folder,
+    jobs: 1,
+    cache: undefined,
+    stop: new AbortController().signal,
+    progress: () => undefined,
+  });
+}
+
+test.each([
+  ['never ends', 'from=0'],
+  ['ends in the half that chooses', 'from=200,to=220'],
+  ['begins in the half that tests', 'from=900'],
+  ['begins and ends in the half that tests', 'from=900,to=920'],
+])('tune does not recommend a faster setting whose persistent suspicion %s', async (_, params) => {
+  const { rows, recommended } = await tune([`./distrust.ts:${params}`, 'fixed:timeout=1s']);
+  expect(rows[recommended!]!.point.detector).toBe('fixed');
+});
+
+test('tune recommends the same detector without a persistent suspicion', async () => {
+  const { rows, recommended } = await tune(['./distrust.ts:to=0', 'fixed:timeout=1s']);
+  expect(rows[recommended!]!.point.detector).toBe('distrust');
+});
+
+test('tune does not keep a setting in use whose suspicion never ends', async () => {
+  const { rows, decision } = await tune(['fixed:timeout=1s'], ['./distrust.ts:from=900']);
+  expect(rows[0]).toMatchObject({ today: true, verdict: 'fail' });
+  expect(decision).not.toBe('keep');
+});
