@@ -33,7 +33,7 @@ test('creates a project that runs, with a workflow that works from end to end', 
   // real processes would take as long as the scenario lasts
   const config = join(cwd, 'flatline.config.ts');
   const virtual = readFileSync(config, 'utf8').replace("cluster: 'live'", "cluster: 'simulated'");
-  writeFileSync(config, virtual.replace("observe: '1h'", "observe: '30m'"));
+  writeFileSync(config, virtual);
   const { jobs } = parse(readFileSync(join(cwd, '.github/workflows/flatline.yml'), 'utf8')) as Workflow;
   const summary = join(cwd, 'summary');
   // with `npx flatline` meaning the sources
@@ -60,7 +60,11 @@ test('creates a project that runs, with a workflow that works from end to end', 
   expect(summarized).toContain('\u001b[1m');
   expect(summarized).not.toContain('::error');
   const result = JSON.parse(readFileSync(join(cwd, '.flatline/latest/result.json'), 'utf8')) as Result;
-  expect(result.scenarios.map(({ title }) => title)).toEqual(['simulated › first', 'live › first']);
+  expect(result.scenarios.map(({ title }) => title)).toEqual([
+    'simulated › first',
+    'simulated › soak',
+    'live › first',
+  ]);
   expect(result.scenarios.flatMap(({ checks }) => checks.map(({ verdict }) => verdict))).not.toContain(
     'fail',
   );

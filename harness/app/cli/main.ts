@@ -85,7 +85,7 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, CommandEntry>>>> =
   },
   'Prepare your own:': {
     init: {
-      description: 'Create a configuration, a scenario, a detector with its test, and a GitHub workflow.',
+      description: 'Create a configuration, scenarios, a detector with its test, and a GitHub workflow.',
       guides: ['ci.md'],
       load: async () => (await import('./init.ts')).initCommand,
     },

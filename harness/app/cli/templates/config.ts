@@ -1,5 +1,6 @@
 import { defineConfig } from 'flatline';
 
+// If a threshold fails, flatline exits 1. Limits on times, rates and shares are judged with 95 % confidence.
 export default defineConfig({
   projects: [
     {
@@ -8,15 +9,29 @@ export default defineConfig({
       cluster: 'simulated',
       scenarios: ['./scenarios/*.yaml'],
       observe: '1h',
-      // if one of them fails, flatline exits with code 1; each must hold with 95 % confidence
       thresholds: {
         missed: '<= 0',
+        crashes_unobserved: '<= 0',
         detection_time: 'p(90) < 800ms',
-        'false_positive_rate{detector:fixed}': '< 5/h',
-        'false_positive_rate{detector:my-detector}': '< 60/h',
+        false_positive_rate: '< 60/h',
+        query_accuracy: '> 99%',
+        messages_sent: '< 100/s',
+        bytes_sent: '< 10kB/s',
       },
     },
-    // real processes that communicate through Toxiproxy, in real time
-    { name: 'live', cluster: 'live', scenarios: ['./scenarios/*.yaml'] },
+    {
+      // real processes in real time: one short trial, with limits that leave room for a busy machine
+      name: 'live',
+      cluster: 'live',
+      scenarios: ['./scenarios/first.yaml'],
+      thresholds: {
+        missed: '<= 0',
+        detection_time: 'p(50) < 1s',
+        false_positive_rate: '< 0.5/s',
+        // for a --system with a client that writes, uncomment these:
+        // writes_lost: '<= 0',
+        // write_outage: 'p(50) < 1.5s', // if it fails over
+      },
+    },
   ],
 });

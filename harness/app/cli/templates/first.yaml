@@ -1,10 +1,15 @@
 # yaml-language-server: $schema=../node_modules/flatline/scenarios/schema.json
-description: Nodes crash, on a network with jitter that loses one heartbeat in twenty.
-duration: 30s
+description: One node is partitioned, then nodes crash in turn, on a network with jitter and 5 % loss.
+duration: 50s
+# a partitioned node may be suspected, but must be trusted again after the heal
+truth: { partitioned: suspect }
 faults:
   - { fault: latency, delay: 20ms, jitter: 10ms }
   - { fault: loss, rate: 5% }
-  - { fault: crash, node: senders, every: 10s, for: 3s }
+  - { fault: partition, from: n2, for: 1.5s }
+  - { fault: crash, node: n1, at: 7s, every: 15s, for: 2s }
+  - { fault: crash, node: n2, at: 12s, every: 15s, for: 2s }
+  - { fault: crash, node: n3, at: 17s, every: 15s, for: 2s }
 detectors:
   - fixed:timeout=500ms
   - ../my-detector.ts

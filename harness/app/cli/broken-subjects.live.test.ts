@@ -1,0 +1,112 @@
+/** In a new project, broken subjects fail with real processes too, and their healthy twins pass. The runs overlap. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, type TestContext, test } from 'vitest';
+import type { Result } from '../../base/result.ts';
+import { resultIn, spawnFlatline } from '../../dev/testing/cli.ts';
+import { write } from '../../dev/testing/projects.ts';
+import { failedMetrics, initProject, subject } from '../../dev/testing/subjects/project.ts';
+import { sandboxProblem } from '../../run/cluster/real/sandbox-problem.ts';
+
+const SYSTEMS = new URL('../../dev/testing/subjects/systems.ts', import.meta.url).href;
+const problem = await sandboxProblem();
+
+/** By bug, the metric whose check must fail. On a busy machine, the same bug may fail others too. */
+type Reasons = Readonly<Record<string, string>>;
+
+interface LiveRun {
+  readonly exitCode: number | undefined;
+  readonly output: string;
+  readonly result: Result;
+}
+
+async function runLive(cwd: string, flags: readonly string[]): Promise<LiveRun> {
+  const args = ['run', '--project', 'live', '--jobs', '8', '-o', 'out', '--reporter', 'terminal', ...flags];
+  const { exitCode, stdout, stderr } = await spawnFlatline(args, { cwd });
+  return { exitCode, output: `${stdout}\n${stderr}`, result: resultIn(cwd) };
+}
+
+function expectPass({ expect }: TestContext, { exitCode, output, result }: LiveRun): void {
+  expect(exitCode, output).toBe(0);
+  const checks = result.scenarios.flatMap((scenario) => scenario.checks);
+  expect(checks.map(({ verdict }) => verdict)).toContain('pass');
+}
+
+function expectFailures(
+  { expect }: TestContext,
+  { exitCode, output, result }: LiveRun,
+  reasons: Reasons,
+): void {
+  expect(exitCode, output).toBe(1);
+  for (const [bug, metric] of Object.entries(reasons))
+    expect.soft(failedMetrics(result, bug), bug).toContain(metric);
+}
+
+describe.concurrent('live', () => {
+  test('the new project passes as it is', async (context) => {
+    expectPass(context, await runLive(await initProject(context), []));
+  });
+
+  test('broken detectors fail, and their healthy twin fails nothing', async (context) => {
+    const reasons = {
+      'never-suspects': 'missed',
+      'always-suspects': 'false_positive_rate',
+      'grudge-after-partition': 'false_positive_rate',
+      'too-eager': 'false_positive_rate',
+    };
+    const detectors = subject('detector', ['none', ...Object.keys(reasons)].join('|'));
+    const run = await runLive(await initProject(context), ['-d', detectors]);
+    expectFailures(context, run, reasons);
+    context.expect(failedMetrics(run.result, 'none')).toEqual([]);
+  });
+
+  test('a pattern with a grudge fails, and its healthy twin fails nothing', async (context) => {
+    const patterns = ['none', 'grudge-after-restart'].map((bug) => subject('deciding-pattern', bug));
+    const run = await runLive(await initProject(context), ['-p', ...patterns]);
+    expectFailures(context, run, { 'grudge-after-restart': 'false_positive_rate' });
+    context.expect(failedMetrics(run.result, 'none')).toEqual([]);
+  });
+
+  describe.skipIf(problem)(`own systems${problem ? `: ${problem.message}` : ''}`, () => {
+    async function runSystems(
+      context: TestContext,
+      make: 'serverWith' | 'storeWith',
+      bugs: readonly string[],
+    ): Promise<LiveRun> {
+      const cwd = await initProject(context);
+      for (const bug of bugs)
+        write(cwd, {
+          [`${bug}.ts`]: `import { ${make} } from '${SYSTEMS}';\nexport default ${make}('${bug}');\n`,
+        });
+      if (make === 'storeWith') {
+        // as the configuration tells users of a system with a client
+        const config = readFileSync(join(cwd, 'flatline.config.ts'), 'utf8');
+        write(cwd, { 'flatline.config.ts': config.replaceAll('// write', 'write') });
+      }
+      return runLive(cwd, ['--system', ...bugs.map((bug) => `./${bug}.ts`)]);
+    }
+
+    test.for(['serverWith', 'storeWith'] as const)('%s no bug passes', async (make, context) => {
+      expectPass(context, await runSystems(context, make, ['none']));
+    });
+
+    test('broken servers fail', async (context) => {
+      const reasons = {
+        'never-suspects': 'missed',
+        'always-suspects': 'false_positive_rate',
+        'grudge-after-restart': 'false_positive_rate',
+        'grudge-after-partition': 'false_positive_rate',
+        'stops-suspecting': 'missed',
+        'too-slow': 'detection_time',
+      };
+      expectFailures(context, await runSystems(context, 'serverWith', Object.keys(reasons)), reasons);
+    });
+
+    test('broken stores fail', async (context) => {
+      const reasons = { 'loses-data': 'writes_lost', 'never-recovers': 'write_outage' };
+      const run = await runSystems(context, 'storeWith', Object.keys(reasons));
+      expectFailures(context, run, reasons);
+      context.expect(run.output.replaceAll(/\s+/g, ' ')).toContain('lost acknowledged writes');
+    });
+  });
+});

@@ -1,0 +1,138 @@
+/** In a new project, each broken detector and pattern fails in simulation, for the right reason, and its healthy twin passes. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { flatline, NO_REPORTS, resultIn } from '../../dev/testing/cli.ts';
+import { failedMetrics, initProject, type SubjectKind, subject } from '../../dev/testing/subjects/project.ts';
+import { run } from '../../index.ts';
+import config from './templates/config.ts';
+
+const UNDETECTED = ['detection_time', 'missed'];
+const DISTRUSTFUL = ['false_positive_rate', 'query_accuracy'];
+/** A crash of a peer that is already suspected proves nothing, so the limits on detection fail too. */
+const NEVER_TRUSTING = ['detection_time', 'false_positive_rate', 'missed', 'query_accuracy'];
+
+type BrokenSubject = readonly [bug: string, scenario: 'first' | 'soak', failed: readonly string[]];
+
+const BROKEN: Readonly<Record<SubjectKind, readonly BrokenSubject[]>> = {
+  // a detector sends nothing, stores nothing, and is replaced when its peer restarts
+  detector: [
+    ['never-suspects', 'first', UNDETECTED],
+    ['always-suspects', 'first', NEVER_TRUSTING],
+    ['grudge-after-partition', 'first', DISTRUSTFUL],
+    ['grudge-after-false-positive', 'first', ['false_positive_rate']],
+    ['slow-to-forgive', 'first', ['query_accuracy']],
+    ['stops-suspecting', 'soak', UNDETECTED],
+    ['stops-trusting', 'soak', DISTRUSTFUL],
+    ['too-slow', 'first', ['detection_time']],
+    ['too-eager', 'first', DISTRUSTFUL],
+  ],
+  'judged-pattern': [
+    ['never-suspects', 'first', UNDETECTED],
+    ['always-suspects', 'first', NEVER_TRUSTING],
+    ['grudge-after-restart', 'first', DISTRUSTFUL],
+    ['grudge-after-partition', 'first', DISTRUSTFUL],
+    ['ignores-all-peers', 'first', ['crashes_unobserved', ...UNDETECTED]],
+    ['ignores-one-peer', 'first', ['crashes_unobserved']],
+    ['stops-sending', 'soak', DISTRUSTFUL],
+    ['too-slow', 'first', ['detection_time']],
+    ['too-many-messages', 'first', ['messages_sent']],
+    ['too-many-bytes', 'first', ['bytes_sent']],
+    ['never-recovers', 'first', ['crashes_unobserved', ...DISTRUSTFUL]],
+  ],
+  'deciding-pattern': [
+    ['never-suspects', 'first', UNDETECTED],
+    ['always-suspects', 'first', NEVER_TRUSTING],
+    ['grudge-after-restart', 'first', DISTRUSTFUL],
+    ['grudge-after-partition', 'first', DISTRUSTFUL],
+    ['grudge-after-false-positive', 'first', ['false_positive_rate']],
+    ['stops-suspecting', 'soak', UNDETECTED],
+    ['too-slow', 'first', ['detection_time']],
+    ['too-many-messages', 'first', ['messages_sent']],
+    ['never-recovers', 'first', NEVER_TRUSTING],
+  ],
+};
+
+const SIMULATED = ['--project', 'simulated', '-o', 'out'];
+
+describe.each(Object.keys(BROKEN) as SubjectKind[])('a %s', (kind) => {
+  const flag = kind === 'detector' ? '-d' : '-p';
+
+  test('without a bug passes every check', async (context) => {
+    const cwd = await initProject(context);
+    const { exitCode, stderr } = await flatline(
+      ['run', ...SIMULATED, ...NO_REPORTS, flag, subject(kind, 'none')],
+      { cwd },
+    );
+    expect(exitCode, stderr).toBe(0);
+    const { scenarios } = resultIn(cwd);
+    expect(
+      scenarios.map(({ title, checks }) => [title, [...new Set(checks.map(({ verdict }) => verdict))]]),
+    ).toEqual([
+      ['simulated › first', ['pass']],
+      ['simulated › soak', ['pass']],
+    ]);
+  });
+
+  test.for(BROKEN[kind])('with the bug %s fails in %s', async ([bug, scenario, failed], context) => {
+    const cwd = await initProject(context);
+    const { exitCode, stderr } = await flatline(
+      ['run', scenario, ...SIMULATED, ...NO_REPORTS, flag, subject(kind, bug)],
+      { cwd },
+    );
+    expect.soft(exitCode, stderr).toBe(1);
+    expect(failedMetrics(resultIn(cwd))).toEqual(failed);
+  });
+});
+
+test('run() fails a broken detector and passes its healthy twin', async (context) => {
+  const cwd = await initProject(context);
+  const { thresholds, observe } = config.projects![0]!;
+  const runWith = (bug: string): ReturnType<typeof run> =>
+    run({
+      scenario: join(cwd, 'scenarios/first.yaml'),
+      detectors: [subject('detector', bug)],
+      simulate: observe,
+      thresholds,
+    });
+  const broken = await runWith('grudge-after-partition');
+  expect(broken.passed).toBe(false);
+  expect(failedMetrics(broken.json)).toEqual(DISTRUSTFUL);
+  expect(broken.failures).toEqual([
+    expect.stringMatching(/false_positive_rate < 60\/h.*never ended/s),
+    expect.stringContaining('query_accuracy > 99%'),
+  ]);
+  const healthy = await runWith('none');
+  expect([healthy.passed, healthy.failures]).toEqual([true, []]);
+});
+
+test('JUnit, annotations and the job summary blame the broken detectors, and not their healthy twin', async (context) => {
+  const cwd = await initProject(context);
+  const summaryFile = join(cwd, 'summary.md');
+  const env = { CI: 'true', GITHUB_ACTIONS: 'true', GITHUB_STEP_SUMMARY: summaryFile };
+  const detectors = subject('detector', 'none|never-suspects|grudge-after-partition');
+  const { exitCode, stdout } = await flatline(['run', 'first', ...SIMULATED, '-d', detectors], { cwd, env });
+  expect(exitCode).toBe(1);
+  const expected = [
+    'detector bug=grudge-after-partition: false_positive_rate',
+    'detector bug=grudge-after-partition: query_accuracy',
+    'detector bug=never-suspects: detection_time',
+    'detector bug=never-suspects: missed',
+  ];
+  const found = (text: string, pattern: RegExp): string[] =>
+    Array.from(text.matchAll(pattern), ({ groups }) => `${groups!['row']}: ${groups!['metric']}`).sort();
+
+  const junit = readFileSync(join(cwd, 'out/latest/junit.xml'), 'utf8');
+  expect(
+    found(junit, /<testcase [^>]*name="(?<row>detector \S+): (?<metric>\w+)[^>]*>\s*<failure /g),
+  ).toEqual(expected);
+  expect(junit).toContain('tests="22" failures="4" errors="0" skipped="0"');
+
+  const annotation =
+    /^::error file=[^,]*flatline\.config\.ts,title=.*?(?<row>detector bug=[\w-]+)%3A (?<metric>\w+)/gm;
+  expect(found(stdout, annotation)).toEqual(expected);
+
+  const summary = readFileSync(summaryFile, 'utf8').replaceAll('\\', '');
+  const failedRow = /^\| (?<metric>\w+) [^|]*\| ❌ fail \| (?<row>detector \S+) \|/gm;
+  expect(found(summary, failedRow)).toEqual(expected);
+});

@@ -1,0 +1,61 @@
+import { definePattern, z } from 'flatline';
+
+const WEAR_OUT = 300_000;
+
+/** All-to-all heartbeats with a timeout of its own, with one planted bug, or with `none`. */
+export default definePattern({
+  counts: 'suspect',
+  params: {
+    bug: z
+      .enum([
+        'none',
+        'never-suspects',
+        'always-suspects',
+        'grudge-after-restart',
+        'grudge-after-partition',
+        'grudge-after-false-positive',
+        'stops-suspecting',
+        'too-slow',
+        'too-many-messages',
+        'never-recovers',
+      ])
+      .default('none'),
+  },
+  create({ bug }, node) {
+    const startedAt = node.now();
+    const peers = Array.from({ length: node.size }, (_, peer) => peer).filter((peer) => peer !== node.self);
+    const heardAt = new Map<number, number>();
+    const incarnations = new Map<number, number>();
+    const banned = new Set<number>();
+    const timeout = bug === 'too-slow' ? 1500 : bug === 'grudge-after-false-positive' ? 350 : 500;
+    const copies = bug === 'too-many-messages' ? 4 : 1;
+
+    const suspects = (peer: number): boolean => {
+      if (bug === 'never-suspects') return false;
+      if (bug === 'stops-suspecting' && node.now() - startedAt > WEAR_OUT) return false;
+      if (bug === 'always-suspects' || banned.has(peer)) return true;
+      return node.now() - (heardAt.get(peer) ?? startedAt) > timeout;
+    };
+
+    node.every(node.interval, () => {
+      const isMute = bug === 'never-recovers' && node.incarnation > 0;
+      for (const peer of peers) {
+        for (let copy = 0; copy < copies && !isMute; copy++)
+          node.send(peer, 'heartbeat', node.incarnation, 4);
+        node.think(peer, suspects(peer) ? 'suspect' : 'trust');
+      }
+    });
+
+    return {
+      heartbeat(from, incarnation: number) {
+        const hasRestarted = incarnation !== (incarnations.get(from) ?? incarnation);
+        const silence = hasRestarted ? 0 : node.now() - (heardAt.get(from) ?? node.now());
+        if (bug === 'grudge-after-restart' && hasRestarted) banned.add(from);
+        if (bug === 'grudge-after-partition' && silence > 1000) banned.add(from);
+        if (bug === 'grudge-after-false-positive' && silence > timeout && silence < 1000) banned.add(from);
+        heardAt.set(from, node.now());
+        incarnations.set(from, incarnation);
+      },
+    };
+  },
+});

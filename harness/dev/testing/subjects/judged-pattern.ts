@@ -1,0 +1,62 @@
+import { definePattern, z } from 'flatline';
+
+const WEAR_OUT = 300_000;
+
+/** All-to-all heartbeats that detectors judge, with one planted bug, or with `none`. */
+export default definePattern({
+  params: {
+    bug: z
+      .enum([
+        'none',
+        'never-suspects',
+        'always-suspects',
+        'ignores-all-peers',
+        'ignores-one-peer',
+        'grudge-after-restart',
+        'grudge-after-partition',
+        'stops-sending',
+        'too-slow',
+        'too-many-messages',
+        'too-many-bytes',
+        'never-recovers',
+      ])
+      .default('none'),
+  },
+  create({ bug }, node) {
+    const startedAt = node.now();
+    const peers = Array.from({ length: node.size }, (_, peer) => peer).filter((peer) => peer !== node.self);
+    const heardAt = new Map<number, number>();
+    const incarnations = new Map<number, number>();
+    const banned = new Set<number>();
+    const copies = bug === 'too-many-messages' ? 4 : 1;
+    const bytes = bug === 'too-many-bytes' ? 1000 : 4;
+    const vouchedFor = bug === 'never-suspects' ? Number.POSITIVE_INFINITY : bug === 'too-slow' ? 1000 : 0;
+
+    node.every(node.interval, () => {
+      if (bug === 'never-recovers' && node.incarnation > 0) return;
+      if (bug === 'stops-sending' && node.now() - startedAt > WEAR_OUT) return;
+      for (const peer of peers) {
+        for (let copy = 0; copy < copies; copy++) node.send(peer, 'heartbeat', node.incarnation, bytes);
+      }
+    });
+
+    return {
+      heartbeat(from, incarnation: number) {
+        const hasRestarted = incarnation !== (incarnations.get(from) ?? incarnation);
+        const silence = node.now() - (heardAt.get(from) ?? node.now());
+        if (bug === 'grudge-after-restart' && hasRestarted) banned.add(from);
+        if (bug === 'grudge-after-partition' && !hasRestarted && silence > 1000) banned.add(from);
+        heardAt.set(from, node.now());
+        incarnations.set(from, incarnation);
+        const isIgnored = bug === 'ignores-all-peers' || (bug === 'ignores-one-peer' && from === 2);
+        if (!isIgnored && !banned.has(from)) node.heard(from);
+        if (bug === 'always-suspects') banned.add(from);
+        // any heartbeat vouches for peers that fell silent
+        for (const [peer, at] of heardAt) {
+          const age = node.now() - at;
+          if (age > 2 * node.interval && age < vouchedFor) node.heard(peer);
+        }
+      },
+    };
+  },
+});

@@ -1,0 +1,43 @@
+/** Watches its clients by their UDP heartbeats. usage: server.ts <bug> */
+import { createSocket } from 'node:dgram';
+
+const [bug] = process.argv.slice(2);
+const PORT = 7000;
+const TIMEOUT = bug === 'too-slow' ? 3000 : 600;
+
+interface Client {
+  readonly pid: string;
+  readonly heardAt: number;
+}
+
+const clients = new Map<string, Client>();
+const trusted = new Set<string>();
+const banned = new Set<string>();
+let suspicions = 0;
+
+function hear(name: string, pid: string): void {
+  const known = clients.get(name);
+  const hasRestarted = known !== undefined && known.pid !== pid;
+  if (bug === 'grudge-after-restart' && hasRestarted) banned.add(name);
+  if (bug === 'grudge-after-partition' && known && !hasRestarted && !trusted.has(name)) banned.add(name);
+  clients.set(name, { pid, heardAt: performance.now() });
+  if (trusted.has(name) || banned.has(name)) return;
+  trusted.add(name);
+  console.log(`client ${name} connected`);
+}
+
+function checkClients(): void {
+  if (bug === 'never-suspects' || (bug === 'stops-suspecting' && suspicions > 0)) return;
+  for (const name of trusted) {
+    if (bug === 'always-suspects') banned.add(name);
+    if (!banned.has(name) && performance.now() - clients.get(name)!.heardAt < TIMEOUT) continue;
+    trusted.delete(name);
+    suspicions++;
+    console.log(`client ${name} gone`);
+  }
+}
+
+const socket = createSocket('udp4', (message) => hear(...(String(message).split(' ') as [string, string])));
+socket.bind(PORT, () => console.log('listening'));
+// after a stall of this process, heartbeats that are waiting come first
+setInterval(() => setImmediate(checkClients), 50);

@@ -1,0 +1,72 @@
+/** Own systems with one planted bug, or with `none`. */
+import { join } from 'node:path';
+import { defineSystem, logLines, setting } from 'flatline';
+
+type OwnSystem = ReturnType<typeof defineSystem>;
+
+const STORE_PORT = 7001;
+
+function node(file: string, ...args: readonly string[]): string[] {
+  return [process.execPath, join(import.meta.dirname, file), ...args];
+}
+
+/** A server that watches two clients. The bug is in its failure detection. */
+export function serverWith(bug: string): OwnSystem {
+  return defineSystem({
+    settings: { timeout: setting.milliseconds('600ms', 'Silence after which a client is gone.') },
+    model: ({ timeout }) => ({ interval: 100, use: 'fixed', with: { timeout } }),
+    log: logLines({
+      suspicion: 'gone',
+      suspect: [/client (?<peer>\S+) gone/],
+      trust: [/client (?<peer>\S+) connected/],
+    }),
+    run: {
+      members: 3,
+      judges: 'one',
+      settle: 500,
+      start: (me, [server]) => [
+        me === server
+          ? { command: node('server.ts', bug), ready: /listening/ }
+          : { command: node('client.ts', me.name, server!.address), ready: /started/ },
+      ],
+    },
+  });
+}
+
+/** Three members that watch each other and store writes. The bug is in its storage or its failover. */
+export function storeWith(bug: string): OwnSystem {
+  return defineSystem({
+    settings: { timeout: setting.milliseconds('400ms', 'Silence after which a member is suspected.') },
+    model: ({ timeout }) => ({ interval: 50, use: 'fixed', with: { timeout } }),
+    log: logLines({
+      suspicion: 'suspects',
+      suspect: [/^suspects (?<peer>\w+)/],
+      trust: [/^trusts (?<peer>\w+)/],
+    }),
+    run: {
+      members: 3,
+      settle: 500,
+      start(me, all) {
+        const peers = all.filter((one) => one !== me).map(({ name, address }) => `${name}=${address}`);
+        return [
+          {
+            command: node('store.ts', bug, me.name, join(all[0]!.folder, 'numbers.txt')),
+            ready: /listening/,
+          },
+          { command: node('../real-system/member.ts', me.name, ...peers), ready: /^ready/ },
+        ];
+      },
+      client: {
+        find: async ([first]) => ({ address: first!.address, port: STORE_PORT }),
+        async write(number, to, ask) {
+          const answer = new TextDecoder().decode(await ask(to, `${number}\n`));
+          if (answer !== 'ok') throw new Error(answer);
+        },
+        async read(from, ask) {
+          const lines = new TextDecoder().decode(await ask(from, 'read\n'));
+          return lines.split('\n').filter(Boolean).map(Number);
+        },
+      },
+    },
+  });
+}
