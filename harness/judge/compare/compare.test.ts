@@ -308,6 +308,15 @@ describe('a baseline from before 0.4.0', () => {
     expect(verdictsOf(side('0.4.0', 40), side('0.4.0', 20))).toEqual(['better', 'better']);
   });
 
+  test('or with another allowance can be worse, but not better', () => {
+    const lenient = { truth: { paused: 'trust', partitioned: 'trust', allowance: 60_000 } } as const;
+    expect(verdictsOf(side('0.3.0', 20), side('0.4.0', 40, lenient))).toEqual(['worse', 'worse']);
+    expect(verdictsOf(side('0.4.0', 40), side('0.4.0', 20, lenient))).toEqual([
+      'inconclusive',
+      'inconclusive',
+    ]);
+  });
+
   test('may have another observed time, but no other crashes', () => {
     expect(verdictsOf(side('0.3.0', 20), side('0.4.0', 40, {}, 59_000))).toEqual(['worse', 'worse']);
     const each = <T>(value: T): T[][] => Array.from({ length: TRIALS }, () => [value]);

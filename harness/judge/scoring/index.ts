@@ -14,7 +14,6 @@ export { watchThresholds } from './early-stop.ts';
 export { type Crashes, CrashTally } from './events.ts';
 export { expectSchema } from './expectations.ts';
 export { typicalFailovers, typicalOutage } from './failovers.ts';
-export { sumOf } from './figures.ts';
 export { findingsOf, isSlowed } from './findings.ts';
 export { followUpWith, groupSums, type SummingPlan } from './follow-up.ts';
 export { incidentOf, type JudgedLife, judgeLife, type LifeStory } from './incident.ts';
@@ -44,7 +43,7 @@ export {
   type StopwatchPlan,
   type StopwatchRecording,
 } from './stopwatch.ts';
-export { type PeerStory, storiesOf } from './stories.ts';
+export type { PeerStory } from './stories.ts';
 export {
   bestOf,
   type Group,
