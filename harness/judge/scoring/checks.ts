@@ -194,7 +194,7 @@ export function limitChecks(
     .filter((threshold) => appliesTo(threshold, row))
     .map((threshold): Check => {
       const estimate = estimateOf(threshold);
-      const { verdict, why, low, high, moreObservedTime } = verdictOf(threshold, estimate);
+      const { verdict, why, low, high, moreObservedTime, undecidable } = verdictOf(threshold, estimate);
       const { unit, value: limit, confidence } = threshold;
       const { value } = estimate;
       const metric = figureOf(threshold);
@@ -202,6 +202,7 @@ export function limitChecks(
         ...headOf(threshold, row),
         verdict,
         why,
+        ...(undecidable && { undecidable }),
         measured: { unit, limit, confidence, value, low, high, ...(metric && { metric }) },
         // JSON has no infinity
         ...(moreObservedTime !== undefined && {
