@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Ms } from '../../base/model.ts';
 
-export interface SubjectState {
+interface SubjectState {
   /** Time since the last fault; undefined before the first. */
   readonly sinceFault: Ms | undefined;
   readonly faults: number;
