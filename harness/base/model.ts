@@ -63,6 +63,8 @@ export interface PatternUse {
   readonly allowance?: Ms;
   /** Set if these are the processes of a real system, which has this name. */
   readonly isProduct?: true;
+  /** The real system has no client that writes. */
+  readonly lacksClient?: true;
   /** The one to start, as `7.2` (default: what is there). */
   readonly version?: string;
   /** Its members notice the crash of their leader, and of no other one. */
@@ -333,6 +335,8 @@ export interface Threshold extends Expression {
   readonly level: 'fail' | 'warn';
   /** Ends the scenario as soon as the threshold has failed. */
   readonly abortOnFail: boolean;
+  /** A configuration sets it for all its scenarios, so some of them may have nothing for it to judge. */
+  readonly shared?: true;
   /** Its place in the file, starting with `thresholds`. */
   readonly path: readonly (string | number)[];
 }

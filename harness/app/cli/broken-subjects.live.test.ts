@@ -1,6 +1,4 @@
 /** In a new project, broken subjects fail with real processes too, and their healthy twins pass. The runs overlap. */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { describe, type TestContext, test } from 'vitest';
 import type { Result } from '../../base/result.ts';
 import { resultIn, spawnFlatline } from '../../dev/testing/cli.ts';
@@ -78,11 +76,6 @@ describe.concurrent('live', () => {
         write(cwd, {
           [`${bug}.ts`]: `import { ${make} } from '${SYSTEMS}';\nexport default ${make}('${bug}');\n`,
         });
-      if (make === 'storeWith') {
-        // as the configuration tells users of a system with a client
-        const config = readFileSync(join(cwd, 'flatline.config.ts'), 'utf8');
-        write(cwd, { 'flatline.config.ts': config.replaceAll('// write', 'write') });
-      }
       return runLive(cwd, ['--system', ...bugs.map((bug) => `./${bug}.ts`)]);
     }
 

@@ -122,6 +122,7 @@ async function productOf(text: string, { folder, settings }: WantedSystems) {
     ...{ label, name, ...(file !== undefined && { file }), params: values },
     ...({ counts: 'suspect', isProduct: true, heartbeat } as const),
     ...(!(run.log ?? system.log)?.lacksTrust && { allowance: allowanceOfSystem(slowest, interval) }),
+    ...(!run.client && { lacksClient: true as const }),
     ...(version !== undefined && { version }),
     ...((run.judges === 'leader' || run.judges === 'both') && { judgesLeader: true as const }),
     ...((run.judges === 'one' || run.judges === 'both') && { oneJudges: true as const }),

@@ -92,7 +92,7 @@ export function applyShared(
       source,
       problems.map((problem) => ({ ...problem, path: [...at, ...problem.path] })),
     );
-  return thresholds.map((one) => ({ ...one, where: placeOf(source, [...at, ...one.path]) }));
+  return thresholds.map((one) => ({ ...one, shared: true, where: placeOf(source, [...at, ...one.path]) }));
 }
 
 /** What verdicts need to know about a run, besides its evidence. */
@@ -121,6 +121,9 @@ export function thresholdChecks(
 /** The estimate for a threshold, with a failed verdict if more trials would not decide it. */
 function settledEstimate(threshold: Threshold, evidence: Evidence, facts: RunFacts): ThresholdEstimate {
   const { timed, ofCrashes, whyMissing } = metricNamed(threshold.metric);
+  if (hasNothingToJudge(threshold, facts))
+    return { value: null, settled: { verdict: 'inconclusive', why: 'this subject has no such metric' } };
+
   const unmeasured = whyUnmeasured(threshold, facts);
   if (unmeasured !== undefined) return { value: null, settled: notMeasured(unmeasured) };
 
@@ -136,6 +139,11 @@ function settledEstimate(threshold: Threshold, evidence: Evidence, facts: RunFac
     if (settled) return { value: null, settled };
   }
   return timed ? settleIfCensored(estimate, timed.eventsIn(evidence), threshold, timed.words) : estimate;
+}
+
+export function hasNothingToJudge({ metric: id, shared }: Threshold, subject: JudgedSubject): boolean {
+  const metric = metricNamed(id);
+  return shared === true && metric.ofSomeSubjects === true && metric.whyUnmeasured?.(subject) !== undefined;
 }
 
 /** Why this kind of run never measures what a threshold limits, and the remedy; undefined if it does. */
@@ -224,6 +232,7 @@ function figureOf({ metric: id, aggregate, tags, unit }: Threshold): string | un
 interface CandidateName {
   readonly label: string;
   readonly detector: string;
+  readonly pattern?: Candidate['pattern'];
 }
 
 /** Fails all checks of a detector that threw an error. */
@@ -251,7 +260,9 @@ export function invalidate(checks: readonly Check[], reasons: readonly string[])
   return checks.map(({ moreObservedTime: _, ...check }) => ({ ...check, verdict: 'invalid', why: first }));
 }
 
-export function appliesTo({ tags: { detector } }: Threshold, row: CandidateName): boolean {
+export function appliesTo({ metric, shared, tags: { detector } }: Threshold, row: CandidateName): boolean {
+  const acceptsWrites = row.pattern?.isProduct && !row.pattern.lacksClient;
+  if (shared && metricNamed(metric).ofWrites && !acceptsWrites) return false;
   return detector === undefined || detector === row.detector || detector === row.label;
 }
 

@@ -31,6 +31,10 @@ export interface Metric extends Omit<MetricInfo, 'scope'> {
   readonly ofCrashes?: true;
   /** Which kinds of run never measure it. (default: all measure it) */
   readonly whyUnmeasured?: WhyUnmeasured;
+  /** It describes writes. A threshold of a configuration applies only to systems that accept them. */
+  readonly ofWrites?: true;
+  /** It describes what only some subjects have. For the others, a threshold of a configuration has nothing to judge. */
+  readonly ofSomeSubjects?: true;
   /** It is only measured for whole trials, so a threshold with the tag `phase` fails. */
   readonly wholeTrials?: true;
   /** Why a run that should have measured it has no value, and the remedy. (default: it had nothing to judge) */

@@ -18,7 +18,7 @@ import { greatest, lastFrom } from '../../base/stats/arrays.ts';
 import { formatDuration, round } from '../../base/util/units.ts';
 import { difference, intersection, type Span, total, union } from '../../trace/index.ts';
 import { blockLength } from './blocks.ts';
-import { appliesTo, whyUnmeasured } from './checks.ts';
+import { appliesTo, hasNothingToJudge, whyUnmeasured } from './checks.ts';
 import type { PlannedSample } from './metric.ts';
 import { metricNamed } from './metrics.ts';
 import { watchingPairs } from './watchers.ts';
@@ -56,14 +56,17 @@ export function undecidableChecks({
       const message = problemWith(check);
       return message === undefined ? [] : [{ where: check.where, message }];
     });
+  const thresholds = checks.thresholds.filter(
+    (limit) => !limit.shared || candidates.some((candidate) => appliesTo(limit, candidate)),
+  );
   return [
     ...problemsOf(
-      checks.thresholds,
+      thresholds,
       (limit) =>
         neverMeasured(limit, candidates, cluster) ??
         wrongWithLimit(limit, sampleOf(limit.tags.phase), planned),
     ),
-    ...problemsOf(checks.thresholds, (limit) => faultsTooShort(limit, planned)),
+    ...problemsOf(thresholds, (limit) => faultsTooShort(limit, planned)),
     ...problemsOf(checks.expectations, (expectation) => wrongWithExpectation(expectation, planned)),
   ];
 }
@@ -78,6 +81,7 @@ function neverMeasured(
   if (selected.length > 0 && judged.length === 0)
     return `${limit.text} checks nothing: thresholds never apply to the model of a system. Name the system in the tag.`;
   for (const candidate of judged) {
+    if (hasNothingToJudge(limit, { candidate, cluster })) continue;
     const why = whyUnmeasured(limit, { candidate, cluster });
     if (why !== undefined) return `${limit.text} will fail for ${candidate.label}: ${why}.`;
   }

@@ -1,5 +1,5 @@
 /** Thresholds on a real system, with evidence that is written out by hand. */
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { literalEvidence } from '../../dev/testing/literal-evidence.ts';
 import { thresholdChecks } from './checks.ts';
 import type { ClusterEvidence } from './cluster.ts';
@@ -44,5 +44,31 @@ test.each([
     verdict: 'fail',
     why: expect.stringMatching(/^not measured/),
     measured: { value: null },
+  });
+});
+
+describe('a threshold that the subject has no metric for', () => {
+  function verdicts(body: Record<string, string>, subject: object | undefined, shared: boolean) {
+    const { thresholds } = readThresholds(body, { phases: [] });
+    const candidate = { label: 'own', detector: 'own', pattern: subject };
+    return thresholdChecks(
+      thresholds.map((threshold) => ({ ...threshold, where: 'test', ...(shared && { shared }) })),
+      candidate,
+      () => literalEvidence(),
+      { candidate, cluster: 'real', hasWrites: false, isPartial: false, plansCrashes: () => true },
+    ).map(({ verdict }) => verdict);
+  }
+  const WRITES = { writes_lost: '<= 0' };
+  const DISAGREEMENT = { disagreement: '< 1%' };
+
+  test.each([
+    ['writes of a detector', WRITES, undefined, []],
+    ['writes of a system without a client', WRITES, { ...pattern, lacksClient: true }, []],
+    ['writes of a system whose client never wrote', WRITES, pattern, ['fail']],
+    ['disagreement without a pattern', DISAGREEMENT, undefined, ['inconclusive']],
+    ['traffic of a system', { bytes_sent: '< 1MB/s' }, pattern, ['fail']],
+  ])('%s: fails in a scenario file, but not always in a configuration', (_, body, subject, expected) => {
+    expect(verdicts(body, subject, false)).toEqual(['fail']);
+    expect(verdicts(body, subject, true)).toEqual(expected);
   });
 });

@@ -28,9 +28,9 @@ export default defineConfig({
         missed: '<= 0',
         detection_time: 'p(50) < 1s',
         false_positive_rate: '< 0.5/s',
-        // for a --system with a client that writes, uncomment these:
-        // writes_lost: '<= 0',
-        // write_outage: 'p(50) < 1.5s', // if it fails over
+        // these apply only to a --system with a client that writes
+        writes_lost: '<= 0',
+        write_outage: 'p(50) < 1.5s',
       },
     },
   ],
