@@ -202,7 +202,10 @@ export function limitChecks(
     .filter((threshold) => appliesTo(threshold, row))
     .map((threshold): Check => {
       const estimate = estimateOf(threshold);
-      const { verdict, why, low, high, moreObservedTime, undecidable } = verdictOf(threshold, estimate);
+      const { verdict, why, low, high, moreObservedTime, undecidable, endless } = verdictOf(
+        threshold,
+        estimate,
+      );
       const { unit, value: limit, confidence } = threshold;
       const { value } = estimate;
       const metric = figureOf(threshold);
@@ -211,6 +214,7 @@ export function limitChecks(
         verdict,
         why,
         ...(undecidable && { undecidable }),
+        ...(endless && { endless }),
         measured: { unit, limit, confidence, value, low, high, ...(metric && { metric }) },
         // JSON has no infinity
         ...(moreObservedTime !== undefined && {

@@ -43,8 +43,13 @@ function settle(
   if (endless === 0) return undefined;
   const suspicions = endless === 1 ? '1 false positive' : `${endless} false positives`;
   const finding = `${suspicions} never ended, and a live peer stayed suspected for up to ${formatDuration(longest)}`;
-  if (FALSE_POSITIVE_LIMITS.test(metric)) return { verdict: 'fail', why: finding };
+  if (FALSE_POSITIVE_LIMITS.test(metric))
+    return {
+      verdict: 'fail',
+      endless: true,
+      why: `${finding}; that fails any limit, because it hides later false positives`,
+    };
   if (!DETECTION_LIMITS.test(metric) || alreadySuspected === undefined) return undefined;
   const why = `not measured: ${alreadySuspected} crashed peers were already suspected; ${finding}`;
-  return { verdict: 'fail', why };
+  return { verdict: 'fail', endless: true, why };
 }

@@ -135,10 +135,19 @@ ${more}`;
   });
 
   test('fails a limit on the rate that the short ones keep', async () => {
-    const { exitCode, scenario } = await both('thresholds: { false_positive_rate: < 1000/h }');
+    const { exitCode, scenario, text } = await both('thresholds: { false_positive_rate: < 1000/h }');
     expect(exitCode).toBe(1);
+    expect(text).toContain('Grudge false never trusted a live peer again in test');
     expect(scenario().checks.map(({ verdict }) => verdict)).toEqual(['fail', 'pass']);
   });
+});
+
+test('a grudge that a long allowance hides gets a warning, although restarts clear it', async () => {
+  const scenario = `duration: 20s
+truth: { partitioned: suspect, allowance: 1m }
+faults: [{ fault: partition, from: n1, for: 2s }, { fault: crash, node: n1, at: 10s, for: 2s }]`;
+  const ran = await run({ 'test.yaml': scenario, 'grudge.ts': GRUDGE }, '-d', './grudge.ts', '--trials', '3');
+  expect(ran.text).toContain('trusted none of 3 peers again after a heal');
 });
 
 test.each([

@@ -95,7 +95,7 @@ describe('after a heal', () => {
     expect(score.persistent).toEqual([]);
     expect(score.suspected).toEqual([]);
     expect(score.allowed).toEqual([span(420, 451)]);
-    expect(score.readmissions).toEqual({ expected: 1, seen: 1 });
+    expect(score.readmissions.heal).toEqual({ expected: 1, seen: 1 });
   });
 
   test('one millisecond later it is a false positive, which ended', () => {
@@ -120,7 +120,7 @@ describe('after a heal', () => {
   test('a readmission that the trial cuts off within the allowance is expected, but not seen', () => {
     const score = scoreObservation(healed('suspect', 970), opinion(320));
     expect(score.persistent).toEqual([]);
-    expect(score.readmissions).toEqual({ expected: 1, seen: 0 });
+    expect(score.readmissions.heal).toEqual({ expected: 1, seen: 0 });
   });
 });
 
@@ -141,6 +141,7 @@ describe('after a restart', () => {
     expect(score.falsePositives).toEqual([persisted(651, 1000)]);
     expect(score.observedTime).toEqual([span(100, 300), span(801, 1000)]);
     expect(score.extraTime).toEqual([span(651, 801)]);
+    expect(score.readmissions).toEqual({ restart: { expected: 1, seen: 0 }, heal: { expected: 0, seen: 0 } });
     expect(score.suspected).toEqual([span(651, 1000)]);
   });
 

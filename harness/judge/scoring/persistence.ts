@@ -91,24 +91,35 @@ function spansRecovery(from: Ms, now: Ms, { truth }: JudgedPair, { running, excu
 }
 
 /** How often an observer suspected a peer when it recovered, and how often it then trusted the peer again. */
-export interface Readmissions {
+interface ReadmissionCounts {
   readonly expected: number;
   readonly seen: number;
 }
 
+/** A subject can handle one kind of recovery and not the other: a restart gives it a new detector. */
+export type Readmissions = Readonly<Record<'restart' | 'heal', ReadmissionCounts>>;
+
+export const NO_READMISSIONS: Readmissions = {
+  restart: { expected: 0, seen: 0 },
+  heal: { expected: 0, seen: 0 },
+};
+
 export function countReadmissions(
   { scored }: JudgedPair,
   opinion: Timeline,
-  { healthy }: PairTimes,
+  { running, healthy }: PairTimes,
 ): Readmissions {
-  let expected = 0;
-  let seen = 0;
+  let counts = NO_READMISSIONS;
   // the first span starts with the observer, which has no opinion to revise
-  for (const { from, until } of healthy.slice(1)) {
+  for (let i = 1; i < healthy.length; i++) {
+    const { from, until } = healthy[i]!;
     const isScored = from < (scored[lastFrom(scored, from)]?.until ?? 0);
     if (!isScored || opinion.at(from) === 'trust') continue;
-    expected++;
-    if (opinion.flipsUntil(until) > opinion.flipsUntil(from)) seen++;
+    const isFirstOfLife = lastFrom(running, from) > lastFrom(running, healthy[i - 1]!.from);
+    const kind = isFirstOfLife ? 'restart' : 'heal';
+    const wasSeen = opinion.flipsUntil(until) > opinion.flipsUntil(from);
+    const { expected, seen } = counts[kind];
+    counts = { ...counts, [kind]: { expected: expected + 1, seen: seen + Number(wasSeen) } };
   }
-  return { expected, seen };
+  return counts;
 }

@@ -15,7 +15,10 @@ const times = (factor: number) => ({
   struck: 16 * factor,
   unwatched: 21 * factor,
   persistent: { count: 17 * factor, endless: 18 * factor },
-  readmissions: { expected: 19 * factor, seen: 20 * factor },
+  readmissions: {
+    restart: { expected: 19 * factor, seen: 20 * factor },
+    heal: { expected: 21 * factor, seen: 22 * factor },
+  },
 });
 const suspected = (time: number) => ({ ...NO_SUMS, suspected: time });
 

@@ -2,7 +2,7 @@
 import type { Ms } from '../../base/model.ts';
 import { wholeMicroseconds } from '../../base/util/units.ts';
 import type { FalsePositiveCause } from './observation.ts';
-import type { Readmissions } from './persistence.ts';
+import { NO_READMISSIONS, type Readmissions } from './persistence.ts';
 
 export interface Sums {
   /** Crashes planned in scored time. */
@@ -43,7 +43,7 @@ export const NO_SUMS: Sums = {
   falsePositives: NO_FALSE_POSITIVES,
   excused: NO_FALSE_POSITIVES,
   persistent: { count: 0, endless: 0 },
-  readmissions: { expected: 0, seen: 0 },
+  readmissions: NO_READMISSIONS,
   observedTime: 0,
   blocks: 0,
   suspected: 0,
