@@ -61,6 +61,8 @@ export interface PatternUse {
    * traces of flatline 0.3 and earlier.
    */
   readonly allowance?: Ms;
+  /** The pattern declares no allowance, so flatline estimated it from its timers. */
+  readonly isAllowanceEstimate?: true;
   /** Set if these are the processes of a real system, which has this name. */
   readonly isProduct?: true;
   /** The real system has no client that writes. */

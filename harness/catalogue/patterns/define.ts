@@ -75,7 +75,7 @@ export interface Pattern {
   readonly counts: 'suspect' | 'dead' | undefined;
   readonly most: Limit;
   watches(node: NodeNumber, peer: NodeNumber, size: number, params: Params): boolean;
-  allowance(params: Params, cluster: PatternCluster): Ms;
+  allowance?(params: Params, cluster: PatternCluster): Ms;
   create(params: Params, node: PatternNode): Handlers;
 }
 
@@ -99,7 +99,7 @@ interface Description<S extends ParamFields> {
   watches?(node: NodeNumber, peer: NodeNumber, size: number, params: ParamValues<S>): boolean;
   /**
    * The longest time, in milliseconds, that a node needs to trust a peer again, or to hear from it, once the peer is up and reachable.
-   * A suspicion that lasts longer is a false positive. (default: 10 intervals, times log10(size) in clusters of more than 10 nodes)
+   * A suspicion that lasts longer is a false positive. (default: estimated from its periodic timers)
    */
   allowance?(params: ParamValues<S>, cluster: PatternCluster): Ms;
   /** (default: 100,000 nodes; 200 if detectors judge what each node hears of every other) */
@@ -122,11 +122,7 @@ export function defaultAllowance({ size, interval }: PatternCluster): Ms {
 /** Defines a pattern: the default export of every pattern file. */
 export function definePattern<const S extends ParamFields>(description: Description<S>): Pattern {
   const { name = '', description: text = '', cite = '', params = {}, counts } = description;
-  const defaults = {
-    most: counts ? MOST_MEMBERS : MOST_PAIRS,
-    watches: () => true,
-    allowance: (_: Params, cluster: PatternCluster) => defaultAllowance(cluster),
-  };
+  const defaults = { most: counts ? MOST_MEMBERS : MOST_PAIRS, watches: () => true };
   return {
     ...defaults,
     ...description,

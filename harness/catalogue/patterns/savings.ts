@@ -4,6 +4,7 @@ import type { Ms } from '../../base/model.ts';
 import type { ParamSchema } from '../../base/util/params.ts';
 import { percent, positiveDuration } from '../../base/util/units.ts';
 import type { Handlers, NodeNumber, Pattern, PatternNode } from './define.ts';
+import { idleNode } from './idle-node.ts';
 
 interface Saving<V> {
   readonly value: z.ZodType<V>;
@@ -213,12 +214,7 @@ function habitsOf(pattern: Pattern, params: Readonly<Record<string, unknown>>): 
   const habits = { repeats: false, sendsBareHeartbeats: false };
   const timers: (() => void)[] = [];
   const node: PatternNode = {
-    self: 0,
-    size: 4,
-    interval: 1000,
-    incarnation: 0,
-    now: () => 0,
-    random: () => 0.5,
+    ...idleNode({ size: 4, interval: 1000 }),
     after(_, call) {
       timers.push(call);
       return () => undefined;
@@ -231,8 +227,6 @@ function habitsOf(pattern: Pattern, params: Readonly<Record<string, unknown>>): 
     send(_, __, payload) {
       if (payload === undefined) habits.sendsBareHeartbeats = true;
     },
-    heard: () => undefined,
-    think: () => undefined,
   };
   const own = Object.entries(params).filter(([name]) => !Object.hasOwn(savings, name));
   try {
@@ -274,11 +268,6 @@ export function withSavings(pattern: Pattern): Pattern {
   return {
     ...pattern,
     params: pattern.params.safeExtend(shape) as unknown as ParamSchema,
-    allowance(params, cluster) {
-      const own = params as { readonly interval?: Ms; readonly stretch?: number; readonly batch?: Ms };
-      const longestInterval = (own.interval ?? cluster.interval) * (own.stretch ?? 1) + (own.batch ?? 0);
-      return pattern.allowance(params, { size: cluster.size, interval: longestInterval });
-    },
     create(params, node) {
       const wrapped = all.reduce(
         (create, [name, { wrap }]) => {

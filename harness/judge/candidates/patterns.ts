@@ -5,6 +5,7 @@ import { importNamed } from '../../base/util/modules.ts';
 import { explain, type Problem } from '../../base/util/problems.ts';
 import { didYouMean } from '../../base/util/text.ts';
 import { formatDuration } from '../../base/util/units.ts';
+import { patternAllowance } from '../../catalogue/patterns/allowance.ts';
 import { isPattern, type Pattern, type PatternCluster } from '../../catalogue/patterns/define.ts';
 import { patterns, uselessSavings } from '../../catalogue/patterns/index.ts';
 import { loadPattern } from '../../catalogue/patterns/load.ts';
@@ -101,14 +102,15 @@ function usesOf(
     const isTaken = file !== undefined && Object.hasOwn(patterns, name);
     const label = [isTaken ? spec.use : name, ...shown].join(' ');
     const params = parsed.data as PatternUse['params'];
-    const allowance = pattern.allowance(params, cluster);
+    const readmission = patternAllowance(pattern, params, cluster);
+    const { allowance } = readmission;
     if (!(Number.isFinite(allowance) && allowance > 0)) {
       const message = `${name}: allowance() must return a time in milliseconds, above 0, not ${allowance}`;
       problems.push({ path: PATH, message });
       return [];
     }
     return [
-      { label, name, ...(file !== undefined && { file }), params, ...(counts && { counts }), allowance },
+      { label, name, ...(file !== undefined && { file }), params, ...(counts && { counts }), ...readmission },
     ];
   });
 }

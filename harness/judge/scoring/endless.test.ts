@@ -1,7 +1,11 @@
 import { expect, test } from 'vitest';
 import { verdictOnEndless } from './endless.ts';
 
-const evidence = (endless: number, already: number) => ({
+const evidence = (endless: number, already: number, allowed = 0) => ({
+  observedTime: 1000,
+  suspected: 100,
+  allowed,
+  unreachable: { views: 10, times: { detected: { times: [0, 50], counts: [already, 10 - already] } } },
   persistent: { count: 3, endless },
   longestPersistent: 40_000,
   crashes: { already, views: 10 },
@@ -19,11 +23,27 @@ test.each([
   ['missed', 1, 6, 'fail'],
   ['detection_time', 1, 5, undefined],
   ['detection_time', 0, 10, undefined],
+  ['unreachable_time', 1, 6, 'fail'],
+  ['unreachable_time', 1, 5, undefined],
   ['bytes_sent', 1, 10, undefined],
 ])(
   '%s with %d endless suspicions and %d of 10 peers already suspected: %s',
   (metric, endless, already, verdict) => {
     expect(verdictOnEndless({ metric }, evidence(endless, already))?.verdict).toBe(verdict);
+  },
+);
+
+test.each([
+  ['false_positives', 0, 801, 'fail'],
+  ['false_positives', 0, 800, undefined],
+  ['detection_time', 6, 401, 'fail'],
+  ['detection_time', 6, 400, undefined],
+  ['detection_time', 5, 900, undefined],
+  ['unreachable_time', 6, 401, 'fail'],
+])(
+  '%s with %d of 10 already suspected and %d of 1,000 ms within a long allowance: %s',
+  (metric, already, allowed, verdict) => {
+    expect(verdictOnEndless({ metric }, evidence(0, already, allowed))?.verdict).toBe(verdict);
   },
 );
 

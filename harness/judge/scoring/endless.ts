@@ -4,6 +4,7 @@
  */
 import type { Threshold } from '../../base/model.ts';
 import type { PersistentSuspicions } from '../../base/result.ts';
+import { accuracyOf } from '../../base/stats/index.ts';
 import { formatDuration, formatPercent } from '../../base/util/units.ts';
 import type { Evidence } from './evidence.ts';
 import type { ReplayedFigures } from './metric.ts';
@@ -12,17 +13,45 @@ import type { SettledVerdict } from './verdict.ts';
 const FALSE_POSITIVE_LIMITS = /^false_positive(?:s|_rate)/;
 const DETECTION_LIMITS = /^(?:detection_time|first_detection|full_detection|missed|undetected)$/;
 
+/** Even within its allowance, a subject that suspects live peers for this share of the time has shown nothing. */
+const MAX_SUSPECTED_SHARE = 0.9;
+
 /** undefined if the measured value can be trusted. */
 export function verdictOnEndless(
   { metric }: Pick<Threshold, 'metric'>,
-  { persistent, longestPersistent, crashes }: Pick<Evidence, 'persistent' | 'longestPersistent' | 'crashes'>,
+  evidence: Evidence,
 ): SettledVerdict | undefined {
-  const { already, views } = crashes;
-  return settle(
-    metric,
-    { ...persistent, longest: longestPersistent },
-    already > views / 2 ? `${already} of ${views}` : undefined,
-  );
+  const { persistent, longestPersistent, observedTime, suspected, allowed } = evidence;
+  const alreadySuspected = describeAlreadySuspected(metric, evidence);
+  const onEndless = settle(metric, { ...persistent, longest: longestPersistent }, alreadySuspected);
+  if (onEndless || observedTime === 0) return onEndless;
+
+  // a long allowance, or none at all, can hide an endless suspicion
+  const share = 1 - accuracyOf(suspected + allowed, observedTime);
+  const distrust = `live peers were suspected for ${formatPercent(share)} of the observed time`;
+  if (alreadySuspected !== undefined && share > 0.5)
+    return withoutTrust(`${alreadySuspected} were already suspected, and ${distrust}`);
+  return FALSE_POSITIVE_LIMITS.test(metric) && share > MAX_SUSPECTED_SHARE
+    ? withoutTrust(distrust)
+    : undefined;
+}
+
+/** For a metric of detection: how many of the peers to detect were already suspected, if most were. */
+function describeAlreadySuspected(metric: string, { crashes, unreachable }: Evidence): string | undefined {
+  if (DETECTION_LIMITS.test(metric))
+    return crashes.already > crashes.views / 2
+      ? `${crashes.already} of ${crashes.views} crashed peers`
+      : undefined;
+  if (metric !== 'unreachable_time') return undefined;
+  const { times, counts } = unreachable.times.detected;
+  const already = times[0] === 0 ? counts[0]! : 0;
+  return already > unreachable.views / 2 ? `${already} of ${unreachable.views} partitioned peers` : undefined;
+}
+
+function withoutTrust(reason: string): SettledVerdict {
+  const remedy =
+    'check that the subject trusts live peers, and leave more time between faults than its allowance';
+  return { verdict: 'fail', undecidable: true, why: `not measured: ${reason}; ${remedy}` };
 }
 
 /** The same for a trace. It has a crash at every instant, so query accuracy is the share of crashes of a trusted peer. */
@@ -31,10 +60,15 @@ export function verdictOnReplayedEndless(
   { persistent, accuracy }: Pick<ReplayedFigures, 'persistent' | 'accuracy'>,
 ): SettledVerdict | undefined {
   if (!persistent) return undefined;
-  return settle(metric, persistent, accuracy < 0.5 ? `${formatPercent(1 - accuracy)} of` : undefined);
+  const isMostlySuspected = DETECTION_LIMITS.test(metric) && accuracy < 0.5;
+  return settle(
+    metric,
+    persistent,
+    isMostlySuspected ? `${formatPercent(1 - accuracy)} of crashed peers` : undefined,
+  );
 }
 
-/** @param alreadySuspected how many crashed peers were already suspected, if most were */
+/** @param alreadySuspected for a metric of detection: how many peers were already suspected, if most were */
 function settle(
   metric: string,
   { endless, longest }: PersistentSuspicions,
@@ -49,7 +83,7 @@ function settle(
       endless: true,
       why: `${finding}; that fails any limit, because it hides later false positives`,
     };
-  if (!DETECTION_LIMITS.test(metric) || alreadySuspected === undefined) return undefined;
-  const why = `not measured: ${alreadySuspected} crashed peers were already suspected; ${finding}`;
+  if (alreadySuspected === undefined) return undefined;
+  const why = `not measured: ${alreadySuspected} were already suspected; ${finding}`;
   return { verdict: 'fail', endless: true, why };
 }

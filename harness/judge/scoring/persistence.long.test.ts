@@ -79,17 +79,39 @@ describe('a protocol that readmits a restarted node', () => {
   });
 
   test('after its allowance fails, although it all happens during rewarm', async () => {
-    const { exitCode, scenario } = await runProtocol(15_000, restart(LIMIT));
+    const { exitCode, scenario } = await runProtocol(
+      15_000,
+      restart(LIMIT),
+      pattern('allowance: () => 10_000,'),
+    );
     expect(exitCode).toBe(1);
     // two observers in two trials
     expect(scenario().rows[0].persistent).toMatchObject({ count: 4, endless: 0 });
     expect(scenario().rows[0].metrics.query_accuracy.value).toBeLessThan(0.99);
   });
 
+  test('late passes if it declares no allowance, as in patterns of earlier versions', async () => {
+    const { exitCode, scenario } = await runProtocol(40_000, restart(LIMIT));
+    expect(exitCode).toBe(0);
+    expect(scenario().rows[0].metrics.query_accuracy.value).toBeLessThan(0.95);
+  });
+
+  test('never fails, if it declares no allowance', async () => {
+    expect((await runProtocol(1e9, restart(LIMIT))).exitCode).toBe(1);
+  });
+
   test('passes if its own allowance or that of the scenario is longer', async () => {
     const own = pattern('allowance: ({ readmitAfter }, { interval }) => readmitAfter + 3 * interval,');
     expect((await runProtocol(15_000, restart(LIMIT), own)).exitCode).toBe(0);
-    expect((await runProtocol(15_000, restart(`${LIMIT}\ntruth: { allowance: 20s }`))).exitCode).toBe(0);
+    expect(
+      (
+        await runProtocol(
+          15_000,
+          restart(`${LIMIT}\ntruth: { allowance: 20s }`),
+          pattern('allowance: () => 10_000,'),
+        )
+      ).exitCode,
+    ).toBe(0);
   });
 
   test('never is the headline, with the time that the node stayed suspected', async () => {
@@ -140,6 +162,17 @@ ${more}`;
     expect(text).toContain('Grudge false never trusted a live peer again in test');
     expect(scenario().checks.map(({ verdict }) => verdict)).toEqual(['fail', 'pass']);
   });
+});
+
+test('a detector that always suspects fails, however long its allowance is', async () => {
+  const always = `import { defineDetector } from ${api};
+export default defineDetector({ params: {}, create: () => ({ heartbeat: (at) => at }) });`;
+  const scenario = `duration: 60s
+truth: { allowance: 5m }
+faults: [{ fault: crash, node: senders, every: 15s, for: 3s }]
+thresholds: { detection_time: p(50) < 1s, false_positives: <= 0 }`;
+  const ran = await run({ 'test.yaml': scenario, 'always.ts': always }, '-d', './always.ts', '--trials', '3');
+  expect(ran.scenario().checks.map(({ verdict }) => verdict)).toEqual(['fail', 'fail']);
 });
 
 test('a grudge that a long allowance hides gets a warning, although restarts clear it', async () => {

@@ -156,6 +156,15 @@ describe('after a restart', () => {
     expect(scoreObservation(pair, opinion(320, 901)).falsePositives).toEqual([persisted(900, 901)]);
   });
 
+  test('past an estimated allowance, a suspicion lowers accuracy, and counts only if it never ends', () => {
+    const pair = view({ lives, allowance: { afterRecovery: 250, isEstimate: true } }, { fresh });
+    expect(scoreObservation(pair, opinion(320, 950))).toMatchObject({
+      falsePositives: [],
+      suspected: [span(850, 950)],
+    });
+    expect(scoreObservation(pair, opinion(320)).falsePositives).toEqual([persisted(850, 1000)]);
+  });
+
   test('a phase has the false positive if it began there, and the persistent suspicion as long as it lasts', () => {
     const whole = scoreObservation(view({ lives }, { fresh }), opinion(320));
     const phase = (from: number, until: number) =>
@@ -210,6 +219,15 @@ describe('the allowance of a trial', () => {
     ],
   ])('%s', (_, plan, expected) => {
     expect(allowanceOf(literalPlan(plan))).toEqual(expected);
+  });
+
+  test('of a protocol grows with the delay of links', () => {
+    const slow = { kind: 'impairment', links: [FROM_N1], impairment: { delay: 100, jitter: 10 } };
+    const plan = literalPlan({
+      pattern: { ...pattern, counts: 'dead' },
+      faultEvents: [faultEvent(slow, 0, 3000)],
+    });
+    expect(allowanceOf(plan)).toEqual({ afterRecovery: 3000 + 20 * 110 });
   });
 
   test('of a real system starts after its restart, and after TCP backoff as long as the outage', () => {

@@ -38,24 +38,31 @@ export function healthySpans({ truth }: JudgedPair, running: readonly Span[]): S
   return difference(truth.watched ? intersection(running, truth.watched) : running, obstacles);
 }
 
+/** @returns `pastAllowance` also has suspicions that outlasted a mere estimate and then ended, which are not persistent */
 export function findPersistentSuspicions(
   view: JudgedPair,
   suspicions: readonly Span[],
   { running, healthy, excused }: PairTimes,
-): PersistentSuspicion[] {
+): { readonly persistent: PersistentSuspicion[]; readonly pastAllowance: Span[] } {
+  const persistent: PersistentSuspicion[] = [];
+  const pastAllowance: Span[] = [];
   const { allowance } = view.truth;
-  if (!allowance) return [];
-  const found: PersistentSuspicion[] = [];
+  if (!allowance) return { persistent, pastAllowance };
   for (const { from: since, until } of intersection(suspicions, healthy)) {
-    const due = allowanceEnd(allowance, view.fresh, since);
-    if (due >= until) continue;
-    const overdue = difference(intersection([{ from: due, until }], view.scored), excused);
-    if (overdue.length === 0) continue;
+    const end = allowanceEnd(allowance, view.fresh, since);
+    if (end >= until) continue;
+    pastAllowance.push({ from: end, until });
     const endless =
       suspicions[lastFrom(suspicions, since)]!.until >= running[lastFrom(running, since)]!.until;
-    found.push({ since, overdue, endless });
+    const due =
+      allowance.isEstimate && !endless
+        ? allowanceEnd({ ...allowance, afterRecovery: Number.POSITIVE_INFINITY }, view.fresh, since)
+        : end;
+    if (due >= until) continue;
+    const overdue = difference(intersection([{ from: due, until }], view.scored), excused);
+    if (overdue.length > 0) persistent.push({ since, overdue, endless });
   }
-  return found;
+  return { persistent, pastAllowance };
 }
 
 /**
@@ -66,7 +73,7 @@ export function findAllowedTime(
   view: JudgedPair,
   suspicions: readonly Span[],
   time: PairTimes,
-  overdue: readonly Span[],
+  pastAllowance: readonly Span[],
 ): Span[] {
   if (!view.truth.allowance) return [];
   const carriedOver = time.observedTime.flatMap(({ from, until }): Span[] => {
@@ -76,7 +83,7 @@ export function findAllowedTime(
   });
   if (carriedOver.length === 0) return carriedOver;
   const { blocked, senderStalls, observerStalls } = view.truth;
-  return difference(carriedOver, union([...overdue, ...blocked, ...senderStalls, ...observerStalls]));
+  return difference(carriedOver, union([...pastAllowance, ...blocked, ...senderStalls, ...observerStalls]));
 }
 
 /** Whether a suspicion that lasts from `from` to `now` covers a restart of either node, or an unwatched or excused time. */

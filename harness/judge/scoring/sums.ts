@@ -22,6 +22,8 @@ export interface Sums {
   /** Independent blocks of time with some of it. */
   readonly blocks: number;
   readonly suspected: Ms;
+  /** Observed time in which a peer was suspected within an allowance. */
+  readonly allowed: Ms;
   /** The observed time without partitions. */
   readonly reachable: Ms;
   readonly suspectedReachable: Ms;
@@ -47,6 +49,7 @@ export const NO_SUMS: Sums = {
   observedTime: 0,
   blocks: 0,
   suspected: 0,
+  allowed: 0,
   reachable: 0,
   suspectedReachable: 0,
   struck: 0,
