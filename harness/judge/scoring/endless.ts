@@ -30,9 +30,9 @@ export function verdictOnEndless(
   const share = 1 - accuracyOf(suspected + allowed, observedTime);
   const distrust = `live peers were suspected for ${formatPercent(share)} of the observed time`;
   if (alreadySuspected !== undefined && share > 0.5)
-    return withoutTrust(`${alreadySuspected} were already suspected, and ${distrust}`);
+    return withoutTrust(`${alreadySuspected} were already suspected, and ${distrust}`, share);
   return FALSE_POSITIVE_LIMITS.test(metric) && share > MAX_SUSPECTED_SHARE
-    ? withoutTrust(distrust)
+    ? withoutTrust(distrust, share)
     : undefined;
 }
 
@@ -48,10 +48,12 @@ function describeAlreadySuspected(metric: string, { crashes, unreachable }: Evid
   return already > unreachable.views / 2 ? `${already} of ${unreachable.views} partitioned peers` : undefined;
 }
 
-function withoutTrust(reason: string): SettledVerdict {
+function withoutTrust(reason: string, suspectedShare: number): SettledVerdict {
   const remedy =
     'check that the subject trusts live peers, and leave more time between faults than its allowance';
-  return { verdict: 'fail', undecidable: true, why: `not measured: ${reason}; ${remedy}` };
+  const why = `not measured: ${reason}; ${remedy}`;
+  if (suspectedShare > MAX_SUSPECTED_SHARE) return { verdict: 'fail', endless: true, why };
+  return { verdict: 'fail', undecidable: true, why };
 }
 
 /** The same for a trace. It has a crash at every instant, so query accuracy is the share of crashes of a trusted peer. */
