@@ -1,5 +1,7 @@
 /** What other settings would have done with the same heartbeats, and which of them would have helped. */
 
+import type { Ms } from '../../harness/base/model.ts';
+import type { PersistentSuspicions } from '../../harness/base/result.ts';
 import { wrapText } from '../../harness/base/util/text.ts';
 import type { Explanation, SettingOutcome } from '../../harness/judge/explain/index.ts';
 import { counted, duration } from '../text.ts';
@@ -21,6 +23,7 @@ export function comparison(explanation: Explanation): string[] {
     ...table(explanation),
     '',
     ...(isClose ? ['* but taken for dead if it had lasted 10 % longer', ''] : []),
+    ...persistentLines(explanation),
     ...unrecordedLines(explanation),
     ...wrapText(advice(explanation), WIDTH),
     // not wrapped, because people copy it
@@ -32,6 +35,15 @@ export function comparison(explanation: Explanation): string[] {
           `  ${decide}`,
         ]),
   ];
+}
+
+function persistentLines({ outcomes }: Explanation): string[] {
+  const counts = outcomes.flatMap(({ name, persistent }) =>
+    persistent ? [`${persistent.count} with ${name}`] : [],
+  );
+  if (counts.length === 0) return [];
+  const text = `Persistent suspicions: ${counts.join(', ')}. The last column leaves out peers that were already suspected.`;
+  return [...wrapText(text, WIDTH), ''];
 }
 
 function unrecordedLines({ outcomes }: Explanation): string[] {
@@ -56,12 +68,17 @@ function table({ incident, setting, outcomes }: Explanation): string[] {
     ...outcomes.map((one) =>
       row(
         `${one.isToday ? '>' : ' '} ${cut(one.isToday ? `${one.name} ${setting.isPast ? 'then' : 'today'}` : one.name)}`,
-        isCrash ? `after ${span(one.wait)}` : OUTCOMES[one.outcome],
+        isCrash ? detectedAfter(one.wait) : OUTCOMES[one.outcome],
         String(one.falsePositives),
-        `after ${span(one.allowed)}`,
+        detectedAfter(one.allowed),
       ),
     ),
   ];
+}
+
+/** The crash of a peer that is already suspected has no detection time. */
+function detectedAfter(allowed: Ms): string {
+  return allowed > 0 ? `after ${span(allowed)}` : 'not measured';
 }
 
 const OUTCOMES = {
@@ -81,11 +98,15 @@ const EFFECTS: Readonly<Record<string, string>> = {
 /** What would have prevented it, and its price. */
 function advice({ incident, outcomes, remedy, setting }: Explanation): string {
   const today = outcomes.find(({ isToday }) => isToday)!;
+  if (today.persistent) return persistentAdvice(today.persistent, setting.title);
   if (incident!.kind === 'detection') return 'There was nothing to prevent.';
   const isFalse = incident!.kind === 'false positive';
   const helped = isFalse ? 'have prevented it' : 'have noticed it sooner';
+  const avoiding = outcomes.filter(({ outcome }) => outcome === 'avoided');
+  if (avoiding.length > 0 && avoiding.every(({ persistent }) => persistent))
+    return 'Settings that would have prevented it have persistent suspicions elsewhere.';
   if (!remedy)
-    return outcomes.some(({ outcome }) => outcome === 'avoided')
+    return avoiding.length > 0
       ? 'Settings that would have prevented it are wrong more often elsewhere.'
       : `None of these settings would ${helped}${isFalse ? '' : ' without more false positives'}.`;
   const [param = '', value] = remedy.name.split(' ');
@@ -97,6 +118,11 @@ function advice({ incident, outcomes, remedy, setting }: Explanation): string {
       ? `crashes are noticed after ${span(remedy.allowed)} instead of ${span(today.allowed)}`
       : 'none that this recording shows';
   return `${name} would ${helped}.${effect} Its price: ${price}. ${evidence(isFalse ? today.falsePositives : 1, isFalse)}`;
+}
+
+function persistentAdvice({ count, endless, longest }: PersistentSuspicions, title: string): string {
+  const finding = `${title} kept a live peer suspected for up to ${span(longest)} (${counted(count, 'persistent suspicion')}, ${endless} never ended).`;
+  return `${finding} No setting is recommended: one that suspects less often would only hide this. Check first why it does not trust a peer again when heartbeats arrive.`;
 }
 
 /** An event while the detector still learned is not counted, but shows it too. */

@@ -9,6 +9,7 @@ import { span } from '../watch/words.ts';
 import { clockFrom, type IncidentClock } from './clock.ts';
 import { basisWords, comparison } from './comparison.ts';
 import { gapLines } from './gap.ts';
+import { mismatchLines } from './mismatch.ts';
 import { picture } from './picture.ts';
 
 const WIDTH = 80;
@@ -168,6 +169,10 @@ function inWords(count: number): string {
 
 /** The whole answer, in lines of at most 80 characters. */
 export function explanationLines(explanation: Explanation): string[] {
+  return [...mismatchLines(explanation), ...answerLines(explanation)];
+}
+
+function answerLines(explanation: Explanation): string[] {
   const { incident, setting, basis, startedAt, trial, scenario, outcomes, nothing, timeZone } = explanation;
   const calm = calmWords(explanation);
   if (!incident && nothing) return [...nothingLines(explanation), ...damageLines(explanation)];

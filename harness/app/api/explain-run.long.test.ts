@@ -81,7 +81,8 @@ async function expectSameCounts(...args: string[]): Promise<number> {
   let total = 0;
   for (const { name, rows } of (JSON.parse(stdout) as Result).scenarios) {
     for (const { label, figures } of rows) {
-      const { counts, outcomes } = await explain(cwd, '--scenario', name, '-d', label);
+      const { counts, outcomes, mismatches } = await explain(cwd, '--scenario', name, '-d', label);
+      expect(mismatches).toBeUndefined();
       const inTable = outcomes.find(({ isToday }) => isToday)?.falsePositives ?? counts!.falsePositives;
       const expected = figures.falsePositives;
       expect([name, label, counts!.falsePositives, inTable]).toEqual([name, label, expected, expected]);

@@ -26,6 +26,8 @@ export interface Explanation {
   readonly scenario?: string;
   /** Of a run: what it counts for this setting in that scenario, or in all if nothing went wrong. */
   readonly counts?: RunCounts;
+  /** Of a run: rows for which the replay does not count what the run stored. Absent without any. */
+  readonly mismatches?: readonly ReplayMismatch[];
   /** Of a run, from 0. */
   readonly trial?: number;
   /** When the times of the incident begin, in ms since 1970, if known. */
@@ -84,6 +86,17 @@ export interface RunCounts {
   readonly falsePositives: number;
   /** Once per observer. */
   readonly missedCrashes: number;
+}
+
+export interface ReplayMismatch {
+  readonly scenario: string;
+  readonly label: string;
+  /** Of a user's detector. */
+  readonly file?: string;
+  /** The version that stored the result. */
+  readonly flatline: string;
+  readonly stored: RunCounts;
+  readonly replayed: RunCounts;
 }
 
 interface Basis {
@@ -185,7 +198,7 @@ export function explainEvent(
     event.story.isImplied || event.kind === 'close call'
       ? []
       : [...worthTrying(event, settings), ...setting.against(incident.cause)];
-  const searches = tries.map((one) => new Search(one));
+  const searches = tries.map((one) => new Search(one, undefined, interval));
   const tally = new BasisTally();
   const silence = new SharedSilence(event, interval);
   let isFirst = true;

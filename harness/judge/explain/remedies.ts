@@ -14,7 +14,7 @@ export interface SettingOutcome extends Tried {
   readonly isToday: boolean;
   /** What it would have made of the silence. A crash is `noticed` after `wait`. */
   readonly outcome: 'suspected' | 'just avoided' | 'avoided' | 'noticed';
-  /** The silence that it would have allowed here. */
+  /** The silence that it would have allowed here; 0 if the peer was already suspected. */
   readonly wait: Ms;
 }
 
@@ -24,7 +24,7 @@ export function outcomeOf(event: FoundEvent, setting: WatchedSetting, tried: Tri
   const judge = (factor: number): JudgedLife =>
     judgeLife(upTo(event, factor), story.adapt(setting.create(undefined, story.phase)));
   const judged = judge(1);
-  const wait = judged.deadlines[row]! - story.at[row]!;
+  const wait = Math.max(0, judged.deadlines[row]! - story.at[row]!);
   const suspects = ({ suspicions }: JudgedLife): boolean =>
     suspicions.some(({ until }) => until > story.at[row]!);
   const outcome =
@@ -57,16 +57,19 @@ function upTo({ story, row }: FoundEvent, factor: number) {
 
 /**
  * The fastest setting that would have prevented the incident, and is not wrong more often than that of today. Undefined if there is none, or if
- * there is nothing to prevent.
+ * there is nothing to prevent. A persistent suspicion has no remedy: a longer timeout only makes it rarer.
  */
 export function remedyAmong(
   kind: FoundEvent['kind'],
   outcomes: readonly SettingOutcome[],
 ): SettingOutcome | undefined {
   const today = outcomes.find(({ isToday }) => isToday)!;
+  if (today.persistent) return undefined;
   const helps = ({ outcome, wait }: SettingOutcome): boolean =>
     kind === 'false positive' ? outcome === 'avoided' : kind === 'slow detection' && wait < today.wait / SLOW;
   return outcomes
-    .filter((one) => helps(one) && !one.isToday && one.falsePositives <= today.falsePositives)
+    .filter(
+      (one) => helps(one) && !one.isToday && !one.persistent && one.falsePositives <= today.falsePositives,
+    )
     .sort((a, b) => a.allowed - b.allowed || a.falsePositives - b.falsePositives)[0];
 }

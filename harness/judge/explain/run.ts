@@ -13,11 +13,13 @@ import {
   explainEvent,
   findIn,
   type NamedEvent,
+  type ReplayMismatch,
   type RunCounts,
   requirePeer,
   type TracePart,
 } from './explain.ts';
 import { readInstant } from './instant.ts';
+import { blamingDetector, findMismatch, resultBeside } from './replay-check.ts';
 import { type RunSubject, storiesInTrial } from './run-stories.ts';
 import type { FoundEvent, Search } from './search.ts';
 import { type ExplainedSetting, explainedCandidate } from './settings.ts';
@@ -27,6 +29,7 @@ const CLOSE = 60;
 
 /** One setting in one scenario. */
 interface SearchedRow {
+  readonly candidate: Candidate;
   readonly chapter: Chapter;
   readonly setting: ExplainedSetting;
   readonly interval: Ms;
@@ -35,10 +38,20 @@ interface SearchedRow {
 
 type Answer = Omit<Explanation, 'recording'>;
 
-export async function explainRun(
+type RunOptions = NamedEvent & { readonly detector?: string | undefined };
+
+export async function explainRun(parts: readonly TracePart[], options: RunOptions): Promise<Answer> {
+  const mismatches: ReplayMismatch[] = [];
+  const answer = await searchRun(parts, options, (mismatch) => mismatches.push(mismatch));
+  return mismatches.length > 0 ? { ...answer, mismatches } : answer;
+}
+
+async function searchRun(
   parts: readonly TracePart[],
-  options: NamedEvent & { readonly detector?: string | undefined },
+  options: RunOptions,
+  onMismatch: (mismatch: ReplayMismatch) => void,
 ): Promise<Answer> {
+  const result = resultBeside(parts[0]!.path);
   const tally = new BasisTally();
   const at = options.at === undefined ? undefined : readInstant(options.at, undefined, 0);
   const wanted = { peer: options.peer, at };
@@ -48,10 +61,14 @@ export async function explainRun(
   for (const { path, run, about } of partsWith(options.detector, parts).toReversed()) {
     const { interval } = about;
     for (const [i, candidate] of (await rowsOf(run!, options.detector, interval)).entries()) {
-      const setting = await explainedCandidate(candidate, interval);
+      const setting = await blamingDetector(candidate, () => explainedCandidate(candidate, interval));
       const chapter = chapterOf(path, run!, await subjectOf(candidate, run!));
-      const { found, closest, counts } = findIn(chapter, setting, wanted, i === 0 ? tally : new BasisTally());
-      const row = { chapter, setting, interval, counts };
+      const { found, closest, counts } = await blamingDetector(candidate, () =>
+        findIn(chapter, setting, wanted, i === 0 ? tally : new BasisTally()),
+      );
+      const mismatch = run!.candidates.includes(candidate) && findMismatch(result, path, candidate, counts);
+      if (mismatch) onMismatch(mismatch);
+      const row = { candidate, chapter, setting, interval, counts };
       if (found?.away === 0) return explainIn(row, found);
       searched.push(row);
       if (found && (!nearest || found.away < nearest.event.away)) nearest = { event: found, row };
@@ -72,8 +89,12 @@ export async function explainRun(
   return { ...explainEvent({ event: closeCall.event, chapter }, [], setting, interval), basis, counts };
 }
 
-function explainIn({ chapter, setting, interval, counts }: SearchedRow, event: FoundEvent): Answer {
-  return { ...explainEvent({ event, chapter }, [chapter], setting, interval), counts };
+function explainIn(row: SearchedRow, event: FoundEvent): Promise<Answer> {
+  const { candidate, chapter, setting, interval, counts } = row;
+  return blamingDetector(candidate, () => ({
+    ...explainEvent({ event, chapter }, [chapter], setting, interval),
+    counts,
+  }));
 }
 
 function totalOf(rows: readonly SearchedRow[]): RunCounts {

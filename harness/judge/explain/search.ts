@@ -1,6 +1,6 @@
 /** Finds the silence to explain: the last one that a setting handled badly, or the one closest to a given time. */
 import type { Ms, NodeId } from '../../base/model.ts';
-import type { Incident } from '../../base/result.ts';
+import type { Incident, PersistentSuspicions } from '../../base/result.ts';
 import { firstFrom, median } from '../../base/stats/arrays.ts';
 import type { Span } from '../../trace/index.ts';
 import type { CountedFalsePositive } from '../scoring/counted-false-positives.ts';
@@ -8,6 +8,7 @@ import { rowBefore } from '../scoring/incident.ts';
 import { type JudgedLife, judgeLife, type PeerStory } from '../scoring/index.ts';
 import type { WatchedSetting } from '../watch/index.ts';
 import { SAME_TIME } from './gaps.ts';
+import { persistentInLife, totalPersistent } from './persistent.ts';
 import type { ExplainedStory } from './run-stories.ts';
 
 /** Which event people ask about. */
@@ -38,8 +39,10 @@ export interface Tried {
   readonly falsePositives: number;
   /** So many of them are known only from what a watch has told, because their heartbeats were not recorded. */
   readonly unrecorded?: number;
-  /** The silence that it usually allows. */
+  /** The silence that it usually allows while it trusts a peer; 0 if it never does. */
   readonly allowed: Ms;
+  /** Absent without any. */
+  readonly persistent?: PersistentSuspicions;
 }
 
 /** A crash is noticed late if that took so many times the usual silence. */
@@ -53,7 +56,9 @@ const ALMOST = 0.99;
 export class Search {
   readonly #setting: WatchedSetting;
   readonly #wanted: EventChoice | undefined;
+  readonly #interval: Ms | undefined;
   readonly #allowed: Ms[] = [];
+  readonly #persistent: PersistentSuspicions[] = [];
   #falsePositives = 0;
   /** By peer of which a watch has told more than it has recorded. */
   readonly #told = new Map<NodeId, ToldAndFound>();
@@ -63,8 +68,12 @@ export class Search {
   /** The silence that used most of what was allowed. */
   closest: (FoundEvent & { readonly used: number }) | undefined;
 
-  /** @param wanted only counts without it */
-  constructor(setting: WatchedSetting, wanted?: EventChoice) {
+  /**
+   * @param wanted only counts without it
+   * @param interval of the heartbeats; without it, persistent suspicions are only found in a run
+   */
+  constructor(setting: WatchedSetting, wanted?: EventChoice, interval?: Ms) {
+    this.#interval = interval;
     this.#setting = setting;
     this.#wanted = wanted;
   }
@@ -76,10 +85,12 @@ export class Search {
       .filter(
         ({ from, until, byToday }) => (byToday && this.#setting.isToday) || until - from > allowed,
       ).length;
+    const persistent = totalPersistent(this.#persistent);
     return {
       falsePositives: this.#falsePositives + unrecorded,
       ...(unrecorded > 0 && { unrecorded }),
       allowed,
+      ...(persistent && { persistent }),
     };
   }
 
@@ -90,7 +101,11 @@ export class Search {
       : judgeLife(story, story.adapt(this.#setting.create(undefined, story.phase)));
     const own: Ms[] = [];
     const step = Math.max(1, Math.floor(at.length / SAMPLES));
-    for (let row = at.length - 1; row >= 0; row -= step) own.push(judged.deadlines[row]! - at[row]!);
+    for (let row = at.length - 1; row >= 0; row -= step) {
+      const allowed = judged.deadlines[row]! - at[row]!;
+      // a peer that is already suspected says nothing about detection time
+      if (allowed > 0) own.push(allowed);
+    }
     for (const one of own) this.#allowed.push(one);
     const score = story.scoreOf?.(this.#setting);
     const counted = score?.falsePositives ?? [];
@@ -102,6 +117,10 @@ export class Search {
         );
     this.#falsePositives += counted.length + wrong.length;
     this.missedCrashes += score?.missedCrashes ?? 0;
+    const persistent =
+      score?.persistent ??
+      (this.#interval === undefined ? [] : persistentInLife(story, judged, this.#interval));
+    for (const suspicion of persistent) this.#persistent.push(suspicion);
     if (story.told) {
       const own = this.#told.get(story.link.from) ?? { told: story.told, found: [] };
       for (const { from, until } of wrong)
@@ -111,7 +130,7 @@ export class Search {
     const { peer, at: time } = this.#wanted ?? {};
     if (!this.#wanted || (peer !== undefined && peer !== story.link.from)) return;
     const isNamed = peer !== undefined || time !== undefined;
-    const usual = median(own)!;
+    const usual = median(own) ?? 0;
     const rowAt = (instant: Ms): number => {
       let next = firstFrom(at, instant);
       while (at[next] === instant) next++;

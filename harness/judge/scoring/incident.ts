@@ -157,7 +157,8 @@ function shownHeartbeat(life: LifeStory, deadlines: Float64Array, row: number): 
   }));
   return {
     at: wholeMicroseconds(from),
-    deadline: finite(wholeMicroseconds(deadlines[row]! - from)),
+    // a deadline in the past allows no silence at all
+    deadline: finite(wholeMicroseconds(Math.max(0, deadlines[row]! - from))),
     next: isLast ? null : wholeMicroseconds(until - from),
     lost: isLast ? 0 : seq[row + 1]! - seq[row]! - 1,
     ...(met.length > 0 && { met }),
@@ -228,7 +229,7 @@ function learned(
   if (length === 0 || before >= deadlines[row]! - at[row]!) return undefined;
   return {
     ...{ what: 'learned', at: wholeMicroseconds(at[longest]!), length: wholeMicroseconds(length) },
-    before: wholeMicroseconds(before),
+    before: wholeMicroseconds(Math.max(0, before)),
     ...(Number.isFinite(memory) && { memory }),
   };
 }

@@ -1,0 +1,90 @@
+/** A trace has heartbeats, but no detector code. `explain` replays it with today's code, which may not be the code that ran. */
+import { existsSync } from 'node:fs';
+import { basename, dirname, extname, join } from 'node:path';
+import * as z from 'zod';
+import type { Candidate } from '../../base/model.ts';
+import type { Result } from '../../base/result.ts';
+import { FlatlineError, messageOf } from '../../base/util/errors.ts';
+import { loadDetector } from '../candidates/judging.ts';
+import { isObject } from '../candidates/kinds.ts';
+import { readResult } from '../stored/index.ts';
+import type { ReplayMismatch, RunCounts } from './explain.ts';
+
+/** The result in the run folder of a trace. undefined if there is none that can be read: a trace can be explained alone. */
+export function resultBeside(trace: string): Result | undefined {
+  const folder = dirname(dirname(trace));
+  const file = join(folder, 'result.json');
+  if (!existsSync(file)) return undefined;
+  try {
+    return readResult(file, folder).result;
+  } catch (error) {
+    if (error instanceof FlatlineError) return undefined;
+    throw error;
+  }
+}
+
+/** undefined if the counts agree, or if the result has no such row. */
+export function findMismatch(
+  result: Result | undefined,
+  trace: string,
+  { label, file }: Candidate,
+  replayed: RunCounts,
+): ReplayMismatch | undefined {
+  const scenario = result?.scenarios.find(({ id }) => id === basename(trace, extname(trace)));
+  const row = scenario?.rows.find((candidate) => candidate.label === label);
+  if (!result || !scenario || !row) return undefined;
+  const stored = {
+    falsePositives: row.figures.falsePositives,
+    missedCrashes: row.metrics['missed']?.value ?? replayed.missedCrashes,
+  };
+  if (stored.falsePositives === replayed.falsePositives && stored.missedCrashes === replayed.missedCrashes)
+    return undefined;
+  return {
+    scenario: scenario.name,
+    label,
+    ...(file !== undefined && !isObject(file) && { file }),
+    flatline: result.flatline,
+    stored,
+    replayed,
+  };
+}
+
+/** Reports what a user's detector throws during `replay` as an error of that detector. */
+export async function blamingDetector<T>(candidate: Candidate, replay: () => T | Promise<T>): Promise<T> {
+  try {
+    return await replay();
+  } catch (error) {
+    const { label, file } = candidate;
+    if (file === undefined || error instanceof FlatlineError) throw error;
+    const changes = await describeChangedParams(candidate);
+    const cause =
+      changes.length > 0
+        ? `Its parameters have changed since the run: ${changes.join(', and ')}`
+        : 'explain uses the detector as it is now, which may have changed since the run';
+    throw new FlatlineError('detector-failed', `cannot replay ${label}: ${messageOf(error)}. ${cause}`, {
+      where: isObject(file) ? undefined : file,
+      fix: 'repeat the run and explain the new one, or restore the detector that ran',
+    });
+  }
+}
+
+async function describeChangedParams(candidate: Candidate): Promise<string[]> {
+  // the file may no longer export a detector
+  const shape = await loadDetector(candidate).then(
+    (definition) => definition?.params?.shape,
+    () => undefined,
+  );
+  if (!shape) return [];
+  const removed = Object.keys(candidate.params).filter((name) => !(name in shape));
+  const added = Object.entries(shape)
+    .filter(([name, field]) => {
+      const { success, data } = z.safeParse(field, undefined);
+      const isOptional = success && data === undefined;
+      return !isOptional && !(name in candidate.params);
+    })
+    .map(([name]) => name);
+  return [
+    ...(removed.length > 0 ? [`it no longer has ${removed.join(', ')}`] : []),
+    ...(added.length > 0 ? [`the run has no value for ${added.join(', ')}`] : []),
+  ];
+}

@@ -1,0 +1,38 @@
+/** Warns that an explanation rests on a replay that differs from the run. */
+import { wrapText } from '../../harness/base/util/text.ts';
+import type { Explanation } from '../../harness/judge/explain/index.ts';
+import { counted } from '../text.ts';
+
+const WIDTH = 80;
+
+type Mismatch = NonNullable<Explanation['mismatches']>[number];
+
+export function mismatchLines({ mismatches = [], flatline }: Explanation): string[] {
+  if (mismatches.length === 0) return [];
+  const causes = new Set(mismatches.map((mismatch) => likelyCause(mismatch, flatline)));
+  const sentences = [
+    'Warning: this replay differs from the run.',
+    ...mismatches.map(describeCounts),
+    ...causes,
+    'What follows describes the replay. Repeat the run to make them agree.',
+  ];
+  return [...wrapText(sentences.join(' '), WIDTH), ''];
+}
+
+function describeCounts({ scenario, label, stored, replayed }: Mismatch): string {
+  const [inRun, inReplay] =
+    stored.falsePositives === replayed.falsePositives
+      ? [`missed ${stored.missedCrashes} of the crashes`, `misses ${replayed.missedCrashes}`]
+      : [`had ${counted(stored.falsePositives, 'false positive')}`, `has ${replayed.falsePositives}`];
+  return `In ${scenario}, ${label} ${inRun} in the run, and ${inReplay} in the replay.`;
+}
+
+function likelyCause({ file, flatline }: Mismatch, currentVersion: string): string {
+  if (flatline !== currentVersion) {
+    const orFile = file === undefined ? '' : `, or ${file} has changed since`;
+    return `The run was scored by flatline ${flatline}, which may count differently${orFile}.`;
+  }
+  return file === undefined
+    ? 'The trace may not hold the same trials as the result.'
+    : `${file} has probably changed since the run: explain uses it as it is now.`;
+}
