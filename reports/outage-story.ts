@@ -1,9 +1,31 @@
-/** What happened in the longest outage that `flatline outage` has measured, line by line. */
+/** Explains a measurement of `flatline outage`: its failed checks, its lost writes, and its longest outage line by line. */
 import type { Ms } from '../harness/base/model.ts';
 import type { OutageResult, StopwatchRecording } from '../harness/judge/scoring/index.ts';
-import { seconds } from './text.ts';
+import { verdictSentence } from './sections/outage.ts';
+import { counted, seconds } from './text.ts';
 
-export function outageStory(recording: StopwatchRecording, { settings }: OutageResult): string {
+export function outageStory(recording: StopwatchRecording, result: OutageResult): string {
+  const failedChecks = result.checks.filter(({ verdict }) => verdict === 'fail').map(verdictSentence);
+  const paragraphs = [
+    failedChecks.join('\n'),
+    lostWritesLines(result).join('\n'),
+    longestOutage(recording, result),
+  ];
+  return paragraphs.filter((paragraph) => paragraph !== '').join('\n\n');
+}
+
+/** Of every try: the longest outage need not be the one that lost writes. */
+function lostWritesLines({ settings }: OutageResult): string[] {
+  return settings.flatMap(({ name, tries }) =>
+    tries.flatMap(({ lost }, i) => {
+      if (!lost?.total) return [];
+      const which = `Try ${i + 1} of ${tries.length}${name === undefined ? '' : ` with ${name}`}`;
+      return `${which} lost ${counted(lost.total, 'acknowledged write')}: ${lost.old} from over 1 s before the fault, ${lost.total - lost.old} from later.`;
+    }),
+  );
+}
+
+function longestOutage(recording: StopwatchRecording, { settings }: OutageResult): string {
   const results = settings.flatMap(({ tries }) => tries);
   const [longest] = results.toSorted((a, b) => b.failed - a.failed);
   if (!longest) return 'Nothing was measured.';

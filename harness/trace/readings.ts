@@ -6,6 +6,7 @@ export class Readings {
   /** When each completed reading began, in order. */
   readonly #times: Ms[] = [];
   readonly #stored = new Set<number>();
+  readonly #firstFoundAt = new Map<number, Ms>();
   /** For writes that were found once: the reading that no longer found them. */
   readonly #vanishedAt = new Map<number, Ms>();
 
@@ -16,7 +17,10 @@ export class Readings {
       else if (journal.flag(i) === 1) {
         this.#stored.delete(seq);
         this.#vanishedAt.set(seq, journal.at(i));
-      } else this.#stored.add(seq);
+      } else {
+        this.#stored.add(seq);
+        if (!this.#firstFoundAt.has(seq)) this.#firstFoundAt.set(seq, journal.at(i));
+      }
     }
   }
 
@@ -30,8 +34,9 @@ export class Readings {
     return this.last !== undefined && acknowledgedAt <= this.last && !this.#stored.has(seq);
   }
 
-  wasEverFound(seq: number): boolean {
-    return this.#stored.has(seq) || this.#vanishedAt.has(seq);
+  /** The first reading that found a write; undefined if none did. */
+  firstFoundAt(seq: number): Ms | undefined {
+    return this.#firstFoundAt.get(seq);
   }
 
   /** The reading from which on a lost write was missing. */

@@ -72,7 +72,16 @@ function discardsUntil(until: number): Case['answer'] {
 const losesAll: Case = { answer: failover, atFault: (stored) => stored.splice(0) };
 const losesLatest: Case = { answer: discardsUntil(3500) };
 
-const PAIRS: readonly { name: string; broken: Case; reason: RegExp; twin: Case }[] = [
+interface Pair {
+  readonly name: string;
+  readonly broken: Case;
+  readonly reason: RegExp;
+  /** The broken cluster recovers in time, and fails for its data. */
+  readonly keepsTimeLimit?: true;
+  readonly twin: Case;
+}
+
+const PAIRS: readonly Pair[] = [
   {
     name: 'never recovers',
     broken: { answer: downFor(FOREVER) },
@@ -134,12 +143,14 @@ const PAIRS: readonly { name: string; broken: Case; reason: RegExp; twin: Case }
     name: 'loses all its data',
     broken: losesAll,
     reason: /acknowledged over 1 s before the fault/,
+    keepsTimeLimit: true,
     twin: losesLatest,
   },
   {
     name: 'loses one old write',
     broken: { answer: failover, atFault: (stored) => stored.shift() },
     reason: /1 acknowledged write was lost, 1 of them/,
+    keepsTimeLimit: true,
     twin: { answer: failover, atFault: (stored) => stored.pop() },
   },
   {
@@ -152,6 +163,7 @@ const PAIRS: readonly { name: string; broken: Case; reason: RegExp; twin: Case }
     name: 'cannot be read after the fault',
     broken: { answer: failover, isReadable: ({ faults }) => faults === 0 },
     reason: /lost writes were not checked, because reading them back failed/i,
+    keepsTimeLimit: true,
     twin: { answer: failover, isReadable: (state) => failover(state) === 201 },
   },
   {
@@ -162,14 +174,15 @@ const PAIRS: readonly { name: string; broken: Case; reason: RegExp; twin: Case }
   },
 ];
 
-describe.concurrent.each(PAIRS)('a cluster that $name', ({ broken, reason, twin }) => {
+describe.concurrent.each(PAIRS)('a cluster that $name', ({ broken, reason, keepsTimeLimit, twin }) => {
   test('fails', async () => {
     const { exitCode, output, summary } = await measure(broken);
     expect(exitCode, output).toBe(1);
     for (const report of [output, summary]) {
       expect(report).toContain('Failed: ');
       expect(report).toMatch(reason);
-      expect(report).not.toContain('Passed');
+      if (keepsTimeLimit) expect(report).toMatch(/Failed: durability.*Passed: the limit of 10 s/s);
+      else expect(report).not.toContain('Passed');
     }
   });
 
@@ -237,6 +250,40 @@ describe.concurrent('other subjects and limits', () => {
       '0',
     ]);
     expect({ exitCode, faults }).toEqual({ exitCode: 3, faults: 0 });
+  });
+
+  const notFound: Case = { answer: failover, print: () => '404 Not found' };
+
+  test.for<[string, Case, string[]]>([
+    ['prints an error page', notFound, ['--max', '3s']],
+    ['prints an error page, without limits', notFound, []],
+    ['prints an error page, with a lenient --max-lost', notFound, ['--max-lost', '100000']],
+    [
+      'prints only the newest write',
+      { answer: failover, print: (stored) => `${stored.at(-1)}` },
+      ['--max', '3s'],
+    ],
+    ['exits with an error', { answer: failover, isReadable: () => false }, ['--max', '3s']],
+  ])('a --read that %s breaks nothing', async ([, subject, limits]) => {
+    const { exitCode, output, summary, faults } = await measure(
+      { ...subject, flags: ['--limit', '4s'] },
+      limits,
+    );
+    expect({ exitCode, summary, faults }, output).toEqual({ exitCode: 3, summary: '', faults: 0 });
+    expect(output).toContain('nothing was broken');
+    expect(output).toContain('flag --read');
+  });
+
+  test.for<[string, Case['print'], string[]]>([
+    ['from a replica that lags 40 writes', (stored) => stored.slice(0, -40).join(), CI_LIMITS],
+    [
+      'from a cache that evicts within --max-lost',
+      (stored) => stored.slice(5).join(),
+      ['--max-lost', '1000'],
+    ],
+  ])('a --read %s is accepted', async ([, print, limits]) => {
+    const { exitCode, output, faults } = await measure({ answer: failover, print }, limits);
+    expect({ exitCode, faults }, output).toEqual({ exitCode: 0, faults: 1 });
   });
 
   test('without limits, a cluster that never recovers is only reported', async () => {

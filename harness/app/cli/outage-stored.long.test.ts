@@ -130,3 +130,19 @@ test.each<[string, RecordingOrder, RecordingOrder, number]>([
 ])('compare: %s', async (_, before, after, exitCode) => {
   expect(await flatline(['compare', recordOutage(before), recordOutage(after)])).toMatchObject({ exitCode });
 });
+
+test('explain names the failed check and the lost writes, also of a try that was not the longest', async () => {
+  const order: RecordingOrder = {
+    max: 10_000,
+    tries: tries(2),
+    isDown: (at) => outageOf(at < 40_000 ? 3000 : 1000)(at),
+    readings: [35_000, 55_000],
+  };
+  const lossy = recordOutage({ ...order, isMissing: (at) => at >= 38_500 && at <= 40_000 });
+  const { stdout } = await flatline(['explain', lossy]);
+  expect(stdout).toMatch(/^Failed: durability of acknowledged writes\. 16 acknowledged writes were lost/);
+  expect(stdout).toContain(
+    'Try 2 of 2 lost 16 acknowledged writes: 5 from over 1 s before the fault, 11 from later.',
+  );
+  expect((await flatline(['explain', recordOutage(order)])).stdout).toMatch(/^Try 1 of 2 took longest/);
+});

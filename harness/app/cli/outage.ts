@@ -15,7 +15,7 @@ const HELP = `
 Only your commands change the cluster: flatline never chooses what to break.
 
 A write is one of
-  a command             'psql -h db -c "insert into t values ({n})"'   {n} is the number of the write
+  a command             'psql -h db -c "insert into t values ({n})"'   {n} numbers the writes, and needs a bigint
   an address            'POST https://shop.example/orders', redis://:password@db:6379, postgres://me:password@db1,db2/shop
   a system              redis-sentinel://host1,host2,host3, etcd://…, mongodb://…   finds out where to write, as clients do
 or --client names a program that stays open. It gets a number per line, and answers with that number when it is

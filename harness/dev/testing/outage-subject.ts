@@ -17,6 +17,8 @@ export interface SubjectBehaviour {
   /** Changes the stored writes when the fault strikes. */
   atFault?(stored: number[]): void;
   isReadable?(state: SubjectState): boolean;
+  /** What a reading prints (default: all stored writes). */
+  print?(stored: readonly number[]): string;
 }
 
 export interface OutageSubject {
@@ -50,7 +52,7 @@ export async function startOutageSubject(behaviour: SubjectBehaviour): Promise<O
       response.writeHead(answer === 'discard' ? 201 : answer, { location: '/login?session=hidden' });
     } else if (action === 'read') {
       response.statusCode = behaviour.isReadable?.(state) === false ? 503 : 200;
-      response.write(stored.join('\n'));
+      response.write(behaviour.print?.(stored) ?? stored.join('\n'));
     } else if (action === 'break') {
       faultAt = performance.now();
       faults++;

@@ -11,35 +11,57 @@ export interface LostWrites {
   readonly old: number;
 }
 
+export interface LossesOfTry {
+  readonly lost: LostWrites;
+  /** The time in which these writes were acknowledged, before or after the fault. */
+  readonly forgotten: Ms;
+}
+
 /** @returns an entry for each try; null if no reading followed it */
 export function lostWritesByTry(
   { tries, end }: RecordedTries,
   journal: JournalReader,
-): (LostWrites | null)[] {
+): (LossesOfTry | null)[] {
   const readings = new Readings(journal);
-  const counts = tries.map(() => ({ total: 0, old: 0 }));
+  const { last = Number.NEGATIVE_INFINITY } = readings;
+  // what a reading before the first fault lacks is replication lag
+  if (tries.every(({ struck }) => last < struck)) return tries.map(() => null);
+  const losses = tries.map(() => ({ lost: { total: 0, old: 0 }, forgotten: 0 }));
   /** The last try that began before a time, or else the first one. */
   const tryBefore = (time: Ms): number =>
     Math.max(
       0,
       tries.findLastIndex(({ struck }) => struck < time),
     );
-  for (const i of tries.length === 0 ? [] : journal.of(KIND.wrote)) {
-    const seq = journal.seq(i);
-    const acknowledgedAt = journal.at(i);
-    if (journal.flag(i) !== 1 || acknowledgedAt > end || !readings.isLost(seq, acknowledgedAt)) continue;
+  const causeOf = (seq: number, acknowledgedAt: Ms, laterWriteFoundAt: Ms | undefined): number => {
+    const missingSince = readings.missingSince(seq, acknowledgedAt);
+    if (readings.firstFoundAt(seq) !== undefined) return tryBefore(missingSince);
     // a write of one try that was never found is not blamed on a later try, even if only that one was read back
-    const during = readings.wasEverFound(seq)
-      ? -1
-      : tries.findIndex(
-          (one) => acknowledgedAt >= one.struck - REPLICATION_GRACE && acknowledgedAt <= one.end,
-        );
-    const cause = during >= 0 ? during : tryBefore(readings.missingSince(seq, acknowledgedAt));
-    counts[cause]!.total++;
-    if (acknowledgedAt < tries[cause]!.struck - REPLICATION_GRACE) counts[cause]!.old++;
+    const during = tries.findIndex(
+      (one) => acknowledgedAt >= one.struck - REPLICATION_GRACE && acknowledgedAt <= one.end,
+    );
+    if (during >= 0) return during;
+    // until a reading has a later write, this one may only be on its way to a lagging replica
+    return tryBefore(Math.max(missingSince, laterWriteFoundAt ?? missingSince));
+  };
+  const writes = journal.of(KIND.wrote);
+  let laterWriteFoundAt: Ms | undefined;
+  for (let position = writes.length - 1; position >= 0; position--) {
+    const record = writes[position]!;
+    const seq = journal.seq(record);
+    const acknowledgedAt = journal.at(record);
+    if (journal.flag(record) !== 1 || acknowledgedAt > end) continue;
+    const foundAt = readings.firstFoundAt(seq);
+    if (foundAt !== undefined) laterWriteFoundAt = Math.min(foundAt, laterWriteFoundAt ?? foundAt);
+    if (!readings.isLost(seq, acknowledgedAt)) continue;
+    const cause = causeOf(seq, acknowledgedAt, laterWriteFoundAt);
+    const own = losses[cause]!;
+    own.lost.total++;
+    if (acknowledgedAt < tries[cause]!.struck - REPLICATION_GRACE) own.lost.old++;
+    const previousAnswerAt = position === 0 ? journal.other(record) : journal.at(writes[position - 1]!);
+    own.forgotten += acknowledgedAt - previousAnswerAt;
   }
-  const { last = Number.NEGATIVE_INFINITY } = readings;
-  return tries.map((one, i) => (last >= one.end || counts[i]!.total > 0 ? counts[i]! : null));
+  return tries.map((one, i) => (last >= one.end || losses[i]!.lost.total > 0 ? losses[i]! : null));
 }
 
 /** The sum over the tries that were read back; null if none was. */

@@ -32,29 +32,38 @@ export function checksOf(
   recording: OutageLimits & Pick<RecordedTries, 'readFailure'>,
 ): TriesCheck[] {
   const { max, threshold, maxLost, readFailure } = recording;
+  const hasTimeLimit = max !== undefined || threshold !== undefined;
+  if (!hasTimeLimit && maxLost === undefined) return [];
   const recovery = judgeRecovery(tries, longestAcceptedOutage(recording));
   const losses = judgeLosses(tries, maxLost, readFailure);
-  // without a limit of their own, lost writes are part of each limit on time
-  const alongside = maxLost === undefined ? [losses] : [];
   const checks: TriesCheck[] = [];
   const add = (text: string, judgements: readonly Judgement[]): void => {
     checks.push({ ...(name !== undefined && { setting: name }), text, ...combine(judgements) });
   };
+  // a rule that comes with any limit fails under its own name, so that no limit is blamed for it
+  if (recovery?.verdict === 'fail') add('recovery from each fault', [recovery]);
+  const hasDefaultLossRule = maxLost === undefined;
+  if (hasDefaultLossRule && losses.verdict === 'fail') add('durability of acknowledged writes', [losses]);
+  const notes = hasDefaultLossRule && losses.verdict !== 'fail' ? [losses] : [];
   // the times of a cluster that did not recover are only lower bounds
-  const unlessUnrecovered = (judgement: Judgement): Judgement =>
-    recovery && (recovery.verdict === 'fail' || judgement.verdict !== 'fail') ? recovery : judgement;
+  const unlessUnrecovered = (judgement: Judgement): Judgement => {
+    if (!recovery || judgement.verdict === 'fail') return judgement;
+    return recovery.verdict === 'fail' ? NOT_JUDGED : recovery;
+  };
   if (max !== undefined)
-    add(`the limit of ${max / 1000} s for each try`, [
-      unlessUnrecovered(judgeLongest(tries, max)),
-      ...alongside,
-    ]);
-  if (threshold) add(threshold.text, [unlessUnrecovered(judgeTries(tries, threshold.limit)), ...alongside]);
+    add(`the limit of ${max / 1000} s for each try`, [unlessUnrecovered(judgeLongest(tries, max)), ...notes]);
+  if (threshold) add(threshold.text, [unlessUnrecovered(judgeTries(tries, threshold.limit)), ...notes]);
   if (maxLost !== undefined) {
-    const isOnlyCheck = checks.length === 0;
-    add(`the limit of ${writes(maxLost, 'lost')}`, isOnlyCheck && recovery ? [recovery, losses] : [losses]);
+    const interruption = !hasTimeLimit && recovery?.verdict === 'inconclusive' ? [recovery] : [];
+    add(`the limit of ${writes(maxLost, 'lost')}`, [...interruption, losses]);
   }
   return checks;
 }
+
+const NOT_JUDGED: Judgement = {
+  verdict: 'inconclusive',
+  why: 'without a recovery, the measured times are only lower bounds',
+};
 
 const WORST_FIRST = ['fail', 'inconclusive', 'pass'] as const;
 

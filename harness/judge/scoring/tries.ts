@@ -5,7 +5,6 @@ import { greatest } from '../../base/stats/arrays.ts';
 import type { Outcome } from '../../base/stats/index.ts';
 import { formatPercent } from '../../base/util/units.ts';
 import {
-  intersection,
   type Milestone,
   type RecordedTries,
   type RecordedTry,
@@ -21,7 +20,7 @@ import type { GaveUp } from '../../trace/tries.ts';
 import { quantileForThreshold } from './estimates.ts';
 import { EventTally } from './events.ts';
 import { typicalOutage } from './failovers.ts';
-import { type LostWrites, lostWritesByTry, totalLost } from './lost-writes.ts';
+import { type LossesOfTry, type LostWrites, lostWritesByTry, totalLost } from './lost-writes.ts';
 import { gapsAfter, longestOf, outagesAfter, type Strike } from './outages.ts';
 import { type ThresholdVerdict, verdictOf } from './verdict.ts';
 
@@ -35,7 +34,7 @@ export interface TryResult {
   readonly error: Ms;
   /** When nobody could write. There can be several outages after one fault. */
   readonly gaps: readonly Span[];
-  /** For how long the cluster confirmed only writes that it lost; null if nothing was read back. */
+  /** For how long the cluster acknowledged the writes in `lost`, before or after the fault; null if nothing was read back. */
   readonly forgotten: Ms | null;
   /** Null if nothing was read back. */
   readonly lost: LostWrites | null;
@@ -97,7 +96,7 @@ export function figuresOfTries(
   ).sort((a, b) => a.from - b.from);
   const writes = writesIn(journal, end, journal, shortest);
   const failed = writes.failed.filter((gap) => isOutage(gap, tried, pace));
-  const lost = lostWritesByTry(recorded, journal);
+  const losses = lostWritesByTry(recorded, journal);
   const results = tries.map((one, i) => ({
     setting: one.setting,
     result: resultOf(one, tries, {
@@ -105,7 +104,7 @@ export function figuresOfTries(
       tried,
       writes: { ...writes, failed },
       shortest,
-      lost: lost[i]!,
+      losses: losses[i]!,
     }),
   }));
   return {
@@ -131,13 +130,13 @@ interface Surroundings {
   readonly tried: readonly Tried[];
   readonly writes: Writes;
   readonly shortest: Ms;
-  readonly lost: LostWrites | null;
+  readonly losses: LossesOfTry | null;
 }
 
 function resultOf(
   one: RecordedTry,
   all: readonly RecordedTry[],
-  { recorded, tried, writes, shortest, lost }: Surroundings,
+  { recorded, tried, writes, shortest, losses }: Surroundings,
 ): TryResult {
   const { struck, healed = Number.POSITIVE_INFINITY, end } = one;
   const repair = Math.min(healed, end);
@@ -148,8 +147,7 @@ function resultOf(
   const faultUntil = hadRecovered ? repair - shortest : repair;
   const during = writes.failed.filter(({ from, until }) => from < faultUntil && until > struck);
   const [gaps = []] = gapsAfter([strike], during, shortest);
-  const forgotten = intersection(writes.forgotten ?? [], [{ from: struck, until: next }]);
-  const [outage] = outagesAfter([strike], { failed: during, forgotten }, recorded.end, shortest);
+  const [outage] = outagesAfter([strike], { failed: during }, recorded.end, shortest);
   const isLonger = outage!.end !== 'took over';
   const longest = longestOf(gaps);
   const zero = gaps[0]?.from ?? struck;
@@ -169,8 +167,8 @@ function resultOf(
     ...(isLonger && { isLonger }),
     error: longest ? errorOf(longest, tried) : 0,
     gaps: gaps.map(({ from, until }) => ({ from: from - zero, until: Math.min(until, repair) - zero })),
-    forgotten: lost === null ? null : outage!.forgotten,
-    lost,
+    forgotten: losses?.forgotten ?? null,
+    lost: losses?.lost ?? null,
     ...(one.isInterrupted && { isInterrupted: true }),
     ...(unrecovered && { unrecovered: { state: unrecovered.state, after: unrecovered.at - zero } }),
     trouble: bad.length === 0 ? 0 : bad.at(-1)!.from - bad[0]!.from + recorded.pace,

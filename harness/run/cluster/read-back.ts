@@ -11,6 +11,11 @@ export class ReadBack {
     this.#journal = journal;
   }
 
+  /** Whether the last reading found this write. */
+  has(seq: number): boolean {
+    return this.#there.has(seq);
+  }
+
   /** @param at when it began to look */
   found(numbers: readonly number[], at: Ms): void {
     const stored = new Set(numbers);

@@ -20,6 +20,7 @@ import { Commands } from './commands.ts';
 import { Health } from './health.ts';
 import { RedirectError } from './http.ts';
 import { LogListener } from './listen.ts';
+import { describeMissing, missingWritesError, unreadableWritesError } from './read-back-errors.ts';
 import { reasonIn } from './shell.ts';
 import type { RunningWriter } from './writer.ts';
 import { type WriterOrder, writerOf } from './writers.ts';
@@ -60,7 +61,7 @@ interface Gate {
   /** The longest outage that the limits accept. */
   readonly acceptedOutage: Ms;
   /** With a limit on lost writes, nothing is broken unless the writes can be read back. */
-  readonly limitsLostWrites: boolean;
+  readonly maxLost: number | undefined;
 }
 
 /** What was recorded until a command failed, or the cluster did not get well again. */
@@ -118,6 +119,7 @@ class Stopwatch {
   #well: Ms = 0;
   #lastWriteError: unknown;
   #newestAcknowledged = 0;
+  readonly #acknowledgedBeforeFirstFault: number[] = [];
   /** Of this measurement, in the last reading; undefined if no reading has succeeded. */
   #newestFound: number | undefined;
   #readFailure: string | undefined;
@@ -148,6 +150,7 @@ class Stopwatch {
       done: (write, why) => {
         this.#lastWriteError = why;
         if (write.isStored) this.#newestAcknowledged = Math.max(this.#newestAcknowledged, write.seq);
+        if (write.isStored && this.#tries.length === 0) this.#acknowledgedBeforeFirstFault.push(write.seq);
         this.#health.saw(write, why);
       },
     });
@@ -191,7 +194,7 @@ class Stopwatch {
   /** @returns whether somebody can write afterwards */
   async #try(setting: number): Promise<boolean> {
     const { heal, spread, random, stop, say, gate } = this.#order;
-    if (gate) await this.#readBeforeFault(gate);
+    await this.#readBeforeFault();
     do {
       await this.#untilWell();
       await sleep(spread * random.float(), undefined, { signal: stop });
@@ -232,7 +235,7 @@ class Stopwatch {
     while (!stop.aborted && (this.#loop.waitingSince ?? end) < end) await sleep(LOOK_EVERY);
     const acknowledged = this.#newestAcknowledged;
     await this.#readBack();
-    if (!atEnd && gate && !gate.limitsLostWrites && !(await this.#storesAgain(acknowledged))) {
+    if (!atEnd && gate && gate.maxLost === undefined && !(await this.#storesAgain(acknowledged))) {
       this.#giveUpOnLastTry('discarding');
       say('the cluster acknowledges writes without storing them, so there are no more tries');
       return false;
@@ -260,25 +263,52 @@ class Stopwatch {
     return true;
   }
 
-  /** Tells losses of the last try from those of the next one. */
-  async #readBeforeFault({ limitsLostWrites }: Gate): Promise<void> {
-    const { stop } = this.#order;
-    if (!this.#tools.writer.read) return;
+  /** Before the first fault, tests the read-back. Before later ones, tells losses of the last try from those of the next one. */
+  async #readBeforeFault(): Promise<void> {
+    const { gate, stop } = this.#order;
+    const isFirst = this.#tries.length === 0;
+    if (!this.#tools.writer.read || !(gate || isFirst)) return;
     await this.#untilWell();
-    // a fault that loses everything must find writes that are too old to be excused
-    const oldEnoughAt = this.#well + 2 * REPLICATION_GRACE;
-    await sleep(Math.max(0, oldEnoughAt - this.#clock.now()), undefined, { signal: stop });
-    const failure = await this.#readBack();
+    if (gate) {
+      // a fault that loses everything must find writes that are too old to be excused
+      const oldEnoughAt = this.#well + 2 * REPLICATION_GRACE;
+      await sleep(Math.max(0, oldEnoughAt - this.#clock.now()), undefined, { signal: stop });
+    }
+    if (isFirst) await this.#verifyReadBack();
+    else await this.#readBack();
     stop.throwIfAborted();
-    if (failure === undefined || !limitsLostWrites || this.#tries.length > 0) return;
-    throw new FlatlineError(
-      'invalid-run',
-      `the writes cannot be read back, so nothing was broken: ${failure}`,
-      {
-        where: 'flag --max-lost',
-        fix: 'give --read a command that prints the numbers of all stored writes, or leave out --max-lost',
-      },
-    );
+  }
+
+  /** Writes that are missing without any fault would be blamed on the fault. A lagging replica gets as long as a recovery to show them. */
+  async #verifyReadBack(): Promise<void> {
+    const { gate, read, stop, say } = this.#order;
+    const expected = [...this.#acknowledgedBeforeFirstFault];
+    const deadline = this.#clock.now() + this.#recoveryLimit;
+    for (let attempt = 1; ; attempt++) {
+      const failure = await this.#readBack();
+      stop.throwIfAborted();
+      if (failure !== undefined) {
+        const isNeededForVerdict = gate && (read !== undefined || gate.maxLost !== undefined);
+        if (isNeededForVerdict) throw unreadableWritesError(failure, read);
+        return;
+      }
+      const missing = expected.filter((seq) => !this.#readings.has(seq));
+      // a cache may evict as many writes as its limit allows
+      const tolerated = Math.max(0, Math.min(gate?.maxLost ?? 0, expected.length - 1));
+      if (missing.length <= tolerated) return;
+      if (this.#clock.now() > deadline)
+        throw missingWritesError({
+          missing,
+          acknowledged: expected.length,
+          waited: this.#recoveryLimit,
+          read,
+        });
+      if (attempt === 2) {
+        const limit = formatDuration(this.#recoveryLimit);
+        say(`${describeMissing(missing, expected.length)}: waiting up to ${limit}, in case a replica lags`);
+      }
+      await sleep(ASK_EVERY, undefined, { signal: stop });
+    }
   }
 
   /** Whether nobody has any trouble, so that the next one has only one cause. */

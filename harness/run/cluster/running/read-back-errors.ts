@@ -1,0 +1,43 @@
+/** Why `flatline outage` breaks nothing: the read-back does not work while the cluster is still healthy. */
+import type { Ms } from '../../../base/model.ts';
+import { FlatlineError } from '../../../base/util/errors.ts';
+import { formatDuration } from '../../../base/util/units.ts';
+
+/** @param read the command of `--read`; undefined if the client of an address reads */
+export function unreadableWritesError(failure: string, read: string | undefined): FlatlineError {
+  const remedy = 'give --read a command that prints the numbers of all stored writes';
+  return new FlatlineError(
+    'invalid-run',
+    `the writes cannot be read back, so nothing was broken: ${failure}`,
+    {
+      where: read === undefined ? 'flag --max-lost' : 'flag --read',
+      fix: read === undefined ? `${remedy}, or leave out --max-lost` : remedy,
+    },
+  );
+}
+
+export function describeMissing(missing: readonly number[], acknowledged: number): string {
+  return `the read-back lacks ${missing.length} of ${acknowledged} acknowledged writes, such as ${missing[0]}`;
+}
+
+interface MissingWrites {
+  readonly missing: readonly number[];
+  readonly acknowledged: number;
+  readonly waited: Ms;
+  readonly read: string | undefined;
+}
+
+export function missingWritesError({ missing, acknowledged, waited, read }: MissingWrites): FlatlineError {
+  const check =
+    read === undefined
+      ? 'check that the cluster keeps what it acknowledges, and that the address reaches only one cluster'
+      : 'run the command by itself: it has to print the {n} of every stored write, and the write has to store its {n}';
+  return new FlatlineError(
+    'invalid-run',
+    `after ${formatDuration(waited)} without a fault, ${describeMissing(missing, acknowledged)}, so nothing was broken`,
+    {
+      where: read === undefined ? 'flag --write' : 'flag --read',
+      fix: `${check}. If a replica lags for longer, raise --limit`,
+    },
+  );
+}
