@@ -275,7 +275,11 @@ describe.concurrent('other subjects and limits', () => {
   });
 
   test.for<[string, Case['print'], string[]]>([
-    ['from a replica that lags 40 writes', (stored) => stored.slice(0, -40).join(), CI_LIMITS],
+    [
+      'from a replica that lags 40 writes',
+      (stored) => stored.slice(0, -40).join(),
+      [...CI_LIMITS, '--max-lost', '0'],
+    ],
     [
       'from a cache that evicts within --max-lost',
       (stored) => stored.slice(5).join(),

@@ -44,7 +44,7 @@ export function lostWritesByTry(
     // until a reading has a later write, this one may only be on its way to a lagging replica
     return tryBefore(Math.max(missingSince, laterWriteFoundAt ?? missingSince));
   };
-  const writes = journal.of(KIND.wrote);
+  const writes = withoutLaggingTail(journal, readings, tries.at(-1)!.end);
   let laterWriteFoundAt: Ms | undefined;
   for (let position = writes.length - 1; position >= 0; position--) {
     const record = writes[position]!;
@@ -62,6 +62,18 @@ export function lostWritesByTry(
     own.forgotten += acknowledgedAt - previousAnswerAt;
   }
   return tries.map((one, i) => (last >= one.end || losses[i]!.lost.total > 0 ? losses[i]! : null));
+}
+
+/** The client keeps writing while flatline waits for a replica to catch up with the last try. Once it has, what it still lacks is lag. */
+function withoutLaggingTail(journal: JournalReader, readings: Readings, lastTryEnd: Ms): Uint32Array {
+  const writes = journal.of(KIND.wrote);
+  const isAcknowledged = (record: number): boolean => journal.flag(record) === 1;
+  const newestFound = writes.findLastIndex(
+    (record) => isAcknowledged(record) && readings.firstFoundAt(journal.seq(record)) !== undefined,
+  );
+  const tail = writes.subarray(newestFound + 1).filter(isAcknowledged);
+  const hasCaughtUp = tail.every((record) => journal.at(record) > lastTryEnd);
+  return hasCaughtUp ? writes.subarray(0, newestFound + 1) : writes;
 }
 
 /** The sum over the tries that were read back; null if none was. */

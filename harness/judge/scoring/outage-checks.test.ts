@@ -149,3 +149,10 @@ test.each([
 test('writes that a lagging replica lacks before the first fault are not lost', () => {
   expect(resultOf({ readings: [19_000], isMissing: (at) => at > 17_000 }).lost).toBeNull();
 });
+
+test.each([
+  [35_000, 0],
+  [34_900, 21],
+])('a read-back 2 s after the last try that has the writes up to %i ms: %i lost', (newest, lost) => {
+  expect(resultOf({ readings: [37_000], isMissing: (at) => at > newest }).lost).toBe(lost);
+});

@@ -235,7 +235,8 @@ class Stopwatch {
     while (!stop.aborted && (this.#loop.waitingSince ?? end) < end) await sleep(LOOK_EVERY);
     const acknowledged = this.#newestAcknowledged;
     await this.#readBack();
-    if (!atEnd && gate && gate.maxLost === undefined && !(await this.#storesAgain(acknowledged))) {
+    const isDiscarding = !atEnd && gate && !(await this.#storesAgain(acknowledged));
+    if (isDiscarding && gate.maxLost === undefined) {
       this.#giveUpOnLastTry('discarding');
       say('the cluster acknowledges writes without storing them, so there are no more tries');
       return false;
@@ -250,7 +251,7 @@ class Stopwatch {
   }
 
   /**
-   * A deposed primary can acknowledge writes for a while that the new one never gets. Reads until the write `seq` or a later one is found.
+   * A deposed primary can acknowledge writes for a while that the new one never gets, and a replica can lag. Reads until the write `seq` or a later one is found.
    * @returns false if none was found within the limit
    */
   async #storesAgain(seq: number): Promise<boolean> {
