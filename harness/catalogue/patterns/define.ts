@@ -108,6 +108,9 @@ interface Description<S extends ParamFields> {
   create(params: ParamValues<S>, node: PatternNode): Handlers;
 }
 
+/** The kind of application messages. They exist anyway, so they are no cost of the pattern. */
+export const APPLICATION = 'application';
+
 export const MOST_MEMBERS = { nodes: 100_000, why: 'more need too much memory' };
 export const MOST_PAIRS = {
   nodes: 200,

@@ -30,6 +30,7 @@ export const patterns: Readonly<Record<string, Pattern>> = {
   rapid,
 };
 export { Beats } from './beats.ts';
-export { APPLICATION, savings, uselessSavings } from './savings.ts';
+export { APPLICATION } from './define.ts';
+export { savings, uselessSavings } from './savings.ts';
 export { Schedule } from './schedule.ts';
 export { LEADER, nodesOf, type Topology, topologyOf } from './topology.ts';

@@ -3,7 +3,7 @@ import * as z from 'zod';
 import type { Ms } from '../../base/model.ts';
 import type { ParamSchema } from '../../base/util/params.ts';
 import { percent, positiveDuration } from '../../base/util/units.ts';
-import type { Handlers, NodeNumber, Pattern, PatternNode } from './define.ts';
+import { APPLICATION, type Handlers, type NodeNumber, type Pattern, type PatternNode } from './define.ts';
 import { idleNode } from './idle-node.ts';
 
 interface Saving<V> {
@@ -51,9 +51,6 @@ const application: Saving<number> = {
     return { ...handlers, [APPLICATION]: (from) => node.heard(from) };
   },
 };
-
-/** These messages exist anyway, so they are no cost of the pattern. */
-export const APPLICATION = 'application';
 
 const batch: Saving<Ms> = {
   value: positiveDuration.describe(

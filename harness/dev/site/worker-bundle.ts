@@ -13,6 +13,17 @@ const loaders = inPackage(
 /** Only advice about a longer live run reads these, and they are large. */
 const catalogues = inPackage('detectors/index.ts', 'harness/catalogue/patterns/index.ts');
 
+const WORKER_OMITTED = join(packageRoot(), 'docs/learn/lab/worker-omitted.ts');
+/** No exercise has a real system, a pattern or a live run. */
+const omitted = inPackage(
+  'harness/judge/scoring/cluster.ts',
+  'harness/judge/scoring/delivery/delivery.ts',
+  'harness/judge/scoring/failovers.ts',
+  'harness/judge/scoring/watchers.ts',
+  'reports/failovers.ts',
+  'reports/repeated.ts',
+);
+
 function isReplaced(id: string, importer: string): boolean {
   const path = resolve(importer, '..', id);
   if (id === 'node:util' || id === 'node:crypto' || loaders.includes(path)) return true;
@@ -20,5 +31,7 @@ function isReplaced(id: string, importer: string): boolean {
 }
 
 /** A worker has no files. Returns the module that it gets in place of another, if any. */
-export const replacementOf = (id: string, importer: string): string | undefined =>
-  isReplaced(id, importer) ? WORKER_NODE : undefined;
+export function replacementOf(id: string, importer: string): string | undefined {
+  if (omitted.includes(resolve(importer, '..', id))) return WORKER_OMITTED;
+  return isReplaced(id, importer) ? WORKER_NODE : undefined;
+}

@@ -5,7 +5,7 @@ import { Most, Tallies } from '../../base/stats/index.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import { longestFaultEvent } from './blocks.ts';
 import { CandidateTally, type JudgedScenario } from './candidate-tally.ts';
-import { DeliveryList } from './delivery/delivery.ts';
+import { DeliveryList } from './delivery/list.ts';
 import { DescriptionTally } from './description.ts';
 import { OverheadTally } from './overhead.ts';
 import type { TrialScore } from './trial.ts';
