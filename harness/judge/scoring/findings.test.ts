@@ -157,7 +157,7 @@ test.each<[string, Seen[], string[]]>([
     'live peers were always suspected',
     [{ times: [0], accuracy: 0.1 }],
     [
-      'Every setting suspected live peers most of the time. Detection times mean nothing then. The suspicions began in the warm-up, so they are no false positives in the table.',
+      'Every setting suspected live peers most of the time. Detection times mean nothing then. The suspicions began in the warm-up or during a fault, and their allowance had not ended, so they are no false positives in the table.',
     ],
   ],
   [
@@ -255,6 +255,18 @@ test('the observed time is that of a detector that did not throw', () => {
     { kind: 'detector failed', reason: 'oops' },
     { kind: 'fastest without false positives', observedTime: 360_000_000 },
   ]);
+});
+
+test('a detector that threw in one scenario has not passed, and is blamed for nothing else', () => {
+  const [sound] = run({ times: [100] }).scenarios as [Result['scenarios'][0]];
+  const [broken] = run({ error: 'oops' }).scenarios as [Result['scenarios'][0]];
+  const check = { ...checked.scenarios[0]!.checks[0]!, row: 'fixed timeout=1s', level: 'fail' } as const;
+  const scenarios = [
+    { ...sound, checks: [{ ...check, verdict: 'pass' }] },
+    { ...broken, id: 'other', title: 'other', checks: [{ ...check, verdict: 'fail' }] },
+  ] as const;
+  const kinds = findingsOf({ ...result, scenarios }).map(({ kind }) => kind);
+  expect(kinds).toEqual(['detector failed', 'fastest without false positives']);
 });
 
 test('scenarios that had not begun when a run was stopped say nothing about settings', () => {

@@ -109,7 +109,11 @@ const SAMPLES: Readonly<Record<keyof PlannedSample, { unit: string; none: string
     fix: 'Score a phase in which nodes are up',
   },
   crashes: { unit: 'crashes', none: 'no node crashes', fix: 'Add a crash' },
-  restarts: { unit: 'restarts', none: 'no crashed node restarts', fix: 'Give a crash a `for`' },
+  restarts: {
+    unit: 'restarts',
+    none: 'no crashed node restarts',
+    fix: 'Limit `undetected` too, give a crash a `for`',
+  },
   partitions: { unit: 'partitions', none: 'no link is cut', fix: 'Add a partition' },
   stalls: { unit: 'stalls', none: 'no node pauses or stalls', fix: 'Add a pause or a stall' },
   blocks: { unit: 'blocks of scored time', none: 'no time is scored', fix: 'Score a phase' },
