@@ -86,6 +86,16 @@ test('measures delay beyond that of the link itself', async () => {
   ]);
 });
 
+test('accepts a delay on a machine that was busy only before and after it, unless the delay is missing', async () => {
+  const adding =
+    (delay: number): TestNetwork =>
+    (_, at) =>
+      at >= 1000 && at < 21_000 ? at + 1 + delay : at + 9;
+  const latency: FaultInput[] = [{ fault: 'latency', delay: '20ms' }];
+  expect((await delivery(latency, adding(20)))!.missed).toEqual([]);
+  expect((await delivery(latency, adding(0)))!.verdict).toBe('missed');
+});
+
 test('accepts a median delay that jitter can explain, and no other', async () => {
   const random = new Rng(9, 'jitter');
   const shaken =
