@@ -52,6 +52,7 @@ export function readPatternJournals(
           break;
         case KIND.sent:
           record.sent(at, names.get(journal.flag(i))!, journal.size(i));
+          record.undeclaredBytes += journal.other(i);
           log.sent(node, peer, journal.incarnation(i), at);
           break;
         case KIND.arrived: {

@@ -24,6 +24,8 @@ export class PatternRecorder {
   readonly opened: Record<string, Ms[]> = {};
   /** Only known if messages of all nodes are recorded in the order of sending. */
   peakMessages = 0;
+  /** See `RecordedTrial`. */
+  undeclaredBytes = 0;
   /** Absent if nobody checks them. */
   readonly messages: MessageLog | undefined;
   readonly #size: number;

@@ -174,6 +174,8 @@ export interface TrialDescription {
     | 'traffic'
     | 'opened'
     | 'quietPairs'
+    | 'silentPairs'
+    | 'undeclaredBytes'
     | 'peakMessages'
     | 'product'
   > & {
@@ -200,7 +202,7 @@ export function describeTrial(trial: Trial): TrialDescription {
 
 function describeRecorded(trial: RecordedTrial): Required<TrialDescription>['trial'] {
   const { plan, end, faultRecords, nodes, harnessLags, traffic, opened, ...others } = trial;
-  const { quietPairs, peakMessages, product } = others;
+  const { quietPairs, silentPairs, undeclaredBytes, peakMessages, product } = others;
   const { trialIndex, seed, nodes: schedule, faultEvents, pattern, repetition } = plan;
   return {
     plan: {
@@ -218,6 +220,8 @@ function describeRecorded(trial: RecordedTrial): Required<TrialDescription>['tri
     traffic,
     opened,
     ...(quietPairs !== undefined && { quietPairs }),
+    ...(silentPairs && { silentPairs }),
+    ...(undeclaredBytes !== undefined && { undeclaredBytes }),
     ...(peakMessages !== undefined && { peakMessages }),
     ...(product && { product }),
   };

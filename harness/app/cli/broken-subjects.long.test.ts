@@ -11,6 +11,8 @@ const UNDETECTED = ['detection_time', 'missed'];
 const DISTRUSTFUL = ['false_positive_rate', 'query_accuracy'];
 /** A crash of a peer that is already suspected proves nothing, so the limits on detection fail too. */
 const NEVER_TRUSTING = ['detection_time', 'false_positive_rate', 'missed', 'query_accuracy'];
+/** A pair that never hears a heartbeat is missing from all of these. */
+const SILENT_PAIRS = NEVER_TRUSTING;
 
 type BrokenSubject = readonly [bug: string, scenario: 'first' | 'soak', failed: readonly string[]];
 
@@ -32,12 +34,16 @@ const BROKEN: Readonly<Record<SubjectKind, readonly BrokenSubject[]>> = {
     ['always-suspects', 'first', NEVER_TRUSTING],
     ['grudge-after-restart', 'first', DISTRUSTFUL],
     ['grudge-after-partition', 'first', DISTRUSTFUL],
-    ['ignores-all-peers', 'first', ['crashes_unobserved', ...UNDETECTED]],
-    ['ignores-one-peer', 'first', ['crashes_unobserved']],
+    ['ignores-all-peers', 'first', ['crashes_unobserved', ...SILENT_PAIRS]],
+    ['ignores-one-peer', 'first', ['crashes_unobserved', ...SILENT_PAIRS]],
+    ['deaf-observer', 'first', SILENT_PAIRS],
+    ['mute-observer', 'first', SILENT_PAIRS],
+    ['skips-one-link', 'first', SILENT_PAIRS],
     ['stops-sending', 'soak', DISTRUSTFUL],
     ['too-slow', 'first', ['detection_time']],
     ['too-many-messages', 'first', ['messages_sent']],
     ['too-many-bytes', 'first', ['bytes_sent']],
+    ['undeclared-payload', 'first', ['bytes_sent']],
     ['never-recovers', 'first', ['crashes_unobserved', ...DISTRUSTFUL]],
   ],
   'deciding-pattern': [

@@ -11,6 +11,7 @@ import type { Evidence } from './evidence.ts';
 import { readExpectations } from './expectations.ts';
 import type { MeasuredThreshold } from './metric.ts';
 import { detectorMetrics, metricNamed } from './metrics.ts';
+import { describeGap } from './pattern-gaps.ts';
 import { type Named, readThresholds, type thresholdsSchema } from './thresholds.ts';
 import type { JudgedSubject } from './unmeasured.ts';
 import { type SettledVerdict, type ThresholdEstimate, verdictOf } from './verdict.ts';
@@ -112,6 +113,12 @@ export function thresholdChecks(
 ): Check[] {
   return limitChecks(thresholds, row, (threshold) => {
     const estimate = settledEstimate(threshold, evidenceIn(threshold.tags.phase), facts);
+    // phases have no evidence of the cluster
+    const { cluster } = evidenceIn(undefined);
+    const gap = cluster && describeGap(threshold, estimate.value, cluster);
+    if (gap && verdictOf(threshold, estimate).verdict !== 'fail')
+      return { value: estimate.value, settled: notMeasured(gap) };
+
     if (!facts.isPartial || !estimate.settled?.needsAllTrials) return estimate;
     const why = `this is only a part of the run, in which ${estimate.settled.why}`;
     return { ...estimate, settled: { verdict: 'inconclusive', why } };

@@ -12,12 +12,16 @@ export default definePattern({
         'always-suspects',
         'ignores-all-peers',
         'ignores-one-peer',
+        'deaf-observer',
+        'mute-observer',
+        'skips-one-link',
         'grudge-after-restart',
         'grudge-after-partition',
         'stops-sending',
         'too-slow',
         'too-many-messages',
         'too-many-bytes',
+        'undeclared-payload',
         'never-recovers',
       ])
       .default('none'),
@@ -30,17 +34,22 @@ export default definePattern({
     const banned = new Set<number>();
     const copies = bug === 'too-many-messages' ? 4 : 1;
     const bytes = bug === 'too-many-bytes' ? 1000 : 4;
+    const isMute = bug === 'mute-observer' && node.self === 0;
+    const isDeaf = bug === 'ignores-all-peers' || (bug === 'deaf-observer' && node.self === 0);
     const vouchedFor = bug === 'never-suspects' ? Number.POSITIVE_INFINITY : bug === 'too-slow' ? 1000 : 0;
 
     node.every(node.interval, () => {
       if (bug === 'never-recovers' && node.incarnation > 0) return;
       if (bug === 'stops-sending' && node.now() - startedAt > WEAR_OUT) return;
       for (const peer of peers) {
+        if (isMute || (bug === 'skips-one-link' && node.self === 1 && peer === 2)) continue;
+        if (bug === 'undeclared-payload') node.send(peer, 'state', 'x'.repeat(1000));
         for (let copy = 0; copy < copies; copy++) node.send(peer, 'heartbeat', node.incarnation, bytes);
       }
     });
 
     return {
+      state: () => undefined,
       heartbeat(from, incarnation: number) {
         const hasRestarted = incarnation !== (incarnations.get(from) ?? incarnation);
         const silence = node.now() - (heardAt.get(from) ?? node.now());
@@ -48,7 +57,7 @@ export default definePattern({
         if (bug === 'grudge-after-partition' && !hasRestarted && silence > 1000) banned.add(from);
         heardAt.set(from, node.now());
         incarnations.set(from, incarnation);
-        const isIgnored = bug === 'ignores-all-peers' || (bug === 'ignores-one-peer' && from === 2);
+        const isIgnored = isDeaf || (bug === 'ignores-one-peer' && from === 2);
         if (!isIgnored && !banned.has(from)) node.heard(from);
         if (bug === 'always-suspects') banned.add(from);
         // any heartbeat vouches for peers that fell silent

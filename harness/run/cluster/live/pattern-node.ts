@@ -14,6 +14,7 @@ import { Beats, Schedule } from '../../../catalogue/patterns/index.ts';
 import { JournalWriter, KIND, OPINIONS } from '../../../trace/journal.ts';
 import { LagProbe, type LiveClock } from '../../../trace/record/clock.ts';
 import type { Heartbeat } from '../push.ts';
+import { UndeclaredBytes } from '../undeclared-bytes.ts';
 import type { PatternConfig } from './messages.ts';
 import { encodeFrame, type Frame, type Sender, senderTo } from './transport.ts';
 
@@ -28,6 +29,7 @@ export class LivePeer implements PatternNode {
   readonly #journal: JournalWriter;
   readonly #random: Rng;
   readonly #lag: LagProbe;
+  readonly #undeclared: UndeclaredBytes;
   readonly #senders = new Map<NodeNumber, Sender>();
   /** Numbers of the kinds of messages that it has sent. */
   readonly #kinds = new Map<string, number>();
@@ -53,6 +55,7 @@ export class LivePeer implements PatternNode {
     this.interval = interval;
     this.incarnation = incarnation;
     this.#journal = new JournalWriter(journal);
+    this.#undeclared = new UndeclaredBytes(config.frameBytes);
     this.#random = new Rng(...random);
     this.#lag = new LagProbe(clock, this.#journal, interval, () => undefined);
     for (const { to, port } of audience) {
@@ -126,7 +129,17 @@ export class LivePeer implements PatternNode {
     const size = this.#config.frameBytes + bytes;
     const frame = encodeFrame({ from: this.self, message, body }, size);
     const flag = this.#numberOf(kind);
-    this.#journal.write({ kind: KIND.sent, flag, peer: to, seq: number, incarnation, size, at: sentAt });
+    const other = this.#undeclared.of(kind, payload, bytes);
+    this.#journal.write({
+      kind: KIND.sent,
+      flag,
+      peer: to,
+      seq: number,
+      incarnation,
+      size,
+      at: sentAt,
+      other,
+    });
     if (to === this.self) this.after(0, () => this.received({ from: to, message, body }, this.now()));
     else this.#senders.get(to)!.send(frame);
   }

@@ -11,6 +11,7 @@ import type {
 } from '../../../catalogue/patterns/define.ts';
 import { Beats, Schedule } from '../../../catalogue/patterns/index.ts';
 import type { PatternRecorder } from '../../../trace/index.ts';
+import type { UndeclaredBytes } from '../undeclared-bytes.ts';
 import { later, type QueuedEvent } from './event-queue.ts';
 import type { WaitingMessage } from './inbox.ts';
 import { Flight, type LinkCallbacks, type SimulatedLink } from './link.ts';
@@ -31,6 +32,7 @@ export interface PatternEnvironment extends NodeEnvironment {
   readonly lag: Distribution;
   /** Of each message, in addition to its payload. */
   readonly headerBytes: number;
+  readonly undeclared: UndeclaredBytes;
   /** Whether the pattern has opinions of its own, so that no detector needs to know what nodes hear. */
   readonly decides: boolean;
   /** Called when it is known what became of a message: `at` is when the receiver handled it; undefined if it was lost. */
@@ -141,10 +143,11 @@ export class SimulatedPeer extends SimulatedNode implements PatternNode {
   }
 
   send(to: NodeNumber, kind: string, payload?: unknown, bytes = 0): void {
-    const { recorder, peers, delay, draws, headerBytes } = this.#environment;
+    const { recorder, peers, delay, draws, headerBytes, undeclared } = this.#environment;
     const now = this.queue.now();
     const size = headerBytes + bytes;
     recorder.sent(now, kind, size);
+    recorder.undeclaredBytes += undeclared.of(kind, payload, bytes);
     const letter = new Letter(peers[to]!, this.self, this.#life, kind, payload, now);
     if (recorder.messages) letter.number = recorder.messages.sent(this.self, to, this.incarnation, now);
     const travel = delay.sample(this.#random);

@@ -1,0 +1,53 @@
+/** A pattern keeps no limit on evidence that is missing, and loses none for a silence that faults explain. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { flatline, NO_REPORTS, resultIn } from '../../dev/testing/cli.ts';
+import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { subject } from '../../dev/testing/subjects/project.ts';
+
+async function checksOf(patterns: string[], fields: object): Promise<string[]> {
+  const cwd = temporaryFolder();
+  const scenario = { duration: '10s', detectors: ['fixed:timeout=3s'], ...fields };
+  writeFileSync(join(cwd, 'gaps.yaml'), JSON.stringify(scenario));
+  const args = ['./gaps.yaml', '--simulate', '20s', '-o', 'out', ...NO_REPORTS];
+  const { exitCode, stderr } = await flatline(['run', ...args, '-p', ...patterns], { cwd });
+  expect(exitCode, stderr).toBeLessThan(2);
+  return resultIn(cwd).scenarios[0]!.checks.map(({ verdict, why }) => (verdict === 'pass' ? verdict : why));
+}
+
+const thresholds = { false_positives: '<= 0', messages_sent: '< 1000/s' };
+
+test('names a pair that never hears a heartbeat, and still judges overhead', async () => {
+  expect(await checksOf([subject('judged-pattern', 'skips-one-link')], { thresholds })).toEqual([
+    'not measured: n2 never heard from n1; fix the pattern or, if nodes watch only some peers, declare that with `watches`',
+    'pass',
+  ]);
+});
+
+test('built-in patterns hear every peer that they watch', async () => {
+  const patterns = ['push', 'push-pull', 'star', 'star:mutual=false', 'ring', 'hierarchy', 'gossip'];
+  const topology = { shape: 'all-to-all', nodes: 20 };
+  expect(await checksOf(patterns, { topology, thresholds })).toEqual(new Array(14).fill('pass'));
+});
+
+test('a cut that lasts the whole trial explains a silence', async () => {
+  const faults = [{ fault: 'partition', from: 'n2' }];
+  const phases = [{ name: 'cut', for: '10s', faults }];
+  const fields = { duration: undefined, warmup: '1ms', phases, thresholds };
+  expect(await checksOf(['push'], fields)).not.toContainEqual(expect.stringContaining('never heard'));
+});
+
+test.for(['', ',batch=50ms'])('undeclared payloads fail only a limit that they break%s', async (saving) => {
+  const pattern = subject('judged-pattern', 'undeclared-payload') + saving;
+  expect(
+    await checksOf([pattern], {
+      thresholds: { bytes_sent: [{ limit: '< 10kB/s', level: 'warn' }, '< 100kB/s'] },
+    }),
+  ).toEqual([
+    expect.stringMatching(
+      /^not measured: payloads without a declared size add about 2\d{4} B\/s; pass their size/,
+    ),
+    'pass',
+  ]);
+});
