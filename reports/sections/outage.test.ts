@@ -59,3 +59,21 @@ test('the charts of two settings have the same axis', () => {
   );
   expect(ends).toEqual(['6.24', '6.24']);
 });
+
+test.each<[Partial<TryResult>, string]>([
+  [{ healed: { at: 5000, failed: 12_000 } }, ' After --heal, writes failed for 12.0 s.'],
+  [{ healed: { at: 5000, failed: 300 } }, ''],
+  [{ later: 12_000 }, ' After a try, writes failed for 12.0 s.'],
+  [
+    { prolonged: [{ kind: 'intermittent', time: 16_000, error: 40, isLater: false }] },
+    ' Apart from brief successes, writes failed for 16.0 s.',
+  ],
+  [
+    { prolonged: [{ kind: 'unstored', time: 12_000, error: 40, isLater: false }] },
+    ' No write was stored for 12.0 s.',
+  ],
+])('the headline names what lasted longer than the failover: %j', (more, addition) => {
+  const settings = [{ tries: [{ ...failover, ...more }], typical: { typical: 3200 } }];
+  const result = { settings, commands: {}, reasons: [], checks: [], comparisons: [], pace: 20 };
+  expect(outageReport(result as unknown as OutageResult).title).toBe(`Writes failed for 3.20 s.${addition}`);
+});

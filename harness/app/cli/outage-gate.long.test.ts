@@ -69,6 +69,10 @@ function discardsUntil(until: number): Case['answer'] {
     failover(state) === 201 && state.faults > 0 && state.sinceFault! < until ? 'discard' : failover(state);
 }
 
+function discardsHalfUntil(until: number): Case['answer'] {
+  return (state) => (state.seq % 2 ? discardsUntil(until)(state) : failover(state));
+}
+
 const losesAll: Case = { answer: failover, atFault: (stored) => stored.splice(0) };
 const losesLatest: Case = { answer: discardsUntil(3500) };
 
@@ -158,6 +162,12 @@ const PAIRS: readonly Pair[] = [
     broken: { answer: discardsUntil(FOREVER) },
     reason: /without storing them/,
     twin: { ...losesLatest, flags: ['--times', '2'] },
+  },
+  {
+    name: 'keeps dropping half of the acknowledged writes',
+    broken: { answer: discardsHalfUntil(FOREVER) },
+    reason: /without storing them/,
+    twin: { answer: discardsHalfUntil(3500) },
   },
   {
     name: 'cannot be read after the fault',

@@ -15,6 +15,8 @@ export interface LossesOfTry {
   readonly lost: LostWrites;
   /** The time in which these writes were acknowledged, before or after the fault. */
   readonly forgotten: Ms;
+  /** Those that were acknowledged after the fault and that no reading ever found: the time of each, by its number. */
+  readonly dropped: ReadonlyMap<number, Ms>;
 }
 
 /** @returns an entry for each try; null if no reading followed it */
@@ -26,7 +28,11 @@ export function lostWritesByTry(
   const { last = Number.NEGATIVE_INFINITY } = readings;
   // what a reading before the first fault lacks is replication lag
   if (tries.every(({ struck }) => last < struck)) return tries.map(() => null);
-  const losses = tries.map(() => ({ lost: { total: 0, old: 0 }, forgotten: 0 }));
+  const losses = tries.map(() => ({
+    lost: { total: 0, old: 0 },
+    forgotten: 0,
+    dropped: new Map<number, Ms>(),
+  }));
   /** The last try that began before a time, or else the first one. */
   const tryBefore = (time: Ms): number =>
     Math.max(
@@ -58,6 +64,7 @@ export function lostWritesByTry(
     const own = losses[cause]!;
     own.lost.total++;
     if (acknowledgedAt < tries[cause]!.struck - REPLICATION_GRACE) own.lost.old++;
+    if (foundAt === undefined && acknowledgedAt > tries[cause]!.struck) own.dropped.set(seq, acknowledgedAt);
     const previousAnswerAt = position === 0 ? journal.other(record) : journal.at(writes[position - 1]!);
     own.forgotten += acknowledgedAt - previousAnswerAt;
   }

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import type { Expression } from '../../base/model.ts';
 import { outageOf, type RecordingOrder, recordOutage } from '../../dev/testing/outage-recording.ts';
 import { readOutage } from '../stored/index.ts';
 
@@ -63,10 +64,10 @@ test('a try fails if flatline gave up on it, although its longest outage has end
   const isDown = (at: number): boolean => at > 20_000 && at % 3000 > 0;
   expect(verdictsOf({ isDown, tries: [{ gaveUp: { state: 'down', at: 35_000 } }] })).toEqual([
     'fail',
-    'inconclusive',
+    'fail',
   ]);
   // as flatline 0.3.0 recorded it
-  expect(verdictsOf({ isDown })).toEqual(['fail', 'inconclusive']);
+  expect(verdictsOf({ isDown })).toEqual(['fail', 'fail']);
 });
 
 test('a try that was interrupted before the limit is neither passed nor failed', () => {
@@ -155,4 +156,122 @@ test.each([
   [34_900, 21],
 ])('a read-back 2 s after the last try that has the writes up to %i ms: %i lost', (newest, lost) => {
   expect(resultOf({ readings: [37_000], isMissing: (at) => at > newest }).lost).toBe(lost);
+});
+
+const between =
+  (from: number, until: number) =>
+  (at: number): boolean =>
+    at > from && at < until;
+
+/** One write succeeds every 4 s. */
+const trickle =
+  (from: number, until: number) =>
+  (at: number): boolean =>
+    between(from, until)(at) && (at - from) % 4000 > 0;
+
+test.each<[string, RecordingOrder, string, string]>([
+  ['single writes succeed in 12 s', { isDown: trickle(20_000, 32_000) }, 'fail', 'an outage lasted 12.0 s'],
+  ['single writes succeed in 8 s', { isDown: trickle(20_000, 28_000) }, 'pass', 'none of 1 took longer'],
+  [
+    'single writes succeed in 12 s, under --max-lost',
+    { isDown: trickle(20_000, 32_000), maxLost: 1000 },
+    'fail',
+    'an outage lasted 12.0 s',
+  ],
+  [
+    'single writes succeed in 12 s after the repair',
+    { isDown: trickle(22_000, 34_000), tries: [{ healed: 22_050 }] },
+    'fail',
+    'after its repair: for 12.0 s',
+  ],
+  [
+    'writes work for 0.5 s between two gaps of 6 s',
+    { isDown: (at) => between(20_000, 26_000)(at) || between(26_500, 32_500)(at) },
+    'fail',
+    'an outage lasted 12.0 s',
+  ],
+  [
+    'writes work for 2 s between two gaps of 6 s',
+    { isDown: (at) => between(20_000, 26_000)(at) || between(28_000, 34_000)(at) },
+    'pass',
+    'none of 1 took longer',
+  ],
+  [
+    'writes are dropped until 12 s',
+    { isMissing: between(21_000, 32_000) },
+    'fail',
+    'no write was stored for 12.0 s',
+  ],
+  [
+    'writes are dropped beyond the repair and the end of the try',
+    { isMissing: between(21_000, 32_000), tries: [{ healed: 25_000, end: 28_000 }] },
+    'fail',
+    'no write was stored for 12.0 s',
+  ],
+  [
+    'all but single writes are dropped until 12 s',
+    { isMissing: trickle(20_000, 32_000) },
+    'fail',
+    'no write was stored for 12.0 s',
+  ],
+  [
+    'a deposed primary acknowledges for 7 s, and then writes fail for 6 s',
+    { isMissing: between(20_000, 28_000), isDown: between(27_000, 33_000) },
+    'fail',
+    'no write was stored for 12.0 s',
+  ],
+  [
+    'writes are dropped until 9 s',
+    { isMissing: between(21_000, 29_000) },
+    'pass',
+    'up to 8.9 s after --break',
+  ],
+  [
+    'writes are dropped until 12 s, under --max-lost',
+    { isMissing: between(21_000, 32_000), maxLost: 1000 },
+    'pass',
+    'none of 1 took longer',
+  ],
+  [
+    'a replica lacks the last second before an outage of 9.8 s',
+    { isMissing: between(19_000, 20_100), isDown: outageOf(9800) },
+    'pass',
+    'as is usual with asynchronous replication',
+  ],
+  [
+    'a replica lacks the last second before a fault that strikes 3 s after --break started',
+    { isMissing: between(22_000, 23_100), isDown: between(23_000, 32_800) },
+    'pass',
+    '10 acknowledged writes were lost',
+  ],
+])('--max 10s, where %s', (_, order, verdict, why) => {
+  const { checks } = resultOf({ readings: [35_000], ...order });
+  expect(checks[0]).toMatchObject({ text: TIME_LIMIT, verdict, why: expect.stringContaining(why) });
+});
+
+test('a prolonged outage leaves the longest gap as it is', () => {
+  const { settings } = resultOf({ isDown: trickle(20_000, 32_000) });
+  expect(settings[0]!.tries[0]).toMatchObject({
+    failed: 4000,
+    prolonged: [{ kind: 'intermittent', time: 12_000, isLater: false }],
+  });
+});
+
+test.each([
+  [12_000, 'fail'],
+  [8000, 'pass'],
+])('--threshold, where each fault prolongs an outage to %i ms: %s', (length, verdict) => {
+  const tries = Array.from({ length: 6 }, () => ({}));
+  const limit: Expression = {
+    aggregate: { quantile: 0.5 },
+    op: '<',
+    value: 10_000,
+    unit: 'ms',
+    confidence: 0.95,
+  };
+  const threshold = { text: 'p(50) < 10s', limit };
+  const order = { tries, threshold, max: undefined, readings: [135_000] };
+  const isProlonged = outageOf(length);
+  expect(verdictsOf({ ...order, isDown: (at) => isProlonged(at) && at % 4000 > 0 })).toEqual([verdict]);
+  expect(verdictsOf({ ...order, isMissing: isProlonged })).toEqual([verdict]);
 });

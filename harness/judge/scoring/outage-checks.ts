@@ -1,7 +1,10 @@
 /** The verdicts of `flatline outage`. */
 import type { Expression, Ms } from '../../base/model.ts';
+import { greatest } from '../../base/stats/arrays.ts';
 import type { RecordedTries } from '../../trace/index.ts';
+import { REPLICATION_GRACE } from '../../trace/tries.ts';
 import { totalLost } from './lost-writes.ts';
+import type { ProlongedOutage } from './prolonged-outages.ts';
 import { judgeLongest, judgeTries, type TriedSetting, type TryResult } from './tries.ts';
 import type { ThresholdVerdict } from './verdict.ts';
 
@@ -50,14 +53,54 @@ export function checksOf(
     if (!recovery || judgement.verdict === 'fail') return judgement;
     return recovery.verdict === 'fail' ? NOT_JUDGED : recovery;
   };
-  if (max !== undefined)
-    add(`the limit of ${max / 1000} s for each try`, [unlessUnrecovered(judgeLongest(tries, max)), ...notes]);
-  if (threshold) add(threshold.text, [unlessUnrecovered(judgeTries(tries, threshold.limit)), ...notes]);
+  // --max-lost replaces every rule on lost writes, also that they count as downtime
+  const counts = ({ kind }: ProlongedOutage): boolean => kind !== 'unstored' || hasDefaultLossRule;
+  const prolonged = tries.flatMap((one) => one.prolonged ?? []).filter(counts);
+  const judged = tries.map((one) => withProlongedOutages(one, counts));
+  if (max !== undefined) {
+    const judgement = explainProlonged(judgeLongest(judged, max), prolonged, max);
+    add(`the limit of ${max / 1000} s for each try`, [unlessUnrecovered(judgement), ...notes]);
+  }
+  if (threshold) {
+    const ofFaults = prolonged.filter(({ isLater }) => !isLater);
+    const judgement = explainProlonged(judgeTries(judged, threshold.limit), ofFaults, threshold.limit.value);
+    add(threshold.text, [unlessUnrecovered(judgement), ...notes]);
+  }
   if (maxLost !== undefined) {
     const interruption = !hasTimeLimit && recovery?.verdict === 'inconclusive' ? [recovery] : [];
     add(`the limit of ${writes(maxLost, 'lost')}`, [...interruption, losses]);
   }
   return checks;
+}
+
+/** The try as the limits on time see it. */
+function withProlongedOutages(one: TryResult, counts: (outage: ProlongedOutage) => boolean): TryResult {
+  let { failed, error, later } = one;
+  for (const outage of one.prolonged?.filter(counts) ?? []) {
+    if (outage.isLater) later = Math.max(later, outage.time);
+    else if (outage.time > failed) {
+      // its longest gap alone is as certain as before
+      error = Math.min(outage.error, outage.time - (failed - error));
+      failed = outage.time;
+    }
+  }
+  return { ...one, failed, error, later };
+}
+
+/** The table of tries shows only single gaps, which may all keep the limit. */
+function explainProlonged(judgement: Judgement, outages: readonly ProlongedOutage[], limit: Ms): Judgement {
+  const [longest] = outages.toSorted((a, b) => b.time - a.time);
+  if (judgement.verdict === 'pass' || !longest || longest.time <= limit) return judgement;
+  const time = inSeconds(longest.time);
+  const cause =
+    longest.kind === 'unstored'
+      ? `no write was stored for ${time}, although some were acknowledged`
+      : `an outage lasted ${time}, because writes that succeed for less than 1 s do not end it`;
+  return { verdict: judgement.verdict, why: `${judgement.why}; ${cause}` };
+}
+
+function inSeconds(time: Ms): string {
+  return `${(time / 1000).toFixed(1)} s`;
 }
 
 const NOT_JUDGED: Judgement = {
@@ -125,7 +168,12 @@ function judgeLosses(
   }
   if (lost.total === 0) return { verdict: 'pass', why: 'no acknowledged write was lost' };
   if (maxLost !== undefined) return { verdict: 'pass', why: wereLost(lost.total) };
-  const why = `${wereLost(lost.total)}, none acknowledged over 1 s before the fault, as is usual with asynchronous replication (--max-lost limits them)`;
+  const droppedUntil = greatest(tries.map((one) => one.droppedUntil ?? 0));
+  const remark =
+    droppedUntil > REPLICATION_GRACE
+      ? `but some up to ${inSeconds(droppedUntil)} after --break started`
+      : 'as is usual with asynchronous replication';
+  const why = `${wereLost(lost.total)}, none acknowledged over 1 s before the fault, ${remark} (--max-lost limits them)`;
   return { verdict: 'pass', why };
 }
 

@@ -22,6 +22,7 @@ import { EventTally } from './events.ts';
 import { typicalOutage } from './failovers.ts';
 import { type LossesOfTry, type LostWrites, lostWritesByTry, totalLost } from './lost-writes.ts';
 import { gapsAfter, longestOf, outagesAfter, type Strike } from './outages.ts';
+import { type ProlongedOutage, prolongedOutages } from './prolonged-outages.ts';
 import { type ThresholdVerdict, verdictOf } from './verdict.ts';
 
 /** Times count from the last good write before the outage, or from the command that breaks if nobody noticed anything. */
@@ -34,6 +35,10 @@ export interface TryResult {
   readonly error: Ms;
   /** When nobody could write. There can be several outages after one fault. */
   readonly gaps: readonly Span[];
+  /** Outages that lasted longer than their longest gap. Absent if there were none. */
+  readonly prolonged?: readonly ProlongedOutage[];
+  /** For how long after the start of the command that breaks writes were acknowledged but never stored. Absent if none were. */
+  readonly droppedUntil?: Ms;
   /** For how long the cluster acknowledged the writes in `lost`, before or after the fault; null if nothing was read back. */
   readonly forgotten: Ms | null;
   /** Null if nothing was read back. */
@@ -79,6 +84,7 @@ export interface TriesFigures extends Pick<Writes, 'confirmed' | 'lost'> {
 
 /** A write, from its begin to its answer. */
 interface Tried extends Span {
+  readonly seq: number;
   readonly flag: number;
 }
 
@@ -92,7 +98,12 @@ export function figuresOfTries(
   const shortest = shortestOutage(pace);
   const tried = Array.from(
     journal.of(KIND.wrote),
-    (i): Tried => ({ from: journal.other(i), until: journal.at(i), flag: journal.flag(i) }),
+    (i): Tried => ({
+      from: journal.other(i),
+      until: journal.at(i),
+      flag: journal.flag(i),
+      seq: journal.seq(i),
+    }),
   ).sort((a, b) => a.from - b.from);
   const writes = writesIn(journal, end, journal, shortest);
   const failed = writes.failed.filter((gap) => isOutage(gap, tried, pace));
@@ -162,11 +173,28 @@ function resultOf(
   const noticed = first('noticed', struck);
   // some leaders say again and again that they lead
   const tookOver = first('took over', noticed ?? zero);
+  const dropped = losses?.dropped ?? new Map<number, Ms>();
+  const period = { from: struck, until: Math.min(next, recorded.end) };
+  const prolonged = prolongedOutages({
+    gaps: writes.failed
+      .filter(({ until }) => until > period.from && until <= period.until)
+      .map((gap) => ({ ...gap, error: errorOf(gap, tried) })),
+    acknowledgements: tried
+      .filter(({ flag, until }) => flag === 1 && until > period.from && until <= period.until)
+      .map(({ seq, until }) => ({ at: until, isDropped: dropped.has(seq) }))
+      .sort((a, b) => a.at - b.at),
+    period,
+    faultUntil,
+    shortest,
+    pace: recorded.pace,
+  });
   return {
     failed: isLonger ? Math.min(outage!.time, repair - longest!.from) : outage!.time,
     ...(isLonger && { isLonger }),
     error: longest ? errorOf(longest, tried) : 0,
     gaps: gaps.map(({ from, until }) => ({ from: from - zero, until: Math.min(until, repair) - zero })),
+    ...(prolonged.length > 0 && { prolonged }),
+    ...(dropped.size > 0 && { droppedUntil: greatest([...dropped.values()]) - struck }),
     forgotten: losses?.forgotten ?? null,
     lost: losses?.lost ?? null,
     ...(one.isInterrupted && { isInterrupted: true }),
@@ -248,8 +276,12 @@ export function judgeLongest(
 ): Pick<ThresholdVerdict, 'verdict' | 'why'> {
   const longer = tries.filter(({ failed, error }) => failed - error > most).length;
   if (longer > 0) return { verdict: 'fail', why: `${longer} of ${tries.length} took longer` };
-  if (tries.some((one) => failedLater(one) > most))
-    return { verdict: 'fail', why: 'writes failed for longer after a try, or after its repair' };
+  const later = greatest(tries.map(failedLater));
+  if (later > most)
+    return {
+      verdict: 'fail',
+      why: `writes failed for longer after a try, or after its repair: for ${(later / 1000).toFixed(1)} s`,
+    };
   if (tries.some(({ failed }) => failed > most))
     return {
       verdict: 'inconclusive',

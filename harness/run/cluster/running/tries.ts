@@ -22,6 +22,7 @@ import { RedirectError } from './http.ts';
 import { LogListener } from './listen.ts';
 import { describeMissing, missingWritesError, unreadableWritesError } from './read-back-errors.ts';
 import { reasonIn } from './shell.ts';
+import { type AcknowledgedWrite, hasStoredStreak } from './storage-check.ts';
 import type { RunningWriter } from './writer.ts';
 import { type WriterOrder, writerOf } from './writers.ts';
 
@@ -119,7 +120,7 @@ class Stopwatch {
   #well: Ms = 0;
   #lastWriteError: unknown;
   #newestAcknowledged = 0;
-  readonly #acknowledgedBeforeFirstFault: number[] = [];
+  readonly #acknowledged: AcknowledgedWrite[] = [];
   /** Of this measurement, in the last reading; undefined if no reading has succeeded. */
   #newestFound: number | undefined;
   #readFailure: string | undefined;
@@ -150,7 +151,7 @@ class Stopwatch {
       done: (write, why) => {
         this.#lastWriteError = why;
         if (write.isStored) this.#newestAcknowledged = Math.max(this.#newestAcknowledged, write.seq);
-        if (write.isStored && this.#tries.length === 0) this.#acknowledgedBeforeFirstFault.push(write.seq);
+        if (write.isStored) this.#acknowledged.push({ seq: write.seq, at: write.at });
         this.#health.saw(write, why);
       },
     });
@@ -251,12 +252,18 @@ class Stopwatch {
   }
 
   /**
-   * A deposed primary can acknowledge writes for a while that the new one never gets, and a replica can lag. Reads until the write `seq` or a later one is found.
-   * @returns false if none was found within the limit
+   * A deposed primary can acknowledge writes for a while that the new one never gets, and a replica can lag. Reads until every
+   * write of a calm time is found, up to the write `seq` or a later one.
+   * @returns false if that did not happen within the limit
    */
   async #storesAgain(seq: number): Promise<boolean> {
-    const deadline = this.#clock.now() + this.#recoveryLimit;
-    while (!this.#order.stop.aborted && this.#readFailure === undefined && (this.#newestFound ?? seq) < seq) {
+    const { calm, gate, stop } = this.#order;
+    if (this.#newestFound === undefined) return true;
+    // a cache may evict any write within its own limit, and waiting would only add to its losses
+    const lasts = gate?.maxLost === undefined ? calm : 0;
+    const check = { isFound: (one: number): boolean => this.#readings.has(one), reaches: seq, lasts };
+    const deadline = this.#clock.now() + this.#recoveryLimit + lasts;
+    while (!stop.aborted && this.#readFailure === undefined && !hasStoredStreak(this.#acknowledged, check)) {
       if (this.#clock.now() > deadline) return false;
       await sleep(ASK_EVERY);
       await this.#readBack();
@@ -283,7 +290,7 @@ class Stopwatch {
   /** Writes that are missing without any fault would be blamed on the fault. A lagging replica gets as long as a recovery to show them. */
   async #verifyReadBack(): Promise<void> {
     const { gate, read, stop, say } = this.#order;
-    const expected = [...this.#acknowledgedBeforeFirstFault];
+    const expected = this.#acknowledged.map(({ seq }) => seq);
     const deadline = this.#clock.now() + this.#recoveryLimit;
     for (let attempt = 1; ; attempt++) {
       const failure = await this.#readBack();
