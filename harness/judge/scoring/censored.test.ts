@@ -166,3 +166,25 @@ describe.each([
     expect(verdict).toBe(metric === 'missed' ? 'pass' : 'inconclusive');
   });
 });
+
+describe.each([
+  ['missed', 'censored'],
+  ['undetected', 'missed'],
+] as const)('%s <= 0', (metric, otherKind) => {
+  test('fails if no crash was detected, although the other count has them all', () => {
+    expect(check(metric, '<= 0', evidenceOf(missed(40, 3000, otherKind)))).toMatchObject({
+      verdict: 'fail',
+      why: expect.stringMatching(/^40 of 40 crashes went undetected .* check that the subject suspects/),
+    });
+  });
+
+  test('leaves that verdict open in a part of a run', () => {
+    const evidence = evidenceOf(missed(40, 3000, otherKind));
+    expect(check(metric, '<= 0', evidence, { isPartial: true }).verdict).toBe('inconclusive');
+  });
+
+  test('passes a subject that detects crashes', () => {
+    const evidence = evidenceOf([...detected(39), ...missed(1, 100, otherKind)]);
+    expect(check(metric, '<= 0', evidence).verdict).toBe('pass');
+  });
+});

@@ -107,6 +107,18 @@ export function settleIfCensored(
   };
 }
 
+/** A crash is `missed` or `undetected`, never both, so a subject that detects nothing would keep a limit on the other count. */
+export function settleIfBlind(
+  estimate: ThresholdEstimate,
+  crashes: Events,
+  limit: Expression,
+): ThresholdEstimate {
+  if (crashes.count === 0 || !neverReacted(crashes) || !keeps(limit, estimate.value!)) return estimate;
+  const seen = describe(crashes, censoringOf(crashes).longestWait, CRASH_WAITS);
+  const why = `${seen}; ${CRASH_WAITS.fix}, or make crashes last longer`;
+  return { ...estimate, settled: { verdict: 'fail', why, needsAllTrials: true } };
+}
+
 /**
  * A time of 0 is no reaction if the peer was suspected already. Only where such times are the majority do they stand for a subject
  * that is told at once, as by a closed socket.

@@ -5,7 +5,7 @@ import type { Candidate, Checks, Placed, Scenario, Threshold } from '../../base/
 import type { Check } from '../../base/result.ts';
 import type { Problem } from '../../base/util/problems.ts';
 import { placeOf, problemsError, type Source } from '../../base/util/source-file.ts';
-import { settleIfCensored } from './censored.ts';
+import { settleIfBlind, settleIfCensored } from './censored.ts';
 import { verdictOnEndless } from './endless.ts';
 import type { Evidence } from './evidence.ts';
 import { readExpectations } from './expectations.ts';
@@ -145,6 +145,7 @@ function settledEstimate(threshold: Threshold, evidence: Evidence, facts: RunFac
     const settled = withoutCrashes(evidence, () => facts.plansCrashes(threshold.tags.phase));
     if (settled) return { value: null, settled };
   }
+  if (ofCrashes && threshold.unit === 'count') return settleIfBlind(estimate, evidence.crashes, threshold);
   return timed ? settleIfCensored(estimate, timed.eventsIn(evidence), threshold, timed.words) : estimate;
 }
 
