@@ -1,4 +1,4 @@
-/** In a new project, broken subjects fail with real processes too, and their healthy twins pass. The runs overlap. */
+/** In a new project, broken subjects fail with real processes too, and their healthy twins pass. */
 import { describe, type TestContext, test } from 'vitest';
 import type { Result } from '../../base/result.ts';
 import { resultIn, spawnFlatline } from '../../dev/testing/cli.ts';
@@ -40,7 +40,8 @@ function expectFailures(
     expect.soft(failedMetrics(result, bug), bug).toContain(metric);
 }
 
-describe.concurrent('live', () => {
+// One run at a time: the start of another one delays the warm-up, against which added latency is verified.
+describe('live', () => {
   test('the new project passes as it is', async (context) => {
     expectPass(context, await runLive(await initProject(context), []));
   });
@@ -65,7 +66,7 @@ describe.concurrent('live', () => {
     context.expect(failedMetrics(run.result, 'none')).toEqual([]);
   });
 
-  describe.skipIf(problem)(`own systems${problem ? `: ${problem.message}` : ''}`, () => {
+  describe.skipIf(problem).concurrent(`own systems${problem ? `: ${problem.message}` : ''}`, () => {
     async function runSystems(
       context: TestContext,
       make: 'serverWith' | 'storeWith',
@@ -89,6 +90,7 @@ describe.concurrent('live', () => {
         'always-suspects': 'false_positive_rate',
         'grudge-after-restart': 'false_positive_rate',
         'grudge-after-partition': 'false_positive_rate',
+        flaps: 'query_accuracy',
         'stops-suspecting': 'missed',
         'too-slow': 'detection_time',
       };

@@ -7,10 +7,10 @@ import { failedMetrics, initProject, type SubjectKind, subject } from '../../dev
 import { run } from '../../index.ts';
 import config from './templates/config.ts';
 
-const UNDETECTED = ['detection_time', 'missed'];
+const UNDETECTED = ['detection_time', 'missed', 'undetected'];
 const DISTRUSTFUL = ['false_positive_rate', 'query_accuracy'];
 /** A crash of a peer that is already suspected proves nothing, so the limits on detection fail too. */
-const NEVER_TRUSTING = ['detection_time', 'false_positive_rate', 'missed', 'query_accuracy'];
+const NEVER_TRUSTING = ['detection_time', 'false_positive_rate', 'missed', 'query_accuracy', 'undetected'];
 /** A pair that never hears a heartbeat is missing from all of these. */
 const SILENT_PAIRS = NEVER_TRUSTING;
 
@@ -24,8 +24,12 @@ const BROKEN: Readonly<Record<SubjectKind, readonly BrokenSubject[]>> = {
     ['grudge-after-partition', 'first', DISTRUSTFUL],
     ['grudge-after-false-positive', 'first', ['false_positive_rate']],
     ['slow-to-forgive', 'first', ['query_accuracy']],
-    ['stops-suspecting', 'soak', UNDETECTED],
-    ['stops-trusting', 'soak', DISTRUSTFUL],
+    ['hesitates-after-heal', 'soak', ['false_positives']],
+    ['blind-after-heal', 'soak', ['missed']],
+    ['flaps-late', 'soak', ['false_positives']],
+    ['brief-blackout', 'soak', ['false_positives']],
+    ['stops-suspecting', 'soak', ['detection_time', 'missed']],
+    ['stops-trusting', 'soak', [...DISTRUSTFUL, 'false_positives']],
     ['too-slow', 'first', ['detection_time']],
     ['too-eager', 'first', DISTRUSTFUL],
   ],
@@ -39,7 +43,7 @@ const BROKEN: Readonly<Record<SubjectKind, readonly BrokenSubject[]>> = {
     ['deaf-observer', 'first', SILENT_PAIRS],
     ['mute-observer', 'first', SILENT_PAIRS],
     ['skips-one-link', 'first', SILENT_PAIRS],
-    ['stops-sending', 'soak', DISTRUSTFUL],
+    ['stops-sending', 'soak', [...DISTRUSTFUL, 'false_positives']],
     ['too-slow', 'first', ['detection_time']],
     ['too-many-messages', 'first', ['messages_sent']],
     ['too-many-bytes', 'first', ['bytes_sent']],
@@ -52,7 +56,8 @@ const BROKEN: Readonly<Record<SubjectKind, readonly BrokenSubject[]>> = {
     ['grudge-after-restart', 'first', DISTRUSTFUL],
     ['grudge-after-partition', 'first', DISTRUSTFUL],
     ['grudge-after-false-positive', 'first', ['false_positive_rate']],
-    ['stops-suspecting', 'soak', UNDETECTED],
+    ['grudge-with-long-allowance', 'first', DISTRUSTFUL],
+    ['stops-suspecting', 'soak', ['detection_time', 'missed']],
     ['too-slow', 'first', ['detection_time']],
     ['too-many-messages', 'first', ['messages_sent']],
     ['never-recovers', 'first', NEVER_TRUSTING],
@@ -87,7 +92,7 @@ describe.each(Object.keys(BROKEN) as SubjectKind[])('a %s', (kind) => {
       { cwd },
     );
     expect.soft(exitCode, stderr).toBe(1);
-    expect(failedMetrics(resultIn(cwd))).toEqual(failed);
+    expect(failedMetrics(resultIn(cwd))).toEqual(failed.toSorted());
   });
 });
 
@@ -124,6 +129,7 @@ test('JUnit, annotations and the job summary blame the broken detectors, and not
     'detector bug=grudge-after-partition: query_accuracy',
     'detector bug=never-suspects: detection_time',
     'detector bug=never-suspects: missed',
+    'detector bug=never-suspects: undetected',
   ];
   const found = (text: string, pattern: RegExp): string[] =>
     Array.from(text.matchAll(pattern), ({ groups }) => `${groups!['row']}: ${groups!['metric']}`).sort();
@@ -132,7 +138,7 @@ test('JUnit, annotations and the job summary blame the broken detectors, and not
   expect(
     found(junit, /<testcase [^>]*name="(?<row>detector \S+): (?<metric>\w+)[^>]*>\s*<failure /g),
   ).toEqual(expected);
-  expect(junit).toContain('tests="22" failures="4" errors="0" skipped="0"');
+  expect(junit).toContain('tests="25" failures="5" errors="0" skipped="0"');
 
   const annotation =
     /^::error file=[^,]*flatline\.config\.ts,title=.*?(?<row>detector bug=[\w-]+)%3A (?<metric>\w+)/gm;

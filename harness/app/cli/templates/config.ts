@@ -11,6 +11,7 @@ export default defineConfig({
       observe: '1h',
       thresholds: {
         missed: '<= 0',
+        undetected: '<= 0',
         crashes_unobserved: '<= 0',
         detection_time: 'p(90) < 800ms',
         false_positive_rate: '< 60/h',
@@ -28,6 +29,7 @@ export default defineConfig({
         missed: '<= 0',
         detection_time: 'p(50) < 1s',
         false_positive_rate: '< 0.5/s',
+        query_accuracy: '> 85%',
         // these apply only to a --system with a client that writes
         writes_lost: '<= 0',
         write_outage: 'p(50) < 1.5s',

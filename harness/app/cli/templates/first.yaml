@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../node_modules/flatline/scenarios/schema.json
 description: One node is partitioned, then nodes crash in turn, on a network with jitter and 5 % loss.
 duration: 50s
-# a partitioned node may be suspected, but must be trusted again after the heal
-truth: { partitioned: suspect }
+# a partitioned node may be suspected, but must be trusted again within 1 s of a heal or a restart
+truth: { partitioned: suspect, allowance: 1s }
 faults:
   - { fault: latency, delay: 20ms, jitter: 10ms }
   - { fault: loss, rate: 5% }

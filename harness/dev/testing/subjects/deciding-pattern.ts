@@ -1,6 +1,7 @@
 import { definePattern, z } from 'flatline';
 
 const WEAR_OUT = 300_000;
+const HOUR = 3_600_000;
 
 /** All-to-all heartbeats with a timeout of its own, with one planted bug, or with `none`. */
 export default definePattern({
@@ -14,6 +15,7 @@ export default definePattern({
         'grudge-after-restart',
         'grudge-after-partition',
         'grudge-after-false-positive',
+        'grudge-with-long-allowance',
         'stops-suspecting',
         'too-slow',
         'too-many-messages',
@@ -21,6 +23,7 @@ export default definePattern({
       ])
       .default('none'),
   },
+  allowance: ({ bug }) => (bug === 'grudge-with-long-allowance' ? HOUR : 1000),
   create({ bug }, node) {
     const startedAt = node.now();
     const peers = Array.from({ length: node.size }, (_, peer) => peer).filter((peer) => peer !== node.self);
@@ -51,6 +54,7 @@ export default definePattern({
         const hasRestarted = incarnation !== (incarnations.get(from) ?? incarnation);
         const silence = hasRestarted ? 0 : node.now() - (heardAt.get(from) ?? node.now());
         if (bug === 'grudge-after-restart' && hasRestarted) banned.add(from);
+        if (bug === 'grudge-with-long-allowance' && hasRestarted) banned.add(from);
         if (bug === 'grudge-after-partition' && silence > 1000) banned.add(from);
         if (bug === 'grudge-after-false-positive' && silence > timeout && silence < 1000) banned.add(from);
         heardAt.set(from, node.now());

@@ -15,13 +15,18 @@ const trusted = new Set<string>();
 const banned = new Set<string>();
 let suspicions = 0;
 
+/** For 40 % of the time, and too rarely for the limit on the false positive rate. */
+function isFlapping(): boolean {
+  return bug === 'flaps' && performance.now() % 2500 > 1500;
+}
+
 function hear(name: string, pid: string): void {
   const known = clients.get(name);
   const hasRestarted = known !== undefined && known.pid !== pid;
   if (bug === 'grudge-after-restart' && hasRestarted) banned.add(name);
   if (bug === 'grudge-after-partition' && known && !hasRestarted && !trusted.has(name)) banned.add(name);
   clients.set(name, { pid, heardAt: performance.now() });
-  if (trusted.has(name) || banned.has(name)) return;
+  if (trusted.has(name) || banned.has(name) || isFlapping()) return;
   trusted.add(name);
   console.log(`client ${name} connected`);
 }
@@ -30,7 +35,8 @@ function checkClients(): void {
   if (bug === 'never-suspects' || (bug === 'stops-suspecting' && suspicions > 0)) return;
   for (const name of trusted) {
     if (bug === 'always-suspects') banned.add(name);
-    if (!banned.has(name) && performance.now() - clients.get(name)!.heardAt < TIMEOUT) continue;
+    const isSilent = performance.now() - clients.get(name)!.heardAt >= TIMEOUT;
+    if (!isSilent && !banned.has(name) && !isFlapping()) continue;
     trusted.delete(name);
     suspicions++;
     console.log(`client ${name} gone`);
