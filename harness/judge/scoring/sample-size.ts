@@ -131,7 +131,7 @@ function wrongWithLimit(
   if (amountPlanned >= (least ?? 1)) return undefined;
   const { unit, none, fix } = SAMPLES[of];
   if (amountPlanned === 0) {
-    const what = least === undefined ? 'always passes' : 'cannot be decided';
+    const what = least === undefined ? 'has nothing to count' : 'cannot be decided';
     const where = limit.tags.phase === undefined ? 'in scored time' : `in phase ${limit.tags.phase}`;
     return `${limit.text} ${what}: ${none} ${where}. ${fix}, or remove the threshold.`;
   }
