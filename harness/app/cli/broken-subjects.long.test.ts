@@ -57,6 +57,7 @@ const BROKEN: Readonly<Record<SubjectKind, readonly BrokenSubject[]>> = {
     ['grudge-after-partition', 'first', DISTRUSTFUL],
     ['grudge-after-false-positive', 'first', ['false_positive_rate']],
     ['grudge-with-long-allowance', 'first', DISTRUSTFUL],
+    ['revives-the-dead', 'soak', ['wavered']],
     ['stops-suspecting', 'soak', ['detection_time', 'missed']],
     ['too-slow', 'first', ['detection_time']],
     ['too-many-messages', 'first', ['messages_sent']],

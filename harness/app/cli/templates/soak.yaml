@@ -8,6 +8,8 @@ faults:
   - { fault: crash, node: n2, at: 575s, every: 10s, for: 2s }
 thresholds:
   false_positives: <= 0
+  # share of crashes after which the dead node was trusted again
+  wavered: < 20%
 detectors:
   - fixed:timeout=500ms
   - ../my-detector.ts

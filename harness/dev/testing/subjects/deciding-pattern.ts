@@ -17,6 +17,7 @@ export default definePattern({
         'grudge-after-false-positive',
         'grudge-with-long-allowance',
         'stops-suspecting',
+        'revives-the-dead',
         'too-slow',
         'too-many-messages',
         'never-recovers',
@@ -37,7 +38,9 @@ export default definePattern({
       if (bug === 'never-suspects') return false;
       if (bug === 'stops-suspecting' && node.now() - startedAt > WEAR_OUT) return false;
       if (bug === 'always-suspects' || banned.has(peer)) return true;
-      return node.now() - (heardAt.get(peer) ?? startedAt) > timeout;
+      const silence = node.now() - (heardAt.get(peer) ?? startedAt);
+      if (bug === 'revives-the-dead' && silence > 250 && silence < 400) return true;
+      return silence > timeout;
     };
 
     node.every(node.interval, () => {
