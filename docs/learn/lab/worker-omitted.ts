@@ -1,9 +1,10 @@
 /**
- * An exercise is one detector in a simulation that the page has just run. So the build leaves out the scoring of real systems and patterns,
- * and the check that faults were delivered, which would make pages too heavy. These are the results that they give for such a trial.
+ * Pages score only simulations that they have just run. So checker.js and patterns.js leave out the scoring of real systems and whole
+ * clusters, and the check that faults were delivered, which would make pages too heavy. These stand-ins give their results for such a trial.
  */
 import type { RecordedTrial } from '../../../harness/trace/trace.ts';
 
+export const shouldDetect = (): boolean => true;
 export const watchedSpans = (): undefined => undefined;
 export const watchingPairs = (): undefined => undefined;
 export const watchingQuietPairs = ({ quietPairs = 0 }: RecordedTrial): number => quietPairs;

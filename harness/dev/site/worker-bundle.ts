@@ -14,7 +14,7 @@ const loaders = inPackage(
 const catalogues = inPackage('detectors/index.ts', 'harness/catalogue/patterns/index.ts');
 
 const WORKER_OMITTED = join(packageRoot(), 'docs/learn/lab/worker-omitted.ts');
-/** No exercise has a real system, a pattern or a live run. */
+/** No page has a real system or a live run, or shows the figures of a whole cluster. */
 const omitted = inPackage(
   'harness/judge/scoring/cluster.ts',
   'harness/judge/scoring/delivery/delivery.ts',
