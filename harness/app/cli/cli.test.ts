@@ -157,7 +157,7 @@ describe('without heartbeats', () => {
     expect(exitCode).toBe(0);
     for (const command of ['run', 'report', 'list', 'validate', 'bench', 'doctor'])
       expect(stdout).toMatch(new RegExp(`^ +${command} `, 'm'));
-    expect(stdout).toMatch(/69 +something is missing/);
+    expect(stdout).toMatch(/69 +a dependency or resource is unavailable/);
   });
 
   test('list shows everything built in, as text and as JSON', async () => {

@@ -27,7 +27,7 @@ export function detectorsCommand(terminal: Terminal) {
 
 function checkCommand(terminal: Terminal) {
   return new Command('check')
-    .description('Check that detectors follow the contract. Exits with 1 if one does not.')
+    .description('Check detectors against the detector contract')
     .argument('[detectors...]', 'such as phi or ./my-detector.ts:alpha=2 (default: all built-in ones)')
     .option('--json', 'print the result as JSON')
     .action(async (named, options) => {
@@ -75,7 +75,7 @@ function format({ label }: Candidate, clauses: readonly ClauseVerdict[], brief: 
 
 function newCommand(terminal: Terminal) {
   return new Command('new')
-    .description('Create a detector and its test.')
+    .description('Create a detector and its test')
     .argument('<name>', 'name in lower case with hyphens, such as my-detector')
     .option('-o, --out <folder>', 'folder for the files', '.')
     .action((name, { out }) => {

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { flatline } from '../../dev/testing/cli.ts';
 import { wrapHelp } from './help.ts';
 
 test('explanations stay in their column', () => {
@@ -11,4 +12,38 @@ test('explanations stay in their column', () => {
 test('commands stay whole', () => {
   const command = '    flatline tune week.fltrace --system akka --settings application.conf';
   expect(wrapHelp(command, 40)).toBe(command);
+});
+
+/** The lines below the headings that list commands. */
+async function commandLines(command: readonly string[]): Promise<string[]> {
+  const { stdout } = await flatline([...command, '--help']);
+  const sections = stdout.split('\n\n').map((section) => section.split('\n'));
+  return sections
+    .filter(([heading]) => /^[A-Z][a-z ]+:$/.test(heading!))
+    .filter(([heading]) => !['Examples:', 'Options:', 'Exit codes:'].includes(heading!))
+    .flatMap(([, ...lines]) => lines);
+}
+
+test('the top-level help says what flatline is, and lists run first', async () => {
+  const { stdout } = await flatline(['--help']);
+  expect(stdout).toContain('\nBenchmark and chaos-test heartbeat failure detectors.\n');
+  expect(stdout).toMatch(/^Benchmark:\n {2}run .*\n(?: {2}.*\n)* {2}bench /m);
+  expect((await commandLines([]))[0]).toMatch(/^ {2}run /);
+  expect(stdout).toMatch(/docs.getting-started\.md\n.*docs.README\.md$/m);
+});
+
+test('each command is summarized in one line, without a full stop', async () => {
+  const lines = await commandLines([]);
+  expect(lines).toHaveLength(20);
+  for (const line of lines) expect(line).toMatch(/^ {2}[a-z]+ {2,}[A-Z].{10,64}[^.?]$/);
+});
+
+test.each([
+  ['trace', 7],
+  ['detectors', 3],
+])('each subcommand of %s is summarized in one line', async (command, count) => {
+  const { stdout } = await flatline([command, '--help']);
+  const lines = /^Commands:\n((?:.+\n)+)/m.exec(stdout)![1]!.trimEnd().split('\n');
+  expect(lines).toHaveLength(count);
+  for (const line of lines) expect(line).toMatch(/^ {2}[a-z]+ {2,}[A-Z].{10,64}[^.?]$/);
 });

@@ -11,136 +11,142 @@ import { usageError } from './usage-errors.ts';
 const EXIT_CODES = `
 Exit codes:
   0    success
-  1    a check failed, or compare found something worse
-  2    a check is inconclusive, and --inconclusive fail or --strict is set;
-       or tune has too little data for advice
-  3    the run is invalid: a node failed, or a fault was not delivered
+  1    a check failed, compare found a regression, or tune recommends a change
+  2    an inconclusive result with --inconclusive fail or --strict,
+       or too little data for tune to make a recommendation
+  3    the run is invalid, or tune found no configuration that meets the targets
   64   invalid input
-  69   something is missing on this machine: Toxiproxy, a port, disk space
+  69   a dependency or resource is unavailable: Toxiproxy, a port, disk space
   70   a bug in flatline
-  130  interrupted; results so far are saved`;
+  130  interrupted; the results so far are saved`;
 
 interface CommandEntry {
+  /** An imperative label that fits on one line of `flatline --help`. */
   readonly description: string;
   /** The pages in docs/ that its help ends with. */
   readonly guides: readonly string[];
   readonly load: () => Promise<(terminal: Terminal) => unknown>;
 }
 
-/** The first thing that a newcomer sees: three questions, each with a command that answers it in seconds. */
-const QUESTIONS = `How soon do you notice a dead server, and how often do you take a live one for dead?
+/** The top of `flatline --help`: what flatline is, and three commands to start with. */
+const INTRODUCTION = `Benchmark and chaos-test heartbeat failure detectors.
 
-  My timeout    flatline tune --system kafka --settings consumer.properties
-  My detector   flatline run crash lossy-link -d phi chen --simulate 1h
-  My cluster    flatline run crash --system redis-sentinel --settings sentinel.conf`;
+Examples:
+  flatline run crash lossy-link -d phi chen --simulate 1h
+  flatline tune --system kafka --settings consumer.properties
+  flatline run crash --system redis-sentinel --settings sentinel.conf`;
+
+const LAST_GROUP = 'Setup:';
+const HELP_COMMAND = ['help [command]', 'Show the help for a command'] as const;
 
 /**
  * In the order of `flatline --help`, which shows only what is written here. The file of a command is loaded when the
  * command is used. Its action imports what only the action needs, so that its help is fast too.
  */
 const GROUPS: Readonly<Record<string, Readonly<Record<string, CommandEntry>>>> = {
-  'Get an answer:': {
-    tune: {
-      description:
-        'Keep or change the timeout of your system? Also compares detectors on recorded heartbeats.',
-      guides: ['timeout.md', 'prometheus.md', 'agents.md'],
-      load: async () => (await import('./tune/index.ts')).tuneCommand,
-    },
+  'Benchmark:': {
     run: {
-      description: 'Crash nodes and disturb their network: how fast do detectors or a real system notice?',
+      description: 'Run fault scenarios against detectors or a real system',
       guides: ['run.md', 'systems.md', 'patterns.md'],
       load: async () => (await import('./run.ts')).runCommand,
     },
-    outage: {
-      description: 'Break a cluster that runs already, with your own command: for how long can nobody write?',
-      guides: ['outage.md'],
-      load: async () => (await import('./outage.ts')).outageCommand,
+    compare: {
+      description: 'Check two runs, commits or baselines for regressions',
+      guides: ['ci.md'],
+      load: async () => (await import('./compare.ts')).compareCommand,
+    },
+    tune: {
+      description: 'Evaluate timeouts from a config file, log or heartbeat trace',
+      guides: ['timeout.md', 'prometheus.md', 'agents.md'],
+      load: async () => (await import('./tune/index.ts')).tuneCommand,
     },
     cliff: {
-      description: 'Raise a pause or a delay step by step: from when on is a live node taken for dead?',
+      description: 'Find the shortest pause or delay that causes a false positive',
       guides: ['run.md'],
       load: async () => (await import('./cliff.ts')).cliffCommand,
     },
+    bench: {
+      description: 'Measure detector overhead: time per heartbeat, memory per peer',
+      guides: ['overhead.md', 'detectors.md'],
+      load: async () => (await import('./bench.ts')).benchCommand,
+    },
+  },
+  'Running clusters:': {
+    outage: {
+      description: 'Inject a fault with your own command and measure write downtime',
+      guides: ['outage.md'],
+      load: async () => (await import('./outage.ts')).outageCommand,
+    },
     watch: {
-      description: 'Watch heartbeats in production: who is about to be taken for dead? Records everything.',
+      description: 'Monitor and record heartbeats; warn before a peer is suspected',
       guides: ['watch.md'],
       load: async () => (await import('./watch/index.ts')).watchCommand,
     },
+    letter: {
+      description: 'Summarize a week of `flatline watch` as a chat message',
+      guides: ['watch.md'],
+      load: async () => (await import('./letter.ts')).letterCommand,
+    },
   },
-  'Look closer:': {
+  'Results and traces:': {
     explain: {
-      description:
-        'Explain why a live node was taken for dead; or a detector, a system, a fault or a metric, with an example.',
+      description: 'Explain a false positive, detector, system, fault or metric',
       guides: ['explain.md', 'json.md'],
       load: async () => (await import('./explain.ts')).explainCommand,
     },
     report: {
-      description: 'Write the reports of an earlier run again. Also recovers a run that was killed.',
+      description: 'Regenerate the reports of a run, or recover a killed run',
       guides: ['results.md', 'figures.md'],
       load: async () => (await import('./report.ts')).reportCommand,
     },
-    compare: {
-      description: 'Compare two versions, runs or baselines: what got better or worse, and by how much.',
-      guides: ['ci.md'],
-      load: async () => (await import('./compare.ts')).compareCommand,
-    },
-  },
-  'Prepare your own:': {
-    init: {
-      description: 'Create a configuration, scenarios, a detector with its test, and a GitHub workflow.',
-      guides: ['ci.md'],
-      load: async () => (await import('./init.ts')).initCommand,
-    },
     trace: {
-      description: 'Import, record, generate, inspect and export heartbeats.',
+      description: 'Import, record, generate, inspect or export heartbeat traces',
       guides: ['record.md'],
       load: async () => (await import('./trace/index.ts')).traceCommand,
     },
-    detectors: {
-      description: 'Create a detector, and check detectors against the contract.',
-      guides: ['detectors.md'],
-      load: async () => (await import('./detectors.ts')).detectorsCommand,
-    },
-    validate: {
-      description: 'Check scenarios without running them.',
-      guides: ['scenarios.md'],
-      load: async () => (await import('./validate.ts')).validateCommand,
+  },
+  'Scenarios and detectors:': {
+    init: {
+      description: 'Create a project with scenarios, a detector and a CI workflow',
+      guides: ['ci.md'],
+      load: async () => (await import('./init.ts')).initCommand,
     },
     list: {
-      description: 'List everything built in: scenarios, detectors, systems, faults, metrics and more.',
+      description: 'List the built-in scenarios, detectors, systems and more',
       guides: ['reference.md'],
       load: async () => (await import('./list.ts')).listCommand,
     },
-    doctor: {
-      description: 'Find Toxiproxy, and measure how exact results are on this machine.',
-      guides: ['install.md', 'limits.md', 'evidence.md'],
-      load: async () => (await import('./doctor.ts')).doctorCommand,
+    validate: {
+      description: 'Check scenario files without running them',
+      guides: ['scenarios.md'],
+      load: async () => (await import('./validate.ts')).validateCommand,
+    },
+    detectors: {
+      description: 'Create a detector, or check one against the detector contract',
+      guides: ['detectors.md'],
+      load: async () => (await import('./detectors.ts')).detectorsCommand,
     },
   },
-  'Rarely needed:': {
-    letter: {
-      description:
-        'A week of flatline watch in a chat message: what changed, and whether to keep the settings.',
-      guides: ['watch.md'],
-      load: async () => (await import('./letter.ts')).letterCommand,
-    },
+  'Distributed runs:': {
     merge: {
-      description: 'Combine shards, or runs of different scenarios, into one run.',
+      description: 'Combine shards, or runs of different scenarios, into one run',
       guides: ['run.md'],
       load: async () => (await import('./merge.ts')).mergeCommand,
     },
     worker: {
-      description: 'Compute pieces of runs that other machines start with --workers.',
+      description: 'Process jobs for runs started with --workers',
       guides: ['run.md'],
       load: async () => (await import('./worker.ts')).workerCommand,
     },
-    bench: {
-      description: 'Measure what detectors cost: time per heartbeat and memory per peer.',
-      guides: ['detectors.md'],
-      load: async () => (await import('./bench.ts')).benchCommand,
+  },
+  [LAST_GROUP]: {
+    doctor: {
+      description: "Check Toxiproxy and this machine's timing accuracy",
+      guides: ['install.md', 'limits.md', 'evidence.md'],
+      load: async () => (await import('./doctor.ts')).doctorCommand,
     },
     completion: {
-      description: 'Complete commands, flags and names in bash, zsh or fish.',
+      description: 'Print a shell completion script for bash, zsh or fish',
       guides: ['install.md'],
       load: async () => {
         const { completionCommand } = await import('./completion.ts');
@@ -154,12 +160,15 @@ const COMMANDS: Readonly<Record<string, CommandEntry>> = Object.assign({}, ...Ob
 
 export async function main(argv: readonly string[], terminal = processTerminal()): Promise<Exit> {
   const program = new Command('flatline')
-    .description(QUESTIONS)
-    .version(version(), '-V, --version')
+    .description(INTRODUCTION)
+    .version(version(), '-V, --version', 'print the version')
+    .helpOption('-h, --help', 'show this help')
     .showSuggestionAfterError()
-    .commandsGroup('Rarely needed:')
-    .helpCommand(true)
-    .addHelpText('after', `${EXIT_CODES}\n${guideLines(['../README.md'])}`)
+    .commandsGroup(LAST_GROUP)
+    .helpCommand(...HELP_COMMAND)
+    // the name alone leaves room for a summary on one line
+    .configureHelp({ subcommandTerm: (command) => command.name() })
+    .addHelpText('after', `${EXIT_CODES}\n${manualLines()}`)
     .configureOutput({
       writeOut: (text) => void terminal.stdout.write(wrapHelp(text, terminal.stdout.columns)),
       writeErr: (text) => void terminal.stderr.write(text),
@@ -218,13 +227,20 @@ async function commandsFor(argv: readonly string[], terminal: Terminal): Promise
   return [command.description(description).addHelpText('afterAll', guideLines(guides))];
 }
 
+function manualLines(): string {
+  return `\nGetting started: ${guidePath('getting-started.md')}\nAll guides:      ${guidePath('README.md')}`;
+}
+
 function guideLines(pages: readonly string[]): string {
   return `\nGuide: ${pages.map(guidePath).join('\n       ')}`;
 }
 
 function inherit(command: CommandUnknownOpts, program: CommandUnknownOpts): CommandUnknownOpts {
   for (const child of command.commands) inherit(child, program);
-  return command.copyInheritedSettings(program).exitOverride((error) => endOf(error, command));
+  command.copyInheritedSettings(program);
+  // the inherited help command would be listed under its top-level group
+  if (command.commands.length > 0) command.helpCommand(...HELP_COMMAND);
+  return command.exitOverride((error) => endOf(error, command));
 }
 
 function endOf(error: CommanderError, command: CommandUnknownOpts): never {

@@ -16,7 +16,6 @@ Workers need the same version of flatline as the run. A password belongs into FL
 /** @param more work that the published package lacks */
 export function workerCommand(terminal: Terminal, more: WorkModules = {}) {
   return new Command('worker')
-    .description('Compute pieces of runs that other machines start with --workers.')
     .argument('<address>', 'Redis or Valkey server, such as redis://queue:6379, or rediss:// for TLS')
     .option('-j, --jobs <number>', 'number of threads (default: number of cores)', wholeNumber(1))
     .option('--trust', 'also run detectors and patterns that users have written')

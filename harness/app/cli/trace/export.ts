@@ -29,7 +29,7 @@ This keeps times, losses, pauses, crashes and the licence. It removes the date, 
 
 export function exportCommand(terminal: Terminal) {
   return new Command('export')
-    .description('Copy a trace to share it, or export it as a table for other programs.')
+    .description('Export a trace for sharing, or as a table for other tools')
     .argument('<trace>', 'trace file, run id or "latest"')
     .addOption(new Option('--to <format>', 'output format').choices(NAMES).default('fltrace' as const))
     .option('-o, --out <path>', 'output path (default: named after the trace, in this folder)')

@@ -47,7 +47,7 @@ function distributionHelp([name, { why, params, quantiles }]: [string, Distribut
 
 export function generateCommand(terminal: Terminal) {
   return new Command('generate')
-    .description('Generate a trace from a model of a sender and a network.')
+    .description('Generate a trace from a model of a sender and a network')
     .option('--model <name>', `start from a model: ${Object.keys(models).join(', ')}`)
     .option('--interval <duration>', 'heartbeat interval (default: 100ms)')
     .option('--count <number>', 'number of heartbeats (default: 100000)')

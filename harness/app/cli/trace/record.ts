@@ -33,7 +33,7 @@ the port can send, unless --peers says who may: use --host only in networks that
 
 export function recordCommand(terminal: Terminal) {
   return new Command('record')
-    .description('Record heartbeats from your own services.')
+    .description('Record heartbeats from your own services')
     .requiredOption('-o, --out <file>', 'trace file to write, such as prod.fltrace')
     .option('--interval <duration>', 'heartbeat interval of the senders', duration)
     .option('--system <name>', 'record for the advice of flatline tune --system, which names the interval')

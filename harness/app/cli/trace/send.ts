@@ -12,7 +12,7 @@ const MAX_BYTES = 65_507;
 
 export function sendCommand(terminal: Terminal) {
   return new Command('send')
-    .description('Send heartbeats to flatline trace record, to try it out.')
+    .description('Send heartbeats to `flatline trace record`')
     .argument('<host:port>', `address of the recorder (default port: ${PORT})`)
     .option('--peer <name>', 'name of this sender', hostname())
     .option('--interval <duration>', 'heartbeat interval (default: 100ms)', duration)
