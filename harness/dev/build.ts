@@ -20,7 +20,7 @@ import { catalogue } from '../app/cli/catalogue.ts';
 import { packageRoot } from '../base/util/host.ts';
 import { nameFilesOfTypes } from './direct-types.ts';
 import { bundlePackages, licences } from './packages.ts';
-import { referenceFiles } from './reference.ts';
+import { referenceFiles } from './reference/index.ts';
 
 const root = packageRoot();
 

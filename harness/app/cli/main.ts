@@ -156,7 +156,7 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, CommandEntry>>>> =
   },
 };
 
-const COMMANDS: Readonly<Record<string, CommandEntry>> = Object.assign({}, ...Object.values(GROUPS));
+export const COMMANDS: Readonly<Record<string, CommandEntry>> = Object.assign({}, ...Object.values(GROUPS));
 
 export async function main(argv: readonly string[], terminal = processTerminal()): Promise<Exit> {
   const program = new Command('flatline')

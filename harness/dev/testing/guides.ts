@@ -1,14 +1,27 @@
 import { mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, posix } from 'node:path';
 import { packageRoot } from '../../base/util/host.ts';
 import { temporaryFolder, write } from './projects.ts';
 
-/** The README and all pages in docs/ that people write. */
+function markdownIn(directory: string, recursive = false): string[] {
+  return readdirSync(join(packageRoot(), directory), { recursive, encoding: 'utf8' })
+    .filter((name) => name.endsWith('.md'))
+    .map((name) => posix.join(directory, name.replaceAll('\\', '/')))
+    .toSorted();
+}
+
+/** The manual: the README, the guides and the reference. */
 export const guides: readonly string[] = [
   'README.md',
-  ...readdirSync(join(packageRoot(), 'docs'))
-    .filter((name) => name.endsWith('.md') && name !== 'reference.md')
-    .map((name) => `docs/${name}`),
+  ...markdownIn('docs'),
+  ...markdownIn('docs/reference'),
+];
+
+/** Every Markdown file of the repository, including the course, the decisions and the evidence. */
+export const markdownFiles: readonly string[] = [
+  ...markdownIn('.'),
+  ...markdownIn('docker', true),
+  ...markdownIn('docs', true),
 ];
 
 export function guideText(guide: string): string {

@@ -1,0 +1,94 @@
+/** Generates docs/reference/cli.md from the definitions of the commands. */
+import type { Argument, CommandUnknownOpts, Option } from '@commander-js/extra-typings';
+import { COMMANDS } from '../../app/cli/main.ts';
+import { Terminal } from '../../app/cli/terminal.ts';
+import { splitDefault } from './defaults.ts';
+import { anchorOf, code, page, prose, sentence, table } from './markdown.ts';
+
+interface NamedCommand {
+  /** As a user types it, such as `flatline trace import`. */
+  readonly name: string;
+  readonly command: CommandUnknownOpts;
+}
+
+export async function cliPage(): Promise<string> {
+  const commands = await allCommands();
+  return page('Command line', [
+    'Every command, argument and flag, with its default.',
+    '`flatline <command> --help` prints the same information in the terminal, and `flatline --version` prints the version.',
+    table(
+      ['command', 'description'],
+      commands.map(({ name, command }) => [
+        `[${code(name)}](#${anchorOf(name)})`,
+        prose(command.description()),
+      ]),
+    ),
+    ...commands.flatMap(commandSection),
+  ]);
+}
+
+/** In the order of `flatline --help`, each followed by its subcommands. */
+async function allCommands(): Promise<NamedCommand[]> {
+  const commands: NamedCommand[] = [];
+  for (const { description, load } of Object.values(COMMANDS)) {
+    const create = await load();
+    const command = (await create(new Terminal())) as CommandUnknownOpts;
+    commands.push(...withSubcommands('flatline', command.description(description)));
+  }
+  return commands;
+}
+
+function withSubcommands(parent: string, command: CommandUnknownOpts): NamedCommand[] {
+  const name = `${parent} ${command.name()}`;
+  return [{ name, command }, ...command.commands.flatMap((child) => withSubcommands(name, child))];
+}
+
+function commandSection({ name, command }: NamedCommand): string[] {
+  const notes = notesOf(command);
+  return [
+    `## ${name}`,
+    prose(sentence(command.description())),
+    fenced(`${name} ${command.usage()}`),
+    ...argumentTable(command.registeredArguments),
+    ...flagTables(command.options),
+    ...(notes ? [fenced(notes)] : []),
+  ];
+}
+
+function argumentTable(args: readonly Argument[]): string[] {
+  const rows = args.map((argument) => [code(argument.name()), ...describe(argument, argument.required)]);
+  return rows.length > 0 ? [table(['argument', 'description', 'default'], rows)] : [];
+}
+
+/** One table for each group of the help. */
+function flagTables(options: readonly Option[]): string[] {
+  const groups = Map.groupBy(options, ({ helpGroupHeading }) => helpGroupHeading);
+  return [...groups].flatMap(([heading, group]) => [
+    ...(heading === undefined ? [] : [`**${heading.replace(/:$/, '')}**`]),
+    table(
+      ['flag', 'description', 'default'],
+      group.map((option) => [code(option.flags), ...describe(option, option.mandatory)]),
+    ),
+  ]);
+}
+
+function describe(input: Argument | Option, isRequired: boolean): [description: string, byDefault: string] {
+  const { text, byDefault } = splitDefault(input.description);
+  const choices = input.argChoices ? ` (choices: ${input.argChoices.map(code).join(', ')})` : '';
+  const value: unknown = input.defaultValueDescription ?? input.defaultValue;
+  const declared = typeof value === 'string' ? value : JSON.stringify(value);
+  return [`${prose(text)}${choices}`, isRequired ? 'required' : prose(byDefault ?? declared ?? '')];
+}
+
+/** The examples and notes that the help prints around the flags. */
+function notesOf(command: CommandUnknownOpts): string {
+  const parts: string[] = [];
+  command.configureHelp({ formatHelp: () => '' });
+  command.configureOutput({ writeOut: (text) => void parts.push(text) });
+  command.outputHelp();
+  return parts.join('').replace(/^\n+|\s+$/g, '');
+}
+
+function fenced(text: string): string {
+  return `\`\`\`text\n${text}\n\`\`\``;
+}

@@ -1,0 +1,19 @@
+/** Generates docs/reference/configuration.md. */
+import { configSchema, projectSchema } from '../../app/config/config.ts';
+import { code, page, table } from './markdown.ts';
+
+export function configurationPage(): string {
+  return page('Configuration file', [
+    'Every key of `flatline.config.ts`.',
+    'The [run guide](../run.md) shows an example.',
+    keyTable(configSchema),
+    '## Projects',
+    'Each entry of `projects` takes these keys.',
+    keyTable(projectSchema),
+  ]);
+}
+
+function keyTable({ shape }: typeof configSchema | typeof projectSchema): string {
+  const rows = Object.entries(shape).map(([key, { description = '' }]) => [code(key), description]);
+  return table(['key', 'description'], rows);
+}

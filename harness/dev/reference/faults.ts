@@ -1,0 +1,25 @@
+/** Generates docs/reference/faults.md. */
+import type { Item } from '../../app/cli/catalogue.ts';
+import { itemsOf } from './items.ts';
+import { bullets, contents, page, parameterTable, sentence } from './markdown.ts';
+
+export function faultsPage(): string {
+  const faults = itemsOf('faults');
+  return page('Faults', [
+    'The built-in faults that a scenario can inject, with their parameters.',
+    'Every fault also takes the [timing and target keys](scenario-keys.md) `at`, `for`, `every` and `times`. `flatline explain <fault>` prints an example. To add your own, see the [scenario guide](../scenarios.md#write-a-fault).',
+    'A link that delivers nothing counts as partitioned, whichever fault is the cause. For example, `loss` at 100% is scored like `partition`.',
+    contents(faults.map(({ name }) => name)),
+    ...faults.flatMap(faultSection),
+  ]);
+}
+
+function faultSection(fault: Item): string[] {
+  const { affects, truth } = fault.facts!;
+  return [
+    `## ${fault.name}`,
+    sentence(fault.description),
+    bullets([`Target: ${affects}`, `Scoring: ${truth}`]),
+    ...parameterTable(fault),
+  ];
+}

@@ -1,0 +1,64 @@
+/** The Markdown that all generated reference pages share. */
+import type { Item } from '../../app/cli/catalogue.ts';
+
+/** The last line of every generated page. The index uses it to tell generated pages from hand-written ones. */
+export const GENERATED_NOTE = '*`npm run docs` generates this page from the code. Do not edit it.*';
+
+/** Joins the blocks of a page. The index shows the title and the first sentence. */
+export function page(title: string, blocks: readonly string[]): string {
+  return `${[`# ${title}`, ...blocks, GENERATED_NOTE].join('\n\n')}\n`;
+}
+
+export function code(text: string): string {
+  return text.includes('`') ? `\`\` ${text} \`\`` : `\`${text}\``;
+}
+
+export function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
+  const line = (cells: readonly string[]): string =>
+    `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`;
+  return [line(head), line(head.map(() => '---')), ...rows.map(line)].join('\n');
+}
+
+export function bullets(lines: readonly string[]): string {
+  return lines.map((line) => `- ${line}`).join('\n');
+}
+
+export function descriptionTable(kind: string, items: readonly Item[]): string {
+  return table(
+    [kind, 'description'],
+    items.map(({ name, description }) => [code(name), description]),
+  );
+}
+
+/** The anchor that GitHub makes from a heading. */
+export function anchorOf(heading: string): string {
+  return heading
+    .toLowerCase()
+    .replace(/[^\p{L}\p{N} _-]/gu, '')
+    .replaceAll(' ', '-');
+}
+
+/** One line of links to headings of the same page. */
+export function contents(headings: readonly string[]): string {
+  return headings.map((heading) => `[${code(heading)}](#${anchorOf(heading)})`).join(' · ');
+}
+
+/** Turns a catalogue description into a sentence. */
+export function sentence(description: string): string {
+  return `${description[0]!.toUpperCase()}${description.slice(1).replace(/\.$/, '')}.`;
+}
+
+/** Returns no block for an item without parameters. */
+export function parameterTable({ params = [] }: Item): string[] {
+  const rows = params.map(({ name, default: value, effect }) => [
+    code(name),
+    value === 'required' || value === '' ? value : code(value),
+    effect,
+  ]);
+  return rows.length > 0 ? [table(['parameter', 'default', 'description'], rows)] : [];
+}
+
+/** Escapes what Markdown would read as HTML or emphasis, except in code spans. */
+export function prose(text: string): string {
+  return text.replace(/`[^`]*`|[<*]/g, (match) => (match.length === 1 ? `\\${match}` : match));
+}

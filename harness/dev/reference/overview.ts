@@ -1,0 +1,40 @@
+/** Generates docs/reference.md, the index of the generated and the hand-written reference pages. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { packageRoot } from '../../base/util/host.ts';
+import { GENERATED_NOTE, page, table } from './markdown.ts';
+
+/** @param generated the text of each generated page, by file name */
+export function overviewPage(generated: Readonly<Record<string, string>>): string {
+  const handWritten = handWrittenPages();
+  return page('Reference', [
+    'Look up commands, keys, exports and everything that is built in.',
+    pageTable(Object.entries(generated)),
+    ...(handWritten.length > 0 ? ['## Rules and edge cases', pageTable(handWritten)] : []),
+  ]);
+}
+
+function handWrittenPages(): [name: string, text: string][] {
+  const directory = join(packageRoot(), 'docs', 'reference');
+  return readdirSync(directory)
+    .filter((name) => name.endsWith('.md'))
+    .toSorted()
+    .map((name): [string, string] => [name, readFileSync(join(directory, name), 'utf8')])
+    .filter(([, text]) => !text.includes(GENERATED_NOTE));
+}
+
+function pageTable(pages: readonly (readonly [name: string, text: string])[]): string {
+  return table(
+    ['page', 'content'],
+    pages.map(([name, text]) => {
+      const [heading = '', lead = ''] = text.split(/\n{2,}/);
+      return [`[${heading.replace(/^# /, '')}](reference/${name})`, firstSentence(lead)];
+    }),
+  );
+}
+
+/** Drops links, because they are relative to the page that the sentence comes from. */
+function firstSentence(paragraph: string): string {
+  const text = paragraph.replace(/\[([^\]]*)\]\([^)]*\)/g, '$1').replace(/\s+/g, ' ');
+  return /^.*?\.(?= |$)/.exec(text)?.[0] ?? text;
+}

@@ -1,0 +1,56 @@
+/** Generates docs/reference/scenario-keys.md from the schema of scenario files. */
+import * as z from 'zod';
+import { targets, times } from '../../catalogue/faults/index.ts';
+import { scenarioJsonSchema } from '../../run/scenario/json-schema.ts';
+import { splitDefault } from './defaults.ts';
+import { anchorOf, code, page, prose, table } from './markdown.ts';
+import { type JsonSchema, nestedKeys, type SchemaKey, typeOf } from './schema-keys.ts';
+
+export function scenarioKeysPage(): string {
+  const keys = nestedKeys(scenarioJsonSchema() as JsonSchema);
+  const topLevel = keys.filter(({ parent }) => parent === undefined);
+  const sections = Map.groupBy(
+    keys.filter(({ parent }) => parent !== undefined),
+    ({ parent }) => parent!,
+  );
+  return page('Scenario keys', [
+    'Every key of a scenario file, with its type and default.',
+    'A scenario needs either `duration` or `phases`. All other top-level keys are optional. The [scenario guide](../scenarios.md) shows examples, and `flatline validate --schema` prints this page as JSON Schema.',
+    'A *duration* has a unit, such as `500ms`, `2s` or `10m`. A *distribution* is a duration or a model such as `lognormal:median=80ms,sigma=0.4`. In the name of a key, `[]` stands for an entry of a list.',
+    keyTable(topLevel, new Set(sections.keys())),
+    ...[...sections].flatMap(([parent, children]) => [`## ${parent}`, keyTable(children)]),
+    '## Fault entries',
+    'An entry of `faults` or `background` has the keys below, plus the [parameters of its fault](faults.md). A fault targets either nodes (`node`) or links (`from`, `to` and `ways`).',
+    keyTable(nestedKeys(faultEntrySchema())),
+  ]);
+}
+
+function faultEntrySchema(): JsonSchema {
+  const entry = z.object({
+    fault: z.string().describe('Name of a built-in fault, or path of a fault file relative to the scenario.'),
+    node: targets.node.node.optional(),
+    ...targets.link,
+    ...times,
+  });
+  return z.toJSONSchema(entry, { io: 'input', unrepresentable: 'any' }) as JsonSchema;
+}
+
+/** @param withSection keys that link to the section of their nested keys */
+function keyTable(keys: readonly SchemaKey[], withSection: ReadonlySet<string> = new Set()): string {
+  return table(
+    ['key', 'type', 'default', 'description'],
+    keys.map(({ path, schema, isRequired }) => {
+      const { text, byDefault } = splitDefault(schema.description ?? '');
+      return [
+        withSection.has(path) ? `[${code(path)}](#${anchorOf(path)})` : code(path),
+        typeOf(schema),
+        isRequired ? 'required' : prose(byDefault ?? declaredDefault(schema)),
+        prose(text),
+      ];
+    }),
+  );
+}
+
+function declaredDefault({ default: value }: JsonSchema): string {
+  return value === undefined || typeof value === 'object' ? '' : code(String(value));
+}

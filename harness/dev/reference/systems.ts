@@ -1,0 +1,60 @@
+/** Generates docs/reference/systems.md. */
+import type { Item } from '../../app/cli/catalogue.ts';
+import { itemsOf } from './items.ts';
+import { bullets, code, page, table } from './markdown.ts';
+
+export function systemsPage(): string {
+  const systems = itemsOf('systems');
+  return page('Systems', [
+    'The built-in models of systems that rely on heartbeats, with their default timing and their sources.',
+    'Use `system:<name>` wherever you can name a detector. `flatline explain system:<name>` lists the settings of a system. The [systems guide](../systems.md) shows how to run a real system.',
+    bullets([
+      'flatline scales the durations of a model to the heartbeat interval of the scenario. Set `scale=1` to keep the original durations.',
+      '*Tolerates* is the longest time from the last heartbeat to suspicion, if all earlier heartbeats were on time.',
+      '*Program* is what `flatline run --system` starts. If the program is missing, flatline installs the listed version.',
+    ]),
+    table(
+      [
+        'name',
+        'system',
+        'heartbeat',
+        'tolerates',
+        'settings file',
+        'program',
+        'protocol',
+        'verified',
+        'source',
+        'note',
+      ],
+      systems.map(systemRow),
+    ),
+    '## Log lines',
+    '`flatline tune <log> --system <name>` counts these lines as suspicions. It also recognizes the lines that report that a peer is back.',
+    table(['system', 'line'], logLineRows(systems)),
+  ]);
+}
+
+function systemRow({ name, cite, facts }: Item): string[] {
+  const { title, heartbeat, tolerates, file, starts = '', protocol, verified, note = '' } = facts!;
+  return [
+    code(name),
+    title!,
+    heartbeat!,
+    tolerates!,
+    file ? code(file) : '',
+    starts,
+    protocol!,
+    verified!,
+    cite!,
+    note,
+  ];
+}
+
+/** Variants of a system often write the same line, so they share a row. */
+function logLineRows(systems: readonly Item[]): string[][] {
+  const logged = systems.filter(({ facts }) => facts!['log']);
+  return [...Map.groupBy(logged, ({ facts }) => facts!['log']!)].map(([line, variants]) => [
+    variants.map(({ name }) => code(name)).join(', '),
+    code(line),
+  ]);
+}
