@@ -6,10 +6,10 @@ import { withPart } from './generated-part.ts';
 
 /** The hardest test comes first. */
 const CLAIMS: readonly (readonly [about: string, page: string, heading?: string])[] = [
-  ['advice of `tune`', 'backtest.md'],
+  ['recommendations of `tune`', 'backtest.md'],
   ['detectors', 'validation.md'],
-  ['intervals', 'validation.md', 'Intervals'],
-  ['intervals over several scenarios', 'pooled-rates.md'],
+  ['confidence intervals', 'validation.md', 'Intervals'],
+  ['confidence intervals over several scenarios', 'pooled-rates.md'],
   ['SWIM, gossip and Lifeguard', 'patterns.md'],
   ['Raft', 'raft.md'],
 ];
@@ -27,6 +27,6 @@ export function evidencePage(): string {
   return withPart(
     read('evidence.md'),
     'npm run docs',
-    ['| what | claim | |', '|---|---|---|', ...rows].join('\n'),
+    ['| subject | result | |', '|---|---|---|', ...rows].join('\n'),
   );
 }

@@ -19,12 +19,12 @@ test('docs/limits.md names the limits that hold', () => {
   ]);
   const written = (limit: number): string => limit.toLocaleString('en');
   expect(Object.fromEntries(limits)).toEqual({
-    'trials of a scenario': written(MAX_TRIALS),
+    'trials per scenario': written(MAX_TRIALS),
     'length of a trial': written(LONGEST_TRIAL / HOUR),
-    'settings of detectors in a scenario': written(MAX_CANDIDATES),
-    'nodes that all send to all others': written(MOST_ALL_TO_ALL),
-    'nodes with a heartbeat pattern': written(MOST_MEMBERS.nodes),
-    'the same if detectors judge each pair': written(MOST_PAIRS.nodes),
-    'links that a fault strikes': written(MOST_STRUCK),
+    'configurations per scenario': written(MAX_CANDIDATES),
+    'nodes in an all-to-all topology': written(MOST_ALL_TO_ALL),
+    'nodes that run a protocol': written(MOST_MEMBERS.nodes),
+    'nodes that run a protocol with a detector for every pair': written(MOST_PAIRS.nodes),
+    'links that one fault targets': written(MOST_STRUCK),
   });
 });

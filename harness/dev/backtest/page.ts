@@ -62,46 +62,45 @@ export function pageOf({ networks, first, days, version }: Backtested): string {
   const questions = calmer.flat();
   const unanswered = questions.filter(({ met }) => met === undefined).length;
   const faster = only(simulated, ({ want }) => want === 'speed alone');
-  return `# How good is the advice?
+  return `# Backtest of tune’s recommendations
 
 <!-- written by npm run backtest -->
 
-**On simulated networks with outages, ${shareText(tallyOf(calmer).met)} of the settings that \`flatline tune --system\` advised or kept for fewer false positives
-met this target in the following ${days / 2} days.** For ${unanswered} of ${questions.length} such questions it named no setting. Of the changes for speed alone, on any network,
-${shareText(tallyOf(faster).more)} brought more false positives; ${shareText(tallyOf(faster).best)} had about the fewest that such a limit allows.
+**On simulated networks with outages, ${shareText(tallyOf(calmer).met)} of the configurations that \`flatline tune --system\` recommended or kept in order to reduce false positives
+met that target over the following ${days / 2} days.** In ${unanswered} of ${questions.length} such cases, tune made no recommendation. When the only target was speed, on any network,
+${shareText(tallyOf(faster).more)} of the recommended changes added false positives, and ${shareText(tallyOf(faster).best)} had close to the fewest false positives that the target allows.
 
-These are ${simulated.length} simulated networks${recorded.length > 0 ? ' and one recording' : ''}. We wrote the ${kinds.size} recipes that they come from. flatline ${version} saw ${days / 2} days of each, and the ${days / 2} days that
-judge its advice follow the same recipe: nothing here shows what happens when a network changes.
+The backtest covers ${simulated.length} simulated networks${recorded.length > 0 ? ' and one recorded trace' : ''}. The networks come from ${kinds.size} models that we wrote. flatline ${version} saw the first ${days / 2} days of each network, and its
+recommendations were evaluated on the second half. Both halves come from the same model, so the backtest does not show what happens when a network changes.
 
 ${tableOf('with outages', byWant(hard))}
 
 ${tableOf('by kind of network', byKind)}
-${recorded.length > 0 ? `\nflatline saw half a day of the recording, and called that too little data in ${undecided} of ${recorded.length} answers.\n` : ''}
+${recorded.length > 0 ? `\nflatline saw half a day of the recorded trace, and reported too little data in ${undecided} of ${recorded.length} cases.\n` : ''}
 ${tableOf('on all simulated networks', [...byWant(simulated), ...bySystem])}
 
-- **Met the targets later**: the advised setting, new or kept, met the targets in the second half. Answers without one do not count.
-- **Made something worse**: of the changes, those that had more false positives than the old setting beyond chance (1 %), or noticed crashes
-  later, where no target asked for it.
-- **More false positives**: of the changes, those that had at least one more than the old setting, even if the targets allow it.
-- **Clear improvements found**: another setting was clearly better in both halves, and the advised one improved things.
-- **Intervals** hold with 95 % confidence. Each network with such an answer counts once, however many it gave, because they
-  resemble each other.
+- **Met the targets later**: the recommended configuration, new or kept, met the targets in the second half. Cases without a recommendation are excluded.
+- **Made something worse**: the share of changes that had significantly more false positives than the old configuration (p < 0.01) or slower
+  detection, although no target required that trade-off.
+- **More false positives**: the share of changes that had at least one more false positive than the old configuration, even if the targets allow it.
+- **Clear improvements found**: of the cases in which another configuration was clearly better in both halves, the share in which the recommendation was an improvement.
+- **Ranges in parentheses** are 95% confidence intervals. Cases from the same network are correlated, so each network counts as one sample.
 
-What was asked for:
+The targets were:
 
-- **Faster detection**: 99 % of crashes noticed in 70 % of today’s time, with less than one false positive an hour.
-- **Speed alone**: the same, without a limit on false positives.
-- **Fewer false positives**: a third of today’s, or one in two days if that is more, within four times today’s detection time.
+- **Faster detection**: p99 detection time under 70% of its current value, with less than 1 false positive per hour.
+- **Speed alone**: the same detection time, without a false-positive budget.
+- **Fewer false positives**: a third of the current rate, or one per two days if that is higher, with at most four times the current p99 detection time.
 
-## Repeat it
+## Reproduce the backtest
 
-\`npm run backtest\` writes this page. It uses the seeds ${first} to ${first + simulated.length - 1}, on which nobody developed the advice. To develop it, use others:
+\`npm run backtest\` writes this page. It uses the seeds ${first} to ${first + simulated.length - 1}, which were held out while tune was developed. For development, use other seeds:
 \`npm run backtest -- --first 0\`.
 ${
   recorded.length > 0
     ? `
-The recording is \`tyrell_roundtrip003.csv\` of [marginal_rtt_modeling](https://github.com/uncore-team/marginal_rtt_modeling), whose licence is the
-GPL. Put it into the folder \`tyrell-rtt\`, and name the folder above it in \`FLATLINE_SHARED_TRACES\`.
+The recorded trace is \`tyrell_roundtrip003.csv\` of [marginal_rtt_modeling](https://github.com/uncore-team/marginal_rtt_modeling), whose licence is the
+GPL. Put the file in a directory named \`tyrell-rtt\`, and set \`FLATLINE_SHARED_TRACES\` to the parent directory.
 `
     : ''
 }`;

@@ -4,14 +4,14 @@ import { shareOf, shareText } from './share.ts';
 
 const same = (answer: boolean, count: number): boolean[] => new Array<boolean>(count).fill(answer);
 
-test('none on 99 networks means below 3 %, however many answers each gave', () => {
+test('none on 99 networks means below 3%, however many answers each gave', () => {
   const networks = Array.from({ length: 99 }, () => same(false, 6));
   expect(shareOf(networks)).toEqual({ value: 0, low: 0, high: expect.closeTo(0.0298, 4) });
-  expect(shareText(shareOf(networks))).toBe('0 % (below 3 %)');
+  expect(shareText(shareOf(networks))).toBe('0% (below 3%)');
 });
 
-test('all on 9 networks means above 71 %', () => {
-  expect(shareText(shareOf(Array.from({ length: 9 }, () => [true])))).toBe('100 % (above 71 %)');
+test('all on 9 networks means above 71%', () => {
+  expect(shareText(shareOf(Array.from({ length: 9 }, () => [true])))).toBe('100% (above 71%)');
 });
 
 test('networks without such an answer do not count', () => {
@@ -27,7 +27,7 @@ test('networks without such an answer do not count', () => {
 test.each([
   { kind: 'networks that always give the same answer', spread: 1 },
   { kind: 'networks that differ a little', spread: 0.2 },
-])('the interval has the truth in 95 % of samples of 24 $kind', ({ spread }) => {
+])('the interval has the truth in 95% of samples of 24 $kind', ({ spread }) => {
   const random = new Rng(1, 'shares');
   const truth = 0.78;
   let covered = 0;

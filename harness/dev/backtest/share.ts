@@ -4,7 +4,7 @@ import { wilsonInterval } from '../../base/stats/intervals.ts';
 
 export interface NetworkShare {
   readonly value: number;
-  /** 95 % confidence. */
+  /** 95% confidence. */
   readonly low: number;
   readonly high: number;
 }
@@ -28,14 +28,14 @@ export function shareOf(networks: readonly (readonly boolean[])[]): NetworkShare
   return { value, ...wilsonInterval(value * count, count) };
 }
 
-/** Such as 78 % (59–90 %). Bounds are rounded away from the share. */
+/** Such as 78% (59–90%). Bounds are rounded away from the share. */
 export function shareText(share: NetworkShare | undefined): string {
   if (!share) return '–';
   const { value, low, high } = share;
   const [from, to] = [Math.floor(100 * low), Math.ceil(100 * high)];
-  if (value === 0) return `0 % (below ${to} %)`;
-  if (value === 1) return `100 % (above ${from} %)`;
+  if (value === 0) return `0% (below ${to}%)`;
+  if (value === 1) return `100% (above ${from}%)`;
   const percent = 100 * value;
   const digits = percent < 1 || percent > 99 ? 1 : 0;
-  return `${percent.toFixed(digits)} % (${from}–${to} %)`;
+  return `${percent.toFixed(digits)}% (${from}–${to}%)`;
 }

@@ -208,7 +208,7 @@ try {
     '',
     `polling them every millisecond ${round((THRESHOLDS * poll) / curve)} × (by one of them over ${short.at.length} heartbeats)`,
   );
-  say('\ncurves, from the file on disk to the result, each in a process of its own');
+  say('\ncurves, from the file on disk to the result, each in a separate process');
   measureCurves('phi:minStd=10ms,window=100|1000');
   writeMany(path, DAY);
   measureCurves('families');

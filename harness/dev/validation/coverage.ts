@@ -1,4 +1,4 @@
-/** How often the 95 % intervals of short runs contain what a long run of the same scenario finds. */
+/** How often the 95% intervals of short runs contain what a long run of the same scenario finds. */
 import { run } from '../../app/api/run.ts';
 import type { Estimate, Row } from '../../base/result.ts';
 import { detectorMetrics } from '../../judge/scoring/metrics.ts';
@@ -133,21 +133,21 @@ export function coverageSection(all: readonly Coverage[]): string {
     const found = all.find((one) => one.figure === figure && one.setting === setting);
     if (!found) return '–';
     const { runs, bounded, covered } = found;
-    const share = `${Number(((100 * covered) / bounded).toFixed(1))} %`;
+    const share = `${Number(((100 * covered) / bounded).toFixed(1))}%`;
     return bounded === RUNS ? share : `${share} of ${bounded}${bounded === runs ? '' : ` (${runs})`}`;
   };
   return [
     '## Intervals',
     '',
-    `**95 % intervals contained the truth in ${Math.floor(1000 * Math.min(...shares)) / 10} % of runs or more.** The truth is a run of ${LONG} of the same scenario, and each of ${RUNS} short runs had two minutes.`,
+    `**95% confidence intervals contained the true value in at least ${Math.floor(1000 * Math.min(...shares)) / 10}% of runs.** The true value comes from a run of ${LONG} of the same scenario. Each of the ${RUNS} short runs simulated two minutes.`,
     '',
-    `| figure | ${titles.join(' | ')} |`,
+    `| metric | ${titles.join(' | ')} |`,
     `|---|${titles.map(() => '---:|').join('')}`,
     ...detectorMetrics
       .filter(({ id }) => all.some(({ figure }) => figure === id))
       .map(({ id, label }) => `| ${label} | ${titles.map((title) => cellOf(id, title)).join(' | ')} |`),
     '',
-    `“of 150” means that 150 runs had an interval. A number in parentheses says how many had the figure: the median of a few partitions has no interval, and without a false positive there is no duration.`,
+    `“of 150” means that 150 runs had a confidence interval. A number in parentheses is the number of runs that had a value. The median of only a few partitions has no confidence interval, and a run without false positives has no false-positive duration.`,
     '',
   ].join('\n');
 }

@@ -95,7 +95,7 @@ const steps: readonly Experiment[] = STEPS.map(({ step, trials }) => ({
   id: `nfd-s-stairs-${step / 1000}`,
   title: `NFD-S in the paper’s network: T_D^U from ${step / 1000} s`,
   description:
-    'A heartbeat every η = 1 s, 1 % loss, and exponential delays with a mean of 20 ms. T_D^U = η + δ is the upper bound of the detection time. Just above each whole interval, E(T_MR) grows a hundredfold; it then stays flat while E(T_M) falls. Simulated scenarios, replayed with a crash at every instant.',
+    'A heartbeat every η = 1 s, 1% loss, and exponential delays with a mean of 20 ms. T_D^U = η + δ is the upper bound of the detection time. Just above each whole interval, E(T_MR) grows a hundredfold; it then stays flat while E(T_M) falls. Simulated scenarios, replayed with a crash at every instant.',
   method: { kind: 'simulated', scenario: starOf(PAPER, 100, 12, trials) },
   interval: PAPER.interval,
   warmup: 10,
@@ -107,7 +107,7 @@ const steps: readonly Experiment[] = STEPS.map(({ step, trials }) => ({
 const scored: Experiment = {
   id: 'nfd-s-scored',
   title: 'NFD-S in the paper’s network: scored runs',
-  description: 'The same network, simulated and scored as `flatline run` does.',
+  description: 'The same network, simulated and scored as in `flatline run`.',
   method: { kind: 'scored', scenario: starOf(PAPER, 100, 2, 1) },
   interval: PAPER.interval,
   cases: [1000, 1020, 1500, 2000].map((bound) =>
@@ -116,7 +116,7 @@ const scored: Experiment = {
 };
 
 const CRASHES_DESCRIPTION =
-  'Every sender crashes and restarts repeatedly, by the fault `crash`; scored as `flatline run` does. flatline spreads crashes evenly over the heartbeat period, and `error` takes that into account.';
+  'The `crash` fault repeatedly crashes and restarts every sender, and the trials are scored as in `flatline run`. flatline spreads crashes evenly over the heartbeat period, and `error` takes that into account.';
 
 const crashes: Experiment = {
   id: 'nfd-s-crashes',
@@ -158,14 +158,14 @@ const otherNetworks = OTHER_NETWORKS.flatMap((setting): Experiment[] => {
 /** Most heartbeats overtake others. */
 const REORDERED = { interval: 100, loss: 0.01, delay: 'exponential:mean=150ms' } as const;
 const REORDERED_TEXT =
-  'A heartbeat every η = 100 ms, 1 % loss, and exponential delays with a mean of 150 ms.';
+  'A heartbeat every η = 100 ms, 1% loss, and exponential delays with a mean of 150 ms.';
 /** So many delays that those which have not arrived yet hardly matter for their mean. */
 const LONG_WINDOW = 10_000;
 
 const reordered: readonly Experiment[] = [
   {
     id: 'reordered',
-    title: 'Heartbeats that overtake each other',
+    title: 'Reordered heartbeats',
     description: `${REORDERED_TEXT} Half of the heartbeats take longer than an interval. The detectors are NFD-S, and NFD-E with the mean delay of the last ${LONG_WINDOW.toLocaleString('en-US')} heartbeats. A simulated scenario, replayed.`,
     method: { kind: 'simulated', scenario: starOf(REORDERED, 100, 2, 1) },
     interval: REORDERED.interval,
@@ -181,7 +181,7 @@ const reordered: readonly Experiment[] = [
   },
   {
     id: 'reordered-crashes',
-    title: 'Heartbeats that overtake each other: crashes',
+    title: 'Reordered heartbeats: crashes',
     description: `${REORDERED_TEXT} ${CRASHES_DESCRIPTION}`,
     method: { kind: 'scored', scenario: starWithCrashes(REORDERED, 100, 60) },
     interval: REORDERED.interval,
@@ -194,8 +194,8 @@ const reordered: readonly Experiment[] = [
 const deviations: readonly Experiment[] = [
   {
     id: 'reordered-replay',
-    title: 'Detection times of `tune` are too short if heartbeats overtake each other',
-    description: `Replay ignores an overtaken heartbeat. It would have counted if its sender had crashed right after sending it. ${REORDERED_TEXT} With simulated crashes, as in \`flatline run\`, detection times are exact.`,
+    title: '`tune` underestimates detection times when heartbeats are reordered',
+    description: `Replay ignores a heartbeat that arrives after a newer one. If the sender had crashed right after sending that heartbeat, the detector would have accepted it. ${REORDERED_TEXT} With simulated crashes, as in \`flatline run\`, detection times are exact.`,
     method: { kind: 'simulated', scenario: starOf(REORDERED, 100, 1, 1) },
     interval: REORDERED.interval,
     warmup: 10,
@@ -208,7 +208,7 @@ const deviations: readonly Experiment[] = [
     id: 'restarts',
     title: 'False positives are undercounted if senders restart often',
     description:
-      'Scored time begins a fixed time after the first heartbeat of a restarted sender. If every false positive begins at the same point of the heartbeat period, the first one is always just before. The paper’s network, with a restart every thirty heartbeats.',
+      'Scoring resumes a fixed time after the first heartbeat of a restarted sender. If every false positive begins at the same point of the heartbeat period, one always begins just before scoring resumes. This experiment uses the paper’s network, with a restart every 30 heartbeats.',
     method: { kind: 'scored', scenario: starWithCrashes(PAPER, 100, 120) },
     interval: PAPER.interval,
     cases: [nfdS('NFD-S restarts T_D^U=1.00', PAPER, 0, ['recurrence', 'duration'])],
@@ -329,7 +329,7 @@ const phiScheduled: Experiment = {
   id: 'phi-schedule',
   title: 'φ with normal delays on a fixed schedule',
   description:
-    'A heartbeat every η = 1 s with normal delays of 200 ± 10 ms. Neighbouring gaps share a delay, so they are correlated (ρ = −½). That makes false positives slightly rarer for a short window and changes almost nothing for a long one. The expected values for W = 30 come from an independent simulation and are as precise as its printed digits; those for W = 1000 come from the formula for independent gaps. A simulated scenario, replayed.',
+    'A heartbeat every η = 1 s with normal delays of 200 ± 10 ms. Neighbouring gaps share a delay, so they are correlated (ρ = −½). The correlation makes false positives slightly rarer for a short window and changes almost nothing for a long one. The expected values for W = 30 come from an independent simulation and are as precise as its printed digits; those for W = 1000 come from the formula for independent gaps. A simulated scenario, replayed.',
   method: {
     kind: 'simulated',
     scenario: starOf({ interval: 1000, loss: 0, delay: 'normal:mean=200ms,sd=10ms' }, 100, 6, 1),
@@ -354,7 +354,7 @@ const phiScheduled: Experiment = {
 const timeoutScored: Experiment = {
   id: 'timeout-scored',
   title: 'Plain timeout and NFD-E: scored runs',
-  description: 'Some of the settings above, simulated and scored as `flatline run` does.',
+  description: 'Some of the configurations above, simulated and scored as in `flatline run`.',
   method: { kind: 'scored', scenario: starOf(PAPER, 100, 2, 1) },
   interval: PAPER.interval,
   cases: [

@@ -36,7 +36,7 @@ const { runs, coverage } = await measured(values.workers, async (workers, stop) 
     }
     all.push({ seed, completed });
   }
-  log('coverage of 95 % intervals');
+  log('coverage of 95% confidence intervals');
   return { runs: all as [CompletedRun, ...CompletedRun[]], coverage: await measureCoverage(seeds[0]!, stop) };
 });
 const page = [pageOf(runs, version()), coverageSection(coverage)].join('\n');

@@ -1,4 +1,4 @@
-/** How often 95 % intervals of the false-positive rate over several scenarios contain the true rate, for three ways to compute them. */
+/** How often 95% intervals of the false-positive rate over several scenarios contain the true rate, for three ways to compute them. */
 import type { Candidate } from '../../base/model.ts';
 import { plansOf } from '../../base/model.ts';
 import type { Estimate, Figures } from '../../base/result.ts';
@@ -173,14 +173,15 @@ export function pooledCoverageTable(all: readonly PooledCoverage[]): string {
     const cells = methods.map((method) => {
       const { bounded, upperBound } = coverage[method];
       const sample = bounded === runs ? '' : ` of ${bounded}`;
-      return `${percent(coverage[method])} %${sample} (${round(upperBound)} ×)`;
+      return `${percent(coverage[method])}%${sample} (${round(upperBound)} ×)`;
     });
-    const networks = POOLS[title]!.map(({ name }) => name).join(', ');
+    // a name is part of a seed, so only its display changes
+    const networks = POOLS[title]!.map(({ name }) => name.replace(' %', '%')).join(', ');
     return `| ${title} | ${networks} | ${round(expected)} / ${round(measured)} | ${cells.join(' | ')} |`;
   });
   const worst = Math.min(...all.map((one) => percent(one.methods.sum)));
   return [
-    `**95 % intervals of the false-positive rate over several scenarios contained the true rate in at least ${worst} % of ${RUNS} runs, in each of ${all.length} pools.**`,
+    `**95% confidence intervals of the false-positive rate over several scenarios contained the true rate in at least ${worst}% of ${RUNS} runs, in each of ${all.length} pools.**`,
     '',
     `| pool | scenarios | false positives per run, expected / measured | ${methods.join(' | ')} |`,
     `|---|---|---:|${methods.map(() => '---:|').join('')}`,

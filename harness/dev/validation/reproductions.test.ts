@@ -12,7 +12,7 @@ const cellsOf = (line: string): string[] =>
     .map((cell) => cell.trim());
 const rows = read('evidence.md')
   .split(/^## /m)
-  .find((part) => part.startsWith('Published numbers'))!
+  .find((part) => part.startsWith('Comparison with the papers'))!
   .split('\n')
   .filter((line) => line.startsWith('| '))
   .slice(1)

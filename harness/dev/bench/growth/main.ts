@@ -74,7 +74,7 @@ async function growth(job: Job): Promise<string[]> {
   ];
 }
 
-printHead('processor time and memory of each job');
+printHead('CPU time and memory of each job');
 const folder = mkdtempSync(join(tmpdir(), 'flatline-bench-'));
 const folders = { start: join(folder, 'start'), one: join(folder, 'one'), ten: join(folder, 'ten') };
 for (const one of Object.values(folders)) mkdirSync(one);

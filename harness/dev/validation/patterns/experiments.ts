@@ -1,11 +1,15 @@
-/** Published numbers that heartbeat patterns must reproduce. */
+/** Expected values that the built-in protocols must reproduce. */
 import { gossipDetections, gossipFalsePositives } from './gossip.ts';
 import type { Options, PublishedFigure } from './measure.ts';
 import { falseDeclarations, firstDetections, ownDetections, suspicionTimeouts } from './swim.ts';
 
+/** Where the expected values of an experiment come from. */
+export type ExpectedFrom = 'formula' | 'memberlist' | 'simulation';
+
 interface Experiment {
   readonly title: string;
   readonly description: string;
+  readonly expectedFrom: ExpectedFrom;
   run(options: Options): Promise<PublishedFigure[]>;
 }
 
@@ -13,37 +17,43 @@ export const experiments: readonly Experiment[] = [
   {
     title: 'SWIM: time to the first suspicion',
     description:
-      'Nodes begin their intervals at different times, as real ones do. The first ping of a crashed node then follows after about one interval, and its failure is known one interval later. The well-known e / (e − 1) = 1.58 intervals hold only if all nodes begin their intervals together.',
+      'The nodes’ protocol periods are not synchronized, as in a real cluster. A crashed node is then first pinged after about one interval, and suspected one interval later. The paper’s e / (e − 1) = 1.58 intervals apply only to synchronized periods, so we derived the expected values for this case.',
+    expectedFrom: 'formula',
     run: firstDetections,
   },
   {
-    title: 'SWIM: time until each node finds out by itself',
+    title: 'SWIM: detection time without dissemination',
     description:
-      'News is off, so each node depends on its own pings. It pings all n − 1 others in each round, so at most 2 (n − 1) − 1 intervals lie between two pings of the same node.',
+      'Dissemination is off, so each node relies on its own pings. A node pings all n − 1 peers in each round, so two pings of the same peer are at most 2 (n − 1) − 1 intervals apart. This bound is the paper’s; we derived the mean.',
+    expectedFrom: 'formula',
     run: ownDetections,
   },
   {
-    title: 'SWIM: live nodes declared dead',
+    title: 'SWIM: false positives',
     description:
-      'Every link loses messages, and a node that does not answer is declared dead at once (`suspicion: 0`).',
+      'Every link loses messages, and a node that does not answer is declared dead immediately (`suspicion: 0`). The expected values come from a formula for the probability that the direct ping and all indirect pings fail.',
+    expectedFrom: 'formula',
     run: falseDeclarations,
   },
   {
     title: 'SWIM: time to refute a suspicion',
     description:
-      'Expected: what memberlist’s code computes, with 1 s intervals. It cuts a logarithm after three digits.',
+      'The expected values are the suspicion timeouts that memberlist’s code computes for a 1 s interval. memberlist truncates the logarithm of the cluster size to three decimals.',
+    expectedFrom: 'memberlist',
     run: suspicionTimeouts,
   },
   {
     title: 'Gossip: false positives',
     description:
-      'The detector `fixed` is T_fail. Expected: an independent simulation of the paper’s protocol, as the paper has no numbers for these clusters.',
+      'T_fail is the timeout of the `fixed` detector. The paper has no numbers for these clusters, so the expected values come from an independent simulation of its protocol.',
+    expectedFrom: 'simulation',
     run: gossipFalsePositives,
   },
   {
     title: 'Gossip: detection times',
     description:
-      'Mean time from a crash to the suspicion by each node, beyond T_fail. Expected: the same simulation.',
+      'The metric is the mean detection time of all nodes, minus T_fail. The expected values come from the same independent simulation.',
+    expectedFrom: 'simulation',
     run: gossipDetections,
   },
 ];

@@ -60,7 +60,7 @@ export async function ownDetections(options: Options): Promise<PublishedFigure[]
     },
     {
       setting,
-      metric: 'the longest of these (limit)',
+      metric: 'max of the same (upper bound)',
       published: 2 * (nodes - 1) - 1,
       measured: longest,
       error: 0,
@@ -95,9 +95,9 @@ export async function falseDeclarations(options: Options): Promise<PublishedFigu
       const hit = new Set(scored.map(({ at, peer }) => `${peer} ${Math.floor(at / 1000)}`));
       shares.push(hit.size / (nodes * seconds));
     }
-    const setting = `${nodes} nodes, ${loss} % loss, ${helpers} helpers`;
+    const setting = `${nodes} nodes, ${loss}% loss, ${helpers} helpers`;
     const published = falseDeclaration(nodes, 1 - loss / 100, helpers);
-    rows.push({ setting, metric: 'false declaration per node and interval', published, ...meanOf(shares) });
+    rows.push({ setting, metric: 'false positives per node per interval', published, ...meanOf(shares) });
   }
   return rows;
 }
@@ -114,7 +114,7 @@ export async function suspicionTimeouts(options: Options): Promise<PublishedFigu
   const rows: PublishedFigure[] = [];
   for (const { nodes, settings, alone, shared } of TIMEOUTS) {
     for (const { extra, metric, published } of [
-      { extra: 'repeats=0', metric: 'suspicion that no node shares, s', published: alone },
+      { extra: 'repeats=0', metric: 'unconfirmed suspicion, s', published: alone },
       { extra: 'suspicionByHealth=false', metric: 'suspicion without Lifeguard, s', published: shared },
     ]) {
       const pattern = `swim:${settings},${extra}`;
