@@ -157,8 +157,7 @@ const otherNetworks = OTHER_NETWORKS.flatMap((setting): Experiment[] => {
 
 /** Most heartbeats overtake others. */
 const REORDERED = { interval: 100, loss: 0.01, delay: 'exponential:mean=150ms' } as const;
-const REORDERED_TEXT =
-  'A heartbeat every η = 100 ms, 1% loss, and exponential delays with a mean of 150 ms.';
+const REORDERED_TEXT = 'A heartbeat every η = 100 ms, 1% loss, and exponential delays with a mean of 150 ms.';
 /** So many delays that those which have not arrived yet hardly matter for their mean. */
 const LONG_WINDOW = 10_000;
 
