@@ -30,7 +30,7 @@ export default {
     protocol: 'heartbeat',
     // a request that fails is sent again on a new connection
     transport: 'oneshot',
-    crash: { who: 'a worker', next: 'its tasks fail and are tried again' },
+    crash: { who: 'a worker', next: 'its tasks fail and are retried' },
     settings: {
       task_instance_heartbeat_timeout: seconds('300s', 'Time without a heartbeat until a task fails.', {
         tune: ['30s', '60s', '120s', '300s', '600s', '900s', '1800s'],
@@ -68,14 +68,14 @@ export default {
       values.min_heartbeat_interval >= values.task_instance_heartbeat_timeout
         ? 'min_heartbeat_interval is not shorter than task_instance_heartbeat_timeout, so tasks fail between two heartbeats'
         : undefined,
-    falsePositive: 'a task fails, and its next try starts from the beginning',
+    falsePositive: 'a task fails and is retried from the beginning',
     besides:
-      'If the API server refuses connections, as during a restart, heartbeats fail within 4 to 15 s instead of half a minute, and tasks end themselves sooner: allow for that in max_failed_heartbeats.',
+      'If the API server refuses connections, as during a restart, heartbeats fail within 4 to 15 s instead of 30 s, so tasks terminate themselves sooner. Allow for this in max_failed_heartbeats.',
     note: 'A process of its own sends the heartbeats, so a long task does not miss any. Lack of memory, a full machine or a slow API server do that. Before version 3, tasks did not end themselves so soon: see airflow:2.',
     file,
     log: logLines({
       suspicion: 'Detected a task instance without a heartbeat',
-      means: ['Airflow failed a task without heartbeats', 'Airflow failed tasks without heartbeats'],
+      means: ['Airflow failed a task for missing heartbeats', 'Airflow failed tasks for missing heartbeats'],
       // a DAG and its task, of which several runs and parts can be lost; up to version 2.3, a dot is between the two
       suspect: [
         /Detected (?:zombie job|a task instance without a heartbeat)(?:.*?(?:'DAG Id': '|<TaskInstance: )(?<peer>[^'\s]+)(?:', 'Task Id': '(?<port>[^']+)')?(?:'?,? (?<instance>[^>}]*?))?(?: \[\w+\]|, 'Hostname'|[>}]))?/,
@@ -90,7 +90,7 @@ export default {
       verified: 'partly',
       protocol: 'heartbeat',
       transport: 'stream',
-      crash: { who: 'a worker', next: 'its tasks fail and are tried again' },
+      crash: { who: 'a worker', next: 'its tasks fail and are retried' },
       settings: {
         scheduler_zombie_task_threshold: seconds('300s', 'Time without a heartbeat until a task fails.', {
           tune: ['30s', '60s', '120s', '300s', '600s', '900s', '1800s'],
@@ -113,7 +113,7 @@ export default {
           ? 'job_heartbeat_sec is not shorter than scheduler_zombie_task_threshold, so tasks fail between two heartbeats'
           : undefined,
       falsePositive:
-        'work is done twice: the task fails, and its retry can start while the first attempt goes on',
+        'work is duplicated: the task fails, and its retry can start while the first attempt is still running',
       file,
     }),
     schedulers: defineSystem({
@@ -123,7 +123,7 @@ export default {
       verified: 'partly',
       protocol: 'heartbeat',
       transport: 'stream',
-      crash: { who: 'a scheduler', next: 'others take over its tasks' },
+      crash: { who: 'a scheduler', next: 'other schedulers adopt its tasks' },
       settings: {
         scheduler_health_check_threshold: seconds(
           '30s',

@@ -67,7 +67,7 @@ export function clusterOf(product: 'akka' | 'pekko', about: About): System {
     problem: ({ threshold, 'max-sample-size': samples }) =>
       threshold > 0 && samples > 0 ? undefined : 'threshold and max-sample-size must be above 0',
     besides:
-      'Shards and singletons move only after stable-after, which usually takes longer than to notice a crash.',
+      'Shards and singletons move only after stable-after has elapsed, which usually takes longer than detection.',
     note: `With the defaults, a peer becomes unreachable after 4.5 s of silence, and up to 1 s later, when ${name} checks its peers. Its shards and singletons move only after stable-after, 20 s more.`,
     file: file[product],
     log: logLines({
@@ -99,7 +99,7 @@ function crossDc(product: 'akka' | 'pekko', about: About): System {
     verified: 'source',
     protocol: 'probe',
     transport: 'stream',
-    crash: { who: 'a node', next: 'the other data center does without it' },
+    crash: { who: 'a node', next: 'the other data center marks it unreachable' },
     settings: {
       'acceptable-heartbeat-pause': duration('10s', 'Silence that is always tolerated.', {
         tune: ['3s', '5s', '10s', '15s', '20s', '30s'],
@@ -130,7 +130,7 @@ function remoteWatch(product: 'akka' | 'pekko', about: About): System {
     verified: 'source',
     protocol: 'probe',
     transport: 'stream',
-    crash: { who: 'a node', next: 'those who watch it are told' },
+    crash: { who: 'a node', next: 'its watchers are notified' },
     settings: {
       'acceptable-heartbeat-pause': duration('10s', 'Silence that is always tolerated.', {
         tune: ['2s', '3s', '5s', '10s', '15s', '20s', '30s'],

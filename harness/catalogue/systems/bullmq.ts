@@ -31,7 +31,7 @@ function workers(
     verified: 'source',
     protocol: 'lease',
     transport: 'stream',
-    crash: { who: 'a worker', next: 'another one gets its job' },
+    crash: { who: 'a worker', next: 'another worker picks up its job' },
     settings: settingsWith(renewals),
     model({ lockDuration: lock, lockRenewTime: renewed, stalledInterval: check }) {
       const interval = (renewed || lock / 2) / renewals;
@@ -56,7 +56,7 @@ function workers(
     },
     together: ({ lockDuration: lock, stalledInterval: check }, changed) =>
       changed === 'lockDuration' && lock < check ? { stalledInterval: lock } : {},
-    falsePositive: 'a job is done twice: another worker starts it while the first one goes on',
+    falsePositive: 'a job runs twice: a second worker starts it while the first is still working on it',
   });
 }
 

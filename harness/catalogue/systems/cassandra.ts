@@ -8,7 +8,7 @@ export default defineSystem({
   verified: 'source',
   protocol: 'gossip',
   transport: 'stream',
-  crash: { who: 'a node', next: 'others mark it as down' },
+  crash: { who: 'a node', next: 'its peers mark it down' },
   settings: {
     phi_convict_threshold: number(
       8,
@@ -37,7 +37,7 @@ export default defineSystem({
     suspect: [/InetAddress \/?(?<peer>\S+) is now DOWN/],
     trust: [/InetAddress \/?(?<peer>\S+) is now UP/],
     slow: {
-      'stood still': [/due to local pause of (?<ns>\d+)(?:ns)? >/],
+      stalled: [/due to local pause of (?<ns>\d+)(?:ns)? >/],
       'collected garbage': [/GCInspector.* GC (?:in|for \w+:) (?<ms>\d+) ?ms/],
     },
   }),

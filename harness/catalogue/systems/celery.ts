@@ -13,9 +13,9 @@ export default {
     verified: 'partly',
     protocol: 'heartbeat',
     transport: 'stream',
-    crash: { who: 'a worker', next: 'another one gets its unacknowledged tasks' },
+    crash: { who: 'a worker', next: 'its unacknowledged tasks are redelivered' },
     besides:
-      'By default, tasks are acknowledged before they start, so a crash loses those that run. With task_acks_late, they are done again.',
+      'By default, tasks are acknowledged before they start, so a crash loses running tasks. With task_acks_late, they are redelivered.',
     settings: {
       broker_heartbeat: seconds(
         '120s',
@@ -41,7 +41,7 @@ export default {
         ? 'broker_heartbeat is longer than the heartbeat of RabbitMQ, which counts'
         : undefined,
     falsePositive:
-      'tasks that are not acknowledged are done twice: another worker gets them while the first one goes on',
+      'unacknowledged tasks run twice: they are redelivered while the first worker is still running them',
     note: 'Without acks_late, a task is acknowledged before it starts, so it is lost with its worker instead of done twice.',
     file,
   }),
@@ -53,7 +53,7 @@ export default {
       verified: 'source',
       protocol: 'heartbeat',
       transport: 'stream',
-      crash: { who: 'a worker', next: 'the others say that they miss it' },
+      crash: { who: 'a worker', next: 'other workers report a missed heartbeat' },
       settings: {
         'heartbeat-interval': seconds(
           '2s',
@@ -73,7 +73,7 @@ export default {
       file: { name: 'celery.service', format: 'flags' },
       log: logLines({
         suspicion: 'missed heartbeat from',
-        means: ['A worker of Celery missed another one', 'Workers of Celery missed others'],
+        means: ['A Celery worker missed a peer’s heartbeat', 'Celery workers missed their peers’ heartbeats'],
         suspect: [/missed heartbeat from (?<peer>\S+)/],
         trust: [/sync with (?<peer>\S+)/, /(?<peer>\S+) joined the party/],
       }),
@@ -85,11 +85,11 @@ export default {
       verified: 'source',
       protocol: 'lease',
       transport: 'stream',
-      crash: { who: 'a worker', next: 'another one gets its task' },
+      crash: { who: 'a worker', next: 'its task is redelivered' },
       redelivery: 'visibility_timeout',
       recognized: /^[^#\n]*broker(?:(?!backend|:\/\/)[^#\n])*?\b(?:rediss?|redis\+socket|sentinel):\/\//im,
       besides:
-        'This is so with task_acks_late. By default, a crash loses the tasks that run, and only those that wait in a worker for longer are done twice, as with a countdown.',
+        'This assumes task_acks_late. By default, a crash loses running tasks, and a task runs twice only if it waits in a worker past the timeout, as with a countdown.',
       settings: {
         visibility_timeout: seconds('3600s', 'Time from delivery until another worker gets the task.', {
           path: ['broker_transport_options.visibility_timeout', 'visibility_timeout'],
@@ -109,7 +109,7 @@ export default {
         task >= timeout
           ? 'visibility_timeout is not longer than your longest task, so that task is done twice, again and again'
           : undefined,
-      falsePositive: 'a task is done twice',
+      falsePositive: 'a task runs twice',
       note: 'Nothing renews this time: set it to more than your longest task, including countdown and eta. With SQS, it is 30 minutes by default and at most 12 hours.',
       file,
     }),

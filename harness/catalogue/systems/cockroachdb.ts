@@ -14,7 +14,7 @@ export default {
     verified: 'source',
     protocol: 'lease',
     transport: 'stream',
-    crash: { who: 'a store', next: 'others take over its leases' },
+    crash: { who: 'a store', next: 'its leases move to other nodes' },
     settings: {
       COCKROACH_STORE_LIVENESS_SUPPORT_DURATION: duration(
         '3s',
@@ -56,7 +56,7 @@ export default {
       verified: 'source',
       protocol: 'lease',
       transport: 'stream',
-      crash: { who: 'a node', next: 'others take over its leases' },
+      crash: { who: 'a node', next: 'its leases move to other nodes' },
       log: logLines({
         suspicion: 'slow heartbeat took',
         suspect: [],

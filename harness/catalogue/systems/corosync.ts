@@ -14,7 +14,7 @@ function cluster(title: string, nodes: number, note: string): System {
     transport: 'oneshot',
     crash: {
       who: 'a node',
-      next: 'the others go on without it',
+      next: 'the cluster continues without it',
       // consensus takes 1.2 times as long as the token
       takes: (noticed) => 2.2 * noticed(),
     },
@@ -38,7 +38,7 @@ function cluster(title: string, nodes: number, note: string): System {
       each: /(\d+)/g,
       suspect: [/Failed to receive the leave message\. failed:(?<peers>[ \d]+)/],
       trust: [/A new membership .* was formed\. Members joined:(?<peers>[ \d]+)/],
-      slow: { 'stood still': [/was not scheduled .*for (?<ms>[\d.]+) ms/] },
+      slow: { stalled: [/was not scheduled .*for (?<ms>[\d.]+) ms/] },
     }),
   });
 }

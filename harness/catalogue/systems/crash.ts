@@ -4,7 +4,7 @@ import type { Ms } from '../../base/model.ts';
 export interface AfterCrash {
   /** As in "a consumer". */
   readonly who: string;
-  /** As in "others get its partitions". */
+  /** As in "its partitions are reassigned". */
   readonly next: string;
   /** What it notices, as in "a hang" (default: "a crash"). */
   readonly after?: string;
@@ -20,5 +20,5 @@ export interface AfterCrash {
 
 /** Of three members, two are left. Each waits for a time of its own, and the first one wins. */
 export function election(who: string): AfterCrash {
-  return { who, next: 'a new one is elected', takes: (noticed) => Math.min(noticed(), noticed()) };
+  return { who, next: 'a successor is elected', takes: (noticed) => Math.min(noticed(), noticed()) };
 }

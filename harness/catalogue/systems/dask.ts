@@ -12,7 +12,7 @@ export default defineSystem({
   verified: 'source',
   protocol: 'heartbeat',
   transport: 'stream',
-  crash: { who: 'a worker', next: 'its tasks start elsewhere' },
+  crash: { who: 'a worker', next: 'its tasks are rescheduled' },
   settings: {
     [TTL]: duration('5m', 'Time without a heartbeat until a worker is restarted or removed.', {
       tune: ['30s', '60s', '2m', '5m', '10m', '20m'],
@@ -28,8 +28,7 @@ export default defineSystem({
   }),
   warning: (values) =>
     values[TTL] < 10 * HEARTBEAT ? 'Dask waits for at least ten heartbeats, which take 5 s' : undefined,
-  falsePositive:
-    'work is done twice: the results of the worker are lost, and its tasks start again elsewhere',
+  falsePositive: 'work is duplicated: the worker’s results are lost, and its tasks are rescheduled',
   note: 'For up to ten workers. With more, heartbeats are rarer. A task that holds the global lock of Python stops the heartbeats of its worker.',
   file: { name: 'distributed.yaml', format: 'yaml', own: /^distributed:/m },
 });

@@ -4,7 +4,7 @@ import { logLines } from './log-lines.ts';
 type About = Pick<System, 'title' | 'version' | 'source' | 'file' | 'verified' | 'besides'>;
 
 const slow = {
-  'stood still': [/timer thread slept for \[[^\]]*?\/(?<ms>\d+)ms\] on absolute clock/],
+  stalled: [/timer thread slept for \[[^\]]*?\/(?<ms>\d+)ms\] on absolute clock/],
   'collected garbage': [/\[gc\].* overhead, spent \[(?<time>[\w.]+)\] collecting/],
 };
 /** Nodes whose connection closed are no matter of timeouts. */
@@ -45,8 +45,8 @@ function checks(
     transport: 'stream',
     crash:
       kind === 'follower_check'
-        ? { who: 'a node', next: 'the others go on without it' }
-        : { who: 'the master', next: 'a new one is elected' },
+        ? { who: 'a node', next: 'the cluster continues without it' }
+        : { who: 'the master', next: 'a new master is elected' },
     prefixes: ['es', 'persistent', 'transient'],
     settings: {
       [timeout!]: duration('10s', 'Time without a reply until a check fails.', {
@@ -87,7 +87,7 @@ export function faultDetection(about: About & { readonly longest?: number }, mas
     ...checks('follower_check', {
       ...about,
       besides:
-        'How nodes notice a silent master is up to leader_check: use the variant leader-check of this system.',
+        'Nodes detect an unresponsive master with the leader_check settings. To evaluate those, use the leader-check variant of this system.',
       before:
         'This is about nodes that do not answer. Nodes notice a master that does not answer with leader_check: see the variant of that name.',
     }),

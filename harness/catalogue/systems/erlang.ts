@@ -8,7 +8,7 @@ export default defineSystem({
   verified: 'second-hand',
   protocol: 'heartbeat',
   transport: 'stream',
-  crash: { who: 'a node', next: 'others mark it as down' },
+  crash: { who: 'a node', next: 'its peers mark it down' },
   prefixes: ['kernel'],
   settings: {
     net_ticktime: seconds('60s', 'Silence after which a node is down, more or less one tick.', {

@@ -71,9 +71,9 @@ export default {
           // version 2
           /failed to send out heartbeat on time \(deadline exceeded for (?<time>[\w.]+)/,
         ],
-        'waited for its disk': [/slow fdatasync.*took\W+(?<time>[\w.]+)/],
+        'stalled on disk I/O': [/slow fdatasync.*took\W+(?<time>[\w.]+)/],
         // shorter ones are frequent and harmless
-        'took long for requests': [/request took too long.*"took\W+(?<time>(?:\d+m)?[\d.]+s)/],
+        'served requests slowly': [/request took too long.*"took\W+(?<time>(?:\d+m)?[\d.]+s)/],
       },
       inForce: {
         'election-timeout': [/etcdserver: election = (?<time>\S+)/, /"election-timeout":\s*"(?<time>\w+)"/],
@@ -93,7 +93,7 @@ export default {
       roundTrips: 'etcd_network_peer_round_trip_time_seconds',
       leaders: 'etcd_server_leader_changes_seen_total',
       hidden:
-        'etcd measures a round trip only every 4 s, counts a moving average of them, and leaves out those that fail. So pauses and outages hardly show.',
+        'etcd samples the round-trip time only every 4 s, exports a moving average and omits failed probes, so pauses and outages barely show.',
     },
     run: etcd,
   }),

@@ -8,7 +8,7 @@ export default defineSystem({
   verified: 'partly',
   protocol: 'probe',
   transport: 'stream',
-  crash: { who: 'a TaskManager', next: 'its tasks start elsewhere' },
+  crash: { who: 'a TaskManager', next: 'its tasks are rescheduled' },
   settings: {
     'heartbeat.timeout': milliseconds('50s', 'Time without a heartbeat until a TaskManager is lost.', {
       tune: ['15s', '20s', '30s', '50s', '60s', '90s', '120s', '180s'],

@@ -38,7 +38,7 @@ export default {
     verified: 'source',
     protocol: 'heartbeat',
     transport: 'oneshot',
-    crash: { who: 'a router', next: 'the session with it is down' },
+    crash: { who: 'a router', next: 'its session goes down' },
     settings: {
       'detect-multiplier': number(3, 'Number of missing packets until the other router closes the session.', {
         tune: [2, 3, 4, 5, 7, 10],

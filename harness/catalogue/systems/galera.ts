@@ -8,7 +8,7 @@ export default defineSystem({
   verified: 'source',
   protocol: 'heartbeat',
   transport: 'stream',
-  crash: { who: 'a node', next: 'the others go on without it' },
+  crash: { who: 'a node', next: 'the cluster continues without it' },
   settings: {
     'evs.suspect_timeout': duration('5s', 'Silence after which a node is suspected.', {
       tune: ['2s', '3s', '5s', '8s', '10s', '15s', '30s'],
@@ -47,7 +47,7 @@ export default defineSystem({
     suspicion: 'suspecting node',
     suspect: [/evs::proto\(.*\) (?:suspecting|detected inactive) node: (?<peer>[\w-]+)/],
     trust: [/connection established to (?<peer>[\w-]+)/],
-    slow: { 'stood still': [/last inactive check more than \S+ ago \(PT(?<s>[\d.]+)S\)/] },
+    slow: { stalled: [/last inactive check more than \S+ ago \(PT(?<s>[\d.]+)S\)/] },
     inForce: Object.fromEntries(
       ['suspect_timeout', 'inactive_timeout', 'keepalive_period', 'inactive_check_period'].map((name) => [
         `evs.${name}`,

@@ -8,7 +8,7 @@ export default {
     verified: 'source',
     protocol: 'heartbeat',
     transport: 'stream',
-    crash: { who: 'a DataNode', next: 'its blocks are copied elsewhere' },
+    crash: { who: 'a DataNode', next: 'its blocks are re-replicated' },
     prefixes: ['hdfs', 'yarn', 'site'],
     settings: {
       'dfs.namenode.heartbeat.recheck-interval': milliseconds(
@@ -44,7 +44,7 @@ export default {
       verified: 'source',
       protocol: 'heartbeat',
       transport: 'stream',
-      crash: { who: 'a NodeManager', next: 'its containers start elsewhere' },
+      crash: { who: 'a NodeManager', next: 'its containers are rescheduled' },
       settings: {
         'yarn.nm.liveness-monitor.expiry-interval-ms': milliseconds(
           '600s',

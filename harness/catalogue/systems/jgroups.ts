@@ -6,7 +6,7 @@ type About = Pick<System, 'title' | 'version' | 'source' | 'note'>;
 
 const crash: AfterCrash = {
   who: 'a member',
-  next: 'the others go on without it',
+  next: 'the cluster continues without it',
   // VERIFY_SUSPECT2
   takes: (noticed, luck) => noticed() + 1000 + 500 * luck(),
 };

@@ -21,7 +21,7 @@ const librdkafka: ClientFacts = {
   version: 'confluentinc/librdkafka@4c3b017',
   source: 'src/rdkafka_conf.c l.1343–1419, 4493; CHANGELOG.md, v1.7.0',
   besides:
-    'A consumer that does not poll within max.poll.interval.ms leaves the group, however long its session is. If consumers leave, check this first.',
+    'A consumer that does not poll within max.poll.interval.ms leaves the group, regardless of its session timeout. If consumers drop out, check this first.',
   note: 'For the classic protocol. Before librdkafka 1.7.0, the default session timeout was 10 s.',
   problem: (values) =>
     // src/rdkafka_conf.c l.4493
@@ -68,7 +68,7 @@ export const kafkaClients: readonly Library[] = [
       lacks: [MAX_POLL],
       // consumer_group_session.go l.96; consumer_group.go l.54
       besides:
-        'Sarama sends heartbeats from a goroutine of its own, so a slow handler does not end the session. In a rebalance, ConsumeClaim must return within Consumer.Group.Rebalance.Timeout, 60 s by default.',
+        'Sarama sends heartbeats from a separate goroutine, so a slow handler does not end the session. In a rebalance, ConsumeClaim must return within Consumer.Group.Rebalance.Timeout, 60 s by default.',
       note: 'Sarama calls these Consumer.Group.Session.Timeout and Consumer.Group.Heartbeat.Interval.',
     },
   },
@@ -86,7 +86,7 @@ export const kafkaClients: readonly Library[] = [
       lacks: [MAX_POLL],
       // src/consumer/runner.js l.235–255, 297
       besides:
-        'KafkaJS sends no heartbeat while eachMessage or eachBatch runs, unless the handler calls heartbeat(). A handler that takes longer than session.timeout.ms loses its partitions. If consumers leave, check this first.',
+        'KafkaJS sends no heartbeat while eachMessage or eachBatch runs, unless the handler calls heartbeat(). A handler that takes longer than session.timeout.ms loses its partitions. If consumers drop out, check this first.',
       note: 'KafkaJS calls these sessionTimeout and heartbeatInterval.',
     },
   },

@@ -28,12 +28,12 @@ const POLL_EXCEEDED = String.raw`Application maximum poll interval \((?<ms>\d+)m
 /** KafkaJS writes its fields as JSON behind the message. A member id is the client id and a suffix, which people shorten in logs that they share. */
 const MEMBER_ID = `"memberId": ?"(?<peer>[^"]+?)(?:-(?<instance>${UUID}|[^"-]+))?"`;
 
-const SLOW_POLL = 'took longer than max.poll.interval.ms for its messages';
+const SLOW_POLL = 'exceeded max.poll.interval.ms';
 
 /** Of a broker, or of a consumer, which also writes each heartbeat at debug level. */
 const log = logLines({
   suspicion: 'Member … has failed, removing it from the group',
-  means: ['Kafka removed a silent consumer', 'Kafka removed silent consumers'],
+  means: ['Kafka evicted an unresponsive consumer', 'Kafka evicted unresponsive consumers'],
   heartbeats: 'heartbeat.interval.ms',
   suspect: [
     new RegExp(`Member ${ID} in group .* has failed, removing it`),
@@ -65,7 +65,7 @@ const log = logLines({
       /maximum poll interval \(\d+ms\) exceeded by \d+ms \(adjust /,
     ],
   },
-  cures: { [SLOW_POLL]: 'A longer max.poll.interval.ms avoids that, or a smaller max.poll.records.' },
+  cures: { [SLOW_POLL]: 'Raise max.poll.interval.ms or lower max.poll.records.' },
   inForce: {
     ...written('session.timeout.ms'),
     ...written('heartbeat.interval.ms'),
@@ -83,7 +83,7 @@ const consumers = defineSystem({
   transport: 'stream',
   crash: {
     who: 'a consumer',
-    next: 'others get its partitions',
+    next: 'its partitions are reassigned',
     // they hear of it with their next heartbeat
     takes: (noticed, luck, values) => noticed() + luck() * values['heartbeat.interval.ms']!,
   },
@@ -123,7 +123,7 @@ const consumers = defineSystem({
   },
   libraries: kafkaClients,
   besides:
-    'A consumer that takes longer than max.poll.interval.ms for the messages of one poll leaves the group, however long its session is. If consumers leave, check this first.',
+    'A consumer that takes longer than max.poll.interval.ms to process one poll leaves the group, regardless of its session timeout. If consumers drop out, check this first.',
   earlier: 'kafka:2.8',
   note: 'For the classic protocol. A consumer that takes longer than max.poll.interval.ms for its messages leaves the group as well, and no session timeout prevents that. Clients up to 2.8 have a session timeout of 10 s: see kafka:2.8.',
   file: { name: 'consumer.properties', format: 'properties', own: /^group\.id\s*=/m },
@@ -152,7 +152,7 @@ export default {
       transport: 'stream',
       crash: {
         who: 'a consumer',
-        next: 'others get its partitions',
+        next: 'its partitions are reassigned',
         // they hear of it with their next heartbeat
         takes: (noticed, luck, values) => noticed() + luck() * values[`${GROUP}.heartbeat.interval.ms`]!,
       },
@@ -196,7 +196,7 @@ export default {
       verified: 'source',
       protocol: 'heartbeat',
       transport: 'stream',
-      crash: { who: 'a broker', next: 'others lead its partitions' },
+      crash: { who: 'a broker', next: 'its partitions get new leaders' },
       settings: {
         'broker.session.timeout.ms': milliseconds(
           '9s',
@@ -220,7 +220,7 @@ export default {
       },
       log: logLines({
         suspicion: 'Fencing broker … because its session has timed out',
-        means: ['Kafka fenced a silent broker', 'Kafka fenced silent brokers'],
+        means: ['Kafka fenced an unresponsive broker', 'Kafka fenced unresponsive brokers'],
         suspect: [/Fencing broker (?<peer>\d+) (?:at epoch \d+ )?because its session has timed out/],
         trust: [
           /request from broker (?<peer>\d+) to unfence has been granted/,
@@ -238,7 +238,7 @@ export default {
       verified: 'partly',
       protocol: 'probe',
       transport: 'stream',
-      crash: { who: 'the active controller', next: 'a new one is elected' },
+      crash: { who: 'the active controller', next: 'a new controller is elected' },
       settings: {
         'controller.quorum.fetch.timeout.ms': milliseconds(
           '2s',
@@ -273,7 +273,7 @@ export default {
       verified: 'source',
       protocol: 'lease',
       transport: 'stream',
-      crash: { who: 'a broker', next: 'others lead its partitions' },
+      crash: { who: 'a broker', next: 'its partitions get new leaders' },
       settings: {
         'zookeeper.session.timeout.ms': milliseconds('18s', 'Time without a ping until a broker is dead.', {
           tune: ['6s', '9s', '12s', '18s', '24s', '30s', '40s'],

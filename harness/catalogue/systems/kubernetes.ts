@@ -114,7 +114,7 @@ const nodes = defineSystem({
   verified: 'partly',
   protocol: 'lease',
   transport: 'stream',
-  crash: { who: 'a node', next: 'it is NotReady' },
+  crash: { who: 'a node', next: 'it is marked NotReady' },
   prefixes: ['kube', 'controller', 'manager'],
   settings: {
     'node-monitor-grace-period': duration('50s', 'Time without a heartbeat until a node is NotReady.', {
@@ -135,13 +135,13 @@ const nodes = defineSystem({
     values['node-monitor-grace-period'] < 45_000
       ? 'node-monitor-grace-period is shorter than 45 s, which a kubelet needs to replace a dead connection: one such connection makes a healthy node NotReady'
       : undefined,
-  besides: 'Its pods start elsewhere only after their tolerationSeconds, usually five minutes.',
+  besides: 'The node’s pods are rescheduled only after their tolerationSeconds, usually five minutes.',
   programs: ['kube-controller-manager'],
   note: 'Time until the node is NotReady. Its pods are evicted five minutes later.',
   file: { name: 'kube-controller-manager.yaml', format: 'flags' },
   log: logLines({
     suspicion: 'status is now: NodeNotReady',
-    means: ['A node was NotReady', 'Nodes were NotReady'],
+    means: ['A node became NotReady', 'Nodes became NotReady'],
     suspect: [
       // an event: since December 2023, kube-controller-manager logs those only from --v=3
       /Node (?<peer>\S+) status is now: NodeNotReady/,
@@ -236,7 +236,7 @@ export default {
       transport: 'oneshot',
       crash: { who: 'a container', next: 'it restarts', after: 'a hang' },
       besides:
-        'This is about a container that hangs: one that exits restarts without any probe. Stopping it can take terminationGracePeriodSeconds on top. If it restarts while it starts, add a startupProbe.',
+        'These times apply to a hung container. A container that exits is restarted without a probe. Stopping a hung container can add up to terminationGracePeriodSeconds. If a container is restarted during startup, add a startupProbe.',
       inUse: /\blivenessProbe\b/,
       settings: {
         failureThreshold: number(3, 'Number of failed probes in a row until the container restarts.', {
@@ -262,12 +262,12 @@ export default {
       // pkg/kubelet/prober/worker.go, doProbe
       metrics: {
         timeout: 'timeoutSeconds',
-        histograms: { prober_probe_duration_seconds: 'answers' },
+        histograms: { prober_probe_duration_seconds: 'responses' },
         labels: { probe_type: 'Liveness' },
         apart: ['container'],
         probes: { counter: 'prober_probe_total', inRow: 'failureThreshold' },
         hidden:
-          'The kubelet does not say why a probe failed, or when its answer would have come. So nothing shows what a more patient probe would have avoided.',
+          'The kubelet does not report why a probe failed or how late its response was, so the effect of a longer timeout is unknown.',
       },
     }),
     'client-http2': defineSystem({

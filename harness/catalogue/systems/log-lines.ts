@@ -24,7 +24,7 @@ interface LogLines
   readonly failover?: Patterns;
   /** The peer has started, so that nobody expected heartbeats from it before. */
   readonly started?: Patterns;
-  /** The node was slow itself. By what it did, as in "stood still". */
+  /** The node was slow itself. By what it did, as in "stalled". */
   readonly slow?: Readonly<Record<string, Patterns>>;
   /** By setting. */
   readonly inForce?: Readonly<Record<string, Patterns>>;

@@ -62,7 +62,7 @@ export function membership(profile: Profile): System {
     verified: 'source',
     protocol: 'gossip',
     transport: 'oneshot',
-    crash: { who: 'a node', next: 'others count it as failed' },
+    crash: { who: 'a node', next: 'its peers declare it failed' },
     settings: {
       [names.multiplier]: number(multiplier, 'How long a node can refute a suspicion, in probe intervals.', {
         tune: [2, 3, 4, 5, 6, 8, 12, 20],

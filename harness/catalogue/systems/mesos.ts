@@ -7,7 +7,7 @@ export default defineSystem({
   verified: 'source',
   protocol: 'probe',
   transport: 'stream',
-  crash: { who: 'an agent', next: 'it is unreachable for the master' },
+  crash: { who: 'an agent', next: 'the master marks it unreachable' },
   settings: {
     max_agent_ping_timeouts: number(5, 'Number of missing replies until an agent is unreachable.', {
       tune: [2, 3, 4, 5, 8, 10, 20],

@@ -19,7 +19,7 @@ export default {
     verified: 'source',
     protocol: 'lease',
     transport: 'stream',
-    crash: { who: 'a client', next: 'its work starts elsewhere' },
+    crash: { who: 'a client', next: 'its allocations are rescheduled' },
     settings: {
       heartbeat_grace: duration('10s', 'Time after a missed heartbeat until a client is down.', {
         tune: ['5s', '10s', '15s', '20s', '30s', '60s', '120s'],
@@ -45,12 +45,12 @@ export default {
       return { interval: usual, use: 'fixed', with: { timeout: usual + grace } };
     },
     limits: 'none',
-    besides: 'After a new leader is elected, failover_heartbeat_ttl decides instead.',
+    besides: 'After a leader election, failover_heartbeat_ttl applies instead.',
     note: 'For up to 500 clients. With more, heartbeats are rarer.',
     file,
     log: logLines({
       suspicion: 'node TTL expired',
-      means: ['A client was down', 'Clients were down'],
+      means: ['A client was marked down', 'Clients were marked down'],
       suspect: [/node TTL expired: node_id=(?<peer>[\w-]+)/, /node '(?<peer>[^']+)' TTL expired/],
     }),
   }),

@@ -8,7 +8,7 @@ export default defineSystem({
   verified: 'partly',
   protocol: 'probe',
   transport: 'stream',
-  crash: { who: 'a silo', next: 'another one suspects it' },
+  crash: { who: 'a silo', next: 'another silo suspects it' },
   settings: {
     NumMissedProbesLimit: number(3, 'Number of missing replies until a silo is suspected.', {
       tune: [1, 2, 3, 4, 6, 8, 10],
@@ -26,7 +26,7 @@ export default defineSystem({
   note: 'Time until one silo suspects another. Since version 7, its last probe goes through a third silo, and if that fails too, both vote, which is enough to remove the silent one. Newer versions adapt the timeout to the network.',
   log: logLines({
     suspicion: 'Putting my vote to mark silo … as DEAD',
-    means: ['A silo voted against another one', 'Silos voted against others'],
+    means: ['A silo voted a peer dead', 'Silos voted peers dead'],
     suspect: [/(?:Going|my vote) to mark silo (?<peer>\S+) as DEAD/],
   }),
 });

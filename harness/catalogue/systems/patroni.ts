@@ -77,7 +77,7 @@ export default defineSystem({
       : undefined;
   },
   besides:
-    'If PostgreSQL crashes while Patroni lives, primary_start_timeout decides instead. If the dead machine also led etcd, replicas wait for the whole ttl again.',
+    'If PostgreSQL crashes but Patroni keeps running, primary_start_timeout applies instead. If the failed host was also the etcd leader, replicas wait another full ttl.',
   note: 'A leader that cannot renew its key stops accepting writes, before a replica takes over. With failsafe_mode, it goes on while all other members answer.',
   file: {
     name: 'patroni.yml',
@@ -92,7 +92,7 @@ export default defineSystem({
   },
   log: logLines({
     suspicion: 'Demoting self (immediate-nolock)',
-    means: ['A leader of Patroni gave up', 'Leaders of Patroni gave up'],
+    means: ['A Patroni leader stepped down', 'Patroni leaders stepped down'],
     heartbeats: 'loop_wait',
     named: [/Lock owner: .*; I am (?<peer>\S+)/, /no action\. I am \((?<peer>[^)]+)\)/],
     suspect: [

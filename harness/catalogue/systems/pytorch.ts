@@ -11,7 +11,7 @@ export default {
     verified: 'source',
     protocol: 'heartbeat',
     transport: 'stream',
-    crash: { who: 'a node', next: 'the others start again without it' },
+    crash: { who: 'a node', next: 'the other nodes restart without it' },
     settings: {
       keep_alive_max_attempt: number(3, 'Number of missing heartbeats until a node is removed.', {
         tune: [2, 3, 4, 6, 10, 20],
@@ -30,7 +30,7 @@ export default {
         : undefined,
     falsePositive,
     besides:
-      'This is so with --rdzv-backend=c10d or etcd-v2. By default, torchrun has no heartbeats, and both settings do nothing.',
+      'This assumes --rdzv-backend=c10d or etcd-v2. By default, torchrun sends no heartbeats, and neither setting has any effect.',
     note: 'Both are keys of --rdzv-conf. Processes that wait for a dead node notice it only after the timeout of their collective operation, usually ten minutes.',
   }),
   variants: {
@@ -41,7 +41,7 @@ export default {
       verified: 'source',
       protocol: 'heartbeat',
       transport: 'stream',
-      crash: { who: 'a replica', next: 'the others go on without it' },
+      crash: { who: 'a replica', next: 'the cluster continues without it' },
       settings: {
         heartbeat_timeout_ms: milliseconds('5s', 'Time without a heartbeat until a replica is out.', {
           tune: ['1s', '2s', '3s', '5s', '10s', '20s', '30s'],
@@ -57,7 +57,7 @@ export default {
         interval >= timeout
           ? 'heartbeat_interval is not shorter than heartbeat_timeout_ms, so replicas are out between two heartbeats'
           : undefined,
-      falsePositive: 'a replica trains in vain until it is back, and then copies the state of another one',
+      falsePositive: 'a replica’s training is wasted until it rejoins and copies another replica’s state',
     }),
   },
 } satisfies System;

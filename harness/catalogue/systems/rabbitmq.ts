@@ -68,7 +68,7 @@ export default {
     verified: 'source',
     protocol: 'heartbeat',
     transport: 'stream',
-    crash: { who: 'a client', next: 'its messages are delivered again' },
+    crash: { who: 'a client', next: 'its messages are redelivered' },
     prefixes: ['rabbit', 'amqp', 'amqps', 'pyamqp'],
     settings: {
       heartbeat: seconds(
@@ -91,7 +91,7 @@ export default {
     libraries: clients,
     log: logLines({
       suspicion: 'missed heartbeats from client',
-      means: ['RabbitMQ closed a silent connection', 'RabbitMQ closed silent connections'],
+      means: ['RabbitMQ timed out a connection', 'RabbitMQ timed out connections'],
       // the line before names the client
       named: [/closing AMQP connection <\S+> \((?<peer>\S+):(?<instance>\d+) ->/],
       suspect: [/missed heartbeats from client|^\{heartbeat_timeout,running\}/],
@@ -107,7 +107,7 @@ export default {
       verified: erlang.verified,
       protocol: 'heartbeat',
       transport: 'stream',
-      crash: { who: 'a node', next: 'others mark it as down' },
+      crash: { who: 'a node', next: 'its peers mark it down' },
       settings: { net_ticktime: erlang.settings['net_ticktime']! },
       model: ({ net_ticktime }) => erlang.model({ net_ticktime, net_tickintensity: 4 }),
       limits: 'none',

@@ -8,7 +8,7 @@ export default defineSystem({
   verified: 'partly',
   protocol: 'probe',
   transport: 'stream',
-  crash: { who: 'a node', next: 'its tasks start elsewhere' },
+  crash: { who: 'a node', next: 'its tasks are rescheduled' },
   settings: {
     RAY_health_check_failure_threshold: number(5, 'Number of failed checks in a row until a node is dead.', {
       tune: [2, 3, 5, 8, 10, 20, 30],

@@ -2,7 +2,7 @@ import { defineSystem, milliseconds, type System, seconds } from './define.ts';
 import { logLines } from './log-lines.ts';
 
 const VERSION = 'redis@4f8cdc2, 2024-10';
-const slow = { 'waited for its disk': [/AOF fsync is taking too long/] };
+const slow = { 'stalled on disk I/O': [/AOF fsync is taking too long/] };
 const file = {
   name: 'redis.conf',
   format: 'words',
@@ -17,7 +17,7 @@ export default {
     verified: 'source',
     protocol: 'heartbeat',
     transport: 'stream',
-    crash: { who: 'the master', next: 'its replicas give up the connection' },
+    crash: { who: 'the master', next: 'its replicas drop the connection' },
     settings: {
       'repl-timeout': seconds(
         '60s',
@@ -64,7 +64,7 @@ export default {
       verified: 'source',
       protocol: 'gossip',
       transport: 'stream',
-      crash: { who: 'a node', next: 'another one marks it as possibly failing' },
+      crash: { who: 'a node', next: 'a peer marks it as possibly failing' },
       settings: {
         'cluster-node-timeout': milliseconds('15s', 'Time without a reply until a node possibly fails.', {
           tune: ['1s', '2s', '3s', '5s', '10s', '15s', '20s', '30s'],

@@ -12,7 +12,7 @@ export default {
     verified: 'source',
     protocol: 'probe',
     transport: 'stream',
-    crash: { who: 'a node', next: 'others mark it as down' },
+    crash: { who: 'a node', next: 'its peers mark it down' },
     settings: {
       failure_detector_timeout_in_ms: milliseconds('20s', 'Time without a reply until a node is down.', {
         tune: ['5s', '10s', '15s', '20s', '30s', '45s', '60s'],
@@ -32,7 +32,7 @@ export default {
       suspect: [/InetAddress \/?(?<peer>[^\s/]+)\S* is now DOWN(?!, status = shutdown)/],
       trust: [/InetAddress \/?(?<peer>[^\s/]+)\S* is now UP/],
       slow: {
-        'stood still': [
+        stalled: [
           /[Rr]eactor stalled for (?<ms>\d+) ms/,
           /due to local pause of (?<ms>\d+) > \d+ \(milliseconds\)/,
         ],
@@ -47,7 +47,7 @@ export default {
       verified: 'source',
       protocol: 'probe',
       transport: 'stream',
-      crash: { who: 'a node', next: 'others mark it as down' },
+      crash: { who: 'a node', next: 'its peers mark it down' },
       settings: {
         direct_failure_detector_ping_timeout_in_ms: milliseconds(
           '600ms',

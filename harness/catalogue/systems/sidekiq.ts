@@ -7,12 +7,12 @@ export default defineSystem({
   verified: 'source',
   protocol: 'heartbeat',
   transport: 'stream',
-  crash: { who: 'a process', next: 'it counts as dead' },
+  crash: { who: 'a process', next: 'it is considered dead' },
   besides:
-    'With super_fetch (Sidekiq Pro), processes that start give its jobs to others, at most once an hour. Without it, they are lost.',
+    'With super_fetch (Sidekiq Pro), a starting process requeues the jobs of dead processes, at most once an hour. Without super_fetch, those jobs are lost.',
   settings: {},
   model: () => ({ interval: 10_000, use: 'fixed', with: { timeout: 60_000 } }),
   limits: 'none',
-  falsePositive: 'jobs are done twice with super_fetch, which gives those of a dead process to others',
+  falsePositive: 'jobs run twice if you use super_fetch, which requeues the jobs of a dead process',
   note: 'These times cannot be changed. Without super_fetch (Sidekiq Pro), the jobs of a dead process are lost instead.',
 });

@@ -42,7 +42,7 @@ export default defineSystem({
       ignores: { pingTimeout: FROM_SERVER, pingInterval: FROM_SERVER },
       client: {
         ...ABOUT,
-        besides: `This file is a client’s, and ${FROM_SERVER}. Check the options of the server.`,
+        besides: `This file configures a client, and ${FROM_SERVER}. Check the server’s options.`,
       },
     },
     // Python counts in seconds

@@ -9,7 +9,7 @@ export default defineSystem({
   verified: 'partly',
   protocol: 'heartbeat',
   transport: 'stream',
-  crash: { who: 'an executor', next: 'its tasks start elsewhere' },
+  crash: { who: 'an executor', next: 'its tasks are rescheduled' },
   settings: {
     'spark.network.timeout': seconds('120s', 'Time without a heartbeat until an executor is lost.', {
       tune: ['30s', '60s', '120s', '180s', '300s', '600s', '800s'],

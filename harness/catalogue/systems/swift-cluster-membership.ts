@@ -7,7 +7,7 @@ export default defineSystem({
   verified: 'source',
   protocol: 'gossip',
   transport: 'oneshot',
-  crash: { who: 'a node', next: 'others count it as dead' },
+  crash: { who: 'a node', next: 'its peers declare it dead' },
   settings: {
     'lifeguard.suspicionTimeoutMax': duration(
       '10s',

@@ -8,7 +8,7 @@ export default {
     verified: 'partly',
     protocol: 'gossip',
     transport: 'stream',
-    crash: { who: 'a host', next: 'others count it as faulty' },
+    crash: { who: 'a host', next: 'its peers declare it faulty' },
     settings: {},
     // a ping and the pings of three other hosts fail after 1.5 s each, and then the host has 5 s to refute the suspicion
     model: () => ({ interval: 200, use: 'fixed', with: { timeout: 8000, check: 200 } }),
@@ -23,7 +23,7 @@ export default {
       verified: 'source',
       protocol: 'heartbeat',
       transport: 'stream',
-      crash: { who: 'a worker', next: 'its activity is tried again' },
+      crash: { who: 'a worker', next: 'its activity is retried' },
       settings: {
         HeartbeatTimeout: duration(
           '30s',
@@ -43,7 +43,7 @@ export default {
         with: { timeout },
       }),
       limits: 'none',
-      falsePositive: 'an activity is done twice: a second attempt starts while the first one goes on',
+      falsePositive: 'an activity runs twice: a second attempt starts while the first is still running',
       note: 'However often the activity reports, the SDK sends after 0.8 × HeartbeatTimeout, so heartbeats can be late by a fifth of it only. A shorter MaxHeartbeatThrottleInterval gives more time. Without HeartbeatTimeout, a dead worker is noticed after StartToCloseTimeout.',
     }),
   },

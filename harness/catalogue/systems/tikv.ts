@@ -55,7 +55,7 @@ export default {
       verified: 'source',
       protocol: 'heartbeat',
       transport: 'stream',
-      crash: { who: 'a store', next: 'PD counts it as disconnected' },
+      crash: { who: 'a store', next: 'PD marks it disconnected' },
       settings: { 'raftstore.pd-store-heartbeat-tick-interval': heartbeats },
       model: (values) => ({
         interval: values['raftstore.pd-store-heartbeat-tick-interval'],
@@ -72,7 +72,7 @@ export default {
       verified: 'source',
       protocol: 'heartbeat',
       transport: 'stream',
-      crash: { who: 'a store', next: 'PD copies its data elsewhere' },
+      crash: { who: 'a store', next: 'PD re-replicates its data' },
       settings: {
         'schedule.max-store-down-time': duration(
           '30m',
