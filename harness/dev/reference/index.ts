@@ -2,6 +2,7 @@
 import { scenarioJsonSchema } from '../../run/scenario/json-schema.ts';
 import { evidencePage } from '../evidence.ts';
 import { pageWithTables } from '../failovers/page.ts';
+import { apiPage } from './api.ts';
 import { cliPage } from './cli.ts';
 import { configurationPage } from './configuration.ts';
 import { detectorsPage } from './detectors.ts';
@@ -34,6 +35,7 @@ async function referencePages(): Promise<Record<string, string>> {
   return {
     'cli.md': await cliPage(),
     'scenario-keys.md': scenarioKeysPage(),
+    'api.md': apiPage(),
     'configuration.md': configurationPage(),
     'detectors.md': detectorsPage(),
     'systems.md': systemsPage(),

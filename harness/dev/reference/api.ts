@@ -1,0 +1,80 @@
+/** Generates docs/reference/api.md from the exports of the package and their doc comments. */
+import { type ExportField, type PublicExport, publicExports } from './exports.ts';
+import { anchorOf, code, page, prose, table } from './markdown.ts';
+
+/** In the order of the page. An export that no group names appears under "Other exports". */
+const GROUPS: Readonly<Record<string, string>> = {
+  'Run, tune and compare': 'run RunOptions tune TuneOptions compare CompareOptions Comparable',
+  'Define scenarios and plugins':
+    'defineScenario defineConfig defineDetector defineFault definePattern defineSystem defineReporter',
+  'Results of a call':
+    'RunResult ScenarioFigures CandidateFigures TuneResult CurveResult CompareResult FlatlineError',
+  'Scenario types': 'ScenarioInput ConfigInput DetectorInput FaultInput',
+  'Detector types':
+    'DetectorDefinition Detector DetectorContext LevelDetector Family FamilyState Behaviour DefinedDetector DetectorSettings contractOf ContractOptions BrokenClause',
+  'Fault types': 'faults DefinedFault FaultContext FaultSettings TimedEffect',
+  'Protocol types': 'Pattern PatternNode Handlers',
+  'System types': 'systems System setting logLines SystemClient Endpoint Member Ask Say',
+  'Reporter types':
+    'Reporter Report RenderOptions Result ScenarioResult Row Estimate MetricInfo Traffic MeasuredOverhead',
+  'Units and statistics':
+    'z duration positiveDuration percent Ms RunningWindow phiOfDeviations deviationsOfPhi',
+};
+
+export function apiPage(): string {
+  const groups = grouped(publicExports());
+  return page('JavaScript API', [
+    'Every export of the `flatline` package, with its signature and fields.',
+    "Import them with `import { run } from 'flatline'`. Times are in milliseconds (`Ms`), and options also accept strings such as `'10m'`. A field that ends with `?` is optional. The [CI guide](../ci.md) shows `run()` in a test.",
+    table(
+      ['group', 'exports'],
+      groups.map(([title, members]) => [
+        title,
+        members.map(({ name, kind }) => `[${code(name)}](#${anchorOf(`${kind} ${name}`)})`).join(', '),
+      ]),
+    ),
+    ...groups.flatMap(([title, members]) => [`## ${title}`, ...members.flatMap(exportSection)]),
+  ]);
+}
+
+function grouped(all: readonly PublicExport[]): [title: string, members: PublicExport[]][] {
+  const groups = Object.entries(GROUPS).map(([title, names]): [string, PublicExport[]] => [
+    title,
+    names.split(' ').flatMap((name) => all.filter((one) => one.name === name)),
+  ]);
+  const others = all.filter((one) => !groups.some(([, members]) => members.includes(one)));
+  return others.length > 0 ? [...groups, ['Other exports', others]] : groups;
+}
+
+function exportSection({ name, kind, signatures, docComments, fields }: PublicExport): string[] {
+  return [
+    `### ${kind} ${name}`,
+    ...(signatures.length > 0 ? [typeScript(signatures.join('\n'))] : []),
+    ...docComments.flatMap(docBlocks),
+    ...(fields.length > 0 ? [table(['field', 'type', 'description'], fields.map(fieldRow))] : []),
+  ];
+}
+
+function docBlocks(docComment: string): string[] {
+  const [text = '', ...examples] = docComment.split(/^@example\s*/m);
+  const paragraphs = text.split(/\n{2,}|\n(?=@)/).map(inline);
+  return [...paragraphs.filter(Boolean), ...examples.map((example) => typeScript(example.trim()))];
+}
+
+function fieldRow({ name, type, docComment }: ExportField): string[] {
+  return [code(name), type && code(type), inline(docComment)];
+}
+
+function inline(docComment: string): string {
+  const text = docComment
+    .replace(/@(?:param|typeParam) (\S+) ([^@]*[^@\s.])\.?/g, '`$1`: $2.')
+    .replace(/@returns/g, 'Returns')
+    .replace(/@throws/g, 'Throws')
+    .replace(/@deprecated/g, 'Deprecated:')
+    .replace(/\s+/g, ' ');
+  return prose(text.trim());
+}
+
+function typeScript(source: string): string {
+  return `\`\`\`ts\n${source}\n\`\`\``;
+}
