@@ -76,7 +76,7 @@ test('explains rows that trade speed for false positives', async () => {
 test('shows the figures of a comparison with their interval and sample size', async () => {
   const text = await compareText(found);
   expect(text).toMatch(
-    /worse +x y=1 +false positive rate +240\/h +720\/h +×3 +×3 … ×3 .*120 false positives in 30m, 360 in 30m/,
+    /worse +x y=1 +false-positive rate +240\/h +720\/h +×3 +×3 … ×3 .*120 false positives in 30m, 360 in 30m/,
   );
   expect(text).toMatch(/seed 42/);
 });

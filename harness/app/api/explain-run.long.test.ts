@@ -163,7 +163,7 @@ describe('the command after a failed check', () => {
   ])('says that %s did not trust a peer again', async (detector, count) => {
     const { summary, explanation } = await followHint('./excused.yaml', '-d', detector);
     expect(summary).toContain(
-      `in ${count} of ${count} false positives, the peer was up and reachable but was not trusted again`,
+      `in ${count} of ${count} false positives, a reachable peer stayed suspected past the allowance`,
     );
     expect(summary).not.toMatch(/came (before|within|because)/);
     expect(explanation).toMatch(

@@ -63,7 +63,7 @@ test('compare fails a grudge that has fewer false positives, with a new and an o
   for (const { exitCode, text } of [current, old]) {
     expect(exitCode).toBe(1);
     expect(text).toMatch(/latest kept a live peer suspected for up to \d/);
-    expect(text).toContain('no verdict mine false positive rate');
+    expect(text).toContain('no verdict mine false-positive rate');
     expect(text).not.toMatch(/better in|better mine|trades speed/);
   }
 });

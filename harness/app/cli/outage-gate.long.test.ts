@@ -134,13 +134,13 @@ const PAIRS: readonly Pair[] = [
   {
     name: 'stops working after a while',
     broken: { answer: (state) => (state.faults > 1 ? 503 : failover(state)), flags: ['--times', '2'] },
-    reason: /in try 2, the cluster did not recover/i,
+    reason: /in trial 2, the cluster did not recover/i,
     twin: { answer: failover, flags: ['--times', '2'] },
   },
   {
     name: 'is too slow',
     broken: { answer: downFor(14_000), flags: ['--limit', '1m'] },
-    reason: /1 of 1 took longer/,
+    reason: /1 of 1 trials exceeded the limit/,
     twin: { answer: downFor(5000), flags: ['--limit', '3s'] },
   },
   {

@@ -20,7 +20,7 @@ const thresholds = { false_positives: '<= 0', messages_sent: '< 1000/s' };
 
 test('names a pair that never hears a heartbeat, and still judges overhead', async () => {
   expect(await checksOf([subject('judged-pattern', 'skips-one-link')], { thresholds })).toEqual([
-    'not measured: n2 never heard from n1; fix the pattern or, if nodes watch only some peers, declare that with `watches`',
+    'not measured: n2 received nothing from n1; fix the protocol, or declare `watches` if each node monitors only some peers',
     'pass',
   ]);
 });
@@ -35,7 +35,7 @@ test('a cut that lasts the whole trial explains a silence', async () => {
   const faults = [{ fault: 'partition', from: 'n2' }];
   const phases = [{ name: 'cut', for: '10s', faults }];
   const fields = { duration: undefined, warmup: '1ms', phases, thresholds };
-  expect(await checksOf(['push'], fields)).not.toContainEqual(expect.stringContaining('never heard'));
+  expect(await checksOf(['push'], fields)).not.toContainEqual(expect.stringContaining('received nothing'));
 });
 
 test.for(['', ',batch=50ms'])('undeclared payloads fail only a limit that they break%s', async (saving) => {

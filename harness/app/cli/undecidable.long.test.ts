@@ -141,7 +141,7 @@ test.each([
   ['peak_messages', '< 100', [], '--pattern'],
   ['refuted', '<= 0', ['-p', 'ring'], '{detector:swim}'],
   ['state_bytes', '< 1MB', ['-p', 'swim'], 'without a detector'],
-  ['bytes_sent{phase:main}', '< 1MB/s', [], 'remove the tag'],
+  ['bytes_sent{phase:main}', '< 1MB/s', [], 'remove the `phase` tag'],
 ])('%s %s is not measured with the flags %j, so it fails', async (metric, limit, flags, remedy) => {
   const cwd = project({ [metric]: limit }, { trials: 1 });
   const { exitCode, stderr } = await simulate(cwd, flags);

@@ -41,7 +41,7 @@ test('a long tail of a large sample is kept up to its longest', () => {
 });
 
 test('an empty sample has no distribution', () => {
-  expect(() => empiricalDistribution(new Float64Array())).toThrow('no delay is known');
+  expect(() => empiricalDistribution(new Float64Array())).toThrow('the sample is empty');
 });
 
 const CONTINUOUS = [
@@ -140,7 +140,7 @@ test('a power law has no mean where its shape is 1 or less', () => {
 test.each([
   [
     'lognorml:median=20ms',
-    'there is no distribution "lognorml"; did you mean "lognormal"? (there are constant, ',
+    'unknown distribution "lognorml"; did you mean "lognormal"? (use a duration, or one of: constant, ',
   ],
   ['lognormal:median=20ms,sigme=1', 'lognormal has no "sigme"; did you mean "sigma"?'],
   ['lognormal:median=20ms', 'lognormal lacks sigma'],
@@ -152,13 +152,13 @@ test.each([
   ['exponential:mean=0ms', 'exponential: mean must be above 0'],
   ['uniform:min=20ms,max=10ms', 'uniform: max must be at least min'],
   ['exponential:5ms', 'exponential has no "5ms"; it takes mean, shift'],
-  ['empirical:p0=1ms,p50=2ms', 'empirical lacks p0 and p100'],
-  ['empirical:', 'empirical lacks p0 and p100'],
+  ['empirical:p0=1ms,p50=2ms', 'p0 (minimum) and p100 (maximum) are required'],
+  ['empirical:', 'p0 (minimum) and p100 (maximum) are required'],
   ['empirical:p0=1ms,p50=3ms,p60=2ms,p100=4ms', 'empirical: p60 must be at least p50'],
   ['empirical:p0=1ms,p50=2ms,p50.0=2ms,p100=4ms', 'empirical: p50.0 is set twice'],
   ['empirical:p0=1ms,p101=2ms', 'empirical has no "p101"'],
-  ['', 'there is no distribution ""'],
-  ['constructor:a=1', 'there is no distribution "constructor"'],
+  ['', 'unknown distribution ""'],
+  ['constructor:a=1', 'unknown distribution "constructor"'],
 ])('%s is refused: %s', (text, message) => {
   expect(() => parseDistribution(text)).toThrow(message);
 });

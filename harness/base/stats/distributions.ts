@@ -60,7 +60,7 @@ const upperTail = (z: number): number => Math.exp(logUpperTail(z));
 
 export const distributions = {
   constant: define({
-    why: 'The same delay every time.',
+    why: 'A fixed delay.',
     params: { value: time('The delay.') },
     create: ({ value }) => ({
       mean: value,
@@ -71,7 +71,7 @@ export const distributions = {
     }),
   }),
   uniform: define({
-    why: 'Any delay between two bounds, equally likely.',
+    why: 'Uniform between a minimum and a maximum.',
     params: { min: time('Minimum.'), max: time('Maximum.') },
     create({ min, max }) {
       if (max < min) throw new RangeError('uniform: max must be at least min');
@@ -115,10 +115,10 @@ export const distributions = {
     },
   }),
   lognormal: define({
-    why: 'The logarithm is normal: mostly near the median, sometimes several times as long.',
+    why: 'Log-normal: most delays are near the median, and some are several times longer.',
     params: {
-      median: positiveTime('Half of the delays are longer.'),
-      sigma: positive('Standard deviation of the logarithm. Larger: a longer tail.'),
+      median: positiveTime('The median delay.'),
+      sigma: positive('Standard deviation of the logarithm. A larger value gives a longer tail.'),
     },
     create({ median, sigma }) {
       const mean = median * Math.exp((sigma * sigma) / 2);
@@ -144,10 +144,12 @@ export const distributions = {
     }),
   }),
   pareto: define({
-    why: 'A power law with very long delays. With a shape near 1 the longest one is about as long as all others together.',
+    why: 'A heavy-tailed power law. With a shape near 1, the longest delay is about as long as all others combined.',
     params: {
       scale: positiveTime('Minimum.'),
-      shape: positive('Pr(D > x) = (scale / x)^shape. Up to 1 there is no mean, up to 2 no variance.'),
+      shape: positive(
+        'Pr(D > x) = (scale / x)^shape. The mean is infinite for shape ≤ 1, and the variance for shape ≤ 2.',
+      ),
     },
     create: ({ scale, shape }) => ({
       mean: shape > 1 ? (scale * shape) / (shape - 1) : Number.POSITIVE_INFINITY,
@@ -159,7 +161,7 @@ export const distributions = {
     }),
   }),
   empirical: define<string>({
-    why: 'From quantiles of a sample; delays between two quantiles are equally likely.',
+    why: 'Defined by the quantiles of a sample, and uniform between adjacent quantiles.',
     params: {},
     quantiles: time('Quantiles such as p50 or p99.9. p0 (minimum) and p100 (maximum) are required.'),
     create(params) {
@@ -220,7 +222,7 @@ function readDistribution(text: string): Distribution {
   if (!Object.hasOwn(distributions, name)) {
     const known = Object.keys(distributions);
     throw new RangeError(
-      `there is no distribution "${name}"${didYouMean(name, known)} (there are ${known.join(', ')}; a duration alone is a constant)`,
+      `unknown distribution "${name}"${didYouMean(name, known)} (use a duration, or one of: ${known.join(', ')})`,
     );
   }
   const { params: own, quantiles }: DistributionKind = distributions[name as DistributionName];
@@ -283,7 +285,7 @@ const SHARES = [
  * @param delays ms, at least 0, in any order
  */
 export function empiricalDistribution(delays: Float64Array): string {
-  if (delays.length === 0) throw new RangeError('empirical: no delay is known');
+  if (delays.length === 0) throw new RangeError('empirical: the sample is empty');
   const sorted = delays.toSorted();
   const settings = SHARES.map((percent) => {
     const rank = (percent / 100) * (sorted.length - 1);
@@ -316,7 +318,7 @@ function quantilesOf(params: Readonly<Record<string, number>>): Quantiles {
     if (before && above === before.above) throw new RangeError(`empirical: ${name} is set twice`);
   });
   if (knots[0]?.above !== 1 || knots.at(-1)!.above !== 0) {
-    throw new RangeError('empirical lacks p0 and p100, the least and the most');
+    throw new RangeError('empirical: p0 (minimum) and p100 (maximum) are required');
   }
   const aboves = Float64Array.from(knots, ({ above }) => above);
   const values = Float64Array.from(knots, ({ value }) => value);

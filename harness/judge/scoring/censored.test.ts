@@ -52,14 +52,16 @@ describe.each([
   test.each(['missed', 'censored'] as const)('fails if all are %s, and blames short waits', (kind) => {
     expect(check(metric, 'p(90) < 5s', evidenceOf(missed(40, 3000, kind)))).toMatchObject({
       verdict: 'fail',
-      why: expect.stringMatching(/^40 of 40 .* 3s; the scenario never waits .* than 5s/),
+      why: expect.stringMatching(
+        /^40 of 40 .* 3 s\); the limit is longer than the scenario ever waits.* than 5 s/,
+      ),
     });
   });
 
   test('blames the subject if the scenario waited for longer than the limit', () => {
     const { verdict, why } = check(metric, 'p(90) < 2s', evidenceOf(missed(40)));
     expect(verdict).toBe('fail');
-    expect(why).toMatch(/^40 of 40 .* 3s; check that the (subject|system)/);
+    expect(why).toMatch(/^40 of 40 .* 3 s\); check that the (detector|system)/);
   });
 
   test('stays inconclusive without any event', () => {
@@ -153,7 +155,7 @@ describe.each([
   test('fails if no observer had heard from the crashed nodes', () => {
     expect(check(metric, limit, literalEvidence({ planned: 8 }))).toMatchObject({
       verdict: 'fail',
-      why: expect.stringContaining('none of 8 crashes could be observed'),
+      why: expect.stringContaining('none of the 8 crashes was observable'),
     });
   });
 
@@ -174,7 +176,7 @@ describe.each([
   test('fails if no crash was detected, although the other count has them all', () => {
     expect(check(metric, '<= 0', evidenceOf(missed(40, 3000, otherKind)))).toMatchObject({
       verdict: 'fail',
-      why: expect.stringMatching(/^40 of 40 crashes went undetected .* check that the subject suspects/),
+      why: expect.stringMatching(/^40 of 40 crashes went undetected .* check that the detector suspects/),
     });
   });
 

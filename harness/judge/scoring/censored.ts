@@ -7,8 +7,9 @@
 import type { Expression, Ms } from '../../base/model.ts';
 import { greatest, sum } from '../../base/stats/arrays.ts';
 import { detectionQuantile, medianOf, shareBounds } from '../../base/stats/index.ts';
-import { formatDuration, formatPercent } from '../../base/util/units.ts';
+import { formatPercent } from '../../base/util/units.ts';
 import { curveIn, type Events, worthOf } from './events.ts';
+import { showDuration } from './prose.ts';
 import { keeps, type ThresholdEstimate, verdictOf } from './verdict.ts';
 
 /** A mean has an upper bound only if less than this share of the events outlasts the longest wait. */
@@ -34,8 +35,8 @@ export const CRASH_WAITS: TimedEvents = {
   plural: 'crashes',
   outcome: 'went undetected',
   cutoff: 'the node restarted or the trial ended',
-  lengthen: (limit) => `make crashes last longer than ${limit} (\`for\` of the fault and of its phase)`,
-  fix: 'check that the subject suspects a silent peer, and shorten its timeout',
+  lengthen: (limit) => `make crashes last longer than ${limit} (raise \`for\` on the fault and its phase)`,
+  fix: 'check that the detector suspects silent peers, and shorten its timeout',
 };
 
 export const PARTITION_WAITS: TimedEvents = {
@@ -43,7 +44,7 @@ export const PARTITION_WAITS: TimedEvents = {
   plural: 'partitions',
   outcome: 'went undetected',
   cutoff: 'the partition healed or the trial ended',
-  lengthen: (limit) => `make partitions last longer than ${limit} (\`for\` of the fault and of its phase)`,
+  lengthen: (limit) => `make partitions last longer than ${limit} (raise \`for\` on the fault and its phase)`,
   fix: CRASH_WAITS.fix,
 };
 
@@ -52,14 +53,14 @@ export const HEAL_WAITS: TimedEvents = {
   outcome: 'left a live peer suspected',
   cutoff: 'the next fault or the end of the trial',
   lengthen: (limit) => `leave more than ${limit} after each partition`,
-  fix: 'check that the subject trusts a peer again when its heartbeats resume',
+  fix: 'check that the detector trusts a peer again when its heartbeats resume',
 };
 
 export const OUTAGE_WAITS: TimedEvents = {
   plural: 'write outages',
-  outcome: 'went on',
+  outcome: 'lasted',
   cutoff: 'the fault was repaired or the trial ended',
-  lengthen: (limit) => `make faults last longer than ${limit} (\`for\` of the fault and of its phase)`,
+  lengthen: (limit) => `make faults last longer than ${limit} (raise \`for\` on the fault and its phase)`,
   fix: 'check that the system fails over',
 };
 
@@ -87,9 +88,9 @@ export function settleIfCensored(
   // waits that outlast a lower limit will prove it
   if (!isUpperLimit && !isTooShort) return estimate;
 
-  const shownLimit = formatDuration(limit.value);
+  const shownLimit = showDuration(limit.value);
   const remedy = isTooShort
-    ? `the scenario never waits as long as the limit, so more trials cannot decide: ${words.lengthen(shownLimit)}, or lower the limit`
+    ? `the limit is longer than the scenario ever waits, so more trials will not help: ${words.lengthen(shownLimit)}, or lower the limit`
     : words.fix;
   const failed = {
     verdict: 'fail',
@@ -100,7 +101,7 @@ export function settleIfCensored(
   if (isTooMany) return { ...estimate, settled: failed };
   // too few events for a bound, but the run has no evidence that the subject ever reacts
   if (isBlind) return { ...estimate, settled: { ...failed, needsAllTrials: true } };
-  const why = `${seen}; too few to tell whether more than ${formatPercent(1 - quantile)} do`;
+  const why = `${seen}; the sample is too small to tell whether that share exceeds ${formatPercent(1 - quantile)}`;
   return {
     ...estimate,
     settled: { verdict: 'inconclusive', why, ...(moreObservedTime !== undefined && { moreObservedTime }) },
@@ -169,5 +170,5 @@ function judgeShare(
 function describe({ times, count, views }: Events, longestWait: Ms, words: TimedEvents): string {
   const open = views - sum(times.detected.counts);
   const counted = views === count ? words.plural : `${words.plural} (counted once per observer)`;
-  return `${open} of ${views} ${counted} ${words.outcome} until ${words.cutoff}, after up to ${formatDuration(longestWait)}`;
+  return `${open} of ${views} ${counted} ${words.outcome} until ${words.cutoff} (up to ${showDuration(longestWait)})`;
 }

@@ -128,7 +128,7 @@ describe('checking', () => {
         row: 'fixed timeout=1s',
         phase: 'calm',
         verdict: 'pass',
-        why: expect.stringContaining('700ms'),
+        why: expect.stringContaining('700 ms'),
         measured: {
           unit: 'ms',
           limit: 1000,

@@ -46,7 +46,7 @@ test('checks each threshold for the candidates that its tags select', async () =
   ]);
   const p99 = checks.find(({ condition }) => condition.includes('p(99)'))!;
   expect(p99).toMatchObject({ verdict: 'inconclusive', level: 'warn', moreObservedTime: 13, phase: null });
-  expect(p99.why).toMatch(/a bound needs 299 events, and this run has 24$/);
+  expect(p99.why).toMatch(/A bound needs 299 events, and this run has 24$/);
   // metrics that can be compared with a baseline; counts cannot
   const metrics = checks.filter(({ row }) => row === slow).map(({ measured }) => measured?.metric);
   expect(metrics).toEqual([
@@ -75,7 +75,7 @@ test('all checks of an invalid run are invalid', async () => {
 test('a run is invalid if a quarter of suspicions came half an interval late', async () => {
   const late = await scoreTrials(crashes, { late: 60 });
   expect(late.result.invalid).toEqual([
-    expect.stringMatching(/^late timers: a quarter of all suspicions came at least 60ms late/),
+    expect.stringMatching(/^late timers: 25% of suspicions were at least 60 ms late/),
   ]);
   expect((await scoreTrials(crashes, { late: 40 })).result.invalid).toEqual([]);
   expect((await scoreTrials({ ...crashes, lateness: '70%' }, { late: 60 })).result.invalid).toEqual([]);
@@ -92,9 +92,12 @@ test('undetected crashes fail a limit on detection time, also one that is longer
   expect(result.checks).toMatchObject([
     {
       verdict: 'fail',
-      why: expect.stringMatching(/^24 of 24 crashes went undetected .* 2s; .*shorten its timeout$/),
+      why: expect.stringMatching(/^24 of 24 crashes went undetected .* 2 s\); .*shorten its timeout$/),
     },
-    { verdict: 'fail', why: expect.stringMatching(/^24 of 24 crashes .* make crashes last longer than 1m/) },
+    {
+      verdict: 'fail',
+      why: expect.stringMatching(/^24 of 24 crashes .* make crashes last longer than 1 min/),
+    },
   ]);
 });
 
@@ -110,7 +113,7 @@ test('no false positives prove less if one fault affects many pairs at once', as
   expect(alone![0]).toBe('pass');
   const [[all]] = [await verdicts([{ fault: 'partition', kind: 'hold', at: '5s', for: '1ms' }])];
   expect(all![0]).toBe('inconclusive');
-  expect(all![1]).toMatch(/none in 1m\); it would pass after \d/);
+  expect(all![1]).toMatch(/^none in 1 link-minute; .* the check would pass with \d/);
 });
 
 test('a detector that always suspects fails limits on false positives, although it has none', () => {

@@ -120,7 +120,7 @@ export function thresholdChecks(
       return { value: estimate.value, settled: notMeasured(gap) };
 
     if (!facts.isPartial || !estimate.settled?.needsAllTrials) return estimate;
-    const why = `this is only a part of the run, in which ${estimate.settled.why}`;
+    const why = `the run is incomplete; so far, ${estimate.settled.why}`;
     return { ...estimate, settled: { verdict: 'inconclusive', why } };
   });
 }
@@ -129,7 +129,10 @@ export function thresholdChecks(
 function settledEstimate(threshold: Threshold, evidence: Evidence, facts: RunFacts): ThresholdEstimate {
   const { timed, ofCrashes, whyMissing } = metricNamed(threshold.metric);
   if (hasNothingToJudge(threshold, facts))
-    return { value: null, settled: { verdict: 'inconclusive', why: 'this subject has no such metric' } };
+    return {
+      value: null,
+      settled: { verdict: 'inconclusive', why: 'the metric does not apply to this configuration' },
+    };
 
   const unmeasured = whyUnmeasured(threshold, facts);
   if (unmeasured !== undefined) return { value: null, settled: notMeasured(unmeasured) };
@@ -159,7 +162,7 @@ export function whyUnmeasured({ metric: id, tags }: Threshold, subject: JudgedSu
   const metric = metricNamed(id);
   const why = metric.whyUnmeasured?.(subject);
   if (why !== undefined || !metric.wholeTrials || tags.phase === undefined) return why;
-  return 'only whole trials have this metric; remove the tag `phase`';
+  return 'this metric is not measured per phase; remove the `phase` tag';
 }
 
 function notMeasured(why: string): SettledVerdict {
@@ -172,18 +175,18 @@ function withoutCrashes(
   plansCrashes: () => boolean,
 ): SettledVerdict | undefined {
   if (discarded > 0) {
-    const why = `no crash counts: ${discarded} of ${planned} were discarded (see crashes_discarded)`;
+    const why = `no crash was scored: ${discarded} of ${planned} were discarded (see crashes_discarded)`;
     return { verdict: 'inconclusive', why };
   }
   if (planned === 0 || !plansCrashes()) return undefined;
   if (unwatched >= planned) {
     const why =
-      'no member watches the members that crashed; crash one that others watch, such as `leader`, or correct `judges` of the system';
+      'no node monitors the nodes that crashed; crash a monitored node such as `leader`, or correct `judges` in the system definition';
     return { ...notMeasured(why), needsAllTrials: true };
   }
   return {
     ...notMeasured(
-      `none of ${planned} crashes could be observed, because no observer had heard from the node; check that heartbeats arrive before the crash, and crash a node that another one watches`,
+      `none of the ${planned} crashes was observable, because no observer had received a heartbeat from the node; crash a monitored node, and check that its heartbeats arrive first`,
     ),
     needsAllTrials: true,
   };

@@ -16,5 +16,5 @@ test('names systems that are much faster than their models', () => {
     row('serf', null),
     row('model of serf', 5500, 'serf'),
   ]);
-  expect(found).toMatchObject([{ candidate: 'mongodb', message: expect.stringContaining('9.3s') }]);
+  expect(found).toMatchObject([{ candidate: 'mongodb', message: expect.stringContaining('9.3 s') }]);
 });

@@ -49,6 +49,6 @@ test.each([
 
 test('the reason says how long a live peer stayed suspected', () => {
   expect(verdictOnEndless({ metric: 'false_positives' }, evidence(2, 0)).why).toBe(
-    '2 false positives never ended, and a live peer stayed suspected for up to 40s; that fails any limit, because it hides later false positives',
+    '2 false positives never ended, and a live peer stayed suspected for up to 40 s; this fails every threshold because it hides later false positives',
   );
 });

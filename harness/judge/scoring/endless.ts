@@ -5,9 +5,10 @@
 import type { Threshold } from '../../base/model.ts';
 import type { PersistentSuspicions } from '../../base/result.ts';
 import { accuracyOf } from '../../base/stats/index.ts';
-import { formatDuration, formatPercent } from '../../base/util/units.ts';
+import { formatPercent } from '../../base/util/units.ts';
 import type { Evidence } from './evidence.ts';
 import type { ReplayedFigures } from './metric.ts';
+import { showDuration } from './prose.ts';
 import type { SettledVerdict } from './verdict.ts';
 
 const FALSE_POSITIVE_LIMITS = /^false_positive(?:s|_rate)/;
@@ -50,7 +51,7 @@ function describeAlreadySuspected(metric: string, { crashes, unreachable }: Evid
 
 function withoutTrust(reason: string, suspectedShare: number): SettledVerdict {
   const remedy =
-    'check that the subject trusts live peers, and leave more time between faults than its allowance';
+    'check that the detector trusts live peers, and space faults further apart than its allowance';
   const why = `not measured: ${reason}; ${remedy}`;
   if (suspectedShare > MAX_SUSPECTED_SHARE) return { verdict: 'fail', endless: true, why };
   return { verdict: 'fail', undecidable: true, why };
@@ -78,12 +79,12 @@ function settle(
 ): SettledVerdict | undefined {
   if (endless === 0) return undefined;
   const suspicions = endless === 1 ? '1 false positive' : `${endless} false positives`;
-  const finding = `${suspicions} never ended, and a live peer stayed suspected for up to ${formatDuration(longest)}`;
+  const finding = `${suspicions} never ended, and a live peer stayed suspected for up to ${showDuration(longest)}`;
   if (FALSE_POSITIVE_LIMITS.test(metric))
     return {
       verdict: 'fail',
       endless: true,
-      why: `${finding}; that fails any limit, because it hides later false positives`,
+      why: `${finding}; this fails every threshold because it hides later false positives`,
     };
   if (alreadySuspected === undefined) return undefined;
   const why = `not measured: ${alreadySuspected} were already suspected; ${finding}`;

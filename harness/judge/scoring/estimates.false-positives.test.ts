@@ -116,7 +116,7 @@ describe('the false positive rate', () => {
 describe('the rate for a threshold at 90 % confidence', () => {
   test('has one-sided Poisson bounds, also with twice the data', () => {
     const { bounds, ...estimate } = rateForThreshold(STEADY, AT_90);
-    expect(estimate).toEqual({ value: 3600, basis: textWith(/^\D*8\D+8s$/) });
+    expect(estimate).toEqual({ value: 3600, basis: textWith(/^\D*8\D+8 link-seconds$/) });
     expect(bounds!(1)).toEqual(sixDigits({ low: 4.65612 * PER_HOUR, high: 12.9947 * PER_HOUR }));
     expect(bounds!(2)).toEqual(sixDigits({ low: (11.1353 * PER_HOUR) / 2, high: (22.4516 * PER_HOUR) / 2 }));
   });
@@ -135,8 +135,8 @@ describe('the rate for a threshold at 90 % confidence', () => {
   test('states the assumption of independence only without events and without clustering', () => {
     const basis = (clustering: number) =>
       countedRate({ count: 0, observedTime: 2 * HOUR, clustering }, 0.9).basis;
-    expect(basis(1)).toMatch(/2h.*independen/);
-    expect(basis(3)).toMatch(/^(no|0 ).*2h$/);
+    expect(basis(1)).toMatch(/2 link-hours.*independen/);
+    expect(basis(3)).toMatch(/^(no|0 ).*2 link-hours$/);
   });
 
   test('is inconclusive without observed time, or if clustering is unknown', () => {

@@ -68,6 +68,6 @@ test('checks the opinions of observers in every trial', async () => {
     'n2 suspected by all at the end of dead: fail',
   ]);
   expect(row[2]!.why).toMatch(
-    /^true in 0 of 2 trials; in trial 1, 0 of 1 observers suspected n1 at the deadline$/,
+    /^held in 0 of 2 trials; in trial 1, 0 of 1 observers suspected n1 at the deadline$/,
   );
 });

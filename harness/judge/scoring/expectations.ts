@@ -4,18 +4,19 @@ import type { Expectation, Ms, Placed, Scenario } from '../../base/model.ts';
 import type { Check } from '../../base/result.ts';
 import { Tallies } from '../../base/stats/index.ts';
 import type { Problem } from '../../base/util/problems.ts';
-import { exactDuration, formatDuration, positiveDuration } from '../../base/util/units.ts';
+import { exactDuration, positiveDuration } from '../../base/util/units.ts';
 import { nodesOf, topologyOf } from '../../catalogue/patterns/index.ts';
 import { intersection, type Span, type Timeline } from '../../trace/index.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import type { Pair } from './pairs.ts';
+import { showDuration } from './prose.ts';
 import { level } from './thresholds.ts';
 import { phaseSpan } from './truth.ts';
 
 const opinion = z.strictObject({
   nodes: z
     .union([z.string(), z.array(z.string()).min(1)])
-    .describe('A node, a group, `senders`, `observers` or `all`, or a list of those.'),
+    .describe('A node, a group, `senders`, `observers` or `all`, or a list of these.'),
   by: z
     .enum(['any', 'majority', 'all'])
     .default('all')
@@ -25,7 +26,7 @@ const opinion = z.strictObject({
   within: positiveDuration
     .optional()
     .describe(
-      'How soon after the start of the phase. From then on it must stay true until the phase ends. (default: the end of the phase)',
+      'Deadline, measured from the start of the phase. The expectation must hold from then until the phase ends. (default: the end of the phase)',
     ),
 });
 
@@ -38,7 +39,7 @@ export const expectSchema = z
       }),
   )
   .default([])
-  .describe('Who must be suspected or trusted in this phase, in every trial.');
+  .describe('Nodes that must be suspected or trusted during this phase, in every trial.');
 
 const MICROSECOND: Ms = 0.001;
 
@@ -124,7 +125,7 @@ export class ExpectationTally extends Tallies<ReturnType<typeof noTrials>> {
   check(row: string): Check {
     const { text, where, level, phase } = this.#expectation;
     const { kept, relevant, first } = this.all;
-    const count = `true in ${kept} of ${relevant} trials`;
+    const count = `held in ${kept} of ${relevant} trials`;
     const head = { condition: text, kind: 'expectation' as const, where, level, row, phase };
     if (relevant === 0)
       return { ...head, verdict: 'inconclusive', why: 'every trial ended before this phase was over' };
@@ -164,7 +165,7 @@ function violationIn(
     const violation = firstViolation(expectation, watchers);
     if (!violation) continue;
     const { suspect, up, at } = violation;
-    const when = at === expectation.from ? 'at' : `${formatDuration(at - expectation.from)} after`;
+    const when = at === expectation.from ? 'at' : `${showDuration(at - expectation.from)} after`;
     return `${suspect} of ${up} observers suspected ${node} ${when} the deadline`;
   }
   return undefined;

@@ -38,7 +38,7 @@ test('each aggregate is a figure with its own name, definition and value', () =>
   expect(figures).toMatchObject([
     {
       id: 'wait_p50',
-      label: 'waiting, median',
+      label: 'waiting, p50',
       definition: 'Median time in a queue.',
       aggregate: { quantile: 0.5 },
     },
@@ -65,7 +65,7 @@ test('an aggregate inherits from its metric what it does not say itself', () => 
 
 test('a value without an interval says why, and a missing value does not', () => {
   const unbounded = { ...metric, unbounded: 'too rare' };
-  expect(figuresOf(unbounded)[0]!.compute(evidence)).toEqual({ value: 1000, note: 'no interval: too rare' });
+  expect(figuresOf(unbounded)[0]!.compute(evidence)).toEqual({ value: 1000, note: 'no CI: too rare' });
   const missing = { ...unbounded, compute: () => ({ value: null }) };
   expect(figuresOf(missing)[0]!.compute(evidence)).toEqual({ value: null });
 });

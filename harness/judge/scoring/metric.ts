@@ -158,7 +158,7 @@ export function figuresOf(metric: Metric): DetectorMetric[] {
     return {
       ...shared,
       id: `${id}_${name}`,
-      label: `${label}, ${name === 'p50' ? 'median' : name}`,
+      label: `${label}, ${name}`,
       definition: `${titleOf(aggregate)} ${definition[0]!.toLowerCase()}${definition.slice(1)}`,
       ...(perPhase && { perPhase }),
       ...(compare !== undefined && { compare }),
@@ -173,7 +173,7 @@ function measured({ unbounded, compute }: Metric, evidence: Evidence, aggregate?
   const estimate = compute(evidence, aggregate);
   return unbounded === undefined || estimate.value === null
     ? estimate
-    : { ...estimate, note: `no interval: ${unbounded}` };
+    : { ...estimate, note: `no CI: ${unbounded}` };
 }
 
 /** What the scenario schema and the reference say about thresholds on this metric. */
@@ -185,7 +185,7 @@ export function limitedMetric({
   hasCause,
 }: Metric): LimitedMetric {
   const names = Object.keys(aggregates);
-  const tag = ' The tag `cause` selects those with one cause: clean, stall or partition.';
+  const tag = ' The `cause` tag filters by cause: clean, stall or partition.';
   return {
     definition: hasCause ? `${definition}${tag}` : definition,
     unit,

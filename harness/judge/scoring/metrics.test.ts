@@ -258,7 +258,7 @@ describe('the table', () => {
   });
 
   test('refuses an unknown name', () => {
-    expect(() => metricNamed('speed')).toThrow('there is no metric speed');
+    expect(() => metricNamed('speed')).toThrow('unknown metric speed');
   });
 });
 

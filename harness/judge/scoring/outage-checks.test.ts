@@ -170,31 +170,36 @@ const trickle =
     between(from, until)(at) && (at - from) % 4000 > 0;
 
 test.each<[string, RecordingOrder, string, string]>([
-  ['single writes succeed in 12 s', { isDown: trickle(20_000, 32_000) }, 'fail', 'an outage lasted 12.0 s'],
-  ['single writes succeed in 8 s', { isDown: trickle(20_000, 28_000) }, 'pass', 'none of 1 took longer'],
+  ['single writes succeed in 12 s', { isDown: trickle(20_000, 32_000) }, 'fail', 'one outage lasted 12.0 s'],
+  [
+    'single writes succeed in 8 s',
+    { isDown: trickle(20_000, 28_000) },
+    'pass',
+    '0 of 1 trials exceeded the limit',
+  ],
   [
     'single writes succeed in 12 s, under --max-lost',
     { isDown: trickle(20_000, 32_000), maxLost: 1000 },
     'fail',
-    'an outage lasted 12.0 s',
+    'one outage lasted 12.0 s',
   ],
   [
     'single writes succeed in 12 s after the repair',
     { isDown: trickle(22_000, 34_000), tries: [{ healed: 22_050 }] },
     'fail',
-    'after its repair: for 12.0 s',
+    'failed again for 12.0 s after a trial or its repair',
   ],
   [
     'writes work for 0.5 s between two gaps of 6 s',
     { isDown: (at) => between(20_000, 26_000)(at) || between(26_500, 32_500)(at) },
     'fail',
-    'an outage lasted 12.0 s',
+    'one outage lasted 12.0 s',
   ],
   [
     'writes work for 2 s between two gaps of 6 s',
     { isDown: (at) => between(20_000, 26_000)(at) || between(28_000, 34_000)(at) },
     'pass',
-    'none of 1 took longer',
+    '0 of 1 trials exceeded the limit',
   ],
   [
     'writes are dropped until 12 s',
@@ -230,7 +235,7 @@ test.each<[string, RecordingOrder, string, string]>([
     'writes are dropped until 12 s, under --max-lost',
     { isMissing: between(21_000, 32_000), maxLost: 1000 },
     'pass',
-    'none of 1 took longer',
+    '0 of 1 trials exceeded the limit',
   ],
   [
     'a replica lacks the last second before an outage of 9.8 s',

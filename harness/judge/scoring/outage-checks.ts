@@ -95,7 +95,7 @@ function explainProlonged(judgement: Judgement, outages: readonly ProlongedOutag
   const cause =
     longest.kind === 'unstored'
       ? `no write was stored for ${time}, although some were acknowledged`
-      : `an outage lasted ${time}, because writes that succeed for less than 1 s do not end it`;
+      : `one outage lasted ${time} (a recovery shorter than 1 s does not end an outage)`;
   return { verdict: judgement.verdict, why: `${judgement.why}; ${cause}` };
 }
 
@@ -105,7 +105,7 @@ function inSeconds(time: Ms): string {
 
 const NOT_JUDGED: Judgement = {
   verdict: 'inconclusive',
-  why: 'without a recovery, the measured times are only lower bounds',
+  why: 'the cluster did not recover, so the measured times are only lower bounds',
 };
 
 const WORST_FIRST = ['fail', 'inconclusive', 'pass'] as const;
@@ -120,7 +120,7 @@ const NOT_RECOVERED = {
   down: 'did not recover',
   partial: 'recovered only partly: some writes kept failing',
   discarding: 'did not recover: it kept acknowledging writes without storing them',
-  relapsed: 'failed again, and did not recover',
+  relapsed: 'failed again and did not recover',
   stopped: 'had not recovered when flatline stopped waiting',
 } as const;
 
@@ -132,12 +132,12 @@ function judgeRecovery(tries: readonly TryResult[], accepted: Ms): Judgement | u
     ({ state, after }) => state !== 'stopped' || (accepted > 0 && after > accepted),
   );
   if (!failed)
-    return { verdict: 'inconclusive', why: 'it was stopped before the cluster was seen to recover' };
+    return { verdict: 'inconclusive', why: 'the measurement was stopped before the cluster recovered' };
   const { healed } = tries[failed.number - 1]!;
   const when = healed === undefined ? '' : ` ${failed.after <= healed.at ? 'before' : 'after'} --heal`;
   return {
     verdict: 'fail',
-    why: `in try ${failed.number}${when}, the cluster ${NOT_RECOVERED[failed.state]}`,
+    why: `in trial ${failed.number}${when}, the cluster ${NOT_RECOVERED[failed.state]}`,
   };
 }
 
@@ -152,19 +152,19 @@ function judgeLosses(
   if (lost && maxLost !== undefined && lost.total > maxLost)
     return { verdict: 'fail', why: wereLost(lost.total) };
   if (lost && maxLost === undefined && lost.old > 0) {
-    const why = `${wereLost(lost.total)}, ${lost.old} of them acknowledged over 1 s before the fault (--max-lost sets another limit)`;
+    const why = `${wereLost(lost.total)}, ${lost.old} of them acknowledged over 1 s before the fault (set a different limit with --max-lost)`;
     return { verdict: 'fail', why };
   }
   const isComplete = lost !== null && tries.every((one) => one.lost !== null);
   if (!isComplete && readFailure !== undefined) {
-    const why = `lost writes were not checked, because reading them back failed (${readFailure}): give --read a command that works after the fault`;
+    const why = `lost writes were not checked, because reading them back failed (${readFailure}): pass a --read command that still works after the fault`;
     return { verdict: 'fail', why };
   }
   if (!isComplete) {
     const verdict = maxLost === undefined ? 'pass' : 'inconclusive';
     if (!lost)
       return { verdict, why: 'lost writes were not checked, because nothing was read back (--read)' };
-    return { verdict, why: `${wereLost(lost.total)}, but the last try was not read back` };
+    return { verdict, why: `${wereLost(lost.total)}, but the writes of the last trial were not read back` };
   }
   if (lost.total === 0) return { verdict: 'pass', why: 'no acknowledged write was lost' };
   if (maxLost !== undefined) return { verdict: 'pass', why: wereLost(lost.total) };
@@ -173,7 +173,7 @@ function judgeLosses(
     droppedUntil > REPLICATION_GRACE
       ? `but some up to ${inSeconds(droppedUntil)} after --break started`
       : 'as is usual with asynchronous replication';
-  const why = `${wereLost(lost.total)}, none acknowledged over 1 s before the fault, ${remark} (--max-lost limits them)`;
+  const why = `${wereLost(lost.total)}, none acknowledged over 1 s before the fault, ${remark} (set a limit with --max-lost)`;
   return { verdict: 'pass', why };
 }
 

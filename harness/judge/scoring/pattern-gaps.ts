@@ -22,7 +22,9 @@ export function describeGap(
   }
   const coversPairs = OF_ALL_PAIRS.test(id) || ((ofCrashes || timed) && value !== null);
   if (silentPairs.length === 0 || !coversPairs) return undefined;
-  const pairs = silentPairs.slice(0, MAX_NAMED_PAIRS).map(({ from, to }) => `${to} never heard from ${from}`);
+  const pairs = silentPairs
+    .slice(0, MAX_NAMED_PAIRS)
+    .map(({ from, to }) => `${to} received nothing from ${from}`);
   if (silentPairs.length > MAX_NAMED_PAIRS) pairs.push('and more');
-  return `${pairs.join(', ')}; fix the pattern or, if nodes watch only some peers, declare that with \`watches\``;
+  return `${pairs.join(', ')}; fix the protocol, or declare \`watches\` if each node monitors only some peers`;
 }

@@ -180,7 +180,7 @@ test('a grudge that a long allowance hides gets a warning, although restarts cle
 truth: { partitioned: suspect, allowance: 1m }
 faults: [{ fault: partition, from: n1, for: 2s }, { fault: crash, node: n1, at: 10s, for: 2s }]`;
   const ran = await run({ 'test.yaml': scenario, 'grudge.ts': GRUDGE }, '-d', './grudge.ts', '--trials', '3');
-  expect(ran.text).toContain('trusted none of 3 peers again after a heal');
+  expect(ran.text).toContain('did not trust any of 3 peers again after a heal');
 });
 
 test.each([

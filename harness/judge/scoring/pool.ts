@@ -63,9 +63,7 @@ function poolGroup(scenarios: readonly ScoredScenario[]): Pooled | undefined {
 function rateMetric({ perHour, falsePositives }: Figures): Estimate {
   const rate = { ...perHour, n: falsePositives };
   if (perHour.high === null) return { ...rate, note: 'one of the scenarios has no upper bound' };
-  return falsePositives > 0
-    ? rate
-    : { ...rate, note: 'none occurred; the upper bound has one-sided 95 % confidence' };
+  return falsePositives > 0 ? rate : { ...rate, note: 'none observed; one-sided 95% upper bound' };
 }
 
 /** Ids of the metrics that count suspicions of live peers. */

@@ -108,20 +108,20 @@ test.each([
   [
     'false_positive_rate',
     '< 1/h',
-    /^false_positive_rate < 1\/h needs 3h of observed time .*; this run has 30s\. Run it with --observe 1h\.$/,
+    /^false_positive_rate < 1\/h needs 3 link-hours without .*; this run has 30 link-seconds\. Run it with --observe 1h\.$/,
   ],
-  ['false_positive_rate', '< 1/400d', /takes more than 1000000 trials: make its phases longer/],
+  ['false_positive_rate', '< 1/400d', /would take more than 1000000 trials, so make the phases longer/],
   [
     'detection_time',
     'p(99) < 1s',
     /^detection_time p\(99\) < 1s cannot be decided: no node crashes in scored time\. Add a crash, or remove the threshold\.$/,
   ],
-  ['unreachable_time', 'p(50) < 1s', /cannot be decided: no link is cut/],
+  ['unreachable_time', 'p(50) < 1s', /cannot be decided: no link is partitioned/],
   ['already_suspected', '< 5%', /cannot be decided: no node crashes/],
   ['missed', '<= 0', /has nothing to count: no crashed node restarts/],
   ['undetected', '<= 0', /has nothing to count: no node crashes/],
-  ['false_positives{cause:partition}', '<= 0', /has nothing to count: no link is cut/],
-  ['query_accuracy', '> 99%', /needs 299 blocks of scored time; this run has 10\./],
+  ['false_positives{cause:partition}', '<= 0', /has nothing to count: no link is partitioned/],
+  ['query_accuracy', '> 99%', /needs 299 independent time blocks; this run has 10\./],
   ['query_accuracy', '> 70%', undefined],
   ['false_positives', '<= 3', undefined],
   ['false_positive_rate', '< 500/h', undefined],
@@ -149,7 +149,7 @@ test.each([
   [
     'detection_time',
     'p(50) < 2001ms',
-    /longer than the crashes, which last at most 2s: .* crashes last longer than/,
+    /allows more time than the crashes last \(at most 2 s\), .* crashes last longer than/,
   ],
   ['full_detection', 'p(50) < 5s', /longer than the crashes/],
   ['detection_time', 'p(50) < 1999ms', undefined],
@@ -165,8 +165,8 @@ test('a crash without a restart lasts until the trial ends, and so does a partit
   ] satisfies ScenarioInput['phases'];
   const thresholds = { detection_time: 'p(50) < 5s', unreachable_time: 'p(50) < 5s' };
   expect(messagesFor({ phases, trials: 10, thresholds })).toEqual([
-    expect.stringMatching(/crashes, which last at most (4|3\.9\d*)s/),
-    expect.stringMatching(/partitions, which last at most 3s/),
+    expect.stringMatching(/crashes last \(at most (4|3\.9\d*) s/),
+    expect.stringMatching(/partitions last \(at most 3 s/),
   ]);
 });
 
@@ -194,7 +194,7 @@ test('finds expectations that cannot pass', () => {
     calm,
     expectIn(crash, { suspected: { nodes: 'n1' } }, { trusted: { nodes: ['n2', 'n1'], within: '1s' } }),
   ];
-  expect(messagesFor({ phases })).toEqual([expect.stringMatching(/n1 is down all that time/)]);
+  expect(messagesFor({ phases })).toEqual([expect.stringMatching(/n1 is down for that entire period/)]);
 });
 
 test('points to the threshold in the file', () => {
@@ -233,5 +233,5 @@ test('the planned observed time of a real system counts only pairs that watch ea
     trials: [0, 1],
     planOf: (index) => ({ ...plan!, pattern: patterns[index]! }),
   });
-  expect(problem!.message).toContain('this run has 30s');
+  expect(problem!.message).toContain('this run has 30 link-seconds');
 });

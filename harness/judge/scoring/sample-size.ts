@@ -15,12 +15,13 @@ import {
 } from '../../base/model.ts';
 import { scoredTime } from '../../base/result.ts';
 import { greatest, lastFrom } from '../../base/stats/arrays.ts';
-import { formatDuration, round } from '../../base/util/units.ts';
+import { round } from '../../base/util/units.ts';
 import { difference, intersection, type Span, total, union } from '../../trace/index.ts';
 import { blockLength } from './blocks.ts';
 import { appliesTo, hasNothingToJudge, whyUnmeasured } from './checks.ts';
 import type { PlannedSample } from './metric.ts';
 import { metricNamed } from './metrics.ts';
+import { showDuration, showLinkTime } from './prose.ts';
 import { watchingPairs } from './watchers.ts';
 
 export interface UndecidableCheck {
@@ -79,7 +80,7 @@ function neverMeasured(
   const selected = candidates.filter((candidate) => appliesTo(limit, candidate));
   const judged = selected.filter(({ modelOf }) => modelOf === undefined);
   if (selected.length > 0 && judged.length === 0)
-    return `${limit.text} checks nothing: thresholds never apply to the model of a system. Name the system in the tag.`;
+    return `${limit.text} checks nothing: thresholds never apply to a system’s model. Name the real system in the tag.`;
   for (const candidate of judged) {
     if (hasNothingToJudge(limit, { candidate, cluster })) continue;
     const why = whyUnmeasured(limit, { candidate, cluster });
@@ -97,14 +98,14 @@ function faultsTooShort(limit: Threshold, planned: PlannedTrials): string | unde
     scoredFaults(plan, limit.tags.phase)[kind].map(({ from, until }) => until - from),
   );
   if (lengths.length === 0 || greatest(lengths) >= limit.value) return undefined;
-  const [longest, wanted] = [formatDuration(greatest(lengths)), formatDuration(limit.value)];
-  return `${limit.text} is longer than the ${kind}, which last at most ${longest}: a subject that needs more than ${longest} cannot pass. To test the limit itself, ${words.lengthen(wanted)}.`;
+  const [longest, wanted] = [showDuration(greatest(lengths)), showDuration(limit.value)];
+  return `${limit.text} allows more time than the ${kind} last (at most ${longest}), so a detector that needs more than ${longest} cannot pass. To test the limit itself, ${words.lengthen(wanted)}.`;
 }
 
 /** For messages: the unit of a sample, what it means to have none, and how to get some. */
 const SAMPLES: Readonly<Record<keyof PlannedSample, { unit: string; none: string; fix: string }>> = {
   observedTime: {
-    unit: 'of observed time without a false positive',
+    unit: 'without a false positive',
     none: 'no live node is observed',
     fix: 'Score a phase in which nodes are up',
   },
@@ -112,11 +113,11 @@ const SAMPLES: Readonly<Record<keyof PlannedSample, { unit: string; none: string
   restarts: {
     unit: 'restarts',
     none: 'no crashed node restarts',
-    fix: 'Limit `undetected` too, give a crash a `for`',
+    fix: 'Add a threshold on `undetected`, set `for` on a crash',
   },
-  partitions: { unit: 'partitions', none: 'no link is cut', fix: 'Add a partition' },
+  partitions: { unit: 'partitions', none: 'no link is partitioned', fix: 'Add a partition' },
   stalls: { unit: 'stalls', none: 'no node pauses or stalls', fix: 'Add a pause or a stall' },
-  blocks: { unit: 'blocks of scored time', none: 'no time is scored', fix: 'Score a phase' },
+  blocks: { unit: 'independent time blocks', none: 'no time is scored', fix: 'Score a phase' },
 };
 
 function wrongWithLimit(
@@ -136,11 +137,11 @@ function wrongWithLimit(
     return `${limit.text} ${what}: ${none} ${where}. ${fix}, or remove the threshold.`;
   }
   if (least === undefined) return undefined;
-  const amount = of === 'observedTime' ? formatDuration : round;
+  const amount = of === 'observedTime' ? showLinkTime : round;
   const trials = Math.ceil((planned.length * least) / amountPlanned - 1e-9);
   const more =
     trials > MAX_TRIALS
-      ? `That takes more than ${MAX_TRIALS} trials: make its phases longer.`
+      ? `That would take more than ${MAX_TRIALS} trials, so make the phases longer.`
       : `Run it with --observe ${timeFor(trials, scoredTime(planOf(planned[0]!).phases))}.`;
   return `${limit.text} needs ${amount(Math.ceil(least))} ${unit}; this run has ${amount(Math.floor(amountPlanned))}. ${more}`;
 }
@@ -177,7 +178,7 @@ function wrongWithExpectation(
   }
   const dead = nodes.find((node) => isInSome((plan) => isDown(plan, node, expectation)));
   if (dead === undefined) return undefined;
-  return `"${text}" cannot pass: ${dead} is down all that time. Shorten its crash, or remove it from \`nodes\`.`;
+  return `"${text}" cannot pass: ${dead} is down for that entire period. Shorten its crash, or remove it from \`nodes\`.`;
 }
 
 /** Whether a fault affects a node, its links or its observers. */

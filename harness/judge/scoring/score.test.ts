@@ -132,7 +132,7 @@ test('a fault that was not delivered makes the scenario invalid', async () => {
     phases: [{ name: 'a', for: '20s', faults: [{ fault: 'loss', rate: '50%' }] }],
   });
   expect(result.invalid[0]).toMatch(
-    /^a fault had the wrong effect on all links in phase a: loss: 0 of \d+ heartbeats lost/,
+    /^a fault had the wrong effect on all links in phase "a": loss: 0 of \d+ heartbeats lost/,
   );
 });
 
@@ -151,7 +151,7 @@ test('reports which detector threw an error, and the error', async () => {
     'akka',
   ]);
   expect(result.warnings.map(({ message }) => message).join()).toContain(
-    'threw an error on observer while it watched n1: oops',
+    'threw an error on observer while monitoring n1: oops',
   );
 });
 

@@ -104,7 +104,7 @@ describe('units', () => {
   });
 
   test('an operator alone lacks a value', () => {
-    expect(errorOf('<', metric('ms'))).toMatchObject({ at: 1, message: expect.stringContaining('missing') });
+    expect(errorOf('<', metric('ms'))).toMatchObject({ at: 1, message: expect.stringContaining('no value') });
   });
 });
 

@@ -58,7 +58,7 @@ describe('rejects', () => {
     [{ missed: '<= -1' }, /"-1" is not a valid limit for missed; write a whole number/],
     [{ false_positive_rate: '< 0.5' }, /0\.5 has no unit; write a rate/],
     [{ missed: '>= 3' }, /missed needs an upper limit/],
-    [{ missed: ['<= 1', '<= 2'] }, /^"missed <= 1" already limits this; remove one of them/],
+    [{ missed: ['<= 1', '<= 2'] }, /^this threshold duplicates "missed <= 1"; remove one of them/],
     [{ missed: '<= 1', 'missed{}': '<= 2' }, /^unknown tag ""/],
   ])('%j', (thresholds, message) => {
     const { problems } = read(thresholds as NonNullable<ScenarioInput['thresholds']>);

@@ -275,30 +275,30 @@ export function judgeLongest(
   most: Ms,
 ): Pick<ThresholdVerdict, 'verdict' | 'why'> {
   const longer = tries.filter(({ failed, error }) => failed - error > most).length;
-  if (longer > 0) return { verdict: 'fail', why: `${longer} of ${tries.length} took longer` };
+  if (longer > 0) return { verdict: 'fail', why: `${longer} of ${tries.length} trials exceeded the limit` };
   const later = greatest(tries.map(failedLater));
   if (later > most)
     return {
       verdict: 'fail',
-      why: `writes failed for longer after a try, or after its repair: for ${(later / 1000).toFixed(1)} s`,
+      why: `writes failed again for ${(later / 1000).toFixed(1)} s after a trial or its repair`,
     };
   if (tries.some(({ failed }) => failed > most))
     return {
       verdict: 'inconclusive',
-      why: 'the longest is too close to that: more writes a second tell more (--pace)',
+      why: 'the longest downtime is too close to the limit; write more often (--pace) for a finer measurement',
     };
   if (tries.length === 0 || tries.some(({ isLonger }) => isLonger))
-    return { verdict: 'inconclusive', why: 'it was stopped before writes succeeded again' };
+    return { verdict: 'inconclusive', why: 'the measurement was stopped before writes recovered' };
   if (tries.every(({ trouble, noticed, lost }) => trouble === 0 && noticed === undefined && !lost?.total))
     return {
       verdict: 'inconclusive',
-      why: 'no write failed or was late: check that --break hits the member that takes the writes',
+      why: 'no write failed or was delayed: check that --break targets the node that accepts writes',
     };
   // if a larger share took longer, so many tries would have found one in 95 % of all cases
   const share = 1 - 0.05 ** (1 / tries.length);
   return {
     verdict: 'pass',
-    why: `none of ${tries.length} took longer; ${formatPercent(share)} of all failovers still could, with 95 % confidence`,
+    why: `0 of ${tries.length} trials exceeded the limit; up to ${formatPercent(share)} of failovers still could (95% confidence)`,
   };
 }
 

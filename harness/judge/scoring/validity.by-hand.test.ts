@@ -65,7 +65,7 @@ describe('controls', () => {
     ['one of two crashes detected', crashes, 350, 'detected a crash'],
   ])('fail if the one that never suspects has %s', (_, trial, length, what) => {
     expect(problem(trial, timeout(length))).toBe(
-      `control, trial 1, n1 → observer: a detector that never suspects ${what}`,
+      `self-check failed in trial 1, n1 → observer: a detector that never suspects ${what}`,
     );
   });
 
@@ -77,15 +77,15 @@ describe('controls', () => {
     ['one of two crashes detected late', crashes, trustsAt(2010), 'detected a crash late'],
   ])('fail if the one that always suspects has %s', (_, trial, always, what) => {
     expect(problem(trial, undefined, always)).toBe(
-      `control, trial 1, n1 → observer: a detector that always suspects ${what}`,
+      `self-check failed in trial 1, n1 → observer: a detector that always suspects ${what}`,
     );
   });
 
   test.each([
-    [0, 'control, trial 1, n2 → observer'],
-    [1, 'control, trial 2, n2 → observer'],
+    [0, 'self-check failed in trial 1, n2 → observer'],
+    [1, 'self-check failed in trial 2, n2 → observer'],
     [2, undefined],
-    [3, 'control, trial 4, n2 → observer'],
+    [3, 'self-check failed in trial 4, n2 → observer'],
   ])('run on every link in the first trial, and then in turn (index %d)', (trialIndex, where) => {
     const observations = [steady, observation(FROM_N2, slots(0, 2000))];
     expect(problem(literalTrial({ trialIndex }, { observations }), timeout(150))?.split(':')[0]).toBe(where);
@@ -101,7 +101,7 @@ describe('timers, of which a quarter may be late by 10 % of 100 ms,', () => {
 
   test('make a run invalid if 3 of 10 suspicions are later', () => {
     expect(problems(7, [11, 40, 90])).toEqual([
-      'late timers: a quarter of all suspicions came at least 11ms late, more than 10% of the heartbeat interval. Use --jobs 1, an idle machine or a longer interval',
+      'late timers: 25% of suspicions were at least 11 ms late (over 10% of the heartbeat interval). Use --jobs 1, an idle host or a longer interval',
     ]);
   });
 

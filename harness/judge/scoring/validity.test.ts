@@ -32,12 +32,12 @@ test('reports any other result of a control', async () => {
   const nearly = (timeout: number): Detector => ({ heartbeat: (at) => at + timeout });
   const problem = await faultyTrial();
   expect(problem(nearly(700))).toBe(
-    'control, trial 1, n1 → observer: a detector that never suspects detected a crash',
+    'self-check failed in trial 1, n1 → observer: a detector that never suspects detected a crash',
   );
   expect(problem(nearly(120))).toBe(
-    'control, trial 1, n1 → observer: a detector that never suspects got a false positive',
+    'self-check failed in trial 1, n1 → observer: a detector that never suspects got a false positive',
   );
   expect(problem(undefined, nearly(1))).toBe(
-    'control, trial 1, n1 → observer: a detector that always suspects trusted a peer',
+    'self-check failed in trial 1, n1 → observer: a detector that always suspects trusted a peer',
   );
 });

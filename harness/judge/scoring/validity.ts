@@ -1,12 +1,13 @@
 /** Finds out whether a run is invalid: whether scoring is broken, or the machine was too slow. */
 import type { Detector } from '../../base/detector.ts';
 import type { Scenario } from '../../base/model.ts';
-import { formatDuration, formatPercent } from '../../base/util/units.ts';
+import { formatPercent } from '../../base/util/units.ts';
 import { difference, union } from '../../trace/index.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import { changesOf, opinionTimeline, suspicionsOf } from '../candidates/judging.ts';
 import type { Lateness } from './lateness.ts';
 import { type PairScore, type PairView, scoreObservation } from './observation.ts';
+import { showDuration } from './prose.ts';
 import type { TrialScope } from './scope.ts';
 
 const NEVER: Detector = { heartbeat: () => Number.POSITIVE_INFINITY };
@@ -36,7 +37,8 @@ export function controlProblem(
       return scoreObservation(view, opinionTimeline(changes, end));
     };
     const wrong = wrongWithNever(score(never), view) ?? wrongWithAlways(score(always));
-    if (wrong) return `control, trial ${trial.plan.trialIndex + 1}, ${link.from} → ${link.to}: ${wrong}`;
+    if (wrong)
+      return `self-check failed in trial ${trial.plan.trialIndex + 1}, ${link.from} → ${link.to}: ${wrong}`;
   }
   return undefined;
 }
@@ -78,6 +80,6 @@ export function timerProblems(lateness: Lateness, { heartbeat, lateness: limit }
   const late = lateness.at(1 - MAY_BE_LATE).value;
   if (late === null || lateness.count < FEWEST_SUSPICIONS || late <= limit * heartbeat.interval) return [];
   return [
-    `late timers: a quarter of all suspicions came at least ${formatDuration(late)} late, more than ${formatPercent(limit)} of the heartbeat interval. Use --jobs 1, an idle machine or a longer interval`,
+    `late timers: 25% of suspicions were at least ${showDuration(late)} late (over ${formatPercent(limit)} of the heartbeat interval). Use --jobs 1, an idle host or a longer interval`,
   ];
 }

@@ -32,9 +32,9 @@ describe('an exact value', () => {
   });
 
   test.each([
-    ['ms', 1500, '1.5s'],
-    ['us', 2500, '2.5ms'],
-    ['h', 0.5, '30m'],
+    ['ms', 1500, '1.5 s'],
+    ['us', 2500, '2.5 ms'],
+    ['h', 0.5, '30 min'],
     ['share', 0.9995, '99.95%'],
     ['count', 12_345, '12345'],
     ['1/h', 0.123_45, '0.123/h'],
@@ -64,10 +64,10 @@ describe('an interval from 80 to 120', () => {
   });
 
   test.each([
-    ['<', 130, 'pass', /most 120ms.*\b95 ?%.*100ms/],
-    ['<=', 70, 'fail', /least 80ms.*\b95 ?%.*100ms/],
-    ['>', 70, 'pass', /least 80ms.*\b95 ?%.*100ms/],
-    ['>=', 130, 'fail', /most 120ms.*\b95 ?%.*100ms/],
+    ['<', 130, 'pass', /^100 ms.*most 120 ms.*\b95%/],
+    ['<=', 70, 'fail', /^100 ms.*least 80 ms.*\b95%/],
+    ['>', 70, 'pass', /^100 ms.*least 80 ms.*\b95%/],
+    ['>=', 130, 'fail', /^100 ms.*most 120 ms.*\b95%/],
   ] as const)('%s %d: %s, with the bound that decides', (op, value, verdict, why) => {
     expect(verdictOf(limit(op, value), interval(80, 100, 120))).toStrictEqual({
       verdict,
@@ -92,7 +92,7 @@ describe('an interval from 80 to 120', () => {
       high: 120,
       moreObservedTime,
       why: expect.stringMatching(
-        `least 80ms .*most 120ms.*95 ?%.*7 in 2h.*${outcome}.* ${moreObservedTime} times`,
+        `7 in 2h.*least 80 ms .*most 120 ms.*95%.*${outcome}.* ${moreObservedTime}×`,
       ),
     });
   });
@@ -101,18 +101,18 @@ describe('an interval from 80 to 120', () => {
   test.each([100, 100.6])('a limit of %d needs more than 1000 times the data', (value) => {
     expect(verdictOf(limit('<', value), interval(80, 100, 120))).toMatchObject({
       moreObservedTime: Number.POSITIVE_INFINITY,
-      why: expect.stringContaining('1000 times'),
+      why: expect.stringContaining('1000×'),
     });
   });
 });
 
 describe('a missing bound', () => {
   test.each([
-    ['<', 110, 80, null, /^[^;]*least 80ms(?!.*most).*100ms.* upper /],
-    ['>', 110, 80, null, /^[^;]*least 80ms(?!.*most).*100ms.* upper /],
-    ['<', 90, null, 120, /^(?!.*least)[^;]*most 120ms.*100ms.* lower /],
-    ['>', 90, null, 120, /^(?!.*least)[^;]*most 120ms.*100ms.* lower /],
-    ['<', 110, null, null, /^(?!.*(bound|%)).*100ms.* interval/],
+    ['<', 110, 80, null, /^100 ms.*least 80 ms(?!.*most).* upper /],
+    ['>', 110, 80, null, /^100 ms.*least 80 ms(?!.*most).* upper /],
+    ['<', 90, null, 120, /^(?!.*least)100 ms.*most 120 ms.* lower /],
+    ['>', 90, null, 120, /^(?!.*least)100 ms.*most 120 ms.* lower /],
+    ['<', 110, null, null, /^(?!.*(bound|%)).*100 ms.* interval/],
   ] as const)(
     '%s %d with bounds %s and %s is inconclusive, without a forecast',
     (op, value, low, high, why) => {
@@ -151,7 +151,7 @@ describe('a missing bound', () => {
       low: 80,
       high: null,
       moreObservedTime,
-      why: expect.stringMatching(`least 80ms.* ${fewest} events.* ${n}\\b`),
+      why: expect.stringMatching(`least 80 ms.* ${fewest} events.* ${n}\\b`),
     });
   });
 
@@ -182,7 +182,7 @@ describe('without a value', () => {
       verdict: 'fail',
       low: 200,
       high: null,
-      why: expect.stringMatching(/least 200ms.*too few/),
+      why: expect.stringMatching(/too few.*least 200 ms/),
     });
     expect(verdictOf(limit('<', 300), censored)).toMatchObject({
       verdict: 'inconclusive',

@@ -24,28 +24,33 @@ const verdictOn = (limit: ReturnType<typeof parseTarget>, counted: Counted) =>
 
 // one-sided 95 % bounds of Poisson counts: 0 → 3.00, 2 → 0.355 to 6.30, 64 → 51.3 to 78.8
 test.each([
-  [over(2, 27.78), 0.5, 'pass', /^at most 0.227\/h with 95 % confidence \(2 in 27.8h\)$/],
-  [over(64, 27.78), 0.5, 'fail', /^at least 1.85\/h with 95 % confidence \(64 in 27.8h\)$/],
+  [over(2, 27.78), 0.5, 'pass', /^2 in 27.8 link-hours; at most 0.227\/h at 95% confidence$/],
+  [over(64, 27.78), 0.5, 'fail', /^64 in 27.8 link-hours; at least 1.85\/h at 95% confidence$/],
   [
     over(10, 27.78),
     0.5,
     'inconclusive',
-    /^at least 0.195\/h and at most 0.611\/h with .*; it would pass after 2.6 times the observed time/,
+    /; at least 0.195\/h and at most 0.611\/h at .* the check would pass with 2.6× the observed time/,
   ],
   [
     over(0, 6),
     0.5,
     'pass',
-    /^at most 0.499\/h with 95 % confidence \(none in 6h, if they are independent\)$/,
+    /^none in 6 link-hours, assuming independent events; at most 0.499\/h at 95% confidence$/,
   ],
-  [over(0, 5), 0.5, 'inconclusive', /; it would .* after 1.2 times the observed time/],
-  [over(0, 6, 3), 0.5, 'inconclusive', /none in 6h\); it would .* after 3 times the observed time/],
-  [over(10, 20), 0.5, 'inconclusive', /not even 1000 times the observed time would decide it$/],
+  [over(0, 5), 0.5, 'inconclusive', / the check would .* with 1.2× the observed time/],
+  [
+    over(0, 6, 3),
+    0.5,
+    'inconclusive',
+    /^none in 6 link-hours; .* the check would .* with 3× the observed time/,
+  ],
+  [over(10, 20), 0.5, 'inconclusive', /Even 1000× the observed time would not decide the check$/],
   [
     over(3, 20, null),
     0.5,
     'inconclusive',
-    /^3 false positives, in too little time to know whether they cluster$/,
+    /^3 false positives, but too little observed time to tell whether they cluster$/,
   ],
   [over(0, 0), 0.5, 'inconclusive', /^no live peer was observed/],
 ])('%o against %f/h: %s', (seen, limit, verdict, why) => {
@@ -69,7 +74,7 @@ test.each([
   ['missed <= 3', 3, 'pass', '3 in this run'],
   ['missed <= 3', 4, 'fail', '4 in this run'],
   ['state_bytes < 4kB', 5000, 'fail', '5000 B in this run'],
-  ['observed_time > 2h', 3, 'pass', '3h in this run'],
+  ['observed_time > 2h', 3, 'pass', '3 h in this run'],
 ])('a value without an interval is exact: %s, measured %d: %s', (text, value, verdict, why) => {
   const [metric, ...limit] = text.split(' ');
   const { thresholds } = readThresholds({ [metric!]: limit.join(' ') }, { phases: [] });
@@ -99,7 +104,9 @@ test('takes clustering from the estimate of the rate', () => {
   const result = verdictOn(rate(1.5), estimate);
   expect(result.verdict).toBe('inconclusive');
   expect(verdictOn(rate(1.5), { ...estimate, clustering: 1 }).verdict).toBe('pass');
-  expect(verdictOn(rate(1.5), rateEstimate([hourly(counts.slice(0, 5))])).why).toMatch(/too little time/);
+  expect(verdictOn(rate(1.5), rateEstimate([hourly(counts.slice(0, 5))])).why).toMatch(
+    /too little observed time/,
+  );
   // a detector that always suspects has no false positives, but no trusted time either
   const suspecting = { count: [0], observedTime: [HOUR], suspected: [HOUR] };
   expect(verdictOn(rate(1.5), rateEstimate([suspecting])).verdict).toBe('inconclusive');
@@ -113,21 +120,21 @@ test.each([
     '1s',
     { value: 900, low: 880, high: 990 },
     'pass',
-    /^at most 976ms with 95 % confidence \(measured 900ms\)$/,
+    /^900 ms in this run; at most 976 ms at 95% confidence$/,
   ],
   ['850ms', { value: 900, low: 880, high: 990 }, 'fail', /^at least 883ms/],
   [
     '950ms',
     { value: 900, low: 880, high: 990 },
     'inconclusive',
-    /; it would pass after 2.3 times the observed time/,
+    / the check would pass with 2.3× the observed time/,
   ],
   ['900ms', { value: 900, low: 880, high: 990 }, 'inconclusive', /even 1000 times/],
   [
     '1s',
     { value: 900, low: 880, high: null },
     'inconclusive',
-    /at least 883ms.*; too little data for an upper bound$/,
+    /at least 883 ms.*\. There is too little data for an upper bound$/,
   ],
   ['800ms', { value: 900, low: 880, high: null }, 'fail', /^at least 883ms/],
   ['1s', { value: null }, 'inconclusive', /^no such event was observed$/],
@@ -144,11 +151,11 @@ test('if higher is better, the lower bound must keep the threshold', () => {
   const target = parseTarget('query_accuracy > 99.9%');
   expect(verdictOf(target, { value: 0.9996, low: 0.9993, high: 0.9998 })).toMatchObject({
     verdict: 'pass',
-    why: 'at least 99.935% with 95 % confidence (measured 99.96%)',
+    why: '99.96% in this run; at least 99.935% at 95% confidence',
   });
   expect(verdictOf(target, { value: 0.9985, low: 0.998, high: 0.9988 })).toMatchObject({
     verdict: 'fail',
-    why: 'at most 99.88% with 95 % confidence (measured 99.85%)',
+    why: '99.85% in this run; at most 99.88% at 95% confidence',
   });
   expect(verdictOf(target, { value: 0.9993, low: 0.998, high: 0.9998 }).verdict).toBe('inconclusive');
 });

@@ -147,7 +147,7 @@ describe('crashes', () => {
     const limit = { metric: 'missed', op: '<=', value: 0, unit: 'count', tags: {} } as never;
     const facts = { isPartial: false, plansCrashes: () => true } as never;
     const [check] = thresholdChecks([limit], { label: 'p', detector: 'p' }, () => evidence, facts);
-    expect(check).toMatchObject({ verdict: 'fail', why: expect.stringContaining('no member watches') });
+    expect(check).toMatchObject({ verdict: 'fail', why: expect.stringContaining('no node monitors') });
   });
 
   test('the successor of a controller has to detect its crash', () => {

@@ -27,14 +27,14 @@ export function rejectOtherOutput(path: string): void {
     new FlatlineError('invalid-file', `this is ${what}, not a run`, { where: path, fix });
   // the last byte of the signature is the version of the format
   if (head.startsWith(SIGNATURE.subarray(0, -1).toString('latin1')))
-    throw notARun('a trace', `score detectors on it with: flatline tune ${shellQuoted(path)}`);
+    throw notARun('a trace', `evaluate detectors on it with: flatline tune ${shellQuoted(path)}`);
   if (schema === 'outage' || isFile(join(path, TRIES_FILE)))
     throw notARun(
-      'a measurement of flatline outage',
-      'report it without --figure and --serve, or compare it with another measurement of flatline outage',
+      'a result of flatline outage',
+      'report it without --figure and --serve, or compare it with another result of flatline outage',
     );
   if (TUNE_SCHEMAS.includes(schema) || isFile(join(path, 'tune.json')))
-    throw notARun('a result of flatline tune', 'open the reports that flatline tune wrote there');
+    throw notARun('a result of flatline tune', 'open the reports that flatline tune wrote to that directory');
 }
 
 function isFile(path: string): boolean {

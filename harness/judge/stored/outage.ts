@@ -27,7 +27,7 @@ export function readOutage(named: string): StoredOutage | undefined {
     return { result: outageResult(recording, folder), recording, folder };
   } catch (error) {
     if (error instanceof FlatlineError) throw error;
-    throw new FlatlineError('invalid-file', `this recording is damaged: ${messageOf(error)}`, {
+    throw new FlatlineError('invalid-file', `this outage measurement is corrupt: ${messageOf(error)}`, {
       where: file,
       fix: 'measure again with flatline outage',
     });

@@ -36,7 +36,7 @@ export function readOverhead(
     return { detectors: stored.detectors };
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-    const message = `cannot read the CPU time and memory of detectors, so reports leave them out: ${messageOf(error)}`;
+    const message = `cannot read detector CPU time and memory, so reports omit them: ${messageOf(error)}`;
     warn({ message, where });
     return undefined;
   }

@@ -19,7 +19,7 @@ export function readResult(named: string, out: string): { result: Result; folder
   }
   throw new FlatlineError('unknown-name', `unknown run "${named}"`, {
     where: `searched ${resultPlaces(named, out).slice(1).join(', ')}`,
-    fix: 'use the id or folder of a run, the path of a result.json, or latest',
+    fix: 'pass a run id, a run directory, the path of a result.json, or latest',
   });
 }
 
@@ -43,6 +43,6 @@ function parseResult(text: string, file: string): Result {
   try {
     return recounted(withP99(upgraded(stored!) as Result));
   } catch (error) {
-    throw damaged(`it is not complete (${messageOf(error)})`);
+    throw damaged(`the file is incomplete (${messageOf(error)})`);
   }
 }

@@ -1,7 +1,7 @@
 /** Likely causes of false positives: what triggered them, and where most of them happened. */
 import type { Ms } from '../../../base/model.ts';
 import { greatest, median } from '../../../base/stats/arrays.ts';
-import { formatDuration } from '../../../base/util/units.ts';
+import { showDuration } from '../prose.ts';
 import { type Cause, type FailureContext, type FalsePositiveInContext, MOST } from './context.ts';
 
 /** The false positives that a check is about, weighted by number or by duration. */
@@ -27,7 +27,7 @@ export class FalsePositives {
         ? 'the only false positive'
         : `${some.length} of ${this.all.length} false positives`;
     if (!this.#byDuration) return count;
-    return `${count} (${formatDuration(this.#weight(some))} of ${formatDuration(this.#weight(this.all))} in total)`;
+    return `${count} (${showDuration(this.#weight(some))} of ${showDuration(this.#weight(this.all))} in total)`;
   }
 
   /** The false positives that fit, if they are most of them. One that only persisted has no trigger, so it never fits. */
@@ -50,7 +50,7 @@ export const persistence: Cause<FalsePositives> = {
     const some = falsePositives.all.filter(({ isPersistent }) => isPersistent);
     if (some.length === 0) return undefined;
     const longest = greatest(some.map(({ at, until }) => until - at));
-    return `in ${falsePositives.countOf(some)}, the peer was up and reachable but was not trusted again within the allowance (for up to ${formatDuration(longest)})`;
+    return `in ${falsePositives.countOf(some)}, a reachable peer stayed suspected past the allowance (for up to ${showDuration(longest)})`;
   },
 };
 
@@ -62,7 +62,7 @@ export const mechanisms: readonly Cause<FalsePositives>[] = [
       const some = falsePositives.most(({ byObserver }) => byObserver);
       return (
         some &&
-        `${falsePositives.countOf(some)} came after a fault had stopped the observer itself, so that it received no heartbeats (pauseGuard prevents this)`
+        `${falsePositives.countOf(some)} followed a pause of the observer itself, during which it received no heartbeats (pauseGuard prevents this)`
       );
     },
   },
@@ -72,7 +72,7 @@ export const mechanisms: readonly Cause<FalsePositives>[] = [
       const some = falsePositives.most(({ cause, byObserver }) => cause === 'stall' && !byObserver);
       return (
         some &&
-        `${falsePositives.countOf(some)} came while a fault stopped the peer for longer than the timeout of ${timeoutOf(some)} (median)`
+        `${falsePositives.countOf(some)} occurred while the peer was paused for longer than the timeout (median ${timeoutOf(some)})`
       );
     },
   },
@@ -84,7 +84,7 @@ export const mechanisms: readonly Cause<FalsePositives>[] = [
       );
       if (!some) return undefined;
       const after = greatest(some.map(({ at, cut }) => at - cut!.until));
-      return `${falsePositives.countOf(some)} came within ${formatDuration(after)} after the link had let nothing through`;
+      return `${falsePositives.countOf(some)} occurred within ${showDuration(after)} after a partition healed`;
     },
   },
   {
@@ -93,7 +93,7 @@ export const mechanisms: readonly Cause<FalsePositives>[] = [
       const some = falsePositives.most(({ cause }) => cause === 'partition');
       return (
         some &&
-        `${falsePositives.countOf(some)} came while the link let nothing through for longer than the timeout of ${timeoutOf(some)} (median); to allow them, set \`truth: { partitioned: suspect }\``
+        `${falsePositives.countOf(some)} occurred during a partition that outlasted the timeout (median ${timeoutOf(some)}). To allow them, set \`truth: { partitioned: suspect }\``
       );
     },
   },
@@ -103,7 +103,7 @@ export const mechanisms: readonly Cause<FalsePositives>[] = [
       const some = falsePositives.most(({ lag, at, until }) => lag > 0 && lag >= until - at);
       if (!some) return undefined;
       const lag = greatest(some.map((falsePositive) => falsePositive.lag));
-      return `this machine caused ${falsePositives.countOf(some)}: they lasted no longer than delays of the observer’s event loop (up to ${formatDuration(lag)})`;
+      return `a busy host caused ${falsePositives.countOf(some)}: they were no longer than the observer’s event-loop lag (up to ${showDuration(lag)})`;
     },
   },
   {
@@ -114,7 +114,7 @@ export const mechanisms: readonly Cause<FalsePositives>[] = [
       const some = falsePositives.most(({ heard }) => heard < memory);
       if (!some) return undefined;
       const heard = greatest(some.map((falsePositive) => falsePositive.heard));
-      return `${falsePositives.countOf(some)} came within ${heard} heartbeats after a start, before the detector had the ${memory} heartbeats that it remembers`;
+      return `${falsePositives.countOf(some)} occurred within ${heard} heartbeats of a start, before the detector had filled its ${memory}-heartbeat window`;
     },
   },
   {
@@ -124,7 +124,7 @@ export const mechanisms: readonly Cause<FalsePositives>[] = [
       const some = falsePositives.most(({ cause, timeout }) => cause === 'clean' && timeout < interval);
       return (
         some &&
-        `${falsePositives.countOf(some)} came before the next heartbeat was due: the timeout was ${timeoutOf(some)} (median), with a heartbeat every ${formatDuration(interval)}`
+        `${falsePositives.countOf(some)} occurred because the timeout (median ${timeoutOf(some)}) was shorter than the ${showDuration(interval)} heartbeat interval`
       );
     },
   },
@@ -137,8 +137,8 @@ export const mechanisms: readonly Cause<FalsePositives>[] = [
       );
       if (!some) return undefined;
       const fewest = -greatest(some.map(({ lost }) => -lost));
-      const losses = fewest === 1 ? 'a lost heartbeat' : `${fewest} or more lost heartbeats in a row`;
-      return `${falsePositives.countOf(some)} came after ${losses}: with a heartbeat every ${formatDuration(interval)}, that is longer than the timeout of ${timeoutOf(some)} (median)`;
+      const losses = fewest === 1 ? 'a lost heartbeat' : `${fewest} or more consecutive lost heartbeats`;
+      return `${falsePositives.countOf(some)} followed ${losses}. With a heartbeat every ${showDuration(interval)}, the resulting gap outlasts the timeout (median ${timeoutOf(some)})`;
     },
   },
   {
@@ -149,7 +149,7 @@ export const mechanisms: readonly Cause<FalsePositives>[] = [
       );
       if (!some) return undefined;
       const delay = median(some.map(({ next }) => next!.delay))!;
-      return `${falsePositives.countOf(some)} came because the next heartbeat took ${formatDuration(delay)} to arrive (median)`;
+      return `${falsePositives.countOf(some)} occurred because the next heartbeat was delayed in transit (median ${showDuration(delay)})`;
     },
   },
   {
@@ -162,7 +162,7 @@ export const mechanisms: readonly Cause<FalsePositives>[] = [
       );
       return (
         some &&
-        `${falsePositives.countOf(some)} came because the peer sent no heartbeat for ${timeoutOf(some)} (median) instead of one every ${formatDuration(interval)}`
+        `${falsePositives.countOf(some)} occurred because the peer sent no heartbeat for ${timeoutOf(some)} (median), although the interval is ${showDuration(interval)}`
       );
     },
   },
@@ -190,7 +190,7 @@ export const places: readonly Cause<FalsePositives>[] = [
         .reduce((best, one) => (one.length > best.length ? one : best), []);
       if (most.length < FEWEST || falsePositives.share(most) < MOST) return undefined;
       const span = most.at(-1)!.at - most[0]!.at;
-      return `${falsePositives.countOf(most)} came in one burst of ${formatDuration(span)}, in trial ${most[0]!.trial + 1}`;
+      return `${falsePositives.countOf(most)} occurred in a single ${showDuration(span)} burst in trial ${most[0]!.trial + 1}`;
     },
   },
   {
@@ -201,7 +201,7 @@ export const places: readonly Cause<FalsePositives>[] = [
       for (const [phase, time] of observedTime) {
         const some = falsePositives.most((falsePositive) => falsePositive.phase === phase);
         if (!some || some.length < FEWEST || time > whole / 2) continue;
-        return `${falsePositives.countOf(some)} came in phase ${phase}, which is ${Math.round((100 * time) / whole)} % of the time`;
+        return `${falsePositives.countOf(some)} occurred in phase "${phase}", which covers ${Math.round((100 * time) / whole)}% of the observed time`;
       }
       return undefined;
     },
@@ -215,7 +215,7 @@ export const places: readonly Cause<FalsePositives>[] = [
         for (const name of new Set(falsePositives.all.map((falsePositive) => falsePositive[role]))) {
           const some = falsePositives.most((falsePositive) => falsePositive[role] === name);
           if (!some || some.length < FEWEST) continue;
-          return `${falsePositives.countOf(some)} ${role === 'sender' ? `are about ${name}, one of ${senders} peers` : `are by ${name}, one of ${observers} observers`}`;
+          return `${falsePositives.countOf(some)} ${role === 'sender' ? `concerned ${name}, one of ${senders} peers` : `came from ${name}, one of ${observers} observers`}`;
         }
         return undefined;
       },
@@ -235,5 +235,5 @@ function densest(inTrial: readonly FalsePositiveInContext[], within: Ms): readon
 }
 
 function timeoutOf(some: readonly FalsePositiveInContext[]): string {
-  return formatDuration(median(some.map(({ timeout }) => timeout))!);
+  return showDuration(median(some.map(({ timeout }) => timeout))!);
 }

@@ -30,7 +30,7 @@ test('explains slow detection by an outage that the detector remembers', async (
     (_, at) => (at >= 5000 && at < 10_000 ? undefined : at + 1 + ((7 * at) % 5)),
   );
   expect(cause).toMatch(
-    /^3 of 3 slow detections came after an outage .*: one gap of 5(\.\d+)?s among the last \d+ raised its timeout from 1\d\dms to \d\.\d+s$/,
+    /^3 of 3 slow detections followed an outage .*\. One 5(\.\d+)? s gap among the last \d+ raised the timeout from 1\d\d ms to \d\.\d+ s$/,
   );
 });
 
@@ -49,7 +49,7 @@ test('explains false positives by lost heartbeats of one peer', async () => {
     gone,
   );
   expect(cause).toMatch(
-    /^8 of 8 false positives came after 3 or more lost heartbeats in a row: with a heartbeat every 100ms, .* the timeout of 250ms \(median\); 8 of 8 false positives are about n2, one of 3 peers$/,
+    /^8 of 8 false positives followed 3 or more consecutive lost heartbeats\. With a heartbeat every 100 ms, .* the timeout \(median 250 ms\)\. 8 of 8 false positives concerned n2, one of 3 peers$/,
   );
 });
 
@@ -59,7 +59,9 @@ test('explains false positives by delayed heartbeats', async () => {
     fixed,
     (_, at, seq) => at + (seq % 10 < 3 ? 280 : 1),
   );
-  expect(cause).toMatch(/ false positives came because the next heartbeat took 280ms to arrive \(median\)/);
+  expect(cause).toMatch(
+    / false positives occurred because the next heartbeat was delayed in transit \(median 280 ms\)/,
+  );
 });
 
 test('explains failed expectations, but no check that passes', async () => {
@@ -79,7 +81,7 @@ test('explains failed expectations, but no check that passes', async () => {
   );
   expect(causes).toEqual([
     undefined,
-    expect.stringMatching(/^the timeout was longer than the limit in .*: 400ms \(median\)/),
+    expect.stringMatching(/^in .*, the timeout itself exceeded the limit \(median 400 ms;/),
   ]);
 });
 

@@ -78,7 +78,12 @@ function causeOfFalsePositives(falsePositives: FalsePositives): string | undefin
     first(mechanisms, falsePositives),
     first(places, falsePositives),
   ].filter((sentence) => sentence !== undefined);
-  return sentences.length > 0 ? sentences.join('; ') : undefined;
+  return sentences.length > 0 ? sentences.reduce(appendSentence) : undefined;
+}
+
+/** No cause starts with an identifier, so its first letter can be capitalised. */
+function appendSentence(text: string, next: string): string {
+  return `${text}. ${next[0]!.toUpperCase()}${next.slice(1)}`;
 }
 
 /** The sentence of the first cause that the figures show. */

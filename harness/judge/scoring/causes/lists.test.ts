@@ -44,33 +44,49 @@ describe('causes of false positives', () => {
     [
       'observer-stalled',
       () => ({ cause: 'stall', byObserver: true }),
-      /a fault had stopped the observer itself/,
+      /followed a pause of the observer itself/,
     ],
-    ['peer-stalled', () => ({ cause: 'stall' }), /stopped the peer for longer than the timeout of 250ms/],
+    [
+      'peer-stalled',
+      () => ({ cause: 'stall' }),
+      /the peer was paused for longer than the timeout \(median 250 ms\)/,
+    ],
     [
       'after-partition',
       (i) => ({ cause: 'partition', cut: { from: 0, until: 1000 * i - 40 } }),
-      /came within 40ms after the link had let nothing through$/,
+      /occurred within 40 ms after a partition healed$/,
     ],
     [
       'partition',
       () => ({ cause: 'partition', cut: { from: 0, until: 1e9 } }),
-      /the link let nothing through for longer than the timeout of 250ms/,
+      /during a partition that outlasted the timeout \(median 250 ms\)/,
     ],
-    ['late-timers', () => ({ lag: 80 }), /delays of the observer’s event loop \(up to 80ms\)$/],
-    ['warming-up', () => ({ heard: 30 }), /within 30 heartbeats after a start, before .* the 200 heartbeats/],
-    ['timeout-too-short', () => ({ timeout: 90 }), /before the next heartbeat was due: the timeout was 90ms/],
+    ['late-timers', () => ({ lag: 80 }), /the observer’s event-loop lag \(up to 80 ms\)$/],
+    [
+      'warming-up',
+      () => ({ heard: 30 }),
+      /within 30 heartbeats of a start, before .* its 200-heartbeat window/,
+    ],
+    [
+      'timeout-too-short',
+      () => ({ timeout: 90 }),
+      /the timeout \(median 90 ms\) was shorter than the 100 ms heartbeat interval/,
+    ],
     [
       'lost-in-a-row',
       () => ({ lost: 3 }),
-      /3 or more lost heartbeats in a row: with a heartbeat every 100ms, .* the timeout of 250ms/,
+      /3 or more consecutive lost heartbeats\. With a heartbeat every 100 ms, .* the timeout \(median 250 ms\)/,
     ],
-    ['delayed', () => ({ next: { delay: 300, sentBefore: true } }), /took 300ms to arrive \(median\)/],
-    ['not-sent', () => ({ next: { delay: 1, sentBefore: false } }), /sent no heartbeat for 250ms/],
-    ['burst', (i) => ({ trial: 2, at: 5000 + 10 * i }), /came in one burst of 80ms, in trial 3$/],
-    ['phase', () => ({ phase: 'storm' }), /came in phase storm, which is 20 % of the time$/],
-    ['one-peer', () => ({ sender: 'n4' }), /are about n4, one of 5 peers$/],
-    ['one-observer', () => ({ observer: 'o4' }), /are by o4, one of 5 observers$/],
+    ['delayed', () => ({ next: { delay: 300, sentBefore: true } }), /delayed in transit \(median 300 ms\)/],
+    ['not-sent', () => ({ next: { delay: 1, sentBefore: false } }), /sent no heartbeat for 250 ms/],
+    ['burst', (i) => ({ trial: 2, at: 5000 + 10 * i }), /occurred in a single 80 ms burst in trial 3$/],
+    [
+      'phase',
+      () => ({ phase: 'storm' }),
+      /occurred in phase "storm", which covers 20% of the observed time$/,
+    ],
+    ['one-peer', () => ({ sender: 'n4' }), /concerned n4, one of 5 peers$/],
+    ['one-observer', () => ({ observer: 'o4' }), /came from o4, one of 5 observers$/],
   ];
 
   test.each(cases)('%s must explain most of them, not half', (id, given, says) => {
@@ -98,7 +114,7 @@ describe('causes of false positives', () => {
     const short = Array.from({ length: 9 }, (_, i) => falsePositive({ at: 9000 + i, until: 9000 + i + 10 }));
     const both = new FalsePositives([long, ...short], context, true);
     expect(mechanisms[1]!.sentence(both)).toMatch(
-      /^1 of 10 false positives \(8s of 8.09s in total\) came while a fault stopped the peer/,
+      /^1 of 10 false positives \(8 s of 8.09 s in total\) occurred while the peer was paused/,
     );
   });
 });
@@ -119,27 +135,27 @@ describe('causes of slow detection', () => {
     [
       'outage-remembered',
       { timeout: 4500, gap: { length: 8000, among: 200, timeoutBefore: 240 } },
-      /one gap of 8s among the last 200 raised its timeout from 240ms to 4.5s$/,
+      /One 8 s gap among the last 200 raised the timeout from 240 ms to 4.5 s$/,
     ],
     [
       'restarted-too-soon',
       { kind: 'missed', time: 100 },
-      /nodes restarted after 100ms, and the timeout was 150ms/,
+      /nodes restarted after 100 ms, but the timeout was 150 ms/,
       null,
     ],
     [
       'warming-up',
       { heard: 20, timeout: 700 },
-      /before the detector had the 200 heartbeats that it remembers: its timeout was 700ms/,
+      /before the detector had filled its 200-heartbeat window\. The median timeout was 700 ms/,
     ],
-    [
-      'late-timers',
-      { time: 600, late: 200 },
-      /^this machine caused .* timers that ran 200ms late \(median\)/,
-    ],
+    ['late-timers', { time: 600, late: 200 }, /^a busy host caused .* timers fired late \(median 200 ms\)/],
     ['trusted-again', { wavered: true }, /a late heartbeat restored trust$/],
-    ['phase', { timeout: 900 }, /in phase calm, where the timeout was 900ms, and 150ms elsewhere/],
-    ['timeout-too-long', { timeout: 700 }, /^the timeout was longer than the limit in .*: 700ms \(median\)/],
+    [
+      'phase',
+      { timeout: 900 },
+      /in phase "calm", where the median timeout was 900 ms \(150 ms in other phases\)/,
+    ],
+    ['timeout-too-long', { timeout: 700 }, /^in .*, the timeout itself exceeded the limit \(median 700 ms;/],
   ];
 
   test.each(cases)('%s must explain most of them, not half', (id, given, says, none) => {

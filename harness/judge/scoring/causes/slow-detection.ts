@@ -1,7 +1,7 @@
 /** Likely causes of slow detections, and of crashes that were never detected. */
 import type { Ms } from '../../../base/model.ts';
 import { median } from '../../../base/stats/arrays.ts';
-import { formatDuration } from '../../../base/util/units.ts';
+import { showDuration } from '../prose.ts';
 import { type Cause, type CrashInContext, type FailureContext, MOST } from './context.ts';
 
 export interface SlowDetections {
@@ -31,7 +31,7 @@ export const detectionCauses: readonly Cause<SlowDetections>[] = [
       if (!some) return undefined;
       const typical = some.find(({ timeout }) => timeout === timeoutOf(some))!;
       const { length, among, timeoutBefore } = typical.gap!;
-      return `${countOf(detections, some)} came after an outage that the detector still remembered: one gap of ${formatDuration(length)} among the last ${among} raised its timeout from ${formatDuration(timeoutBefore)} to ${formatDuration(typical.timeout)}`;
+      return `${countOf(detections, some)} followed an outage that was still in the detector’s window. One ${showDuration(length)} gap among the last ${among} raised the timeout from ${showDuration(timeoutBefore)} to ${showDuration(typical.timeout)}`;
     },
   },
   {
@@ -40,7 +40,7 @@ export const detectionCauses: readonly Cause<SlowDetections>[] = [
       const some = most(detections, ({ kind, time, timeout }) => kind === 'missed' && time < timeout);
       if (!some) return undefined;
       const down = median(some.map(({ time }) => time))!;
-      return `${countOf(detections, some)} ended before the timeout: nodes restarted after ${formatDuration(down)}, and the timeout was ${formatDuration(timeoutOf(some))} (medians)`;
+      return `${countOf(detections, some)} were shorter than the timeout: nodes restarted after ${showDuration(down)}, but the timeout was ${showDuration(timeoutOf(some))} (medians)`;
     },
   },
   {
@@ -51,7 +51,7 @@ export const detectionCauses: readonly Cause<SlowDetections>[] = [
       const some = most(detections, ({ heard }) => heard < memory);
       const others = detections.all.filter(({ heard }) => heard >= memory);
       if (!some || others.length === 0 || timeoutOf(some) <= timeoutOf(others)) return undefined;
-      return `${countOf(detections, some)} came before the detector had the ${memory} heartbeats that it remembers: its timeout was ${formatDuration(timeoutOf(some))}, and later ${formatDuration(timeoutOf(others))} (medians)`;
+      return `${countOf(detections, some)} occurred before the detector had filled its ${memory}-heartbeat window. The median timeout was ${showDuration(timeoutOf(some))} until then, and ${showDuration(timeoutOf(others))} afterwards`;
     },
   },
   {
@@ -64,7 +64,7 @@ export const detectionCauses: readonly Cause<SlowDetections>[] = [
         ({ kind, time, late }) => kind === 'detected' && late > 0 && time - late <= limit,
       );
       if (!some) return undefined;
-      return `this machine caused ${countOf(detections, some)}: without timers that ran ${formatDuration(median(some.map(({ late }) => late))!)} late (median), they would have kept the limit`;
+      return `a busy host caused ${countOf(detections, some)}: they exceeded the limit only because timers fired late (median ${showDuration(median(some.map(({ late }) => late))!)})`;
     },
   },
   {
@@ -73,7 +73,7 @@ export const detectionCauses: readonly Cause<SlowDetections>[] = [
       const some = most(detections, ({ wavered }) => wavered);
       return (
         some &&
-        `in ${countOf(detections, some)}, the detector noticed the crash, but a late heartbeat restored trust`
+        `in ${countOf(detections, some)}, the detector suspected the crashed peer, but a late heartbeat restored trust`
       );
     },
   },
@@ -85,7 +85,7 @@ export const detectionCauses: readonly Cause<SlowDetections>[] = [
         const within = detections.all.filter((crash) => crash.phase === phase);
         const others = detections.all.filter((crash) => crash.phase !== phase);
         if (!some || others.length < within.length) continue;
-        return `${countOf(detections, some)} were in phase ${phase}, where the timeout was ${formatDuration(timeoutOf(within))}, and ${formatDuration(timeoutOf(others))} elsewhere (medians)`;
+        return `${countOf(detections, some)} occurred in phase "${phase}", where the median timeout was ${showDuration(timeoutOf(within))} (${showDuration(timeoutOf(others))} in other phases)`;
       }
       return undefined;
     },
@@ -97,7 +97,7 @@ export const detectionCauses: readonly Cause<SlowDetections>[] = [
       if (limit === undefined) return undefined;
       const some = most(detections, ({ timeout }) => timeout > limit);
       if (!some) return undefined;
-      return `the timeout was longer than the limit in ${countOf(detections, some)}: ${formatDuration(timeoutOf(some))} (median), with a heartbeat every ${formatDuration(context.interval)}`;
+      return `in ${countOf(detections, some)}, the timeout itself exceeded the limit (median ${showDuration(timeoutOf(some))}; heartbeat interval ${showDuration(context.interval)})`;
     },
   },
 ];

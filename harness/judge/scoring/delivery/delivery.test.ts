@@ -119,7 +119,7 @@ test('reports heartbeats that pass a partition, or are lost outside of it', asyn
   });
   const leaky = await delivery(cut, (_, at, seq) => (inside(at) && seq % 10 > 0 ? undefined : at + 2));
   expect(leaky!.missed).toEqual([
-    expect.stringMatching(/^loss: \d+ of \d+ heartbeats arrived although the link was cut$/),
+    expect.stringMatching(/^loss: \d+ of \d+ heartbeats arrived during a partition$/),
   ]);
   const spilling = await delivery(cut, (_, at, seq) => (inside(at) || seq % 20 === 7 ? undefined : at + 2));
   expect(spilling!.missed).toEqual([expect.stringMatching(/heartbeats lost without a fault$/)]);

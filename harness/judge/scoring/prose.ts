@@ -1,0 +1,21 @@
+/** Durations as messages write them in a sentence. */
+import type { Ms } from '../../base/model.ts';
+import { formatDuration, HOUR, MINUTE, round } from '../../base/util/units.ts';
+
+/** `186 ms`, `1.5 min` */
+export function showDuration(duration: Ms): string {
+  return formatDuration(duration).replace(/[a-zµ]+$/, (unit) => ` ${unit === 'm' ? 'min' : unit}`);
+}
+
+const LINK_UNITS = [
+  [HOUR, 'hour'],
+  [MINUTE, 'minute'],
+  [1000, 'second'],
+] as const;
+
+/** Time observed, summed over links: `2.24 link-hours`, `1 link-minute`. */
+export function showLinkTime(observedTime: Ms): string {
+  const [size, unit] = LINK_UNITS.find(([least]) => observedTime >= least) ?? LINK_UNITS[2];
+  const amount = round(observedTime / size);
+  return `${amount} link-${unit}${amount === '1' ? '' : 's'}`;
+}
