@@ -151,7 +151,7 @@ test.each([
     'p(50) < 2001ms',
     /allows more time than the crashes last \(at most 2 s\), .* crashes last longer than/,
   ],
-  ['full_detection', 'p(50) < 5s', /longer than the crashes/],
+  ['full_detection', 'p(50) < 5s', /allows more time than the crashes last/],
   ['detection_time', 'p(50) < 1999ms', undefined],
 ])('crashes of 2 s and %s %s', (metric, limit, message) => {
   const messages = messagesFor({ phases: crashes, thresholds: { [metric]: limit } });

@@ -122,21 +122,21 @@ test.each([
     'pass',
     /^900 ms in this run; at most 976 ms at 95% confidence$/,
   ],
-  ['850ms', { value: 900, low: 880, high: 990 }, 'fail', /^at least 883ms/],
+  ['850ms', { value: 900, low: 880, high: 990 }, 'fail', /; at least 883 ms at /],
   [
     '950ms',
     { value: 900, low: 880, high: 990 },
     'inconclusive',
     / the check would pass with 2.3× the observed time/,
   ],
-  ['900ms', { value: 900, low: 880, high: 990 }, 'inconclusive', /even 1000 times/],
+  ['900ms', { value: 900, low: 880, high: 990 }, 'inconclusive', /Even 1000×/],
   [
     '1s',
     { value: 900, low: 880, high: null },
     'inconclusive',
     /at least 883 ms.*\. There is too little data for an upper bound$/,
   ],
-  ['800ms', { value: 900, low: 880, high: null }, 'fail', /^at least 883ms/],
+  ['800ms', { value: 900, low: 880, high: null }, 'fail', /; at least 883 ms at /],
   ['1s', { value: null }, 'inconclusive', /^no such event was observed$/],
 ] as const)('detection within %s, measured %o: %s', (limit, measured, verdict, why) => {
   expect(verdictOf(within(limit), measured)).toMatchObject({ verdict, why: expect.stringMatching(why) });

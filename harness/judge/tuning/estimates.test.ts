@@ -29,7 +29,7 @@ const FIGURES: readonly [
   ['p50', ({ detection }) => ({ value: detection.p50, bounds: detection.intervals?.['p50'] })],
   ['p99', ({ detection }) => ({ value: detection.p99, bounds: detection.intervals?.['p99'] })],
   [
-    'false-positive duration',
+    'false positive duration',
     ({ falsePositiveDuration, bounds }) => ({
       value: falsePositiveDuration,
       bounds: bounds?.falsePositiveDuration,
