@@ -398,9 +398,7 @@ export function movingDeadline(inner: Detector, move: (deadline: Ms, at: Ms, pre
 export function wrappable(definition: DetectorDefinition, wrappers: readonly Wrapper[]): DetectorDefinition {
   const taken = wrappers.find(({ name }) => Object.hasOwn(definition.params.shape, name));
   if (taken) {
-    throw new Error(
-      `parameter "${taken.name}" is reserved, because every detector has it: choose another name`,
-    );
+    throw new Error(`parameter "${taken.name}" is reserved for all detectors; choose another name`);
   }
   const shape = Object.fromEntries(wrappers.map(({ name, value }) => [name, value.optional()]));
   return {

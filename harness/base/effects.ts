@@ -20,11 +20,11 @@ const KINDS: Readonly<Record<Effect['kind'], EffectKind>> = {
   impairment: { strikes: 'links', state: 'impaired' },
   down: { strikes: 'node', stops: 'node', state: 'down' },
   paused: { strikes: 'node', stops: 'process', state: 'paused' },
-  process: { strikes: 'node', state: 'without a process' },
+  process: { strikes: 'node', state: 'missing a process' },
   stalled: { strikes: 'node', stops: 'event loop', state: 'stalled' },
   busy: { strikes: 'host', state: 'busy' },
   slow: { strikes: 'node', slows: true, state: 'slow' },
-  clock: { strikes: 'node', changesClock: true, state: 'on a wrong clock' },
+  clock: { strikes: 'node', changesClock: true, state: 'on a skewed clock' },
 };
 
 export function strikesLinks(effect: Effect): effect is Extract<Effect, { links: readonly Link[] }> {
@@ -120,7 +120,7 @@ export function stateOf(effect: Effect): string {
 }
 
 function stateOfLinks({ cut, loss, delay, rate }: Impairment): string | undefined {
-  if (cut !== undefined || loss === 1) return 'cut';
+  if (cut !== undefined || loss === 1) return 'partitioned';
   if (loss !== undefined) return `losing ${formatPercent(loss)}`;
   return delay !== undefined || rate !== undefined ? 'slow' : undefined;
 }

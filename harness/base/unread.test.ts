@@ -33,7 +33,7 @@ test('a decisive leftover is refused with its line, and with both ways out', () 
   expect(error).toMatchObject({
     code: 'unread-input',
     where: 'a.yaml:9',
-    fix: 'give the value, or add --ignore-unread to answer without them',
+    fix: 'give the value, or add --ignore-unread to skip these lines',
   });
   expect(error.message).toContain('a.yaml:9: timeout: 9');
   expect(error.message).not.toContain('a.yaml:3');

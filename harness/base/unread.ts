@@ -38,7 +38,7 @@ export interface Leftovers {
 
 const MAX_SHOWN_LINES = 5;
 const MAX_LINE_LENGTH = 160;
-const IGNORE = 'add --ignore-unread to answer without them';
+const IGNORE = 'add --ignore-unread to skip these lines';
 
 /**
  * @param isAccepted whether the user gave the flag that accepts them
@@ -58,7 +58,7 @@ export function accountForLeftovers(leftovers: Leftovers, isAccepted: boolean): 
   const shown = decisive.slice(0, MAX_SHOWN_LINES);
   const rest = (counts?.decisive ?? decisive.length) - shown.length;
   const message = [
-    `found ${description}, but could not read them:`,
+    `found ${description}, but could not parse them:`,
     ...shown.map((leftover) => `  ${placeOf(leftover)}: ${quote(leftover)}`),
     ...(rest > 0 ? [`  and ${rest} more`] : []),
   ];

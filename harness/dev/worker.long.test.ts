@@ -28,7 +28,7 @@ async function withWorker(isOurs: boolean, use: (workers: RemoteWorkers) => Prom
       ? execaNode(path, args, { env, reject: false, nodeOptions: ['--conditions=flatline-source'] })
       : spawnFlatline(['worker', ...args], { env });
     try {
-      await printed(worker.stderr!, 'waits for work');
+      await printed(worker.stderr!, 'is waiting for jobs');
       const queue = `redis://:${encodeURIComponent(PASSWORD)}@${new URL(address).host}`;
       await withWorkers({ address: queue, where: 'test', stop, say: () => undefined }, (workers) =>
         use(workers!),

@@ -30,5 +30,5 @@ export async function measureOverhead(
 function whyNotMeasured({ state, shard }: Result): string | undefined {
   if (state === 'interrupted') return INTERRUPTED;
   if (state === 'failed') return 'the run failed';
-  return shard && 'this is one shard of a run; flatline merge measures it';
+  return shard && 'this is a single shard; flatline merge measures the overhead';
 }

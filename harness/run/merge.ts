@@ -103,7 +103,7 @@ function mergeScenarios(group: Group): MergedScenario[] {
       if (missing !== undefined && part.result?.state === 'complete' && !scored?.cutShort)
         throw new FlatlineError('file-not-found', `trial ${missing + 1} of ${own.title} is missing`, {
           where: traceFile(part.folder, own.id),
-          fix: 'copy the complete folder of the run',
+          fix: 'copy the whole run directory',
         });
       return planned ? [{ planned, trace: traceFile(part.folder, own.id) }] : [];
     });
@@ -223,10 +223,10 @@ function withLocalDetectors(
   const files = candidates.flatMap(({ file }) => file ?? []);
   throw new FlatlineError(
     'not-comparable',
-    `the detector files of ${manifest.title} have changed since its run`,
+    `the detector files for ${manifest.title} have changed since the run`,
     {
       where: [...new Set(files)].join(', '),
-      fix: 'restore the files as they were, or repeat the run',
+      fix: 'restore the original files, or repeat the run',
     },
   );
 }
@@ -236,10 +236,14 @@ function localFile(file: string, directories: readonly string[]): string {
   const places = [...directories.map((directory) => resolve(relative(directory, file))), file];
   const found = places.find((place) => existsSync(place));
   if (found !== undefined) return found;
-  throw new FlatlineError('file-not-found', 'a detector file of these runs is not on this machine', {
-    where: file,
-    fix: 'merge in a folder that has the file at the same path',
-  });
+  throw new FlatlineError(
+    'file-not-found',
+    'a detector file that these runs used is missing on this machine',
+    {
+      where: file,
+      fix: 'run flatline merge in a directory that has the file at the same path',
+    },
+  );
 }
 
 /** The merged run is as complete as the least complete of its parts. */
@@ -274,7 +278,7 @@ function partFailure({ state, failure }: Result): FlatlineError | undefined {
 function groupParts(parts: readonly RunPart[]): Group[] {
   const [first, ...others] = parts as Group;
   for (const other of others) {
-    requireSame('version of flatline', first, other, ({ flatline }) => flatline);
+    requireSame('flatline version', first, other, ({ flatline }) => flatline);
     requireSame('policy for inconclusive checks', first, other, ({ inconclusive }) => inconclusive);
   }
   const groups: [RunPart, ...RunPart[]][] = [];
@@ -381,6 +385,6 @@ function rejectMissing(group: Group): void {
   const names = missing.map((index) => `${index}/${count}`).join(', ');
   throw new FlatlineError('missing-value', `missing ${missing.length === 1 ? 'shard' : 'shards'} ${names}`, {
     where: group.map(({ folder }) => folder).join(', '),
-    fix: `run it with --shard ${missing[0]}/${count}, and merge its folder too`,
+    fix: `run with --shard ${missing[0]}/${count}, and pass that run’s directory to flatline merge too`,
   });
 }

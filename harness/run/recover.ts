@@ -23,7 +23,7 @@ import {
 import { resultOf } from './run.ts';
 
 /** Why a run without a result is incomplete. */
-export const NO_RESULT = 'killed or still running; only the trials recorded so far are scored';
+export const NO_RESULT = 'the run was killed or is still running; only the trials recorded so far are scored';
 
 /** Shows that something goes on until the promise settles. */
 type Working = (line: string, work: Promise<unknown>) => void;
@@ -95,7 +95,7 @@ async function scoreRecorded(
 ): Promise<ScoredScenario | undefined> {
   for (const { file } of planned.candidates) {
     if (file && !isObject(file) && !existsSync(file))
-      throw new FlatlineError('file-not-found', 'a detector of this run no longer exists', {
+      throw new FlatlineError('file-not-found', 'a detector file that this run used no longer exists', {
         where: file,
         fix: 'restore the file',
       });
@@ -155,14 +155,14 @@ export function partsIn(folders: readonly string[]): RunPart[] {
   const runs = folders.flatMap((folder) => {
     const path = resolve(folder);
     if (!statSync(path, { throwIfNoEntry: false })?.isDirectory())
-      throw new FlatlineError('file-not-found', `folder ${folder} not found`, {
-        fix: 'use the folders of runs, or a folder that contains them',
+      throw new FlatlineError('file-not-found', `directory ${folder} not found`, {
+        fix: 'pass run directories, or a directory that contains them',
       });
     const found = runsBelow(path, MAX_DEPTH);
     if (found.length > 0) return found;
     throw new FlatlineError('file-not-found', `no run found in ${folder}`, {
       where: path,
-      fix: `use a folder that contains ${MANIFEST} and traces/, or any folder above it`,
+      fix: `pass a directory that contains ${MANIFEST} and traces/, or any of its parents`,
     });
   });
   // the same run can be in several of these folders

@@ -25,7 +25,7 @@ export class CandidateOverhead {
     this.traffic = figures.traffic;
     this.cpuPerHeartbeat = measured?.cpuPerHeartbeat;
     this.memoryPerPeer = measured?.memoryPerPeer;
-    this.notMeasured = measured ? measured.notMeasured : 'this result has no measurements of detectors';
+    this.notMeasured = measured ? measured.notMeasured : 'this result has no detector overhead measurements';
     this.#label = label;
   }
 
@@ -33,16 +33,16 @@ export class CandidateOverhead {
   clusterTraffic(topology: ClusterTopology, nodes: number): ClusterTraffic {
     if (!TOPOLOGIES.includes(topology) || !Number.isInteger(nodes) || nodes < 2) {
       const given = `clusterTraffic(${JSON.stringify(topology)}, ${JSON.stringify(nodes)})`;
-      throw new FlatlineError('invalid-value', `${given} describes no cluster`, {
+      throw new FlatlineError('invalid-value', `${given} does not describe a valid cluster`, {
         fix: "pass 'star' or 'all-to-all', and a whole number of at least 2 nodes",
       }).explained();
     }
     const total = this.traffic && clusterTraffic(this.traffic, topology, nodes);
     if (total) return total;
-    throw new FlatlineError('not-enough-data', `the run has no traffic per link of ${this.#label}`, {
+    throw new FlatlineError('not-enough-data', `the run has no per-link traffic for ${this.#label}`, {
       fix: this.traffic
-        ? 'a heartbeat pattern has traffic per node; run it with the number of nodes that you need'
-        : 'run a scenario without a real system or a recorded trace',
+        ? 'a protocol’s traffic is measured per node, so run it with the number of nodes that you need'
+        : 'traffic per link is not measured for real systems or traces; run a scenario with detectors',
     }).explained();
   }
 }

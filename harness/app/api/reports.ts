@@ -60,7 +60,7 @@ export async function saveReports(
           ? error
           : new FlatlineError('reporter-failed', `the reporter threw: ${messageWithPlace(error)}`, {
               where: own,
-              fix: 'fix it and run flatline report; the run is saved',
+              fix: 'the run is saved, so fix the reporter and then run flatline report',
             });
     }
   }
@@ -71,7 +71,7 @@ export async function saveReports(
 function rejectInvalid(returned: unknown, where: string): void {
   const problem = problemIn(returned);
   if (problem === undefined) return;
-  const fix = "return text by file name, such as { 'slack.json': JSON.stringify(…) }";
+  const fix = "return an object that maps file names to text, such as { 'slack.json': JSON.stringify(…) }";
   throw new FlatlineError('reporter-failed', problem, { where, fix });
 }
 
@@ -79,9 +79,9 @@ function problemIn(returned: unknown): string | undefined {
   if (typeof returned !== 'object' || returned === null) return 'the reporter returned no files';
   for (const [name, text] of Object.entries(returned)) {
     if (typeof text !== 'string') return `the reporter returned no text for ${name}`;
-    if (isNeeded(name)) return `a reporter cannot write ${name}, which flatline needs`;
+    if (isNeeded(name)) return `a reporter cannot write ${name}, because flatline uses that file`;
     if (isAbsolute(name) || name.split(/[\\/]/).includes('..'))
-      return `a reporter cannot write outside of the folder of the run: ${name}`;
+      return `a reporter cannot write outside the run directory: ${name}`;
   }
   return undefined;
 }

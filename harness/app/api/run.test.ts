@@ -251,7 +251,7 @@ test('rejects what it cannot use, with a code and advice', async () => {
   const relative = defineDetector({ name: 'relative', create: () => ({ heartbeat: () => 300 }) });
   await expect(run({ ...crash, detectors: [relative] })).rejects.toThrow('return a time, such as at + 300');
   const wrong: readonly [object, string][] = [
-    [{ simulate: '10 minutes' }, 'run(), simulate: expected a time such as \'10m\', not "10 minutes"'],
+    [{ simulate: '10 minutes' }, 'run(), simulate: expected a duration such as \'10m\', not "10 minutes"'],
     [{ jobs: 0 }, 'run(), jobs: must be at least 1, not 0'],
     [{ detectors: [] }, 'run(), detectors: empty: expected at least one'],
     [{ detector: ['phi'] }, 'run(), detector: unknown key "detector"; did you mean "detectors"?'],
@@ -266,7 +266,7 @@ test('rejects what it cannot use, with a code and advice', async () => {
   expect(() => result.candidate('fixed')).toThrow('several scenarios');
   expect(() => result.scenario('stedy')).toThrow('did you mean "steady"');
   const steady = result.scenario('steady');
-  expect(() => steady.candidate('fixed')).toThrow('several settings');
+  expect(() => steady.candidate('fixed')).toThrow('several configurations');
   expect(() => steady.candidate('phi')).toThrow('no detector "phi"');
   expect(() => steady.candidate('fixed:timeout=1s').value('unreachable_time_p50')).toThrow('has no');
   expect(() => steady.candidate('fixed:timeout=1s').value('false_positive')).toThrow('did you mean');

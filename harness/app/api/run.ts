@@ -122,9 +122,9 @@ export async function run(options: RunOptions): Promise<RunResult> {
   const { simulate, thresholds, inconclusive = 'fail', out, name } = read;
   const { scenario = [], reporters = ['html', 'csv', 'markdown'], onProgress, log, signal } = options;
   if (typeof simulate === 'number' && read.observe !== undefined)
-    throw new FlatlineError('conflicting-options', 'the observed time is given twice', {
+    throw new FlatlineError('conflicting-options', 'the observation time is set twice', {
       where: 'run(), simulate and observe',
-      fix: 'use simulate: true',
+      fix: 'remove `observe`, or pass `simulate: true`',
     });
   signal?.throwIfAborted();
   if (out !== undefined && name !== undefined) checkRunName(name, out);

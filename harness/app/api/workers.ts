@@ -23,8 +23,8 @@ export async function withWorkers<T>(
   if (scenarios && !scenarios.some(({ cluster }) => cluster === 'simulated'))
     throw new FlatlineError(
       'conflicting-options',
-      'workers can only simulate, and nothing here is simulated',
-      { where: options.where, fix: 'leave it out, or simulate the scenarios' },
+      'workers only run simulations, but none of the selected scenarios is simulated',
+      { where: options.where, fix: 'simulate the scenarios, or run without workers' },
     );
   const found = queueAddress(address, process.env, options.where);
   const { WorkQueue } = await import('../../base/workers/queue.ts');

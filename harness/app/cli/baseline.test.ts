@@ -15,12 +15,12 @@ function folderWithScenario(): string {
 test('rejects a shard as a baseline; merged shards make the baseline of the whole run', async () => {
   const cwd = folderWithScenario();
   const part = await flatline([...RUN, '--shard', '1/2', '--update-baseline'], { cwd });
-  expect(part.stderr).toMatch(/\[conflicting-options\][\s\S]*merge <folder…> --update-baseline/);
+  expect(part.stderr).toMatch(/\[conflicting-options\][\s\S]*merge <directory…> --update-baseline/);
   expect([part.exitCode, existsSync(join(cwd, '.flatline'))]).toEqual([64, false]);
   for (const index of [1, 2]) await flatline([...RUN, '--shard', `${index}/2`, '-o', `${index}`], { cwd });
   const args = ['merge', '1', '2', '--reporter', 'json', '--update-baseline'];
   const merged = await flatline([...args, './merged.json'], { cwd });
-  expect(merged.stderr).toMatch(/merged\.json: created, \d+ figures/);
+  expect(merged.stderr).toMatch(/merged\.json: created with \d+ values/);
   expect(merged.exitCode).toBe(0);
   await flatline([...RUN, '--update-baseline', './whole.json'], { cwd });
   const [one, other] = ['merged.json', 'whole.json'].map((file) => readFileSync(join(cwd, file), 'utf8'));

@@ -1,5 +1,6 @@
 /** `flatline cliff`: how long a pause or a delay must be until a setting takes a live node for dead. */
 import { Argument, Command, Option } from '@commander-js/extra-typings';
+import type { Ms } from '../../base/model.ts';
 import { formatDuration, formatPercent } from '../../base/util/units.ts';
 import type { TippingPoint } from '../api/cliff.ts';
 import { runOptions } from '../config/run-options.ts';
@@ -14,14 +15,19 @@ Examples:
 
 export function cliffCommand(terminal: Terminal) {
   return new Command('cliff')
-    .addArgument(new Argument('<what>', 'what to raise').choices(['pause', 'delay'] as const))
+    .addArgument(
+      new Argument('<what>', 'the fault to vary: a process pause or a network delay').choices([
+        'pause',
+        'delay',
+      ] as const),
+    )
     .option(...runOptions.detectors.flag)
     .addOption(new Option(...runOptions.system.flag).conflicts(['detector', 'simulate']))
-    .option('--simulate', 'run in virtual time instead of with real processes')
-    .option('--step <time>', 'how exactly to find it', duration, 100)
-    .option('--up-to <time>', 'the longest one to try', duration, 10_000)
-    .option('--trials <number>', 'repeat each length this often', wholeNumber(1), 10)
-    .option('--seed <number>', 'seed for all random numbers (default: 42)', wholeNumber(0))
+    .option('--simulate', 'simulate the trials instead of starting live processes')
+    .addOption(durationOption('--step <time>', 'resolution of the search', 100))
+    .addOption(durationOption('--up-to <time>', 'longest pause or delay to try', 10_000))
+    .option('--trials <number>', 'number of trials for each duration', wholeNumber(1), 10)
+    .option('--seed <number>', 'random seed (default: 42)', wholeNumber(0))
     .option('--json', 'print the result as JSON')
     .addHelpText('after', HELP)
     .action(async (what, { detector: detectors, system, simulate, step, upTo, trials, seed, json }) => {
@@ -36,19 +42,33 @@ export function cliffCommand(terminal: Terminal) {
           return;
         }
         const lines = cliffs.map((cliff) => cliffText(what, cliff));
-        const basis = `Each length was tried in ${trials} ${trials === 1 ? 'trial' : 'trials'}. A false positive in up to ${formatPercent(1 - 0.05 ** (1 / trials))} of them can go unseen.`;
+        const basis = describeConfidence(what, trials);
         terminal.print([...lines, '', basis, ''].join('\n'));
       });
     });
 }
 
+/** Shows the default with its unit. */
+function durationOption<Flags extends string>(flags: Flags, description: string, fallback: Ms) {
+  return new Option(flags, description).argParser(duration).default(fallback, formatDuration(fallback));
+}
+
+/** Trials without a false positive only give an upper bound on its probability. */
+function describeConfidence(what: string, trials: number): string {
+  const bound = formatPercent(1 - 0.05 ** (1 / trials));
+  return [
+    `Each duration was tested in ${trials} ${trials === 1 ? 'trial' : 'trials'}.`,
+    `A tolerated ${what} may still cause a false positive in up to ${bound} of trials (95% confidence).`,
+  ].join('\n');
+}
+
 function cliffText(what: string, { label, survived, tipped }: TippingPoint): string {
-  const safe = `${label} survives a ${what} of ${formatDuration(survived)}`;
-  if (!tipped) return `${safe}, the longest that was tried.`;
-  const wrong = `(false positives: ${tipped.falsePositives})`;
-  if (tipped.length === 0) return `${label} is wrong even without a ${what} ${wrong}.`;
+  const safe = `${label} tolerates a ${what} of ${formatDuration(survived)}`;
+  if (!tipped) return `${safe}, the longest tested.`;
+  const wrong = `(${tipped.falsePositives} false ${tipped.falsePositives === 1 ? 'positive' : 'positives'})`;
+  if (tipped.length === 0) return `${label} suspects live nodes even without a ${what} ${wrong}.`;
   const length = formatDuration(tipped.length);
   return survived === 0
-    ? `${label} does not even survive a ${what} of ${length} ${wrong}.`
-    : `${safe}, but not of ${length} ${wrong}.`;
+    ? `${label} does not tolerate even a ${what} of ${length} ${wrong}.`
+    : `${safe}, but not ${length} ${wrong}.`;
 }

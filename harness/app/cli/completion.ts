@@ -52,9 +52,17 @@ interface Loadable {
 export function completionCommand(terminal: Terminal, commands: Readonly<Record<string, Loadable>>) {
   const shells = Object.keys(SCRIPTS);
   return new Command('completion')
-    .addArgument(new Argument('<shell>', 'the shell that you use').choices([...shells, 'words']))
-    .argument('[word...]', 'for the script: the words typed so far')
-    .addHelpText('after', `\nInstall it:\n${shells.map((name) => `  ${SCRIPTS[name]!.install}`).join('\n')}`)
+    .addArgument(
+      new Argument('<shell>', 'your shell; "words" is used by the completion script').choices([
+        ...shells,
+        'words',
+      ]),
+    )
+    .argument('[word...]', 'the words typed so far (passed by the completion script)')
+    .addHelpText(
+      'after',
+      `\nTo enable completion:\n${shells.map((name) => `  ${SCRIPTS[name]!.install}`).join('\n')}`,
+    )
     .action(async (shell, typed) => {
       if (shell !== 'words') {
         terminal.print(SCRIPTS[shell]!.script);

@@ -28,8 +28,12 @@ export function detectorsCommand(terminal: Terminal) {
 function checkCommand(terminal: Terminal) {
   return new Command('check')
     .description('Check detectors against the detector contract')
-    .argument('[detectors...]', 'such as phi or ./my-detector.ts:alpha=2 (default: all built-in ones)')
+    .argument(
+      '[detectors...]',
+      'detectors to check, such as phi or ./my-detector.ts:alpha=2 (default: all built-in detectors)',
+    )
     .option('--json', 'print the result as JSON')
+    .addHelpText('after', '\nExits 1 if a detector violates the contract.')
     .action(async (named, options) => {
       const wanted = named.length > 0 ? named : Object.keys(detectors);
       const candidates = await namedCandidates(wanted, INTERVAL, 'argument [detectors...]');
@@ -76,8 +80,8 @@ function format({ label }: Candidate, clauses: readonly ClauseVerdict[], brief: 
 function newCommand(terminal: Terminal) {
   return new Command('new')
     .description('Create a detector and its test')
-    .argument('<name>', 'name in lower case with hyphens, such as my-detector')
-    .option('-o, --out <folder>', 'folder for the files', '.')
+    .argument('<name>', 'detector name in lower case with hyphens, such as my-detector')
+    .option('-o, --out <directory>', 'directory to create the files in', '.')
     .action((name, { out }) => {
       const where = 'argument <name>';
       if (!/^[a-z][a-z0-9]*(-[a-z0-9]+)*$/.test(name)) {

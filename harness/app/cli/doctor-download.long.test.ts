@@ -42,7 +42,7 @@ test('exits with 69 without any Toxiproxy, listing every way to get it and why e
   expect(downloads).toEqual([expect.stringMatching(/\/download\/v2\.12\.0\/toxiproxy-server-\w+-\w+$/)]);
   expect(stderr).toMatch(/PATH: [\s\S]*cache: [\s\S]*download: https:\S+: HTTP 503[\s\S]*go install: /);
   expect(stderr).toMatch(/TOXIPROXY_URL=[\s\S]*TOXIPROXY_BIN=[\s\S]*brew[\s\S]*github\.com[\s\S]*install Go/);
-  expect(stdout).toMatch(/✗ network +no Toxiproxy 2\.12\.0/);
+  expect(stdout).toMatch(/✗ network +Toxiproxy 2\.12\.0 not found/);
   expect(stdout).toMatch(/✗ sandbox .*real systems.*\n.*/);
   expect(stdout).toMatch(/Detection times are accurate to about ±/);
 });

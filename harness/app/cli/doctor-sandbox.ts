@@ -4,7 +4,7 @@ import type { CheckedItem } from './checklist.ts';
 
 /** @param problem why there can be no sandbox */
 export function sandboxItem(problem: FlatlineError | undefined): CheckedItem {
-  const works = 'this machine can give real systems a network of their own';
+  const works = 'this machine can run real systems in network namespaces';
   return { name: 'sandbox', text: problem?.message ?? works, problem: problem?.fix };
 }
 

@@ -30,7 +30,7 @@ export async function examineSystem(terminal: Terminal, request: SystemRequest):
   if (!system.run)
     throw new FlatlineError('unsupported', `flatline cannot start ${system.title}`, {
       where: 'flag --system',
-      fix: `try its model: flatline run crash -d system:${name}; a file of your own can start any product: see ${guidePath('systems.md')}`,
+      fix: `use its model instead: flatline run crash -d system:${name}\nTo start the real system, write a system definition: see ${guidePath('custom-systems.md')}`,
     });
   const all: Examined[] = [];
   for (const wanted of wantedBy(system, written.version)) {
@@ -61,7 +61,7 @@ function itemOf({ needed: { program, version: pinned }, found }: Examined, syste
   if (!('make' in found))
     return { name: program, text: [found.version, found.origin].filter(Boolean).join(', ') };
   const { how, effort } = found;
-  const text = `flatline would install ${pinned} (${effort}) at the first run. To do it now:\n  flatline doctor --system ${system} --install\nwhich calls\n  ${how}`;
+  const text = `flatline will install ${pinned} (${effort}) on the first run. To install it now:\n  flatline doctor --system ${system} --install\nThis runs:\n  ${how}`;
   return { name: program, text };
 }
 

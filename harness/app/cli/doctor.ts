@@ -12,18 +12,18 @@ export function doctorCommand(terminal: Terminal) {
   return new Command('doctor')
     .option(
       '--system <name>',
-      'a real system: say whether this machine can start it, and from where its program comes',
+      'check whether this machine can start a real system, such as etcd, and show where its binary comes from',
     )
-    .option('--install', 'with --system: install the program if it is missing')
+    .option('--install', 'with --system: install the binary if it is missing')
     .option('--json', 'print the result as JSON')
     .action(async ({ system, install, json }) => {
       if (system !== undefined) {
         const { examineSystem } = await import('./doctor-system.ts');
         await examineSystem(terminal, { name: system, install, json });
       } else if (install)
-        throw new FlatlineError('missing-value', '--install needs to know what', {
+        throw new FlatlineError('missing-value', '--install needs --system', {
           where: 'flag --install',
-          fix: 'name a real system: --system etcd',
+          fix: 'name the system to install, such as --system etcd',
         });
       else await examineMachine(terminal, json);
     });
@@ -77,25 +77,33 @@ function report(
     { name: 'flatline', text: `${version()} on Node ${node}, ${platform}, ${cores} × ${printable(cpu)}` },
     {
       name: 'network',
-      text: missing ? `no Toxiproxy ${wanted}` : `Toxiproxy ${wanted}, found by ${printable(found.origin)}`,
-      problem: missing && 'see below',
+      text: missing
+        ? `Toxiproxy ${wanted} not found`
+        : `Toxiproxy ${wanted}, found via ${printable(found.origin)}`,
+      problem: missing && 'see the error below',
     },
-    { name: 'timers', text: `late by ${show(timerLateness)}`, problem: timerLateness.p99 >= 10 && slow },
-    { name: 'event loop', text: `blocked for ${show(loopLag)}`, problem: loopLag.p99 >= 10 && slow },
-    { name: 'loopback', text: `round trip ${show(loopback)}`, problem: loopback.p99 >= 10 && slow },
+    { name: 'timers', text: `lateness: ${show(timerLateness)}`, problem: timerLateness.p99 >= 10 && slow },
+    { name: 'event loop', text: `lag: ${show(loopLag)}`, problem: loopLag.p99 >= 10 && slow },
+    { name: 'loopback', text: `round trip: ${show(loopback)}`, problem: loopback.p99 >= 10 && slow },
     ...(proxied
-      ? [{ name: 'proxied', text: `round trip ${show(proxied)}`, problem: proxied.p99 >= 10 && slow }]
+      ? [{ name: 'proxied', text: `round trip: ${show(proxied)}`, problem: proxied.p99 >= 10 && slow }]
       : []),
     ...(change
-      ? [{ name: 'faults', text: `take effect after ${show(change)}`, problem: change.p99 >= 20 && slow }]
+      ? [{ name: 'faults', text: `time to take effect: ${show(change)}`, problem: change.p99 >= 20 && slow }]
       : []),
     {
       name: 'ports',
-      text: `${ports.free} of ${ports.asked} checked ports are free, from ${ports.first} to ${ports.last}`,
-      problem: ports.free <= ports.asked / 2 && 'few trials can run at once: close what uses them',
+      text: `${ports.free} of ${ports.asked} sampled ports are free (range ${ports.first} to ${ports.last})`,
+      problem:
+        ports.free <= ports.asked / 2 &&
+        'few trials can run in parallel: stop the programs that use these ports',
     },
     process.platform === 'win32'
-      ? { name: 'pause', text: 'no signals to stop a process with', problem: 'use --simulate for this fault' }
+      ? {
+          name: 'pause',
+          text: 'Windows has no signal that pauses a process',
+          problem: 'use --simulate for the pause fault',
+        }
       : { name: 'pause', text: 'SIGSTOP and SIGCONT' },
     sandbox,
   ];
@@ -104,12 +112,12 @@ function report(
     checklist(items),
     '',
     `Detection times are accurate to about ±${round(errorMs)} ms on this machine right now.`,
-    `Use heartbeat intervals of ${round(shortestInterval)} ms or more, so that its delays stay below a tenth of the interval.`,
+    `Use heartbeat intervals of ${round(shortestInterval)} ms or more, so that this error stays below 10% of the interval.`,
   ].join('\n');
 }
 
 function show({ p50, p99, max }: Spread): string {
-  return `${round(p50)} ms median, ${round(p99)} ms p99, ${round(max)} ms at most`;
+  return `p50 ${round(p50)} ms, p99 ${round(p99)} ms, max ${round(max)} ms`;
 }
 
 /** Timer lateness and transit both enter a measured detection time. */

@@ -60,7 +60,7 @@ test('Ctrl-C saves the results so far, and exits with 130', async () => {
   run.kill('SIGINT');
   const { exitCode, stderr } = await run;
   expect(exitCode).toBe(130);
-  expect(stderr).toMatch(/stopping; results so far are saved/);
+  expect(stderr).toMatch(/stopping and saving the results so far/);
   const { state, scenarios } = result();
   expect(state).toBe('interrupted');
   expect(scenarios[0]).toMatchObject({ name: 'long', state: 'interrupted' });
@@ -88,7 +88,7 @@ test('Ctrl-C before anything runs says that there is no result', async () => {
   await isRead;
   run.kill('SIGINT');
   const { exitCode, stderr } = await run;
-  expect(stderr).toMatch(/interrupted before there was a result/);
+  expect(stderr).toMatch(/interrupted before a result was available/);
   expect(exitCode).toBe(130);
 });
 
@@ -112,7 +112,7 @@ test('only the scenario of a node that died is invalid', async () => {
   process.kill(processes().find(({ stderr }) => stderr === log.ino)!.pid, 'SIGKILL');
   const { exitCode, stderr } = await run;
   expect(stderr).toMatch(
-    /✗ one: failed: node n1 ended by itself \(signal SIGKILL\); run again: .* run one\.yaml --seed 42$/m,
+    /✗ one: failed: node n1 exited unexpectedly \(signal SIGKILL\); reproduce: .* run one\.yaml --seed 42$/m,
   );
   expect(exitCode).toBe(3);
   const verdicts = resultIn(cwd).scenarios.map(({ invalid: reasons }) => reasons.length);

@@ -9,7 +9,7 @@ test('the answer of virtual time stands if real processes cannot run', async () 
     { cwd, env: { TOXIPROXY_BIN: '/nowhere/toxiproxy-server' } },
   );
   expect(exitCode).toBe(0);
-  expect(stderr.match(/^not repeated with real processes: .*$/gm)).toHaveLength(1);
+  expect(stderr.match(/^could not repeat the scenarios live: .*$/gm)).toHaveLength(1);
   const { state, scenarios } = resultIn(cwd);
   expect(state).toBe('complete');
   expect(new Set(scenarios.map(({ cluster }) => cluster))).toEqual(new Set(['simulated']));

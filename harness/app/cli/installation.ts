@@ -153,10 +153,14 @@ export class Installation {
       throw new FlatlineError('interrupted', 'interrupted while flatline was being installed');
     if (!done.failed) return;
     const said = done.stderr.trim().split('\n').slice(0, 5).join('\n') || done.shortMessage;
-    throw new FlatlineError('command-failed', `the project has its files, but not flatline:\n${said}`, {
-      where: this.#folder,
-      fix: `run it yourself, so that CI can install it: ${[program, ...args].join(' ')}`,
-    });
+    throw new FlatlineError(
+      'command-failed',
+      `the project files were created, but installing flatline failed:\n${said}`,
+      {
+        where: this.#folder,
+        fix: `CI needs flatline as a dependency, so install it yourself: ${[program, ...args].join(' ')}`,
+      },
+    );
   }
 }
 

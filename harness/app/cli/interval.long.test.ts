@@ -135,11 +135,11 @@ describe('a sweep', () => {
       const env = { FLATLINE_REDIS_PASSWORD: PASSWORD };
       const worker = spawnFlatline(['worker', address, '-j', '1'], { cwd: temporaryFolder(), env });
       onTestFinished(() => void worker.kill('SIGKILL'));
-      await printed(worker.stderr, 'waits for work');
+      await printed(worker.stderr, 'is waiting for jobs');
       const cwd = temporaryFolder();
       expect((await spawnFlatline([...SWEEP, ...OUT, '--workers', address], { cwd, env })).exitCode).toBe(0);
       worker.kill('SIGINT');
-      expect((await worker).stderr).toMatch(/computed [1-9]\d* piece/);
+      expect((await worker).stderr).toMatch(/processed [1-9]\d* job/);
       expect(bytesOf(cwd)).toEqual(bytesOf((await ran(SWEEP)).cwd));
     });
   });

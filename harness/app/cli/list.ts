@@ -7,7 +7,9 @@ import type { Terminal } from './terminal.ts';
 export async function listCommand(terminal: Terminal) {
   const all = await readCatalogue();
   return new Command('list')
-    .addArgument(new Argument('[kind]', 'list only this kind').choices(all.map(({ name }) => name)))
+    .addArgument(
+      new Argument('[kind]', 'what to list (default: everything)').choices(all.map(({ name }) => name)),
+    )
     .option('--json', 'print the list as JSON')
     .action((kind, options) => {
       const wanted = kind === undefined ? all : all.filter(({ name }) => name === kind);

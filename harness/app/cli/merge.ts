@@ -18,9 +18,12 @@ import { interruptible, type Terminal } from './terminal.ts';
 
 export function mergeCommand(terminal: Terminal) {
   return new Command('merge')
-    .argument('<folder...>', 'run folders, or folders that contain some, such as downloaded CI artifacts')
+    .argument(
+      '<directory...>',
+      'run directories, or directories that contain runs, such as downloaded CI artifacts',
+    )
     .option('--reporter <names>', REPORTERS, reporterNames)
-    .option('-o, --out <folder>', OUT)
+    .option('-o, --out <directory>', OUT)
     .option('--name <name>', NAME)
     .option('--keep <number>', KEEP, keep)
     .option('--update-baseline [file]', UPDATE_BASELINE)
@@ -39,7 +42,7 @@ export function mergeCommand(terminal: Terminal) {
       const { name } = options;
       if (name !== undefined) checkRunName(name, out);
       const baseline = openBaseline(options.updateBaseline);
-      await interruptible(terminal, 'stopping; nothing is saved', async (stop) => {
+      await interruptible(terminal, 'stopping without saving', async (stop) => {
         const outcome = await merge({ folders, out, name, stop, say: terminal.log });
         await saveRun(outcome, { ...options, config, baseline }, terminal);
       });

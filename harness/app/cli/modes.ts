@@ -31,7 +31,7 @@ export function refuseFlags(mode: Mode, given: readonly string[]): void {
   if (refused === undefined) return;
   throw new FlatlineError('conflicting-options', `${refused} has no effect with ${mode.description}`, {
     where: placeOf(refused),
-    fix: 'leave it out',
+    fix: `remove ${refused}`,
   });
 }
 

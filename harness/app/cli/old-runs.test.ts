@@ -61,7 +61,7 @@ test('deletes old runs, but none with a name', async () => {
   const other = latestIn(cwd);
   writeConfig(cwd, { keep: 2 });
   const third = await flatline(RUN, { cwd });
-  expect(third.stderr).toContain(`deleted old runs: ${first}; to keep more, use --keep or --name`);
+  expect(third.stderr).toContain(`deleted old runs: ${first}; use --keep or --name to keep more`);
   expect(runsIn(cwd).sort()).toEqual([other, latestIn(cwd), 'kept'].sort());
   const merged = await flatline(['merge', '.flatline/latest/', '--keep', '1'], { cwd });
   expect(merged.exitCode, merged.stderr).toBe(0);

@@ -13,14 +13,14 @@ import type { Terminal } from './terminal.ts';
 
 // Help texts of options.
 
-export const CONFIG = 'configuration file (default: the nearest flatline.config.ts)';
-export const NO_CONFIG = 'ignore configuration files';
-export const OUT = 'folder for the new run (default: .flatline, beside the configuration file)';
-export const NAME = 'name of the new run, which is then never deleted (default: an id made of its time)';
+export const CONFIG = 'config file to use (default: the nearest flatline.config.ts)';
+export const NO_CONFIG = 'do not load a config file';
+export const OUT = 'directory to save the run in (default: .flatline, next to the config file)';
+export const NAME = 'name for the run; named runs are never deleted (default: an id based on the start time)';
 export const KEEP =
-  'number of runs to keep, or all; older ones without a name are deleted (default: 20 live and 20 simulated ones)';
-export const VERBOSE = 'also print the figures of each scenario';
-export const REPORTERS = `comma-separated list of ${Object.keys(reporters).join(', ')} or files such as ./my-reporter.ts (default: terminal, html, csv, markdown; in CI also junit and github)`;
+  'number of runs to keep, or "all"; older unnamed runs are deleted (default: 20 live and 20 simulated)';
+export const VERBOSE = 'also print the metrics for each scenario';
+export const REPORTERS = `comma-separated reporters: ${Object.keys(reporters).join(', ')}, or a file such as ./my-reporter.ts (default: terminal, html, csv, markdown; in CI also junit and github)`;
 export const [, WORKERS] = runOptions.workers.flag;
 export const OPEN = 'open the HTML report in the browser';
 export const [, IGNORE_UNREAD] = runOptions.ignoreUnread.flag;
@@ -46,7 +46,7 @@ export function numberFor({ code }: { readonly code: z.ZodNumber }): (text: stri
 export function keep(text: string): Keep {
   if (text === 'all') return text;
   if (/^[1-9]\d{0,8}$/.test(text)) return Number(text);
-  throw new InvalidArgumentError('Expected a whole number of at least 1, or all.');
+  throw new InvalidArgumentError('Expected a whole number of at least 1, or "all".');
 }
 
 export function duration(text: string): number {
@@ -77,7 +77,7 @@ export function shard(text: string): Shard {
   const [, index, count] = /^(\d+)\/(\d+)$/.exec(text) ?? [];
   const read = { index: Number(index), count: Number(count) };
   if (read.index >= 1 && read.index <= read.count && Number.isSafeInteger(read.count)) return read;
-  throw new InvalidArgumentError('Expected a part such as 1/4.');
+  throw new InvalidArgumentError('Expected a shard such as 1/4.');
 }
 
 export function names(text: string): string[] {
@@ -107,7 +107,7 @@ export function refuseTogether(flags: Readonly<Record<string, unknown>>, beside:
   throw new FlatlineError(
     'conflicting-options',
     `${name === 'trace' ? 'a trace' : `--${name}`} has no effect with ${beside}`,
-    { where: `flag --${name}`, fix: 'leave one of them out' },
+    { where: `flag --${name}`, fix: 'remove one of them' },
   );
 }
 
@@ -149,6 +149,6 @@ export function timeZone(text: string): string {
   try {
     return new Intl.DateTimeFormat('en', { timeZone: text }).resolvedOptions().timeZone;
   } catch {
-    throw new InvalidArgumentError('write it as Europe/Berlin or UTC');
+    throw new InvalidArgumentError('Expected a time zone such as Europe/Berlin or UTC.');
   }
 }

@@ -107,7 +107,7 @@ function tidyRuns(run: RunFolder, keep: Keep, log: (line: string) => void): void
   if (removed.length === 0) return;
   const more = removed.length - MOST_IDS;
   const ids = [...removed.slice(0, MOST_IDS), ...(more > 0 ? [`${more} more`] : [])].join(', ');
-  log(`deleted old runs: ${ids}; to keep more, use --keep or --name`);
+  log(`deleted old runs: ${ids}; use --keep or --name to keep more`);
 }
 
 /** Writes the files of reports, and prints what reporters return for that. */
@@ -166,7 +166,7 @@ export function openBaseline(
   if (shard)
     throw new FlatlineError('conflicting-options', 'a shard cannot be a baseline', {
       where: 'flag --update-baseline',
-      fix: `use it when you merge all shards: ${commandLine()} merge <folder…> --update-baseline`,
+      fix: `update the baseline when you merge the shards: ${commandLine()} merge <directory…> --update-baseline`,
     });
   rejectOverwrite(baselineFile(update));
   return undefined;
@@ -177,7 +177,7 @@ export function saveBaseline(name: string | true, side: Side, log: (line: string
   const isNew = !existsSync(file);
   const { figures, changed, unread } = updateBaseline(file, side);
   if (unread !== undefined) log(`${file}: replaced a file that could not be read: ${unread}`);
-  log(isNew ? `${file}: created, ${figures} figures` : `${file}: ${changed} of ${figures} figures changed`);
+  log(isNew ? `${file}: created with ${figures} values` : `${file}: ${changed} of ${figures} values changed`);
 }
 
 /** Prints each message once, with its first places: many projects can have the same one. */
@@ -192,7 +192,7 @@ export function warnOnce(
       where: someOf([...new Set(all.map(({ where }) => oneLine(where)))], MOST_PLACES),
     });
   for (const line of moreThanShown(alike.length, 'warning'))
-    terminal.log(`${line}; flatline validate lists all`);
+    terminal.log(`${line}; flatline validate lists them all`);
 }
 
 const MOST_PLACES = 3;

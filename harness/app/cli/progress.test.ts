@@ -50,9 +50,9 @@ test('a failed trial comes with the command that runs it again', () => {
   const again = 'flatline run mine --seed 7';
   const trial = { scenario: 'mine', trialIndex: 1, trialCount: 3, length: 1000, again };
   expect(formatEnd(trial, 'failed', 'no port')).toBe(
-    `✗ mine (trial 2): failed: no port; run again: ${again}`,
+    `✗ mine (trial 2): failed: no port; reproduce: ${again}`,
   );
-  expect(formatEnd({ ...trial, trialCount: 1 }, 'failed')).toBe(`✗ mine: failed; run again: ${again}`);
+  expect(formatEnd({ ...trial, trialCount: 1 }, 'failed')).toBe(`✗ mine: failed; reproduce: ${again}`);
   expect(formatEnd(trial, 'complete')).toBe('✓ mine (trial 2): complete');
   expect(formatEnd(trial, 'interrupted')).toBe('✗ mine (trial 2): interrupted');
 });
@@ -65,6 +65,6 @@ test('a scenario that ends early says why, and how to run it again', async () =>
     { cwd },
   );
   expect(stderr).toMatch(
-    /^■ mine: stopped after \d trials?: .* broke false_positive_rate < 20\/h; run again: npx flatline run \.\/mine\.yaml --seed 7 --simulate$/m,
+    /^■ mine: stopped after \d trials?: .* violated false_positive_rate < 20\/h; reproduce: npx flatline run \.\/mine\.yaml --seed 7 --simulate$/m,
   );
 });

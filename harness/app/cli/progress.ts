@@ -68,7 +68,7 @@ const WIDTH = 80;
 /** Whoever has read the answer should know that nothing better follows. */
 function confirmation(repeated: readonly PlannedScenario[]): string {
   const length = sum(repeated.flatMap(({ trials, planOf }) => trials.map((trial) => planOf(trial).end)));
-  return `This is the answer, and Ctrl-C keeps it. The rest only confirms it with real processes, in at most ${duration(length)}. The first time, installing Toxiproxy can take four minutes more.`;
+  return `Now repeating the scenarios live (up to ${duration(length)}, plus up to 4 minutes to install Toxiproxy on first use). Ctrl-C stops here and keeps the results.`;
 }
 
 function engineLine({ name, origin }: TracedRun['engine'], cluster: Origin): string {
@@ -146,7 +146,7 @@ function liveList(scenarios: readonly PlannedScenario[], { stderr, log }: Termin
     cutShort: (scenario, { condition, row, trials }, again) => {
       const cut = scenarios.find(({ title }) => title === scenario);
       cut?.trials.slice(trials).forEach((trialIndex, i) => {
-        const reason = `not run: ${row} broke ${condition}${i === 0 ? `; run again: ${again}` : ''}`;
+        const reason = `not run: ${row} violated ${condition}${i === 0 ? `; reproduce: ${again}` : ''}`;
         rows.get(titleOf(trialNameOf(cut, cut.planOf(trialIndex))))?.end(reason);
       });
     },
@@ -179,7 +179,7 @@ function trialRow(title: string, plan: Pick<TrialPlan, 'end' | 'faultEvents'>, a
         const { how, why } = await ended;
         clearInterval(tick);
         task.title = title;
-        if (how === 'failed') throw new Error(`${title}: ${why ?? 'failed'}; run again: ${again}`);
+        if (how === 'failed') throw new Error(`${title}: ${why ?? 'failed'}; reproduce: ${again}`);
         if (how !== 'complete') task.skip(`${title} (${how})`);
       },
     } satisfies ListrTask,
@@ -208,7 +208,7 @@ function simulatedProgress(
     const passed = reached();
     const speed = Math.round(passed / Math.max(1, performance.now() - start));
     const trials = count > 1 ? `, ${completed} of ${count} trials` : '';
-    const line = `simulated ${formatDuration(passed)} of ${formatDuration(total)} with warm-ups${trials}, ${speed} × real time`;
+    const line = `simulated ${formatDuration(passed)} of ${formatDuration(total)} including warm-up${trials}, ${speed}× real time`;
     if (interactive) stderr.write(`\r\x1b[K${line}`);
     else log(line);
   };
@@ -281,16 +281,16 @@ export function withEvents(display: ProgressDisplay, print: (line: string) => vo
   };
 }
 
-/** `✗ crash (trial 2): failed: no port; run again: flatline run crash --seed 42` */
+/** `✗ crash (trial 2): failed: no port; reproduce: flatline run crash --seed 42` */
 export function formatEnd(trial: TrialName, how: string, why?: string): string {
   const outcome = [how, why].filter(Boolean).join(': ');
-  const again = how === 'failed' ? `; run again: ${trial.again}` : '';
+  const again = how === 'failed' ? `; reproduce: ${trial.again}` : '';
   return `${how === 'complete' ? '✓' : '✗'} ${titleOf(trial)}: ${outcome}${again}`;
 }
 
 function formatEarlyStop(scenario: string, { condition, row, trials }: EarlyStop, again: string): string {
   const count = `${trials} ${trials === 1 ? 'trial' : 'trials'}`;
-  return `■ ${scenario}: stopped after ${count}: ${row} broke ${condition}; run again: ${again}`;
+  return `■ ${scenario}: stopped after ${count}: ${row} violated ${condition}; reproduce: ${again}`;
 }
 
 function titleOf({

@@ -27,8 +27,8 @@ test('--list shows what would run, and starts nothing', async () => {
   const cwd = folderWithProjects();
   const { stdout, exitCode } = await flatline(['run', '--list', '--shard', '1/2'], { cwd });
   expect(stdout).toMatchInlineSnapshot(`
-    "virtual › a  2 of 3 × 6s of virtual time, about 240 heartbeats, 2 settings, seed 42
-    real › a     1 × 6s of real time, about 120 heartbeats, 2 settings, seed 42
+    "virtual › a  2 of 3 × 6s of simulated time, about 240 heartbeats, 2 configurations, seed 42
+    real › a     1 × 6s of real time, about 120 heartbeats, 2 configurations, seed 42
 
     live: 1 trial, 6s in total, about 120 heartbeats
     simulated: 2 trials, 12s in total, about 240 heartbeats"
@@ -50,7 +50,9 @@ test('merges shards, from a subfolder of the configuration’s', async () => {
   const part = (shard: string) =>
     flatline(['run', '--project', 'virtual', '--shard', shard, '-o', shard[0]!], { cwd });
   const [one, two] = await Promise.all([part('1/2'), part('2/2')]);
-  expect(one.stderr).toMatch(/this was shard 1 of 2: 2 trials; when all have run: .* merge <folder…>$/);
+  expect(one.stderr).toMatch(
+    /finished shard 1 of 2 \(2 trials\); when all shards are done, run: .* merge <directory…>$/,
+  );
   expect(two.exitCode).toBe(0);
   const merged = await flatline(['merge', '1', '2', '--json'], { cwd });
   expect(merged.stderr).toMatch(/saved in .*kept/);
@@ -73,7 +75,7 @@ test('merges shards, from a subfolder of the configuration’s', async () => {
   expect(JSON.parse(again.stdout)).toEqual(resultIn(join(folder, 'kept')));
   expect([failed.stdout, failed.stderr, failed.exitCode]).toEqual([
     '',
-    'nothing to run: no scenario failed last time',
+    'nothing to run: no scenario failed in the last run',
     0,
   ]);
 });

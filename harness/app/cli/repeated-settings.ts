@@ -8,7 +8,7 @@ export function warnOfRepeatedFlag(flag: unknown, argv: readonly string[], termi
   if (typeof flag !== 'string' || uses.length < 2) return;
   terminal.warn({
     message:
-      '--system is given more than once; using only the last one. Join values with commas: name:a=1s,b=2s',
+      '--system is given more than once; using only the last one. To pass several settings, separate them with commas: name:a=1s,b=2s',
     where: 'flag --system',
   });
 }

@@ -38,14 +38,14 @@ export function listAsText(selected: Selected): string {
   const all = listAll(selected);
   const width = Math.max(0, ...all.map(({ title }) => title.length));
   const lines = all.map(({ title, cluster, seed, trials, trialCount, length, heartbeats, candidates }) => {
-    const settings = plural(candidates, 'setting');
+    const settings = plural(candidates, 'configuration');
     if (cluster === 'recorded') {
       const content =
         trials > 0 ? `${formatDuration(length)} recorded, ${heartbeats} heartbeats` : 'in another shard';
       return `${title.padEnd(width)}  ${content}, ${settings}`;
     }
     const count = trials === trialCount ? `${trials}` : `${trials} of ${trialCount}`;
-    const time = `${formatDuration(length)} of ${cluster === 'simulated' ? 'virtual' : 'real'} time`;
+    const time = `${formatDuration(length)} of ${cluster === 'simulated' ? 'simulated' : 'real'} time`;
     return `${title.padEnd(width)}  ${count} × ${time}${loadOf(heartbeats)}, ${settings}, seed ${seed}`;
   });
   const totals = Object.keys(clusters).flatMap((cluster) => {
@@ -118,5 +118,5 @@ export function describeShard({ index, count }: Shard, { scenarios, traces }: Se
     ...(replays === 0 ? [] : [plural(replays, 'trace')]),
   ];
   const content = parts.length === 0 ? 'no trials' : parts.join(' and ');
-  return `this was shard ${index} of ${count}: ${content}; when all have run: ${commandLine()} merge <folder…>`;
+  return `finished shard ${index} of ${count} (${content}); when all shards are done, run: ${commandLine()} merge <directory…>`;
 }

@@ -42,7 +42,7 @@ const PAGE = `<!doctype html>
       // with the version, because the browser would not load the same address again
       location.replace('report.html?' + version + location.hash);
     } catch {
-      status.textContent = 'flatline report --serve has ended.';
+      status.textContent = 'flatline report --serve has stopped.';
     }
   }
   update();
@@ -70,7 +70,7 @@ interface State {
  */
 export async function serveReport(folder: string): Promise<{ url: string; close: () => Promise<void> }> {
   let files: Readonly<Record<string, string>> = {};
-  let state: State = { version: 0, note: 'No trial has finished yet. This page updates itself.' };
+  let state: State = { version: 0, note: 'No trial has finished yet. This page updates automatically.' };
   let seen: string | undefined;
   const update = async (): Promise<State> => {
     const ended = findResult(folder, '.') !== undefined;
@@ -87,7 +87,7 @@ export async function serveReport(folder: string): Promise<{ url: string; close:
     const written = await Promise.all(reporters.map(async (reporter) => reporter.render(report, options)));
     files = Object.assign({}, ...written) as typeof files;
     seen = recorded;
-    const note = running ? 'Results so far, from finished trials. This page updates itself.' : '';
+    const note = running ? 'Results so far, from finished trials. This page updates automatically.' : '';
     state = { version: state.version + 1, note };
     return state;
   };

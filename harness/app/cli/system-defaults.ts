@@ -18,7 +18,7 @@ export async function defaultsInUse(candidates: readonly Candidate[]): Promise<s
       .slice(0, MOST_SETTINGS)
       .map(([setting, definition]) => `${setting} ${writeValue(definition, definition.default)}`);
     if (defaults.length === 0) return [];
-    return `${system.title} runs with its defaults: ${defaults.join(', ')}; for yours, add --settings <file>`;
+    return `${system.title} runs with its defaults: ${defaults.join(', ')}. To use your own settings, add --settings <file>`;
   });
   return [...new Set((await Promise.all(lines)).flat())];
 }

@@ -106,7 +106,7 @@ test('Ctrl-C during doctor leaves no folder behind', async () => {
   await expect.poll(folders, { interval: 20 }).toHaveLength(1);
   run.kill('SIGINT');
   const { exitCode, stderr } = await run;
-  expect(stderr).toMatch(/stopping[\s\S]*error: interrupted before there was a result/);
+  expect(stderr).toMatch(/stopping[\s\S]*error: interrupted before a result was available/);
   expect(exitCode).toBe(130);
   expect(folders()).toEqual([]);
 });

@@ -20,8 +20,8 @@ test('a run is invalid if Toxiproxy dies, and exits with 3', async () => {
   const { run, children, cwd, result } = await started(scenario('40s'));
   process.kill(children.find(({ command }) => command.includes('toxiproxy-server'))!.pid, 'SIGKILL');
   const { exitCode, stderr } = await run;
-  expect(stderr.match(/toxiproxy-server ended by itself/g)).toHaveLength(1);
-  expect(stderr).toMatch(/error: toxiproxy-server ended by itself \(signal SIGKILL\)/);
+  expect(stderr.match(/toxiproxy-server exited unexpectedly/g)).toHaveLength(1);
+  expect(stderr).toMatch(/error: toxiproxy-server exited unexpectedly \(signal SIGKILL\)/);
   expect(stderr).toMatch(/fix: run again/);
   expect(exitCode).toBe(3);
   expect(result()).toMatchObject({ state: 'failed' });
@@ -58,12 +58,12 @@ test('a run is invalid if Toxiproxy stops answering', async () => {
   writeFileSync(join(cwd, 'long.yaml'), scenario('2s'));
   const env = { TOXIPROXY_URL: url };
   const { exitCode, stderr } = await spawnFlatline(['run', 'long.yaml', '-o', 'out'], { cwd, env });
-  expect(stderr).toMatch(/error: Toxiproxy POST \/proxies: no answer within 15000 ms/);
+  expect(stderr).toMatch(/error: Toxiproxy POST \/proxies: no response within 15000 ms/);
   expect(exitCode).toBe(3);
   expect(resultIn(cwd)).toMatchObject({
     state: 'failed',
-    failure: expect.stringContaining('no answer within 15000 ms'),
-    scenarios: [{ invalid: [expect.stringMatching(/^trial 1 failed: .*no answer within 15000 ms/)] }],
+    failure: expect.stringContaining('no response within 15000 ms'),
+    scenarios: [{ invalid: [expect.stringMatching(/^trial 1 failed: .*no response within 15000 ms/)] }],
   });
 });
 

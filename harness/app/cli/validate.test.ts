@@ -45,8 +45,13 @@ test('says how much observed time a threshold needs, as run does in its warnings
   ]);
   expect([text.exitCode, text.stderr]).toEqual([0, '']);
   expect(text.stdout.split('\n')).toEqual([
+<<<<<<< Updated upstream
     '✓ mine: 1 trial of 21s, 2 settings, 1 fault event',
     '  false_positive_rate < 100/h needs 1.8 link-minutes without a false positive; this run has 40 link-seconds. Run it with --observe 1m.',
+=======
+    '✓ mine: 1 trial of 21s, 2 configurations, 1 fault event',
+    '  false_positive_rate < 100/h needs 1.8m of observed time without a false positive; this run has 40s. Run it with --observe 1m.',
+>>>>>>> Stashed changes
     '    at: mine.yaml:16:24',
     '  detection_time{detector:fixed} p(99) < 1s cannot be decided: no node crashes in scored time. Add a crash, or remove the threshold.',
     '    at: mine.yaml:18:37',
@@ -76,7 +81,7 @@ test('checks the scenarios of a configuration with its thresholds, and other fil
     flatline(['validate'], { cwd }),
     flatline(['validate', './other.yaml'], { cwd }),
   ]);
-  expect(own.stdout).toMatch(/^✓ sim › mine: 3 trials of 21s, 2 settings, 3 fault events\n/);
+  expect(own.stdout).toMatch(/^✓ sim › mine: 3 trials of 21s, 2 configurations, 3 fault events\n/);
   expect(own.stdout).toMatch(
     /query_accuracy > 99\.9% needs .*\n {4}at: flatline\.config\.ts, thresholds\.query_accuracy$/m,
   );

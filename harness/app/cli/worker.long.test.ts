@@ -37,7 +37,7 @@ async function startWorkers({ address }: RedisServer, count: number, flags: read
     for (const worker of workers) worker.kill('SIGKILL');
     await Promise.allSettled(workers);
   });
-  await Promise.all(workers.map((worker) => printed(worker.stderr, 'waits for work')));
+  await Promise.all(workers.map((worker) => printed(worker.stderr, 'is waiting for jobs')));
   return workers;
 }
 
@@ -92,7 +92,7 @@ describe.skipIf(program === undefined)('workers', { timeout }, () => {
       await server.stop();
       await server.start();
       const { exitCode, stderr } = await run;
-      expect(stderr.match(/does not answer; waiting until it is back/g)).toHaveLength(1);
+      expect(stderr.match(/is not responding; waiting to reconnect/g)).toHaveLength(1);
       expect(exitCode).toBe(0);
       expect(contentOf(cwd)).toEqual(await alone());
     });
@@ -123,7 +123,7 @@ describe.skipIf(program === undefined)('workers', { timeout }, () => {
       await owner.stop();
       await replica.ask('CLUSTER', 'FAILOVER', 'TAKEOVER');
       const { exitCode, stderr } = await run;
-      expect(stderr).toContain('is back');
+      expect(stderr).toContain('reconnected to');
       expect(exitCode).toBe(0);
       expect(contentOf(cwd)).toEqual(await alone());
     });
@@ -168,7 +168,7 @@ describe.skipIf(program === undefined)('workers', { timeout }, () => {
         expect(exitCode).toBe(0);
         expect(rows(cwd)[0]).toMatchObject({ metrics: { false_positives: { value: 0 } } });
         workers[0]!.kill('SIGINT');
-        expect((await workers[0]!).stderr).toMatch(/computed [1-9]\d* piece/);
+        expect((await workers[0]!).stderr).toMatch(/processed [1-9]\d* job/);
       }
     });
   });
@@ -184,14 +184,14 @@ describe.skipIf(program === undefined)('workers', { timeout }, () => {
         cwd: temporaryFolder(),
         env,
       });
-      expect(stderr).toMatch(/worker old:1 takes no part: it has flatline 0\.1\.0, and this is /);
-      expect(stderr).toMatch(/worker new:1 takes no part: it has flatline 9\.0\.0/);
+      expect(stderr).toMatch(/skipping worker old:1: it runs flatline 0\.1\.0, but this run uses /);
+      expect(stderr).toMatch(/skipping worker new:1: it runs flatline 9\.0\.0/);
       worker!.kill('SIGINT');
 
       const wrong = { FLATLINE_REDIS_PASSWORD: 'secret-guess' };
       const refused = await flatline([...short, '--workers', server.address], { env: wrong });
       expect(refused.exitCode).toBe(69);
-      expect(refused.stderr).toContain('does not accept the user or password');
+      expect(refused.stderr).toContain('rejected the username or password');
       expect(refused.stderr).not.toContain('secret-guess');
     });
   });

@@ -26,16 +26,16 @@ export const projectSchema = z
     cluster: z
       .enum(['live', 'simulated'])
       .optional()
-      .describe('`live` starts real processes, `simulated` runs in virtual time (default: live).'),
-    scenarios: texts.describe(
-      'Names, paths or globs of scenarios. Paths are relative to the configuration file.',
-    ),
+      .describe(
+        '`live` runs the scenarios with real processes, and `simulated` runs them in the simulator (default: live).',
+      ),
+    scenarios: texts.describe('Scenario names, paths or globs. Paths are relative to the config file.'),
     system: runOptions.system.project,
     settings: runOptions.settings.project,
     network: runOptions.network.project,
     suite: runOptions.suite.project,
     traces: texts.describe(
-      'Recorded traces to replay, instead of scenarios: paths or globs of .fltrace files, trials or runs, relative to the configuration file.',
+      'Traces to replay instead of scenarios. Each entry is a path or glob that matches .fltrace files, trials or runs, relative to the config file.',
     ),
     detectors: runOptions.detectors.project,
     interval: runOptions.interval.project,
@@ -55,20 +55,20 @@ export const configSchema = z.strictObject({
     .array(projectSchema)
     .min(1)
     .optional()
-    .describe('Groups of scenarios that `flatline run` runs, each with its own cluster and settings.'),
+    .describe('Groups of scenarios that `flatline run` runs, each with its own options.'),
   reporters: texts.describe(
-    'Reporters to use if there is no `--reporter` flag: names, or paths of your own, relative to the configuration file.',
+    'Reporters to use unless `--reporter` is given: built-in names, or paths relative to the config file.',
   ),
   out: z
     .string()
     .min(1)
     .optional()
-    .describe('Folder for all runs, relative to the configuration file (default: .flatline).'),
+    .describe('Directory to save runs in, relative to the config file (default: .flatline).'),
   keep: z
     .union([z.int().min(1), z.literal('all', { error: 'expected a whole number or "all"' })])
     .optional()
     .describe(
-      'Number of runs to keep, or `all` (default: 20). Older ones are deleted after each run, except those with a `--name`.',
+      'Number of runs to keep, or `all` (default: 20 live and 20 simulated). Older runs are deleted after each run, unless they were given a `--name`.',
     ),
   inconclusive: policy.default('warn').describe('How to treat inconclusive checks (default: warn).'),
   thresholds: thresholdsSchema,
@@ -106,7 +106,7 @@ export async function findConfig(named: string | undefined, from: string): Promi
   const path = named === undefined ? nearestConfig(resolve(from)) : resolve(from, named);
   if (path === undefined) return undefined;
   if (!existsSync(path))
-    throw new FlatlineError('file-not-found', `configuration file ${oneLine(named ?? path)} not found`, {
+    throw new FlatlineError('file-not-found', `config file ${oneLine(named ?? path)} not found`, {
       where: 'flag --config',
     });
   const file = relative(from, path);
@@ -133,12 +133,8 @@ export async function findConfig(named: string | undefined, from: string): Promi
 }
 
 async function readSource(path: string, file: string): Promise<Source> {
-  if (isYaml(path)) return yamlSource(file, readText(path, 'configuration').text, 'invalid-config');
-  return moduleSource(
-    file,
-    await importDefault(path, file, 'configuration', 'defineConfig'),
-    'invalid-config',
-  );
+  if (isYaml(path)) return yamlSource(file, readText(path, 'config file').text, 'invalid-config');
+  return moduleSource(file, await importDefault(path, file, 'config file', 'defineConfig'), 'invalid-config');
 }
 
 function nearestConfig(folder: string): string | undefined {
@@ -181,7 +177,7 @@ async function problemsOf({ projects = [], reporters = [] }: ConfigBody): Promis
 
 /** A project says by itself where its scenarios run, and with which detectors. */
 function onlyAsFlag(name: string, { scenarios }: ScenarioSuite): string {
-  return `${name} also says how its scenarios run, so it works only as \`flatline run --suite ${name}\`: here, name its scenarios (${scenarios.join(', ')})`;
+  return `the suite ${name} sets its own run options, so it only works with \`flatline run --suite ${name}\`; in a project, list its scenarios instead (${scenarios.join(', ')})`;
 }
 
 function unusedKeys(project: ProjectInput, i: number): Problem[] {
@@ -212,5 +208,10 @@ function unusedKeys(project: ProjectInput, i: number): Problem[] {
   if (project.system) return problems(['cluster', 'detectors', 'interval'], 'system');
   return project.settings === undefined
     ? []
-    : [{ path: ['projects', i, 'settings'], message: 'needs `system`, which says whose settings they are' }];
+    : [
+        {
+          path: ['projects', i, 'settings'],
+          message: 'needs `system`, to name the system that the settings belong to',
+        },
+      ];
 }

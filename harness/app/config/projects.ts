@@ -89,7 +89,7 @@ async function atEachInterval(ref: ScenarioRef, flag: readonly Ms[] | undefined)
   if (ref.cluster === 'recorded')
     throw new FlatlineError('conflicting-options', `the trace ${ref.name} has a fixed heartbeat interval`, {
       where: 'flag --interval',
-      fix: 'select other projects with --project; to replay a trace at a longer interval, see: flatline tune --help',
+      fix: 'use --project to select only projects without traces.\nTo replay a trace at a longer interval, see `flatline tune --help`.',
     });
   const at = (current: Ms): ScenarioRef => ({ ...ref, intervals: { all: intervals, current } });
   if (!ref.context.repeatsSimulated) return intervals.map(at);
@@ -166,7 +166,7 @@ async function refsInProjects(
     ...(projects || others.length === 0 ? [] : await refsByName(others, wanted, config)),
   ];
   if (selected.length > 0) return [...new Set(selected)];
-  throw new FlatlineError('unknown-name', `no project contains a scenario of the suite ${suite}`, {
+  throw new FlatlineError('unknown-name', `no project contains a scenario from the suite ${suite}`, {
     where: 'flag --suite',
     fix: `choose from: ${someOf(known)}`,
   });
@@ -192,20 +192,26 @@ async function refsByName(
   if (projects && !config)
     throw new FlatlineError(
       'file-not-found',
-      configless ? '--project needs a configuration file' : 'no configuration file found',
+      configless ? '--project needs a config file' : 'no config file found',
       {
         where: 'flag --project',
-        fix: configless ? 'remove --no-config' : 'create one with flatline init, or name one with --config',
+        fix: configless
+          ? 'remove --no-config'
+          : 'create one with flatline init, or pass its path with --config',
       },
     );
   if (projects)
-    throw new FlatlineError('unknown-name', 'the configuration has no projects', {
+    throw new FlatlineError('unknown-name', 'the config file has no projects', {
       where: 'flag --project',
       fix: 'add projects to flatline.config.ts, or choose another file with --config',
     });
   if (names.length === 0)
-    throw new FlatlineError('missing-value', 'no scenario selected', {
-      fix: 'name one before all flags, such as: flatline run crash; flatline list shows all, and projects in flatline.config.ts run by default',
+    throw new FlatlineError('missing-value', 'no scenario given', {
+      fix: [
+        'try `flatline run crash`, or see `flatline list scenarios`.',
+        'Put scenario names before any flags.',
+        'With no scenario, `run` uses the projects in flatline.config.ts.',
+      ].join('\n'),
     });
   const flags = configless ? ['--no-config'] : (config?.flags ?? []);
   const own = config && { imposed: [sharedThresholds(config)] };

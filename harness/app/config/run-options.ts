@@ -10,7 +10,7 @@ import { intervalsInCode, intervalsInFile } from '../../run/scenario/interval-op
 /** A duration such as `'10m'`, or milliseconds. */
 export const time = z.union(
   [z.number().positive(), duration.refine((ms) => ms > 0, { error: 'must be longer than 0' })],
-  { error: ({ input }) => `expected a time such as '10m', not ${JSON.stringify(input)}` },
+  { error: ({ input }) => `expected a duration such as '10m', not ${JSON.stringify(input)}` },
 );
 
 export const count = (least: number) => z.int().min(least);
@@ -24,136 +24,147 @@ const inBoth = <T extends z.ZodType>(schema: T, description: string) => ({
 
 export const runOptions = {
   suite: {
-    flag: ['--suite <name>', 'run all scenarios of a suite (see: flatline list suites)'],
+    flag: ['--suite <name>', 'run every scenario in a suite (see flatline list suites)'],
     code: z.string(),
-    project: text.optional().describe('A suite whose scenarios also run.'),
+    project: text.optional().describe('A suite to run in addition to `scenarios`.'),
   },
   detectors: {
     flag: [
       '-d, --detector <spec...>',
-      'detectors to compare, such as phi, phi:threshold=3, system:akka or ./my-detector.ts (default: those of the scenario)',
+      'detectors to compare, such as phi, phi:threshold=3, system:akka or ./my-detector.ts (default: set by the scenario)',
     ],
     code: z.array(z.custom<DetectorInput>(() => true)).min(1),
     project: z
       .array(text)
       .min(1)
       .optional()
-      .describe('Detectors to compare, written as for `-d` (default: those of each scenario).'),
+      .describe('Detectors to compare, in the same syntax as `-d` (default: set by each scenario).'),
   },
   patterns: {
     flag: [
       '-p, --pattern <spec...>',
-      'heartbeat patterns to compare, such as swim, ring:successors=2 or ./my-pattern.ts (default: as the scenario says)',
+      'protocols to compare, such as swim, ring:successors=2 or ./my-pattern.ts (default: set by the scenario)',
     ],
     code: z.array(z.string()).min(1),
   },
   interval: {
     flag: [
       '--interval <times>',
-      "heartbeat interval, or several to compare under the same faults, such as '50ms|100ms|1s' (default: as the scenario says)",
+      "heartbeat interval, or several to compare under the same faults, such as '50ms|100ms|1s' (default: set by the scenario)",
     ],
     code: intervalsInCode,
     project: intervalsInFile
       .optional()
       .describe(
-        'Heartbeat interval, or several to compare under the same faults: `50ms|100ms|1s` or a list (default: that of each scenario).',
+        'Heartbeat interval, or several to compare under the same faults: `50ms|100ms|1s` or a list (default: set by each scenario).',
       ),
   },
   budget: {
     flag: [
       '--budget <rate>',
-      'false positives per link that the best configuration may have, such as 10/h or 1/d; not a check (default: the threshold on false_positive_rate, or 1/h)',
+      'false-positive budget per link, such as 10/h or 1/d; used to choose the best configuration, and never fails a run (default: the threshold on false_positive_rate, or 1/h)',
     ],
     ...inBoth(
       positiveRate,
-      'False positives per link that the best configuration may have, such as `10/h` or `1/d`. It is not a check (default: the threshold on `false_positive_rate`, or 1/h).',
+      'False-positive budget per link, such as `10/h` or `1/d`. The budget is used to choose the best configuration, and never fails a run (default: the threshold on `false_positive_rate`, or 1/h).',
     ),
   },
   system: {
     flag: [
       '--system <spec...>',
-      'real systems to start, such as redis-sentinel or redis-sentinel:down-after-milliseconds=5000 (see: flatline list systems)',
+      'real systems to start, such as redis-sentinel or redis-sentinel:down-after-milliseconds=5000 (see flatline list systems)',
     ],
     ...inBoth(
       z.union([text, z.array(text).min(1)]),
-      'Real systems to start and compare, such as `redis-sentinel` or `redis-sentinel:down-after-milliseconds=5000`, instead of a cluster.',
+      'Real systems to start and compare, such as `redis-sentinel` or `redis-sentinel:down-after-milliseconds=5000`. Cannot be combined with `cluster`.',
     ),
   },
   settings: {
     flag: [
       '--settings <file>',
-      'with --system: any file with its settings, which holds for all of them (default: default values)',
+      'with --system: file to read the settings from; applies to every system in the run (default: the system’s defaults)',
     ],
     ...inBoth(
       text,
-      'With `system`: a file with its settings, relative to the configuration file (default: default values).',
+      'With `system`: the file to read its settings from, relative to the config file (default: the system’s defaults).',
     ),
   },
   ignoreUnread: {
-    flag: ['--ignore-unread', 'answer although relevant lines of the input could not be read'],
+    flag: ['--ignore-unread', 'continue even if relevant lines of the input cannot be parsed'],
     code: z.boolean(),
   },
   useDefaults: {
-    flag: ['--use-defaults', 'answer with the default values if none can be read from the settings file'],
+    flag: ['--use-defaults', 'use the system’s defaults if no value can be read from the settings file'],
     code: z.boolean(),
   },
   patience: {
     flag: [
       '--patience <time...>',
-      'with --system: how long clients wait for an answer, one client for each; the first one decides thresholds (default: 500ms, and that of the usual client)',
+      'with --system: client request timeouts, such as 500ms 5s; each gets its own client, and thresholds apply to the first (default: 500ms, plus the timeout of the system’s usual client)',
     ],
     ...inBoth(
       z.array(time).min(1).max(8),
-      'With `system`: how long clients wait for an answer, one client for each (default: 500ms, and that of the usual client).',
+      'With `system`: client request timeouts. Each timeout gets its own client (default: 500ms, plus the timeout of the system’s usual client).',
     ),
   },
   keepLogs: {
     flag: [
       '--keep-logs',
-      'with --system: keep the logs of all members (default: only those of trials in which something went wrong)',
+      'with --system: keep the node logs of every trial (default: only for trials in which something went wrong)',
     ],
     code: z.boolean(),
   },
   network: {
     flag: [
       '--network <network>',
-      'a recording, whose longest silence the links repeat; or regions that the nodes take in turn, such as azure:eastus,westeurope or my-sites.csv:berlin,paris (default: as the scenario says)',
+      'a trace whose longest gap is replayed on the links, or regions to spread the nodes across, such as azure:eastus,westeurope or my-sites.csv:berlin,paris (default: set by the scenario)',
     ],
     ...inBoth(
       text,
-      'A recording whose longest silence the links repeat, or regions that the nodes take in turn, such as `azure:eastus,westeurope`. Files are relative to the configuration file.',
+      'A trace whose longest gap is replayed on the links, or regions to spread the nodes across, such as `azure:eastus,westeurope`. Paths are relative to the config file.',
     ),
   },
   simulate: {
     flag: [
       '--simulate [time]',
-      'run in virtual time instead of with real processes; with a time such as 10h, run trials for that long',
+      'simulate the run instead of starting live processes; a duration such as 10h also sets --observe',
     ],
     code: z.union([z.boolean(), time]),
   },
   observe: {
-    flag: ['--observe <time>', 'run trials of each scenario for this long, without their warm-up'],
+    flag: [
+      '--observe <time>',
+      'total time to observe each scenario, such as 10m, excluding warm-up; sets the number of trials',
+    ],
     code: time,
     project: positiveDuration
       .optional()
-      .describe('Run as many trials of each scenario as needed to score this much time.'),
+      .describe(
+        'Total time to observe each scenario, such as `10m`, excluding warm-up. Sets the number of trials.',
+      ),
   },
   trials: {
-    flag: ['--trials <number>', 'repeat each scenario this often (default: as the scenario says)'],
-    ...inBoth(count(1), 'Number of trials of each scenario (default: that of each scenario).'),
+    flag: ['--trials <number>', 'number of trials per scenario (default: set by the scenario)'],
+    ...inBoth(count(1), 'Number of trials per scenario (default: set by each scenario).'),
   },
   seed: {
-    flag: ['--seed <number>', 'seed for all random numbers (default: as the scenario says)'],
-    ...inBoth(count(0), 'Seed of all random numbers (default: that of each scenario).'),
+    flag: ['--seed <number>', 'random seed (default: set by the scenario)'],
+    ...inBoth(count(0), 'Random seed (default: set by each scenario).'),
   },
   jobs: {
-    flag: ['-j, --jobs <number>', 'trials that run at the same time (default: as many as fit)'],
-    ...inBoth(count(1), 'Maximum number of trials at once (default: depends on the processor cores).'),
+    flag: [
+      '-j, --jobs <number>',
+      'maximum number of trials to run in parallel (default: based on the number of CPU cores)',
+    ],
+    ...inBoth(
+      count(1),
+      'Maximum number of trials to run in parallel (default: based on the number of CPU cores).',
+    ),
   },
   workers: {
     flag: [
       '--workers <address>',
-      'let the workers at this Redis or Valkey server compute, such as redis://host:6379 (see: flatline worker --help)',
+      'Redis or Valkey server through which to send jobs to workers, such as redis://host:6379 (see flatline worker --help)',
     ],
     code: z.string(),
   },

@@ -54,10 +54,14 @@ export function parseAddress(written: string, where: string): Address {
     .flatMap(({ index }) => readAddress(scheme.toLowerCase(), body, index) ?? []);
   if (readings.length === 1) return readings[0]!;
   if (readings.length > 1)
-    throw new FlatlineError('invalid-value', 'it is unclear at which @ the password in the address ends', {
-      where,
-      fix: ESCAPES,
-    });
+    throw new FlatlineError(
+      'invalid-value',
+      'the address has several @ signs, so the end of the password is ambiguous',
+      {
+        where,
+        fix: ESCAPES,
+      },
+    );
   throw new FlatlineError('invalid-value', 'the address has no valid host and port', {
     where,
     fix: `write it as ${prefix}host:port or ${prefix}user:password@host:port, with a port up to ${MAX_PORT}`,

@@ -19,78 +19,81 @@ export type Exit = (typeof EXIT)[keyof typeof EXIT];
 
 /** Every error code with its exit code and its meaning. Codes are stable: scripts and tests rely on them. */
 export const errorCodes = {
-  'unknown-name': { exit: EXIT.input, meaning: 'No scenario, detector, run, column … has this name.' },
+  'unknown-name': {
+    exit: EXIT.input,
+    meaning: 'A name does not match any scenario, detector, run or column.',
+  },
   'invalid-value': {
     exit: EXIT.input,
-    meaning: 'A flag, parameter or field has a value it does not accept.',
+    meaning: 'A flag, parameter or field has an invalid value.',
   },
   'missing-value': { exit: EXIT.input, meaning: 'A required argument, flag or field is missing.' },
   'conflicting-options': {
     exit: EXIT.input,
-    meaning: 'Two options exclude each other, or one is given twice.',
+    meaning: 'Two options conflict, or an option is given twice.',
   },
-  'file-not-found': { exit: EXIT.input, meaning: 'A file or folder does not exist.' },
+  'file-not-found': { exit: EXIT.input, meaning: 'A file or directory does not exist.' },
   'file-exists': { exit: EXIT.input, meaning: 'The output file exists; nothing was overwritten.' },
-  'invalid-file': { exit: EXIT.input, meaning: 'A file cannot be read: damaged, empty, or another format.' },
+  'invalid-file': { exit: EXIT.input, meaning: 'A file is corrupt, empty or in the wrong format.' },
   'unread-input': {
     exit: EXIT.input,
-    meaning: 'A settings file, log or table has lines that could change the answer and were not understood.',
+    meaning: 'A settings file, log or table has unparsed lines that could change the result.',
   },
   'invalid-scenario': {
     exit: EXIT.input,
-    meaning: 'A scenario has errors; the first ten are listed with their places.',
+    meaning: 'A scenario has errors. The first ten are listed.',
   },
   'invalid-config': {
     exit: EXIT.input,
-    meaning: 'The configuration has errors; the first ten are listed with their places.',
+    meaning: 'The config file has errors. The first ten are listed.',
   },
   'detector-failed': {
     exit: EXIT.input,
-    meaning: 'A detector threw an error or returned something invalid.',
+    meaning: 'A detector threw an error or returned an invalid value.',
   },
-  'pattern-failed': { exit: EXIT.input, meaning: 'A heartbeat pattern threw an error.' },
+  'pattern-failed': { exit: EXIT.input, meaning: 'A protocol threw an error.' },
   'reporter-failed': {
     exit: EXIT.input,
-    meaning: 'A reporter of your own threw an error or returned something invalid. The run itself is saved.',
+    meaning: 'A custom reporter threw an error or returned an invalid value. The run is still saved.',
   },
-  'not-comparable': { exit: EXIT.input, meaning: 'Results or shards do not belong together.' },
-  'not-enough-data': { exit: EXIT.input, meaning: 'The recording is too short or has no heartbeats.' },
-  'too-large': { exit: EXIT.input, meaning: 'The input exceeds a limit of flatline.' },
-  unsupported: { exit: EXIT.input, meaning: 'This combination is not supported here.' },
+  'not-comparable': { exit: EXIT.input, meaning: 'The results or shards cannot be compared or merged.' },
+  'not-enough-data': { exit: EXIT.input, meaning: 'The trace is too short or has no heartbeats.' },
+  'too-large': { exit: EXIT.input, meaning: 'The input exceeds a size limit.' },
+  unsupported: { exit: EXIT.input, meaning: 'This combination is not supported.' },
   'toxiproxy-unavailable': {
     exit: EXIT.environment,
     meaning: 'Toxiproxy cannot be found, installed or reached.',
   },
   'workers-unavailable': {
     exit: EXIT.environment,
-    meaning: 'No worker can take part, or the queue between them and the run fails.',
+    meaning: 'No compatible worker is available, or the job queue failed.',
   },
   'network-unavailable': { exit: EXIT.environment, meaning: 'A port, host or address cannot be used.' },
   'disk-full': { exit: EXIT.environment, meaning: 'The disk is full.' },
   'out-of-memory': {
     exit: EXIT.environment,
-    meaning: 'There is too little memory. Finished scenarios of a run are saved.',
+    meaning: 'flatline ran out of memory. Finished scenarios are saved.',
   },
   'write-failed': { exit: EXIT.environment, meaning: 'A file cannot be written.' },
-  'command-failed': { exit: EXIT.environment, meaning: 'Another program failed, such as git or npm.' },
+  'command-failed': { exit: EXIT.environment, meaning: 'An external command such as git or npm failed.' },
   'host-unsuitable': {
     exit: EXIT.environment,
-    meaning: 'This machine cannot measure reliably, for example its clocks differ.',
+    meaning: 'This machine cannot measure reliably, for example because its clocks disagree.',
   },
   'sandbox-unavailable': {
     exit: EXIT.environment,
-    meaning: 'This machine cannot give real systems a network of their own.',
+    meaning: 'This machine cannot run real systems in network namespaces.',
   },
   'program-unavailable': {
     exit: EXIT.environment,
-    meaning: 'The program of a real system cannot be found or installed.',
+    meaning: 'The binary of a real system cannot be found or installed.',
   },
   'nothing-recorded': { exit: EXIT.failed, meaning: 'No heartbeat arrived, so there is no trace.' },
   'invalid-run': {
     exit: EXIT.invalid,
-    meaning: 'A node or Toxiproxy failed during the run, or a fault was not delivered.',
+    meaning: 'A node or Toxiproxy failed during the run, or a fault did not take effect.',
   },
-  interrupted: { exit: EXIT.interrupted, meaning: 'You stopped the command before it had a result.' },
+  interrupted: { exit: EXIT.interrupted, meaning: 'The command was stopped before it had a result.' },
   internal: { exit: EXIT.bug, meaning: 'A bug in flatline. Please report it.' },
 } as const;
 
@@ -170,7 +173,7 @@ export function writeFailed(what: string, error: unknown, where: string, fix?: s
   return diskFull(error, where) ?? new FlatlineError('write-failed', `${what}: ${messageOf(error)}`, details);
 }
 
-export const DO_LESS = 'do less at once: fewer hours, settings or scenarios';
+export const DO_LESS = 'run fewer hours, configurations or scenarios at once';
 
 /** What V8 and Node.js say when they get no memory: for the heap of a thread, and for anything else. */
 const FULL_HEAP = /terminated due to reaching memory limit/i;
@@ -183,8 +186,8 @@ function outOfMemory(error: unknown): FlatlineError | undefined {
   if (FULL_HEAP.test(message))
     return new FlatlineError('out-of-memory', 'the heap is full', { fix: DO_LESS });
   if (!REFUSED.test(message)) return undefined;
-  return new FlatlineError('out-of-memory', `this machine gives flatline no more memory (${message})`, {
-    fix: `${DO_LESS}; or raise the memory limit of this shell or container`,
+  return new FlatlineError('out-of-memory', `cannot allocate more memory (${message})`, {
+    fix: `${DO_LESS}, or raise the memory limit of this shell or container`,
     cause: error,
   });
 }

@@ -110,7 +110,7 @@ export function isLocal(host = ''): boolean {
 
 /** Stands after every command that flatline advises with `--host 0.0.0.0`. */
 export const OPEN_PORT =
-  'With --host 0.0.0.0, everybody who reaches the port can send heartbeats: use it only in a network that you trust. --peers 10.0.0.0/8, or a file with names, says who may send.';
+  'With --host 0.0.0.0, anyone who can reach the port can send heartbeats, so use it only on a trusted network. To restrict senders, pass --peers with an address range (10.0.0.0/8) or a file of names.';
 
 /** Such as `Europe/Berlin`. */
 export function machineZone(): string {

@@ -32,7 +32,7 @@ export function checkHeap(more = 0): void {
   needed = inUse();
   if (!isSuspicious || shareInUse(more) < FULL) return;
   const megabytes = Math.round(limitForOld() / 2 ** 20);
-  throw new FlatlineError('out-of-memory', `the heap of ${megabytes} MB is nearly full`, { fix: DO_LESS });
+  throw new FlatlineError('out-of-memory', `the ${megabytes} MB heap is nearly full`, { fix: DO_LESS });
 }
 
 /** Objects and buffers, in bytes. */
@@ -67,7 +67,7 @@ export function withLargerHeap(error: FlatlineError, args: readonly string[]): F
   const { message, where, fix } = error;
   return new FlatlineError('out-of-memory', message, {
     where,
-    fix: `${fix}; or use a larger heap: NODE_OPTIONS=--max-old-space-size=${larger} ${command}`,
+    fix: `${fix}.\nOr use a larger heap: NODE_OPTIONS=--max-old-space-size=${larger} ${command}`,
   });
 }
 

@@ -57,7 +57,7 @@ export async function importCopy<T>(module: string, importer: string, name: stri
 export async function importDefault(
   path: string,
   file: string,
-  kind: 'scenario' | 'configuration' | 'reporter',
+  kind: 'scenario' | 'config file' | 'reporter',
   helper: string,
 ): Promise<unknown> {
   if (!existsSync(path))
@@ -129,7 +129,7 @@ export async function importNamed<T>(
     const value = (await load(file)) as object | undefined;
     if (isValid(value)) return { value };
     return unusable(
-      `it has no ${kind} as its default export`,
+      `its default export is not a ${kind}`,
       undefined,
       (typeof value === 'object' && instead(value)) || `add: export default ${helper}({ … })`,
     );
@@ -157,10 +157,10 @@ function explainImportError(
 
 function fixOf(why: string, file: string): string | undefined {
   const missing = /^Cannot find package '([^']+)'/.exec(why)?.[1];
-  if (missing !== undefined) return `install it in the folder of ${file}: npm install ${missing}`;
+  if (missing !== undefined) return `install the package in the directory of ${file}: npm install ${missing}`;
   if (/strip-only mode/.test(why))
-    return 'avoid enums, namespaces and parameter properties, which Node does not support in TypeScript';
+    return 'avoid enums, namespaces and parameter properties, which Node.js does not support in TypeScript files';
   if (/outside a module|Unexpected token 'export'/.test(why))
-    return `Node reads ${file} as CommonJS: rename it to .mjs or .ts, or add "type": "module" to its package.json`;
+    return `Node.js loads ${file} as CommonJS: rename it to .mjs or .ts, or add "type": "module" to its package.json`;
   return undefined;
 }

@@ -1,7 +1,7 @@
 /** What an old Node gets instead of a stack trace. It must be able to load this file, so there are no imports and no new syntax. */
 const FIRST = [22, 18] as const;
 
-export const NEWER_NODE = 'Install a newer one, from https://nodejs.org or with your version manager.';
+export const NEWER_NODE = 'Install a newer version from https://nodejs.org or with your version manager.';
 
 /** Undefined if this Node is new enough. */
 export function oldNode(version: string = process.versions.node): string | undefined {

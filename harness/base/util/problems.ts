@@ -63,7 +63,7 @@ function explainOne(issue: z.core.$ZodIssue, schema: z.ZodType, input: unknown):
   if (path.length === 0 && issue.code === 'invalid_type') {
     const known = knownKeys(schema, path, {});
     const example = known.includes('faults') ? '"duration: 1m" and "faults: …"' : `"${known[0] ?? 'key'}: …"`;
-    return [{ path, message: `expected keys with values, such as ${example}` }];
+    return [{ path, message: `expected key-value pairs, such as ${example}` }];
   }
   if (issue.code === 'unrecognized_keys') {
     const known = knownKeys(schema, path, input);

@@ -174,15 +174,15 @@ interface YamlError {
 const MESSAGES: readonly (readonly [parserMessage: RegExp, message: string])[] = [
   [
     /^BLOCK_AS_IMPLICIT_KEY/,
-    'a key inside a value: move the key to its own line, or put text that contains ": " in quotes',
+    'found a key inside a value: move the key to its own line, or put text that contains ": " in quotes',
   ],
   [/^MULTILINE_IMPLICIT_KEY/, 'expected ": " after the key, on the same line'],
   [/^TAB_AS_INDENT/, 'indented with a tab: use spaces'],
-  [/^MULTIPLE_DOCS/, 'a second YAML document: give it a file of its own'],
+  [/^MULTIPLE_DOCS/, 'found a second YAML document: move it to a separate file'],
   [/ Flow (map|sequence) in block/, 'a { or [ above this line is not closed'],
   [/ at node end$/, 'unexpected text after a value: put the whole value in quotes'],
-  [/^BAD_INDENT/, 'wrong indentation: align it with the lines around it'],
-  [/ Sequence item without - /, 'wrong indentation: align it with the lines around it'],
+  [/^BAD_INDENT/, 'wrong indentation: align this line with the lines around it'],
+  [/ Sequence item without - /, 'wrong indentation: align this line with the lines around it'],
 ];
 
 /**

@@ -35,7 +35,7 @@ export function queueAddress(
     });
   const db = /^\/?(\d{0,4})$/.exec(url.pathname + url.search + url.hash)?.[1];
   if (db === undefined)
-    throw new FlatlineError('invalid-value', 'after the port, only the number of a database may follow', {
+    throw new FlatlineError('invalid-value', 'only a database number may follow the port', {
       where,
       fix: EXAMPLE,
     });

@@ -57,7 +57,7 @@ export async function connect(
   if (server.eviction !== undefined)
     say(
       printable(
-        `warning: ${shown} deletes keys when it is full (maxmemory-policy ${server.eviction}), and a run may then lose its workers or never end; set maxmemory-policy to noeviction`,
+        `warning: ${shown} evicts keys when it is full (maxmemory-policy ${server.eviction}), so a run may lose its workers or never finish. Set maxmemory-policy to noeviction.`,
       ),
     );
   isOpen = true;
@@ -85,15 +85,15 @@ async function open(options: ServerOptions, address: QueueAddress, where: string
 function refused(error: unknown, { shown, tls }: QueueAddress, where: string): FlatlineError {
   const message = messageOf(error);
   if (/NOAUTH|WRONGPASS|NOPERM|without any password|AUTH/.test(message))
-    return new FlatlineError('workers-unavailable', `${shown} does not accept the user or password`, {
+    return new FlatlineError('workers-unavailable', `${shown} rejected the username or password`, {
       where,
-      fix: 'set FLATLINE_REDIS_PASSWORD, and FLATLINE_REDIS_USERNAME if the server has users',
+      fix: 'set FLATLINE_REDIS_PASSWORD, and FLATLINE_REDIS_USERNAME if the server uses ACL users',
     });
   const fix = /SELECT|DB index/.test(message)
-    ? 'leave out the number of the database'
+    ? 'remove the database number from the address'
     : /of the cluster/.test(message)
-      ? 'check that the cluster is up (CLUSTER INFO), and that this machine reaches its nodes at the addresses that they announce'
-      : `check the address, and that Redis or Valkey runs there${tls ? ' with TLS; without TLS, write redis://' : ''}`;
+      ? 'check that the cluster is up (CLUSTER INFO), and that this machine can reach every node at its announced address'
+      : `check the address, and that Redis or Valkey is running there${tls ? ' with TLS; use redis:// for a server without TLS' : ''}`;
   return new FlatlineError('workers-unavailable', `cannot connect to ${shown}: ${message}`, { where, fix });
 }
 
@@ -111,11 +111,11 @@ export function tellBreaks(redis: Redis, { shown }: QueueAddress, say: (line: st
   let isDown = false;
   redis.on('close', () => {
     // on our side, nobody connects again
-    if (!isDown && redis.status !== 'end') say(`${shown} does not answer; waiting until it is back`);
+    if (!isDown && redis.status !== 'end') say(`${shown} is not responding; waiting to reconnect`);
     isDown = true;
   });
   redis.on('ready', () => {
-    if (isDown) say(`${shown} is back`);
+    if (isDown) say(`reconnected to ${shown}`);
     isDown = false;
   });
 }

@@ -14,8 +14,8 @@ export function pack(value: unknown, what: string): Buffer {
   if (packed.length <= MOST_PACKED) return packed;
   throw new FlatlineError(
     'too-large',
-    `${what} takes ${Math.round(packed.length / 2 ** 20)} MB, and workers accept at most ${MOST_PACKED / 2 ** 20}`,
-    { fix: 'leave out --workers' },
+    `${what} is ${Math.round(packed.length / 2 ** 20)} MB, but workers accept at most ${MOST_PACKED / 2 ** 20} MB`,
+    { fix: 'run without --workers' },
   );
 }
 

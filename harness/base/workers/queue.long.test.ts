@@ -25,7 +25,7 @@ async function startWorker({ address }: RedisServer) {
     worker.kill('SIGKILL');
     await worker;
   });
-  await printed(worker.stderr, 'waits for work');
+  await printed(worker.stderr, 'is waiting for jobs');
   return async () => {
     worker.kill('SIGINT');
     return (await worker).stderr;
@@ -76,7 +76,7 @@ describe.skipIf(program === undefined)('the queue', () => {
       const begun = queue.begin('simulate', undefined);
       controller.abort();
       await expect(begun).rejects.toMatchObject({ name: 'AbortError' });
-      expect(await stopWorker()).toContain('computed 0 pieces');
+      expect(await stopWorker()).toContain('processed 0 jobs');
     });
   });
 });

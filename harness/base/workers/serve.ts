@@ -52,7 +52,7 @@ export async function serve(options: ServeOptions): Promise<number> {
   let computed = 0;
   let isTold = false;
   const sayFull = (): void => {
-    if (!isTold) say(`${address.shown} is full; waiting for room`);
+    if (!isTold) say(`${address.shown} is out of memory; waiting for space`);
     isTold = true;
   };
   const outcomeOf = async ({ kind, input: hash, piece }: QueuedPiece): Promise<Uint8Array | undefined> => {
@@ -81,7 +81,7 @@ export async function serve(options: ServeOptions): Promise<number> {
     if (!stop.aborted) say(line);
   });
   say(
-    `${me.name} waits for work at ${address.shown}, with ${threads} ${threads === 1 ? 'thread' : 'threads'}`,
+    `${me.name} is waiting for jobs at ${address.shown}, with ${threads} ${threads === 1 ? 'thread' : 'threads'}`,
   );
   try {
     while (!stop.aborted) {
@@ -109,13 +109,9 @@ function failed(error: unknown): Uint8Array {
 }
 
 function killing(): FlatlineError {
-  return new FlatlineError(
-    'workers-unavailable',
-    `${MOST_LOST} workers ended while they computed the same piece`,
-    {
-      fix: 'give them more memory, or leave out --workers',
-    },
-  );
+  return new FlatlineError('workers-unavailable', `${MOST_LOST} workers died while processing the same job`, {
+    fix: 'give the workers more memory, or run without --workers',
+  });
 }
 
 /** @param outcome packed; undefined asks for the input */

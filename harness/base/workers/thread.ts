@@ -52,8 +52,8 @@ export default async function compute({ kind, hash, input, piece }: PieceTask): 
 function begin(name: string, kind: WorkKind, { input, files: sent }: SentInput): Begun {
   const module = modules[kind];
   if (module === undefined)
-    throw new FlatlineError('unsupported', `this worker cannot ${kind}`, {
-      fix: 'start workers in the repository of flatline, with npm run worker -- redis://…',
+    throw new FlatlineError('unsupported', `this worker cannot process "${kind}" jobs`, {
+      fix: 'start the workers from a clone of the flatline repository: npm run worker -- redis://…',
     });
   const files = sent && folder !== undefined ? new UnpackedFiles(sent, folder) : undefined;
   const work = import(module).then(({ begin: start }: { begin: BeginWork<unknown, unknown, unknown> }) =>

@@ -111,7 +111,7 @@ export function refuseForeign(
 }
 
 function refused(file: string): FlatlineError {
-  return new FlatlineError('unsupported', `this worker does not run ${file}`, {
-    fix: 'start it with --trust, if you trust everybody who can reach the queue',
+  return new FlatlineError('unsupported', `this worker is not allowed to run ${file}`, {
+    fix: 'start the worker with --trust, but only if you trust everyone who can reach the queue',
   });
 }

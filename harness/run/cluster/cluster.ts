@@ -57,7 +57,7 @@ export interface Capabilities {
 export type Refuses = (capability: Capability) => string | undefined;
 
 const ONE_PROCESS =
-  'a node of flatline has only one process; use the fault crash, or start a real system with --system';
+  'flatline’s own nodes have only one process; use the crash fault, or start a real system with --system';
 
 export const LIVE: Capabilities = {
   cluster: 'live',
@@ -66,7 +66,7 @@ export const LIVE: Capabilities = {
     const reason = SIMULATED_ONLY[capability];
     if (reason) return `${reason}; use --simulate`;
     if (capability === 'pause' && process.platform === 'win32') {
-      return 'Windows cannot pause a process; use the fault stall, or --simulate';
+      return 'Windows cannot pause a process; use the stall fault, or --simulate';
     }
     return refusedByTcp(capability, transport);
   },
@@ -92,9 +92,9 @@ export const REAL: Capabilities = {
 
 const NOT_REAL: { readonly [capability in Capability]?: string } = {
   stall:
-    'flatline cannot block a thread of another program; use the fault pause, which stops the whole process',
-  slow: 'another program cannot be slowed down by a distribution; use the fault pause or busy',
-  clock: 'all members share the clock of this machine; try it on the model, with --simulate -d system:<name>',
+    'flatline cannot block a thread in a real system; use the pause fault, which stops the whole process',
+  slow: 'flatline cannot add random processing delays to a real system; use the pause or busy fault',
+  clock: 'all nodes share this machine’s clock; test the model instead, with --simulate -d system:<name>',
 };
 
 export const clusters: Readonly<Record<ClusterKind, Capabilities>> = {
@@ -148,24 +148,25 @@ function capabilitiesForImpairment({
 }
 
 const SIMULATED_ONLY: { readonly [capability in Capability]?: string } = {
-  'delay-law': 'Toxiproxy cannot delay by a distribution, only by whole milliseconds with uniform jitter',
+  'delay-law':
+    'Toxiproxy cannot draw delays from a distribution, and supports only whole milliseconds with uniform jitter',
   'fine-bandwidth': 'Toxiproxy limits bandwidth to whole kB/s, so `rate` must be a whole number',
   duplicate: 'Toxiproxy cannot duplicate heartbeats, because TCP delivers each byte once',
-  reorder: 'Toxiproxy cannot delay single heartbeats, only all heartbeats of a link',
-  slow: 'a real process cannot be slowed down by a distribution (busy and stall work with real processes)',
-  clock: 'a real process cannot have its own clock, because all processes of a host share one',
+  reorder: 'Toxiproxy cannot delay individual heartbeats, only all heartbeats on a link',
+  slow: 'flatline cannot add random processing delays to a live process (the busy and stall faults do work live)',
+  clock: 'a live process cannot have its own clock, because all processes share the host’s clock',
 };
 
 /** What TCP rules out. Simulated links behave like TCP too. */
 function refusedByTcp(capability: Capability, transport: Transport): string | undefined {
   if (capability === 'loss' && transport === 'stream') {
-    return 'transport stream cannot lose single heartbeats, because TCP sends them again; use transport oneshot, or burst-loss with lossGood 0% and lossBad 100%';
+    return 'the stream transport cannot lose individual heartbeats, because TCP retransmits them; use transport oneshot, or burst-loss with lossGood 0% and lossBad 100%';
   }
   if (capability === 'bandwidth' && transport === 'oneshot') {
-    return 'transport oneshot cannot share bandwidth, because each heartbeat has its own connection; use transport stream';
+    return 'the oneshot transport cannot share bandwidth, because each heartbeat has its own connection; use transport stream';
   }
   if ((capability === 'duplicate' || capability === 'reorder') && transport === 'stream') {
-    return `transport stream cannot ${capability} heartbeats, because TCP delivers each byte once and in order; use transport oneshot`;
+    return `the stream transport cannot ${capability} heartbeats, because TCP delivers each byte once and in order; use transport oneshot`;
   }
   return undefined;
 }

@@ -23,7 +23,7 @@ function script(name: string, ...lines: string[]): { folder: string; path: strin
 async function expectInterrupted(args: string[], env: Record<string, string>, cwd = temporaryFolder()) {
   writeFileSync(join(cwd, 'long.yaml'), scenario('40s'));
   const { exitCode, stderr } = await spawnFlatline(args, { cwd, env });
-  expect(stderr).toContain('press again');
+  expect(stderr).toContain('press Ctrl-C again');
   // without any result, that is all there is to say
   expect(stderr.replace(/.*\[interrupted\]/, '')).not.toMatch(/error|failed/i);
   expect(exitCode).toBe(130);

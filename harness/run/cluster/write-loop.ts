@@ -103,7 +103,7 @@ export class WriteLoop {
       then?.();
     };
     const giveUp = (): void => {
-      end(2, new Error('no answer in time'));
+      end(2, new Error('the request timed out'));
       stop.abort();
     };
     const cancel = patience === undefined ? undefined : clock.at(began + patience, giveUp);

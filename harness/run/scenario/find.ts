@@ -82,7 +82,7 @@ export async function findScenario(name: string, from = '.', where?: string): Pr
   const known = await builtInScenarios();
   throw new FlatlineError('unknown-name', `unknown scenario "${name}"${didYouMean(name, known)}`, {
     where,
-    fix: `choose from: ${known.join(', ')}; or use the path of a file, such as ./${name}.yaml`,
+    fix: `see \`flatline list scenarios\`. For a file, pass its path: ./${name}.yaml`,
   });
 }
 

@@ -181,7 +181,7 @@ describe('reports problems of a fault file at its line in the scenario', () => {
       /faults\[0\]\.fault: cannot load the fault \.\/mine\.ts:3:\d+: oops$/,
     );
     expect((await problemsOf('{ fault: ./mine.ts }', 'export default 3;'))[0]).toMatch(
-      /it has no fault as its default export; add: export default defineFault/,
+      /its default export is not a fault; add: export default defineFault/,
     );
   });
 

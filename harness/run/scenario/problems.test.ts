@@ -97,10 +97,10 @@ test('rejects faults on links without heartbeats', async () => {
 test('rejects faults that the transport does not support', async () => {
   const stream = withFault('{ fault: loss, rate: 5% }').replace('100ms }', '100ms, transport: stream }');
   expect((await said(stream))[0]).toMatch(
-    /faults\[0\]\.fault: transport stream cannot lose single heartbeats, .*use transport oneshot/,
+    /faults\[0\]\.fault: the stream transport cannot lose individual heartbeats, .*use transport oneshot/,
   );
   expect((await said(withFault('{ fault: bandwidth, kilobytesPerSecond: 2 }')))[0]).toMatch(
-    /transport oneshot cannot share bandwidth/,
+    /the oneshot transport cannot share bandwidth/,
   );
 });
 
@@ -147,7 +147,7 @@ test('reports the first syntax error of a YAML file', async () => {
 test('rejects an empty file and plain text', async () => {
   expect(await said('')).toEqual(['1 «» the file is empty: start with "duration: 1m"']);
   expect(await said('hello\n')).toEqual([
-    '1 «hello» expected keys with values, such as "duration: 1m" and "faults: …"',
+    '1 «hello» expected key-value pairs, such as "duration: 1m" and "faults: …"',
   ]);
 });
 

@@ -48,7 +48,7 @@ export async function provisionNode(
   const cache = cacheFolder(`${name}-${version}`);
   const executable = join(cache, 'node');
   if (await isVersion(executable, version)) return executable;
-  log(`installing Node.js ${version} with npm (once)`);
+  log(`installing Node.js ${version} with npm (first use only)`);
   return inNewFolder(cache, 'download', async (folder) => {
     await runTool(
       'npm',
@@ -63,13 +63,13 @@ export async function provisionNode(
       .digest('base64');
     if (`sha512-${digest}` !== integrity)
       throw new Error(
-        `${name}@${version} from the registry does not have the pinned SHA-512; it was deleted`,
+        `${name}@${version} from the registry does not match the pinned SHA-512, so the download was deleted`,
       );
     await runTool('tar', ['-xzf', tarball, '-C', folder, 'package/bin/node'], stop);
     const unpacked = join(folder, 'package', 'bin', 'node');
     if (!(await isVersion(unpacked, version)))
       throw new Error(
-        'it does not run on this machine: it needs glibc, and a cache that is not mounted noexec',
+        'the binary does not run on this machine; it needs glibc and a cache directory that is not mounted noexec',
       );
     await rename(unpacked, executable);
     return executable;

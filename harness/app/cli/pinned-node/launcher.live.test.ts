@@ -103,9 +103,9 @@ describe.runIf(pinned)('on a Node.js that is too old', () => {
     process.kill(-run.pid!, 'SIGHUP');
     // the launcher looks for its parent five times a second
     await sleep(1000);
-    expect(printed).not.toContain('press again');
+    expect(printed).not.toContain('press Ctrl-C again');
     process.kill(-run.pid!, 'SIGINT');
-    expect((await run).stderr).toContain('press again');
+    expect((await run).stderr).toContain('press Ctrl-C again');
   });
 
   test('SIGKILL of the launcher ends the command too', async () => {

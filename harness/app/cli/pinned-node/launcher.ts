@@ -47,7 +47,7 @@ export async function launchOnPinnedNode(tooOld: string): Promise<number> {
 
 async function launch(executable: string, { version }: NodeRelease): Promise<number> {
   log(
-    `Node.js ${process.version} is too old, so flatline and your code run on Node.js v${version} (${OPT_OUT}=1 exits instead)`,
+    `Node.js ${process.version} is too old, so flatline and your code run on Node.js v${version} (set ${OPT_OUT}=1 to exit instead)`,
   );
   const child = spawn(executable, [...process.execArgv, ...process.argv.slice(1)], {
     stdio: 'inherit',

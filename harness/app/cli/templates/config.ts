@@ -1,10 +1,10 @@
 import { defineConfig } from 'flatline';
 
-// If a threshold fails, flatline exits 1. Limits on times, rates and shares are judged with 95 % confidence.
+// flatline exits 1 if a check fails. Thresholds on times, rates and percentages are evaluated at 95% confidence.
 export default defineConfig({
   projects: [
     {
-      // virtual time: an hour takes seconds, with the same results on every machine
+      // Simulated: an hour takes seconds, and the results are the same on every machine.
       name: 'simulated',
       cluster: 'simulated',
       scenarios: ['./scenarios/*.yaml'],
@@ -21,7 +21,7 @@ export default defineConfig({
       },
     },
     {
-      // real processes in real time: one short trial, with limits that leave room for a busy machine
+      // Live: one short trial with real processes. The thresholds are looser, to allow for a busy machine.
       name: 'live',
       cluster: 'live',
       scenarios: ['./scenarios/first.yaml'],
@@ -30,7 +30,7 @@ export default defineConfig({
         detection_time: 'p(50) < 1s',
         false_positive_rate: '< 0.5/s',
         query_accuracy: '> 85%',
-        // these apply only to a --system with a client that writes
+        // These two thresholds apply only when you test a real system (--system) that has a write client.
         writes_lost: '<= 0',
         write_outage: 'p(50) < 1.5s',
       },

@@ -1,7 +1,8 @@
 # yaml-language-server: $schema=../node_modules/flatline/scenarios/schema.json
-description: One node is partitioned, then nodes crash in turn, on a network with jitter and 5 % loss.
+description: One node is partitioned, then each node crashes in turn, on a network with jitter and 5% packet loss.
 duration: 50s
-# a partitioned node may be suspected, but must be trusted again within 1 s of a heal or a restart
+# Suspecting a partitioned node is not a false positive. The detector has 1 s to trust
+# a node again after the partition heals or the node restarts.
 truth: { partitioned: suspect, allowance: 1s }
 faults:
   - { fault: latency, delay: 20ms, jitter: 10ms }

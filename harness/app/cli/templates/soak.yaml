@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../node_modules/flatline/scenarios/schema.json
-description: After nine minutes on a clean network, a partition heals and nodes crash. Does detection still work?
+description: Checks that detection still works after nine quiet minutes, with a short partition followed by crashes.
 duration: 10m
 truth: { partitioned: suspect, allowance: 1s }
 faults:
@@ -8,7 +8,7 @@ faults:
   - { fault: crash, node: n2, at: 575s, every: 10s, for: 2s }
 thresholds:
   false_positives: <= 0
-  # share of crashes after which the dead node was trusted again
+  # The percentage of crashes in which the detector trusted the crashed node again.
   wavered: < 20%
 detectors:
   - fixed:timeout=500ms

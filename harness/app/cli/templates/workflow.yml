@@ -18,7 +18,7 @@ jobs:
         with:
           node-version: 24
       - run: npm ci
-      # Toxiproxy and other programs that flatline installs. A cache never changes, so another configuration gets a new one
+      # Caches Toxiproxy and the other programs that flatline installs. Caches are immutable, so the key includes the config file.
       - uses: actions/cache@v5
         with:
           path: ~/.cache/flatline
@@ -26,7 +26,7 @@ jobs:
           restore-keys: flatline-${{ runner.os }}-${{ runner.arch }}-
       - run: npx flatline doctor
       - run: npx flatline detectors check ./my-detector.ts
-      # exit codes 1 to 3 mean failed, inconclusive or invalid checks: the next job decides, with the results of all machines
+      # Exit codes 1 to 3 (failed, inconclusive, invalid) are ignored here: the report job evaluates the checks across all shards.
       - run: npx flatline run --shard ${{ matrix.shard }}/2 --reporter terminal || test $? -le 3
       - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
@@ -48,7 +48,7 @@ jobs:
         with:
           pattern: shard-*
           path: shards
-      # annotates failed checks, and writes the job summary, junit.xml and report.html
+      # Annotates failed checks, and writes the job summary, junit.xml and report.html.
       - run: npx flatline merge shards/*
       - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}

@@ -74,5 +74,5 @@ test('a change can be tried on the product itself, with the command that is prin
   const { stdout } = await flatline(['tune', 'a.fltrace', '--system', 'redis-sentinel', ...TARGETS], { cwd });
   const [, command] = /(run steady --system redis-sentinel redis-sentinel:.*)/.exec(stdout) ?? [];
   const { stdout: listed, stderr } = await flatline([...(command ?? '').split(' '), '--list'], { cwd });
-  expect(listed, stderr).toMatch(/2 settings/);
+  expect(listed, stderr).toMatch(/2 configurations/);
 });

@@ -127,7 +127,7 @@ export class LiveCluster implements Cluster {
 
 /** The scenario was rejected earlier; see LIVE in ../cluster.ts. */
 function impossible(what: Capability): Promise<never> {
-  return Promise.reject(new Error(`not possible with real processes: ${what}`));
+  return Promise.reject(new Error(`not supported in a live run: ${what}`));
 }
 
 /** Applies all impairments that are active when the change is made. */

@@ -82,7 +82,9 @@ export class NodeProcesses {
       await new Promise((resolve) => setTimeout(resolve, LAST_MESSAGE_DELAY));
       if (this.#stopping.has(child)) return;
       this.#fail(
-        new FlatlineError('invalid-run', `node ${node} ended by itself (${how})`, { where: `${name}.log` }),
+        new FlatlineError('invalid-run', `node ${node} exited unexpectedly (${how})`, {
+          where: `${name}.log`,
+        }),
       );
     });
     const config = this.#configOf({ self: node, incarnation, journal: `${name}.journal` });
@@ -179,7 +181,7 @@ function checkClock(node: NodeId, before: bigint, theirs: bigint): void {
   throw new FlatlineError(
     'host-unsuitable',
     `the clock of node ${node} is off by ${formatDuration(Math.max(early, late))}`,
-    { fix: 'run flatline where all processes share one monotonic clock' },
+    { fix: 'run flatline on a host where all processes share one monotonic clock' },
   );
 }
 
@@ -244,7 +246,7 @@ class NodeProcess {
   async next(...kinds: FromNode['kind'][]): Promise<FromNode> {
     const message = new Promise<FromNode>((resolve) => this.#waiting.add({ kinds, resolve }));
     const ended = this.ended.then((how) => {
-      throw new Error(`the process ended (${how})`);
+      throw new Error(`the process exited (${how})`);
     });
     return Promise.race([message, ended]);
   }

@@ -104,7 +104,7 @@ async function runAll(
 /** An error that ends the whole run; undefined if it concerns a single trial. */
 function fatalOf(error: unknown, folder: string): FlatlineError | undefined {
   if (error instanceof EngineDied) {
-    const fix = 'run again; the recording is kept, but marked as invalid';
+    const fix = 'repeat the run; its trace is kept, but marked as invalid';
     return new FlatlineError('invalid-run', error.message, { where: folder, fix, cause: error });
   }
   const known = asFlatlineError(error, folder);

@@ -72,7 +72,7 @@ export class ToxiproxyControl {
       // if it still answers, only this trial is lost
       if (!(error instanceof EngineDied) || (await this.version()) === undefined) throw error;
       const fix = 'run fewer trials at once with --jobs 1, or use --simulate';
-      throw new FlatlineError('invalid-run', `a fault began too late: ${error.message}`, {
+      throw new FlatlineError('invalid-run', `a fault was injected too late: ${error.message}`, {
         fix,
         cause: error,
       });
@@ -113,7 +113,7 @@ export class ToxiproxyControl {
       );
       outgoing.on('error', (error) => {
         const slow = error.name === 'TimeoutError' || error.name === 'AbortError';
-        const why = slow ? `no answer within ${deadline} ms` : error.message;
+        const why = slow ? `no response within ${deadline} ms` : error.message;
         reject(new EngineDied(`Toxiproxy ${method} ${path}: ${why}`, { cause: error }));
       });
       outgoing.end(data);

@@ -22,7 +22,7 @@ test('deletes a download with the wrong checksum', async () => {
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const { port } = server.address() as { port: number };
   await expect(downloadRelease(silent, undefined, `http://127.0.0.1:${port}`)).rejects.toThrow(
-    'does not have the pinned SHA-256',
+    'does not match the pinned SHA-256',
   );
   server.close();
   expect(readdirSync(toxiproxyFolder())).toEqual([]);
@@ -35,11 +35,13 @@ test('does not wait for a network that never answers, and does not call that a f
   const outcomes: Promise<unknown>[] = [];
   const log = (_: string, work: Promise<unknown>): void => void outcomes.push(work.catch(() => 'failed'));
   await expect(downloadRelease(log, undefined, `http://127.0.0.1:${port}`, 100)).rejects.toThrow(
-    'no answer within 0.1 s',
+    'no response within 0.1 s',
   );
   server.closeAllConnections();
   server.close();
-  expect(await Promise.all(outcomes)).toEqual([hasGo ? 'no download, so Go builds it:' : 'failed']);
+  expect(await Promise.all(outcomes)).toEqual([
+    hasGo ? 'download failed; building with Go instead' : 'failed',
+  ]);
 });
 
 test('reports the URL of a failed download', async () => {

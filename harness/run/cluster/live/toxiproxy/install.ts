@@ -71,7 +71,7 @@ async function fromUrl(url: string): Promise<Toxiproxies> {
     return { url, origin: `TOXIPROXY_URL: ${shown}` };
   } catch (error) {
     if (error instanceof Error && error.name === 'FlatlineError') throw error;
-    throw new FlatlineError('toxiproxy-unavailable', `no answer from ${shown}: ${messageOf(error)}`, {
+    throw new FlatlineError('toxiproxy-unavailable', `no response from ${shown}: ${messageOf(error)}`, {
       where: 'TOXIPROXY_URL',
       fix,
       cause: error,
@@ -92,7 +92,7 @@ async function fromPath(): Promise<{ path: string; how: string }> {
 }
 
 async function fromVariable(binary: string): Promise<Toxiproxies> {
-  const fix = `point it at a toxiproxy-server ${TOXIPROXY_VERSION}, or unset it to let flatline find one`;
+  const fix = `set TOXIPROXY_BIN to the path of toxiproxy-server ${TOXIPROXY_VERSION}, or unset it to let flatline find one`;
   const version = await programVersion(binary).catch((error: unknown) => {
     throw new FlatlineError('toxiproxy-unavailable', `cannot run ${binary}: ${messageOf(error)}`, {
       where: 'TOXIPROXY_BIN',
@@ -122,8 +122,8 @@ function notFound(tried: readonly string[]): Error {
       `  TOXIPROXY_URL=http://127.0.0.1:8474   use a running server (docker run --net=host ghcr.io/shopify/toxiproxy:${TOXIPROXY_VERSION})`,
       `  TOXIPROXY_BIN=/path/to/toxiproxy-server   from ${release}`,
       '  put toxiproxy-server on the PATH (brew tap shopify/shopify && brew install toxiproxy)',
-      '  let this machine reach github.com, and flatline downloads it',
-      '  install Go 1.23 or newer, and flatline builds it',
+      '  allow access to github.com, so that flatline can download Toxiproxy',
+      '  install Go 1.23 or newer, so that flatline can build Toxiproxy',
     ].join('\n'),
   });
 }
@@ -203,11 +203,11 @@ export async function downloadRelease(
   const url = `${from}/toxiproxy-server-${platform}`;
   const hasGo = (await which('go')) !== undefined;
   const announce: InstallLog = (line, work) =>
-    log(line, hasGo ? work.catch(() => 'no download, so Go builds it:') : work);
+    log(line, hasGo ? work.catch(() => 'download failed; building with Go instead') : work);
   return install(`download ${url}`, '12 MB', announce, async (folder) => {
     const silence = new AbortController();
     const timer = setTimeout(
-      () => silence.abort(new Error(`no answer within ${patience / 1000} s`)),
+      () => silence.abort(new Error(`no response within ${patience / 1000} s`)),
       patience,
     );
     const limits = [silence.signal, AbortSignal.timeout(DOWNLOAD_LIMIT_MS)];
@@ -221,7 +221,7 @@ export async function downloadRelease(
     if (!response.ok) throw new Error(`${url}: HTTP ${response.status}`);
     const bytes = Buffer.from(await response.arrayBuffer());
     if (sha256Of(bytes) !== pinned)
-      throw new Error(`${url} does not have the pinned SHA-256; it was deleted`);
+      throw new Error(`${url} does not match the pinned SHA-256, so the download was discarded`);
     const path = join(folder, 'download');
     await writeFile(path, bytes);
     return path;
@@ -243,7 +243,7 @@ async function install(
   return inNewFolder(cache, 'making', async (folder) => {
     const making = make(folder);
     log(
-      `installing Toxiproxy ${TOXIPROXY_VERSION}, which carries the heartbeats (once, ${effort})\n  ${how}`,
+      `installing Toxiproxy ${TOXIPROXY_VERSION} to inject network faults (first use only, ${effort})\n  ${how}`,
       making,
     );
     const made = await making;
