@@ -35,13 +35,8 @@ test('calls a slower run worse, and saves it with --update-baseline', async () =
   const named = ['--baseline', '--update-baseline', './new.json'];
   const { exitCode, stdout, stderr } = await flatline(['compare', 'latest', ...named], { cwd });
   expect(exitCode).toBe(1);
-<<<<<<< Updated upstream
   expect(stdout).toMatch(/worse +fixed timeout=300ms → fixed timeout=400ms +detection time, mean/);
-  expect(stderr).toMatch(/new\.json: created, \d+ figures/);
-=======
-  expect(stdout).toMatch(/worse +fixed timeout=300ms → fixed timeout=400ms +detection, mean/);
   expect(stderr).toMatch(/new\.json: created with \d+ values/);
->>>>>>> Stashed changes
   expect(readFileSync(join(cwd, 'flatline-baseline.json'), 'utf8')).toBe(before);
   expect((await flatline(['compare', '--baseline', './new.json'], { cwd })).exitCode).toBe(0);
 });

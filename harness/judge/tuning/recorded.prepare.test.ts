@@ -53,13 +53,8 @@ test.each([
   ],
   [{ thresholds: { missed: '<= 0' } }, {}, /thresholds\.missed: not supported for traces/],
   [{ thresholds: { already_suspected: '< 1%' } }, {}, /use query_accuracy instead/],
-<<<<<<< Updated upstream
   [{ thresholds: { retrust_time: 'p(50) < 1s' } }, {}, /does not record partitions/],
-  [{ thresholds: { 'false_positives{detector:fixed, cause: stall}': '<= 1' } }, {}, /the cause of a silence/],
-=======
-  [{ thresholds: { retrust_time: 'p(50) < 1s' } }, {}, /does not contain when links were cut/],
   [{ thresholds: { 'false_positives{detector:fixed, cause: stall}': '<= 1' } }, {}, /the cause of a gap/],
->>>>>>> Stashed changes
   [{ thresholds: { 'false_positive_rate{phase:quiet}': '< 1/h' } }, {}, /a trace has no phases/],
   [{ thresholds: { detection_tim: 'p(50) < 1s' } }, {}, /did you mean "detection_time"/],
   [
