@@ -49,17 +49,7 @@ describe('junit', () => {
       '<testcase classname="live.crash" name="fixed timeout=300ms: detection_time{detector:fixed} p(99) &#60; 250ms">',
     );
     const evidence = evidenceOf(checksOf(checked)[0]!);
-    expect(evidence.map(([name]) => name)).toEqual([
-      'check',
-      'detector',
-      'result',
-      'baseline',
-      'likely cause',
-      'defined in',
-      'rerun',
-      'report',
-      'page',
-    ]);
+    expect(evidence.map(([name]) => name)).toEqual(['measured', 'baseline', 'likely cause', 'reproduce']);
     for (const [, text] of evidence) expect(suites[0]).toContain(text.replaceAll('<', '&#60;'));
   });
 
@@ -87,7 +77,7 @@ describe('junit', () => {
     expect(outcomes(await of({ state: 'interrupted' }))).toEqual(['skipped']);
     expect(outcomes(await of({ state: 'failed' }))).toEqual(['error']);
     const broken = await of({ rows: [{ ...scenario!.rows[0]!, error: 'no' }] });
-    expect(broken).toContain('<error message="fixed timeout=300ms threw: no"');
+    expect(broken).toContain('<error message="fixed timeout=300ms threw an error: no"');
   });
 });
 
@@ -104,11 +94,11 @@ describe('github', () => {
       /^::error file=crash.yaml,title=INVALID stalled::delivery, phase calm, all links: loss: 0 of/,
     );
     expect(lines[1]).toMatch(
-      /^::error file=scenarios\/crash.yaml,line=12,col=5,title=FAIL fixed timeout=300ms%3A detection_time\{detector%3Afixed\} p\(99\) < 250ms::check: .*95%25 sure%0Adetector: .*%0Alikely cause: .*%0Arerun: .*%0Areport: /,
+      /^::error file=scenarios\/crash.yaml,line=12,col=5,title=FAIL crash › fixed timeout=300ms%3A detection_time\{detector%3Afixed\} p\(99\) < 250ms::FAIL {2}crash › .* {2}\(scenarios\/crash.yaml:12:5\)%0A {2}measured .*95 ?%25 .*%0A {2}likely cause .*%0A {2}reproduce .*%0A {2}report /,
     );
     expect(lines[3]).toMatch(/^::warning file=a.ts,title=WARNING /);
     expect(lines.at(-1)).toBe(
-      '::notice title=flatline::The run of crash is invalid: a fault was not delivered.%0A6 checks: 1 pass, 1 inconclusive, 1 invalid, 1 warning, 2 fail',
+      '::notice title=flatline::Scenario crash is invalid: a fault was not delivered.%0AChecks: 2 failed, 1 invalid, 1 inconclusive, 1 warned, 1 passed',
     );
   });
 
@@ -139,7 +129,9 @@ describe('github', () => {
     const lines = await linesOf({ ...checked, scenarios: [{ ...scenario!, checks }] });
     const errors = lines.filter((line) => line.startsWith('::error'));
     expect(errors.length).toBe(10);
-    expect(errors[9]).toMatch(/^::error title=and 16 more::FAIL fixed timeout=300ms: limit 9%0A.*limit 24$/);
+    expect(errors[9]).toMatch(
+      /^::error title=and 16 more::FAIL crash › fixed timeout=300ms: limit 9%0A.*limit 24$/,
+    );
   });
 
   test('says how much it leaves out of a message that GitHub would cut', async () => {
@@ -172,9 +164,9 @@ describe('job summary', () => {
       .split('\n');
     expect(new Set(table.map((line) => line.split(/(?<!\\)\|/).length)).size).toBe(1);
     expect(table[2]).toBe(
-      '| detection\\_time\\{detector:fixed\\} p(99) \\< 250ms in crash | ❌ fail | fixed timeout=300ms | 290 ms | 280 – ? | ████████┃█─── 250 ms | 12 crashes, 0.0166 h |',
+      '| detection\\_time\\{detector:fixed\\} p(99) \\< 250ms in crash | ❌ fail | fixed timeout=300ms | 290 ms | 280 – ? | ████████┃█─── 250 ms | 12 crashes, 1 link-minute |',
     );
-    expect(summary).toContain('6 checks: 1 pass, 1 inconclusive, 1 invalid, 1 warning, 2 fail');
+    expect(summary).toContain('Checks: 2 failed, 1 invalid, 1 inconclusive, 1 warned, 1 passed');
     expect(summary).not.toContain(EVIL);
     expect(summary).toContain('likely cause: the deadline was 300ms after a heartbeat');
   });
@@ -195,8 +187,8 @@ describe('job summary', () => {
     const long = { ...many, scenarios: [...checked.scenarios, ...many.scenarios] };
     const { summary } = await rendered(runReport(long), ['github']);
     expect(Buffer.byteLength(summary!)).toBeLessThan(1_000_000);
-    expect(summary).toContain('6 checks:');
-    expect(summary).toContain('They are in summary.md');
+    expect(summary).toContain('Checks: 2 failed');
+    expect(summary).toContain('See summary.md');
   });
 });
 

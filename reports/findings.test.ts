@@ -5,7 +5,7 @@ import { statementsOf } from './findings.ts';
 
 const failed = (scenario: string, candidates: readonly string[]): Finding => ({
   ...{ kind: 'failed check', scenario, condition: 'detection_time < 1s', candidates, checked: 3 },
-  ...{ reason: `measured ${scenario}`, where: 'flatline.config.ts' },
+  ...{ reason: `2 s in ${scenario}`, where: 'flatline.config.ts' },
 });
 
 test('the same check of many scenarios takes one paragraph', () => {
@@ -13,14 +13,15 @@ test('the same check of many scenarios takes one paragraph', () => {
   const [one, ...others] = statementsOf({ scenarios: checked.scenarios, findings });
   expect(others).toEqual([]);
   expect(one).toMatchObject({
-    text: 'A and b noticed crashes too late in 100 scenarios: detection_time < 1s failed.',
-    more: 'For example, a: in s0, measured s0.',
+    text: 'FAIL  100 scenarios › a and b: detection_time < 1s  (flatline.config.ts)',
+    more: 'Measured: a in s0: 2 s in s0.',
   });
 });
 
 test('a setting that failed only in some of them is not said to have failed in all', () => {
   const findings = [failed('x', ['a']), failed('y', ['a', 'b'])];
-  expect(statementsOf({ scenarios: checked.scenarios, findings })[0]!.text).toBe(
-    'A and b noticed crashes too late in x and y (each in at least one): detection_time < 1s failed.',
-  );
+  expect(statementsOf({ scenarios: checked.scenarios, findings })[0]).toMatchObject({
+    text: 'FAIL  x and y › a and b: detection_time < 1s  (flatline.config.ts)',
+    more: 'Measured: a in x: 2 s in x. Note: not every configuration is affected in every scenario.',
+  });
 });

@@ -98,12 +98,12 @@ function headline(step: FrontierStep, { finding, groups }: Context): string {
       return `${best}${where} ${heartbeat}: ${name}, the fastest ${within} (${origin}).`;
     case 'undecided':
       if (step.missing)
-        return `No configuration can be chosen${where} ${heartbeat}: there are no valid results of ${fewOf(step.missing)}.`;
-      return `This run is too short to show a configuration ${within}${hasInconclusiveCheck(step, groups) ? ' that passes its checks' : ''}${where}, ${heartbeat}.`;
+        return `No configuration can be chosen${where} ${heartbeat}: there are no valid results for ${fewOf(step.missing)}.`;
+      return `This run is too short to find a configuration ${within}${hasInconclusiveCheck(step, groups) ? ' that passes its checks' : ''}${where}, ${heartbeat}.`;
     case 'over budget':
       return `No configuration is ${within}${where} ${heartbeat} (${origin}).`;
     case 'none eligible':
-      return `No configuration can be chosen${where} ${heartbeat}: each missed crashes or was ruled out.`;
+      return `No configuration can be chosen${where} ${heartbeat}: each one missed crashes or was ruled out.`;
   }
 }
 
@@ -121,9 +121,9 @@ function evidenceText(step: FrontierStep, { finding, groups }: Context): string 
   const name = bestNameAt(step, groups);
   const exposure = showExposure(best.observedTime);
   if (verdict === 'over budget')
-    return `The closest is ${name}, with ${showFalsePositiveRate(best.perHour)} per link-hour (95% CI ${showRateInterval(best.perHour) || 'unknown'}).`;
+    return `The closest is ${name}, with ${showFalsePositiveRate(best.perHour)} false positives per link-hour (95% CI ${showRateInterval(best.perHour) || 'unknown'}).`;
   if (verdict === 'undecided')
-    return `The fastest candidate is ${name}, with ${best.falsePositives === 0 ? 'no false positives' : counted(best.falsePositives, 'false positive')} in ${exposure}.`;
+    return `The fastest so far is ${name}, with ${best.falsePositives === 0 ? 'no false positives' : counted(best.falsePositives, 'false positive')} in ${exposure}.`;
   const tail = finding.statistic === 'p99' ? `, p99 ${seconds(best.p99)}` : '';
   const cost = best.traffic ? ` for ${showByteRate(best.traffic.wireBytes)} per ${best.traffic.per}` : '';
   return `It detected ${allCrashes(best.crashes)} (p50 ${seconds(best.p50)}${tail})${cost}.`;
@@ -142,7 +142,7 @@ function otherIntervalsText(featured: FrontierStep, { finding }: Context): strin
   const sentences = clauses.length > 0 ? [`Within ${limitName(finding)}, ${list(clauses)}.`] : [];
   const longer = usable.find(({ interval }) => interval > featured.interval);
   if (featured.best?.isDominated && longer)
-    sentences.push('So a longer interval is as fast, with less traffic.');
+    sentences.push('A longer interval is therefore just as fast, with less traffic.');
   return sentences.join(' ');
 }
 
@@ -166,12 +166,13 @@ function longerRunText(
   if (open.length === 0) return undefined;
   const observe = greatest(open.map((step) => step.observe!));
   const intervals = fewOf(open.map(({ interval }) => showHeartbeatInterval(interval)));
-  const problem = `The choice at ${intervals} is still open.`;
-  if (run.shard) return { text: `${problem} Merge all shards first: flatline merge.` };
+  const problem = `There is no winner yet at ${intervals}.`;
+  if (run.shard) return { text: `${problem} Merge all shards first with flatline merge.` };
   const scenarios = groups.flatMap((group) => group.scenarios);
   const everyLabel = scenarios[0]!.rows.map(({ label }) => label);
   const took = timeToSimulate(run, scenarios, observe);
   const command = took === undefined ? undefined : longerRun(scenarios, everyLabel, observe);
-  if (command === undefined) return { text: `${problem} It needs --simulate ${wholeTime(observe)}.` };
-  return { text: `${problem} This decides it, in at most ${duration(took!)} on this machine:`, command };
+  if (command === undefined)
+    return { text: `${problem} To decide, rerun with --simulate ${wholeTime(observe)}.` };
+  return { text: `${problem} Run longer to decide (up to ${duration(took!)} on this machine):`, command };
 }

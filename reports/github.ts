@@ -7,7 +7,7 @@ import { toMarkdown } from './markdown.ts';
 
 /** Annotations on the lines that define failed checks, and the summary of the job. */
 export default defineReporter<Result>({
-  description: 'annotations for GitHub Actions on standard output, and the summary of the job',
+  description: 'GitHub Actions annotations on standard output, and a job summary',
   render(report, { pathOf, summaryRoom = MAX_SUMMARY }) {
     const summary = toMarkdown(report, Math.min(summaryRoom, MAX_SUMMARY));
     return {
@@ -56,13 +56,13 @@ function invalidAnnotation({ title, file, invalid: reasons }: ScenarioResult): A
 }
 
 function checkAnnotation(reported: ReportedCheck, result: Result): Annotation[] {
-  const { check } = reported;
+  const { check, scenario } = reported;
   const outcome = outcomeOf(check, result);
   if (outcome === 'passed') return [];
   return [
     {
       kind: outcome === 'failed' ? 'error' : 'warning',
-      title: `${showVerdict(check)} ${check.row}: ${check.condition}`,
+      title: `${showVerdict(check)} ${scenario.title} › ${check.row}: ${check.condition}`,
       message: evidenceText(reported),
       at: placeOf(check.where),
     },

@@ -63,7 +63,7 @@ describe('patterns', () => {
 
   test('are told apart from a scenario without one', () => {
     expect(sentences(plain, withPatterns(['swim', 100]))).toEqual([
-      'Without a pattern, each link carries a heartbeat every 100 ms (2 senders → 1 observer).',
+      'Without a protocol, each link carries a heartbeat every 100 ms (2 senders → 1 observer).',
       '10 nodes run swim with an interval of 100 ms.',
     ]);
   });

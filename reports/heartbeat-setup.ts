@@ -39,7 +39,7 @@ export function summarizeHeartbeats(scenario: ScenarioResult): string {
 function describeLinks(rows: readonly ScoredRow[], isBesidePatterns: boolean): string {
   const topologies = unique(rows.map(({ scenario }) => scenario.topology));
   const topology = topologies.length === 1 ? ` (${topologies[0]})` : '';
-  const subject = isBesidePatterns ? 'Without a pattern, each link' : 'Each link';
+  const subject = isBesidePatterns ? 'Without a protocol, each link' : 'Each link';
   return `${subject} carries a heartbeat every ${heartbeatIntervalText({ rows })}${topology}.`;
 }
 
@@ -64,7 +64,7 @@ export function describeTopologyChange(scenarios: readonly ScenarioResult[]): st
   if (changed.length === 0) return [];
   const names = fewOf(unique(changed.map(({ name }) => name)));
   return [
-    `The topology of ${names} changed from a star to all-to-all (${sizesText(changed)}), because a pattern needs a link between every two nodes.`,
+    `The topology of ${names} changed from a star to all-to-all (${sizesText(changed)}), because a protocol needs a link between every pair of nodes.`,
   ];
 }
 

@@ -105,7 +105,7 @@ inChromium((openPage) => {
   test('names no winner if the run is invalid', async () => {
     const { page, problems } = await open(result);
     expect(await page.locator('h1').innerText()).toBe(
-      'The run of crash is invalid: a fault was not delivered.',
+      'Scenario crash is invalid: a fault was not delivered.',
     );
     expect(await page.locator('.winner, .stats, #today').count()).toBe(0);
     expect(problems).toEqual([]);
@@ -116,7 +116,7 @@ inChromium((openPage) => {
     expect(await page.locator('h2').first().innerText()).toBe('Which checks did not pass?');
     const failed = page.locator('.checks details.fail').first();
     expect(await failed.innerText()).toMatch(
-      /fail detection_time[\s\S]*the deadline was 300ms[\s\S]*scenarios\/crash\.yaml:12:5[\s\S]*flatline run crash/,
+      /fail crash › fixed timeout=300ms: detection_time.*scenarios\/crash\.yaml:12:5[\s\S]*the deadline was 300ms[\s\S]*flatline run crash/,
     );
     await failed.locator('a').first().click();
     expect(await page.locator('tr:target th').innerText()).toBe('fixed timeout=300ms');

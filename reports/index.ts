@@ -26,7 +26,7 @@ export type ReporterName = keyof typeof reporters | (string & {});
 export function reporterProblem(written: string): string | undefined {
   const known = Object.keys(reporters);
   if (namesReporterFile(written) || known.includes(written)) return undefined;
-  return `unknown reporter "${written}"${didYouMean(written, known)} (known: ${known.join(', ')}; your own file: ./${written}.ts)`;
+  return `unknown reporter "${written}"${didYouMean(written, known)} (built in: ${known.join(', ')}; for a custom reporter, pass its path: ./${written}.ts)`;
 }
 
 /** Whether the user means a file, not a built-in reporter. */

@@ -64,7 +64,7 @@ function suite(result: Result, scenario: ScenarioResult, checks: readonly Report
 /** Whether the scenario ran, and what the run found. It also keeps suites without checks from being empty. */
 function runCase({ invalid: reasons, state, rows }: ScenarioResult, headline: string): Case {
   const broken = rows.flatMap(({ label, error }) =>
-    error === undefined ? [] : [`${label} threw: ${error}`],
+    error === undefined ? [] : [`${label} threw an error: ${error}`],
   );
   const problems = [...reasons, ...broken];
   const [first] = problems;
@@ -72,7 +72,7 @@ function runCase({ invalid: reasons, state, rows }: ScenarioResult, headline: st
     return { name: 'completed', outcome: { tag: 'error', message: first, text: problems.join('\n') } };
   if (state === 'complete') return { name: 'completed', outcome: { tag: 'system-out', text: headline } };
   const text =
-    state === 'failed' ? 'the run failed' : 'interrupted: the figures cover what was recorded until then';
+    state === 'failed' ? 'the run failed' : 'interrupted: the results cover only the part that ran';
   return {
     name: 'completed',
     outcome: { tag: state === 'failed' ? 'error' : 'skipped', message: text, text },
@@ -85,7 +85,7 @@ function checkCase(reported: ReportedCheck, result: Result): Case {
   const name = `${check.row}: ${check.condition}${warning}`;
   const message = `${showVerdict(check)}: ${check.why}`;
   // some CI servers show only the text, so it repeats the verdict
-  const text = `${showVerdict(check)}\n${evidenceText(reported)}`;
+  const text = evidenceText(reported);
   const outcome = outcomeOf(check, result);
   if (outcome === 'invalid') return { name, outcome: { tag: 'error', message, text } };
   if (outcome === 'failed') return { name, outcome: { tag: 'failure', message, text } };

@@ -13,7 +13,7 @@ import {
 
 /** For a pull request, a job summary or notes. Without charts. */
 export default defineReporter({
-  description: 'summary.md: tables for a pull request or notes',
+  description: 'summary.md: tables for a pull request or a job summary',
   render: (report) => ({ [report.files.markdown]: toMarkdown(report) }),
 });
 
@@ -33,7 +33,7 @@ export function toMarkdown(
       ? `\n${collapsed(heading ?? '', body)}`
       : `\n${heading === undefined ? '' : `## ${escapeMarkdown(heading)}\n\n`}${body}`;
     if (Buffer.byteLength(text) + Buffer.byteLength(section) + Buffer.byteLength(last) > maxBytes)
-      return `${text}\nThe other sections are too long to be shown here. They are in ${files.markdown}.\n${last}`;
+      return `${text}\nThe remaining sections exceed the size limit. See ${files.markdown}.\n${last}`;
     text += section;
   }
   return text + last;

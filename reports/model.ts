@@ -55,6 +55,8 @@ interface List {
 interface Facts {
   readonly kind: 'facts';
   readonly facts: readonly Fact[];
+  /** Set if they are the evidence for a verdict in the line above them. */
+  readonly verdict?: Verdict;
 }
 
 export type Fact = readonly [name: string, value: string | Cell];

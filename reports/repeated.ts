@@ -61,11 +61,13 @@ function ratesText(finding: RepeatedLive, nameOf: NameOf): string {
   const disagreeing = withAgreement(finding, 'higher live', 'lower live');
   const other = disagreeing.find((one) => one !== best);
   const rates = ({ candidate, live, simulated }: RepeatedSetting): string =>
-    `${rateText(live.perHour!)} vs ${rateText(simulated.perHour!)} for ${nameOf(candidate)}`;
+    `${nameOf(candidate)} had ${rateText(live.perHour!)} live and ${rateText(simulated.perHour!)} simulated`;
   const hasCrashes = best.live.crashes !== 0 && best.simulated.crashes !== 0;
-  const times = hasCrashes ? ` (p50 ${detectionText(best.live)} vs ${detectionText(best.simulated)})` : '';
-  const exposures = `${exposureOf(finding, 'live')} live vs ${exposureOf(finding, 'simulated')} simulated`;
-  return `Per link-hour (95% CI), in ${exposures}: ${rates(best)}${times}${other ? `; ${rates(other)}` : ''}.`;
+  const times = hasCrashes
+    ? ` Detection p50 of ${nameOf(best.candidate)}: ${detectionText(best.live)} live, ${detectionText(best.simulated)} simulated.`
+    : '';
+  const exposures = `${exposureOf(finding, 'live')} live, ${exposureOf(finding, 'simulated')} simulated`;
+  return `Per link-hour (95% CI), ${rates(best)}${other ? `; ${rates(other)}` : ''}.${times} Observed: ${exposures}.`;
 }
 
 /** Configurations share their exposure, except that a persistent suspicion shortens it. */
@@ -87,7 +89,7 @@ function tooShortText(finding: RepeatedLive, nameOf: NameOf): string[] {
   const [first, ...others] = withAgreement(finding, 'too short');
   if (!first) return [];
   const more = others.length > 0 ? ` and ${others.length} more` : '';
-  return [`Too short to confirm the budget for ${nameOf(first.candidate)}${more}.`];
+  return [`The live run is too short to confirm the budget for ${nameOf(first.candidate)}${more}.`];
 }
 
 function invalidRepeatsText({ scenarios, planned, reason = '' }: RepeatedLive): string[] {
@@ -96,8 +98,8 @@ function invalidRepeatsText({ scenarios, planned, reason = '' }: RepeatedLive): 
   const cause = reason.startsWith('late timers') ? 'the host was too busy' : reason.split(': ')[0];
   const which =
     scenarios === 0
-      ? 'No live scenario counts'
-      : `${missing} of ${planned} live scenarios ${missing === 1 ? 'does' : 'do'} not count`;
+      ? 'Every live scenario is invalid'
+      : `${missing} of ${planned} live scenarios ${missing === 1 ? 'is' : 'are'} invalid`;
   return [`${which}${cause === '' ? '' : `: ${cause}`}.`];
 }
 

@@ -4,6 +4,7 @@ import { printable, wrapText } from '../harness/base/util/text.ts';
 import { defineReporter } from './define.ts';
 import {
   type Block,
+  type Cell,
   type Column,
   compact,
   type Fact,
@@ -27,10 +28,12 @@ export default defineReporter({
       if (heading === undefined || body.length === 0) return body;
       return [style('heading', printable(heading)), ...indented(body)];
     });
-    const head = wrapText(printable(title), isBrief ? room : title.length).map((line) =>
-      style('heading', line),
-    );
     const below = sections[0]?.blocks[0];
+    const verdict = below?.kind === 'facts' ? below.verdict : undefined;
+    // the title line of a check stays whole, so that a search of the log finds it
+    const head = wrapText(printable(title), isBrief && !verdict ? room : printable(title).length).map(
+      (line) => style(verdict ?? 'heading', line),
+    );
     const gap = below === undefined || below.kind === 'table' ? [''] : [];
     const all = [...head, ...gap, ...lines, ...(isBrief ? [] : factLines(facts))];
     return {
@@ -72,7 +75,7 @@ function linesOf(block: Block, style: Style, width: number): string[] {
         return [first!, ...indented(rest)];
       });
     case 'facts':
-      return factLines(block.facts);
+      return block.verdict ? indented(factLines(block.facts, width - 2)) : factLines(block.facts);
     case 'table':
       return tableLines(block, style, width);
     case 'code':
@@ -85,7 +88,11 @@ function linesOf(block: Block, style: Style, width: number): string[] {
       if (!block.open) return [];
       const { verdict, summary, blocks } = block;
       const start = verdict ? `${verdict.toUpperCase()}  ` : '';
-      const inside = blocks.flatMap((one) => linesOf(one, style, width - 2));
+      const inside = blocks.flatMap((one) =>
+        one.kind === 'facts' && one.verdict
+          ? factLines(one.facts, width - 2)
+          : linesOf(one, style, width - 2),
+      );
       return [style(verdict, start + printable(summary)), ...indented(inside), ''];
     }
     case 'chart':
@@ -97,12 +104,17 @@ function textLines({ text, tone }: Omit<Text, 'kind'>, style: Style, width: numb
   return wrapText(printable(text), Math.min(width, TEXT_WIDTH)).map((line) => style(tone, line));
 }
 
-/** Not wrapped, because people copy commands. */
-function factLines(facts: readonly Fact[]): string[] {
+/** @param width wraps prose at this width. Commands are never wrapped, because people copy them. */
+function factLines(facts: readonly Fact[], width?: number): string[] {
   const longest = Math.max(...facts.map(([name]) => name.length));
-  return facts.map(([name, value]) => {
-    const { text, small } = typeof value === 'string' ? { text: value } : value;
-    return `${name.padEnd(longest)}  ${printable(text)}${small ? ` (${printable(small)})` : ''}`;
+  return facts.flatMap(([name, value]) => {
+    const { text, small, code }: Cell = typeof value === 'string' ? { text: value } : value;
+    const whole = `${printable(text)}${small ? ` (${printable(small)})` : ''}`;
+    const isWrapped = width !== undefined && !code;
+    const lines = isWrapped
+      ? wrapText(whole, Math.max(20, Math.min(width, TEXT_WIDTH) - longest - 2))
+      : [whole];
+    return lines.map((line, i) => `${(i === 0 ? name : '').padEnd(longest)}  ${line}`);
   });
 }
 
@@ -121,7 +133,7 @@ function tableLines(whole: Table, style: Style, width: number): string[] {
   });
   const columns = table.columns.map((column, i) => printed(column, i, table.rows));
   const hasBest = table.rows.some(({ cells }) => cells.some(({ best }) => best));
-  const notes = [...(table.notes ?? []), ...(hasBest ? ['* the best of its column'] : [])];
+  const notes = [...(table.notes ?? []), ...(hasBest ? ['* best in its column'] : [])];
   const height = Math.max(...columns.map(({ head }) => head.length));
   const isMarked = table.rows.some(({ mark }) => mark === 'current');
   const margin = (row?: TableRow): string => (!isMarked ? '' : row?.mark === 'current' ? '> ' : '  ');

@@ -132,7 +132,7 @@ describe('a project of traces', () => {
     const text = texts.join('\n');
     expect(text).toMatch(/would detect (a|every) crash.*p50 0\.46 s/);
     expect(text).toContain('recorded · 1 sender → 1 observer · a heartbeat every 100 ms · 300 s');
-    expect(text).toMatch(/to decide, add +a trace of about [\d.]+h/);
+    expect(text).toMatch(/to decide +record a trace of about [\d.]+h/);
     expect(text).not.toMatch(/CPU a heartbeat sent|clean\/stall/);
   });
 });
@@ -244,7 +244,5 @@ test('flatline run lists traces, reports progress and sets the exit code', async
   const { exitCode, stderr, stdout } = await flatline(['run', '--project', 'wan'], { cwd });
   expect(exitCode).toBe(1);
   expect(stderr).toMatch(/^✓ wan › office: replayed 5m\nreport: /);
-  expect(stdout).toMatch(
-    /^Fixed 2s noticed crashes too late in wan › office: detection_time p\(50\) < 1s\s+failed/,
-  );
+  expect(stdout).toMatch(/^FAIL {2}wan › office › fixed 2s: detection_time p\(50\) < 1s /);
 });

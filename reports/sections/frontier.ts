@@ -55,7 +55,7 @@ export function frontierTable(finding: FrontierFinding, groups: readonly Group[]
       ),
     ],
     {
-      title: `Detection time against overhead${group === undefined ? '' : ` in ${group}`}`,
+      title: `Detection time vs overhead${group === undefined ? '' : ` in ${group}`}`,
       markOf: (step) =>
         step === featuredStep(finding) && step.verdict === 'within budget' ? 'winner' : undefined,
       notes: [
@@ -71,12 +71,13 @@ export function frontierTable(finding: FrontierFinding, groups: readonly Group[]
 function verdictNotes(finding: FrontierFinding, groups: readonly Group[]): string[] {
   const hasOpenChecks = finding.steps.some((step) => hasInconclusiveCheck(step, groups));
   const meanings = {
-    undecided: `the run is too short to show that it is within ${limitName(finding)}${hasOpenChecks ? ' and passes its checks' : ''}`,
+    undecided: `the run is too short to show that this configuration is within ${limitName(finding)}${hasOpenChecks ? ' and passes its checks' : ''}`,
     'over budget': 'no configuration is within the budget, and this one is the closest',
     'none eligible': 'every configuration missed crashes or was ruled out',
   };
   const meaningOf = ({ verdict, missing }: FrontierStep): string | undefined => {
-    if (missing) return `there are no valid results of ${fewOf(missing)}, so it cannot be compared`;
+    if (missing)
+      return `there are no valid results for ${fewOf(missing)}, so this interval cannot be compared`;
     return verdict === 'within budget' ? undefined : meanings[verdict];
   };
   return [...Map.groupBy(finding.steps, meaningOf)].flatMap(([meaning, affected]) =>
@@ -95,7 +96,7 @@ function exposureNote(steps: readonly FrontierStep[]): string {
     longest <= SIMILAR_EXPOSURE * shortest
       ? `about ${showExposure(observedTime)}`
       : `between ${showExposure(shortest)} and ${showExposure(longest)}`;
-  return `Traffic is per ${traffic?.per ?? 'link'}. Each row has ${exposure}.`;
+  return `Traffic is per ${traffic?.per ?? 'link'}. Each row covers ${exposure}.`;
 }
 
 function limitNote(steps: readonly FrontierStep[]): string {
@@ -110,7 +111,7 @@ function limitNote(steps: readonly FrontierStep[]): string {
 function dominatedNote(steps: readonly FrontierStep[]): string {
   const dominated = steps.filter(({ best }) => best?.isDominated);
   return dominated.length > 0
-    ? `Not Pareto-optimal: ${intervalsOf(dominated)}; a longer interval is as fast.`
+    ? `Not Pareto-optimal: ${intervalsOf(dominated)}; a longer interval is just as fast.`
     : '';
 }
 

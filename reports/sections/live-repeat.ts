@@ -55,7 +55,7 @@ const AGREEMENT_CELLS: Readonly<Record<LiveAgreement, Cell>> = {
   'too short': { text: 'live run too short' },
   'higher live': { text: 'disagree: higher live', verdict: 'warning' },
   'lower live': { text: 'disagree: lower live', verdict: 'warning' },
-  'no interval': { text: 'no interval' },
+  'no interval': { text: 'no CI' },
 };
 
 function rateCell({ perHour, falsePositives }: Repeated): Cell {
@@ -80,7 +80,7 @@ function notesOn(finding: RepeatedLive): string[] {
   const isTooShort = settings.some(({ agreement }) => agreement === 'too short');
   return [
     samples,
-    'Rates agree if their 95% CIs overlap. “<” is the upper bound where no false positive was seen.',
+    'Rates agree if their 95% CIs overlap. “<” marks the 95% upper bound of a rate with no false positives.',
     ...(isTooShort ? [`Too short: the live upper bound is above the budget of ${showBudget(budget)}.`] : []),
   ];
 }

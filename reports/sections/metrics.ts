@@ -33,24 +33,24 @@ export function metricTable(
       definition,
       minor: !FIRST.includes(id),
       // a rate may come from a few events, so its interval says most
-      ...(unit === '1/h' && { small: '95 %' }),
+      ...(unit === '1/h' && { small: '95% CI' }),
       cell: (_, i) => found.cells[i]!,
     };
   });
-  const name = words<Row>('detector', ({ label, params }) => ({
+  const name = words<Row>('configuration', ({ label, params }) => ({
     text: label,
     tooltip: JSON.stringify(params),
   }));
   const slowest: ColumnOf<Row> = {
     ...figures(
-      'slowest detection, ms',
+      'detection time, max, ms',
       ({ figures: { slowest: time } }) => showValue(time, 'ms'),
       'Longest time from a crash to its detection.',
     ),
     minor: true,
   };
   const crashes: ColumnOf<Row> = {
-    ...figures('crashes', crashesOf, 'Measured crashes / how often they were observed.'),
+    ...figures('crashes', crashesOf, 'Crashes measured / observations of them (one per observer).'),
     minor: true,
   };
   return tableOf(rows, [name, ...columns.toSpliced(2, 0, slowest), crashes], {

@@ -14,7 +14,7 @@ export function setupOf(scenario: ScenarioResult): string {
   const hasTransport = cluster === 'live' || cluster === 'simulated';
   return [
     cluster,
-    scenario.writtenTopology ? `${topology}, all-to-all in place of a star` : topology,
+    scenario.writtenTopology ? `${topology}, all-to-all instead of a star` : topology,
     summarizeHeartbeats(scenario),
     ...(hasTransport ? [transport] : []),
     ...trials,

@@ -13,9 +13,10 @@ import {
   typicalOutage,
   winnersOf,
 } from '../../harness/judge/scoring/index.ts';
-import { hasPersistentSuspicion } from '../../harness/judge/scoring/summary.ts';
+import { checksOn, hasPersistentSuspicion } from '../../harness/judge/scoring/summary.ts';
+import { verdictOf } from '../checks.ts';
 import { describeHeartbeats } from '../heartbeat-setup.ts';
-import { type Cell, figures, type Table, tableOf, words } from '../model.ts';
+import { type Cell, figures, type Table, tableOf, type Verdict, words } from '../model.ts';
 import { showByteRate, showExposure, showNumber, showRateWithInterval } from '../quantities.ts';
 import { counted, outageSeconds, seconds, typicalSeconds } from '../text.ts';
 
@@ -38,9 +39,9 @@ export function tradesTables(group: Group, place = 'in the report'): Table[] {
     [
       words('configuration', ({ name }) => name),
       figures(
-        'writes failed for',
+        'write downtime',
         ({ writes }) => (writes ? outageSeconds(typicalOutage(writes)) : '–'),
-        'Median time after a fault in which a client could not write, for faults that made writes fail.',
+        'Median write downtime of the faults that interrupted writes.',
       ),
       figures(
         'detection p50',
@@ -58,12 +59,12 @@ export function tradesTables(group: Group, place = 'in the report'): Table[] {
       figures(
         'per link-hour (95%\u00a0CI)',
         ({ perHour }) => showRateWithInterval(perHour),
-        'False positives per hour of one node monitoring another. With none seen, the 95% upper bound.',
+        'False positives per hour of one node monitoring another. If there were none, this is the 95% upper bound.',
       ),
       figures(
         'known to all nodes',
         (setting) => (setting.cluster ? timeOf(setting.cluster.knownToAll, setting) : '–'),
-        'Median time from a crash until all nodes noticed it.',
+        'Median time from a crash until all nodes have detected it.',
       ),
       figures('missed crashes', ({ unnoticed }) => (unnoticed === 0 ? '–' : String(unnoticed))),
       figures(
@@ -80,12 +81,10 @@ export function tradesTables(group: Group, place = 'in the report'): Table[] {
         ),
         minor: true,
       },
+      words('checks', checksCell, 'A configuration that fails a check is never the best.'),
       words(
         'ruled out by',
-        (setting) => ({
-          text: ruledOutBy(setting),
-          ...(setting.flaw === 'failed a check' && { verdict: 'fail' as const }),
-        }),
+        ruledOutBy,
         'Such a configuration is never the best, however good its metrics are.',
       ),
     ],
@@ -149,7 +148,7 @@ function growthTable(settings: readonly Setting[], group: Group): Table[] {
   );
   return [
     tableOf(settings, [words('configuration', ({ name }) => name), ...columns], {
-      notes: ['Time until all nodes know of a crash, and traffic per node, by cluster size.'],
+      notes: ['By cluster size: time until all nodes detect a crash, and traffic per node.'],
       settingOf: ({ label }) => label,
     }),
   ];
@@ -194,13 +193,22 @@ function quietFirst(a: Setting, b: Setting): number {
   );
 }
 
-/** Why a setting cannot be the best; empty if it can. */
+/** The worst verdict of a configuration; empty if it has no checks. */
+function checksCell(setting: Setting): Cell {
+  const verdicts = setting.rows.flatMap(checksOn).map(verdictOf);
+  const verdict = WORST_FIRST.find((one) => verdicts.includes(one));
+  return { text: verdict === 'fail' ? 'FAIL' : (verdict ?? ''), verdict };
+}
+
+const WORST_FIRST: readonly Verdict[] = ['fail', 'invalid', 'warning', 'inconclusive', 'pass'];
+
+/** Why a setting cannot be the best, other than a failed check; empty if there is no such reason. */
 function ruledOutBy(setting: Setting): string {
   const { flaw } = setting;
   // who is often wrong needs no other reason
   if (flaw === undefined || (flaw === 'on a cliff' && isWrongTooOften(setting))) return '';
   return {
-    'failed a check': 'a check',
+    'failed a check': '',
     'persistent suspicion': 'a persistent suspicion',
     'on a cliff': 'a cliff',
   }[flaw];

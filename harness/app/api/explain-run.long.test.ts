@@ -141,7 +141,7 @@ async function followHint(...args: string[]) {
   const cwd = project();
   const { stdout: summary, exitCode } = await flatline(['run', ...args, '--simulate'], { cwd });
   expect(exitCode).toBe(1);
-  const [, command] = /^why it was wrong .*? explain (.*)$/m.exec(summary)!;
+  const [, command] = /^ {2}explain {2,}.*? explain (.*)$/m.exec(summary)!;
   const words = command!.match(/'[^']*'|\S+/g)!.map((word) => word.replaceAll("'", ''));
   const { stdout } = await flatline(['explain', ...words], { cwd });
   const oneLine = (text: string): string => text.replace(/\s+/g, ' ');

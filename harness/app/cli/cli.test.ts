@@ -214,7 +214,7 @@ describe('without heartbeats', () => {
       'summary.md',
       'report.html',
     ]);
-    expect(stdout).toMatch(/^The run of crash is invalid: /);
+    expect(stdout).toMatch(/^Scenario crash is invalid: /);
     expect(exitCode).toBe(0);
     expect(JSON.parse((await flatline(['report', folder, '--json'], { cwd })).stdout)).toEqual(result);
   });

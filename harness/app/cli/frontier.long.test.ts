@@ -193,7 +193,7 @@ describe('the claim of a headline', () => {
 
   test('counts a configuration once, at however many intervals it passed', async () => {
     const { prose } = await sweep({ thresholds: 'false_positives: <= 100000' });
-    expect(prose).toContain('5 of 5 settings passed all checks');
+    expect(prose).toContain('5 of 5 configurations passed all checks');
   });
 
   test('does not blame the length of the run if the only configuration fails a check', async () => {
@@ -238,8 +238,8 @@ phases: [{ name: calm, for: 60s }, { name: crashes, for: 4s, faults: [{ fault: c
       { verdict: 'undecided', missing: ['pauses'] },
     ]);
     expect(steps[0].best).not.toHaveProperty('isDominated');
-    expect(prose).toContain('! At 250 ms, there are no valid results of pauses');
-    expect(prose).toContain('Each row has between');
+    expect(prose).toContain('! At 250 ms, there are no valid results for pauses');
+    expect(prose).toContain('Each row covers between');
   });
 
   test('in their transport have a mean traffic', async () => {
@@ -303,7 +303,9 @@ test('the page opens at the recommended interval, and a node’s traffic stands 
     '3',
   ];
   const { stdout } = await flatline(['run', './mesh.yaml', ...flags, '--simulate', '-o', 'out'], { cwd });
-  expect(stdout.replaceAll('\n', ' ')).toContain('sent too much in mesh at 50 ms and 100 ms');
+  expect(stdout.replaceAll('\n', ' ')).toMatch(
+    /^FAIL {2}mesh at 50 ms and 100 ms › .*: (messages|wire_bytes|bytes)_sent /,
+  );
   // three links of 2 kB/s each
   expect(stdout).toMatch(/^sent per node +(5\.9|6\.0) kB\/s on the wire/m);
   const page = readFileSync(join(cwd, 'out/latest/report.html'), 'utf8');

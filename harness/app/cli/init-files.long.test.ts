@@ -72,7 +72,7 @@ test('creates a project that runs, with a workflow that works from end to end', 
     '<testsuite name="simulated › first',
   );
   expect(readFileSync(summary, 'utf8')).toMatch(
-    /Fixed 500ms and my-detector passed all checks[\s\S]*\| ✅ pass \|/,
+    /fixed 500ms and my-detector passed all checks[\s\S]*\| ✅ pass \|/,
   );
 });
 

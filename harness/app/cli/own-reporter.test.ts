@@ -63,7 +63,7 @@ test.each([
     /`render` is missing \[invalid-file\]\n {2}at: broken\.ts\n {2}fix: /,
   ],
   ['./broken.ts', "throw new Error('oops');", /: oops \[invalid-file\]\n {2}at: broken\.ts:1:7/],
-  ['fastest', '', /your own file: \.\/fastest\.ts/],
+  ['fastest', '', /for a custom reporter, pass its path: \.\/fastest\.ts/],
 ])('rejects the reporter %s before anything runs', async (name, content, says) => {
   const cwd = folderWithReporter();
   if (content) write(cwd, { 'broken.ts': content });

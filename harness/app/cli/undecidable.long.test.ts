@@ -43,8 +43,8 @@ describe('crashes that are shorter than the limit', () => {
     const cwd = project(thresholds);
     const { exitCode, stdout } = await simulate(cwd, ['-d', BLIND, '--inconclusive', policy]);
     expect(exitCode).toBe(1);
-    expect(stdout).toContain('Scenario crashes cannot decide');
-    expect(stdout).not.toContain('--observe');
+    expect(stdout).toMatch(/^FAIL {2}crashes › .*\n {2}undecidable /);
+    expect(stdout).not.toMatch(/--observe|to decide/);
     expect(checksIn(cwd)[0]).not.toHaveProperty('moreObservedTime');
   });
 

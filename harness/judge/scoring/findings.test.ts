@@ -93,7 +93,7 @@ test.each<[string, Seen[], string[]]>([
       { times: [50], hours: 0.1, falsePositives: 9 },
     ],
     [
-      'No winner yet: fixed 1s and fixed 2s are left; fixed 3s had more false positives than the others. The run is too short to find the fastest within 1 false positive per link-hour. This decides it, in at most 2.9 seconds on this machine: flatline run crash --simulate 40m -d fixed:timeout=1s fixed:timeout=2s',
+      'No winner yet: fixed 1s and fixed 2s are left; fixed 3s had more false positives than the others. The run is too short to find the fastest within 1 false positive per link-hour. Run longer to decide (up to 2.9 seconds on this machine): flatline run crash --simulate 40m -d fixed:timeout=1s fixed:timeout=2s',
     ],
   ],
   [
@@ -104,7 +104,7 @@ test.each<[string, Seen[], string[]]>([
       { times: [10], accuracy: 0.1, hours: 1 },
     ],
     [
-      'Best: fixed 1s (live, heartbeat every 100 ms), because 4 of 6 settings had more false positives than it; fixed 6s suspected live nodes most of the time. It detected all 10 crashes (p50 0.40 s, max 0.40 s), with 2 false positives in 1 link-hour. The true false-positive rate may be up to 7.2 per link-hour (95% confidence).',
+      'Best: fixed 1s (live, heartbeat every 100 ms), because 4 of 6 configurations had more false positives than it; fixed 6s suspected live peers most of the time. It detected all 10 crashes (p50 0.40 s, max 0.40 s), with 2 false positives in 1 link-hour. The true false-positive rate may be up to 7.2 per link-hour (95% confidence).',
     ],
   ],
   [
@@ -143,21 +143,21 @@ test.each<[string, Seen[], string[]]>([
     'no crashes',
     [{ falsePositives: 5 }, {}],
     [
-      'No node crashed, so there are only false positives to compare. 1 of 2 settings had no false positives.',
+      'No node crashed, so there are only false positives to compare. 1 of 2 configurations had no false positives.',
     ],
   ],
   [
     'nodes that were back before anybody could notice',
     [{ times: [null, null, 100] }, { times: [null, null] }],
     [
-      'Nodes were back 5.00 s after a crash, before fixed 1s or fixed 2s could notice it. Use a shorter timeout, or let them stay down longer: give the crash a longer "for" in the scenario, or none.',
+      'Nodes restarted 5.00 s after a crash, before fixed 1s or fixed 2s could detect it. Use a shorter timeout, or keep the nodes down longer: raise or remove the crash’s "for" in the scenario.',
     ],
   ],
   [
     'live peers were always suspected',
     [{ times: [0], accuracy: 0.1 }],
     [
-      'Every setting suspected live peers most of the time. Detection times mean nothing then. The suspicions began in the warm-up or during a fault, and their allowance had not ended, so they are no false positives in the table.',
+      'Every configuration suspected live peers most of the time. Detection times are therefore meaningless. The table shows no false positives, because these suspicions began during the warm-up or a fault and were still within their allowance.',
     ],
   ],
   [
@@ -168,7 +168,7 @@ test.each<[string, Seen[], string[]]>([
     ],
     [
       'Best: fixed 2s, the fastest within 1 false positive per link-hour (live, heartbeat every 100 ms). It detected all 20 crashes (p50 0.20 s, max 0.20 s), with no false positives in 100 link-hours.',
-      'Fixed 1s took 0.90 s to notice later crashes in crash. Before, it took 0.10 s.',
+      'fixed 1s took 0.90 s to detect later crashes in crash. For the first crashes, detection took 0.10 s.',
     ],
   ],
   [
@@ -176,7 +176,7 @@ test.each<[string, Seen[], string[]]>([
     [{ times: [100, null], phases: [100, null] }, { times: [200, 200] }],
     [
       'Best: fixed 2s, the fastest within 1 false positive per link-hour (live, heartbeat every 100 ms). It detected all 20 crashes (p50 0.20 s, max 0.20 s), with no false positives in 100 link-hours.',
-      'Fixed 1s did not notice most crashes after the first ones in crash. Before, it took 0.10 s.',
+      'fixed 1s missed most crashes after the first ones in crash. For the first crashes, detection took 0.10 s.',
     ],
   ],
 ])('%s', (_, settings, statements) => {
@@ -204,7 +204,7 @@ test('a setting that fails a check never wins, and one that passes all is named'
     ],
   });
   const [failed, best] = said(given);
-  expect(failed).toMatch(/^Fixed 1s noticed .* in crash: .* failed; fixed 2s passed all checks\./);
+  expect(failed).toMatch(/^FAIL {2}crash › fixed 1s: detection_time.* fixed 2s passed all checks\.$/);
   expect(best).toMatch(/^Best: fixed 2s, the fastest /);
   const [group] = groupsOf(given.scenarios);
   expect(group!.settings.map(({ isBest }) => isBest)).toEqual([false, true, false]);
@@ -221,14 +221,14 @@ test('a setting that fails a check in one project has not passed all of them', (
   );
   const other = { ...pass!.scenarios[0]!, project: 'other', title: 'other › crash' };
   const [failed] = said({ ...of!, findings: findingsOf({ ...of!, scenarios: [...of!.scenarios, other] }) });
-  expect(failed).toMatch(/^Fixed 1s noticed .* in crash: .* failed; fixed 2s passed all checks\./);
+  expect(failed).toMatch(/^FAIL {2}crash › fixed 1s: detection_time.* fixed 2s passed all checks\.$/);
 });
 
 test('who passed all checks is named, first of all if the run does not say which setting is best', () => {
   const pass = { row: 'fixed timeout=2s', verdict: 'pass' } as const;
   expect(said(flawed({ checks: [pass] })).slice(0, 2)).toEqual([
     expect.stringMatching(/^Best: fixed 1s, the fastest /),
-    'Fixed 2s passed all checks.',
+    'fixed 2s passed all checks.',
   ]);
   const short = run({ times: [100], hours: 0.1 }, { times: [200], hours: 0.1 });
   const scenarios = short.scenarios.map((one) => ({
@@ -328,8 +328,11 @@ test('a real run that was stopped before its first crash gets no advice about cr
 });
 
 test.each([
-  ['crashes_discarded', 'No crash counts: this machine was too busy to say when they happened.'],
-  ['crashes_unobserved', 'No crash counts: nobody had heard from the nodes that crashed.'],
+  ['crashes_discarded', 'No crash was scored: this machine was too busy to time the crashes accurately.'],
+  [
+    'crashes_unobserved',
+    'No crash was scored: no observer had received a heartbeat from the nodes that crashed.',
+  ],
 ])('%s: says why there is nothing to compare', (metric, text) => {
   const given = run({});
   const [scenario] = given.scenarios as [Result['scenarios'][0]];
@@ -362,7 +365,7 @@ test('a setting whose crashes were all discarded was not measured, and missed no
     { kind: 'too short to choose', ruledOut: [{ why: 'not measured', candidates: ['fixed timeout=3s'] }] },
   ]);
   expect(said(given)[0]).toMatch(
-    /^No winner yet: .*; fixed 3s had no crash that could be timed \(not measured/,
+    /^No winner yet: .*; fixed 3s had no measurable detection time \(add trials/,
   );
 });
 

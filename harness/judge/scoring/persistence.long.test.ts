@@ -116,9 +116,9 @@ describe('a protocol that readmits a restarted node', () => {
 
   test('never is the headline, with the time that the node stayed suspected', async () => {
     const { text } = await runProtocol(1e9, restart());
-    expect(text).toMatch(/^ ?Own.* kept a live, reachable peer suspected for up to (69|70)\.\d s in test\./);
+    expect(text).toMatch(/^ ?own.* kept a live, reachable peer suspected for up to (69|70)\.\d s in test\./);
     expect(text).toContain(
-      '4 false positives outlasted the allowance for trusting a peer again, and all never ended.',
+      '4 false positives outlasted the time allowed for trusting a peer again, and they never ended.',
     );
   });
 
@@ -159,7 +159,7 @@ ${more}`;
   test('fails a limit on the rate that the short ones keep', async () => {
     const { exitCode, scenario, text } = await both('thresholds: { false_positive_rate: < 1000/h }');
     expect(exitCode).toBe(1);
-    expect(text).toContain('Grudge false never trusted a live peer again in test');
+    expect(text).toMatch(/FAIL test › grudge false: .* never ended/);
     expect(scenario().checks.map(({ verdict }) => verdict)).toEqual(['fail', 'pass']);
   });
 });

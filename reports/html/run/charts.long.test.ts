@@ -169,7 +169,7 @@ inChromium((openPage) => {
   test('a tooltip that the page writes once appears in every table', async () => {
     const { page } = await openPage(await pageOf('sweep'));
     await page.evaluate('for (const one of document.querySelectorAll("details")) one.open = true');
-    const head = page.locator('details th', { hasText: /^slowest detection, ms$/ }).last();
+    const head = page.locator('details th', { hasText: /^detection time, max, ms$/ }).last();
     await head.hover();
     expect(await head.getAttribute('title')).toBe('Longest time from a crash to its detection.');
   });

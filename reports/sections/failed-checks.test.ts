@@ -1,0 +1,77 @@
+/** A failed check reads like a failed test, in every format. */
+import { expect, test } from 'vitest';
+import type { Check, Result } from '../../harness/base/result.ts';
+import { rendered } from '../../harness/dev/testing/reports.ts';
+import { checked } from '../../harness/dev/testing/results.ts';
+import { findingsOf } from '../../harness/judge/scoring/findings.ts';
+import { runReport } from './run.ts';
+
+const FAILING = 'patient timeout=3s';
+const PASSING = 'fixed timeout=300ms';
+
+const rate: Check = {
+  condition: 'false_positive_rate < 5/h',
+  kind: 'threshold',
+  where: 'crash.yaml:8:24',
+  level: 'fail',
+  row: FAILING,
+  phase: null,
+  verdict: 'fail',
+  why: '829 in 2.2 link-hours',
+  likely: 'they followed a lost heartbeat. At a 100 ms interval, losing it takes 0.20 s, which is too long',
+};
+
+/** Both configurations have false positives, and the one that passes comes first. */
+function runWith(...failed: readonly Check[]): Result {
+  const scenario = checked.scenarios[0]!;
+  const rows = scenario.rows.map((row) => ({ ...row, figures: { ...row.figures, falsePositives: 7 } }));
+  const checks = [{ ...rate, row: PASSING, verdict: 'pass' as const }, ...failed];
+  const run = { ...checked, report: 'flatline report runs/a', scenarios: [{ ...scenario, rows, checks }] };
+  return { ...run, findings: findingsOf(run) };
+}
+
+async function printed(result: Result): Promise<string> {
+  return (await rendered(runReport(result), ['terminal']))['stdout']!;
+}
+
+test('the terminal aligns the evidence below the title', async () => {
+  const lines = (await printed(runWith(rate))).split('\n');
+  expect(lines.slice(0, 8)).toEqual([
+    'FAIL  crash › patient 3s: false_positive_rate < 5/h  (crash.yaml:8:24)',
+    '  measured      829 in 2.2 link-hours',
+    '  likely cause  they followed a lost heartbeat. At a 100 ms interval, losing it',
+    '                takes 0.20 s, which is too long',
+    '  reproduce     flatline run crash --seed 42',
+    "  explain       flatline explain runs/a -d 'patient timeout=3s'",
+    '',
+    'fixed 300ms passed all checks.',
+  ]);
+  expect(lines.at(-1)).toBe('Checks: 1 failed, 1 passed');
+});
+
+test.each([
+  ['terminal', 'stdout'],
+  ['markdown', 'summary.md'],
+  ['github', 'stdout'],
+  ['junit', 'junit.xml'],
+] as const)('%s explains the configuration that failed, never the one that passed', async (name, file) => {
+  const text = (await rendered(runReport(runWith(rate)), [name]))[file]!.replaceAll('&#39;', "'");
+  const explained = [...text.matchAll(/flatline explain \S+ -d '(.*?)'/g)].map(([, label]) => label);
+  expect(new Set(explained)).toEqual(new Set([FAILING]));
+});
+
+test('a further failure repeats no command, and a false positive does not explain a slow detection', async () => {
+  const { likely: _, ...plain } = rate;
+  const slow = { ...plain, condition: 'detection_time p(99) < 1s', why: '2 s in this run' };
+  expect(await printed(runWith(rate, slow))).toContain(
+    '\n\nFAIL  crash › patient 3s: detection_time p(99) < 1s  (crash.yaml:8:24)\n  measured  2 s in this run\n\n',
+  );
+  expect(await printed(runWith(slow))).not.toContain('flatline explain');
+});
+
+test('a line does not break between a number and its unit', async () => {
+  const why = `${'x'.repeat(59)} 1.40 s`;
+  const stdout = await printed(runWith({ ...rate, why }));
+  expect(stdout).toContain('x\n                1.40 s\n');
+  expect(stdout).not.toContain('\u00a0');
+});

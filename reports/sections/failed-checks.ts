@@ -1,0 +1,41 @@
+/** The checks that failed a run, each with its evidence and the commands that reproduce and explain it. */
+import type { Result } from '../../harness/base/result.ts';
+import type { FailedCheck } from '../failed-check.ts';
+import { explainCheckCommand } from '../incident/command.ts';
+import { type Block, type Fact, text } from '../model.ts';
+
+/** @param isFirstInTitle whether the title of the report is already the title line of the first check */
+export function failedCheckBlocks(
+  result: Result,
+  checks: readonly FailedCheck[],
+  isFirstInTitle: boolean,
+): Block[] {
+  const shown = new Set<string>();
+  const blocks = checks.map((check, i): Block => {
+    const { verdict, summary, evidence } = check;
+    const commands = commandsFor(result, check).filter(([, command]) => !shown.has(command));
+    for (const [, command] of commands) shown.add(command);
+    const facts: Block = {
+      kind: 'facts',
+      verdict,
+      facts: [
+        ...evidence,
+        ...commands.map(([label, command]): Fact => [label, { text: command, code: true }]),
+      ],
+    };
+    if (i === 0 && isFirstInTitle) return facts;
+    return { kind: 'details', verdict, summary, open: true, blocks: [facts] };
+  });
+  return [...blocks, ...checks.flatMap(({ passed }) => (passed === undefined ? [] : [text(passed)]))];
+}
+
+function commandsFor(result: Result, { example }: FailedCheck): [label: string, command: string][] {
+  const scenario = result.scenarios.find(({ title }) => title === example.scenario);
+  if (!scenario) return [];
+  const check = scenario.checks.find(
+    ({ row, condition }) => row === example.candidates[0] && condition === example.condition,
+  );
+  const explain = check && explainCheckCommand(result, scenario, check);
+  const reproduce: [string, string] = ['reproduce', scenario.again];
+  return explain === undefined ? [reproduce] : [reproduce, ['explain', explain]];
+}
