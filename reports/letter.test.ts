@@ -47,7 +47,7 @@ test('fits into a message, however many peers have trouble', () => {
   );
   const text = textOf(week(many), week([peer('gone')], FROM - 7 * DAY));
   expect(text.length).toBeLessThan(2000);
-  expect(text).toContain('- False positives: 4000 (week before: 0)');
+  expect(text).toContain('- False positives: 4000 (previous week: 0)');
 });
 
 test('what happened to several peers at once is one thing', () => {
@@ -56,8 +56,11 @@ test('what happened to several peers at once is one thing', () => {
   );
   const calls = textOf(week([...together, peer('other', { nearMisses: 1 })]))
     .split('\n')
-    .filter((line) => line.includes('explain'));
-  expect(calls.map((line) => line.split(',')[0])).toEqual(['- `db0` and 4 others at once', '- `other`']);
+    .filter((line) => line.includes('flatline explain'));
+  expect(calls.map((line) => line.split(',')[0])).toEqual([
+    '- `db0` and 4 others at the same time',
+    '- `other`',
+  ]);
 });
 
 test('says who is still silent at the end', () => {
@@ -84,7 +87,7 @@ test('says who is dead now, and how many calls it leaves out', () => {
 test('a calm week compares margins', () => {
   const before = week([peer('a', { closest: { at: FROM - DAY, left: 3000 } })], FROM - 7 * DAY);
   expect(textOf(week([peer('a'), peer('b')]), { ...before, peers: [...before.peers, peer('b')] })).toMatch(
-    /^Heartbeats, 14 – 21 December: both peers always had at least 2 s left \(week before: 2 s\)\.\n$/,
+    /^Heartbeats, 14 – 21 December: both peers always had at least 2 s left before the timeout \(previous week: 2 s\)\.\n$/,
   );
   expect(textOf(null)).toContain('nothing was recorded');
 });

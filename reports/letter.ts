@@ -30,7 +30,7 @@ export function letterText(result: LetterResult, style: LetterStyle): string {
   // with thin spaces, which not every font has
   const title = `Heartbeats, ${date.formatRange(from, until).replace(/\s/g, ' ')}:`;
   if (!week)
-    return `${title} nothing was recorded. Is flatline watch running, and does it record to ${code(folder)}?\n`;
+    return `${title} nothing was recorded. Check that flatline watch is running and recording to ${code(folder)}.\n`;
   const isCalm = COUNTS.every(([, count]) => sumOf(week, count) === 0) && suspectedIn(week).length === 0;
   const answer = [...decisionText(result, style), ...reasons(result, style)];
   const calm = isCalm ? calmText(week, before) : '';
@@ -59,7 +59,7 @@ function decisionText(
   { advice, noAdvice }: Pick<LetterResult, 'advice' | 'noAdvice'>,
   { system }: LetterStyle,
 ): string[] {
-  if (!advice || !system) return noAdvice === undefined ? [] : [`no advice, because ${noAdvice}.`];
+  if (!advice || !system) return noAdvice === undefined ? [] : [`no recommendation, because ${noAdvice}.`];
   return [`${answerFor(advice, system)}.`];
 }
 
@@ -76,9 +76,9 @@ function answerFor(advice: AdviceResult, system: System): string {
       return `change ${list(parts)}`;
     }
     case 'too little data':
-      return `too early for advice, with ${duration(length)} of recordings`;
+      return `too early for a recommendation, with only ${duration(length)} recorded`;
     case 'no setting':
-      return `no setting meets ${list(targets.map(code))}`;
+      return `no configuration meets ${list(targets.map(code))}`;
   }
 }
 
@@ -92,17 +92,17 @@ function reasons({ advice, week }: LetterResult, { system }: LetterStyle): strin
   if (!calmer) return [];
   // the advice rests on all recordings, so its counts are others than those of the week
   const which = calmer.avoided === calmer.of ? 'the' : calmer.avoided > calmer.of / 2 ? 'most' : 'some';
-  return [`${calmer.value} would avoid ${which} false positives, but notice crashes ${calmer.later} later.`];
+  return [`${calmer.value} would avoid ${which} false positives, but detect crashes ${calmer.later} later.`];
 }
 
 function calmText(week: Week, before: Week | null): string {
   const closest = closestIn(week)?.closest;
-  if (!closest) return 'nothing happened.';
+  if (!closest) return 'no incidents.';
   const earlier = closestIn(before)?.closest;
   const compared = earlier ? ` (${beforeText(before!)}: ${shortly(earlier)})` : '';
   const { length } = week.peers;
   const who = length === 1 ? 'the peer' : length === 2 ? 'both peers' : `all ${length} peers`;
-  return `${who} always had at least ${leftText(closest)}${compared}.`;
+  return `${who} always had at least ${leftText(closest)} before the timeout${compared}.`;
 }
 
 type Count = 'falsePositives' | 'nearMisses' | 'cameBack' | 'restarts';
@@ -140,7 +140,7 @@ function countLines(week: Week, before: Week | null): string[] {
 function beforeText({ recorded, from, until }: Week): string {
   const time = recorded.reduce((sum, one) => sum + one.until - one.from, 0);
   const isWhole = recorded.length === 0 || time > until - from - DAY / 2;
-  return `week before${isWhole ? '' : `, ${duration(time)} recorded`}`;
+  return `previous week${isWhole ? '' : `, ${duration(time)} recorded`}`;
 }
 
 /** The peer with the closest call. */
@@ -222,7 +222,7 @@ function otherLines(week: Week, before: Week | null, { timeZone }: LetterStyle):
         ]
       : []),
     ...(damaged.length > 0
-      ? [`Not all of the recording could be read: ${named(damaged.map(({ file }) => file))}`]
+      ? [`Damaged traces, only partly read: ${named(damaged.map(({ file }) => file))}`]
       : []),
     ...(longest
       ? [
@@ -267,12 +267,12 @@ function callLines({ folder }: LetterResult, { peers }: Week, { timeZone, flags 
     // UTC, because a local time can come twice
     const when = timeZone === 'UTC' ? [at] : [`${at}Z`, '--time-zone', timeZone];
     const words = ['explain', folder, ...flags, '--peer', peer, '--at', ...when].map(shellQuoted);
-    const who = `${code(peer)}${others > 0 ? ` and ${counted(others, 'other')} at once` : ''}`;
+    const who = `${code(peer)}${others > 0 ? ` and ${counted(others, 'other')} at the same time` : ''}`;
     lines.push(
       `- ${who}, ${clock(closest.at, timeZone)}, ${leftText(closest)}${calls > 1 ? `, the closest of ${calls}` : ''}: ${code(`${commandLine()} ${words.join(' ')}`)}`,
     );
   }
   if (lines.length === 0) return [];
   if (rest.length > 0) lines.push(`- and ${counted(rest.length, 'more peer')}`);
-  return [`Closest calls, and why (${timeZone}):`, '', ...lines];
+  return [`Closest calls and how to explain them (${timeZone}):`, '', ...lines];
 }

@@ -1,4 +1,4 @@
-# Watches heartbeats, and prints a letter about them every Monday:
+# Watches heartbeats, and prints a weekly digest every Monday:
 #
 #   kubectl apply -f docker/kubernetes/watch.yaml
 #   kubectl logs -f deployment/flatline-watch
@@ -6,8 +6,8 @@
 #   kubectl create job --from cronjob/flatline-letter letter-now
 #   kubectl logs -f job/letter-now
 #
-# Your nodes send heartbeats to flatline-watch:7700, over UDP or TCP. Whoever reaches this port can send some, unless you add --peers.
-# Build the image from docker/Dockerfile, and push it to where your cluster finds it.
+# Your nodes send heartbeats to flatline-watch:7700, over UDP or TCP. Any pod that can reach this port may send, unless you add --peers.
+# Build the image from docker/Dockerfile, and push it to a registry that your cluster can pull from.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
@@ -27,7 +27,7 @@ metadata:
     app: flatline-watch
 spec:
   replicas: 1
-  # a folder has one watch
+  # only one watch can record to a directory
   strategy:
     type: Recreate
   selector:
@@ -36,7 +36,7 @@ spec:
     metadata:
       labels: *watch
     spec:
-      # by this name, a new pod knows that the folder of a killed one is free
+      # a fixed hostname lets a new pod take over the directory of a killed one
       hostname: flatline-watch
       securityContext:
         runAsNonRoot: true
@@ -49,7 +49,7 @@ spec:
           securityContext:
             allowPrivilegeEscalation: false
             capabilities: { drop: ["ALL"] }
-          # name your system, and its settings if they are no defaults
+          # name your system, and its settings unless you use the defaults
           args: ["watch", "--system", "akka", "--host", "0.0.0.0", "--metrics", "9464", "--metrics-host", "0.0.0.0"]
           ports:
             - containerPort: 7700
@@ -124,13 +124,13 @@ spec:
               command:
                 - sh
                 - -c
-                # codes up to 3 say what to do, and are no failure
+                # exit codes up to 3 are recommendations, not failures
                 - |
                   flatline letter --time-zone Europe/Berlin > /tmp/letter.md; code=$?
                   cat /tmp/letter.md
                   # node -e 'fetch(process.env.CHAT, { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify({ text: fs.readFileSync("/tmp/letter.md", "utf8") }) })'
                   [ $code -le 3 ]
-              # the address of an incoming webhook of Slack or Mattermost, for the line above
+              # the URL of a Slack or Mattermost incoming webhook, for the line above
               # env:
               #   - name: CHAT
               #     valueFrom: { secretKeyRef: { name: chat, key: url } }

@@ -9,11 +9,11 @@ services:
     build:
       context: ../..
       dockerfile: docker/Dockerfile
-    # name your system, its --settings if they are no defaults, and the networks of your nodes
+    # name your system, its --settings unless you use the defaults, and the networks of your nodes
     command: >-
       watch --system akka --host 0.0.0.0 --peers 10.0.0.0/8,172.16.0.0/12,192.168.0.0/16
       --metrics 9464 --metrics-host 0.0.0.0
-    # by this name, a new container knows that the folder of a killed one is free
+    # a fixed hostname lets a new container take over the directory of a killed one
     hostname: flatline-watch
     restart: unless-stopped
     ports:

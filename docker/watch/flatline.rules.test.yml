@@ -23,7 +23,7 @@ tests:
           - exp_labels: { severity: critical, job: flatline, instance: w, peer: db1 }
             exp_annotations:
               summary: db1 sends no heartbeats
-              description: "Your cluster takes it for dead by now. If it is alive, look at the network between it and w. What happened: flatline explain '/var/lib/flatline' --peer 'db1' --at 1970-01-01T00:00:57Z"
+              description: "Your cluster probably suspects this peer by now. If the peer is alive, check the network between it and w. What happened: flatline explain '/var/lib/flatline' --peer 'db1' --at 1970-01-01T00:00:57Z"
       - { eval_time: 2m, alertname: HeartbeatMostPeersSuspected }
       - { eval_time: 2m, alertname: HeartbeatNearMisses }
       - eval_time: 9m
@@ -32,7 +32,7 @@ tests:
           - exp_labels: { severity: warning, job: flatline, instance: w, peer: db2, event: near miss }
             exp_annotations:
               summary: db2 was nearly suspected, at least three times in an hour
-              description: "Find the cause before it is a failover: flatline explain '/var/lib/flatline' --peer 'db2' --at 1970-01-01T00:07:20Z"
+              description: "Find the cause before it triggers a failover: flatline explain '/var/lib/flatline' --peer 'db2' --at 1970-01-01T00:07:20Z"
 
   - name: an alert stays while flatline restarts, and ends with the first heartbeat
     interval: 15s
@@ -70,8 +70,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: flatline, instance: w }
             exp_annotations:
-              summary: Most peers are silent at once for w
-              description: 'Rather the network of this observer than all peers. Compare with an observer elsewhere. What happened: flatline explain ''.flatline/watch'' --at 1970-01-01T00:00:59Z'
+              summary: Most peers went silent at once, as seen by w
+              description: 'The likely cause is the network of this observer, not the peers. Compare with another observer. What happened: flatline explain ''.flatline/watch'' --at 1970-01-01T00:00:59Z'
 
   - name: a false positive is work for an hour
     interval: 1m
@@ -87,12 +87,12 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: flatline, instance: w, peer: db1, event: false positive }
             exp_annotations:
-              summary: db1 was taken for dead, but was alive
-              description: "See what would have avoided it, and its price: flatline explain '.flatline/watch' --peer 'db1' --at 1970-01-01T00:04:50Z"
+              summary: db1 was suspected, but was alive
+              description: "See what would have prevented it, and at what cost: flatline explain '.flatline/watch' --peer 'db1' --at 1970-01-01T00:04:50Z"
           - exp_labels: { severity: warning, job: flatline, instance: w, peer: node-a, event: came back }
             exp_annotations:
-              summary: node-a was taken for dead, but came back
-              description: "See what would have avoided it, and its price: flatline explain '.flatline/watch' --peer 'node-a' --at 1970-01-01T00:04:55Z"
+              summary: node-a was suspected, but came back
+              description: "See what would have prevented it, and at what cost: flatline explain '.flatline/watch' --peer 'node-a' --at 1970-01-01T00:04:55Z"
       - { eval_time: 66m, alertname: HeartbeatFalsePositive }
 
   - name: the watch itself is gone
@@ -126,8 +126,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: flatline, instance: w, folder: /var/lib/flatline }
             exp_annotations:
-              summary: flatline watch on w records nothing
-              description: Make room on the disk of /var/lib/flatline. It then records again by itself.
+              summary: flatline watch on w is not recording
+              description: Free up disk space for /var/lib/flatline. Recording then resumes automatically.
       - { eval_time: 8m, alertname: FlatlineNotRecording }
 
   - name: one stray is no alert, thousands are, and so is one sender of heartbeats that is ignored

@@ -38,9 +38,9 @@ export function findTraces(name: string, out: string): string[] {
       fix: `use ${name}${PART} to read what was written`,
     });
   }
-  const fix = 'pass a trace file, the folder of a run or of flatline watch, the id of a run, or latest';
+  const fix = 'pass a trace file, a run or watch directory, a run id, or latest';
   if (existsSync(path))
-    throw new FlatlineError('invalid-file', 'the folder has no traces', { where: path, fix });
+    throw new FlatlineError('invalid-file', 'the directory contains no traces', { where: path, fix });
   throw new FlatlineError('unknown-name', `unknown trace "${oneLine(name)}"`, {
     where: `searched ${places.join(', ')}`,
     fix,

@@ -125,7 +125,7 @@ export function readParts(folder: string, choice: PartChoice = {}): Trace {
   );
   if (files.all.length === 0 && files.problem) throw files.problem;
   if (all.length === 0)
-    throw new FlatlineError('not-enough-data', 'nothing was recorded in this time', { where: folder });
+    throw new FlatlineError('not-enough-data', 'nothing was recorded in this period', { where: folder });
   const parts = newest(all, files, choice.last === undefined ? most : Number.POSITIVE_INFINITY);
   const trace = joinParts(files, parts, choice);
   if (trace.trials.length === 0 && files.problem) throw files.problem;

@@ -140,7 +140,7 @@ test('rejects bytes after the end', () => {
   for (const more of [Buffer.from('x'), bytes])
     expect(errorOf(Buffer.concat([bytes, more]))).toMatchObject({
       code: 'invalid-file',
-      message: expect.stringContaining('more bytes follow'),
+      message: expect.stringContaining('extra bytes follow'),
       fix: expect.stringContaining(`truncate the file to ${bytes.length} bytes`),
     });
 });

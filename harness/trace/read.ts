@@ -262,7 +262,7 @@ export class TraceFile {
   #rejectMore(): void {
     const end = this.#offset;
     if (this.#bytes(1).length === 0) return;
-    throw new FlatlineError('invalid-file', 'the trace is damaged: more bytes follow its end', {
+    throw new FlatlineError('invalid-file', 'the trace is damaged: extra bytes follow its end marker', {
       where: this.#path,
       fix: `truncate the file to ${end} bytes, or ${COPY_AGAIN}`,
     });
@@ -270,7 +270,7 @@ export class TraceFile {
 }
 
 const COPY_AGAIN = 'copy or download the file again';
-const COPY_OR_USE = `${COPY_AGAIN}, or rename it to end in ${PART} to use what is readable`;
+const COPY_OR_USE = `${COPY_AGAIN}, or add ${PART} to its name to read the intact part`;
 /** No section is longer: 2 GB, the limit of a buffer on some systems. */
 const MAX_SECTION = 2 ** 31 - 1;
 
@@ -291,7 +291,7 @@ interface Section {
 
 function openFile(path: string): number {
   try {
-    if (statSync(path).isDirectory()) throw new Error('it is a folder');
+    if (statSync(path).isDirectory()) throw new Error('it is a directory');
     return openSync(path, 'r');
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
@@ -632,6 +632,6 @@ function whyUnreadable(start: Buffer): [message: string, fix: string] {
     ];
   return [
     'not a flatline trace',
-    'convert other logs with: flatline trace import; for the log of a system, use: flatline tune <log> --system <name>',
+    "convert other logs with flatline trace import, or evaluate a system's log with flatline tune <log> --system <name>",
   ];
 }

@@ -49,8 +49,8 @@ export function newRunFolder(out: string, now: Date, name: string | undefined): 
     makeFolder(join(folder, 'traces'));
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'EEXIST') throw takenName(id, folder);
-    const fix = 'choose another folder with --out';
-    throw writeFailed('cannot create the folder of the run', error, folder, fix);
+    const fix = 'choose another directory with --out';
+    throw writeFailed('cannot create the run directory', error, folder, fix);
   }
   return { id, folder };
 }
@@ -67,8 +67,8 @@ const AUTOMATIC_ID = /^\d{4}-\d\d-\d\d-\d{6}-[0-9a-f]{4}$/;
 export function checkRunName(name: string, out: string): void {
   const isPlain = /^\w([\w.-]{0,98}\w)?$/.test(name);
   if (!isPlain || name.toLowerCase() === 'latest' || AUTOMATIC_ID.test(name)) {
-    const why = isPlain ? 'flatline uses such names itself' : 'use only letters, digits, -, _ and .';
-    throw new FlatlineError('invalid-value', `"${name}" cannot be the name of a run: ${why}`, {
+    const why = isPlain ? 'flatline reserves names of this form' : 'use only letters, digits, -, _ and .';
+    throw new FlatlineError('invalid-value', `invalid run name "${name}": ${why}`, {
       where: 'flag --name',
       fix: 'choose a name such as nightly or v1.2',
     });
@@ -78,9 +78,9 @@ export function checkRunName(name: string, out: string): void {
 }
 
 function takenName(name: string, folder: string): FlatlineError {
-  return new FlatlineError('file-exists', `there already is a run named ${name}`, {
+  return new FlatlineError('file-exists', `a run named ${name} already exists`, {
     where: folder,
-    fix: 'choose another --name, or delete that folder',
+    fix: 'choose another --name, or delete that directory',
   });
 }
 
@@ -246,7 +246,7 @@ function changedAt(path: string): number {
   return lstatSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
 }
 
-export const COPY_AGAIN = 'copy the folder of the run again, or repeat the run';
+export const COPY_AGAIN = 'copy the run directory again, or repeat the run';
 
 /** Written before the first trial. With the traces it is all that scoring needs, even after the run was killed. */
 export interface RunManifest {
@@ -354,7 +354,7 @@ export function readManifest(folder: string): RunManifest {
   try {
     value = JSON.parse(readFileSync(file, 'utf8'));
   } catch (error) {
-    throw new FlatlineError('invalid-file', `cannot read the manifest of the run: ${messageOf(error)}`, {
+    throw new FlatlineError('invalid-file', `cannot read the run manifest: ${messageOf(error)}`, {
       where: file,
       fix: COPY_AGAIN,
     });
@@ -365,9 +365,9 @@ export function readManifest(folder: string): RunManifest {
   const issue = error.issues[0]!;
   const problem =
     typeof flatline === 'string' && flatline !== version()
-      ? `flatline ${flatline} wrote it, and this is ${version()}`
+      ? `it was written by flatline ${flatline}, and this is flatline ${version()}`
       : [pathName(issue.path), issueMessage(issue)].filter(Boolean).join(': ');
-  throw new FlatlineError('invalid-file', `invalid manifest of a run: ${problem}`, {
+  throw new FlatlineError('invalid-file', `invalid run manifest: ${problem}`, {
     where: file,
     fix: COPY_AGAIN,
   });

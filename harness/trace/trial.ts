@@ -154,7 +154,7 @@ export function aboutRun({ cluster, scenario, engine }: TracedRun, { trials, pla
     sendTimes: 'stamped',
     clock: live
       ? 'monotonic clock of one host, shared by senders and observers; 0 is the start of the warm-up'
-      : `virtual time${clocksOff ? ', not the wrong clocks of some nodes' : ''}; 0 is the start of the warm-up`,
+      : `simulated time${clocksOff ? ', without the clock faults of individual nodes' : ''}; 0 is the start of the warm-up`,
     ...(clocksOff && { clocksOff }),
     origin: live ? `recorded by flatline: ${what}, through ${engine.name}` : `simulated by flatline: ${what}`,
     seed,

@@ -361,7 +361,7 @@ const NOTHING_HEARD: Heard = {
 /** Throws unless the number fits into 32 bits. */
 function checkNumber(number: number): void {
   if (number >>> 0 === number) return;
-  throw new FlatlineError('invalid-value', `invalid heartbeat number ${number}`, {
+  throw new FlatlineError('invalid-value', `invalid sequence number ${number}`, {
     fix: 'use whole numbers from 0 to 4294967295',
   });
 }
@@ -559,10 +559,5 @@ export function refuseOverwrite(path: string, force: boolean | undefined): void 
 }
 
 function unwritable(error: unknown, path: string): FlatlineError {
-  return writeFailed(
-    'cannot write the trace',
-    error,
-    path,
-    'choose an existing folder that you can write to',
-  );
+  return writeFailed('cannot write the trace', error, path, 'choose an existing, writable directory');
 }

@@ -26,7 +26,7 @@ export class RunningChecksum {
 export function openWritesJournal(folder: string, recorded: RecordedTries): JournalReader {
   const path = join(folder, WRITES_JOURNAL);
   const damaged = (problem: string): FlatlineError =>
-    new FlatlineError('invalid-file', `this recording is damaged: ${problem}`, {
+    new FlatlineError('invalid-file', `this outage measurement is damaged: ${problem}`, {
       where: path,
       fix: 'copy the whole directory again, or measure again with flatline outage',
     });
@@ -76,7 +76,7 @@ function consistencyProblem(
   const writes = [...journal.of(KIND.wrote)];
   const lastWrite = greatest(writes.map((i) => journal.at(i)));
   if (lastWrite < (tries.at(-1)?.end ?? 0) - pace - MAX_UNJOURNALED_TIME)
-    return 'the journal ends before the last try does';
+    return 'the journal ends before the last trial does';
   const failures = writes.filter((i) => journal.flag(i) !== 1).length;
   const countedFailures = sum(reasons.map(([, count]) => count));
   if (failures < countedFailures)

@@ -22,9 +22,9 @@ export function clockFrom(
   const digits = interval < 1000 ? 2 : 0;
   if (startedAt === undefined) {
     const since = (at: Ms): string => `${(at / 1000).toFixed(Math.max(1, digits))} s`;
-    const start = trial === undefined ? 'the recording' : `trial ${trial + 1}`;
+    const start = trial === undefined ? 'the trace' : `trial ${trial + 1}`;
     return {
-      on: (at) => `${since(at)} after the start of ${start}`,
+      on: (at) => `at ${since(at)} in ${start}`,
       short: since,
       isRun: trial !== undefined,
     };

@@ -18,11 +18,11 @@ export function comparison(explanation: Explanation): string[] {
   const { basis, outcomes, decide, setting } = explanation;
   const isClose = outcomes.some(({ outcome }) => outcome === 'just avoided');
   return [
-    ...wrapText(`What other settings would have done with ${basisWords(basis)}:`, WIDTH),
+    ...wrapText(`Alternatives, replayed on ${basisWords(basis)}:`, WIDTH),
     '',
     ...table(explanation),
     '',
-    ...(isClose ? ['* but taken for dead if it had lasted 10 % longer', ''] : []),
+    ...(isClose ? ['* a 10% longer gap would have caused a suspicion', ''] : []),
     ...persistentLines(explanation),
     ...unrecordedLines(explanation),
     ...wrapText(advice(explanation), WIDTH),
@@ -31,7 +31,7 @@ export function comparison(explanation: Explanation): string[] {
       ? []
       : [
           '',
-          `Should you change ${setting.isPast ? 'the setting of today' : 'it'}? All of the recording decides:`,
+          `Before you change the ${setting.isPast ? 'current configuration' : 'configuration'}, tune on the whole trace:`,
           `  ${decide}`,
         ]),
   ];
@@ -42,14 +42,14 @@ function persistentLines({ outcomes }: Explanation): string[] {
     persistent ? [`${persistent.count} with ${name}`] : [],
   );
   if (counts.length === 0) return [];
-  const text = `Persistent suspicions: ${counts.join(', ')}. The last column leaves out peers that were already suspected.`;
+  const text = `Persistent suspicions: ${counts.join(', ')}. Detection times exclude peers that were already suspected.`;
   return [...wrapText(text, WIDTH), ''];
 }
 
 function unrecordedLines({ outcomes }: Explanation): string[] {
   const { unrecorded } = outcomes.find(({ isToday }) => isToday)!;
   if (unrecorded === undefined) return [];
-  const text = `That includes ${counted(unrecorded, 'false positive')} that the watch told of while it did not record. Shorter settings may have had more in that time.`;
+  const text = `The counts include ${counted(unrecorded, 'false positive')} that the watch reported while it was not recording. Shorter timeouts may have caused more in that period.`;
   return [...wrapText(text, WIDTH), ''];
 }
 
@@ -60,14 +60,14 @@ function table({ incident, setting, outcomes }: Explanation): string[] {
   const cut = (text: string): string => (text.length > 29 ? `${text.slice(0, 28)}…` : text);
   return [
     row(
-      `  ${cut(setting.param || 'setting')}`,
-      isCrash ? 'this crash' : 'this silence',
+      `  ${cut(setting.param || 'configuration')}`,
+      isCrash ? 'this crash' : 'this gap',
       'false positives',
-      'crashes noticed',
+      'detection time',
     ),
     ...outcomes.map((one) =>
       row(
-        `${one.isToday ? '>' : ' '} ${cut(one.isToday ? `${one.name} ${setting.isPast ? 'then' : 'today'}` : one.name)}`,
+        `${one.isToday ? '>' : ' '} ${cut(one.isToday ? `${one.name} ${setting.isPast ? '(then)' : '(current)'}` : one.name)}`,
         isCrash ? detectedAfter(one.wait) : OUTCOMES[one.outcome],
         String(one.falsePositives),
         detectedAfter(one.allowed),
@@ -78,57 +78,55 @@ function table({ incident, setting, outcomes }: Explanation): string[] {
 
 /** The crash of a peer that is already suspected has no detection time. */
 function detectedAfter(allowed: Ms): string {
-  return allowed > 0 ? `after ${span(allowed)}` : 'not measured';
+  return allowed > 0 ? span(allowed) : 'not measured';
 }
 
 const OUTCOMES = {
-  suspected: 'taken for dead',
-  'just avoided': 'no alarm*',
-  avoided: 'no alarm',
+  suspected: 'suspected',
+  'just avoided': 'tolerated*',
+  avoided: 'tolerated',
   noticed: '',
 } as const satisfies Readonly<Record<SettingOutcome['outcome'], string>>;
 
 /** What settings do that are no longer or shorter timeouts. */
 const EFFECTS: Readonly<Record<string, string>> = {
-  samples: ' With it, silences in which the peer was taken for dead are not learned.',
-  maxTimeout: ' With it, no longer silence is allowed, whatever was learned.',
-  pauseGuard: ' With it, nobody is taken for dead until so long after a pause of the observer.',
+  samples: ' With this value, the detector ignores gaps during which the peer was suspected.',
+  maxTimeout: ' This parameter caps the timeout that the detector can learn.',
+  pauseGuard: ' This parameter suppresses suspicions for the given time after an observer pause.',
 };
 
 /** What would have prevented it, and its price. */
 function advice({ incident, outcomes, remedy, setting }: Explanation): string {
   const today = outcomes.find(({ isToday }) => isToday)!;
   if (today.persistent) return persistentAdvice(today.persistent, setting.title);
-  if (incident!.kind === 'detection') return 'There was nothing to prevent.';
+  if (incident!.kind === 'detection') return 'The suspicion was correct, so there is nothing to fix.';
   const isFalse = incident!.kind === 'false positive';
-  const helped = isFalse ? 'have prevented it' : 'have noticed it sooner';
+  const helped = isFalse ? 'have prevented this false positive' : 'have detected this crash sooner';
   const avoiding = outcomes.filter(({ outcome }) => outcome === 'avoided');
   if (avoiding.length > 0 && avoiding.every(({ persistent }) => persistent))
-    return 'Settings that would have prevented it have persistent suspicions elsewhere.';
+    return 'Every alternative that prevents this false positive has persistent suspicions elsewhere.';
   if (!remedy)
     return avoiding.length > 0
-      ? 'Settings that would have prevented it are wrong more often elsewhere.'
-      : `None of these settings would ${helped}${isFalse ? '' : ' without more false positives'}.`;
+      ? 'Every alternative that prevents this false positive causes more false positives elsewhere.'
+      : `None of these alternatives would ${helped}${isFalse ? '' : ' without more false positives'}.`;
   const [param = '', value] = remedy.name.split(' ');
-  const name = value === undefined ? `${setting.param} ${remedy.name}` : `${param}=${value}`;
+  const name = value === undefined ? `${setting.param}=${remedy.name}` : `${param}=${value}`;
   const effect = value === undefined ? '' : (EFFECTS[param] ?? '');
   const later = remedy.allowed - today.allowed;
   const price =
     later > today.allowed / 100
-      ? `crashes are noticed after ${span(remedy.allowed)} instead of ${span(today.allowed)}`
-      : 'none that this recording shows';
-  return `${name} would ${helped}.${effect} Its price: ${price}. ${evidence(isFalse ? today.falsePositives : 1, isFalse)}`;
+      ? `Detection time would rise from ${span(today.allowed)} to ${span(remedy.allowed)}.`
+      : 'The trace shows no downside.';
+  return `Fix: ${name} would ${helped}.${effect} ${price} ${evidence(isFalse ? today.falsePositives : 1, isFalse)}`;
 }
 
 function persistentAdvice({ count, endless, longest }: PersistentSuspicions, title: string): string {
   const finding = `${title} kept a live peer suspected for up to ${span(longest)} (${counted(count, 'persistent suspicion')}, ${endless} never ended).`;
-  return `${finding} No setting is recommended: one that suspects less often would only hide this. Check first why it does not trust a peer again when heartbeats arrive.`;
+  return `${finding} No alternative is recommended, because suspecting less often would only hide the problem. First find out why the detector does not trust a peer again when its heartbeats arrive.`;
 }
 
 /** An event while the detector still learned is not counted, but shows it too. */
 function evidence(count: number, isFalse: boolean): string {
   const what = isFalse ? 'false positive' : 'slow detection';
-  return count > 1
-    ? `${counted(count, what)} in this recording show this.`
-    : `Only one ${what} in this recording shows this.`;
+  return count > 1 ? `The evidence is ${counted(count, what)}.` : `The evidence is a single ${what}.`;
 }

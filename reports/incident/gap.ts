@@ -9,8 +9,8 @@ const WIDTH = 80;
 
 const WHY = {
   off: 'The watch was off',
-  paused: 'The watch did not run',
-  'not recorded': 'The watch recorded nothing',
+  paused: 'The watch was paused',
+  'not recorded': 'The watch was not recording',
 } as const;
 
 /** A paragraph, or nothing. */
@@ -20,17 +20,21 @@ export function gapLines({ gap, incident, suspectedAt }: Explanation, clock: Inc
   const end =
     until !== null && until - from < DAY / 2
       ? `until ${clock.short(until)}`
-      : `and began again ${clock.on(until ?? from)}`;
+      : `and resumed ${clock.on(until ?? from)}`;
   const when =
     until === null
-      ? `The recording ends ${clock.on(from)}.`
+      ? `The trace ends ${clock.on(from)}.`
       : `${WHY[why]} from ${clock.on(from).replace(/^on /, '')} ${end}.`;
   const silentUntil = incident && (suspectedAt ?? incident.at + (incident.silence ?? incident.allowed ?? 0));
   const isAcross = until !== null && incident && incident.at <= from && silentUntil! >= from;
-  const rule = `Of the silence of ${incident?.peer} before and after that, the longer part counts.`;
+  const rule = `The silence of ${incident?.peer} spans that period, so only the longer part, before or after it, counts.`;
   return [
     ...wrapText(
-      [when, ...(isAcross ? [rule] : []), ...(told.length > 0 ? ['It told this:'] : [])].join(' '),
+      [
+        when,
+        ...(isAcross ? [rule] : []),
+        ...(told.length > 0 ? ['It reported these events meanwhile:'] : []),
+      ].join(' '),
       WIDTH,
     ),
     ...told.flatMap((event) =>

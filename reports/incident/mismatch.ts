@@ -14,7 +14,7 @@ export function mismatchLines({ mismatches = [], flatline }: Explanation): strin
     'Warning: this replay differs from the run.',
     ...mismatches.map(describeCounts),
     ...causes,
-    'What follows describes the replay. Repeat the run to make them agree.',
+    'The explanation below describes the replay. Repeat the run to make the two agree.',
   ];
   return [...wrapText(sentences.join(' '), WIDTH), ''];
 }
@@ -33,6 +33,6 @@ function likelyCause({ file, flatline }: Mismatch, currentVersion: string): stri
     return `The run was scored by flatline ${flatline}, which may count differently${orFile}.`;
   }
   return file === undefined
-    ? 'The trace may not hold the same trials as the result.'
-    : `${file} has probably changed since the run: explain uses it as it is now.`;
+    ? 'The trace may not contain the same trials as the result.'
+    : `${file} has probably changed since the run, and explain uses the current file.`;
 }

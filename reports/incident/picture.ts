@@ -57,10 +57,10 @@ export function lostIn({ lost, next, met = [] }: IncidentHeartbeat, interval: Ms
 
 const SIGNS = {
   waiting: ['-', 'waiting'],
-  suspected: ['#', 'taken for dead'],
-  'observer paused': ['=', 'observer did not run'],
-  'peer paused': ['~', 'peer did not run'],
-  'link cut': ['/', 'link cut'],
+  suspected: ['#', 'suspected'],
+  'observer paused': ['=', 'observer paused'],
+  'peer paused': ['~', 'peer paused'],
+  'link cut': ['/', 'partition'],
 } as const;
 
 /** @param clock when a heartbeat came, in up to 11 characters */
@@ -90,14 +90,14 @@ export function picture(incident: Incident, clock: (at: Ms) => string): string[]
   });
   const legend = [
     ['o', 'next heartbeat'],
-    ['|', 'limit'],
-    ['!', 'limit passed'],
+    ['|', 'timeout'],
+    ['!', 'timeout expired'],
     ['x', 'missing'],
     ...Object.values(SIGNS).filter(([sign]) => sign !== '-'),
     ['>', 'later'],
   ].filter(([sign]) => used.has(sign!));
   return [
-    `${'heartbeat'.padStart(11)}${'next came'.padStart(10)}${'limit'.padStart(10)}   ${axis(ticks, place)}`,
+    `${'arrival'.padStart(11)}${'gap'.padStart(10)}${'timeout'.padStart(10)}   ${axis(ticks, place)}`,
     ...rows,
     '',
     ...wrapLegend(legend.map(([sign, what]) => `${sign} ${what}`)),

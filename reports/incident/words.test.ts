@@ -16,18 +16,16 @@ async function textOf(name: Parameters<typeof writeIncident>[1], detector: strin
 
 test('an outage that was learned', async () => {
   expect(await textOf('learnt-outage', 'phi')).toMatchInlineSnapshot(`
-    "db1 crashed or was stopped after its heartbeat on 22 December at 02:50:39 UTC,
-    but was taken for dead only 6.4 s later. Before, that would have taken 1.1 s.
-    The reason is an earlier outage: from 02:49:59 on, nothing had come from db1 for
-    31 s. The setting in use (detector phi, threshold 8) learns from the gaps
-    between heartbeats how long to wait, and took this gap for a normal one. It
-    forgets this gap after 1000 more heartbeats, about 17 minutes.
+    "Slow detection: phi (threshold 8) took 6.4 s to suspect db1, instead of 1.1 s.
+    db1 crashed or was stopped after its heartbeat on 22 December at 02:50:39 UTC.
 
-    The last 20 heartbeats of db1 before that, one in each line: when it arrived,
-    how long after it the next one came, and the limit, which is the silence after
-    which the setting takes db1 for dead.
+    Cause: an earlier outage of 31 s, starting at 02:49:59, is still in the
+    detector's sample window and inflates its timeout. The outage ages out after
+    1000 heartbeats (about 17 minutes).
 
-      heartbeat next came     limit   0 s           10 s         20 s          30 s
+    Last 20 heartbeats from db1, with the gap and timeout after each:
+
+        arrival       gap   timeout   0 s           10 s         20 s          30 s
        02:49:50     1.0 s     1.1 s   -o
        02:49:51     1.0 s     1.1 s   -o
        02:49:52     1.0 s     1.1 s   -o
@@ -49,41 +47,40 @@ test('an outage that was learned', async () => {
        02:50:38     1.0 s     6.4 s   -o       |
        02:50:39     never     6.4 s   ---------!###################################
 
-    o next heartbeat   | limit   ! limit passed   # taken for dead
+    o next heartbeat   | timeout   ! timeout expired   # suspected
 
-    What other settings would have done with 60 minutes of heartbeats from 1 peer:
+    Alternatives, replayed on 60 minutes of heartbeats from 1 peer:
 
-      threshold                         this crash  false positives  crashes noticed
-      5                                after 5.1 s                4      after 1.1 s
-      6                                after 5.5 s                2      after 1.1 s
-    > 8 today                          after 6.4 s                1      after 1.1 s
-      10                               after 7.1 s                1      after 1.1 s
-      12                               after 7.7 s                1      after 1.1 s
-      samples skip-if-suspected        after 1.1 s                1      after 1.1 s
-      maxTimeout 5s                      after 5 s                1      after 1.1 s
+      threshold                         this crash  false positives   detection time
+      5                                      5.1 s                4            1.1 s
+      6                                      5.5 s                2            1.1 s
+    > 8 (current)                            6.4 s                1            1.1 s
+      10                                     7.1 s                1            1.1 s
+      12                                     7.7 s                1            1.1 s
+      samples skip-if-suspected              1.1 s                1            1.1 s
+      maxTimeout 5s                            5 s                1            1.1 s
 
-    samples=skip-if-suspected would have noticed it sooner. With it, silences in
-    which the peer was taken for dead are not learned. Its price: none that this
-    recording shows. Only one slow detection in this recording shows this.
+    Fix: samples=skip-if-suspected would have detected this crash sooner. With this
+    value, the detector ignores gaps during which the peer was suspected. The trace
+    shows no downside. The evidence is a single slow detection.
 
-    Should you change it? All of the recording decides:
+    Before you change the configuration, tune on the whole trace:
       npx flatline tune learnt-outage.fltrace --from phi"
   `);
 });
 
 test('lost heartbeats', async () => {
   expect(await textOf('two-losses', 'fixed:timeout=2.5s')).toMatchInlineSnapshot(`
-    "db2 was taken for dead on 22 December at 03:23:21 UTC, although it was alive. It
-    sends a heartbeat every 1 s, and two in a row were lost or never sent, so
-    nothing came from it for 3 s. The setting in use (detector fixed, timeout 2.5s)
-    allowed a silence of 2.5 s. That is enough if one heartbeat is lost, but not two
-    in a row.
+    "False positive: fixed (timeout 2.5s) suspected db2 on 22 December at 03:23:21
+    UTC, although db2 was alive.
 
-    The last 20 heartbeats of db2 before that, one in each line: when it arrived,
-    how long after it the next one came, and the limit, which is the silence after
-    which the setting takes db2 for dead.
+    Cause: two heartbeats in a row were lost or never sent, which left a 3 s gap at
+    a heartbeat interval of 1 s. The effective timeout was 2.5 s. That timeout
+    tolerates one lost heartbeat, but not two in a row.
 
-      heartbeat next came     limit   0 s           1 s           2 s           3 s
+    Last 20 heartbeats from db2, with the gap and timeout after each:
+
+        arrival       gap   timeout   0 s           1 s           2 s           3 s
        03:23:00     1.0 s     2.5 s   --------------o                    |
        03:23:01     1.0 s     2.5 s   --------------o                    |
        03:23:02     1.0 s     2.5 s   --------------o                    |
@@ -105,40 +102,39 @@ test('lost heartbeats', async () => {
        03:23:18     1.0 s     2.5 s   --------------o                    |
        03:23:19     3.0 s     2.5 s   --------------x-------------x------!######o
 
-    o next heartbeat   | limit   ! limit passed   x missing   # taken for dead
+    o next heartbeat   | timeout   ! timeout expired   x missing   # suspected
 
-    What other settings would have done with 2 hours of heartbeats from 3 peers:
+    Alternatives, replayed on 2 hours of heartbeats from 3 peers:
 
-      timeout                         this silence  false positives  crashes noticed
-      1.5s                          taken for dead               22      after 1.5 s
-      2s                            taken for dead               10        after 2 s
-    > 2.5s today                    taken for dead                1      after 2.5 s
-      3s                                 no alarm*                0        after 3 s
-      4s                                  no alarm                0        after 4 s
+      timeout                             this gap  false positives   detection time
+      1.5s                               suspected               22            1.5 s
+      2s                                 suspected               10              2 s
+    > 2.5s (current)                     suspected                1            2.5 s
+      3s                                tolerated*                0              3 s
+      4s                                 tolerated                0              4 s
 
-    * but taken for dead if it had lasted 10 % longer
+    * a 10% longer gap would have caused a suspicion
 
-    timeout 4s would have prevented it. Its price: crashes are noticed after 4 s
-    instead of 2.5 s. Only one false positive in this recording shows this.
+    Fix: timeout=4s would have prevented this false positive. Detection time would
+    rise from 2.5 s to 4 s. The evidence is a single false positive.
 
-    Should you change it? All of the recording decides:
+    Before you change the configuration, tune on the whole trace:
       npx flatline tune two-losses.fltrace --from fixed:timeout=2.5s"
   `);
 });
 
 test('a pause of the observer', async () => {
   expect(await textOf('observer-pause', 'fixed:timeout=2.5s')).toMatchInlineSnapshot(`
-    "db2 was taken for dead on 22 December at 02:33:23 UTC, when observer ran again,
-    although it was alive. Nobody heard its heartbeats: the process that listens for
-    them, observer, did not run for 3.5 s, from 02:33:20 on. So neither db2 nor the
-    network was at fault. Look at the machine on which observer runs: garbage
-    collection, a CPU limit or a suspended virtual machine can do that.
+    "False positive: fixed (timeout 2.5s) suspected db2 on 22 December at 02:33:23
+    UTC, when observer resumed, although db2 was alive.
 
-    The last 20 heartbeats of db2 before that, one in each line: when it arrived,
-    how long after it the next one came, and the limit, which is the silence after
-    which the setting takes db2 for dead.
+    Cause: the observing process (observer) paused for 3.5 s, starting at 02:33:20,
+    and could not receive heartbeats. Neither db2 nor the network was at fault.
+    Check the host of observer for GC pauses, CPU throttling or a suspended VM.
 
-      heartbeat next came     limit   0 s         1 s         2 s        3 s
+    Last 20 heartbeats from db2, with the gap and timeout after each:
+
+        arrival       gap   timeout   0 s         1 s         2 s        3 s
        02:33:01     1.0 s     2.5 s   ------------o                 |
        02:33:02     1.0 s     2.5 s   ------------o                 |
        02:33:03     1.0 s     2.5 s   ------------o                 |
@@ -160,23 +156,23 @@ test('a pause of the observer', async () => {
        02:33:19     1.0 s     2.5 s   ------------o                 |
        02:33:20     3.6 s     2.5 s   -=============================!===========o
 
-    o next heartbeat   | limit   ! limit passed   = observer did not run
+    o next heartbeat   | timeout   ! timeout expired   = observer paused
 
-    What other settings would have done with 60 minutes of heartbeats from 3 peers:
+    Alternatives, replayed on 60 minutes of heartbeats from 3 peers:
 
-      timeout                         this silence  false positives  crashes noticed
-      1.5s                          taken for dead                3      after 1.5 s
-      2s                            taken for dead                3        after 2 s
-    > 2.5s today                    taken for dead                3      after 2.5 s
-      3s                            taken for dead                3        after 3 s
-      4s                                  no alarm                1        after 4 s
-      pauseGuard 1s                       no alarm                0      after 2.5 s
+      timeout                             this gap  false positives   detection time
+      1.5s                               suspected                3            1.5 s
+      2s                                 suspected                3              2 s
+    > 2.5s (current)                     suspected                3            2.5 s
+      3s                                 suspected                3              3 s
+      4s                                 tolerated                1              4 s
+      pauseGuard 1s                      tolerated                0            2.5 s
 
-    pauseGuard=1s would have prevented it. With it, nobody is taken for dead until
-    so long after a pause of the observer. Its price: none that this recording
-    shows. 3 false positives in this recording show this.
+    Fix: pauseGuard=1s would have prevented this false positive. This parameter
+    suppresses suspicions for the given time after an observer pause. The trace
+    shows no downside. The evidence is 3 false positives.
 
-    Should you change it? All of the recording decides:
+    Before you change the configuration, tune on the whole trace:
       npx flatline tune observer-pause.fltrace --from fixed:timeout=2.5s"
   `);
 });
@@ -223,7 +219,9 @@ test('any recording gets an explanation, or a clear answer that nothing happened
       if (error instanceof FlatlineError && error.code === 'not-enough-data') return [error.message];
       throw error;
     });
-    expect(lines[0]).toMatch(/taken for dead|No live peer|has no heartbeats|was stopped after/);
+    expect(lines[0]).toMatch(
+      /^(False positive|Suspicion|Slow detection|Correct detection):|No false positives|has no heartbeats/,
+    );
     expect(lines.join('\n')).not.toMatch(/NaN|undefined|Infinity|null/);
     expect(lines.filter((line) => line.length > 80 && !line.includes(path))).toEqual([]);
   }

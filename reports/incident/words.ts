@@ -17,7 +17,10 @@ const WIDTH = 80;
 /** In the page of a run, settings have short names, and nothing else. */
 type Setting = Pick<Explanation['setting'], 'title' | 'param' | 'today'> & Partial<Explanation['setting']>;
 
-/** What happened and why, in a few sentences. @param suspectedAt if that was not at the end of the silence that was allowed */
+/**
+ * A headline that says what happened, followed by sentences that say why.
+ * @param suspectedAt when the suspicion began, if not at the end of the timeout
+ */
 export function incidentWords(
   incident: Incident,
   setting: Setting,
@@ -26,28 +29,42 @@ export function incidentWords(
 ): string[] {
   const { kind, peer, at, allowed, silence, cause } = incident;
   if (cause.what === 'not trusted again') return notTrustedAgainWords(incident, setting, clock);
-  if (kind === 'false positive')
+  if (kind === 'false positive') {
+    const when = suspectedAt === undefined ? whenSuspected(incident, clock) : clock.on(suspectedAt);
     return [
-      `${peer} was taken for dead ${suspectedAt === undefined ? whenSuspected(incident, clock) : clock.on(suspectedAt)}, ${cause.what === 'late' ? 'and came back' : 'although it was alive'}.`,
+      falsePositiveHeadline(incident, setting, when),
       whyFalse(incident, setting, clock),
       ...stayedSuspectedWords(incident),
     ];
+  }
   if (kind === 'close call')
     return [
-      `The closest call: after its heartbeat ${clock.on(at)}, nothing came from ${peer} for ${span(silence!)}.`,
-      `${nameOf(setting, clock)} allows ${span(allowed!)}.`,
+      `Closest call: ${peer} was silent for ${span(silence!)} after its heartbeat ${clock.on(at)}.`,
+      `The effective timeout of ${nameOf(setting)} was ${span(allowed!)}.`,
     ];
   const end =
     cause.what === 'restarted'
-      ? 'its next heartbeat came from a new process'
-      : 'nothing came from it any more';
+      ? 'the next heartbeat came from a new process'
+      : 'no further heartbeat arrived';
   const stopped = `${peer} crashed or was stopped after its heartbeat ${clock.on(at)}`;
   if (kind === 'detection')
-    return [`${stopped}, and was taken for dead ${span(allowed!)} later. That was right: ${end}.`];
-  return [
-    `${stopped}, but was taken for dead only ${span(allowed!)} later.`,
-    whySlow(incident, setting, clock),
-  ];
+    return [
+      `Correct detection: ${stopped}, and was suspected ${span(allowed!)} later.`,
+      `The suspicion was correct because ${end}.`,
+    ];
+  return [`${slowHeadline(incident, setting)} ${stopped}.`, whySlow(incident, clock)];
+}
+
+function falsePositiveHeadline({ peer, cause }: Incident, setting: Setting, when: string): string {
+  const suspicion = `${nameOf(setting)} suspected ${peer} ${when}`;
+  // without sequence numbers, a late heartbeat cannot be told from a restart
+  if (cause.what === 'late') return `Suspicion: ${suspicion}, and ${peer} came back.`;
+  return `False positive: ${suspicion}, although ${peer} was alive.`;
+}
+
+function slowHeadline({ peer, allowed, cause }: Incident, setting: Setting): string {
+  const usual = cause.what === 'learned' ? `, instead of ${span(cause.before)}` : '';
+  return `Slow detection: ${nameOf(setting)} took ${span(allowed!)} to suspect ${peer}${usual}.`;
 }
 
 /** A suspicion from the warm-up, a crash or a partition that outlasted its allowance. */
@@ -56,11 +73,11 @@ function notTrustedAgainWords(incident: Incident, setting: Setting, clock: Incid
   const { from, until, heartbeats } = persistence!;
   const arrived = heartbeats ? `, although ${counted(heartbeats, 'heartbeat')} arrived` : '';
   return [
-    `${peer} was up and reachable from ${clock.on(from)}, but ${observer} did not trust it again: it stayed suspected for ${span(until - from)}${arrived}.`,
-    `A suspicion that outlasts its allowance is a false positive.`,
+    `False positive: ${peer} was up and reachable again ${clock.on(from)}, but ${observer} kept suspecting it for ${span(until - from)}${arrived}.`,
+    'A suspicion that outlasts its allowance counts as a false positive.',
     heartbeats
-      ? `${nameOf(setting, clock)} did not set a deadline in the future when they arrived.`
-      : `Check how ${setting.title} readmits a peer, or set truth.allowance if it needs longer.`,
+      ? `When those heartbeats arrived, the detector did not set a deadline in the future.`
+      : `Check how ${setting.title} readmits a peer, or raise truth.allowance if it needs more time.`,
   ];
 }
 
@@ -69,7 +86,7 @@ function stayedSuspectedWords({ persistence }: Incident): string[] {
   const { from, until, heartbeats } = persistence;
   const arrived = heartbeats ? `, although ${counted(heartbeats, 'heartbeat')} arrived` : '';
   return [
-    `It was not trusted again within the allowance: it stayed suspected for ${span(until - from)}${arrived}.`,
+    `The peer was not trusted again within the allowance, and stayed suspected for ${span(until - from)}${arrived}.`,
   ];
 }
 
@@ -77,94 +94,90 @@ function stayedSuspectedWords({ persistence }: Incident): string[] {
 function whenSuspected({ at, allowed, cause, observer }: Incident, clock: IncidentClock): string {
   const from = at + (allowed ?? 0);
   const isPaused = cause.what === 'observer paused' && from >= cause.from && from < cause.until;
-  return isPaused ? `${clock.on(cause.until)}, when ${observer} ran again` : clock.on(from);
+  return isPaused ? `${clock.on(cause.until)}, when ${observer} resumed` : clock.on(from);
 }
 
-/** `The setting in use (detector phi, threshold 8)`. */
-function nameOf({ kind, title, param, today, isPast }: Setting, { isRun }: IncidentClock): string {
-  const name = param === '' ? title : `${title}, ${param} ${today}`;
-  const full = kind === 'detector' ? `detector ${name}` : name;
-  if (isRun) return `The setting (${full})`;
-  return isPast ? `The setting of that time (${full})` : `The setting in use (${full})`;
+/** `phi (threshold 8)`. */
+function nameOf({ title, param, today, isPast }: Setting): string {
+  if (param === '') return isPast ? `${title} (as configured at that time)` : title;
+  return `${title} (${param} ${today}${isPast ? ' at that time' : ''})`;
 }
 
 /** Where to look for the cause. */
 function lookAt(node: string, { isRun }: IncidentClock): string {
-  return isRun
-    ? ''
-    : ` Look at the machine on which ${node} runs: garbage collection, a CPU limit or a suspended virtual machine can do that.`;
+  return isRun ? '' : ` Check the host of ${node} for GC pauses, CPU throttling or a suspended VM.`;
 }
 
 function whyFalse(incident: Incident, setting: Setting, clock: IncidentClock): string {
   const { peer, observer, cause, silence, allowed, interval } = incident;
   const length = span(silence ?? 0);
   if (allowed === null)
-    return `It stayed so for ${length}. ${setting.title} decides by itself, and does not say which messages it had received. ${duringOpinion(incident, clock)}`;
-  const allows = `${nameOf(setting, clock)} allowed a silence of ${span(allowed)}.`;
+    return `The suspicion lasted ${length}. ${duringOpinion(incident, clock)} The heartbeats cannot be shown, because ${setting.title} makes its own decisions and does not report which messages it received.`;
+  const allows = `The effective timeout was ${span(allowed)}.`;
   const since =
-    'until' in cause ? `for ${span(cause.until - cause.from)}, from ${clock.short(cause.from)} on` : '';
+    'until' in cause ? `for ${span(cause.until - cause.from)}, starting at ${clock.short(cause.from)}` : '';
   switch (cause.what) {
     case 'observer paused':
-      return `Nobody heard its heartbeats: the process that listens for them, ${observer}, did not run ${since}. So neither ${peer} nor the network was at fault.${lookAt(observer, clock)}`;
+      return `Cause: the observing process (${observer}) paused ${since}, and could not receive heartbeats. Neither ${peer} nor the network was at fault.${lookAt(observer, clock)}`;
     case 'peer paused':
-      return `It did not run ${since}, so it sent no heartbeats. ${allows}${lookAt(peer, clock)}`;
+      return `Cause: ${peer} paused ${since}, and sent no heartbeats. ${allows}${lookAt(peer, clock)}`;
     case 'link cut':
-      return `The link from ${peer} to ${observer} let nothing through ${since}. ${allows}`;
+      return `Cause: the link from ${peer} to ${observer} was partitioned ${since}. ${allows}`;
     case 'lost':
-      return `It sends a heartbeat every ${span(interval)}, and ${inWords(cause.count)} ${clock.isRun ? 'lost on the way' : 'lost or never sent'}, so nothing came from it for ${length}. ${allows} ${tolerance(allowed, interval)}${repeated(incident, setting)}`;
+      return `Cause: ${inWords(cause.count)} ${clock.isRun ? 'lost' : 'lost or never sent'}, which left a ${length} gap at a heartbeat interval of ${span(interval)}. ${allows} ${tolerance(allowed, interval)}${repeated(incident, setting)}`;
     case 'sent late':
-      return `It stood still: it sent its next heartbeat ${span(cause.by)} too late, so nothing came from it for ${length}. ${allows}${lookAt(peer, clock)}`;
+      return `Cause: ${peer} stalled and sent its next heartbeat ${span(cause.by)} late, which left a ${length} gap. ${allows}${lookAt(peer, clock)}`;
     case 'carried late':
-      return `It sent its next heartbeat in time, but the network needed ${span(cause.by)} longer than usual to deliver it. ${allows}`;
+      return `Cause: the next heartbeat was sent on time, but the network took ${span(cause.by)} longer than usual to deliver it. ${allows}`;
     case 'not due':
-      return `Its next heartbeat was not due yet: it sends one every ${span(interval)}. ${allows}`;
+      return `Cause: the next heartbeat was not due yet, because the heartbeat interval is ${span(interval)}. ${allows}`;
     case 'late':
     case 'learned':
     case 'restarted':
     case 'gone':
     case 'unknown':
     case 'not trusted again':
-      return `Nothing came from it for ${length}. ${allows} Heartbeats without numbers and send times do not tell more: ${peer} may have been slow or restarted, or the network lost some.`;
+      return `No heartbeat arrived for ${length}. ${allows} The cause is unknown, because the heartbeats have no sequence numbers or send times. ${peer} may have stalled or restarted, or the network may have lost packets.`;
   }
 }
 
 /** Recordings of UDP and ping show losses that a system with TCP never sees. */
 function repeated({ peer }: Incident, { repeats, title }: Setting): string {
   return repeats
-    ? ` With ${title}, heartbeats use TCP, which sends again what is lost, so one from ${peer} may have come in time.`
+    ? ` However, ${title} sends heartbeats over TCP, which retransmits lost packets, so a heartbeat from ${peer} might have arrived in time.`
     : '';
 }
 
 function duringOpinion({ cause, peer, observer }: Incident, clock: IncidentClock): string {
-  if (!('until' in cause)) return 'Nothing is known to have happened to it at that time.';
-  const since = `for ${span(cause.until - cause.from)}, from ${clock.short(cause.from)} on`;
-  if (cause.what === 'link cut') return `The link from ${peer} to ${observer} let nothing through ${since}.`;
-  return `${cause.what === 'peer paused' ? peer : observer} did not run ${since}.`;
+  if (!('until' in cause)) return 'No pause or partition is known at that time.';
+  const since = `for ${span(cause.until - cause.from)}, starting at ${clock.short(cause.from)}`;
+  if (cause.what === 'link cut') return `The link from ${peer} to ${observer} was partitioned ${since}.`;
+  return `${cause.what === 'peer paused' ? peer : observer} paused ${since}.`;
 }
 
 /** How many lost heartbeats in a row the silence covers. */
 function tolerance(allowed: Ms, interval: Ms): string {
   const survived = Math.ceil(allowed / interval - 1e-9) - 2;
-  if (survived < 1) return 'That is too short if even one heartbeat is lost.';
+  if (survived < 1) return 'That timeout does not tolerate a single lost heartbeat.';
   return survived === 1
-    ? 'That is enough if one heartbeat is lost, but not two in a row.'
-    : `That is enough if ${survived} heartbeats in a row are lost, but not more.`;
+    ? 'That timeout tolerates one lost heartbeat, but not two in a row.'
+    : `That timeout tolerates at most ${survived} lost heartbeats in a row.`;
 }
 
-function whySlow({ cause, peer, interval }: Incident, setting: Setting, clock: IncidentClock): string {
-  if (cause.what !== 'learned') return `${nameOf(setting, clock)} usually needs less time.`;
-  const { length, at, before, memory } = cause;
+function whySlow({ cause, interval }: Incident, clock: IncidentClock): string {
+  if (cause.what !== 'learned') return 'Detection is usually faster with this configuration.';
+  const { length, at, memory } = cause;
   const forgets =
     memory === undefined
       ? ''
-      : ` It forgets this gap after ${memory} more heartbeats, about ${duration(memory * interval)}.`;
-  return `Before, that would have taken ${span(before)}. The reason is an earlier outage: from ${clock.short(at)} on, nothing had come from ${peer} for ${span(length)}. ${nameOf(setting, clock)} learns from the gaps between heartbeats how long to wait, and took this gap for a normal one.${forgets}`;
+      : ` The outage ages out after ${memory} heartbeats (about ${duration(memory * interval)}).`;
+  return `Cause: an earlier outage of ${span(length)}, starting at ${clock.short(at)}, is still in the detector's sample window and inflates its timeout.${forgets}`;
 }
 
 const NUMBERS = ['', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight', 'nine', 'ten'];
 
 function inWords(count: number): string {
-  return count === 1 ? 'one was' : `${NUMBERS[count] ?? count} in a row were`;
+  return count === 1 ? 'one heartbeat was' : `${NUMBERS[count] ?? count} heartbeats in a row were`;
 }
 
 /** The whole answer, in lines of at most 80 characters. */
@@ -177,23 +190,23 @@ function answerLines(explanation: Explanation): string[] {
   const calm = calmWords(explanation);
   if (!incident && nothing) return [...nothingLines(explanation), ...damageLines(explanation)];
   if (!incident) {
-    const few = 'There are too few heartbeats for a close call.';
-    const text = basis.heartbeats === 0 ? 'The recording has no heartbeats.' : `${calm} ${few}`;
+    const few = 'There are too few heartbeats to show a closest call.';
+    const text = basis.heartbeats === 0 ? 'The trace has no heartbeats.' : `${calm} ${few}`;
     return [...wrapText(text, WIDTH), ...damageLines(explanation)];
   }
   const clock = clockFrom(startedAt, incident.interval, trial, timeZone);
-  const words =
+  const [headline = '', ...reasons] =
     crashWords(explanation, clock) ?? incidentWords(incident, setting, clock, explanation.suspectedAt);
-  const where = scenario === undefined ? [] : [`Scenario ${scenario}:`];
-  const paragraphs = [
-    ...(incident.kind === 'close call'
-      ? [nothing ? `Nobody was taken for dead at ${asked(explanation)}.` : calm]
-      : []),
-    [...where, ...words, ...beginningWords(explanation, clock), ...togetherWords(explanation)].join(' '),
-  ];
+  const where = scenario === undefined ? [] : [`Scenario: ${scenario}`];
+  const preface = nothing ? `No peer was suspected at ${asked(explanation)}.` : calm;
+  const details = [...reasons, ...beginningWords(explanation, clock), ...togetherWords(explanation)];
   return [
     ...gapLines(explanation, clock),
-    ...paragraphs.flatMap((text) => [...wrapText(text, WIDTH), '']),
+    ...(incident.kind === 'close call' ? paragraph(preface) : []),
+    ...wrapText(headline, WIDTH),
+    ...where,
+    '',
+    ...(details.length > 0 ? paragraph(details.join(' ')) : []),
     ...(incident.heartbeats.length > 0
       ? [...wrapText(pictureTitle(incident), WIDTH), '', ...picture(incident, clock.short), '']
       : []),
@@ -205,20 +218,24 @@ function answerLines(explanation: Explanation): string[] {
     .split('\n');
 }
 
+function paragraph(text: string): string[] {
+  return [...wrapText(text, WIDTH), ''];
+}
+
 /** No event was found. A run may have some that concern other peers, and missed crashes, which leave no suspicion to explain. */
 function calmWords({ basis, counts }: Explanation): string {
-  const about = `this is about ${basisWords(basis)}`;
+  const about = basisWords(basis);
   if (counts?.falsePositives)
-    return `This peer was never falsely suspected; the others had ${counted(counts.falsePositives, 'false positive')}.`;
+    return `This peer was never falsely suspected. The other peers had ${counted(counts.falsePositives, 'false positive')}.`;
   if (counts?.missedCrashes)
-    return `No live peer was taken for dead: ${about}. Crashes not detected before the restart: ${counts.missedCrashes}.`;
-  return `No live peer was taken for dead, and no crash was noticed late: ${about}.`;
+    return `No false positives in ${about}. Missed crashes (not detected before the restart): ${counts.missedCrashes}.`;
+  return `No false positives and no slow detections in ${about}.`;
 }
 
 /** For protocols, which have no table of other settings. */
 function countLines({ incident, counts }: Explanation): string[] {
   if (incident!.kind !== 'false positive' || !counts) return [];
-  return [`It has ${counted(counts.falsePositives, 'false positive')} in this scenario.`];
+  return [`This configuration has ${counted(counts.falsePositives, 'false positive')} in this scenario.`];
 }
 
 function damageLines({ damaged }: Explanation): string[] {
@@ -226,10 +243,10 @@ function damageLines({ damaged }: Explanation): string[] {
 }
 
 const EVENTS = {
-  'false positive': 'was taken for dead, although it was alive,',
-  'slow detection': 'crashed, and was noticed late,',
-  detection: 'crashed or was stopped, and was taken for dead',
-  'close call': 'was nearly taken for dead',
+  'false positive': 'was falsely suspected',
+  'slow detection': 'crashed and was detected late',
+  detection: 'crashed or was stopped, and was suspected',
+  'close call': 'was nearly suspected',
 } as const satisfies Readonly<Record<Incident['kind'], string>>;
 
 /** As typed, with its clock. */
@@ -246,11 +263,11 @@ function nothingLines(explanation: Explanation): string[] {
   const text = !gap
     ? `Nothing happened ${what}.`
     : gap.isAsked
-      ? `So the recording cannot tell what happened ${what}.`
-      : `What was recorded shows nothing that happened ${what}.`;
+      ? `The trace therefore cannot show what happened ${what}.`
+      : `In the part that was recorded, nothing happened ${what}.`;
   const before = gapLines(explanation, clock);
-  if (!nearest) return [...before, ...wrapText(`${text} There is no other event either.`, WIDTH)];
-  const words = `${text} The nearest event: ${nearest.peer} ${EVENTS[nearest.kind]} ${clock.on(nearest.at)}. This explains it:`;
+  if (!nearest) return [...before, ...wrapText(`${text} The trace has no other events either.`, WIDTH)];
+  const words = `${text} The nearest event is that ${nearest.peer} ${EVENTS[nearest.kind]} ${clock.on(nearest.at)}. To explain it, run:`;
   // not wrapped, because people copy it
   return [...before, ...wrapText(words, WIDTH), `  ${command}`];
 }
@@ -260,22 +277,23 @@ function crashWords(explanation: Explanation, clock: IncidentClock): string[] | 
   const { incident, after, setting, gap, suspectedAt } = explanation;
   const { kind, peer, at, allowed } = incident!;
   if (!after) return undefined;
-  const noticed = `was taken for dead ${kind === 'detection' ? 'after' : 'only after'} ${span(allowed!)}`;
-  const why = kind === 'detection' ? [] : [whySlow(incident!, setting, clock)];
+  const noticed = `It was suspected ${kind === 'detection' ? 'after' : 'only after'} ${span(allowed!)}.`;
+  const slow = kind === 'detection' ? '' : `${slowHeadline(incident!, setting)} `;
+  const why = kind === 'detection' ? [] : [whySlow(incident!, clock)];
   if (after.what === 'silent now' && after.unrecorded !== undefined)
     return [
-      `${peer} fell silent ${clock.on(after.unrecorded)}, and ${noticed}. Its last heartbeats were not recorded: the last one here came ${clock.on(at)}.`,
+      `${slow}${peer} went silent ${clock.on(after.unrecorded)}. ${noticed} Its last heartbeats were not recorded, so the trace ends with the heartbeat ${clock.on(at)}.`,
       ...why,
     ];
   if (gap?.until != null && suspectedAt !== undefined && at <= gap.from && suspectedAt >= gap.until)
     return [
-      `${peer} fell silent between ${clock.short(at)} and ${clock.short(gap.until)}: nobody knows what it sent in the gap. It was taken for dead ${clock.on(suspectedAt)}, after ${span(allowed!)} of listening.${after.what === 'silent now' ? '' : ` Nothing came from it until ${clock.short(after.until)}.`}`,
+      `${slow}${peer} went silent between ${clock.short(at)} and ${clock.short(gap.until)}. Any heartbeats that it sent in that period were not recorded. It was suspected ${clock.on(suspectedAt)}, after ${span(allowed!)} of observed silence.${after.what === 'silent now' ? '' : ` It stayed silent until ${clock.short(after.until)}.`}`,
       ...why,
     ];
   if (after.what === 'silent now')
-    return [`${peer} is silent since its heartbeat ${clock.on(at)}, and ${noticed}.`, ...why];
+    return [`${slow}${peer} has been silent since its heartbeat ${clock.on(at)}. ${noticed}`, ...why];
   return [
-    `${peer} fell silent after its heartbeat ${clock.on(at)}, and ${noticed}. Nothing came from it until ${clock.short(after.until)}.`,
+    `${slow}${peer} went silent after its heartbeat ${clock.on(at)}. ${noticed} It stayed silent until ${clock.short(after.until)}.`,
     ...why,
   ];
 }
@@ -287,8 +305,8 @@ function beginningWords({ incident, isEarly }: Explanation, { isRun }: IncidentC
   const { kind, heartbeats } = incident!;
   const { length } = heartbeats;
   if (isRun || kind !== 'false positive' || length === 0 || length > LEARNED) return [];
-  const begun = `The detector had just begun: it had heard ${counted(length, 'heartbeat')}.`;
-  return isEarly ? [begun, 'So this does not count as a false positive.'] : [begun];
+  const begun = `The detector was still warming up, and had received only ${counted(length, 'heartbeat')}.`;
+  return isEarly ? [begun, 'This suspicion therefore does not count as a false positive.'] : [begun];
 }
 
 /** What all peers share is to blame, unless the cause is known. */
@@ -297,11 +315,11 @@ function togetherWords({ incident, together, trial }: Explanation): string[] {
   if (!together || trial !== undefined || incident!.cause.what === 'observer paused') return [];
   const { silent, of } = together;
   return [
-    `At that moment, nothing came from ${silent} of ${of} peers, so look first at what they share: the network, or the machine of ${incident!.observer}.`,
+    `At that moment, ${silent} of ${of} peers were silent. First check what they have in common: the network, or the host of ${incident!.observer}.`,
   ];
 }
 
 export function pictureTitle({ heartbeats, peer }: Incident): string {
-  const before = heartbeats.length === 1 ? 'The heartbeat' : `The last ${heartbeats.length} heartbeats`;
-  return `${before} of ${peer} before that, one in each line: when it arrived, how long after it the next one came, and the limit, which is the silence after which the setting takes ${peer} for dead.`;
+  const before = heartbeats.length === 1 ? 'Last heartbeat' : `Last ${heartbeats.length} heartbeats`;
+  return `${before} from ${peer}, with the gap and timeout after each:`;
 }

@@ -27,10 +27,10 @@ export function deliveryBlocks({ delivery, deliveriesLeftOut }: ScenarioResult):
     figures('loss requested', (one) => (isLossy(one) ? showValue(one.requestedLoss, 'share') : '–')),
     {
       ...figures('loss delivered', (one) => (isLossy(one) ? estimateCell(one.loss, 'share') : '–')),
-      small: '95 %',
+      small: '95% CI',
     },
     figures('delay requested, ms', ({ requestedDelay }) => showValue(requestedDelay, 'ms')),
-    figures('median delay delivered, ms', ({ requestedDelay, delay }) =>
+    figures('p50 delay delivered, ms', ({ requestedDelay, delay }) =>
       requestedDelay === null ? '–' : estimateCell(delay, 'ms'),
     ),
     figures('rate requested, kB/s', (one) => String(ratesOf(one)[0]?.requested ?? '–')),
@@ -41,12 +41,12 @@ export function deliveryBlocks({ delivery, deliveriesLeftOut }: ScenarioResult):
     figures(
       'held, then delivered',
       ({ held }) => (held ? `${held.delivered} of ${held.sent}` : '–'),
-      'Heartbeats that a partition kept until it healed.',
+      'Heartbeats that were queued during a partition and delivered when it healed.',
     ),
     figures(
-      'last one after, ms',
+      'last arrival, ms',
       ({ held }) => showValue(held?.burst, 'ms'),
-      'When the last held heartbeat arrived after the partition.',
+      'Time from the end of the partition until the last queued heartbeat arrived.',
     ),
     words('verdict', ({ missed }) =>
       missed.length > 0 ? { text: missed.join('; '), verdict: 'invalid' } : 'as requested',
@@ -54,7 +54,9 @@ export function deliveryBlocks({ delivery, deliveriesLeftOut }: ScenarioResult):
   ];
   return [
     tableOf(together.length > 0 ? together : each, columns, { title: 'Fault delivery' }),
-    ...(deliveriesLeftOut > 0 ? [text(`${deliveriesLeftOut} more in later trials, all as requested.`)] : []),
+    ...(deliveriesLeftOut > 0
+      ? [text(`Not shown: ${deliveriesLeftOut} more in later trials, all delivered as requested.`)]
+      : []),
     ...(together.length > 0
       ? [{ kind: 'details' as const, summary: 'Fault delivery by link', blocks: [tableOf(each, columns)] }]
       : []),

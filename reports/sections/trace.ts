@@ -16,7 +16,8 @@ type About = Omit<TraceCurves, 'curves' | 'today'>;
 
 export function heartbeatsText({ interval, every = 1, heard, lost, senders }: About): string {
   const share = lost > 0 ? ` (${showValue(lost / (heard + lost), 'share')})` : '';
-  const used = every > 1 ? `; 1 in ${round(every)} was used, because the system in use sends fewer` : '';
+  const used =
+    every > 1 ? `; 1 in ${round(every)} was used, to match the system's longer heartbeat interval` : '';
   return `${counted(senders, 'sender')}, heartbeats every ${preciseDuration(interval / every)}: ${heard} received, ${lost} lost${share}${used}`;
 }
 
@@ -32,7 +33,7 @@ export function traceDetails({ file, about }: About, summary = 'About the trace'
 }
 
 const SEND_TIMES: Readonly<Record<TraceCurves['about']['sendTimes'], string>> = {
-  stamped: 'recorded by the sender, whose clock the observer shares',
+  stamped: 'recorded by the sender, on the same clock as the observer',
   scheduled: 'computed from the sender’s schedule',
   unknown: 'unknown; arrival times are used instead',
 };
@@ -53,7 +54,7 @@ export function tradeoffCurves(
   };
 }
 
-const QUANTILE_NAME: Readonly<Record<Quantile, string>> = { p50: 'median', p99: '99th percentile' };
+const QUANTILE_NAME: Readonly<Record<Quantile, string>> = { p50: 'median', p99: 'p99' };
 
 /** More dark curves would be hard to distinguish. */
 const HIGHLIGHTED = 5;
@@ -78,9 +79,9 @@ export function curvesOf(
 /** Explains how to read the chart. */
 function captionOf({ trace }: TraceFrontiers): string {
   return [
-    'Crashes happen at any instant (uniform phase).',
-    'Each curve shows the best settings of a detector; the grey band shows the best of all detectors.',
-    `Settings with a false positive for every ${FEWEST_HEARTBEATS} heartbeats or fewer are outside the chart.`,
-    ...(trace.today.length > 0 ? ['Rings are settings in use today, with 95 % intervals.'] : []),
+    'Crash times are uniformly distributed within the heartbeat interval.',
+    'Each curve shows the Pareto-optimal configurations of one detector, and the grey band shows the Pareto front across all detectors.',
+    `The chart omits configurations with at least one false positive per ${FEWEST_HEARTBEATS} heartbeats.`,
+    ...(trace.today.length > 0 ? ['Rings mark current configurations, with 95% CIs.'] : []),
   ].join(' ');
 }

@@ -4,42 +4,42 @@ import { left } from './cells.ts';
 import type { Line } from './line.ts';
 
 const WORDS: readonly (readonly [word: string, meaning: string])[] = [
-  ['!', 'suspected: the setting in use takes the peer for dead'],
-  ['~', 'late: more than half of the time between due and deadline is gone'],
-  ['silent', 'seconds since the last heartbeat'],
-  ['left', 'seconds until the setting in use takes the peer for dead'],
-  ['gap', 'usual time between two heartbeats: the median of the last 1000'],
-  ['99 %', '99 of 100 gaps were shorter'],
-  ['longest', 'the longest gap of the last 1000'],
-  ['lost', 'heartbeats that never came, by their numbers'],
-  ['closest', 'the least time that was ever left; below 0, the heartbeat came that much too late'],
+  ['!', 'suspected: the peer has exceeded the current timeout'],
   [
-    'near',
-    'near misses: heartbeats that came when more than half of the time between due and deadline was gone',
+    '~',
+    'late: the next heartbeat is overdue by more than half of the slack, which is the time from when it is due until the timeout',
   ],
-  ['false', 'false positives: suspicions that ended with a heartbeat of the same process'],
+  ['silent', 'seconds since the last heartbeat'],
+  ['left', 'seconds until the current configuration suspects the peer'],
+  ['gap', 'median gap between heartbeats, over the last 1000 gaps'],
+  ['p99', 'p99 of the last 1000 gaps'],
+  ['longest', 'longest of the last 1000 gaps'],
+  ['lost', 'lost heartbeats, counted by sequence number'],
+  ['closest', 'least time ever left before the timeout; negative if a heartbeat missed the timeout'],
+  ['near', 'near misses: heartbeats that used more than half of the slack'],
+  ['false', 'false positives: suspicions that ended with a heartbeat from the same process'],
   [
     'minutes',
-    'one character for each minute, the newest on the right: the largest part of the allowed silence that was used, in tenths; a dot is less than half, X suspected',
+    'one character per minute, newest on the right. A digit is the largest share of the timeout used, in tenths. A dot means less than half, and X means suspected',
   ],
-  ['→ n1', 'heard by n1, if there are several observers'],
-  ['restarted', 'a suspicion that ended with a new process, so it was right'],
+  ['→ n1', 'as seen by observer n1, if there are several observers'],
+  ['restarted', 'a correct suspicion, which ended with a heartbeat from a new process'],
   [
-    'noticed',
-    'how long a crash would stay unnoticed now, with each setting: at least until a heartbeat is due, and often until the next check. So it can be longer than the value of the setting',
+    'detection',
+    'how long each configuration would take to detect a crash now. This can exceed the configured timeout, because detection waits until a heartbeat is due, and often until the next periodic check',
   ],
 ];
 
 const KEYS: readonly (readonly [key: string, what: string])[] = [
-  ['↑ ↓', 'choose a peer; PgUp and PgDn go further'],
-  ['Enter', 'explain the last incident of the chosen peer'],
-  ['/', 'show only peers with these letters in their name'],
-  ['s', 'sort by trouble, name or time left'],
-  ['space', 'pause the display; heartbeats are still heard'],
+  ['↑ ↓', 'select a peer; PgUp and PgDn move by a page'],
+  ['Enter', "explain the selected peer's last incident"],
+  ['/', 'filter peers by name'],
+  ['s', 'sort by severity, name or time left'],
+  ['space', 'pause the display (monitoring continues)'],
 ];
 
 export function helpPage(leaving: string, columns: number): Line[] {
-  const keys = [...KEYS, ['q', `${leaving}; what it showed last stays in the terminal`]] as const;
+  const keys = [...KEYS, ['q', `${leaving}, leaving the last screen in the terminal`]] as const;
   return [
     { text: '' },
     ...keys.flatMap(explained(columns)),

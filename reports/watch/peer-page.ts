@@ -33,12 +33,13 @@ function description(peer: PeerState, now: number): string {
     state === 'suspected'
       ? `${peerName(peer)} is SUSPECTED, silent for ${span(silence)}.`
       : `${peerName(peer)} is ${state === 'late' ? 'LATE' : 'on time'}: silent for ${span(silence)}, ${span(Math.max(0, left))} left.`,
-    Number.isFinite(usual) && `A heartbeat comes every ${span(usual)}; the longest gap was ${span(longest)}.`,
-    lost > 0 && `${lost} heartbeats never came.`,
+    Number.isFinite(usual) &&
+      `The median gap between heartbeats is ${span(usual)}, and the longest was ${span(longest)}.`,
+    lost > 0 && `Lost heartbeats: ${lost}.`,
     closest &&
       (closest.left > 0
-        ? `At ${clock(closest.at, now)}, ${span(closest.left)} were left.`
-        : `At ${clock(closest.at, now)}, a heartbeat came ${span(-closest.left)} too late.`),
+        ? `The closest call was at ${clock(closest.at, now)}, with ${span(closest.left)} left.`
+        : `At ${clock(closest.at, now)}, a heartbeat missed the timeout by ${span(-closest.left)}.`),
     `Near misses: ${nearMisses}. False positives: ${falsePositives}.`,
   ];
   return parts.filter(Boolean).join(' ');

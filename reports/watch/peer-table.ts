@@ -26,7 +26,7 @@ const COLUMNS: readonly Column[] = [
     cell: ({ state, left }, seconds) => (state === 'suspected' || left <= 0 ? 'none' : seconds(left)),
   },
   { head: 'gap', width: 6, rank: 5, cell: (peer, seconds) => seconds(peer.past().gaps[0]) },
-  { head: '99 %', width: 6, rank: 6, cell: (peer, seconds) => seconds(peer.past().gaps[1]) },
+  { head: 'p99', width: 6, rank: 6, cell: (peer, seconds) => seconds(peer.past().gaps[1]) },
   { head: 'longest', width: 8, rank: 8, cell: (peer, seconds) => seconds(peer.past().gaps[2]) },
   { head: 'lost', width: 6, rank: 9, cell: ({ lost }) => count(lost) },
   {
@@ -90,7 +90,7 @@ export function peerTable(
     }),
   ];
   if (total === 0) return lines.slice(0, 1);
-  if (all.length === 0) return [lines[0]!, { text: '  no peer has such a name' }];
+  if (all.length === 0) return [lines[0]!, { text: '  no peer matches the filter' }];
   const more = moreLine(all, first, shown.length);
   return more === '' || rows < 3 ? lines : [...lines, { text: more, tone: 'weak' }];
 }

@@ -36,7 +36,7 @@ test('a hundred peers in 80 columns and 24 rows', async () => {
     "flatline watch: 100 peers, timeout 4s, recording to .flatline/watch 03:10:00 UTC
     SUSPECTED: db4, silent for 10 s
     LATE: db6, silent for 4 s, suspected in 50 ms
-      peer   silent   left   gap  99 % closest near false            last 25 minutes
+      peer   silent   left   gap   p99 closest near false            last 25 minutes
     ! db4      10.0   none   1.0   1.0    -3.0    0     1      ..........X........XX
     ~ db6       4.0    0.1   1.0   1.0     3.0    0     0      ...................79
       db3       1.0    3.0   1.0   1.0     1.0    3     0      7.........7........7.
@@ -44,19 +44,19 @@ test('a hundred peers in 80 columns and 24 rows', async () => {
       db2       1.0    3.0   1.0   1.0     3.0    0     0      .....................
       and 95 more without close calls
 
-      timeout, since 02:50:00   false positives   crash noticed in   suspects
-      2s                                      4                2 s   db4, db6
-      3s                                      4                3 s   db4, db6
-    > 4s today                                1                4 s   db4
-      5s                                      1                5 s   db4
-      8s                                      0                8 s   db4
+      timeout, since 02:50:00   false positives   detection time   suspects
+      2s                                      4              2 s   db4, db6
+      3s                                      4              3 s   db4, db6
+    > 4s current                              1              4 s   db4
+      5s                                      1              5 s   db4
+      8s                                      0              8 s   db4
 
       last 24 hours: 1 false positive, 3 near misses, 1 restart
     03:09:54 db4 SUSPECTED after 4 s without a heartbeat
     03:09:52 db3 near miss: 3 s of silence, 1 s left, 2 lost
     03:05:15 db5 restarted after 16 s of silence
     03:05:03 db5 SUSPECTED after 4 s without a heartbeat
-    . calm  5-9 tenths of the allowed silence  X suspected  ? help  q ends the watch"
+    ? help  q stops the watch"
   `);
 });
 
@@ -65,7 +65,7 @@ test('six peers in 120 columns and 40 rows', async () => {
     "flatline watch: 6 peers, timeout 4s, recording to .flatline/watch                                           03:10:00 UTC
     SUSPECTED: db4, silent for 9.5 s
     LATE: db6, silent for 3.2 s, suspected in 830 ms
-      peer  silent   left   gap  99 % longest  lost closest near false                                       last 52 minutes
+      peer  silent   left   gap   p99 longest  lost closest near false                                       last 52 minutes
     ! db4      9.5   none   1.0   1.0     7.0     6    -3.0    0     1                                 ..........X........XX
     ~ db6      3.2    0.8   1.0   1.0     1.0     0     3.0    0     0                                 ...................57
       db3      0.7    3.3   1.0   1.0     3.0     6     1.0    3     0                                 7.........7........7.
@@ -73,19 +73,19 @@ test('six peers in 120 columns and 40 rows', async () => {
       db2      0.8    3.2   1.0   1.0     1.0     0     3.0    0     0                                 .....................
       db5      0.3    3.7   1.0   1.0     1.0     0     3.0    0     0                                 ...............X.....
 
-      timeout, since 02:50:00   false positives   crash noticed in   suspects
-      2s                                      4                2 s   db4, db6
-      3s                                      4                3 s   db4, db6
-    > 4s today                                1                4 s   db4
-      5s                                      1                5 s   db4
-      8s                                      0                8 s   db4
+      timeout, since 02:50:00   false positives   detection time   suspects
+      2s                                      4              2 s   db4, db6
+      3s                                      4              3 s   db4, db6
+    > 4s current                              1              4 s   db4
+      5s                                      1              5 s   db4
+      8s                                      0              8 s   db4
 
       last 24 hours: 1 false positive, 3 near misses, 1 restart
     03:09:54 db4 SUSPECTED after 4 s without a heartbeat
     03:09:52 db3 near miss: 3 s of silence, 1 s left, 2 lost
     03:05:15 db5 restarted after 16 s of silence
     03:05:03 db5 SUSPECTED after 4 s without a heartbeat
-    03:00:56 db4 false positive: alive, but 3 s too late, 6 lost
+    03:00:56 db4 false positive: alive, but missed the timeout by 3 s, 6 lost
     03:00:53 db4 SUSPECTED after 4 s without a heartbeat
     03:00:42 db3 near miss: 3 s of silence, 1 s left, 2 lost
     02:50:42 db3 near miss: 3 s of silence, 1 s left, 2 lost
@@ -101,7 +101,7 @@ test('six peers in 120 columns and 40 rows', async () => {
 
 
 
-    . calm  5-9 tenths of the allowed silence  X suspected                                          ? help  q ends the watch"
+    . on time  5-9 tenths of the timeout used  X suspected                                         ? help  q stops the watch"
   `);
 });
 
@@ -116,7 +116,7 @@ test('the smallest screen still says who is suspected', async () => {
       db1      1.0    3.0     3.0    0     0
       db2      0.8    3.2     3.0    0     0
       db5      0.3    3.7     3.0    0     0
-    ? help  q ends the watch"
+    ? help  q stops the watch"
   `);
 });
 
@@ -164,7 +164,7 @@ test('the answer: on time, late, suspected, and a network that is gone', async (
     'LATE: b, silent for 3.8 s, suspected in 250 ms',
   ]);
   expect(await answer({ a: dies(20), b: dies(20), c: always }, 30)).toEqual([
-    'SUSPECTED: 2 of 3 at once. Is it the network of this machine?',
+    "SUSPECTED: 2 of 3 at once. Check this host's network.",
     '',
   ]);
 });

@@ -11,7 +11,7 @@ const LEAST_NAMES = 8;
 export function settingTable(snapshot: Snapshot, columns: number, rows: number): Line[] {
   const { param, settings, since, now, inUse } = snapshot;
   const first = `${param}, since ${clock(since, now)}`;
-  const heads = columns >= 76 ? ['false positives', 'crash noticed in'] : ['false', 'noticed in'];
+  const heads = columns >= 76 ? ['false positives', 'detection time'] : ['false', 'detection'];
   const widths = heads.map((head) => widthOf(head) + GAP);
   const names = settings.map(({ name, isToday }) => `${oneLine(name)}${isToday ? ` ${inUse}` : ''}`);
   const room = columns - 2 - widths[0]! - widths[1]!;

@@ -19,7 +19,7 @@ export interface Snapshot {
   readonly param: string;
   readonly settings: readonly SettingState[];
   /** What marks the setting whose deadlines the peers have. */
-  readonly inUse: 'today' | 'shown';
+  readonly inUse: 'current' | 'shown';
   /** The newest last. */
   readonly events: readonly ShownEvent[];
   /** Such as `last 7 days: 2 near misses`. */
@@ -27,7 +27,7 @@ export interface Snapshot {
   /** What to do while there are no heartbeats. */
   readonly hint: string;
   /** What the key `q` does. */
-  readonly leaving: 'ends the watch' | 'ends this view';
+  readonly leaving: 'stops the watch' | 'closes this view';
   /** Why the rest may not be true any more. */
   readonly warning?: string;
   /** Such as the fault that a run injects now. */

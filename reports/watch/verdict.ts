@@ -37,7 +37,7 @@ function wrong(
   const middle = suspected[suspected.length >> 1]!.silence;
   const together = suspected.filter(({ silence }) => Math.abs(silence - middle) < 5 * interval).length;
   if (count > 2 && together > count / 2)
-    return `SUSPECTED: ${together} of ${count} at once. Is it the network of this machine?`;
+    return `SUSPECTED: ${together} of ${count} at once. Check this host's network.`;
   return listed('SUSPECTED: ', suspected, columns, ({ silence }) => `silent for ${span(silence)}`);
 }
 
@@ -69,6 +69,6 @@ function calm({ peers, now }: Snapshot): string {
   const what =
     closest.left > 0
       ? `Closest call: ${who}, ${span(closest.left)} left`
-      : `Worst: ${who} came ${span(-closest.left)} too late`;
+      : `Worst: ${who} missed the timeout by ${span(-closest.left)}`;
   return `All peers are on time. ${what}, at ${clock(closest.at, now)}.`;
 }

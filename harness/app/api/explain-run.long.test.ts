@@ -153,7 +153,9 @@ describe('the command after a failed check', () => {
     const detectors = ['-d', 'fixed:timeout=550ms', 'fixed:timeout=150ms'];
     const { command, explanation } = await followHint('./lossy.yaml', './cut.yaml', ...detectors);
     expect(command).toContain("-d 'fixed timeout=150ms' --scenario lossy ");
-    expect(explanation).toMatch(/^Scenario lossy: n\d was taken for dead .* lost on the way/);
+    expect(explanation).toMatch(
+      /^False positive: .* suspected n\d .* Scenario: lossy Cause: .* lost, which left/,
+    );
   });
 
   test.each([
@@ -166,26 +168,24 @@ describe('the command after a failed check', () => {
       `in ${count} of ${count} false positives, a reachable peer stayed suspected past the allowance`,
     );
     expect(summary).not.toMatch(/came (before|within|because)/);
-    expect(explanation).toMatch(
-      /n\d was up and reachable .* did not trust it again.* \d+ heartbeats arrived/,
-    );
+    expect(explanation).toMatch(/n\d was up and reachable .* kept suspecting it.* \d+ heartbeats arrived/);
   });
 
   test('says the same of a protocol that never readmits a restarted node', async () => {
     const { explanation } = await followHint('./restart.yaml', '-p', './unforgiving.ts');
-    expect(explanation).toMatch(/n1 was up and reachable .* did not trust it again/);
-    expect(explanation).toContain('It has 3 false positives in this scenario.');
+    expect(explanation).toMatch(/n1 was up and reachable .* kept suspecting it/);
+    expect(explanation).toContain('This configuration has 3 false positives in this scenario.');
   });
 });
 
 test('a suspicion that begins with a loss and never ends has both in its explanation', async () => {
   const { explanation } = await followHint('./lossy.yaml', '--trials', '5', '-d', './grudge.ts');
-  expect(explanation).toMatch(/lost on the way.* It was not trusted again within the allowance/);
+  expect(explanation).toMatch(/lost, which left.* The peer was not trusted again within the allowance/);
 });
 
 test('missed crashes are not reported as noticed in time', async () => {
   const cwd = project();
   await flatline(['run', './restart.yaml', '--simulate', '-d', 'fixed:timeout=10s'], { cwd });
   const { stdout } = await flatline(['explain', 'latest'], { cwd });
-  expect(stdout.replace(/\s+/g, ' ')).toContain('Crashes not detected before the restart: 3.');
+  expect(stdout.replace(/\s+/g, ' ')).toContain('Missed crashes (not detected before the restart): 3.');
 });

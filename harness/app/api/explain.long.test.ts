@@ -96,7 +96,7 @@ test('texts and pictures fit into 80 columns', async () => {
 
 test('a recording that does not exist is no detector', async () => {
   for (const [name, message] of [
-    ['week.fltrace', 'unknown recording'],
+    ['week.fltrace', 'unknown trace or run'],
     ['./mine.ts:threshold=3', 'detector file ./mine.ts not found'],
   ] as const)
     expect((await flatline(['explain', name], { cwd: temporaryFolder() })).stderr).toContain(message);
@@ -134,7 +134,7 @@ test('a run brings its own settings, and its report names the command for each f
     /^Nothing happened at 9h\..*explain latest --scenario gc-pause --peer n\d --at/s,
   );
   const quiet = await flatline(['explain', 'latest', '--scenario', 'crash', '-d', 'fixed'], { cwd });
-  expect(quiet.stdout).toContain('The closest call');
+  expect(quiet.stdout).toContain('Closest call');
 });
 
 test('a protocol that decides by itself has opinions and no deadlines', async () => {
@@ -143,7 +143,7 @@ test('a protocol that decides by itself has opinions and no deadlines', async ()
   await flatline(['run', 'gc-pause', '--simulate', ...swim, '--quiet'], { cwd });
   const { stdout, stderr } = await flatline(['explain', 'latest'], { cwd });
   expect(stderr).toBe('');
-  expect(stdout).toMatch(/decides by itself|No live peer was taken for dead/);
+  expect(stdout).toMatch(/makes its own decisions|No false positives/);
 });
 
 test('names what is shared if most peers are silent at once', async () => {
@@ -202,7 +202,7 @@ test('a peer that is silent now may have sent heartbeats that were not recorded'
   expect(explanation.incident).toMatchObject({ kind: 'detection', at: 9901 });
   expect(explanation.after).toEqual({ what: 'silent now', unrecorded: 20_000 });
   expect(explanationLines(explanation)[0]).toBe(
-    'db1 fell silent on 24 December at 05:00:20.00 UTC, and was taken for dead after',
+    'db1 went silent on 24 December at 05:00:20.00 UTC. It was suspected after',
   );
 });
 
@@ -266,7 +266,7 @@ test('a damaged day is named, and the others are explained', async () => {
     '2026-12-24T05-01-00.fltrace (the trace is damaged',
   );
   await expect(explainWatch(folder, { at: '2026-12-24T05:08' })).rejects.toThrow(
-    'nothing was recorded at 2026-12-24T05:08 UTC\nNot all of the recording could be read: 2026-12-24T05-01-00',
+    'nothing was recorded at 2026-12-24T05:08 UTC\nDamaged traces, only partly read: 2026-12-24T05-01-00',
   );
   await expect(explain(latest, {})).rejects.toThrow('wrong checksum');
 });
@@ -341,7 +341,7 @@ test('times are UTC on any machine, unless people name a time zone', async () =>
   expect(await ask('--at', '06:01')).toMatch(/nothing was recorded at 06:01 UTC.*--time-zone Europe\/Berlin/);
   const local = await ask('--at', '06:01', '--time-zone', 'Europe/Berlin');
   expect(local).toMatch(
-    /^db1 was taken for dead on 24 December at 06:01:05.20 Europe\/Berlin.* 06:01:04.90 /,
+    /^False positive: .* suspected db1 on 24 December at 06:01:05.20 Europe\/Berlin.* 06:01:04.90 /,
   );
   expect(await ask('--at', '06:00:30', '--time-zone', 'Europe/Berlin')).toContain(
     '--at 2026-12-24T05:01:05Z --time-zone Europe/Berlin',

@@ -72,7 +72,7 @@ describe('explain', () => {
   test('gives no tuning advice and no negative time for an endless suspicion', async () => {
     const cwd = await projectAfterRun(true);
     const { text } = await flatline(cwd, 'explain', 'latest');
-    expect(text).toContain('(30 persistent suspicions, 30 never ended). No setting is recommended');
+    expect(text).toContain('(30 persistent suspicions, 30 never ended). No alternative is recommended');
     expect(text).not.toMatch(/would have prevented| -\d|Warning/);
     const { remedy, outcomes } = await explainJson(cwd, 'latest');
     expect(remedy).toBeUndefined();
@@ -83,7 +83,7 @@ describe('explain', () => {
     const cwd = temporaryFolder();
     writeDetector(cwd, { hasGrudge: true });
     const { text } = await flatline(cwd, 'explain', writeIncident(cwd, 'two-losses'), '-d', './mine.ts');
-    expect(text).toContain('(1 persistent suspicion, 1 never ended). No setting is recommended');
+    expect(text).toContain('(1 persistent suspicion, 1 never ended). No alternative is recommended');
     expect(text).not.toMatch(/would have prevented| -\d/);
   });
 

@@ -64,7 +64,7 @@ test('compares two weeks, and explains the closest calls', async () => {
   const { stdout, stderr, exitCode } = await letterFor(cwd, '--until', '2026-12-21');
   expect(exitCode, stderr).toBe(0);
   expect(stdout).toMatch(/^Heartbeats, 14 – 21 December: keep `node-monitor-grace-period` at 50s\. /);
-  expect(stdout).toMatch(/^- False positives: 1 \(week before: 0\)$/m);
+  expect(stdout).toMatch(/^- False positives: 1 \(previous week: 0\)$/m);
   expect(stdout).toMatch(/^- Restarts: 1 \(0\), `b`$/m);
   expect(stdout).toMatch(/5 minutes on Fri 18 Dec 05:00/);
   expect(stdout).toMatch(/explain watch --system kubernetes:node --peer a --at 2026-12-16T01:0\d`$/m);
@@ -117,7 +117,7 @@ test('a quiet first week takes two sentences', async () => {
   const cwd = watchedIn({ length: 7 * DAY, outages: [], restarts: [], pauses: [] });
   const { stdout, exitCode } = await letterFor(cwd, '--until', '2026-12-14');
   expect(stdout).toMatch(
-    /^Heartbeats, 7 – 14 December: keep `node-monitor-grace-period` at 50s\. All 3 peers always had at least \S+ s left\.$/,
+    /^Heartbeats, 7 – 14 December: keep `node-monitor-grace-period` at 50s\. All 3 peers always had at least \S+ s left before the timeout\.$/,
   );
   expect(exitCode).toBe(0);
 });
@@ -145,7 +145,7 @@ test('names what is damaged, and has nothing to say if that is everything', asyn
   const [first, ...others] = readdirSync(join(cwd, 'watch')).sort();
   damage(first!);
   const { stdout } = await letterFor(cwd, '--until', '2026-12-14');
-  expect(stdout).toContain(`- Not all of the recording could be read: \`${first}\``);
+  expect(stdout).toContain(`- Damaged traces, only partly read: \`${first}\``);
   others.forEach(damage);
   const { stderr, exitCode } = await letterFor(cwd, '--until', '2026-12-14');
   expect([stderr, exitCode]).toEqual([expect.stringContaining('the trace is damaged'), 64]);
@@ -158,14 +158,14 @@ test('exits with 1 to change a setting, with 3 if none meets the targets, and wi
   const until = ['--until', '2026-12-14'];
   expect(await exitWith(...until, '--target', 'detection_time p(99) < 50s')).toBe(1);
   const impossible = await letterFor(cwd, ...until, '--target', 'detection_time p(99) < 1s');
-  expect(impossible.stdout).toContain('no setting meets `detection_time p(99) < 1s`.');
+  expect(impossible.stdout).toContain('no configuration meets `detection_time p(99) < 1s`.');
   expect(impossible.exitCode).toBe(3);
   expect(await exitWith('--until', '2026-12-07T12:00')).toBe(2);
 });
 
 test.each([
   [['letter', 'watch'], 'missing-value', /--system akka/],
-  [['letter', '.'], 'file-not-found', /no recording here/],
+  [['letter', '.'], 'file-not-found', /contains no traces/],
   [['letter', 'nowhere', '-d', 'fixed:timeout=5s'], 'file-not-found', /nowhere/],
   [['letter', 'watch', '-d', 'fixed:timeout=5s', '--until', 'monday'], 'invalid-value', /2026-12-21T08:00/],
   [['letter', 'watch', '-d', 'fixed:timeout=5s', '--time-zone', 'Berlin'], 'invalid-value', /Europe\/Berlin/],

@@ -10,45 +10,48 @@ import { interruptible, type Terminal } from './terminal.ts';
 
 const HELP = `
 Examples
-  What changed in the last seven days, and should the settings change?
+  Summarize the last seven days, and recommend whether to change the settings:
     flatline letter
 
-  Every Monday at eight, as a line of crontab:
+  Run it from crontab every Monday at 08:00:
     0 8 * * 1  cd /srv/flatline && npx flatline letter
 
-Exit codes, as for flatline tune
-  0  keep the settings that you use today, or no system is named
-  1  change them
-  2  too little was recorded for advice, or nothing
-  3  no setting meets the targets`;
+Exit codes (the same as for flatline tune)
+  0  keep the current settings, or no system was given
+  1  change the settings
+  2  too little data for a recommendation
+  3  no configuration meets the targets`;
 
 export function letterCommand(terminal: Terminal) {
   return new Command('letter')
-    .argument('[folder]', 'folder of flatline watch', '.flatline/watch')
+    .argument('[folder]', 'directory that flatline watch records to', '.flatline/watch')
+    .option('--system <name>', "the system that you run, such as akka (default: the watch's system)")
     .option(
-      '--system <name>',
-      'the system that you use, such as akka (default: what flatline watch was told)',
+      '--settings <file>',
+      "with --system: a file that contains its settings (default: the system's defaults)",
     )
-    .option('--settings <file>', 'with --system: any file with its settings (default: default values)')
     .option('--ignore-unread', IGNORE_UNREAD)
     .option('--use-defaults', USE_DEFAULTS)
-    .option('-d, --detector <spec>', 'for everything else: the setting you use, such as fixed:timeout=5s')
-    .option('--interval <duration>', 'with --detector: time between heartbeats (default: 1s)', duration)
+    .option(
+      '-d, --detector <spec>',
+      'your current configuration, instead of --system, such as fixed:timeout=5s',
+    )
+    .option('--interval <duration>', 'with --detector: the heartbeat interval (default: 1s)', duration)
     .option(
       '--target <target...>',
-      'with --system: advise on settings that meet these targets, as flatline tune does',
+      'with --system: recommend settings that meet these targets, as flatline tune does',
     )
     .option(
       '--until <time>',
-      'end of the week, such as 2026-12-21 or 2026-12-21T08:00, UTC (default: now)',
+      'end of the week in UTC, such as 2026-12-21 or 2026-12-21T08:00 (default: now)',
       date,
     )
     .option(
       '--time-zone <name>',
-      'for times in the letter, such as Europe/Berlin (default: that of this machine)',
+      'time zone of the digest, such as Europe/Berlin (default: the local time zone)',
       timeZone,
     )
-    .option('--json', 'print the letter as JSON')
+    .option('--json', 'print the digest as JSON')
     .addHelpText('after', HELP)
     .action(async (folder, { json, until = Date.now(), target = [], timeZone: zone, ...setting }) => {
       const { settingInUse, settingOfRecording } = await import('../api/setting-in-use.ts');
@@ -94,6 +97,6 @@ export function letterCommand(terminal: Terminal) {
 function date(text: string): number {
   const hasZone = !text.includes(':') || /(?:Z|[+-]\d\d:?\d\d)$/.test(text);
   const at = /^\d{4}-\d\d-\d\d/.test(text) ? Date.parse(hasZone ? text : `${text}Z`) : Number.NaN;
-  if (Number.isNaN(at)) throw new InvalidArgumentError('write it as 2026-12-21 or 2026-12-21T08:00');
+  if (Number.isNaN(at)) throw new InvalidArgumentError('use a date such as 2026-12-21 or 2026-12-21T08:00');
   return at;
 }

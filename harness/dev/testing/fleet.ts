@@ -38,11 +38,11 @@ export async function watched(
     note: 'recording to .flatline/watch',
     now: STARTED + now,
     since: STARTED,
-    inUse: 'today',
+    inUse: 'current',
     events: history.shown,
     totals: `last 24 hours: ${history.totals(STARTED + now)}`,
     hint: 'Start a sender.',
-    leaving: 'ends the watch',
+    leaving: 'stops the watch',
   });
 }
 

@@ -351,12 +351,8 @@ function moved(cause: IncidentCause, { time }: PeerStory): IncidentCause {
 /** Throws if nobody has heard of it. */
 export function requirePeer(peer: string | undefined, { peers }: BasisTally): void {
   if (peer === undefined || peers.has(peer)) return;
-  throw new FlatlineError(
-    'unknown-name',
-    `the recording has no peer ${peer}${didYouMean(peer, [...peers])}`,
-    {
-      where: 'flag --peer',
-      fix: `use one of ${[...peers].slice(0, 8).join(', ')}`,
-    },
-  );
+  throw new FlatlineError('unknown-name', `the trace has no peer ${peer}${didYouMean(peer, [...peers])}`, {
+    where: 'flag --peer',
+    fix: `use one of ${[...peers].slice(0, 8).join(', ')}`,
+  });
 }

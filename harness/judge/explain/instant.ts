@@ -27,14 +27,14 @@ export function readInstant(text: string, startedAt: number | undefined, end: Ms
     ? Date.parse(isOnClock(text) && hasTime ? `${text.replace(' ', 'T')}Z` : text)
     : Number.NaN;
   if (hours === undefined && Number.isNaN(date))
-    throw new FlatlineError('invalid-value', `"${text}" is no time`, {
+    throw new FlatlineError('invalid-value', `"${text}" is not a valid time`, {
       where: WHERE,
-      fix: `write 3h12m (after the start of the recording), 03:12 (${timeZone}) or 2026-12-24T03:12`,
+      fix: `use an offset into the trace (3h12m), a time of day in ${timeZone} (03:12) or an ISO time (2026-12-24T03:12)`,
     });
   if (startedAt === undefined)
-    throw new FlatlineError('invalid-value', 'this recording does not say when it was made', {
+    throw new FlatlineError('invalid-value', 'this trace has no wall-clock start time', {
       where: WHERE,
-      fix: 'write how long after its start, as in 3h12m',
+      fix: 'use an offset from the start of the trace, such as 3h12m',
     });
   if (hours === undefined) {
     const zone = isOnClock(text) ? timeZone : 'UTC';
@@ -65,7 +65,7 @@ function onlyDate(text: string, timeZone: string, shown: number): number {
     `clocks in ${timeZone} ${both ? `showed ${text} twice` : `skipped ${text}`}`,
     {
       where: WHERE,
-      fix: both ? `write ${both}` : 'name a time before or after summer time began',
+      fix: both ? `use ${both}` : 'use a time before or after the change to daylight saving time',
     },
   );
 }

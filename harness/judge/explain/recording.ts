@@ -168,7 +168,7 @@ function recordedSpan({ parts, told, read }: Recording, periods: readonly Period
   const ownEnd = period.part.about.watched ? end : endOf(period);
   if (span.until >= start && span.from <= ownEnd + CLOSE) return span;
   const [from, until] = [start, end].map((time) => written(time, startedAt, named));
-  throw notRecorded(named, `the recording is from ${from} to ${until}`);
+  throw notRecorded(named, `the trace covers ${from} to ${until}`);
 }
 
 /** The latest time that the clock showed, since the start of the recording. */
@@ -189,7 +189,7 @@ function notRecorded({ at, timeZone = 'UTC' }: NamedEvent, why: string): Flatlin
     `nothing was recorded at ${at}${isOnClock(at!) ? ` ${timeZone}` : ''}`,
     {
       where: 'flag --at',
-      fix: `${why}; without --at, you see its last event`,
+      fix: `${why}; omit --at to see the last event`,
     },
   );
 }

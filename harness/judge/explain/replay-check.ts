@@ -60,10 +60,10 @@ export async function blamingDetector<T>(candidate: Candidate, replay: () => T |
     const cause =
       changes.length > 0
         ? `Its parameters have changed since the run: ${changes.join(', and ')}`
-        : 'explain uses the detector as it is now, which may have changed since the run';
+        : 'explain uses the current detector code, which may have changed since the run';
     throw new FlatlineError('detector-failed', `cannot replay ${label}: ${messageOf(error)}. ${cause}`, {
       where: isObject(file) ? undefined : file,
-      fix: 'repeat the run and explain the new one, or restore the detector that ran',
+      fix: 'repeat the run and explain the new result, or restore the original detector',
     });
   }
 }

@@ -22,10 +22,14 @@ export class FolderLock {
     this.#path = join(folder, LOCK_FILE);
     const owner = ownerOf(this.#path, now);
     if (owner !== undefined)
-      throw new FlatlineError('file-exists', `another watch records into this folder: ${owner}`, {
-        where: this.#path,
-        fix: 'stop it, or choose another folder with --out',
-      });
+      throw new FlatlineError(
+        'file-exists',
+        `another watch is already recording to this directory: ${owner}`,
+        {
+          where: this.#path,
+          fix: 'stop the other watch, or choose another directory with --out',
+        },
+      );
     this.#write();
     this.renew(now);
   }
@@ -55,7 +59,7 @@ function orExplain(folder: string, work: () => void): void {
     if (diskFull(error)) return;
     throw new FlatlineError('write-failed', `cannot record: ${messageOf(error)}`, {
       where: folder,
-      fix: 'choose a folder that you can write to with --out',
+      fix: 'choose a writable directory with --out',
       cause: error,
     });
   }

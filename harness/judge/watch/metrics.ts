@@ -16,23 +16,23 @@ const BOUNDS = [0.5, 1.5, 2, 3, 4, 5, 8, 10, 15, 30];
 const COUNTED = {
   'near miss': {
     name: 'flatline_near_misses_total',
-    help: 'Heartbeats that came when more than half of the time from when they were due to the deadline was gone.',
+    help: 'Heartbeats that used more than half of the time between when they were due and the timeout.',
   },
   suspected: {
     name: 'flatline_suspicions_total',
-    help: 'Times that the setting used today took the peer for dead.',
+    help: 'Number of times that the current configuration suspected the peer.',
   },
   'false positive': {
     name: 'flatline_false_positives_total',
-    help: 'Suspicions that ended with a heartbeat of the same process.',
+    help: 'Suspicions that ended with a heartbeat from the same process.',
   },
   restarted: {
     name: 'flatline_restarts_total',
-    help: 'Suspicions that ended with a new process of the peer.',
+    help: 'Suspicions that ended with a heartbeat from a new process.',
   },
   'came back': {
     name: 'flatline_returns_total',
-    help: 'Suspicions that ended with a heartbeat without a number: the peer may have restarted or not.',
+    help: 'Suspicions that ended with a heartbeat that has no sequence number, so the peer may or may not have restarted.',
   },
 } as const;
 type Counted = keyof typeof COUNTED;
@@ -49,23 +49,23 @@ interface PeerGauge {
 const GAUGES: readonly PeerGauge[] = [
   {
     name: 'flatline_suspected',
-    help: 'Whether the setting used today takes the peer for dead: 1 or 0.',
+    help: '1 if the current configuration suspects the peer, otherwise 0.',
     value: (peer) => Number(peer.isSuspected),
   },
   {
     name: 'flatline_margin_seconds',
-    help: 'Least time that was left before the deadline in the last 5 minutes; 0 or less: suspected.',
+    help: 'Minimum time left before the timeout in the last 5 minutes. Zero or less means that the peer was suspected.',
     value: ({ minutes }, now) =>
       Math.min(...minutes.filter(({ start }) => start > now - RECENT).map(({ left }) => left)) / 1000,
   },
   {
     name: 'flatline_timeout_seconds',
-    help: 'Silence that the setting used today allows the peer now.',
+    help: 'Effective timeout for the peer under the current configuration.',
     value: ({ allowed, today }) => allowed[today]! / 1000,
   },
   {
     name: 'flatline_last_heartbeat_timestamp_seconds',
-    help: 'When the last heartbeat of the peer came.',
+    help: 'Unix time of the last heartbeat from the peer.',
     value: ({ lastDate }) => lastDate / 1000,
   },
 ];
@@ -99,43 +99,43 @@ export class Metrics implements WatchListener {
     ) as Record<Counted, Counter<'peer'>>;
     this.#lastEvent = new Gauge({
       name: 'flatline_last_event_timestamp_seconds',
-      help: 'When the last event of this kind happened to the peer, for flatline explain --at.',
+      help: 'Unix time of the last event of this kind for the peer.',
       labelNames: ['peer', 'event'],
       registers,
     });
     this.#gaps = new Histogram({
       name: 'flatline_heartbeat_gap_seconds',
-      help: 'Time between two heartbeats of a peer.',
+      help: 'Time between consecutive heartbeats from the peer.',
       labelNames,
       buckets: BOUNDS.map((beats) => (beats * interval) / 1000),
       registers,
     });
     this.#settings = new Counter({
       name: 'flatline_setting_false_positives_total',
-      help: 'False positives of all peers under each setting, today’s included. Do not add them up.',
+      help: 'False positives across all peers for each configuration, including the current one. Do not sum over configurations.',
       labelNames: ['setting'],
       registers,
     });
     this.#pauses = new Counter({
       name: 'flatline_observer_pause_seconds_total',
-      help: 'Time that flatline itself did not run, or by which its clock was set forward. Silences in it are not counted.',
+      help: 'Time during which flatline was paused or its clock jumped forward. Silence during this time is ignored.',
       registers,
     });
     this.#recording = new Gauge({
       name: 'flatline_recording',
-      help: 'Whether heartbeats and events are saved: 1, or 0 while the disk is full or fails.',
+      help: '1 while heartbeats and events are being saved, 0 while the disk is full or failing.',
       labelNames: ['folder'],
       registers,
     });
     this.#ignored = new Counter({
       name: 'flatline_ignored_total',
-      help: 'Messages that are no heartbeats of a peer: stray, not allowed, or too many peers.',
+      help: 'Ignored messages by reason: stray (unknown sender), not allowed, or too many peers.',
       labelNames: ['reason'],
       registers,
     });
     this.#newcomers = new Gauge({
       name: 'flatline_newcomers',
-      help: 'Senders that are no peers yet. What they have sent counts as stray when they are forgotten.',
+      help: 'Pending peers: senders that have not yet sent enough heartbeats. If a pending peer expires, its messages count as stray.',
       registers,
     });
     collectDefaultMetrics({ register: this.registry, eventLoopMonitoringPrecision: SECOND });

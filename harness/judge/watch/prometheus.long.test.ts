@@ -78,7 +78,7 @@ test('a peer is paused, one cut, one killed: Prometheus says so, also while flat
     const { stdout, stderr } = await start(command, folder);
     expect(stderr).toBe('');
     expect(stdout).toContain(command[command.indexOf('--peer') + 1]);
-    expect(stdout).toContain('next came');
+    expect(stdout).toMatch(/arrival +gap +timeout/);
   }
 
   before.kill('SIGKILL');

@@ -301,9 +301,9 @@ describe('the recording', () => {
     rmSync(folder);
     watch.run(30 * SECOND, ['db1']);
     expect(watch.events.map(({ text }) => text)).toEqual([
-      expect.stringMatching(/^records nothing, but goes on watching: /),
+      expect.stringMatching(/^stopped recording, but is still watching: /),
       expect.stringMatching(/set forward by 1h/),
-      'records again',
+      'resumed recording',
     ]);
     expect(readdirSync(folder).filter((name) => name.endsWith('.part'))).toHaveLength(1);
   });

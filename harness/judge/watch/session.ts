@@ -96,7 +96,7 @@ export class WatchSession {
         this.#traceProblem = problem?.message;
         this.watch.note(
           at,
-          problem ? `records nothing, but goes on watching: ${problem.message}` : 'records again',
+          problem ? `stopped recording, but is still watching: ${problem.message}` : 'resumed recording',
         );
       },
     });
@@ -168,8 +168,8 @@ export class WatchSession {
     this.watch.dateIs(now, date);
     this.#trace.dateIs(date - now);
     const by = formatDuration(Math.abs(ahead));
-    const text = ahead > 0 ? `set forward by ${by}, or it was suspended` : `set back by ${by}`;
-    this.watch.note(now, `the clock of this machine was ${text}`);
+    const text = ahead > 0 ? `set forward by ${by}, or the host was suspended` : `set back by ${by}`;
+    this.watch.note(now, `detected that the system clock was ${text}`);
   }
 
   /** Saves everything heard so far. */
@@ -212,7 +212,7 @@ export class WatchSession {
     return {
       ...{ interval: this.#interval, sendTimes },
       ...{ watched: true, ...(this.#setting && { setting: this.#setting }) },
-      clock: 'arrivals by the monotonic clock of flatline watch',
+      clock: 'arrival times from the monotonic clock of flatline watch',
       origin: `recorded by flatline watch ${version()}`,
     };
   }

@@ -79,7 +79,7 @@ export class Watch {
       if (pace.isTooSlow)
         this.note(
           at,
-          `sends a heartbeat every ${formatDuration(pace.interval)}, and your system every ${formatDuration(this.interval)}: its silences look longer than they are`,
+          `sends a heartbeat every ${formatDuration(pace.interval)}, but your system sends one every ${formatDuration(this.interval)}, so its gaps will look too long`,
           name,
         );
     }

@@ -36,7 +36,7 @@ export class WatchedFile implements LineListener {
     const whom = count === 1 ? 'its peer is' : `its ${count} peers are`;
     watch.note(
       at,
-      `${this.#name} has ended: ${count === 0 ? 'it had no heartbeats' : `${whom} not watched any more`}`,
+      `${this.#name} has ended: ${count === 0 ? 'it contained no heartbeats' : `${whom} no longer watched`}`,
     );
     for (const peer of this.#peers) watch.forget(peer, at, watch.peers.get(peer)?.isSuspected);
     this.#peers.clear();

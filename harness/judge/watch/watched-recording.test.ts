@@ -62,12 +62,12 @@ test('a recording that has ended says nothing about its peers', async () => {
   const recording = new WatchedRecording(folder, setup, saved);
   const textsAt = (date: number) => recording.update(date).map(({ text }) => text);
   expect(textsAt(saved)).toEqual([]);
-  expect(textsAt(saved + 40 * SECOND)).toEqual([expect.stringMatching(/^records nothing any more/)]);
+  expect(textsAt(saved + 40 * SECOND)).toEqual([expect.stringMatching(/^stopped recording/)]);
   expect(recording.isOver).toBe(true);
   const lock = new FolderLock(folder, saved + 50 * SECOND);
-  expect(textsAt(saved + 60 * SECOND)).toEqual(['records again']);
+  expect(textsAt(saved + 60 * SECOND)).toEqual(['resumed recording']);
   lock.release();
   rmSync(folder, { recursive: true });
-  expect(textsAt(saved + 90 * SECOND)).toEqual([expect.stringMatching(/^records nothing any more/)]);
+  expect(textsAt(saved + 90 * SECOND)).toEqual([expect.stringMatching(/^stopped recording/)]);
   expect([...recording.watch!.peers.keys()]).toEqual(['db1']);
 });

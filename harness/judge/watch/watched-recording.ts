@@ -100,7 +100,7 @@ export class WatchedRecording {
     const isOver = date - Math.max(savedAt, renewed) > FRESH;
     if (isOver === this.isOver) return [];
     this.isOver = isOver;
-    const text = isOver ? 'records nothing any more: nobody knows how its peers are' : 'records again';
+    const text = isOver ? 'stopped recording: the state of its peers is unknown' : 'resumed recording';
     return [{ what: 'note', peer: 'flatline', at: date, silence: 0, left: 0, missing: 0, text }];
   }
 }

@@ -77,7 +77,7 @@ test('keeps heartbeats, pauses, crashes and the licence', async () => {
     interval: 100,
     sendTimes: 'stamped',
     clock: 'one clock',
-    origin: 'an anonymous copy of a recording',
+    origin: 'an anonymous copy of a trace',
     licence: 'CC0',
   });
   const [{ observations, truth, marks }] = trials as [Trace['trials'][number]];

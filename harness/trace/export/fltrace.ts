@@ -3,7 +3,7 @@ import { TraceWriter } from '../write.ts';
 import type { ExportFormat } from './define.ts';
 
 const fltrace: ExportFormat = {
-  description: 'a trace again, for other people who use flatline',
+  description: 'a copy of the trace, to share with other flatline users',
   ending: '.fltrace',
   async write({ about, run, trials }, path, stop) {
     const writer = new TraceWriter(path, about, run);

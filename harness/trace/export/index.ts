@@ -46,7 +46,7 @@ export async function exportTrace(
   } catch (error) {
     removeTemporary();
     if (error instanceof FlatlineError || (error as Error).name === 'AbortError') throw error;
-    throw writeFailed('cannot export the trace', error, path, 'choose a writable folder with --out');
+    throw writeFailed('cannot export the trace', error, path, 'choose a writable directory with --out');
   }
 }
 
@@ -84,7 +84,7 @@ function checkPath(path: string, { folder, ending }: ExportFormat, force: boolea
   if (!existing) return;
   const where = resolve(path);
   if (existing.isDirectory() && !(folder && isExport(path))) {
-    throw new FlatlineError('file-exists', 'this folder exists and is not an export', {
+    throw new FlatlineError('file-exists', 'this directory already exists and is not an export', {
       where,
       fix: `choose a path that ends in ${ending}`,
     });

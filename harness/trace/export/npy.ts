@@ -12,7 +12,7 @@ const ALIGNMENT = 64;
 /** Files in NumPy's format 1.0 (numpy.lib.format). */
 const npy: ExportFormat = {
   description:
-    'a folder for NumPy: about.json, and per link seq.npy, sent_ms.npy and arrived_ms.npy (nan if lost)',
+    'a directory for NumPy with about.json and, for each link, seq.npy, sent_ms.npy and arrived_ms.npy (nan if lost)',
   ending: '-npy',
   folder: true,
   async write(trace, path, stop) {

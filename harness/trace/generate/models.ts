@@ -94,9 +94,9 @@ const Z99 = 2.326;
 
 const starlink: NamedModel = {
   description:
-    'a satellite link: loses 30 to 34 heartbeats in a row at each handover, every 15 s, and has other bursts between',
+    'a satellite link that loses 30 to 34 heartbeats in a row at each handover (every 15 s), with other bursts in between',
   source:
-    'statistics of a Starlink ping log: nominally 10 ms, 3.26 % lost in 20 bursts, of which 10 were 30 to 34 long and 15.0 s apart; round trips p50 151 ms, p99 217 ms. Derived: 150 s of log, so ten other bursts with 169 losses. Assumed: lognormal delays of half the round trip with a correlation of 0.95, in order; exponential bursts',
+    'statistics of a Starlink ping log: nominally 10 ms, 3.26% lost in 20 bursts, of which 10 were 30 to 34 long and 15.0 s apart; round trips p50 151 ms, p99 217 ms. Derived: 150 s of log, so ten other bursts with 169 losses. Assumed: lognormal delays of half the round trip with a correlation of 0.95, in order; exponential bursts',
   // one hour
   count: 360_000,
   model: {
@@ -176,7 +176,7 @@ const PUBLISHED =
   '5,845,713 heartbeats sent every 103.501 ms (deviation 0.189), 23,192 lost in 814 bursts, the longest 1093, 819, 621, 503 and 495; gaps of 103.9 ms (deviation 104.1); round trips of 283.338 ms (deviation 27.342, minimum 270.201): as quoted for the trace of Hayashibara, Défago, Yared and Katayama, The φ Accrual Failure Detector, SRDS 2004';
 
 const wan: NamedModel = {
-  description: 'Japan to Switzerland for a week, 2004: losses in bursts, and periods of long delays',
+  description: 'a week between Japan and Switzerland in 2004, with burst loss and periods of high delay',
   source: `${PUBLISHED}. Assumed: lognormal delays with a correlation of 0.85, the lengths of the other 809 bursts, and constant conditions over the week`,
   count: SENT,
   model: { ...wanBase, delay: heavyTailedDelay(), correlation: 0.85 },
@@ -194,7 +194,7 @@ function heavyTailedDelay(): Distribution {
 
 const wanLight: NamedModel = {
   description:
-    'like wan, but with independent normal delays: the other extreme that fits the published figures',
+    'like wan, but with independent, normally distributed delays; both fit the published statistics',
   source: `${PUBLISHED}. Assumed: normal delays with a deviation of 11.3 ms (so the deviation of round trips does not match), the lengths of the other 809 bursts, and constant conditions over the week`,
   count: SENT,
   model: {

@@ -34,38 +34,35 @@ const ASSUMED = 'Assumed.';
 
 export const networks = {
   datacenter: {
-    description: 'a quiet data center: one packet in 10,000 is lost, and nothing else happens',
+    description: 'a quiet data center that loses one packet in 10,000',
     source: ASSUMED,
     ...quiet,
   },
   wifi: {
-    description:
-      'Wi-Fi: 2 % of packets are lost, and every ten minutes the signal is gone for about a second',
+    description: 'Wi-Fi with 2% packet loss and a dropout of about 1 s every 10 minutes',
     source: ASSUMED,
     delay: lognormal(4, 1.2),
     loss: 0.02,
     outages: [{ every: 10 * MINUTE, for: exponential(1000) }],
   },
   bursts: {
-    description:
-      'a bad route between continents: every twelve minutes, everything is lost for about three seconds',
+    description: 'a poor intercontinental route with an outage of about 3 s every 12 minutes',
     source:
-      '814 bursts in a week, of 2.9 s on average, and round trips of 283 ms, as in the trace that `wan` models. Assumed: exponential lengths, single losses of 0.05 %',
+      '814 bursts in a week with a mean length of 2.9 s, and a round-trip time of 283 ms, as in the trace that `wan` models. Assumed: exponential burst lengths and 0.05% independent loss',
     delay: lognormal(141, 0.1),
     memory: 10_000,
     loss: 0.0005,
     outages: [{ every: 12 * MINUTE, for: exponential(2900) }],
   },
   gc: {
-    description:
-      'garbage collection: every five minutes the sender pauses, mostly for less than a second, sometimes for several',
+    description: 'a sender with a GC pause every 5 minutes, usually under 1 s but sometimes several seconds',
     source: ASSUMED,
     ...quiet,
     pauses: { every: 5 * MINUTE, for: lognormal(700, 0.8) },
   },
   satellite: {
     description:
-      'a satellite link: a third of a second is lost every 15 s, and every ten minutes something blocks the view for about two seconds',
+      'a satellite link with a 0.3 s dropout every 15 s, and an obstruction of about 2 s every 10 minutes',
     source: 'Delays and handovers as in `starlink`. Assumed: the other losses',
     delay: lognormal(75, 0.16),
     loss: 0.01,
@@ -75,7 +72,7 @@ export const networks = {
     ],
   },
   outages: {
-    description: 'a quiet network that is down every six hours, for about half a minute',
+    description: 'a quiet network with an outage of about 30 s every 6 hours',
     source: ASSUMED,
     ...quiet,
     outages: [{ every: 6 * HOUR, for: exponential(30_000) }],

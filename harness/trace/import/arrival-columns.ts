@@ -224,7 +224,7 @@ function checkLayout(layout: readonly string[], width: number): void {
   if (layout.length !== width || !layout.includes('time'))
     throw new FlatlineError(
       'invalid-value',
-      `expected a role for each of the ${width} columns, one of them time`,
+      `expected a role for each of the ${width} columns, including one "time"`,
       {
         where,
         fix: 'use - for columns to ignore, such as --columns time,peer,status,-',

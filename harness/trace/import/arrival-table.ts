@@ -112,12 +112,11 @@ export class ArrivalReader {
     if (repeated > 0)
       job.warn(
         table.seq === undefined
-          ? `rows left out, because another one has the same sender and time: ${repeated}; if they are heartbeats of their own, add a column seq with their numbers`
-          : `rows left out, because they repeat another heartbeat: ${repeated}`,
+          ? `duplicate rows dropped (same sender and time): ${repeated}; if they are separate heartbeats, add a seq column with their sequence numbers`
+          : `duplicate rows dropped (same heartbeat): ${repeated}`,
       );
     if (attempts.areStatusChanges) {
-      job.unused.settle =
-        'the rows look like changes of a status, not like regular checks: export a row for each check';
+      job.unused.settle = 'the rows look like status changes, not periodic checks: export one row per check';
       for (const source of this.#firstRows.values()) job.unused.addLine(source, true);
     }
     this.#requireRepeatedSenders();
@@ -130,7 +129,7 @@ export class ArrivalReader {
       startAtZero: true,
       epoch: this.#clock.epoch || 0,
       hasLocalTimes: this.#hasLocalTimes,
-      clock: 'that of the table; send times are unknown and set to the arrival times',
+      clock: 'the table’s clock; send times are unknown and set to the arrival times',
       method: describeMethod(table, statuses),
     };
   }
@@ -171,7 +170,7 @@ export class ArrivalReader {
       return;
     throw new FlatlineError('not-enough-data', `each sender${inColumn(this.#table, peer)} has only one row`, {
       where: log.file,
-      fix: `if these are no senders, ${unused.settle}`,
+      fix: `if that column does not contain senders, ${unused.settle}`,
     });
   }
 
@@ -240,10 +239,10 @@ function describeMethod(table: ArrivalColumns, { columns, isWide }: StatusColumn
   const parts = [`arrival times${inColumn(table, table.time)}`];
   if (table.peer !== undefined) parts.push(`senders${inColumn(table, table.peer)}`);
   const names = someOf(columns.map(({ column }) => `"${nameOf(table, column)}"`));
-  if (isWide) parts.push(`a sender and its status in each of the columns ${names}`);
+  if (isWide) parts.push(`one sender per column, with its status, in ${names}`);
   else if (columns.length > 0) parts.push(`status in ${names}`);
   if (table.isOwnSeq)
-    parts.push(`numbered${inColumn(table, table.seq!)}, missing numbers are lost heartbeats`);
+    parts.push(`sequence numbers${inColumn(table, table.seq!)}, missing numbers are lost heartbeats`);
   else if (columns.length > 0 || table.sent !== undefined)
     parts.push('numbered consecutively, failed attempts are lost');
   else parts.push('numbered consecutively, assuming no loss');
@@ -265,6 +264,6 @@ function howToSettle(
   const current = width <= MAX_LISTED_COLUMNS ? ` (read as ${roles.join(',')})` : '';
   const giveRoles = `give each column a role with --columns: time, peer, seq, status or -${current}`;
   if (hasUnknownStatus)
-    return `list all values that mean success with --up, or all that mean failure with --down; if the column is no status, ${giveRoles}`;
-  return `${giveRoles}; list the values of a status with --up or --down`;
+    return `list the success values with --up, or the failure values with --down; if the column is not a status, ${giveRoles}`;
+  return `${giveRoles}; list status values with --up or --down`;
 }

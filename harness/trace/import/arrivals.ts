@@ -17,7 +17,7 @@ const MAX_INSPECTED_WORDS = 20;
 
 const arrivals: ImportFormat = {
   description:
-    'one arrival per line, in order, starting with its time (--unit) or date; also output of tcpdump -tt -n udp port N',
+    'one arrival per line, in order, starting with a time (see --unit) or a date; also reads the output of tcpdump -tt -n udp port N',
   options: ['unit', 'lost'],
   recognize: (head) => head.length > 0 && head.every((line) => TCPDUMP.test(line)),
   async read(job) {
@@ -25,7 +25,7 @@ const arrivals: ImportFormat = {
     const unit = options.unit ?? (TCPDUMP.test(log.head[0] ?? '') ? 's' : 'ms');
     const clock = clockOf(log);
     const timeOf = clock ? datesBy(clock) : numbersIn(job, unit);
-    job.unused.settle = 'keep only the lines of heartbeats, for example with grep';
+    job.unused.settle = 'keep only the heartbeat lines, for example with grep';
     const numbering =
       options.lost === 'infer' ? await inferLosses(job, timeOf) : await assumeNoLoss(job, timeOf);
     return {
@@ -34,7 +34,7 @@ const arrivals: ImportFormat = {
       startAtZero: true,
       epoch: clock?.epoch || 0,
       hasLocalTimes: clock !== undefined && isLocalTime(log.head[0]!),
-      clock: 'the observer’s; send times are unknown and set to the arrival times',
+      clock: 'the observer’s clock; send times are unknown and set to the arrival times',
       method: `arrival times ${clock ? 'from dates' : `in ${UNITS[unit][1]}`}, ${numbering.method}`,
     };
   },
@@ -57,7 +57,7 @@ function datesBy(clock: LogClock): TimeOf {
   return (line, fields) => {
     const at = clock.read(line);
     if (at !== undefined) return 1000 * at;
-    throw fields.problem('the line has no date', { fix: 'remove lines that are no heartbeats' });
+    throw fields.problem('the line has no date', { fix: 'remove lines that are not heartbeats' });
   };
 }
 
@@ -67,7 +67,9 @@ function numbersIn(job: ImportJob, unit: TimeUnit): TimeOf {
     const first = firstField(line);
     if (!hasWarned && /^\d+,\d+$/.test(line)) {
       hasWarned = true;
-      job.warn(`read "${line}" as ${first} and another column; if it is a number, write it with a point`);
+      job.warn(
+        `read "${line}" as ${first} followed by a second column; if it is a single number, use a decimal point`,
+      );
     }
     return fields.time(first, unit, undefined, fixFor(fields, job));
   };

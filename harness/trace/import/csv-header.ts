@@ -9,10 +9,10 @@ import type { Fields, TimeUnit } from './lines.ts';
 export const REQUIRED = ['seq', 'sent_ms', 'arrived_ms'] as const;
 const OPTIONAL = ['peer', 'observer', 'incarnation'] as const;
 const KNOWN = [...REQUIRED, ...OPTIONAL];
-export const HEADER = `start the file with a header: ${REQUIRED.join(',')} (optional: ${OPTIONAL.join(',')}), or have a column with times such as 2026-12-01 08:00:00`;
+export const HEADER = `start the file with the header ${REQUIRED.join(',')} (optional: ${OPTIONAL.join(',')}), or include a column of times such as 2026-12-01 08:00:00`;
 
 const UNIT =
-  'say the unit with --unit s, or in the name of the column, such as time_s or "time (ms)"; arrival times are enough. For a file with nothing but times, and no header: --from arrivals --unit s';
+  'set the unit with --unit s, or put it in the column name, such as time_s or "time (ms)". Arrival times alone are enough. For a file of bare times without a header, use --from arrivals --unit s';
 
 export type CsvColumn = (typeof KNOWN)[number];
 

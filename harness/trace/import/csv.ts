@@ -32,7 +32,7 @@ const FIRST_RECORDS = 1000;
 
 const csv: ImportFormat = {
   description:
-    'one heartbeat per line, in any order: seq,sent_ms,arrived_ms (empty if lost); optional column: peer. Also any table with a column of dates, or of times with a unit (time_s, or --unit)',
+    'one heartbeat per line, in any order: seq,sent_ms,arrived_ms (empty if lost), and optionally peer. Also reads any table with a column of dates, or of times with a unit (time_s, or --unit)',
   options: ['clocks', 'unit', 'columns', 'up', 'down'],
   recognize: (head) => !/^\s*\{/.test(head[0] ?? '') && separatorIn(head) !== undefined,
   async read(job) {
@@ -190,7 +190,7 @@ class RecordReader {
         `--${given} does not apply to a table with ${REQUIRED.join(', ')}`,
         {
           where: `flag --${given}`,
-          fix: 'remove it; a heartbeat was lost if its arrived_ms is empty',
+          fix: 'remove the flag; an empty arrived_ms already marks a lost heartbeat',
         },
       );
   }
@@ -199,7 +199,7 @@ class RecordReader {
     const unclear = dates.find((text) => UNCLEAR.test(text));
     if (unclear !== undefined)
       this.#job.warn(
-        `nobody can tell the month from the day in "${unclear}", so the date of the trace may be wrong`,
+        `the order of day and month in "${unclear}" is ambiguous, so the date of the trace may be wrong`,
       );
   }
 
@@ -239,7 +239,7 @@ class RecordReader {
     if (record.length < this.#width || record.slice(this.#width).some((cell) => cell.trim() !== ''))
       throw fields.problem(`expected ${this.#width} fields, as in the header, not ${record.length}`);
     if (TOTAL.test(record[0]!))
-      throw fields.problem(`"${record[0]}" is no heartbeat`, { fix: 'remove the line below the table' });
+      throw fields.problem(`"${record[0]}" is not a heartbeat`, { fix: 'remove the line below the table' });
     const { rows, peer: defaultPeer = DEFAULT_PEER } = this.#job;
     const seq = fields.seq(text('seq')!, 'seq');
     const sent = this.#time(text('sent_ms')!, 'sent_ms');
@@ -289,6 +289,6 @@ class RecordReader {
 
   syntaxError({ message, ...details }: CsvError): Error {
     this.#fields.line = (details as { lines?: number }).lines ?? this.#fields.line;
-    return this.#fields.problem(message, { fix: 'close the quote, or remove it: numbers need none' });
+    return this.#fields.problem(message, { fix: 'close or remove the quote; numbers do not need quotes' });
   }
 }

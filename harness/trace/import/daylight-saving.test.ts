@@ -43,7 +43,9 @@ test.each([
   ['a longer silence in March', table(MARCH.toSpliced(12, 6)), {}],
   ['arrivals in March', MARCH.join('\n'), { from: 'arrivals' }],
 ])('names the likely cause for %s', async (_, text, request) => {
-  expect((await importText(text, request)).said.join()).toContain('daylight saving time is the likely cause');
+  expect((await importText(text, request)).said.join()).toMatch(
+    /likely caused by (the end of )?daylight saving time/,
+  );
 });
 
 test('names the likely cause when arrivals go back in October', async () => {

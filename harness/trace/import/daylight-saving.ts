@@ -42,7 +42,7 @@ export function explainSkippedHour(from: Ms, length: Ms): string | undefined {
   const firstHour = Math.ceil(from / HOUR) * HOUR;
   for (let hour = firstHour; hour + HOUR <= from + length && hour < firstHour + DAY; hour += HOUR) {
     if (clockChangeAt(hour) === 'forward')
-      return `daylight saving time is the likely cause of one hour of the silence at ${formatHour(hour)}; ${USE_UTC}`;
+      return `one hour of the gap at ${formatHour(hour)} is likely caused by daylight saving time; ${USE_UTC}`;
   }
   return undefined;
 }
@@ -103,18 +103,18 @@ export class ClockChanges {
       if (isSkipped && clockChangeAt(next + epoch) === 'forward') {
         this.#changes.push({ hour: next, change: 'forward' });
         warnings.push(
-          `took the missing hour from ${formatHour(next + epoch)} for the start of daylight saving time, not for a silence; if it is one, ${USE_UTC}`,
+          `treated the missing hour from ${formatHour(next + epoch)} as the start of daylight saving time; if it was a real outage, ${USE_UTC}`,
         );
       }
       if (clockChangeAt(start + epoch) !== 'back') continue;
       if (this.#isOrdered && hour.repeatedBy.size > 0) {
         this.#changes.push({ hour: start, change: 'back' });
         warnings.push(
-          `took the repeated hour from ${formatHour(start + epoch)} for the end of daylight saving time, and moved later times by one hour`,
+          `treated the repeated hour from ${formatHour(start + epoch)} as the end of daylight saving time, and shifted later times by one hour`,
         );
       } else if (this.#isDoubled(start, hour)) {
         warnings.push(
-          `the end of daylight saving time is the likely cause of extra rows in the hour from ${formatHour(start + epoch)}, which can hide a silence; ${USE_UTC}`,
+          `the extra rows in the hour from ${formatHour(start + epoch)} are likely caused by the end of daylight saving time, and can hide a gap; ${USE_UTC}`,
         );
       }
     }

@@ -110,7 +110,7 @@ class Probes {
     if (host.hasRoundTrips || isRestart) throw secondRun(fields);
     this.#hasStamps ??= stamp !== undefined;
     if (this.#hasStamps !== (stamp !== undefined))
-      throw fields.problem('some probes have a time stamp and others do not');
+      throw fields.problem('some probes have a timestamp and others do not');
     host.hasProbeLines = true;
     host.lowest = Math.min(host.lowest, seq);
     host.highest = Math.max(host.highest, seq);
@@ -128,7 +128,9 @@ class Probes {
     if (/^[\d.]+$/.test(stamp)) return fields.time(stamp, 's');
     const at = this.#clock.read(stamp);
     if (at === undefined)
-      throw fields.problem(`expected a time, not "${stamp}"`, { fix: 'run fping with -D alone' });
+      throw fields.problem(`expected a time, not "${stamp}"`, {
+        fix: 'run fping with -D and without --timestamp-format',
+      });
     this.#hasLocalTimes = isLocalTime(stamp);
     return 1000 * at;
   }
@@ -166,7 +168,7 @@ class Probes {
     if (this.#replyCount === 0)
       throw new FlatlineError(
         'not-enough-data',
-        'the log has no replies to single probes, only totals or timeouts',
+        'the log has only totals or timeouts, and no individual replies',
         {
           where: job.log.file,
           fix: 'record with fping -D -l HOST…, without -q and -Q',
@@ -192,7 +194,7 @@ class Probes {
     // all hosts are probed in the same rounds
     const anyReply = hosts.find(({ first }) => first)!.first!;
     for (const host of hosts) this.#addLostAtEnds(host, anyReply, 1000 * interval);
-    const clock = 'of the host that runs fping; delays are round trips';
+    const clock = 'the clock of the host that ran fping; delays are round trips';
     if (!this.#hasStamps) {
       const method = `probes are sent every ${interval} ms and arrive one round trip later; probes without a reply are lost`;
       return { interval, assumesInterval: true, sendTimes: 'scheduled', clock, method };
@@ -204,7 +206,7 @@ class Probes {
       epoch: this.#clock.epoch || 0,
       hasLocalTimes: this.#hasLocalTimes,
       clock,
-      method: 'send times are time stamps minus round trips; probes without a reply are lost, evenly spaced',
+      method: 'send times are timestamps minus round trips; probes without a reply are lost, evenly spaced',
     };
   }
 
@@ -223,9 +225,9 @@ class Probes {
 
   #clockWentBack(seq: number): FlatlineError {
     const cause = this.#hasLocalTimes ? '; the end of daylight saving time is the likely cause' : '';
-    return new FlatlineError('invalid-file', `time stamps go back at probe ${seq}${cause}`, {
+    return new FlatlineError('invalid-file', `timestamps go backwards at probe ${seq}${cause}`, {
       where: this.#job.log.file,
-      fix: 'import the parts before and after it from separate files',
+      fix: 'split the log at that probe, and import each part separately',
     });
   }
 }

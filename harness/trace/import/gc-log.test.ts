@@ -83,7 +83,7 @@ test.each([
 test('ignores a pause that is cut off, with a warning', async () => {
   const { trial, said } = await importText(`${CLASSIC}2.000: [GC 2.000: [ParNew: 8064K`);
   expect(trial.truth).toHaveLength(2);
-  expect(said.at(-1)).toMatch(/^warning: .*cut off/);
+  expect(said.at(-1)).toMatch(/^warning: .*truncated/);
 });
 
 /** As Java 17 writes them with `-Xlog:gc*,safepoint:file=gc.log:time,uptime`. */

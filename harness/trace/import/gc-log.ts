@@ -34,7 +34,7 @@ const CONTAINER = /^\d{4}-\d\d-\d\dT[\d:.]+Z (?:std(?:out|err) [FP] )?/;
 const LATEST_START = 60_000_000;
 
 const gcLog: ImportFormat = {
-  description: 'log of a JVM with -Xlog:gc*, -Xlog:safepoint or -Xloggc; its pauses delay the sender',
+  description: 'a JVM log from -Xlog:gc*, -Xlog:safepoint or -Xloggc; each pause delays the sender',
   options: ['stalled', 'delay'],
   recognize: (head) =>
     head
@@ -59,9 +59,9 @@ const gcLog: ImportFormat = {
       limitGenerated(fields, reader.end - reader.start, 1000 * interval);
     });
     add(reader.last);
-    if (reader.isCutOff) job.warn('ignored the last pause because it is cut off');
+    if (reader.isCutOff) job.warn('ignored the last pause because its entry is truncated');
     if (pauses.length === 0) {
-      throw new FlatlineError('not-enough-data', 'the log has no pauses with a time', {
+      throw new FlatlineError('not-enough-data', 'the log has no pauses with a timestamp', {
         where: log.file,
         fix: 'log with -Xlog:gc*:file=gc.log:time,uptime, or before Java 9 with -Xloggc:gc.log -XX:+PrintGCTimeStamps',
       });
@@ -75,7 +75,7 @@ const gcLog: ImportFormat = {
       sendTimes: 'scheduled',
       startAtZero: true,
       epoch: reader.epoch,
-      clock: 'the JVM’s, shared by sender and observer',
+      clock: 'the JVM’s clock, shared by sender and observer',
       method: `a heartbeat is sent every ${interval} ms and takes ${delay} ms; ${pauses.length / 2} pauses stall the sender; ${afterPause}`,
       truth: stallsOf(pauses, job.peer ?? DEFAULT_PEER),
     };

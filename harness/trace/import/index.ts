@@ -124,13 +124,13 @@ export async function importLog(
     const [shortest = measured, longest = measured] = [gaps[0], gaps.at(-1)];
     if (longest > SAME_INTERVAL * shortest) {
       warn(
-        `senders have different intervals, from ${formatDuration(shortest)} to ${formatDuration(longest)}, but a trace has only one: import them separately`,
+        `the senders' intervals range from ${formatDuration(shortest)} to ${formatDuration(longest)}, but a trace has a single interval; import the senders separately`,
       );
     } else if (sendTimes !== 'scheduled' && Math.abs(measured / interval - 1) > INTERVAL_TOLERANCE) {
       const [usual, mean] = [formatDuration(interval), formatDuration(measured)];
       warn(
         request.interval === undefined
-          ? `heartbeats are irregular: usually one every ${usual}, but one every ${mean} on average`
+          ? `heartbeats are irregular: the usual gap is ${usual}, but the mean gap is ${mean}`
           : `the log has a heartbeat every ${mean} on average, not every ${usual}; check --interval`,
       );
     }

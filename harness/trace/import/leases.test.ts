@@ -119,7 +119,7 @@ test('warns if leases have different intervals', async () => {
 test('ignores older renewals, as in two recordings that overlap, with a warning', async () => {
   const { trial, said } = await importText(lines([{ at: 0 }, { at: 10 }, { at: 0 }, { at: 10 }, { at: 20 }]));
   expect([...trial.observations[0]!.heard.at]).toEqual([0, 10_000, 20_000]);
-  expect(said.slice(1)).toEqual([expect.stringMatching(/^warning: ignored renewals .*: 1\./)]);
+  expect(said.slice(1)).toEqual([expect.stringMatching(/^warning: ignored out-of-order renewals: 1\./)]);
 });
 
 test.each([
@@ -128,7 +128,7 @@ test.each([
 ])('ignores a last object that is cut off %s, with a warning', async (_, end) => {
   const { trial, said } = await importText(`${lines([{ at: 0 }, { at: 10 }])}${end}`);
   expect(trial.observations[0]!.heard.at).toHaveLength(2);
-  expect(said.slice(1)).toEqual([expect.stringMatching(/^warning: .*line 3 .*cut off/)]);
+  expect(said.slice(1)).toEqual([expect.stringMatching(/^warning: .*line 3 .*truncated/)]);
 });
 
 const GOOD = lines([{ at: 0 }, { at: 10 }]);

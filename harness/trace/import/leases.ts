@@ -28,7 +28,7 @@ const leases: ImportFormat = {
       interval: nominalInterval(job),
       sendTimes: 'unknown',
       startAtZero: true,
-      clock: 'each holder’s own; arrival times are unknown and set to the times of renewal',
+      clock: 'each holder’s clock; arrival times are unknown and set to the renewal times',
       method:
         'each renewal of a lease is a heartbeat of its holder, numbered consecutively, assuming no loss',
     };
@@ -51,7 +51,7 @@ export function endsObject(line: string): boolean {
 async function eachObject(job: ImportJob, each: (object: unknown, fields: Fields) => void): Promise<void> {
   const start = new Fields(job.log.file);
   let text = '';
-  const cutOff = (): void => job.warn(`ignored the object in line ${start.line} because it is cut off`);
+  const cutOff = (): void => job.warn(`ignored the object in line ${start.line} because it is truncated`);
   const handle = (line: string, fields: Fields, ended: boolean): void => {
     const isFirst = startsObject(line);
     if (isFirst) {
@@ -147,9 +147,7 @@ class Renewals {
       for (const { lease, peer } of held) this.#job.rows.rename(peer, isOnly ? holder : `${holder}/${lease}`);
     }
     if (this.#older > 0)
-      this.#job.warn(
-        `ignored renewals that are older than the one before: ${this.#older}. Was a clock set back?`,
-      );
+      this.#job.warn(`ignored out-of-order renewals: ${this.#older}. A clock may have been set back.`);
   }
 
   /** A new holder is a new sender, even if it held the lease before: nobody expected renewals from it in between. */

@@ -72,7 +72,7 @@ const NUMBER = /^[+-]?(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?$/i;
 /** Spreadsheets shorten long numbers, as in 1.69719E+12. */
 const SHORTENED = /^\d\.(\d+)e\+?(\d+)$/i;
 const WITH_UNIT = /^(.*\d)\s*(s|ms|[uµμ]s|ns)$/;
-const CLEAR = 'write numbers with a decimal point, and without separators between thousands';
+const CLEAR = 'write numbers with a decimal point and no thousands separators';
 const MAX_SEQ = 2 ** 32 - 1;
 
 /** Parses the fields of the current line. Errors name the file and line. */
@@ -97,7 +97,7 @@ export class Fields {
     const plain = this.#plain(number, field);
     const [, decimals = '', exponent = 0] = SHORTENED.exec(plain) ?? [];
     if (Number(exponent) > decimals.length + 3)
-      throw this.problem(`${quote(text)} has lost its last digits`, {
+      throw this.problem(`${quote(text)} was rounded and has lost its last digits`, {
         field,
         fix: 'in the spreadsheet, format the column as a number, and save the file again',
       });
@@ -130,7 +130,7 @@ export class Fields {
 
   /** The error for a time that is earlier than the one before, in microseconds. */
   outOfOrder(before: number, time: number, fix: string): FlatlineError {
-    return this.problem(`time goes back from ${formatMicros(before)} to ${formatMicros(time)}`, { fix });
+    return this.problem(`time goes backwards from ${formatMicros(before)} to ${formatMicros(time)}`, { fix });
   }
 }
 
@@ -215,7 +215,7 @@ function asReadError(error: unknown, path: string): unknown {
   const { code = '', name } = error as NodeJS.ErrnoException;
   if (name === 'AbortError' || error instanceof FlatlineError) return error;
   if (code === 'ENOENT') return new FlatlineError('file-not-found', 'file not found', { where: path });
-  const problem = code.startsWith('Z_') ? 'the gzip file is damaged or cut off' : 'cannot read the log';
+  const problem = code.startsWith('Z_') ? 'the gzip file is damaged or truncated' : 'cannot read the log';
   return new FlatlineError('invalid-file', `${problem}: ${messageOf(error)}`, { where: path, cause: error });
 }
 
@@ -239,9 +239,12 @@ function requireText(head: Buffer, path: string, compressed: boolean): void {
     );
   }
   if (SPREADSHEETS.some(startsWith))
-    reject('this file is a spreadsheet or an archive, not text', 'in the spreadsheet, save it as CSV');
+    reject(
+      'this file is a spreadsheet or an archive, not text',
+      'save the sheet as CSV, or extract the archive',
+    );
   if (head.includes(0) && utf16In(head) === undefined)
-    reject('this is a binary file or a damaged text: it has NUL characters');
+    reject('this file contains NUL characters, so it is binary or damaged');
 }
 
 /** Drops the last line, which the head may have cut off, unless it is the only one. */

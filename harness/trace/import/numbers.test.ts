@@ -30,7 +30,7 @@ test.each<[string, number, string[]?]>([
 });
 
 test.each([
-  ['1,234', [], 'can mean 1234 or 1.234'],
+  ['1,234', [], 'could mean 1234 or 1.234'],
   ['1,5', ['0.5'], 'decimal comma'],
   ['1.69719E+12', [], 'lost its last digits'],
   ['about 5', [], 'expected a number'],

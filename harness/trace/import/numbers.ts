@@ -35,11 +35,13 @@ export class NumberStyle {
     const own = decimalIn(text, isWhole);
     const before = this.#decimal ?? (this.#hasPoints ? '.' : undefined);
     if (own !== undefined && before !== undefined && own !== before)
-      throw unclear(`"${given}" has a decimal ${NAMES[own]}, but numbers before it have a ${NAMES[before]}`);
+      throw unclear(
+        `"${given}" has a decimal ${NAMES[own]}, but earlier numbers have a decimal ${NAMES[before]}`,
+      );
     this.#decimal ??= own;
     if (this.#decimal === undefined) {
       if (text.includes(','))
-        throw unclear(`"${given}" can mean ${text.replace(',', '')} or ${text.replace(',', '.')}`);
+        throw unclear(`"${given}" could mean ${text.replace(',', '')} or ${text.replace(',', '.')}`);
       this.#hasPoints = true;
     }
     const [decimal, thousands] = this.#decimal === ',' ? [',', '.'] : ['.', ','];

@@ -51,6 +51,6 @@ export function warnAboutAbsentSenders(
   });
   if (absences.length > 0)
     warn(
-      `no heartbeats of ${someOf(absences)}; the trace leaves this time out, although it may be an outage`,
+      `no heartbeats from ${someOf(absences)}; the trace excludes this time, although it may have been an outage`,
     );
 }

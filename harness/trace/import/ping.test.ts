@@ -144,7 +144,7 @@ test('a reply that is too short for a time takes as long as the one before', asy
     [2, 5],
     [3, 7],
   ]);
-  expect(said.at(-1)).toMatch(/^warning: 1 replies have no time/);
+  expect(said.at(-1)).toMatch(/^warning: 1 replies have no round-trip time/);
 });
 
 test('macOS says which requests had no answer, also at the end', async () => {

@@ -62,12 +62,14 @@ const ping: ImportFormat = {
     // the numbers of later replies, or the summary, show the requests that failed before them
     for (const source of replies.uncountedFailures) job.unused.addLine(source, true);
     if (replies.count === 0)
-      throw new FlatlineError('not-enough-data', 'the log has no replies with a time', {
+      throw new FlatlineError('not-enough-data', 'the log has no replies with a round-trip time', {
         where: job.log.file,
         ...(replies.untimed > 0 && { fix: 'run ping without -s, or with at least -s 16' }),
       });
     if (replies.untimed > 0)
-      job.warn(`${replies.untimed} replies have no time, so they get that of the reply before`);
+      job.warn(
+        `${replies.untimed} replies have no round-trip time, so each uses the time of the previous reply`,
+      );
     return replies.hasStamps ? await fromStamps(job, replies) : await fromSchedule(job, replies);
   },
 };
@@ -108,7 +110,7 @@ class Replies {
     else if (transmitted !== undefined) this.#summarise(Number(transmitted), TOTAL_TIME.exec(text)?.[1]);
     else if (ended) this.#unanswered(text, fields);
     else if (!STATISTICS.test(text))
-      this.#job.warn(`ignored line ${fields.line} because it is cut off: ${text}`);
+      this.#job.warn(`ignored line ${fields.line} because it is truncated: ${text}`);
   }
 
   /** Such as "no answer yet" or "Destination Host Unreachable": the request was sent and is lost. */
@@ -128,7 +130,7 @@ class Replies {
 
   #start(fields: Fields): void {
     if (this.#hasStarted)
-      throw fields.problem('a second ping starts here', { fix: 'import each ping from its own file' });
+      throw fields.problem('a second run of ping starts here', { fix: 'import each run from its own file' });
     this.#hasStarted = true;
     // the first number, unless a reply has number 0
     this.lowest = 1;
@@ -137,10 +139,10 @@ class Replies {
   #reply(seq: number, time: string, text: string, fields: Fields): void {
     const [, stamp] = STAMP.exec(text) ?? [];
     if (this.count > 0 && this.hasStamps !== (stamp !== undefined))
-      throw fields.problem('some replies have a time stamp and others do not');
+      throw fields.problem('some replies have a timestamp and others do not');
     this.hasStamps = stamp !== undefined;
     const at = stamp === undefined ? 0 : fields.time(stamp, 's');
-    if (this.hasStamps && at < this.#lastStamp) throw fields.problem(`time stamps go back to ${stamp}`);
+    if (this.hasStamps && at < this.#lastStamp) throw fields.problem(`timestamps go backwards to ${stamp}`);
     this.#lastStamp = at;
     this.#lastTime = time;
     this.count++;
@@ -183,7 +185,7 @@ async function fromSchedule(job: ImportJob, replies: Replies) {
     interval,
     assumesInterval: replies.summary === undefined,
     sendTimes: 'scheduled',
-    clock: 'of the host that runs ping; delays are round trips',
+    clock: 'the clock of the host that ran ping; delays are round trips',
     method: `requests are sent every ${interval} ms (${source}) and arrive one round trip later; requests without a reply are lost`,
   } as const;
 }
@@ -197,8 +199,8 @@ async function fromStamps(job: ImportJob, replies: Replies) {
     interval,
     sendTimes: 'stamped',
     startAtZero: true,
-    clock: 'of the host that runs ping; delays are round trips',
-    method: 'send times are time stamps minus round trips; requests without a reply are lost, evenly spaced',
+    clock: 'the clock of the host that ran ping; delays are round trips',
+    method: 'send times are timestamps minus round trips; requests without a reply are lost, evenly spaced',
   } as const;
 }
 

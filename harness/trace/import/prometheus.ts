@@ -33,7 +33,7 @@ interface ApiResponse {
 
 const prometheus: ImportFormat = {
   description:
-    'a saved response of the Prometheus API query_range for probe_success or up; 0 and missing samples are lost',
+    'a saved Prometheus query_range response for probe_success or up; zeros and missing samples count as lost heartbeats',
   options: [],
   recognize: (head) =>
     /^\s*\{/.test(head[0] ?? '') &&
@@ -43,7 +43,7 @@ const prometheus: ImportFormat = {
   async read(job) {
     const allSeries = seriesIn(await readResponse(job.log), job);
     if (job.peer !== undefined && allSeries.length > 1)
-      throw new FlatlineError('unsupported', 'the labels of the series already name their senders', {
+      throw new FlatlineError('unsupported', 'the series labels already name the senders', {
         where: 'flag --peer',
         fix: 'remove --peer',
       });
@@ -57,7 +57,7 @@ const prometheus: ImportFormat = {
       interval,
       sendTimes: 'unknown',
       startAtZero: true,
-      clock: 'that of Prometheus; send times are unknown and set to the times of the samples',
+      clock: 'the Prometheus server’s clock; send times are unknown and set to the sample times',
       method: `one attempt per step of ${formatDuration(step / 1000)}, which can hide shorter outages; 0 and missing samples are lost heartbeats`,
     };
   },
@@ -70,7 +70,7 @@ async function readResponse({ bytes, file }: Log): Promise<ApiResponse> {
   for await (const chunk of bytes) {
     size += chunk.length;
     if (size > MAX_BYTES)
-      throw new FlatlineError('too-large', 'the response has more than 100 MB', {
+      throw new FlatlineError('too-large', 'the response is larger than 100 MB', {
         where: file,
         fix: 'query fewer series or a shorter range',
       });
@@ -103,7 +103,7 @@ function parseSeries({ metric, values }: { metric?: Labels | null; values?: unkn
   const labels = metric ?? {};
   const name = labels.__name__;
   if (name !== undefined && !UP_METRIC.test(name))
-    throw invalid(file, `the metric ${name} does not say whether a target is up`);
+    throw invalid(file, `the metric ${name} does not indicate whether a target is up`);
   if (!Array.isArray(values) || values.length === 0) throw invalid(file, 'a series has no "values"');
   const samples = values.map((sample: unknown) => {
     const [time, value] = Array.isArray(sample) ? sample : [];

@@ -177,7 +177,7 @@ export interface Conversion extends Pick<About, 'interval' | 'sendTimes' | 'cloc
 
 /** How `clock` describes unrelated clocks. */
 export const SHIFTED_CLOCK =
-  'the observer’s; each sender has its own clock, so its send times are shifted until its fastest heartbeat has no delay; clock drift remains';
+  'the observer’s clock; each sender’s times are shifted so that its fastest heartbeat has zero delay; clock drift is not corrected';
 
 interface Source {
   readonly file: string;
@@ -272,7 +272,7 @@ function alignClocks({ file, rows: { peers }, conversion }: Source): Alignment {
   const last = ends.reduce((most, [, until]) => Math.max(most, until), Number.NEGATIVE_INFINITY);
   if (last - first > MAX_MICROS) {
     const [length, limit] = [(last - first) / 1000, MAX_MICROS / 1000].map(formatDuration);
-    throw new FlatlineError('too-large', `the log is ${length} long; a trace can be ${limit} long`, {
+    throw new FlatlineError('too-large', `the log spans ${length}, but a trace can span at most ${limit}`, {
       where: file,
       fix: 'check the unit of the times; some formats accept --unit',
     });

@@ -23,7 +23,7 @@ const rtt: ImportFormat = {
       interval,
       assumesInterval: true,
       sendTimes: 'scheduled',
-      clock: 'the client’s; delays are round trips',
+      clock: 'the client’s clock; delays are round trips',
       method: await convert(job, 1000 * interval),
     };
   },

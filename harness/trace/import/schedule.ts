@@ -18,7 +18,7 @@ export function nominalInterval({
   if (rows.peers.length === 0)
     throw new FlatlineError('not-enough-data', 'the log has no heartbeats', { where: log.file });
   if (rows.peers.every(({ heard, lost }) => heard === 0 && lost > 0) && interval === undefined)
-    throw new FlatlineError('not-enough-data', 'every heartbeat of the log was lost', {
+    throw new FlatlineError('not-enough-data', 'every heartbeat in the log was lost', {
       where: log.file,
       fix: 'if a status column has 0 for success, add --up 0',
     });
@@ -78,7 +78,7 @@ export function addLostBetween({ rows, log }: ImportJob, peer: number, before: S
     throw new FlatlineError(
       'invalid-file',
       `heartbeats ${before.seq + 1} to ${after.seq - 1} are missing, which is too many for an outage`,
-      { where: log.file, fix: 'check the column of the sequence number, and the interval' },
+      { where: log.file, fix: 'check the sequence number column and the interval' },
     );
   }
   for (let seq = before.seq + 1; seq < after.seq; seq++) {

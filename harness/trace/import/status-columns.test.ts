@@ -217,7 +217,7 @@ test('recognizes the export of a monitor with messages, and suggests --up first 
   const text = table('Checked At,Monitor,Status,Message', 'api,Up,200 - OK', 'api,Degraded,200 - OK', [4]);
   await expect(importText(text)).rejects.toMatchObject({
     code: 'unread-input',
-    fix: expect.stringMatching(/^list all values that mean success with --up/),
+    fix: expect.stringMatching(/^list the success values with --up/),
   });
   expect((await importText(text, { up: ['Up'] })).imported).toMatchObject({ heard: 9, lost: 1 });
 });

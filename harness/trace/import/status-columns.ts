@@ -134,7 +134,7 @@ export function findStatusColumns(
   const { chosen, isSeries } = chooseColumns(table, candidates);
   const isWide = isSeries && chosen.length > 1;
   if ((up || down) && chosen.length === 0)
-    throw new FlatlineError('missing-value', 'the table has no column that is known to be a status', {
+    throw new FlatlineError('missing-value', 'no status column was recognized in the table', {
       where: `flag --${up ? 'up' : 'down'}`,
       fix: 'name it with --columns, such as --columns time,peer,status',
     });

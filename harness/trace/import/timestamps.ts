@@ -51,7 +51,7 @@ export class TimestampCheck {
 
   #contradiction(fields: Fields, seq: number, sent: number, other: Newest): Error {
     return fields.problem(
-      `heartbeat ${seq} was sent at ${formatMicros(sent)}, but heartbeat ${other.seq} (line ${other.line}) at ${formatMicros(other.sent)}`,
+      `heartbeat ${seq} was sent at ${formatMicros(sent)}, but heartbeat ${other.seq} (line ${other.line}) was sent at ${formatMicros(other.sent)}`,
       {
         field: this.#columns.sent,
         fix: 'send times must increase with sequence numbers; add a column "peer" if there are several senders, or "incarnation" if a sender restarted',

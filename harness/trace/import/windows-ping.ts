@@ -42,12 +42,14 @@ export async function readWindowsPing(job: ImportJob): Promise<Conversion> {
   const requests = new Requests(job, interval);
   await eachLine(job.log, (text, fields, ended) => requests.line(text, fields, ended));
   if (requests.answered === 0)
-    throw new FlatlineError('not-enough-data', 'the log has no replies with a time', { where: job.log.file });
+    throw new FlatlineError('not-enough-data', 'the log has no replies with a round-trip time', {
+      where: job.log.file,
+    });
   return {
     interval,
     assumesInterval: true,
     sendTimes: 'scheduled',
-    clock: 'of the host that runs ping; delays are round trips',
+    clock: 'the clock of the host that ran ping; delays are round trips',
     method: `requests are sent every ${interval} ms and arrive one round trip later; one that timed out takes ${TIMEOUT} ms, as is usual on Windows`,
   };
 }
@@ -72,7 +74,9 @@ class Requests {
     const [, time] = REPLY.exec(text) ?? REPLY_V6.exec(text) ?? [];
     if (this.#part === 'statistics') {
       if (time !== undefined)
-        throw fields.problem('a second ping starts here', { fix: 'import each ping from its own file' });
+        throw fields.problem('a second run of ping starts here', {
+          fix: 'import each run from its own file',
+        });
       this.#check(text);
     } else if (time !== undefined) {
       this.#part = 'requests';
@@ -82,7 +86,7 @@ class Requests {
     } else if (this.#part === 'requests' && ended) {
       this.#lost(REFUSAL.test(text) ? this.#interval : TIMEOUT);
     } else if (!ended) {
-      this.#job.warn(`ignored line ${fields.line} because it is cut off: ${text}`);
+      this.#job.warn(`ignored line ${fields.line} because it is truncated: ${text}`);
     }
   }
 
@@ -115,6 +119,6 @@ class Requests {
   #check(text: string): void {
     const [, sent] = COUNTS.exec(text) ?? [];
     if (sent !== undefined && Number(sent) !== this.#count)
-      this.#job.warn(`the log has ${this.#count} requests, but ping says that it sent ${sent}`);
+      this.#job.warn(`the log has ${this.#count} requests, but the ping summary reports ${sent}`);
   }
 }

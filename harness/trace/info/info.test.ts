@@ -205,7 +205,7 @@ describe('several observations', () => {
     );
     const { notes, all } = infoOf(traceOf(links));
     expect(all.interval).toBeCloseTo(100, 6);
-    expect(notes.join()).toMatch(/^the interval is 103ms on n3-o, not 100ms/);
+    expect(notes.join()).toMatch(/^the measured interval is 103ms on n3-o, not 100ms/);
   });
 
   test('may be missing or empty, and an unfinished trace gets a note', () => {

@@ -19,7 +19,7 @@ const COMMON_WINDOW = 1000;
 const SHORTEST_GAP = 0.01;
 
 const CUT =
-  'the watch told events after the end of its last trace: times count until the last of them, and peers may have been silent for longer';
+  'the watch logged events after its last trace ended, so durations run until the last event; peers may have been silent for longer';
 
 export interface TraceInfo {
   readonly about: About;
@@ -119,13 +119,13 @@ function notesOf(
   const notes: string[] = [];
   if (clocksOff) {
     notes.push(
-      'some nodes had wrong clocks: the trace has true times, not those that detectors read, so tune rejects it',
+      'some nodes had clock faults, and the trace stores true times rather than the times that detectors saw, so tune rejects it',
     );
   }
-  if (unfinished) notes.push('the trace is unfinished: figures cover what was written so far');
+  if (unfinished) notes.push('the trace is unfinished: statistics cover only what has been written so far');
   if (sendTimes === 'unknown') {
     notes.push(
-      'send times are unknown: there are no delays, and detection times lack the delay of one heartbeat',
+      'send times are unknown, so delays cannot be measured and detection times exclude the network delay',
     );
   }
   // a wrong clock changes the measured interval, too
@@ -141,10 +141,6 @@ function intervalNote(nominal: Ms, { link, interval }: LinkInfo, off: number, li
   const error = Math.abs(interval! - nominal);
   const side = interval! > nominal ? 'early' : 'late';
   const where = links === 1 ? '' : ` on ${link}`;
-  const others = off > 1 ? ` (${off - 1} more of ${links} links differ, too)` : '';
-  return (
-    `the interval is ${preciseDuration(interval!)}${where}, not ${preciseDuration(nominal)}${others}: ` +
-    `detectors configured with ${preciseDuration(nominal)} expect each heartbeat ${formatDuration(error)} ${side}, ` +
-    `or ${formatDuration((error * COMMON_WINDOW) / 2)} ${side} if they average over ${COMMON_WINDOW} heartbeats`
-  );
+  const others = off > 1 ? ` (${off - 1} more of the ${links} links also differ)` : '';
+  return `the measured interval is ${preciseDuration(interval!)}${where}, not ${preciseDuration(nominal)}${others}. A detector configured for ${preciseDuration(nominal)} expects each heartbeat ${formatDuration(error)} ${side}, or ${formatDuration((error * COMMON_WINDOW) / 2)} ${side} if it averages over ${COMMON_WINDOW} heartbeats`;
 }

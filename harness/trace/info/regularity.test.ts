@@ -59,7 +59,7 @@ test('measures a correlation of 0 and a longer interval if the sender sleeps aft
   expect(all.interval).toBeGreaterThan(103.7);
   expect(all.interval).toBeLessThan(104.3);
   expect(notes[0]).toMatch(
-    /^the interval is 10[34]\.?\d*ms, not 100ms: detectors configured with 100ms expect each heartbeat [34][.\d]*ms early, or (1\.9\d|2(\.0\d)?)s early if they average over 1000 heartbeats$/,
+    /^the measured interval is 10[34]\.?\d*ms, not 100ms\. A detector configured for 100ms expects each heartbeat [34][.\d]*ms early, or (1\.9\d|2(\.0\d)?)s early if it averages over 1000 heartbeats$/,
   );
 });
 
@@ -83,8 +83,8 @@ test('has no correlation for equal gaps, and neither correlation nor interval fo
 
 test.each([
   [100.4, undefined],
-  [101, /is 101ms, not 100ms: .* each heartbeat 1ms early, or 500ms early if/],
-  [98, /is 98ms, not 100ms: .* each heartbeat 2ms late, or 1s late if/],
+  [101, /is 101ms, not 100ms\. .* each heartbeat 1ms early, or 500ms early if/],
+  [98, /is 98ms, not 100ms\. .* each heartbeat 2ms late, or 1s late if/],
 ])('compares a measured interval of %d ms with the nominal 100 ms', (interval, note) => {
   const { all, notes } = infoOfBeats(steady(500, interval));
   expect(all.interval).toBeCloseTo(interval, 6);

@@ -34,9 +34,9 @@ export function allowedPeers(given: readonly string[]): AllowedPeers {
     const { text, where } = entry;
     if (isNetwork(text)) addNetwork(networks, entry);
     else if (!isPeerName(text.replaceAll('*', '_')))
-      throw new FlatlineError('invalid-value', `"${text.slice(0, LONGEST_QUOTE)}" is no name of a peer`, {
+      throw new FlatlineError('invalid-value', `"${text.slice(0, LONGEST_QUOTE)}" is not a valid peer name`, {
         where,
-        fix: `write ${PEER_FORM}, where * stands for any text, or a network such as 10.0.0.0/8`,
+        fix: `use ${PEER_FORM} (* is a wildcard), or a network such as 10.0.0.0/8`,
       });
     else if (text.includes('*')) patterns.push(text.split('*'));
     else names.add(text);
@@ -59,10 +59,10 @@ function entriesOf(given: string): Entry[] {
       `"${given.slice(0, LONGEST_QUOTE)}" is neither a file nor a network`,
       {
         where: 'flag --peers',
-        fix: 'write names of peers into a file, one in each line, and networks as 10.0.0.0/8',
+        fix: 'pass a network such as 10.0.0.0/8, or a file with one peer name or network per line',
       },
     );
-  const entries = readText(given, 'file of --peers')
+  const entries = readText(given, '--peers file')
     .text.split(/\r\n?|\n/)
     .flatMap((line, i) =>
       line
@@ -72,9 +72,9 @@ function entriesOf(given: string): Entry[] {
         .map((text) => ({ text: text.replace(/^"(.+)"$/, '$1'), where: `${given}:${i + 1}` })),
     );
   if (entries.length > 0) return entries;
-  throw new FlatlineError('invalid-file', 'the file of --peers names nobody', {
+  throw new FlatlineError('invalid-file', 'the --peers file has no entries', {
     where: given,
-    fix: 'write one name or network in each line, or leave out --peers',
+    fix: 'list one name or network per line, or remove --peers',
   });
 }
 
@@ -82,9 +82,9 @@ function addNetwork(networks: BlockList, { text, where }: Entry): void {
   const [, address = '', bits] = /^([^/]+)(?:\/(\d+))?$/.exec(text) ?? [];
   const most = isIP(address) === 6 ? 128 : 32;
   if (isIP(address) === 0 || Number(bits) > most)
-    throw new FlatlineError('invalid-value', `"${text}" is no network`, {
+    throw new FlatlineError('invalid-value', `"${text}" is not a valid network`, {
       where,
-      fix: 'write it as 10.0.0.0/8 or fd00::/8, or name one address',
+      fix: 'use CIDR notation, such as 10.0.0.0/8 or fd00::/8, or a single address',
     });
   networks.addSubnet(address, Number(bits ?? most), familyOf(address));
 }

@@ -130,7 +130,7 @@ export function follow(path: string, followed: Followed): Source {
       clearInterval(timer);
       file.close();
     };
-    const place = file.isMissing && !isPipe ? `${path}, once it is there` : path;
+    const place = file.isMissing && !isPipe ? `${path} (once it exists)` : path;
     return { places: [place], ...(NAMELESS.test(path) && { ended }), close };
   };
 }
@@ -193,7 +193,7 @@ export function followInput(input: NodeJS.ReadableStream, followed: Pick<Followe
 
 function orUnreadable<T>(path: string, open: () => T): T {
   try {
-    if (statSync(path, { throwIfNoEntry: false })?.isDirectory()) throw new Error('it is a folder');
+    if (statSync(path, { throwIfNoEntry: false })?.isDirectory()) throw new Error('it is a directory');
     return open();
   } catch (error) {
     throw new FlatlineError('invalid-file', `cannot read ${basename(path)}: ${messageOf(error)}`, {

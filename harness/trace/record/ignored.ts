@@ -4,9 +4,9 @@ import { HOUR } from '../../base/util/units.ts';
 
 /** Why a message is ignored, in words, and how many of its senders are named within an hour. */
 const REASONS = {
-  stray: { why: 'it has sent too few heartbeats in order', mostNamed: 1 },
-  'not allowed': { why: '--peers does not allow it', mostNamed: 10 },
-  'too many peers': { why: 'there is no room for more peers', mostNamed: 10 },
+  stray: { why: 'too few heartbeats in sequence', mostNamed: 1 },
+  'not allowed': { why: 'not allowed by --peers', mostNamed: 10 },
+  'too many peers': { why: 'the peer limit has been reached', mostNamed: 10 },
 } as const;
 
 export type IgnoredFor = keyof typeof REASONS;
@@ -32,7 +32,7 @@ export class Ignored {
     if (named.senders.has(sender) || named.senders.size === mostNamed) return;
     const isLast = named.senders.add(sender).size === mostNamed;
     this.#say(
-      `ignores ${sender}: ${why}${isLast ? '. For an hour, others like it are only counted' : ''}`,
+      `ignores ${sender}: ${why}${isLast ? '. Similar senders will be counted but not logged for the next hour' : ''}`,
       at,
     );
   }

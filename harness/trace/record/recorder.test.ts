@@ -76,10 +76,9 @@ test('uses all send times, whoever starts first', () => {
     'db1 20',
     'db5 0',
   ]);
-  expect(output.filter((line) => line.includes('no send times')).map((line) => line.slice(0, 3))).toEqual([
-    'db4',
-    'db5',
-  ]);
+  expect(
+    output.filter((line) => line.includes('does not include send times')).map((line) => line.slice(0, 3)),
+  ).toEqual(['db4', 'db5']);
 });
 
 test('names peers by address if heartbeats are malformed, and warns once', () => {
@@ -200,7 +199,5 @@ test('ends the observation of a silent peer with its last heartbeat', () => {
     { peer: 'db1', until: 50 },
     { peer: 'db2', until: 4100 },
   ]);
-  expect(output.at(-1)).toBe(
-    'db1 sent nothing in the last 4.05s: its recording ends with its last heartbeat',
-  );
+  expect(output.at(-1)).toBe('db1 sent nothing in the last 4.05s, so its trace ends at its last heartbeat');
 });

@@ -106,7 +106,7 @@ export class Recorder {
     this.#writer ??= this.#options.open(this.#options.about(stamped ? 'stamped' : 'unknown'));
     if (stamped && !this.#stamped) this.#startStamping(at);
     if (malformed && this.#malformed++ === 0) {
-      const text = `${name} sends malformed heartbeats, which are recorded without number and send time; expected "peer seq sent_ms", with ${PEER_FORM}`;
+      const text = `${name} sends malformed heartbeats, which are recorded without a sequence number or send time; expected "peer seq sent_ms", with ${PEER_FORM}`;
       this.#mark(at, text);
     }
     const peer = this.#peers.get(name) ?? this.#addPeer(name, stamped, at);
@@ -122,7 +122,7 @@ export class Recorder {
     if (counts.clockJumps > clockJumps) {
       const notShared = clock === 'shared' && counts.clockJumps === 1;
       const cause = notShared ? "does not use the recorder's clock" : 'changed its clock';
-      this.#mark(at, `${name} ${cause}: send times are aligned so that this heartbeat took 0 ms`);
+      this.#mark(at, `${name} ${cause}: send times were shifted so that this heartbeat has zero delay`);
     }
     if (peer.silent) this.#options.say(`${name} is back after ${formatDuration(silence)}`);
     peer.silent = false;
@@ -189,7 +189,7 @@ export class Recorder {
       if (silent) {
         const silence = formatDuration(until - last);
         this.#options.say(
-          `${name} sent nothing in the last ${silence}: its recording ends with its last heartbeat`,
+          `${name} sent nothing in the last ${silence}, so its trace ends at its last heartbeat`,
         );
       }
       // it may have crashed or been stopped, so its silence must not count as that of a live peer
@@ -216,7 +216,7 @@ export class Recorder {
     const { hasRoom = (_, others) => others < MAX_PEERS, ignored } = this.#options;
     if (!hasRoom(name, this.#peers.size)) {
       if (ignored.counts['too many peers'] === 0)
-        this.#marks.push({ at, text: `too many peers: ignoring ${name} and all later ones` });
+        this.#marks.push({ at, text: `too many peers: ignoring ${name} and any further senders` });
       ignored.add('too many peers', name, at);
       return undefined;
     }
@@ -253,7 +253,7 @@ export class Recorder {
   }
 
   #markUnstamped(name: NodeId, at: Ms): void {
-    this.#mark(at, `${name} sends no send times: arrival times replace them`);
+    this.#mark(at, `${name} does not include send times, so arrival times are used instead`);
   }
 
   /** Adds a mark to the trace and prints it. */

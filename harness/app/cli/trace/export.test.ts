@@ -26,7 +26,7 @@ test('writes a table with the name of the trace', async () => {
   expect(again.exitCode).toBe(64);
   expect(again.stderr).toMatch(/\[file-exists\]\n {2}at: .*two\.csv\n {2}fix: .*--force/);
   const forced = await flatline(['trace', 'export', 'two.fltrace', '--to', 'csv', '--force'], { cwd });
-  expect(forced.stdout).toBe('wrote two.csv: 7 heartbeats heard, 1 lost');
+  expect(forced.stdout).toBe('wrote two.csv: 7 heartbeats received, 1 lost');
 });
 
 test('exports a single link', async () => {
@@ -57,7 +57,7 @@ test('copies a trace by default, and never replaces the original', async () => {
   const { exitCode, stdout } = await flatline(['trace', 'export', 'two.fltrace', '--link', 'n2-observer'], {
     cwd,
   });
-  expect([exitCode, stdout]).toEqual([0, 'wrote two-copy.fltrace: 3 heartbeats heard, 0 lost']);
+  expect([exitCode, stdout]).toEqual([0, 'wrote two-copy.fltrace: 3 heartbeats received, 0 lost']);
   expect(heartbeatsIn(readTrace(join(cwd, 'two-copy.fltrace')))).toEqual({ heard: 3, lost: 0 });
   const same = ['trace', 'export', 'two.fltrace', '-o', './two.fltrace', '--force'];
   expect(await flatline(same, { cwd })).toMatchObject({

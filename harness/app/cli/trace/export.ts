@@ -21,21 +21,21 @@ const HELP = `
 Formats:
 ${NAMES.map((name) => `  ${name.padEnd(8)} ${exportFormats[name].description}`).join('\n')}
 
-In tables, times are in milliseconds since the start of the trial. If a sender restarted, there is a column incarnation;
-if there are several trials, a column trial.
+In tables, times are in milliseconds since the start of the trial. Tables have an incarnation column if a sender
+restarted, and a trial column if there are several trials.
 
-Share a recording without names: flatline trace export prod.fltrace --anonymous
-This keeps times, losses, pauses, crashes and the licence. It removes the date, marks, the origin and all other names.`;
+To share a trace without names: flatline trace export prod.fltrace --anonymous
+The copy keeps times, losses, pauses, crashes and the licence. The date, marks, origin and all names are removed.`;
 
 export function exportCommand(terminal: Terminal) {
   return new Command('export')
     .description('Export a trace for sharing, or as a table for other tools')
     .argument('<trace>', 'trace file, run id or "latest"')
     .addOption(new Option('--to <format>', 'output format').choices(NAMES).default('fltrace' as const))
-    .option('-o, --out <path>', 'output path (default: named after the trace, in this folder)')
-    .option('--link <from-to>', 'export only this link, such as n1-observer')
+    .option('-o, --out <path>', 'output path (default: named after the trace, in the current directory)')
+    .option('--link <from-to>', 'export only this link, such as n1-observer (default: all)')
     .option('--trial <number>', 'export only this trial of a scenario (default: all)', wholeNumber(1))
-    .option('--anonymous', 'replace names of nodes by node-1, node-2 …, and remove all others')
+    .option('--anonymous', 'rename nodes to node-1, node-2 …, and remove all other names')
     .option('--force', 'replace existing files')
     .option('--config <file>', CONFIG)
     .option('--no-config', NO_CONFIG)
@@ -51,21 +51,21 @@ export function exportCommand(terminal: Terminal) {
       const name = basename(source).replace(/\.fltrace(\.part)?$/, '');
       const path = out ?? `${hide ? 'anonymous' : to === 'fltrace' ? `${name}-copy` : name}${format.ending}`;
       if (resolve(path) === resolve(source))
-        throw new FlatlineError('invalid-value', 'the copy would replace the trace itself', {
+        throw new FlatlineError('invalid-value', 'the export would overwrite the original trace', {
           where: 'flag --out',
           fix: 'choose another path',
         });
-      if (trace.unfinished) terminal.log('this trace was still being written: exporting the complete part');
+      if (trace.unfinished) terminal.log('this trace is unfinished, so only the completed part is exported');
       damageNotes(whole.damaged).forEach(terminal.log);
       if (to !== 'fltrace' && trace.about.sendTimes === 'unknown')
-        terminal.log('send times are unknown: sent_ms is the time of arrival');
+        terminal.log('send times are unknown, so sent_ms contains the arrival time');
       await interruptible(terminal, 'stopping; nothing is saved', (stop) =>
         exportTrace(trace, format, path, { force, stop }),
       );
       const { heard, lost } = heartbeatsIn(trace);
       const summary = json
         ? JSON.stringify({ path, format: to, heard, lost })
-        : printable(`wrote ${oneLine(path)}: ${heard} heartbeats heard, ${lost} lost`);
+        : printable(`wrote ${oneLine(path)}: ${heard} heartbeats received, ${lost} lost`);
       terminal.print(summary);
     });
 }
@@ -75,6 +75,6 @@ function onlyOne(named: string, found: readonly string[]): string {
   if (first !== undefined && found.length === 1) return first;
   throw new FlatlineError('invalid-value', `${named} has ${found.length} traces`, {
     where: found.slice(0, 12).join('\n      '),
-    fix: 'choose one',
+    fix: 'pass one of these traces',
   });
 }

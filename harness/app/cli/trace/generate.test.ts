@@ -36,7 +36,7 @@ test('replaces a file only with --force', async () => {
   const forced = await generate(cwd, '--count', '10', '-o', 'a.fltrace', '--force');
   expect([forced.exitCode, forced.stdout]).toEqual([
     0,
-    'a.fltrace: 10 heartbeats heard, 0 lost (0%), 1s long',
+    'a.fltrace: 10 heartbeats received, 0 lost (0%), 1s long',
   ]);
   expect(readdirSync(cwd)).toEqual(['a.fltrace']);
 });

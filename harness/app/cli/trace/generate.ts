@@ -27,17 +27,17 @@ Models:
 ${Object.entries(models)
   .map(([name, { description }]) => `  ${name.padEnd(12)} ${description}`)
   .join('\n')}
-Other options replace parts of the model; \`none\` removes a part.
+Other options override parts of the model. The value \`none\` removes a part.
 
-Distributions, such as lognormal:median=20ms,sigma=0.5 (a duration alone is constant):
+Distributions, such as lognormal:median=20ms,sigma=0.5 (a plain duration is a constant):
 ${Object.entries(distributions).map(distributionHelp).join('\n')}
-  Each also accepts shift, which is added to every delay.
+  Every distribution also accepts shift, which is added to each delay.
 
-Burst loss follows Gilbert’s model: the link switches between a good and a bad state, and loses everything in the bad one.
+Burst loss follows the Gilbert model: the link alternates between a good state and a bad state that drops every packet.
   mean=4,rate=0.5%        bursts of 4 heartbeats on average, 0.5% of all heartbeats lost
-  enter=0.1%,leave=25%    probabilities to enter and leave the bad state at each heartbeat
+  enter=0.1%,leave=25%    probability per heartbeat of entering and leaving the bad state
 
-The same options and seed give the same trace. Changing one part keeps the random numbers of the others.`;
+The same options and seed produce the same trace. Changing one part does not affect the random numbers of other parts.`;
 
 function distributionHelp([name, { why, params, quantiles }]: [string, DistributionKind]): string {
   const all = { ...params, ...(quantiles && { 'p50, …': quantiles }) };
@@ -51,34 +51,40 @@ export function generateCommand(terminal: Terminal) {
     .option('--model <name>', `start from a model: ${Object.keys(models).join(', ')}`)
     .option('--interval <duration>', 'heartbeat interval (default: 100ms)')
     .option('--count <number>', 'number of heartbeats (default: 100000)')
-    .option('--for <duration>', 'length of the trace, instead of --count')
+    .option('--for <duration>', 'duration of the trace, such as 1h (instead of --count)')
     .option(
       '--schedule <kind>',
-      'absolute: fixed send times (default); relative: each interval starts at the last heartbeat, so delays add up',
+      'absolute (default): send on a fixed schedule; relative: start each interval at the previous heartbeat, so that delays accumulate',
     )
-    .option('--send-jitter <distribution>', 'how late heartbeats are sent (default: never)')
+    .option('--send-jitter <distribution>', 'how late each heartbeat is sent (default: on time)')
     .option('--delay <distribution>', 'network delay (default: 1ms)')
     .option(
       '--network <regions>',
-      'delay by half of the longest round trip between these regions, such as azure:eastus,westeurope or my-sites.csv:berlin,paris; --delay adds to it',
+      'set the delay to half of the longest round-trip time between these regions, such as azure:eastus,westeurope or my-sites.csv:berlin,paris; --delay is added on top',
     )
-    .option('--correlation <number>', 'correlation of successive delays, from 0 to below 1')
-    .option('--loss <percent>', 'share of heartbeats lost independently')
-    .option('--bursts <settings>', 'burst loss: mean=4,rate=0.5% or enter=0.1%,leave=25%')
+    .option(
+      '--correlation <number>',
+      'correlation between successive delays, at least 0 and less than 1 (default: 0)',
+    )
+    .option('--loss <percent>', 'independent packet loss, such as 1% (default: none)')
+    .option(
+      '--bursts <settings>',
+      'burst loss, such as mean=4,rate=0.5% or enter=0.1%,leave=25% (default: none)',
+    )
     .option(
       '--stall <settings>',
-      'pauses of the sender, such as every=10m,for=1s or every=5m,for=lognormal:median=700ms,sigma=0.8; add ",skip" to drop missed heartbeats, ",regular" for fixed times',
+      'sender pauses, such as every=10m,for=1s or every=5m,for=lognormal:median=700ms,sigma=0.8; add ",skip" to drop missed heartbeats, or ",regular" to pause at fixed intervals (default: none)',
     )
     .option(
       '--outage <settings>',
-      'network outages, such as every=1h,for=30s or every=6h,for=exponential:mean=30s; add ",hold" to deliver heartbeats afterwards, ",regular" for fixed times',
+      'network outages, such as every=1h,for=30s or every=6h,for=exponential:mean=30s; add ",hold" to deliver queued heartbeats afterwards, or ",regular" for fixed intervals (default: none)',
     )
-    .option('--fifo', 'keep heartbeats in order')
+    .option('--fifo', 'deliver heartbeats in order')
     .option(
       '--tcp',
-      'on a lasting TCP connection: lost heartbeats arrive late, and an outage nearly twice as long as it is',
+      'model a persistent TCP connection: lost heartbeats are retransmitted, and backoff can nearly double the length of an outage',
     )
-    .option('--seed <number>', 'seed for all random numbers', wholeNumber(0), 1)
+    .option('--seed <number>', 'random seed', wholeNumber(0), 1)
     .requiredOption('-o, --out <file>', 'trace file to write, such as wan.fltrace')
     .option('--force', 'replace an existing trace')
     .option('--json', 'print a summary as JSON')
@@ -93,7 +99,7 @@ export function generateCommand(terminal: Terminal) {
         name: oneLine(basename(out, extname(out))),
         interval: Number(meanInterval(model).toFixed(3)),
         sendTimes: 'stamped',
-        clock: 'one clock of the generator for sender and observer',
+        clock: 'one simulated clock, shared by sender and observer',
         origin: `flatline ${version()} trace generate ${again}${regions} --seed ${seed}${sources.join('')}`,
         seed,
       };
@@ -111,13 +117,13 @@ export function generateCommand(terminal: Terminal) {
       );
       if (network && !json)
         terminal.print(
-          printable(`${roundTripText(network)}\n${MEDIANS} Add those with --model, --outage or --loss.`),
+          printable(`${roundTripText(network)}\n${MEDIANS} Add these with --model, --outage or --loss.`),
         );
     });
 }
 
 function roundTripText({ pairs: [farthest], roundTrip, source }: Regions): string {
-  return `A round trip between ${farthest!.between.join(' and ')} takes ${formatDuration(roundTrip)} (${source}).`;
+  return `The round-trip time between ${farthest!.between.join(' and ')} is ${formatDuration(roundTrip)} (${source}).`;
 }
 
 async function write(writer: TraceWriter, model: TraceModel, count: number, random: Rng, stop: AbortSignal) {
@@ -153,9 +159,9 @@ function summary(
   { heard, lost, stalls, outages, until }: Awaited<ReturnType<typeof write>>,
 ): string {
   const parts = [
-    `${heard.toLocaleString('en')} heartbeats heard, ${lost.toLocaleString('en')} lost (${formatPercent(lost / (heard + lost))})`,
+    `${heard.toLocaleString('en')} heartbeats received, ${lost.toLocaleString('en')} lost (${formatPercent(lost / (heard + lost))})`,
     `${formatDuration(until)} long`,
-    ...(stalls > 0 ? [`${stalls} stalls`] : []),
+    ...(stalls > 0 ? [`${stalls} pauses`] : []),
     ...(outages > 0 ? [`${outages} outages`] : []),
   ];
   return `${out}: ${parts.join(', ')}`;

@@ -20,13 +20,13 @@ describe('flatline trace import', () => {
     const { exitCode, stdout, stderr } = await flatline(['trace', 'import', 'office.csv'], { cwd });
     expect(exitCode, stderr).toBe(0);
     expect(stderr).toBe('recognized as csv');
-    expect(stdout).toBe(`wrote office.fltrace: 2 heartbeats heard, 1 lost, on 1 link in 260ms
+    expect(stdout).toBe(`wrote office.fltrace: 2 heartbeats received, 1 lost, on 1 link in 260ms
 heartbeat interval: 100ms (estimated from the log; change it with --interval)
-longest silences, which a shorter heartbeat timeout takes for a crash:
+longest gaps (a timeout shorter than a gap would cause a false positive):
   250ms  10ms after the start
 network delays: measured
 clock: shared by sender and observer
-made from office.csv, imported as csv: send and arrival times as recorded`);
+source: office.csv, imported as csv: send and arrival times as recorded`);
     expect(readdirSync(cwd).sort()).toEqual(['office.csv', 'office.fltrace']);
     expect(readTrace(join(cwd, 'office.fltrace')).about.name).toBe('office');
   });
@@ -34,12 +34,12 @@ made from office.csv, imported as csv: send and arrival times as recorded`);
   test.each([
     ['of the user', CSV, ['--interval', '100ms'], /^heartbeat interval: 100ms$/m],
     ['from the log', CSV, [], /^heartbeat interval: 100ms \(estimated/m],
-    ['by default', '5\n5\n350\n', ['--from', 'delivery'], /^heartbeat interval: 100ms \(an assumption/m],
+    ['by default', '5\n5\n350\n', ['--from', 'delivery'], /^heartbeat interval: 100ms \(assumed/m],
     [
       'of ping by default',
       '64 bytes from n: icmp_seq=1 ttl=64 time=5 ms\n',
       [],
-      /^heartbeat interval: 1s \(an assumption/m,
+      /^heartbeat interval: 1s \(assumed/m,
     ],
   ])('says which interval it took: %s', async (_, text, flags, says) => {
     const cwd = folderWith({ 'x.log': text });
@@ -54,7 +54,7 @@ made from office.csv, imported as csv: send and arrival times as recorded`);
       'x.csv': `seq,sent_ms,arrived_ms,peer\n${beats.join('')}0,${at},${at},b\n1,${at + 1000},${at + 1000},b\n`,
     });
     const { stdout } = await flatline(['trace', 'import', 'x.csv'], { cwd });
-    expect(stdout).toMatch(/a crash:\n {2}30s {4}2026-12-01 08:00:03 UTC, a\n[^ ]/);
+    expect(stdout).toMatch(/a false positive\):\n {2}30s {4}2026-12-01 08:00:03 UTC, a\n[^ ]/);
   });
 
   test('reads standard input with all options of a format, and prints JSON', async () => {
@@ -153,7 +153,7 @@ test('an unknown status stops the import until a flag settles it, and an outage 
   expect(refused.exitCode).toBe(64);
   expect(refused.stderr).toContain('x.csv:5: 2026-10-13 08:03:00,db1,aus');
   expect((await flatline([...command, '--ignore-unread'], { cwd })).stdout).toContain(
-    '4 heartbeats heard, 0 lost',
+    '4 heartbeats received, 0 lost',
   );
   const { stdout } = await flatline([...command, '--columns', 'time,peer,status', '--up', 'an'], { cwd });
   expect(stdout).toContain('1m     db1 is down at the end');

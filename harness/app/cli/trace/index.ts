@@ -8,8 +8,8 @@ import { recordCommand } from './record.ts';
 import { sendCommand } from './send.ts';
 
 const HELP = `
-You may have a recording already. See what a heartbeat timeout would take for a crash:
-  flatline trace import gc.log --interval 1s    pauses of a JVM, logged with -Xlog:gc* or -Xlog:safepoint
+You may already have a log that can be imported as a trace:
+  flatline trace import gc.log --interval 1s    JVM pauses, logged with -Xlog:gc* or -Xlog:safepoint
   flatline trace import leases.json             Kubernetes nodes: kubectl get lease -n kube-node-lease -w -o json`;
 
 export function traceCommand(terminal: Terminal) {

@@ -39,16 +39,16 @@ test('shows one link in 80 columns, without control characters', () => {
       time      1.01m, 1 link
       events    none known · 1 mark
 
-      heartbeats   heard  lost    loss           95 %  stale  twice  restarts
-      n1-observer    596     4  0.667%  0.26% to 1.7%      0      0         0
-      lost in 1 burst of 4 on average: 1 of 3 to 4
-      the longest: 4 at 10s on n1-observer
+      heartbeats   arrived  lost    loss         95% CI  stale  dup  restarts
+      n1-observer      596     4  0.667%  0.26% to 1.7%      0    0         0
+      losses came in 1 burst (mean length 4): 1 of length 3 to 4
+      longest bursts: 4 at 10s on n1-observer
 
       gaps between arrivals, ms
                           mean    sd   p50  p90  p99  p99.9   max
       n1-observer          101  85.6  99.8  106  116   2096  2096
-      successive gaps correlate by -0.54: heartbeats follow a fixed schedule, a late
-      one does not delay the next
+      correlation between successive gaps is -0.54: this indicates a fixed schedule,
+      in which a late heartbeat does not delay the next one
 
       gaps longer than  2 intervals  5  10  100  silent at the end
       n1-observer                 2  2   1    0              597ms
@@ -56,7 +56,7 @@ test('shows one link in 80 columns, without control characters', () => {
       delays, ms   min   p50   p90   p99  p99.9   max
       n1-observer    1  3.07  9.87  1501   2001  2001
 
-      number of gaps by length, both on logarithmic scales
+      histogram of gap lengths (log-log scale)
             1k ┤                                      ▅
            100 ┤▂                                    ▅█▆
             10 ┤█                                   ▄███▂
@@ -64,7 +64,7 @@ test('shows one link in 80 columns, without control characters', () => {
                └┬────────┬─────────┬────────┬─────────┬────────┬─────────┬──────
                 1        3        10       30        100      300      1000      ms
 
-      longest silence over time: ▁ up to 150ms, █ 2.1s
+      longest gap over time: ▁ up to 150ms, █ 2.1s
       n1-observer ▁▁▁▁▁▁▁▁▁▁▄▄▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁███▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▅
                   0ms                                                        1.01m
 
@@ -82,7 +82,7 @@ test('shows all links together, and the worst ones', () => {
   const text = infoText(infoOf(traceOf(observations)));
   for (const line of text.split('\n')) expect(line.length).toBeLessThanOrEqual(80);
   expect(text).toMatch(/^ {2}… and 28 more links with shorter gaps: see --json$/m);
-  expect(text).toMatch(/^ {2}the longest: 39 at 2s on sender-with-a-long-name-39-o, 38 at 2s/m);
+  expect(text).toMatch(/^ {2}longest bursts: 39 at 2s on sender-with-a-long-name-39-o, 38 at 2s/m);
 });
 
 test('shows no picture of a trace without heartbeats', () => {
@@ -92,10 +92,10 @@ test('shows no picture of a trace without heartbeats', () => {
 });
 
 test.each([
-  [-0.5, 'follow a fixed schedule'],
+  [-0.5, 'this indicates a fixed'],
   [-0.2, 'between a fixed schedule'],
-  [0, 'each interval starts at the last heartbeat'],
-  [0.4, 'long gaps come together'],
+  [0, 'each interval is timed'],
+  [0.4, 'long gaps cluster'],
   [null, 'too few gaps'],
 ])('explains a correlation of %s', (correlation, words) => {
   const info = infoOf(rough());
@@ -117,7 +117,7 @@ test('prints all figures as JSON', async () => {
   writeTrace(join(cwd, 'rough.fltrace'), trace);
   const { exitCode, stdout, stderr } = await flatline(['trace', 'info', 'rough.fltrace'], { cwd });
   expect([exitCode, stderr]).toEqual([0, '']);
-  expect(stdout).toContain('heartbeats   heard  lost');
+  expect(stdout).toContain('heartbeats   arrived  lost');
   const json = await flatline(['trace', 'info', 'rough.fltrace', '--json'], { cwd });
   const [info] = JSON.parse(json.stdout) as (TraceInfo & { trace: string })[];
   expect(info!.trace).toBe(join(cwd, 'rough.fltrace'));

@@ -14,42 +14,48 @@ import { duration } from '../options.ts';
 import { interruptible, type Terminal } from '../terminal.ts';
 
 export const PORT = 7700;
-const ARRIVALS = 'arrivals by the recorder’s monotonic clock';
+const ARRIVALS = 'arrival times from the recorder’s monotonic clock';
 const CLOCKS = {
   unknown: `${ARRIVALS}; send times are unknown`,
-  own: `${ARRIVALS}; send times by each sender’s own clock, shifted so that the first heartbeat after each start has no delay`,
-  shared: 'the monotonic clock of one host, for recorder and senders',
+  own: `${ARRIVALS}; send times from each sender’s clock, shifted so that the first heartbeat after each start has zero delay`,
+  shared: 'the monotonic clock of one host, shared by recorder and senders',
 };
 const HELP = `
-Send one heartbeat per datagram, or per line of a TCP connection:
+Send one heartbeat per UDP datagram, or per line on a TCP connection:
 
   peer seq sent_ms        for example: db1 17 1203.441
 
-sent_ms and seq are optional. Without a peer name, the address and port of the sender are its name. A number that starts
-again from the beginning counts as a restart. A sender is a peer once it has sent three heartbeats in order, or ten without numbers.
+seq and sent_ms are optional. A sender without a name is identified by its address and port. A sequence number that
+starts over counts as a restart. A sender becomes a peer after three heartbeats with increasing sequence numbers,
+or ten without sequence numbers.
 
-Heartbeats are saved as they arrive, so a recording that is killed can still be read (<file>.part). Any host that reaches
-the port can send, unless --peers says who may: use --host only in networks that you trust. The guide has senders in Python and shell.`;
+Heartbeats are saved continuously, so <file>.part stays readable if the recorder is killed. Any host that can reach
+the port may send unless you set --peers, so use --host only on trusted networks. For example senders in Python and
+shell, see docs/record.md.`;
 
 export function recordCommand(terminal: Terminal) {
   return new Command('record')
     .description('Record heartbeats from your own services')
     .requiredOption('-o, --out <file>', 'trace file to write, such as prod.fltrace')
-    .option('--interval <duration>', 'heartbeat interval of the senders', duration)
-    .option('--system <name>', 'record for the advice of flatline tune --system, which names the interval')
-    .option('--udp <port>', `port for datagrams (default: ${PORT}, on UDP and TCP)`, port)
-    .option('--tcp <port>', 'port for connections', port)
+    .option(
+      '--interval <duration>',
+      "the senders' heartbeat interval, such as 100ms (required without --system)",
+      duration,
+    )
+    .option('--system <name>', 'choose the interval that flatline tune needs for this system, such as etcd')
+    .option('--udp <port>', `UDP port to listen on (default: ${PORT}, on both UDP and TCP)`, port)
+    .option('--tcp <port>', 'TCP port to listen on', port)
     .option('--host <address>', 'address to listen on', '127.0.0.1')
     .addOption(peersOption())
     .addOption(
       new Option(
         '--clock <kind>',
-        'clock of sent_ms: own (each sender’s) or shared (the monotonic clock of this host)',
+        "clock that senders use for sent_ms: own (each sender has its own) or shared (this host's monotonic clock)",
       )
         .choices(['own', 'shared'])
         .default('own' as const),
     )
-    .option('--for <duration>', 'stop after this time', duration)
+    .option('--for <duration>', 'stop after this long, such as 24h (default: run until Ctrl-C)', duration)
     .option('--flush <duration>', 'how often to save to disk (default: 1s)', duration)
     .option('--force', 'replace an existing trace')
     .option('--quiet', 'hide progress')
@@ -79,11 +85,11 @@ export function recordCommand(terminal: Terminal) {
         const log = quiet ? () => undefined : terminal.log;
         if (system !== undefined) {
           const every = exactDuration(interval);
-          log(`send a heartbeat every ${every}, as flatline trace send does with --interval ${every}`);
+          log(`send a heartbeat every ${every}, for example with flatline trace send --interval ${every}`);
         }
         const startedAt = Date.now();
         const surroundings = { env: terminal.env, log, outlivesTerminal: true } as const;
-        const recorded = await interruptible(surroundings, 'completing the trace', (stop) =>
+        const recorded = await interruptible(surroundings, 'finishing the trace', (stop) =>
           recordHeartbeats({
             ports,
             allowed,
@@ -105,8 +111,8 @@ export function recordCommand(terminal: Terminal) {
           }),
         );
         if (!recorded) {
-          throw new FlatlineError('nothing-recorded', 'no heartbeat of a peer arrived', {
-            fix: `check that your senders use this address${allowed ? ', that --peers allows them,' : ''} and send at least three heartbeats, or ten without numbers`,
+          throw new FlatlineError('nothing-recorded', 'no heartbeats were received from any peer', {
+            fix: `check that your senders use this address${allowed ? ', are allowed by --peers,' : ''} and send at least three heartbeats (ten without sequence numbers)`,
           });
         }
         terminal.print(json ? JSON.stringify({ file: out, ...recorded }) : summary(out, recorded));
@@ -119,9 +125,8 @@ async function intervalFor(written: string | undefined, given: Ms | undefined): 
   const where = 'flag --interval';
   if (written === undefined) {
     if (given !== undefined) return given;
-    const fix =
-      'add the time between heartbeats, such as --interval 1s, or name a system, such as --system akka';
-    throw new FlatlineError('missing-value', 'recording needs the heartbeat interval', { where, fix });
+    const fix = 'set the interval, such as --interval 1s, or name a system, such as --system akka';
+    throw new FlatlineError('missing-value', 'no heartbeat interval given', { where, fix });
   }
   const { system, values } = await systemAsWritten(written, process.cwd());
   const today = { ...defaultsOf(system), ...values };
@@ -131,7 +136,7 @@ async function intervalFor(written: string | undefined, given: Ms | undefined): 
   if (given === undefined || given <= own) return given ?? needed;
   throw new FlatlineError(
     'invalid-value',
-    `heartbeats of ${system.title} come every ${formatDuration(own)}, which a recording with one every ${formatDuration(given)} cannot show`,
+    `${system.title} sends a heartbeat every ${formatDuration(own)}, which cannot be modelled from a trace with a ${formatDuration(given)} interval`,
     { where, fix: `use --interval ${exactDuration(needed)}` },
   );
 }
@@ -141,17 +146,21 @@ function rejectExisting(out: string, force: boolean | undefined): void {
   refuseOverwrite(out, force);
   const part = `${out}${PART}`;
   if (!force && existsSync(part)) {
-    throw new FlatlineError('file-exists', 'another recording left this file, or is still running', {
-      where: part,
-      fix: 'rename the file to keep it, or replace it with --force',
-    });
+    throw new FlatlineError(
+      'file-exists',
+      'this file belongs to another recorder, which was killed or is still running',
+      {
+        where: part,
+        fix: 'rename the file to keep it, or replace it with --force',
+      },
+    );
   }
   try {
     accessSync(dirname(out), constants.W_OK);
   } catch (error) {
     throw new FlatlineError('write-failed', `cannot write the trace: ${messageOf(error)}`, {
       where: out,
-      fix: 'choose an existing folder that you can write to',
+      fix: 'choose an existing, writable directory',
       cause: error,
     });
   }
@@ -160,7 +169,7 @@ function rejectExisting(out: string, force: boolean | undefined): void {
 export function peersOption() {
   return new Option(
     '--peers <file or network>',
-    'who may send: a file of names and networks, or a network such as 10.0.0.0/8; repeatable (default: everybody)',
+    'allowed senders: a network such as 10.0.0.0/8, or a file of names and networks; repeatable (default: any sender)',
   ).argParser((text: string, before: string[] = []) => [...before, text]);
 }
 
@@ -174,20 +183,22 @@ function summary(out: string, recorded: RecordingSummary): string {
   const { until, peers, foreign, ignored, strays, notAllowed } = recorded;
   const heard = peers.reduce((sum, peer) => sum + peer.heard, 0);
   return [
-    `${out}: ${heard} heartbeats of ${peers.length} ${peers.length === 1 ? 'peer' : 'peers'} in ${formatDuration(until)}`,
+    `${out}: ${heard} heartbeats from ${peers.length} ${peers.length === 1 ? 'peer' : 'peers'} in ${formatDuration(until)}`,
     ...peers.map(({ peer, heard: own, lost, duplicates, restarts, clockJumps }) => {
       const more = [
         restarts > 0 && `${restarts} restarts`,
         duplicates > 0 && `${duplicates} duplicates ignored`,
-        clockJumps > 0 && `clock set ${clockJumps} times`,
+        clockJumps > 0 && `${clockJumps} clock jumps`,
       ];
-      return `  ${[`${peer}: ${own} heard, ${lost} lost`, ...more.filter(Boolean)].join(', ')}`;
+      return `  ${[`${peer}: ${own} received, ${lost} lost`, ...more.filter(Boolean)].join(', ')}`;
     }),
     ...(foreign > 0 ? [`  ${foreign} messages were not in the format "peer seq sent_ms"`] : []),
     ...(ignored > 0 ? [`  ${ignored} heartbeats ignored: too many peers`] : []),
-    ...(notAllowed > 0 ? [`  ${notAllowed} heartbeats ignored: --peers does not allow their senders`] : []),
+    ...(notAllowed > 0 ? [`  ${notAllowed} heartbeats ignored: sender not allowed by --peers`] : []),
     ...(strays > 0
-      ? [`  ${strays} stray ${strays === 1 ? 'message' : 'messages'} ignored: too few heartbeats in order`]
+      ? [
+          `  ${strays} ${strays === 1 ? 'message' : 'messages'} from unknown senders ignored: too few heartbeats in sequence`,
+        ]
       : []),
   ].join('\n');
 }

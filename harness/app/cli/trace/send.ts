@@ -16,19 +16,19 @@ export function sendCommand(terminal: Terminal) {
     .argument('<host:port>', `address of the recorder (default port: ${PORT})`)
     .option('--peer <name>', 'name of this sender', hostname())
     .option('--interval <duration>', 'heartbeat interval (default: 100ms)', duration)
-    .option('--udp', 'send datagrams (default)')
-    .option('--tcp', 'send over a connection, and reconnect when it breaks')
-    .option('--for <duration>', 'stop after this time', duration)
-    .option('--count <number>', 'stop after this many heartbeats', wholeNumber(1))
-    .option('--bytes <number>', 'minimum size of a heartbeat', wholeNumber(1), 1)
+    .option('--udp', 'send UDP datagrams (default)')
+    .option('--tcp', 'send over a persistent TCP connection, and reconnect if it breaks')
+    .option('--for <duration>', 'stop after this long, such as 30s (default: run until Ctrl-C)', duration)
+    .option('--count <number>', 'stop after this many heartbeats (default: no limit)', wholeNumber(1))
+    .option('--bytes <number>', 'minimum size of a heartbeat, in bytes', wholeNumber(1), 1)
     .option('--quiet', 'hide progress')
     .option('--json', 'print a summary as JSON')
     .action(async (target, { peer, interval, udp, tcp, count, bytes, quiet, json, for: length }) => {
       const { host, port } = parseAddress(target);
       if (udp && tcp)
-        throw new FlatlineError('conflicting-options', '--udp and --tcp exclude each other', {
+        throw new FlatlineError('conflicting-options', '--udp and --tcp cannot be used together', {
           where: 'flags --udp and --tcp',
-          fix: 'use one of them',
+          fix: 'remove one of them',
         });
       if (!isPeerName(peer))
         throw new FlatlineError('invalid-value', `invalid peer name "${peer}"`, {
@@ -73,6 +73,6 @@ function parseAddress(text: string): { host: string; port: number } {
   if (host !== undefined && Number(port) > 0 && Number(port) < 65_536) return { host, port: Number(port) };
   throw new FlatlineError('invalid-value', `invalid address "${text}"`, {
     where: 'argument <host:port>',
-    fix: 'write host:port, such as 127.0.0.1:7700 or [::1]:7700',
+    fix: 'use host:port, such as 127.0.0.1:7700 or [::1]:7700',
   });
 }

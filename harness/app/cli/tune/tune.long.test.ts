@@ -45,7 +45,7 @@ describe('flatline tune without --target', () => {
 
   test.each([
     [['nowhere.fltrace'], /unknown trace "nowhere.fltrace"/],
-    [['cut.fltrace'], /the trace is truncated; .* readable[\s\S]*fix: .*rename it to end in \.part/],
+    [['cut.fltrace'], /the trace is truncated; .* readable[\s\S]*fix: .*add \.part to its name/],
     [['log.csv'], /not a flatline trace[\s\S]*flatline trace import/],
     [['small.fltrace', '-d', 'phi:treshold=3'], /unknown key "treshold"; did you mean "threshold"\?/],
     [['small.fltrace', '--from', 'system:aka'], /unknown system "aka"; did you mean "akka"\?/],

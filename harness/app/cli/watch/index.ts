@@ -40,50 +40,60 @@ const FLUSH = 10_000;
 
 const HELP = `
 Examples
-  Watch your own services, which send heartbeats as for flatline trace record:
+  Watch services that send heartbeats (see flatline trace record --help):
     flatline watch --system akka --settings application.conf
 
   Watch Kubernetes nodes:
     kubectl get lease -n kube-node-lease -w -o json |
       flatline watch --system kubernetes:node -
 
-  Watch machines with ping, and see what a timeout of 5 s would do:
+  Ping two hosts, and see what a 5 s timeout would do:
     flatline watch -d fixed:timeout=5s <(ping db1) <(ping db2)
 
-  See what the watches beside three nodes hear, in one view:
+  Combine the watches of three nodes in one view:
     flatline watch n1/.flatline/watch n2/.flatline/watch n3/.flatline/watch
 
-  See what Akka itself decided, beside what its settings mean for your senders:
+  Show the suspicions in Akka's log next to those that its model predicts:
     flatline watch --system akka --settings application.conf --udp 7700 akka.log`;
 
 export function watchCommand(terminal: Terminal) {
   return new Command('watch')
     .argument(
       '[file...]',
-      'growing files or pipes with heartbeats, - for standard input, or folders of other watches (default: listen for senders)',
+      'files or pipes to follow, - for standard input, or directories of other watches (default: listen on the network)',
     )
-    .option('--system <name>', 'the system that you use, such as akka (see: flatline list systems)')
-    .option('--settings <file>', 'with --system: any file with its settings (default: default values)')
+    .option('--system <name>', 'the system that you run, such as akka (see: flatline list systems)')
+    .option(
+      '--settings <file>',
+      "with --system: a file that contains its settings (default: the system's defaults)",
+    )
     .option('--ignore-unread', IGNORE_UNREAD)
     .option('--use-defaults', USE_DEFAULTS)
-    .option('-d, --detector <spec>', 'for everything else: the setting you use, such as fixed:timeout=5s')
-    .option('--interval <duration>', 'with --detector: time between heartbeats (default: 1s)', duration)
-    .option('--udp <port>', `port for datagrams (default: ${PORT}, on UDP and TCP)`, port)
-    .option('--tcp <port>', 'port for connections', port)
+    .option(
+      '-d, --detector <spec>',
+      'your current configuration, instead of --system, such as fixed:timeout=5s',
+    )
+    .option('--interval <duration>', 'with --detector: the heartbeat interval (default: 1s)', duration)
+    .option('--udp <port>', `UDP port to listen on (default: ${PORT}, on both UDP and TCP)`, port)
+    .option('--tcp <port>', 'TCP port to listen on', port)
     .option('--host <address>', 'address to listen on', '127.0.0.1')
     .addOption(peersOption())
     .addOption(
-      new Option('--clock <kind>', 'clock of sent_ms, as for flatline trace record')
+      new Option('--clock <kind>', 'clock that senders use for sent_ms (see: flatline trace record --help)')
         .choices(['own', 'shared'])
         .default('own' as const),
     )
-    .option('-o, --out <folder>', 'folder of the recording', '.flatline/watch')
-    .option('--keep <duration>', 'delete traces that are older (default: 30d)', duration)
-    .option('--most <size>', 'delete the oldest traces beyond this size (default: 1GB)', size)
-    .option('--forget <duration>', 'until then, a silent peer stays suspected (default: 1d)', duration)
+    .option('-o, --out <folder>', 'directory to record to', '.flatline/watch')
+    .option('--keep <duration>', 'delete traces older than this (default: 30d)', duration)
+    .option('--most <size>', 'delete the oldest traces when the total exceeds this size (default: 1GB)', size)
+    .option(
+      '--forget <duration>',
+      'stop watching a peer that has been silent for this long (default: 1d)',
+      duration,
+    )
     .option('--flush <duration>', 'how often to save to disk (default: 10s)', duration)
-    .option('--metrics <port>', 'serve metrics for Prometheus, such as --metrics 9464', port)
-    .option('--metrics-host <address>', 'address for --metrics (default: 127.0.0.1)')
+    .option('--metrics <port>', 'serve Prometheus metrics on this port, such as 9464 (default: off)', port)
+    .option('--metrics-host <address>', 'address to serve metrics on (default: 127.0.0.1)')
     .option('--json', 'print events as JSON, one per line')
     .addHelpText('after', HELP)
     .action(async (files, { udp, tcp, host, clock: senderClock, out, flush, json, peers, ...given }) => {
@@ -91,7 +101,7 @@ export function watchCommand(terminal: Terminal) {
       if (files.length > 0 && files.every(isRecording)) {
         const { metrics, metricsHost, keep, most, forget } = given;
         const own = { udp, tcp, peers, metrics, 'metrics-host': metricsHost, keep, most, forget, flush };
-        refuseTogether(own, 'folders of other watches');
+        refuseTogether(own, 'directories of other watches');
         const { watchRecordings } = await import('./recordings.ts');
         await watchRecordings(files, { ...given, json }, terminal);
         return;
@@ -108,7 +118,7 @@ export function watchCommand(terminal: Terminal) {
       const neither = udp === undefined && tcp === undefined && files.length === 0;
       const ports = { host, udp: neither ? PORT : udp, tcp: neither ? PORT : tcp };
       const hasPorts = ports.udp !== undefined || ports.tcp !== undefined;
-      if (!hasPorts) refuseTogether({ peers }, 'files alone');
+      if (!hasPorts) refuseTogether({ peers }, 'file input without --udp or --tcp');
       const allowed = peers && allowedPeers(peers);
       const output = new PatientTerminal(terminal);
 
@@ -140,9 +150,9 @@ export function watchCommand(terminal: Terminal) {
         }),
       );
       const log = (line: string): void => (screen ?? output).log(line);
-      const hungUp = (): void => watch.note(now(), 'ends, because its terminal was closed');
+      const hungUp = (): void => watch.note(now(), 'is exiting because its terminal was closed');
       const surroundings = { env: terminal.env, log, outlivesTerminal: true, hungUp } as const;
-      await interruptible(surroundings, 'completing the recording', async (stop) => {
+      await interruptible(surroundings, 'finishing the trace', async (stop) => {
         try {
           const served = await metrics?.serve(session, now);
           await hearHeartbeats({
@@ -193,7 +203,7 @@ export function watchCommand(terminal: Terminal) {
           lock.release();
           screen?.close();
           const { waiting } = session.events;
-          if (waiting > 0) output.log(`warning: ${session.notRecording}; events that are lost: ${waiting}`);
+          if (waiting > 0) output.log(`warning: ${session.notRecording}; events lost: ${waiting}`);
           output.close();
         }
       });

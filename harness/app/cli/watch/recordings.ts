@@ -52,7 +52,7 @@ export async function watchRecordings(
     new Promise((end) => stop.addEventListener('abort', () => end()));
 
   if (json || !hasScreen(terminal)) {
-    terminal.log(oneLine(`watching the recordings ${folders.join(' and ')}`));
+    terminal.log(oneLine(`watching the traces in ${folders.join(' and ')}`));
     const tell = (all: typeof first): void => {
       for (const { where, event } of all) {
         const named = { ...event, peer: peerName({ name: event.peer, where }) };
@@ -84,14 +84,14 @@ export async function watchRecordings(
     return snapshotOf(listening, {
       title: 'flatline watch',
       ...(over.length > 0 && { warning: overWords(over, date) }),
-      note: `${counted(folders.length, 'recording')}, saved ${span(1000 * Math.round((date - oldest) / 1000))} ago`,
+      note: `${counted(folders.length, 'observer')}, saved ${span(1000 * Math.round((date - oldest) / 1000))} ago`,
       now: date,
       since: Math.max(...listening.map(({ watch }) => watch.since)),
-      inUse: 'today',
+      inUse: 'current',
       events: history.shown,
       totals: `last 7 days: ${history.totals(date)}`,
-      hint: 'The recordings have no heartbeats of the last day.',
-      leaving: 'ends this view',
+      hint: 'The traces have no heartbeats from the last 24 hours.',
+      leaving: 'closes this view',
     });
   };
   const explain = ({ where, name }: PeerState): Promise<string> =>
@@ -115,7 +115,7 @@ function oldestIn(recordings: readonly Named[]): number {
 
 function overWords(over: readonly Named[], now: number): string {
   const who = over.map(({ name }) => name).join(', ');
-  return `Nothing recorded${who && ` by ${who}`} since ${clock(oldestIn(over), now)}: nobody knows how the peers are`;
+  return `Nothing recorded${who && ` by ${who}`} since ${clock(oldestIn(over), now)}: the state of the peers is unknown`;
 }
 
 /** `n1` and `n2` for `n1/.flatline/watch` and `n2/.flatline/watch`. */

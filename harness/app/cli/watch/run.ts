@@ -13,10 +13,10 @@ export async function watchedProgress(selected: Selected, terminal: Terminal): P
   if (run.isEmpty)
     throw new FlatlineError(
       'conflicting-options',
-      'there is nothing to watch: no detector judges heartbeats live',
+      'nothing to watch: this run has no detector that evaluates heartbeats live',
       {
         where: 'flag --watch',
-        fix: 'leave it out, or run a scenario with real processes and a built-in detector',
+        fix: 'remove --watch, or run a live scenario with a built-in detector',
       },
     );
   if (!hasScreen(terminal)) return showProgress(selected, terminal);
@@ -33,7 +33,7 @@ export async function watchedProgress(selected: Selected, terminal: Terminal): P
     terminal.stderr.write(waiting.splice(0).join(''));
   };
   const explain = async ({ name }: PeerState): Promise<string> =>
-    `When the run has ended, this says why:\n  flatline explain latest --peer ${shellQuoted(name)}`;
+    `After the run, explain this peer's last incident with:\n  flatline explain latest --peer ${shellQuoted(name)}`;
   let isWanted = true;
   const leave = (): void => {
     isWanted = false;

@@ -16,7 +16,10 @@ export async function metricsFor(
   if (port === undefined) {
     if (metricsHost === undefined) return undefined;
     const fix = 'add a port, such as --metrics 9464';
-    throw new FlatlineError('missing-value', '--metrics is required', { where: 'flag --metrics-host', fix });
+    throw new FlatlineError('missing-value', '--metrics-host requires --metrics', {
+      where: 'flag --metrics-host',
+      fix,
+    });
   }
   const { Metrics } = await import('../../../judge/watch/metrics.ts');
   const metrics = new Metrics(interval);
@@ -47,7 +50,7 @@ function answering(text: () => Promise<string>, onlyHere: boolean): Server {
     response.setHeader('Content-Type', 'text/plain; version=0.0.4; charset=utf-8');
     // a page of another site could lead its own name to this machine, and read the names of peers
     if (onlyHere && !isLocal(request.headers.host))
-      response.writeHead(403).end('use http://127.0.0.1, or open the port to others with --metrics-host\n');
+      response.writeHead(403).end('use http://127.0.0.1, or allow remote access with --metrics-host\n');
     else if (request.url?.split('?')[0] !== '/metrics') response.writeHead(404).end('see /metrics\n');
     else
       text().then(

@@ -65,7 +65,7 @@ inTerminal('shows who is suspected, answers keys, and leaves its last view', asy
   await expect.poll(text).toContain('SUSPECTED: db1');
   await sender;
   press('?');
-  await expect.poll(text).toContain('suspected: the setting in use');
+  await expect.poll(text).toContain('suspected: the peer has exceeded');
   press('?');
   press('\r');
   await expect.poll(text).toMatch(/flatline explain rec --peer db1[\s\S]* db1 /);

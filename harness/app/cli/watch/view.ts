@@ -144,7 +144,7 @@ export class View {
     const [peer] = this.#snapshot.peers.filter((one) => keyOf(one) === selected);
     this.#explanation = undefined;
     if (!peer || !this.#shown.explain) return;
-    this.#explanation = 'Reading the recording …';
+    this.#explanation = 'Reading the trace …';
     const text = await this.#shown.explain(peer).catch(messageOf);
     if (this.#choices.selected !== selected) return;
     this.#explanation = text;

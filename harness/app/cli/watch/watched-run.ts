@@ -121,7 +121,7 @@ export class WatchedRun {
       events: this.#history.shown,
       totals: `this run: ${this.#history.totals(this.#startedAt)}`,
       hint: 'The nodes are starting.',
-      leaving: 'ends this view',
+      leaving: 'closes this view',
       status: shown.flatMap(({ fault }) => (fault === '' ? [] : fault)).join('; '),
     });
   }

@@ -42,11 +42,11 @@ export class SessionScreen implements WatchListener {
         note: `recording to ${this.#folder}`,
         now: watch.dateOf(time),
         since: watch.since,
-        inUse: 'today',
+        inUse: 'current',
         events: this.#history.shown,
         totals: `last 7 days: ${this.#history.totals(watch.dateOf(time))}`,
         hint: `Listening on ${places.join(' and ')}.`,
-        leaving: 'ends the watch',
+        leaving: 'stops the watch',
         ...(session.notRecording !== undefined && { warning: `NOT RECORDING: ${session.notRecording}` }),
       });
     };

@@ -51,10 +51,14 @@ export function latestAbout(
   const about = parts?.all.at(-1)?.about;
   if (about || (isThere && (system ?? detector) !== undefined)) return about ?? {};
   if (parts?.problem) throw parts.problem;
-  throw new FlatlineError('file-not-found', isThere ? 'no recording here' : 'there is no such folder', {
-    where: folder,
-    fix: 'name the folder to which flatline watch records',
-  });
+  throw new FlatlineError(
+    'file-not-found',
+    isThere ? 'this directory contains no traces' : 'no such directory',
+    {
+      where: folder,
+      fix: 'pass the directory that flatline watch records to',
+    },
+  );
 }
 
 export async function letterOf(request: LetterRequest): Promise<LetterResult> {

@@ -25,7 +25,8 @@ interface RegionPair {
 }
 
 /** What everybody must be told who gets an answer from a table. */
-export const MEDIANS = 'Round trips like these are medians: they say nothing about silences, loss or jitter.';
+export const MEDIANS =
+  'These round-trip times are medians, and do not include outages, packet loss or jitter.';
 
 const AZURE = /^azure(?::(.*))?$/is;
 const TABLE = /^(.+?\.(?:csv|tsv|txt|md))(?::(.*))?$/is;
@@ -49,25 +50,21 @@ export function readRegions(written: string): Regions {
     if (name !== undefined) return name;
     const typed = named.find((one) => regionId(one) === id)!.trim();
     const hint = didYouMean(id, table.names.keys());
-    throw wrong('unknown-name', `${title} has no round trips of a region "${typed}"${hint}`, choose);
+    throw wrong('unknown-name', `${title} has no round-trip times for region "${typed}"${hint}`, choose);
   });
   if (regions.length < 2) {
-    const given = regions.length === 0 ? 'none is named' : `only ${regions[0]} is named`;
-    throw wrong('missing-value', `a round trip needs two regions, and ${given}`, choose);
+    const given = regions.length === 0 ? 'none was given' : `only ${regions[0]} was given`;
+    throw wrong('missing-value', `a round trip needs two regions, but ${given}`, choose);
   }
   if (regions.length > MOST_REGIONS)
-    throw wrong(
-      'too-large',
-      `${regions.length} regions are too many; at most ${MOST_REGIONS} can be used`,
-      choose,
-    );
+    throw wrong('too-large', `too many regions: ${regions.length} (the maximum is ${MOST_REGIONS})`, choose);
   const pairs = regions.flatMap((one, i) =>
     regions.slice(i + 1).map((other): RegionPair => {
       const roundTrip = table.between(one, other);
       if (roundTrip !== undefined) return { between: [one, other], roundTrip };
       const fix =
-        'name other regions, or measure it with ping and write it into a table of your own: from,to,ms';
-      throw wrong('missing-value', `${title} has no round trip between ${one} and ${other}`, fix);
+        'choose other regions, or measure the round trip with ping and put it in a CSV file with the columns from,to,ms';
+      throw wrong('missing-value', `${title} has no round-trip time between ${one} and ${other}`, fix);
     }),
   );
   pairs.sort((a, b) => b.roundTrip - a.roundTrip);
@@ -91,12 +88,12 @@ function tableIn(written: string): NamedTable {
     return { table: azureRoundTrips(), title: 'Azure', source: AZURE_SOURCE, list: azure[1] ?? '', choose };
   }
   const [, file, list] = TABLE.exec(written) ?? OTHER.exec(written) ?? [];
-  const fix = `use ${EXAMPLE}, or a table of your own with the columns from,to,ms: my-sites.csv:berlin,paris`;
+  const fix = `use ${EXAMPLE}, or a CSV file with the columns from,to,ms, as in my-sites.csv:berlin,paris`;
   if (file === undefined) throw wrong('invalid-value', `expected regions, not "${written}"`, fix);
   if (/^\w+$/.test(file) && !existsSync(file))
     throw wrong(
       'unknown-name',
-      `no round trips of "${file}" are built in${didYouMean(file, ['azure'])}`,
+      `there is no built-in table of round-trip times for "${file}"${didYouMean(file, ['azure'])}`,
       fix,
     );
   const table = readRoundTrips(file);

@@ -24,7 +24,7 @@ interface Entry {
 
 const MOST_BYTES = 2 ** 20;
 const LONGEST: Ms = MINUTE;
-const SHAPES = 'write rows of from,to,ms, or a matrix with the regions in its first row and its first column';
+const SHAPES = 'use rows of from,to,ms, or a matrix with the regions in its first row and first column';
 
 const TIME = /^((?:\d+(?:[.,]\d+)?|[.,]\d+)(?:e[+-]?\d+)?)\s*(ms|msec|s|us|μs)?$/i;
 const UNIT = /(?<![a-z'’])(?:(us|μs|microseconds)|s|secs?|seconds)[)\]]?$/i;
@@ -50,7 +50,8 @@ export function readRoundTrips(file: string): RoundTrips {
   const hasDecimalCommas = entries.some(({ cell }) => /\d,(?!\d{3}(?!\d))\d|^0,/.test(cell));
   const table = new RoundTrips();
   for (const entry of entries) {
-    if (entry.from === '' || entry.to === '') throw invalid(`"${entry.cell}" lacks a region`, entry.where);
+    if (entry.from === '' || entry.to === '')
+      throw invalid(`"${entry.cell}" is missing a region`, entry.where);
     const time = timeOf(entry, hasDecimalCommas);
     // published tables have 0 for what they did not measure
     if (time > 0) table.add(entry.from, entry.to, time);
@@ -62,9 +63,9 @@ export function readRoundTrips(file: string): RoundTrips {
 /** Without titles, notes and empty lines. */
 function linesOf(file: string): Line[] {
   if (sizeOf(file) > MOST_BYTES)
-    throw new FlatlineError('too-large', 'a table of round trips can have at most 1 MB', {
+    throw new FlatlineError('too-large', 'the table of round-trip times is larger than 1 MB', {
       where: file,
-      fix: 'keep only your regions, with one figure for each pair',
+      fix: 'keep only your regions, with one value per pair',
     });
   const text = readText(file, 'table of round trips').text.replace(/^\uFEFF/, '');
   const delimiter = separatorOf(text);
@@ -143,7 +144,7 @@ function timeColumn({ cells, where }: Line, taken: readonly number[]): number {
   const fitting = TIME_COLUMNS.map((name) => others.filter((column) => name.test(cells[column]!)));
   const found = fitting.find((columns) => columns.length > 0) ?? others;
   if (found.length === 1) return found[0]!;
-  throw invalid('cannot tell which column has the round trips', where, 'call it "median"');
+  throw invalid('cannot tell which column contains the round-trip times', where, 'name that column "median"');
 }
 
 /** Pages split a large matrix into several, so each header counts for the rows below it. */
@@ -155,7 +156,8 @@ function matrix(lines: readonly Line[]): Entry[] {
     if (isHeader) parts.push({ header: cells, rows: [] });
     else parts.at(-1)?.rows.push(line);
   }
-  if (lines[0] && parts.length === 0) throw invalid('no header names the regions', lines[0].where);
+  if (lines[0] && parts.length === 0)
+    throw invalid('the table has no header with region names', lines[0].where);
   return parts.flatMap(({ header, rows }) => {
     // a browser does not copy an empty corner
     const lacksCorner = rows.some(
@@ -183,16 +185,20 @@ function timeOf({ from, to, cell, header, where }: Entry, hasDecimalCommas: bool
   const [, number, own] = TIME.exec(cell) ?? [];
   const pair = `between ${from} and ${to}`;
   if (number === undefined)
-    throw invalid(`expected a round trip ${pair}, not "${cell}"`, where, 'write ms, such as 87 or 12.5');
+    throw invalid(
+      `expected a round trip ${pair}, not "${cell}"`,
+      where,
+      'use a number of milliseconds, such as 87 or 12.5',
+    );
   if (/^[1-9]\d{0,2}[.,]\d{3}$/.test(number) && number.includes(',') !== hasDecimalCommas) {
-    const fix = `write ${number.replace(/[.,]/, '')}, or use the same decimal sign in all cells; a point is always clear`;
-    throw invalid(`"${cell}" may have decimals or thousands`, where, fix);
+    const fix = `write ${number.replace(/[.,]/, '')}, or use the same decimal separator in every cell, preferably a point`;
+    throw invalid(`"${cell}" is ambiguous: the separator could mark decimals or thousands`, where, fix);
   }
   const inHeader = UNIT.exec(header);
   const unit = own?.normalize('NFKC').toLowerCase() ?? (inHeader ? (inHeader[1] ? 'us' : 's') : 'ms');
   const time = wholeMicroseconds(Number(number.replace(',', '.')) * UNITS[unit]!);
   if (time <= LONGEST) return time;
-  throw invalid(`"${cell}" ${pair} is longer than a minute`, where, 'write round trips in ms');
+  throw invalid(`"${cell}" ${pair} is longer than a minute`, where, 'give round-trip times in milliseconds');
 }
 
 function invalid(message: string, where: string, fix = SHAPES): FlatlineError {
