@@ -1,34 +1,39 @@
 import type { Result } from '../harness/base/result.ts';
 import type { Report } from './model.ts';
 
-/** Turns a report into text. A reporter neither prints nor writes files. */
+/** Renders a report as text. A reporter does not print or write files itself. */
 export interface Reporter<R = unknown> {
-  /** Shown in lists and in the help. */
+  /** One line for `flatline list reporters` and the help. */
   readonly description?: string;
   /**
-   * Returns text by file name. flatline writes the files into the folder of the run. It prints `stdout`, and adds `summary` to the
-   * summary page of a CI job.
+   * Returns text by file name. flatline writes the files to the run's directory. Two names are special: `stdout` is
+   * printed, and `summary` is appended to the CI job summary.
    */
   render(report: Report<R>, options: RenderOptions): Files | Promise<Files>;
 }
 
 type Files = Readonly<Record<string, string>>;
 
+/** The options that flatline passes to a reporter. */
 export interface RenderOptions {
+  /** Whether to use terminal colours. */
   readonly color: boolean;
-  /** Show sections for people who want to know more. (default: only formats that can collapse them do) */
+  /** Show the detail sections (default: only in formats that can collapse them). */
   readonly verbose?: boolean;
-  /** Characters in a line; Infinity if lines may be of any length. */
+  /** The maximum line length in characters, or Infinity. */
   readonly width: number;
-  /** Converts a path in the result to one that the CI server knows, relative to the repository. (default: unchanged) */
+  /**
+   * Converts a path in the result to a path relative to the repository, for CI annotations (default: paths are
+   * unchanged).
+   */
   readonly pathOf?: (file: string) => string;
-  /** Bytes that are left in the summary of a job on the CI server (default: as many as it accepts). */
+  /** The number of bytes left in the CI job summary (default: the CI server's limit). */
   readonly summaryRoom?: number;
 }
 
 /**
- * Defines a reporter: the default export of a reporter file.
- * @typeParam R the result that it reads; that of a run, unless you say otherwise
+ * Defines a reporter. Make the result the default export of its file.
+ * @typeParam R the type of result that the reporter reads (default: the result of a run)
  */
 export function defineReporter<R = Result>(reporter: Reporter<R>): Reporter<R> {
   return reporter;

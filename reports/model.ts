@@ -1,17 +1,19 @@
 /** What a report says. `sections/` decide that once for all formats; a renderer decides how it looks. */
 import type { MeasuredOverhead } from '../harness/base/measured.ts';
 
-/** All texts are plain: renderers escape them. */
+/** The content that a reporter renders. All strings are plain text, which the reporter must escape. */
 export interface Report<R = unknown> {
-  /** What was found, in one sentence. */
+  /** The headline. */
   readonly title: string;
-  /** Where the figures come from. They come last. */
+  /** Details about how the results were produced, shown at the end. */
   readonly facts: readonly Fact[];
+  /** The body of the report. */
   readonly sections: readonly Section[];
+  /** The file names that the built-in reporters use for this report. */
   readonly files: FileNames;
-  /** Everything that is known, for formats that programs read. */
+  /** The complete result, for machine-readable formats. */
   readonly result: R;
-  /** CPU time and memory of the detectors of a run, if they were measured. */
+  /** CPU time and memory of the detectors, if they were measured. */
   readonly measured?: MeasuredOverhead;
 }
 

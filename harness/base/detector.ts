@@ -14,94 +14,108 @@ import {
 export type { Ms } from './model.ts';
 
 /**
- * Takes heartbeats, returns deadlines. It has no clock, no timer and no randomness: the same heartbeats give the same
- * deadlines, whether live, simulated or replayed.
+ * Monitors one peer: takes heartbeats and returns deadlines. A detector must not use clocks, timers or randomness,
+ * so that the same heartbeats give the same deadlines in live runs, simulations and replays.
  */
 export interface Detector {
   /**
-   * Called for each heartbeat that is newer than all before. Returns the deadline: the peer is suspected from then on,
-   * unless a newer heartbeat arrives first. A deadline in the past leaves the peer suspected.
-   * @param at arrival, on the observer's clock
-   * @param seq sequence number; increases, and skips lost heartbeats
-   * @param sentAt sending time, on the same clock; real systems may not know it
+   * Called for each heartbeat that is newer than all earlier ones. Returns the deadline at which the peer is
+   * suspected, unless a newer heartbeat arrives first. A deadline in the past leaves the peer suspected.
+   * @param at the arrival time on the observer's clock
+   * @param seq the sequence number, which skips lost heartbeats
+   * @param sentAt the send time on the same clock, which a real system may not know
    */
   heartbeat(at: Ms, seq: number, sentAt: Ms): Ms;
   /**
-   * Called for a heartbeat that newer ones have overtaken, with the same arguments (default: it is ignored). The deadline stays as it is
-   * until the next newer one.
+   * Called for a heartbeat that arrives out of order. The deadline does not change (default: the heartbeat is
+   * ignored).
    */
   overtaken?(at: Ms, seq: number, sentAt: Ms): void;
-  /** The suspicion level at `now`, for plots. Must not fall while no heartbeat arrives. */
+  /** Returns the suspicion level at `now`, for charts. The level must not decrease between heartbeats. */
   suspicion?(now: Ms): number;
   /**
-   * The observer was paused and noticed it at `until`. Suspicions that were due during the pause are not reported yet.
-   * Returns the new deadline.
+   * Called when the observer resumes at `until` after a pause, before any suspicion that fell due during the pause
+   * is reported. Returns the new deadline.
    */
   stalled?(from: Ms, until: Ms): Ms;
 }
 
+/** What a detector knows about its link when it is created. */
 export interface DetectorContext {
   /** The nominal heartbeat interval. */
   readonly interval: Ms;
   /**
-   * For detectors that check periodically: the part of a period that has passed when the first heartbeat arrives, in
-   * [0, 1). Drawn from the seed for every link, because real checks are independent of heartbeats (default: 0).
+   * For detectors that check periodically: the fraction of a period that has passed when the first heartbeat
+   * arrives, in [0, 1). flatline draws it from the seed for each link, because real checks are not aligned with
+   * heartbeats (default: 0).
    */
   readonly phase?: number;
 }
 
-/** A detector with all optional parts filled in, as flatline uses it. */
+/** A detector with all defaults filled in. */
 export interface DetectorDefinition<P = Record<string, unknown>> {
-  /** Empty if its file gives the name. */
+  /** The detector's name in results. Empty if the file name is used. */
   readonly name: string;
-  /** Its name in reports. */
+  /** The detector's display name in reports. */
   readonly title: string;
-  /** The paper or source file that it implements; empty if there is none. */
+  /** The paper or source file that the detector implements. May be empty. */
   readonly cite: string;
-  /** When it suspects, in one sentence; may be empty. */
+  /** One sentence that states when the detector suspects a peer. May be empty. */
   readonly rule: string;
   /** The deadline τ as a formula. */
   readonly formula?: string;
+  /** The zod schema of the parameters. */
   readonly params: ParamSchema & z.ZodType<P>;
+  /** Creates the detector's state for one peer. */
   create(params: P, context: DetectorContext): Detector;
+  /** Set if a single parameter controls the margin. */
   readonly family?: Family<P>;
-  /** The suspicion level at which a peer is suspected, for detectors with levels. */
+  /** For accrual detectors: returns the suspicion level at which a peer is suspected. */
   threshold?(params: P, context: DetectorContext): number;
   /**
-   * Number of heartbeats after which an outage no longer slows detection; Infinity if it may do so forever
-   * (default: 100).
+   * Returns the number of heartbeats after which an outage no longer slows detection, or Infinity if the effect can
+   * be permanent (default: 100).
    */
   memory?(params: P): number;
-  /** Values worth trying, by parameter. `flatline tune` tries every combination. */
+  /** Returns the values to try for each parameter. `flatline tune` tries every combination. */
   grid(context: DetectorContext): { readonly [K in keyof P]?: readonly P[K][] };
 }
 
 /**
- * Detectors whose deadline is `centre + margin · spread`, where one parameter sets the margin and nothing else.
- * `flatline tune` computes centre and spread once for all values of that parameter.
+ * A detector whose deadline is `centre + margin · spread`, where one parameter controls only the margin. `flatline
+ * tune` computes centre and spread once for all values of that parameter.
  */
 export interface Family<P> {
-  /** The parameter that sets the margin. All others affect only centre and spread. */
+  /** The parameter that controls the margin. All other parameters affect only centre and spread. */
   readonly param: keyof P & string;
-  /** Must not fall when the parameter rises. */
+  /** Returns the margin. The margin must not decrease when the parameter increases. */
   margin(params: P, context: DetectorContext): number;
+  /** Creates the state for one peer. */
   create(params: P, context: DetectorContext): FamilyState;
 }
 
+/** The state of a `Family` for one peer. */
 export interface FamilyState {
+  /** Updates `centre` and `spread` for a new heartbeat. */
   heartbeat(at: Ms, seq: number, sentAt: Ms): void;
-  /** See `Detector`. Must leave centre and spread as they are. */
+  /** Called for a heartbeat that arrives out of order. Must not change `centre` or `spread`. */
   overtaken?(at: Ms, seq: number, sentAt: Ms): void;
+  /** The deadline with a margin of zero. */
   readonly centre: Ms;
+  /** The time that one unit of margin adds to the deadline. */
   readonly spread: Ms;
-  /** The suspicion level, if it is not a function of the margin alone. */
+  /** Returns the suspicion level. Needed only if the level is not a function of the margin alone. */
   suspicion?(now: Ms): number;
 }
 
-/** A detector that only knows its current suspicion level. Flatline searches for the deadline. */
+/**
+ * An accrual detector that computes only a suspicion level. flatline searches for the time at which the level
+ * reaches the threshold.
+ */
 export interface LevelDetector {
+  /** Called for each new heartbeat, with the same arguments as in `Detector`. */
   heartbeat(at: Ms, seq: number, sentAt: Ms): void;
-  /** Must not fall while no heartbeat arrives. */
+  /** Returns the suspicion level at `now`. The level must not decrease between heartbeats. */
   suspicion(now: Ms): number;
 }
 
@@ -137,40 +151,43 @@ export type Behaviour<P> =
 
 /** What a detector says of itself. */
 interface Description<S extends ParamFields> {
-  /** Its name in results (default: the name of its file). */
+  /** The detector's name in results (default: the file name). */
   readonly name?: string;
-  /** Its name in reports (default: `name`). */
+  /** The detector's display name in reports (default: `name`). */
   readonly title?: string;
-  /** The paper or source file that it implements. */
+  /** The paper or source file that the detector implements. */
   readonly cite?: string;
-  /** When it suspects, in one sentence. */
+  /** One sentence that states when the detector suspects a peer. */
   readonly rule?: string;
   /** The deadline τ as a formula. */
   readonly formula?: string;
   /**
-   * Its parameters. Write the default, such as `{ factor: 2, window: '10s' }`, or a zod type with limits and a description:
-   * `{ factor: z.number().positive().default(2).describe('…') }` (default: none).
+   * The detector's parameters. Give each a default value, as in `{ factor: 2, window: '10s' }`, or a zod schema, as
+   * in `{ factor: z.number().positive().default(2).describe('…') }` (default: none).
    */
   readonly params?: S;
-  /** Checks a rule between parameters; returns undefined if they are valid. */
+  /** Validates the parameters against each other. Returns undefined if they are valid. */
   problem?(
     params: ParamValues<S>,
   ): { readonly param: keyof S & string; readonly message: string } | undefined;
   /**
-   * Number of heartbeats after which an outage no longer slows detection; Infinity if it may do so forever
-   * (default: 100).
+   * Returns the number of heartbeats after which an outage no longer slows detection, or Infinity if the effect can
+   * be permanent (default: 100).
    */
   memory?(params: ParamValues<S>): number;
   /**
-   * Values worth trying, by parameter. `flatline tune` tries every combination, and more values between them (default: values
-   * around the default of the first number).
+   * Returns the values to try for each parameter. `flatline tune` tries every combination, and values in between
+   * (default: values around the default of the first numeric parameter).
    */
   grid?(context: DetectorContext): { readonly [K in keyof S]?: readonly ParamValues<S>[K][] };
 }
 
-/** What defineDetector() returns. */
+/** The return type of `defineDetector()`. */
 export interface DefinedDetector<S extends ParamFields = ParamFields> extends DetectorDefinition {
-  /** This detector with other parameters, for `run()` and `tune()`. Numbers are milliseconds where a duration is expected. */
+  /**
+   * Returns a configuration of this detector for `run()` and `tune()`. A number is read as milliseconds if the
+   * parameter is a duration.
+   */
   with(params: ParamInputs<S> & CommonParams): DetectorSettings;
 }
 
@@ -194,13 +211,19 @@ export interface CommonParams {
   readonly health?: number;
 }
 
-/** A detector and the parameters that differ from its defaults. */
+/** A configuration: a detector and values for its parameters. */
 export interface DetectorSettings {
+  /** The detector to run. */
   readonly detector: DetectorDefinition;
+  /** The parameters that differ from the defaults. */
   readonly params: Readonly<Record<string, unknown>>;
 }
 
-/** Defines a detector: the default export of every detector file. */
+/**
+ * Defines a detector. Make the result the default export of its file.
+ *
+ * Besides the fields below, pass exactly one of `create`, `family` and `level` (see `Behaviour`).
+ */
 export function defineDetector<const S extends ParamFields>(
   source: Description<S> & Behaviour<ParamValues<S>>,
 ): DefinedDetector<S> {

@@ -9,7 +9,9 @@ export const OVERHEAD_SCHEMA = 'flatline-overhead/1';
 export const OVERHEAD_JSON = 'overhead.json';
 export const OVERHEAD_CSV = 'overhead.csv';
 
+/** The contents of `overhead.json`. */
 export interface MeasuredOverhead {
+  /** CPU time and memory of each configuration. */
   readonly detectors: readonly DetectorOverhead[];
 }
 

@@ -1,6 +1,6 @@
 /** The vocabulary of flatline, from time and nodes up to planned scenarios. It imports nothing, so every file can import it. */
 
-/** Milliseconds since the start of a trial or trace. All times inside the program have this unit. */
+/** Milliseconds. A point in time is measured from the start of the trial or trace. */
 export type Ms = number;
 
 /** Time inside a cluster, which is virtual if the cluster is simulated. */
@@ -404,24 +404,36 @@ export interface TrialPlan {
 
 /** Identifies a scenario within a run, which can run the same file in several projects and with several seeds. */
 export interface ScenarioId {
-  /** Unique within a run and usable as a file name: `crash`, `nightly.crash`, `nightly.crash.s43`. */
+  /** An ID that is unique within the run and valid as a file name: `crash`, `nightly.crash`, `nightly.crash.s43`. */
   readonly id: string;
-  /** The same for people: `nightly › crash, seed 43`. */
+  /** The display name, such as `nightly › crash, seed 43`. */
   readonly title: string;
+  /** The project in `flatline.config.ts` to which the scenario belongs. */
   readonly project?: string;
-  /** The name of the file. */
+  /** The scenario's name, which defaults to its file name. */
   readonly name: string;
+  /** Where the heartbeats came from, such as a live or a simulated cluster. */
   readonly cluster: Origin;
+  /** The seed for all random numbers. */
   readonly seed: number;
-  /** The command that runs it again. */
+  /** The command that reproduces this scenario. */
   readonly again: string;
-  /** The id of the simulated scenario that this live one repeats. Virtual time decides then, and real processes show whether it is right. */
+  /**
+   * For a live cross-check: the ID of the simulated scenario that it repeats. The simulated results select the best
+   * configuration.
+   */
   readonly repeats?: string;
-  /** Set if the run has this scenario at several heartbeat intervals: these, as they were listed, and the scenario's own. */
+  /**
+   * Set if the run tests this scenario at several heartbeat intervals. `written` is the interval in the scenario
+   * file.
+   */
   readonly sweep?: { readonly intervals: readonly Ms[]; readonly written: Ms };
-  /** Set if one or several heartbeat intervals replaced the scenario's own. `minCrashLength` is set if crashes were lengthened for them. */
+  /**
+   * Set if the run overrode the scenario's heartbeat interval. `minCrashLength` is set if crashes were lengthened
+   * as a result.
+   */
   readonly retimed?: { readonly minCrashLength?: Ms };
-  /** The false positives per link-hour that the best configuration may have, if the run asks for a budget. */
+  /** The false-positive budget per link-hour, if the run set one. */
   readonly budget?: number;
 }
 

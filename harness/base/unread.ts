@@ -8,9 +8,9 @@ import { oneLine } from './util/text.ts';
 
 /** What the user accepts instead of a refusal. */
 export interface Reading {
-  /** Answer although relevant lines of the input could not be read (default: false). */
+  /** Continue even if relevant lines of the input could not be parsed (default: false). */
   readonly ignoreUnread?: boolean | undefined;
-  /** Answer with the defaults of the system if no value could be read from its settings file (default: false). */
+  /** Use the system's defaults if its config file contains no known setting (default: false). */
   readonly useDefaults?: boolean | undefined;
 }
 

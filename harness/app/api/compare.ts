@@ -20,34 +20,43 @@ import { findSide, isVersion, runVersion, titleOf, type Version } from './sides.
 /** One shows how fast crashes are detected, the other how often live peers are suspected. */
 const DEFAULT_SCENARIOS = ['crash', 'lossy-link'];
 
+/** The options of `compare()`. If a side is a commit or `.`, flatline runs that side first. */
 export interface CompareOptions {
-  /** Smaller differences do not count (default: `{ time: 0.05, rate: 0.1 }`, 5 % and 10 %). */
+  /** Ignore relative differences below these margins (default: `{ time: 0.05, rate: 0.1 }`, which is 5% and 10%). */
   readonly margins?: Partial<Margins> | undefined;
-  /** Confidence of all verdicts together (default: 0.95). */
+  /** Joint confidence level of all verdicts (default: 0.95). */
   readonly confidence?: number | undefined;
-  /** Labels of rows to compare although they differ: `[['phi threshold=8', 'phi threshold=5']]`. */
+  /** Configurations to compare even though their labels differ, such as `[['phi threshold=8', 'phi threshold=5']]`. */
   readonly pairs?: readonly (readonly [a: string, b: string])[] | undefined;
-  /** Allow results with different seeds or trials; finds fewer differences (default: false). */
+  /** Allow runs with different seeds or trials. An unpaired comparison finds fewer differences (default: false). */
   readonly unpaired?: boolean | undefined;
-  /** Folder in which runs are found by their id (default: `.flatline`). */
+  /** Directory in which to look up run IDs (default: `.flatline`). */
   readonly runs?: string | undefined;
-  /** Scenarios to run if a side is a commit or `.` (default: those of a baseline, the `projects`, or crash and lossy-link). */
+  /**
+   * Scenarios to run for a commit or `.` (default: the baseline's scenarios, the `projects`, or crash and
+   * lossy-link).
+   */
   readonly scenarios?: readonly string[] | undefined;
-  /** Names of projects in the configuration of both sides, to run them instead. */
+  /** Projects to run for a commit or `.`, instead of `scenarios`. The config files of both sides must define them. */
   readonly projects?: readonly string[] | undefined;
-  /** The same for a whole suite. */
+  /** Suite to run for a commit or `.`. */
   readonly suite?: string | undefined;
-  /** The same for detectors: names or paths (default: those of the scenario). */
+  /** Names or paths of the detectors to run for a commit or `.` (default: the scenario's detectors). */
   readonly detectors?: readonly string[] | undefined;
+  /** Seed with which to run a commit or `.`. */
   readonly seed?: number | undefined;
+  /** Number of trials per scenario for a commit or `.`. */
   readonly trials?: number | undefined;
-  /** Heartbeat intervals if a side is a commit or `.`, such as `'50ms|100ms'` (default: the scenario’s, or the sweep of a baseline). */
+  /**
+   * Heartbeat intervals for a commit or `.`, such as `'50ms|100ms'` (default: the scenario's interval, or the
+   * baseline's intervals).
+   */
   readonly interval?: string | Ms | readonly (string | Ms)[] | undefined;
-  /** Observed time of each scenario if a side is a commit or `.` (default: `'1h'`). */
+  /** Scored time per scenario for a commit or `.` (default: `'1h'`). */
   readonly observe?: string | Ms | undefined;
-  /** Stops a run in progress. */
+  /** Aborts a run in progress. */
   readonly signal?: AbortSignal | undefined;
-  /** Called with a line before something takes time. */
+  /** Called with a status message before a slow step. */
   readonly log?: ((line: string) => void) | undefined;
 }
 
@@ -71,7 +80,7 @@ const optionsSchema = z.strictObject({
   log: any.optional(),
 });
 
-/** A result of `run()`, or a name as `flatline compare` takes it: the id of a run, a baseline file, a commit, `.` or `latest`. */
+/** One side of a comparison: a result of `run()`, a run ID, a baseline file, a commit, `.` or `latest`. */
 export type Comparable = string | RunResult;
 
 export async function compare(

@@ -25,75 +25,86 @@ import { labelsFor, RunResult } from './result.ts';
 import { removeFolder, temporaryFolder } from './temporary.ts';
 import { withWorkers } from './workers.ts';
 
+/** The options of `run()`. Most of them match a flag of `flatline run`. */
 export interface RunOptions {
-  /** One scenario or several: names of built-in ones, paths, or what `defineScenario()` returns. */
+  /** One or more scenarios. Each is a built-in name, a path, or an object from `defineScenario()`. */
   readonly scenario?: string | ScenarioInput | readonly (string | ScenarioInput)[] | undefined;
-  /** All scenarios of a suite, such as `'demo'`. */
+  /** Run every scenario of this suite, such as `'demo'`. */
   readonly suite?: string | undefined;
-  /** Detectors to compare (default: those of the scenario). */
+  /** Detectors to compare (default: the scenario's detectors). */
   readonly detectors?: readonly DetectorInput[] | undefined;
-  /** Heartbeat patterns to compare, such as `'swim'` or `'./my-pattern.ts'` (default: as the scenario says). */
+  /** Protocols to compare, such as `'swim'` or `'./my-pattern.ts'` (default: set by the scenario). */
   readonly patterns?: readonly string[] | undefined;
   /**
-   * The heartbeat interval, or several to compare under the same faults: `'50ms|100ms|1s'`, or a list of times (default: as the
-   * scenario says).
+   * The heartbeat interval. To compare several intervals under the same faults, pass a list or `'50ms|100ms|1s'`
+   * (default: set by the scenario).
    */
   readonly interval?: string | Ms | readonly (string | Ms)[] | undefined;
   /**
-   * False positives per link that the best configuration may have, such as `'10/h'` or `'1/d'`. It is not a check (default: the threshold on
-   * `false_positive_rate`, or 1/h).
+   * The false-positive budget per link, such as `'10/h'` or `'1/d'`. The budget selects the best configuration, and
+   * never fails the run (default: the threshold on `false_positive_rate`, or 1/h).
    */
   readonly budget?: string | undefined;
   /**
-   * Real systems to start and compare, such as `'redis-sentinel'` or `'redis-sentinel:down-after-milliseconds=5000'`, instead of
-   * processes of flatline.
+   * Real systems to start and compare, such as `'redis-sentinel'` or
+   * `'redis-sentinel:down-after-milliseconds=5000'` (default: flatline runs its own nodes).
    */
   readonly system?: string | readonly string[] | undefined;
-  /** With `system`: the path of a file with its settings (default: default values). */
+  /** With `system`: the path of the system's config file (default: the system's defaults). */
   readonly settings?: string | undefined;
-  /** With `settings`: run although lines that resemble settings could not be read (default: false). */
+  /** With `settings`: continue even if lines that look like settings could not be parsed (default: false). */
   readonly ignoreUnread?: boolean | undefined;
-  /** With `settings`: run with the default values if none can be read from the file (default: false). */
+  /** With `settings`: use the system's defaults if the file contains no known setting (default: false). */
   readonly useDefaults?: boolean | undefined;
   /**
-   * With `system`: how long clients wait for an answer, one client for each. The first one has the figures and thresholds (default: 500 ms, and that of
-   * the usual client of the product).
+   * With `system`: the request timeouts to test, with one client for each. Metrics and thresholds use the first
+   * timeout (default: 500 ms, plus the timeout of the system's usual client).
    */
   readonly patience?: readonly (string | Ms)[] | undefined;
-  /** With `system` and `out`: keep the logs of all members (default: only those of trials in which something went wrong). */
+  /** With `system` and `out`: keep the node logs of every trial (default: only for trials with a problem). */
   readonly keepLogs?: boolean | undefined;
   /**
-   * A recording: links delay and lose what they did in it, around its longest silence. Or regions that the nodes take in turn, such as
-   * `'azure:eastus,westeurope'` or `'my-sites.csv:berlin,paris'`.
+   * A trace or a list of regions. With a trace, the links replay the delay and loss around its longest gap. With
+   * regions, such as `'azure:eastus,westeurope'` or `'my-sites.csv:berlin,paris'`, the nodes are placed
+   * round-robin.
    */
   readonly network?: string | undefined;
-  /** Run in virtual time instead of with real processes (default: false). With a time such as `'10h'`, run trials for that long. */
+  /** Simulate the run instead of running it live. A duration such as `'10h'` also sets `observe` (default: false). */
   readonly simulate?: boolean | string | Ms | undefined;
-  /** Run trials of each scenario for this long, without their warm-up. */
+  /** Run trials until each scenario has this much scored time. The warm-up does not count. */
   readonly observe?: string | Ms | undefined;
-  /** Repeat each scenario this often (default: as the scenario says). */
+  /** Number of trials per scenario (default: set by the scenario). */
   readonly trials?: number | undefined;
-  /** Seed of all random numbers (default: as the scenario says). */
+  /** Seed for all random numbers (default: set by the scenario). */
   readonly seed?: number | undefined;
-  /** Trials that run at the same time (default: as many as fit). */
+  /** Number of trials to run in parallel (default: as many as fit on this machine). */
   readonly jobs?: number | undefined;
-  /** Redis or Valkey server at whose workers trials are simulated, such as `'redis://queue:6379'` (default: threads of this process). */
+  /**
+   * URL of the Redis or Valkey server that distributes simulated trials to workers, such as `'redis://queue:6379'`
+   * (default: use local threads).
+   */
   readonly workers?: string | undefined;
-  /** Thresholds in addition to those of the scenarios. */
+  /** Thresholds to check in addition to the scenarios' own. */
   readonly thresholds?: ScenarioInput['thresholds'] | undefined;
-  /** Whether `passed` accepts inconclusive checks: `'pass'`, `'warn'` or `'fail'` (default: `'fail'`, which does not). */
+  /**
+   * How to treat an inconclusive check: `'pass'`, `'warn'` or `'fail'`. With `'fail'`, an inconclusive check makes
+   * `passed` false (default: `'fail'`).
+   */
   readonly inconclusive?: Policy | undefined;
-  /** Folder for the new run, with its reports and recorded heartbeats (default: nothing is written). */
+  /** Directory in which to save the run, with its reports and traces (default: nothing is saved). */
   readonly out?: string | undefined;
-  /** Name of the new run in `out` (default: an id made of its time). */
+  /** Name of the run in `out` (default: an ID based on the start time). */
   readonly name?: string | undefined;
-  /** What to write into `out`: names, paths, or what `defineReporter()` returns (default: html, csv and markdown). */
+  /**
+   * Reporters that write to `out`. Each is a built-in name, a path, or an object from `defineReporter()` (default:
+   * html, csv and markdown).
+   */
   readonly reporters?: readonly (ReporterName | Reporter<Result>)[] | undefined;
-  /** Called when the run starts, when trials end, and when scoring starts. Live trials also report their start. */
+  /** Called when the run starts, when trials end, and when scoring starts. Also called when a live trial starts. */
   readonly onProgress?: ((event: RunEvent) => void) | undefined;
-  /** Called with a line before something takes time, such as the installation of Toxiproxy. */
+  /** Called with a status message before a slow step, such as installing Toxiproxy. */
   readonly log?: ((line: string) => void) | undefined;
-  /** Stops the run when aborted. The promise rejects, and no process is left. */
+  /** Aborts the run. The promise rejects, and flatline stops every process that it started. */
   readonly signal?: AbortSignal | undefined;
 }
 

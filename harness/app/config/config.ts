@@ -76,6 +76,7 @@ export const configSchema = z.strictObject({
 
 type ConfigBody = z.output<typeof configSchema>;
 type ProjectInput = z.output<typeof projectSchema>;
+/** The contents of `flatline.config.ts`. */
 export interface ConfigInput extends z.input<typeof configSchema> {}
 
 export interface ProjectBody extends Omit<ProjectInput, 'cluster'> {

@@ -8,12 +8,14 @@ export class RunningWindow {
   readonly #size: number;
   /** Not a typed array: creating one takes longer than many trials. */
   readonly #offsets: number[] = [];
+  /** The number of samples in the window. */
   #count = 0;
   #base = 0;
   #next = 0;
   #sum = 0;
   #squares = 0;
 
+  /** Creates a window that holds the last `size` samples. */
   constructor(size: number) {
     this.#size = size;
   }
@@ -22,6 +24,7 @@ export class RunningWindow {
     return this.#count;
   }
 
+  /** Adds a sample. If the window is full, the oldest sample is dropped. */
   push(sample: number): void {
     const offsets = this.#offsets;
     if (this.#count === this.#size) {
@@ -44,10 +47,12 @@ export class RunningWindow {
     }
   }
 
+  /** The mean of the samples. */
   get mean(): number {
     return this.#base + this.#sum / this.#count;
   }
 
+  /** The population standard deviation of the samples. */
   get deviation(): number {
     const mean = this.#sum / this.#count;
     return Math.sqrt(Math.max(0, this.#squares / this.#count - mean * mean));

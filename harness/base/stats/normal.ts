@@ -29,12 +29,15 @@ function oddSeries(y: number): number {
   return sum * Math.exp(-0.5 * square - HALF_LN_2PI);
 }
 
-/** The φ level of y standard deviations. */
+/** Returns the suspicion level φ at `y` standard deviations above the mean of a normal distribution. */
 export function phiOfDeviations(y: number): number {
   return -logUpperTail(y) / LN10;
 }
 
-/** The inverse of `phiOfDeviations`, by Newton's method. */
+/**
+ * Returns the number of standard deviations at which the suspicion level is `phi`. This is the inverse of
+ * `phiOfDeviations`.
+ */
 export function deviationsOfPhi(phi: number): number {
   let y = phi <= 1 ? 0 : Math.sqrt(2 * phi * LN10);
   for (let i = 0; i < 60; i++) {

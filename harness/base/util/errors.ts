@@ -111,8 +111,11 @@ export interface ErrorDetails {
 
 /** An error that the user can fix. Any other error is a bug in flatline. */
 export class FlatlineError extends Error implements ErrorDetails {
+  /** A stable error code, such as `unknown-name`. */
   readonly code: ErrorCode;
+  /** The file, line or option that caused the error. */
   readonly where?: string;
+  /** How to fix the error. */
   readonly fix?: string;
 
   constructor(
@@ -127,11 +130,12 @@ export class FlatlineError extends Error implements ErrorDetails {
     if (fix !== undefined) this.fix = fix;
   }
 
+  /** The exit code that the command line uses for this error. */
   get exit(): Exit {
     return errorCodes[this.code].exit;
   }
 
-  /** With its place and advice in the message, because test runners show nothing else. */
+  /** Returns a copy whose message includes `where` and `fix`, because test runners show only the message. */
   explained(): FlatlineError {
     const { code, message, where, fix } = this;
     const lines = [message, where && `at: ${where}`, fix && `fix: ${fix}`];
@@ -144,11 +148,12 @@ export class FlatlineError extends Error implements ErrorDetails {
     return explained;
   }
 
-  /** The opposite of `details`. */
+  /** Static method that rebuilds an error from its `details`. */
   static from({ code, message, ...rest }: ErrorDetails): FlatlineError {
     return new FlatlineError(code, message, rest);
   }
 
+  /** The error as a plain object, which can be serialized. */
   get details(): ErrorDetails {
     const { code, message, where, fix } = this;
     return { code, message, ...(where !== undefined && { where }), ...(fix !== undefined && { fix }) };

@@ -8,40 +8,43 @@ import { type ParamFields, type ParamSchema, type ParamValues, paramSchema } fro
 /** Nodes are numbered from 0. */
 export type NodeNumber = number;
 
-/** One node of the cluster, as its pattern sees it. A node that restarts remembers nothing. */
+/** The interface through which a protocol controls one node. A node loses all state when it restarts. */
 export interface PatternNode {
+  /** This node's number. Nodes are numbered from 0. */
   readonly self: NodeNumber;
-  /** The number of nodes, this one included. */
+  /** The number of nodes in the cluster, including this node. */
   readonly size: number;
-  /** Time between heartbeats, from the scenario. */
+  /** The heartbeat interval. */
   readonly interval: Ms;
-  /** How often this node has restarted. */
+  /** The number of times that this node has restarted. */
   readonly incarnation: number;
+  /** Returns the current time. */
   now(): Ms;
-  /** Uniform from 0 to 1, from the seed of the trial. */
+  /** Returns a uniform random number from 0 to 1, derived from the trial's seed. */
   random(): number;
-  /** Calls back once. Returns a function that cancels it. */
+  /** Calls `call` once after `delay`. Returns a function that cancels the timer. */
   after(delay: Ms, call: () => void): () => void;
-  /** A timer that is set again and again: cheaper than `after`, which makes a new one each time. */
+  /** Creates a reusable timer with `set(delay)` and `stop()`. It is cheaper than calling `after` repeatedly. */
   timer(call: () => void): PatternTimer;
   /**
-   * Calls back every interval, for the first time after a random part of it. Delays do not add up. The first such timer with the heartbeat
-   * interval keeps the schedule of the trial, so that crashes fall evenly between its calls.
+   * Calls `call` periodically, without drift. The first call comes after a random fraction of `interval`. The first
+   * timer that uses the heartbeat interval follows the trial's schedule, so that crashes are spread evenly between
+   * its calls.
    */
   every(interval: Ms, call: () => void): void;
   /**
-   * Sends a message without waiting for it. It may be late or lost.
-   * @param payload plain data, which must not be changed afterwards
-   * @param bytes of the payload (default: 0), in addition to `heartbeat.bytes` of the scenario
+   * Sends a message asynchronously. The message may be delayed or lost.
+   * @param payload plain data, which you must not modify afterwards
+   * @param bytes the payload size, which is added to the scenario's `heartbeat.bytes` (default: 0)
    */
   send(to: NodeNumber, kind: string, payload?: unknown, bytes?: number): void;
   /**
-   * Evidence that a peer is alive: detectors take it as a heartbeat. Call it while you handle a message, from that peer or from a node that
-   * passes on something new about it.
-   * @param beat which heartbeat of the peer it was (default: the next one)
+   * Reports a heartbeat from `peer` to the detectors. Call it from a message handler, for a message from that peer
+   * or for fresh news about that peer.
+   * @param beat identifies the heartbeat (default: the peer's next heartbeat)
    */
   heard(peer: NodeNumber, beat?: Beat): void;
-  /** What this node thinks of a peer from now on. At the start it trusts all of them. */
+  /** Sets this node's view of `peer` to `trust`, `suspect` or `dead`. A node starts by trusting every peer. */
   think(peer: NodeNumber, state: OpinionState): void;
 }
 
@@ -58,7 +61,7 @@ export interface Beat {
   readonly seq: number;
 }
 
-/** What a node does with messages, by their kind. */
+/** A node's message handlers, by message kind. */
 export type Handlers = Readonly<Record<string, (from: NodeNumber, payload: never) => void>>;
 
 /** The largest cluster that makes sense, and why. */
@@ -67,15 +70,25 @@ interface Limit {
   readonly why: string;
 }
 
+/** A protocol with all defaults filled in, as returned by `definePattern()`. */
 export interface Pattern {
+  /** The protocol's name in results. Empty if the file name is used. */
   readonly name: string;
+  /** One sentence that describes the protocol. May be empty. */
   readonly description: string;
+  /** The paper or source file that the protocol implements. May be empty. */
   readonly cite: string;
+  /** The zod schema of the parameters. */
   readonly params: ParamSchema;
+  /** The state that is scored as a suspicion. Undefined if detectors evaluate the heartbeats. */
   readonly counts: 'suspect' | 'dead' | undefined;
+  /** The largest supported cluster, and the reason for the limit. */
   readonly most: Limit;
+  /** Whether `node` is expected to detect a crash of `peer`. */
   watches(node: NodeNumber, peer: NodeNumber, size: number, params: Params): boolean;
+  /** Returns the longest time that a node needs to trust or hear from a peer that is back. */
   allowance?(params: Params, cluster: PatternCluster): Ms;
+  /** Starts a node, and returns its message handlers. */
   create(params: Params, node: PatternNode): Handlers;
 }
 
@@ -84,27 +97,32 @@ type Params = Readonly<Record<string, unknown>>;
 export type PatternCluster = Pick<PatternNode, 'size' | 'interval'>;
 
 interface Description<S extends ParamFields> {
-  /** (default: the name of its file) */
+  /** The protocol's name in results (default: the file name). */
   readonly name?: string;
-  /** What it does, in a sentence. */
+  /** One sentence that describes the protocol. */
   readonly description?: string;
+  /** The paper or source file that the protocol implements. */
   readonly cite?: string;
+  /** The protocol's parameters, each with a default value or a zod schema (default: none). */
   readonly params?: S;
   /**
-   * For a pattern that calls `think`: the opinion that counts as a detection after a crash, and as a false positive about a live peer.
-   * (default: the pattern has no opinions, and detectors judge what nodes hear)
+   * For a protocol that calls `think`: the state that is scored as a suspicion (default: the protocol suspects no
+   * peer itself, and detectors evaluate the heartbeats).
    */
   readonly counts?: 'suspect' | 'dead';
-  /** Whether a node should notice the crash of a peer. (default: every node should) */
+  /** Whether `node` is expected to detect a crash of `peer` (default: every node monitors every other node). */
   watches?(node: NodeNumber, peer: NodeNumber, size: number, params: ParamValues<S>): boolean;
   /**
-   * The longest time, in milliseconds, that a node needs to trust a peer again, or to hear from it, once the peer is up and reachable.
-   * A suspicion that lasts longer is a false positive. (default: estimated from its periodic timers)
+   * Returns the longest time, in milliseconds, that a node needs to trust or hear from a peer that is back. A
+   * suspicion that lasts longer is a false positive (default: estimated from the protocol's periodic timers).
    */
   allowance?(params: ParamValues<S>, cluster: PatternCluster): Ms;
-  /** (default: 100,000 nodes; 200 if detectors judge what each node hears of every other) */
+  /**
+   * The largest supported cluster, and the reason for the limit (default: 100,000 nodes with `counts`, otherwise
+   * 200).
+   */
   readonly most?: Limit;
-  /** Starts a node. Returns what it does with messages. */
+  /** Starts a node, and returns its message handlers. */
   create(params: ParamValues<S>, node: PatternNode): Handlers;
 }
 
@@ -122,7 +140,7 @@ export function defaultAllowance({ size, interval }: PatternCluster): Ms {
   return 10 * Math.max(1, Math.log10(size)) * interval;
 }
 
-/** Defines a pattern: the default export of every pattern file. */
+/** Defines a protocol for `--pattern`. Make the result the default export of its file. */
 export function definePattern<const S extends ParamFields>(description: Description<S>): Pattern {
   const { name = '', description: text = '', cite = '', params = {}, counts } = description;
   const defaults = { most: counts ? MOST_MEMBERS : MOST_PAIRS, watches: () => true };

@@ -7,69 +7,92 @@ import type { RealSystem } from './run/define.ts';
 
 export type { LogEvent } from './log-events.ts';
 
+/** The model of a system: its settings, their defaults, and the detector that they configure. */
 export interface System {
+  /** The system's display name. */
   readonly title: string;
-  /** The version or commit that the defaults come from. */
+  /** The version or commit from which the defaults were taken. */
   readonly version: string;
-  /** Files and lines with the defaults. */
+  /** The files and lines that define the defaults. */
   readonly source: string;
-  /** Where we read the defaults: in the source of the system, in documents that quote it, or partly in each. */
+  /** Where the defaults were verified: in the source code, in documents that quote it, or partly in each. */
   readonly verified: 'source' | 'partly' | 'second-hand';
-  /** How the system checks that a peer is alive. Probes, gossip, tokens and leases are modelled as heartbeats at the same rate. */
+  /**
+   * How the system checks that a peer is alive. Probes, gossip, tokens and leases are modelled as heartbeats at the
+   * same rate.
+   */
   readonly protocol: 'heartbeat' | 'probe' | 'gossip' | 'token' | 'lease';
-  /** On a lasting TCP connection (`stream`), a lost heartbeat comes late. Otherwise (`oneshot`), the next one is the next chance. */
+  /**
+   * On a persistent TCP connection (`stream`), a lost heartbeat is retransmitted and arrives late. With `oneshot`,
+   * a lost heartbeat never arrives.
+   */
   readonly transport?: Transport;
+  /** What the system does after it detects a crash, and how long that takes. */
   readonly crash?: AfterCrash;
-  /** By name, as operators know them. */
+  /** The system's settings, by the names that its documentation uses. */
   readonly settings: Readonly<Record<string, SystemSetting>>;
-  /** What the model omits, or what surprises users. */
+  /** What the model omits, or behaviour that may surprise users. */
   readonly note?: string;
-  /** A setting that can matter more than those that `tune` changes, in a sentence. */
+  /** One sentence about a setting that can matter more than the settings that `tune` changes. */
   readonly besides?: string;
-  /** What its makers ask for where round trips are long. */
+  /** The vendor's rule for networks with long round-trip times. */
   readonly roundTrips?: RoundTripRule;
-  /** The name of the same system with the defaults of earlier versions, which people still run. */
+  /** The name of the model that has the defaults of older versions. */
   readonly earlier?: string;
-  /** What happens if a live peer is suspected, as in "a job is done twice". */
+  /** The consequence of a false positive, such as "a job runs twice". */
   readonly falsePositive?: string;
+  /** The name and format of the system's config file. */
   readonly file?: SettingsFile;
   /**
-   * The setting that says when another worker gets a task that is not done. Nothing renews this time, so neither pauses nor networks matter, only
-   * how long tasks take.
+   * The setting that determines when an unfinished task is redelivered to another worker. Heartbeats do not extend
+   * this timeout, so only the task duration matters.
    */
   readonly redelivery?: string;
-  /** What a settings file has if this system is in use, even if it sets nothing. */
+  /** Matches a config file that uses this system, even if the file contains none of its settings. */
   readonly inUse?: RegExp;
-  /** What a settings file has if this system is in use, and not a similar one. */
+  /** Matches a config file of this system, but not one of a similar system. */
   readonly recognized?: RegExp;
-  /** Words that files may write before the name of a setting, as in `consumer.session.timeout.ms`. */
+  /** Prefixes that may precede the name of a setting, as in `consumer.session.timeout.ms`. */
   readonly prefixes?: readonly string[];
-  /** Where its settings are in a Spring Boot file, as in `spring.kafka.consumer.properties`. Spring ignores all others. */
+  /**
+   * The prefix of the settings in a Spring Boot file, such as `spring.kafka.consumer.properties`. Spring ignores
+   * settings elsewhere.
+   */
   readonly spring?: string;
-  /** Programs and client libraries that have some of its settings in another way. The first one counts that a file has. */
+  /**
+   * Programs and client libraries that name or interpret some settings differently. The first library that matches
+   * a file is used.
+   */
   readonly libraries?: readonly Library[];
-  /** The call of a program whose options they are, as in `new Worker`. */
+  /** The call in source code that takes the settings as options, such as `new Worker`. */
   readonly call?: string;
-  /** It reads the digits of a value and nothing behind them, so `5s` is 5. */
+  /** Set if the system ignores everything after the digits of a value, so that `5s` means 5. */
   readonly ignoresUnits?: true;
-  /** Reads what the system writes into its log about its peers. */
+  /** Parses suspicions and related events from the system's log. */
   readonly log?: SystemLog;
-  /** What it tells Prometheus about the times that its timeout limits. */
+  /** The Prometheus metrics that measure the durations to which the timeout applies. */
   readonly metrics?: SystemMetrics;
-  /** How to start the product itself. */
+  /** How `flatline run --system` starts the real system. */
   readonly run?: RealSystem;
-  /** Names of images and commands that have these defaults, where programs share settings but not their defaults. */
+  /**
+   * The images and commands that use these defaults. Needed if several programs share settings but have different
+   * defaults.
+   */
   readonly programs?: readonly string[];
-  /** Other failure detectors of the same system. */
+  /** Models of the system's other failure detectors. */
   readonly variants?: Readonly<Record<string, System>>;
+  /** Maps values of the settings to a heartbeat interval and a detector. */
   model(values: Values): Model;
-  /** Why the system does not accept these values together: it would not start with them, or refuse the change. */
+  /** Returns the reason why the system rejects these values, either at startup or as a change. */
   problem?(values: Values): string | undefined;
-  /** What is wrong with values that it accepts, as a sentence: it ignores one of them, or they do harm. They are never advised. */
+  /**
+   * Returns a warning if the system accepts these values, but they are harmful or have no effect. `tune` never
+   * recommends such values.
+   */
   warning?(values: Values): string | undefined;
-  /** What else has to change with a setting, because it has no effect alone, or is refused. */
+  /** Returns the other settings that must change along with the setting `changed`. */
   together?(values: Values, changed: string): Values;
-  /** We looked for limits in its source, and found none. */
+  /** Set to `'none'` if the source code was checked and does not restrict the values. */
   readonly limits?: 'none';
 }
 
@@ -205,11 +228,17 @@ export interface SettingsFormat {
 /** Your own system needs only `settings` and `model`. */
 interface Description<S extends Readonly<Record<string, SystemSetting>>>
   extends Partial<Omit<System, 'settings' | 'model' | 'problem' | 'warning' | 'together' | 'run'>> {
+  /** The system's settings, by the names that its documentation uses. */
   readonly settings: S;
+  /** How `flatline run --system` starts the real system. */
   readonly run?: RealSystem<keyof S & string>;
+  /** Maps values of the settings to a heartbeat interval and a detector. */
   model(values: Readonly<Record<keyof S, number>>): Model;
+  /** Returns the reason why the system rejects these values, if it does. */
   problem?(values: Readonly<Record<keyof S, number>>): string | undefined;
+  /** Returns a warning if the system accepts these values, but they are harmful or have no effect. */
   warning?(values: Readonly<Record<keyof S, number>>): string | undefined;
+  /** Returns the other settings that must change along with the setting `changed`. */
   together?(values: Readonly<Record<keyof S, number>>, changed: string): Values;
 }
 
@@ -217,7 +246,11 @@ interface Description<S extends Readonly<Record<string, SystemSetting>>>
 export const formatNames = ['yaml', 'properties', 'words', 'hocon', 'hcl', 'flags'] as const;
 export type FormatName = (typeof formatNames)[number];
 
-/** Defines a system: the default export of every file in systems/, and of your own. */
+/**
+ * Defines the model of a system. Make the result the default export of its file.
+ *
+ * Takes the fields of `System`. The fields below are typed with the names of your settings.
+ */
 export function defineSystem<const S extends Readonly<Record<string, SystemSetting>>>(
   description: Description<S>,
 ): System {
@@ -274,7 +307,10 @@ export function number(
   return { default: usual, unit: 'number', description, values: tune, path: [path].flat(), ...rest };
 }
 
-/** For your own file, in which `duration` is a type of parameters. */
+/**
+ * Declares a setting in `defineSystem()`: `setting.duration`, `setting.milliseconds`, `setting.seconds` or
+ * `setting.number`.
+ */
 export const setting = { duration, milliseconds, seconds, number };
 
 function timeSetting(

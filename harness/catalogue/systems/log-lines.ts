@@ -11,33 +11,37 @@ type Patterns = readonly RegExp[];
  */
 interface LogLines
   extends Omit<SystemLog, 'read' | 'isRoutine' | 'nameless' | 'lacksTrust' | 'showsFailovers'> {
-  /** Whom the following lines are about, if they name nobody. */
+  /** Lines that name the peer to which the following lines refer. */
   readonly named?: Patterns;
+  /** Lines that report a suspicion. */
   readonly suspect: Patterns;
-  /** The peer itself learns that it was suspected, at some time before. */
+  /** Lines in which a node learns that it was suspected earlier. */
   readonly belated?: Patterns;
+  /** Lines that report that a suspected peer is back. */
   readonly trust?: Patterns;
-  /** A heartbeat came late, but before the peer was suspected. */
+  /** Lines that report a late heartbeat that did not cause a suspicion. */
   readonly late?: Patterns;
+  /** Lines that report a heartbeat. */
   readonly heartbeat?: Patterns;
-  /** Another one has taken over from a peer. */
+  /** Lines that report that another node has taken over from a peer. */
   readonly failover?: Patterns;
-  /** The peer has started, so that nobody expected heartbeats from it before. */
+  /** Lines that report the start of a peer. No heartbeats are expected from the peer before then. */
   readonly started?: Patterns;
-  /** The node was slow itself. By what it did, as in "stalled". */
+  /** Lines that report that the node itself was slow, keyed by a description of what happened. */
   readonly slow?: Readonly<Record<string, Patterns>>;
-  /** By setting. */
+  /** Lines that report the effective value of a setting, keyed by setting. */
   readonly inForce?: Readonly<Record<string, Patterns>>;
-  /** By setting: after how long this timeout fired. */
+  /** Lines that report how long a timeout took to fire, keyed by setting. */
   readonly fired?: Readonly<Record<string, Patterns>>;
-  /** Lines that sound like a suspicion, but that a healthy cluster writes too. */
+  /** Lines that look like a suspicion, but also appear in a healthy cluster. */
   readonly routine?: Patterns;
-  /** Finds each of several peers. */
+  /** Matches each peer in a line that names several peers. */
   readonly each?: RegExp;
 }
 
 type Found = Readonly<Record<string, string | undefined>>;
 
+/** Builds a log parser for `defineSystem()` from regular expressions. */
 export function logLines(lines: LogLines): SystemLog {
   const { suspicion, means, heartbeats, cures, elections, each, routine } = lines;
   const peersIn = ({ peer = '', port, peers }: Found): string[] => {

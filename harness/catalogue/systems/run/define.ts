@@ -5,14 +5,15 @@
 import type { Ms } from '../../../base/model.ts';
 import type { SystemLog } from '../log-events.ts';
 
-/** One machine of a real cluster. */
+/** One node of a real system. */
 export interface Member {
-  /** Counted from 1. */
+  /** The node's number, starting at 1. */
   readonly number: number;
-  /** As `n1`. All members find one another by it. */
+  /** The node's host name, such as `n1`. Every node can resolve this name. */
   readonly name: string;
+  /** The node's IP address. */
   readonly address: string;
-  /** The working folder of its processes. */
+  /** The working directory of the node's processes. */
   readonly folder: string;
 }
 
@@ -100,48 +101,64 @@ export interface RealSystem<Setting extends string = string> {
 }
 
 /**
- * Writes as the product's own clients do. The lab calls `write` all the time, one after another, and `find` before the first one and after each that
- * failed.
+ * A client that writes to a real system during a trial. flatline calls `write` in a loop. It calls `find` before
+ * the first write and after each failed write.
  */
 export interface SystemClient {
-  /** Where to write now. Rejects if nobody knows. After each failure, `all` begins with another member. */
+  /**
+   * Returns the endpoint that currently accepts writes, or rejects if no node knows it. After each failure, `all`
+   * starts with a different node.
+   */
   find(all: readonly Member[], ask: Ask): Promise<Endpoint>;
   /**
-   * Where to read writes back: the leader of the newest epoch (default: `find`). Needed if a deposed leader still answers reads, which
-   * would hide lost writes or invent some.
+   * Returns the leader of the newest epoch, from which writes are read back. Define it if a deposed leader still
+   * serves reads, because stale reads would miscount lost writes (default: `find`).
    */
   findNewest?(all: readonly Member[], ask: Ask): Promise<Endpoint>;
-  /** Resolves when the product says that it has stored this number. */
+  /** Resolves when the system acknowledges the write of `number`. */
   write(number: number, to: Endpoint, ask: Ask): Promise<void>;
   /**
-   * All numbers that can be read, in any order. Called before each fault and at the end: what is missing was lost, whatever the product said.
+   * Returns all stored numbers, in any order. Called before each fault and at the end of the trial. An acknowledged
+   * number that is missing counts as a lost write.
    */
   read(from: Endpoint, ask: Ask): Promise<readonly number[]>;
-  /** Reading changes what is there, so it happens only at the end. */
+  /** Set if reading consumes the data. flatline then reads only at the end of the trial. */
   readonly readsOnce?: true;
-  /** What most programs use, and how long that waits for an answer unless somebody changes it. Another client waits as long. */
+  /**
+   * The system's most common client library and its default request timeout. flatline runs a second client with
+   * that timeout.
+   */
   readonly usual?: { readonly name: string; readonly patience: Ms };
 }
 
+/** A TCP endpoint of a real system. */
 export interface Endpoint {
+  /** The host name or IP address. */
   readonly address: string;
+  /** The TCP port. */
   readonly port: number;
-  /** Encrypted from the first byte on. Nobody checks the certificate, unless it has to be `trusted`. */
+  /** Connect with TLS. The certificate is verified only if the value is `'trusted'`. */
   readonly tls?: true | 'trusted';
 }
 
 /**
- * Sends a request over TCP, and resolves with the answer. Rejects without a connection, or without a whole answer in time.
- * @param isWhole whether this is all of the answer (default: it ends when the other side closes the connection)
+ * Sends a request over TCP, and resolves with the response. Rejects if the connection fails or the response is not
+ * complete in time.
+ * @param isWhole returns whether the response is complete (default: the response ends when the server closes the
+ * connection)
  */
 export type Say = (
   request: string | Uint8Array,
   isWhole?: (answer: Uint8Array) => boolean,
 ) => Promise<Uint8Array>;
 
+/** Sends requests to a real system on behalf of a `SystemClient`. */
 export interface Ask {
-  /** One request on a connection of its own. */
+  /** Sends one request on a new connection. */
   (to: Endpoint, ...said: Parameters<Say>): ReturnType<Say>;
-  /** Several on the same connection, as for a login. It closes when `turns` has ended. */
+  /**
+   * Sends several requests on one connection, for example to log in first. The connection closes when `turns`
+   * finishes.
+   */
   talk<T>(to: Endpoint, turns: (say: Say) => Promise<T>): Promise<T>;
 }

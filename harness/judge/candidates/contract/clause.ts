@@ -24,9 +24,11 @@ export interface Subject {
   create(params?: Readonly<Record<string, unknown>>): Detector;
 }
 
-/** What is wrong, with an example, and how to fix it. */
+/** A violation of the detector contract. */
 export class BrokenClause extends Error {
+  /** The violation, with an example. */
   readonly what: string;
+  /** How to fix the detector. */
   readonly fix: string;
 
   constructor(what: string, fix: string) {

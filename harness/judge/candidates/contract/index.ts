@@ -12,16 +12,20 @@ export { type ClauseVerdict, tallyOf, verdictOn } from './verdicts.ts';
 
 const CLAUSES: readonly Clause[] = [...purity, ...deadlines, ...memory, ...levels];
 
+/** The options of `contractOf()`. */
 export interface ContractOptions {
-  /** Parameters as in a scenario; the others have their defaults. */
+  /** Parameter values, written as in a scenario (default: the detector's defaults). */
   readonly params?: Readonly<Record<string, unknown>>;
-  /** Heartbeat interval of the tests (default: 1000). */
+  /** Heartbeat interval in the checks, in milliseconds (default: 1000). */
   readonly interval?: Ms;
-  /** Number of heartbeats in the longest test (default: 1,000,000). */
+  /** Number of heartbeats in the longest check (default: 1,000,000). */
   readonly manyHeartbeats?: number;
 }
 
-/** The clauses of the contract. `check` throws a BrokenClause, with an example and a fix, if the detector breaks one. */
+/**
+ * Returns the clauses of the detector contract, for use in your own tests. `check` throws a `BrokenClause` if the
+ * detector violates the clause.
+ */
 export function contractOf(
   definition: DetectorDefinition,
   { params = {}, interval = 1000, manyHeartbeats = 1_000_000 }: ContractOptions = {},
