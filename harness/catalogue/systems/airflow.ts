@@ -32,20 +32,28 @@ export default {
     transport: 'oneshot',
     crash: { who: 'a worker', next: 'its tasks fail and are retried' },
     settings: {
-      task_instance_heartbeat_timeout: seconds('300s', 'Time without a heartbeat until a task fails.', {
-        tune: ['30s', '60s', '120s', '300s', '600s', '900s', '1800s'],
-        ...at('task_instance_heartbeat_timeout', 'scheduler_zombie_task_threshold'),
-      }),
-      max_failed_heartbeats: number(3, 'Number of failed heartbeats in a row until a task ends itself.', {
-        tune: [2, 3, 5, 8, 10],
-        path: 'workers.max_failed_heartbeats',
-      }),
+      task_instance_heartbeat_timeout: seconds(
+        '300s',
+        'Time without a heartbeat before a task is marked as failed.',
+        {
+          tune: ['30s', '60s', '120s', '300s', '600s', '900s', '1800s'],
+          ...at('task_instance_heartbeat_timeout', 'scheduler_zombie_task_threshold'),
+        },
+      ),
+      max_failed_heartbeats: number(
+        3,
+        'Number of consecutive failed heartbeats before a task terminates itself.',
+        {
+          tune: [2, 3, 5, 8, 10],
+          path: 'workers.max_failed_heartbeats',
+        },
+      ),
       task_instance_heartbeat_timeout_detection_interval: seconds(
         '10s',
-        'How often the scheduler looks for such tasks.',
+        'How often the scheduler checks for tasks whose heartbeat has timed out.',
         at('task_instance_heartbeat_timeout_detection_interval', 'zombie_detection_interval'),
       ),
-      min_heartbeat_interval: seconds('5s', 'Time between heartbeats.', {
+      min_heartbeat_interval: seconds('5s', 'Heartbeat interval.', {
         path: ['workers.min_heartbeat_interval', 'scheduler.job_heartbeat_sec'],
         formerly: ['job_heartbeat_sec'],
       }),
@@ -66,12 +74,12 @@ export default {
     },
     warning: (values) =>
       values.min_heartbeat_interval >= values.task_instance_heartbeat_timeout
-        ? 'min_heartbeat_interval is not shorter than task_instance_heartbeat_timeout, so tasks fail between two heartbeats'
+        ? 'min_heartbeat_interval is not shorter than task_instance_heartbeat_timeout, so healthy tasks time out between heartbeats'
         : undefined,
     falsePositive: 'a task fails and is retried from the beginning',
     besides:
       'If the API server refuses connections, as during a restart, heartbeats fail within 4 to 15 s instead of 30 s, so tasks terminate themselves sooner. Allow for this in max_failed_heartbeats.',
-    note: 'A process of its own sends the heartbeats, so a long task does not miss any. Lack of memory, a full machine or a slow API server do that. Before version 3, tasks did not end themselves so soon: see airflow:2.',
+    note: 'A separate process sends the heartbeats, so a long task does not miss any. Heartbeats are missed when memory runs out, the host is overloaded or the API server is slow. Before Airflow 3, tasks did not terminate themselves this early (see airflow:2).',
     file,
     log: logLines({
       suspicion: 'Detected a task instance without a heartbeat',
@@ -92,16 +100,20 @@ export default {
       transport: 'stream',
       crash: { who: 'a worker', next: 'its tasks fail and are retried' },
       settings: {
-        scheduler_zombie_task_threshold: seconds('300s', 'Time without a heartbeat until a task fails.', {
-          tune: ['30s', '60s', '120s', '300s', '600s', '900s', '1800s'],
-          ...at('scheduler_zombie_task_threshold'),
-        }),
+        scheduler_zombie_task_threshold: seconds(
+          '300s',
+          'Time without a heartbeat before a task is marked as failed.',
+          {
+            tune: ['30s', '60s', '120s', '300s', '600s', '900s', '1800s'],
+            ...at('scheduler_zombie_task_threshold'),
+          },
+        ),
         zombie_detection_interval: seconds(
           '10s',
-          'How often the scheduler looks for such tasks.',
+          'How often the scheduler checks for tasks whose heartbeat has timed out.',
           at('zombie_detection_interval'),
         ),
-        job_heartbeat_sec: seconds('5s', 'Time between heartbeats.', at('job_heartbeat_sec')),
+        job_heartbeat_sec: seconds('5s', 'Heartbeat interval.', at('job_heartbeat_sec')),
       },
       model: (values) => ({
         interval: values.job_heartbeat_sec,
@@ -110,7 +122,7 @@ export default {
       }),
       warning: (values) =>
         values.job_heartbeat_sec >= values.scheduler_zombie_task_threshold
-          ? 'job_heartbeat_sec is not shorter than scheduler_zombie_task_threshold, so tasks fail between two heartbeats'
+          ? 'job_heartbeat_sec is not shorter than scheduler_zombie_task_threshold, so healthy tasks time out between heartbeats'
           : undefined,
       falsePositive:
         'work is duplicated: the task fails, and its retry can start while the first attempt is still running',
@@ -127,15 +139,15 @@ export default {
       settings: {
         scheduler_health_check_threshold: seconds(
           '30s',
-          'Time without a heartbeat until others take over the tasks of a scheduler.',
+          'Time without a heartbeat before other schedulers adopt a scheduler’s tasks.',
           { tune: ['15s', '30s', '60s', '120s', '300s'], ...at('scheduler_health_check_threshold') },
         ),
         orphaned_tasks_check_interval: seconds(
           '300s',
-          'How often they look for such tasks.',
+          'How often schedulers check for orphaned tasks.',
           at('orphaned_tasks_check_interval'),
         ),
-        scheduler_heartbeat_sec: seconds('5s', 'Time between heartbeats.', at('scheduler_heartbeat_sec')),
+        scheduler_heartbeat_sec: seconds('5s', 'Heartbeat interval.', at('scheduler_heartbeat_sec')),
       },
       model: (values) => ({
         interval: values.scheduler_heartbeat_sec,
@@ -147,7 +159,7 @@ export default {
       }),
       warning: (values) =>
         values.scheduler_heartbeat_sec >= values.scheduler_health_check_threshold
-          ? 'scheduler_heartbeat_sec is not shorter than scheduler_health_check_threshold, so schedulers fail between two heartbeats'
+          ? 'scheduler_heartbeat_sec is not shorter than scheduler_health_check_threshold, so healthy schedulers time out between heartbeats'
           : undefined,
       file,
     }),

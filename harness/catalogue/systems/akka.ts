@@ -25,7 +25,7 @@ export function clusterOf(product: 'akka' | 'pekko', about: About): System {
       takes: (noticed, _, values) => noticed() + 2 * values['stable-after']!,
     },
     settings: {
-      'acceptable-heartbeat-pause': duration('3s', 'Silence that is always tolerated.', {
+      'acceptable-heartbeat-pause': duration('3s', 'Heartbeat pause that is tolerated without suspicion.', {
         tune: ['1s', '2s', '3s', '4s', '5s', '8s', '12s', '20s'],
         path: `${detector}.acceptable-heartbeat-pause`,
         bare: 'ms',
@@ -33,22 +33,24 @@ export function clusterOf(product: 'akka' | 'pekko', about: About): System {
       threshold: number(8, 'Suspicion level φ at which a peer becomes unreachable.', {
         path: `${detector}.threshold`,
       }),
-      'heartbeat-interval': duration('1s', 'Time between heartbeats.', {
+      'heartbeat-interval': duration('1s', 'Heartbeat interval.', {
         path: `${detector}.heartbeat-interval`,
         bare: 'ms',
       }),
-      'min-std-deviation': duration('100ms', 'Least deviation of the gaps between heartbeats.', {
+      'min-std-deviation': duration('100ms', 'Minimum standard deviation of the gaps between heartbeats.', {
         path: `${detector}.min-std-deviation`,
         bare: 'ms',
       }),
-      'max-sample-size': number(1000, 'Number of gaps to remember.', { path: `${detector}.max-sample-size` }),
+      'max-sample-size': number(1000, 'Number of heartbeat gaps in the sample window.', {
+        path: `${detector}.max-sample-size`,
+      }),
       'unreachable-nodes-reaper-interval': duration('1s', 'How often peers are checked.', {
         path: `${cluster}.unreachable-nodes-reaper-interval`,
         bare: 'ms',
       }),
       'stable-after': duration(
         '20s',
-        'Time without further changes until the split brain resolver removes unreachable peers.',
+        'How long membership must be stable before the split brain resolver downs unreachable peers.',
         { path: `${cluster}.split-brain-resolver.stable-after` },
       ),
     },
@@ -68,7 +70,7 @@ export function clusterOf(product: 'akka' | 'pekko', about: About): System {
       threshold > 0 && samples > 0 ? undefined : 'threshold and max-sample-size must be above 0',
     besides:
       'Shards and singletons move only after stable-after has elapsed, which usually takes longer than detection.',
-    note: `With the defaults, a peer becomes unreachable after 4.5 s of silence, and up to 1 s later, when ${name} checks its peers. Its shards and singletons move only after stable-after, 20 s more.`,
+    note: `With the defaults, a peer times out after 4.5 s of silence. ${name} marks it as unreachable at the next periodic check, up to 1 s later. Its shards and singletons move only after stable-after, which adds 20 s.`,
     file: file[product],
     log: logLines({
       suspicion: 'Marking node as UNREACHABLE',
@@ -101,11 +103,11 @@ function crossDc(product: 'akka' | 'pekko', about: About): System {
     transport: 'stream',
     crash: { who: 'a node', next: 'the other data center marks it unreachable' },
     settings: {
-      'acceptable-heartbeat-pause': duration('10s', 'Silence that is always tolerated.', {
+      'acceptable-heartbeat-pause': duration('10s', 'Heartbeat pause that is tolerated without suspicion.', {
         tune: ['3s', '5s', '10s', '15s', '20s', '30s'],
         path: `${detector}.acceptable-heartbeat-pause`,
       }),
-      'heartbeat-interval': duration('3s', 'Time between heartbeats.', {
+      'heartbeat-interval': duration('3s', 'Heartbeat interval.', {
         path: `${detector}.heartbeat-interval`,
       }),
     },
@@ -118,7 +120,7 @@ function crossDc(product: 'akka' | 'pekko', about: About): System {
       },
     }),
     limits: 'none',
-    note: 'The log names members of other data centers like those of the own one.',
+    note: 'The log does not distinguish members of remote data centers from local members.',
     file: file[product],
   });
 }
@@ -132,14 +134,14 @@ function remoteWatch(product: 'akka' | 'pekko', about: About): System {
     transport: 'stream',
     crash: { who: 'a node', next: 'its watchers are notified' },
     settings: {
-      'acceptable-heartbeat-pause': duration('10s', 'Silence that is always tolerated.', {
+      'acceptable-heartbeat-pause': duration('10s', 'Heartbeat pause that is tolerated without suspicion.', {
         tune: ['2s', '3s', '5s', '10s', '15s', '20s', '30s'],
         path: `${detector}.acceptable-heartbeat-pause`,
       }),
-      threshold: number(10, 'Suspicion level φ at which a peer counts as crashed.', {
+      threshold: number(10, 'Suspicion level φ at which a peer is considered crashed.', {
         path: `${detector}.threshold`,
       }),
-      'heartbeat-interval': duration('1s', 'Time between heartbeats.', {
+      'heartbeat-interval': duration('1s', 'Heartbeat interval.', {
         path: `${detector}.heartbeat-interval`,
       }),
     },

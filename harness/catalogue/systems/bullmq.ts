@@ -1,24 +1,24 @@
 import { defineSystem, milliseconds, number, type System } from './define.ts';
 
 const settingsWith = (renewals: number) => ({
-  lockDuration: milliseconds('30s', 'Time without a renewal until the lock of a job expires.', {
+  lockDuration: milliseconds('30s', 'Time without a renewal before a job’s lock expires.', {
     tune: ['15s', '30s', '60s', '2m', '4m'],
   }),
   stalledInterval: milliseconds(
     '30s',
-    'How often some worker looks for jobs without a lock. It moves those that were active at its last look.',
+    'How often a worker checks for stalled jobs. It requeues jobs that have no lock and were already active at the previous check.',
     {
       tune: ['5s', '15s', '30s', '60s'],
       ...(renewals === 1 && {
-        off: { 0: 'nobody looks for jobs without a lock, so those of a dead worker stay' },
+        off: { 0: 'the check for stalled jobs is disabled, so a dead worker’s jobs are never requeued' },
       }),
     },
   ),
   lockRenewTime: milliseconds(
     '0s',
-    `Locks are renewed ${renewals === 2 ? 'twice in' : 'after'} this time. 0: half of lockDuration.`,
+    `Locks are renewed ${renewals === 2 ? 'twice' : 'once'} in this period. 0 means half of lockDuration.`,
   ),
-  maxStalledCount: number(1, 'A job that lost its lock more often than this fails.'),
+  maxStalledCount: number(1, 'Number of times a job can stall without being marked as failed.'),
 });
 
 /** @param renewals in each `lockRenewTime` */
@@ -46,12 +46,12 @@ function workers(
     problem: ({ stalledInterval, maxStalledCount }) =>
       stalledInterval > 0 && maxStalledCount >= 0
         ? undefined
-        : 'stalledInterval must be above 0, and maxStalledCount must not be below',
+        : 'stalledInterval must be above 0, and maxStalledCount must not be negative',
     warning({ lockDuration: lock, lockRenewTime: renewed, stalledInterval: check }) {
       if (renewed / renewals >= lock)
         return 'lockRenewTime is so long that locks expire before they are renewed';
       return lock < check
-        ? 'lockDuration is shorter than stalledInterval, so more jobs are done twice, and none sooner after a crash'
+        ? 'lockDuration is shorter than stalledInterval, so more jobs run twice, and recovery from a crash is no faster'
         : undefined;
     },
     together: ({ lockDuration: lock, stalledInterval: check }, changed) =>
@@ -67,7 +67,7 @@ export default {
       version: 'taskforcesh/bullmq@352d3c7',
       source: 'classes/worker.ts l.245–289; classes/lock-manager.ts; commands/moveStalledJobsToWait-9.lua',
       call: 'new Worker',
-      note: 'The usual cause is not the network, but a job that keeps the event loop of its worker busy. These are options of `new Worker()`.',
+      note: 'Jobs usually stall because they block the worker’s event loop, not because of the network. The settings are options of `new Worker()`.',
     },
     2,
   ),
@@ -79,7 +79,7 @@ export default {
           version: 'OptimalBits/bull@18004a0',
           source: 'lib/queue.js l.227–240, 1143–1160',
           call: 'new Queue',
-          note: 'The usual cause is not the network, but a job that keeps the event loop busy. These are `settings` of `new Queue()`.',
+          note: 'Jobs usually stall because they block the event loop, not because of the network. Set these values in the `settings` option of `new Queue()`.',
         },
         1,
       ),

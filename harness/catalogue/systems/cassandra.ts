@@ -12,7 +12,7 @@ export default defineSystem({
   settings: {
     phi_convict_threshold: number(
       8,
-      'Suspicion level φ at which a node is down: 2.3 s of silence per unit.',
+      'Suspicion level φ at which a node is marked as down. Each unit adds 2.3 s of tolerated silence.',
       {
         tune: [5, 6, 7, 8, 9, 10, 12, 14, 16],
       },
@@ -26,7 +26,7 @@ export default defineSystem({
   }),
   problem: ({ phi_convict_threshold: threshold }) =>
     threshold < 5 || threshold > 16 ? 'Cassandra accepts phi_convict_threshold from 5 to 16' : undefined,
-  note: 'Gossip arrives irregularly, so large clusters notice a crash some seconds later. A cut between only two nodes is not noticed, because the others pass on their news.',
+  note: 'Gossip arrives irregularly, so large clusters detect a crash a few seconds later. A partition between only two nodes goes undetected, because other nodes relay their gossip.',
   file: {
     name: 'cassandra.yaml',
     format: 'yaml',

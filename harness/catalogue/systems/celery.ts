@@ -3,7 +3,8 @@ import { logLines } from './log-lines.ts';
 
 const file = { name: 'celeryconfig.py', format: 'properties', own: /^broker_url\s*=/m } as const;
 
-const HEARTBEATS_OFF = 'heartbeats are off, so RabbitMQ never notices a silent worker by them';
+const HEARTBEATS_OFF =
+  'heartbeats are disabled, so RabbitMQ cannot use them to detect an unresponsive worker';
 
 export default {
   ...defineSystem({
@@ -19,7 +20,7 @@ export default {
     settings: {
       broker_heartbeat: seconds(
         '120s',
-        'RabbitMQ checks this often, and closes a connection that was silent twice.',
+        'Heartbeat timeout. RabbitMQ closes a connection after two such periods without traffic.',
         {
           tune: ['10s', '20s', '30s', '60s', '120s'],
           // amqp 5.4.2, connection.py l.442: the heartbeat of the broker does not count then
@@ -28,7 +29,7 @@ export default {
       ),
       heartbeat: seconds(
         '60s',
-        'The same in the settings of RabbitMQ. The shorter time of both counts, unless this is 0.',
+        'Heartbeat timeout configured in RabbitMQ. The shorter of the two applies, unless this value is 0.',
       ),
     },
     model({ broker_heartbeat: own, heartbeat: offered }) {
@@ -38,11 +39,11 @@ export default {
     },
     warning: ({ broker_heartbeat: own, heartbeat: offered }) =>
       offered > 0 && own > offered
-        ? 'broker_heartbeat is longer than the heartbeat of RabbitMQ, which counts'
+        ? 'broker_heartbeat is longer than RabbitMQ’s heartbeat, so RabbitMQ’s value applies'
         : undefined,
     falsePositive:
       'unacknowledged tasks run twice: they are redelivered while the first worker is still running them',
-    note: 'Without acks_late, a task is acknowledged before it starts, so it is lost with its worker instead of done twice.',
+    note: 'Without acks_late, a task is acknowledged before it starts, so it never runs twice but is lost if its worker crashes.',
     file,
   }),
   variants: {
@@ -57,7 +58,7 @@ export default {
       settings: {
         'heartbeat-interval': seconds(
           '2s',
-          'Time between heartbeats. A worker is lost after twice this time.',
+          'Heartbeat interval. A worker is considered lost after two intervals.',
           {
             tune: ['2s', '5s', '10s', '30s'],
           },
@@ -69,7 +70,7 @@ export default {
         with: { timeout: 2 * interval, check: 5000 },
       }),
       limits: 'none',
-      note: 'This has no effect on tasks: broker_heartbeat decides when RabbitMQ gives them to others.',
+      note: 'Gossip has no effect on tasks. broker_heartbeat determines when RabbitMQ redelivers them.',
       file: { name: 'celery.service', format: 'flags' },
       log: logLines({
         suspicion: 'missed heartbeat from',
@@ -91,12 +92,16 @@ export default {
       besides:
         'This assumes task_acks_late. By default, a crash loses running tasks, and a task runs twice only if it waits in a worker past the timeout, as with a countdown.',
       settings: {
-        visibility_timeout: seconds('3600s', 'Time from delivery until another worker gets the task.', {
-          path: ['broker_transport_options.visibility_timeout', 'visibility_timeout'],
-        }),
+        visibility_timeout: seconds(
+          '3600s',
+          'Time after delivery before an unacknowledged task is redelivered.',
+          {
+            path: ['broker_transport_options.visibility_timeout', 'visibility_timeout'],
+          },
+        ),
         'longest-task': duration(
           '10m',
-          'Not a setting: how long your longest task takes, with its countdown.',
+          'Duration of your longest task, including its countdown. This is a model input, not a Celery setting.',
         ),
       },
       // nothing renews it, so a worker shows a sign of life only when it is done
@@ -107,10 +112,10 @@ export default {
       }),
       warning: ({ visibility_timeout: timeout, 'longest-task': task }) =>
         task >= timeout
-          ? 'visibility_timeout is not longer than your longest task, so that task is done twice, again and again'
+          ? 'visibility_timeout is not longer than your longest task, so that task is redelivered repeatedly'
           : undefined,
       falsePositive: 'a task runs twice',
-      note: 'Nothing renews this time: set it to more than your longest task, including countdown and eta. With SQS, it is 30 minutes by default and at most 12 hours.',
+      note: 'Workers never extend the visibility timeout, so make it longer than your longest task, including countdown and eta. With SQS, the default is 30 minutes and the maximum is 12 hours.',
       file,
     }),
   },

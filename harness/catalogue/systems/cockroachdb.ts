@@ -5,7 +5,7 @@ import { logLines } from './log-lines.ts';
 const about = { version: 'cockroachdb, 2024', source: 'pkg/base/config.go' };
 
 /** Clocks differ, so the holder of a lease stops that much earlier than others may take over. */
-const maxOffset = duration('500ms', 'Largest difference between clocks: the flag --max-offset.');
+const maxOffset = duration('500ms', 'Maximum clock offset between nodes (the --max-offset flag).');
 
 export default {
   ...defineSystem({
@@ -18,11 +18,14 @@ export default {
     settings: {
       COCKROACH_STORE_LIVENESS_SUPPORT_DURATION: duration(
         '3s',
-        'Time without a heartbeat until a store loses its support.',
+        'Time without a heartbeat before a store loses its support.',
         { tune: ['2s', '3s', '4s', '6s', '9s', '15s'] },
       ),
-      COCKROACH_STORE_LIVENESS_HEARTBEAT_INTERVAL: duration('1s', 'Time between heartbeats.'),
-      COCKROACH_STORE_LIVENESS_SUPPORT_EXPIRY_INTERVAL: duration('100ms', 'How often support is checked.'),
+      COCKROACH_STORE_LIVENESS_HEARTBEAT_INTERVAL: duration('1s', 'Heartbeat interval.'),
+      COCKROACH_STORE_LIVENESS_SUPPORT_EXPIRY_INTERVAL: duration(
+        '100ms',
+        'How often support is checked for expiry.',
+      ),
       'max-offset': maxOffset,
     },
     model: (values) => ({
@@ -45,9 +48,9 @@ export default {
     warning: (values) =>
       values.COCKROACH_STORE_LIVENESS_SUPPORT_DURATION - values['max-offset'] <=
       values.COCKROACH_STORE_LIVENESS_HEARTBEAT_INTERVAL
-        ? 'Leaseholders stop before the next heartbeat: the support duration must be longer than the heartbeat interval and max-offset together'
+        ? 'Leaseholders stop serving before the next heartbeat: the support duration must be longer than the heartbeat interval plus max-offset'
         : undefined,
-    note: 'False positives are leaseholders that stop serving. They do so --max-offset before their support ends. All other settings are environment variables.',
+    note: 'A false positive is a healthy leaseholder that stops serving. A leaseholder stops --max-offset before its support expires. All other settings are environment variables.',
   }),
   variants: {
     'node-liveness': defineSystem({
@@ -63,9 +66,13 @@ export default {
         slow: { 'sent its heartbeats late': [/slow heartbeat took (?<time>[\d.]+\w+)/] },
       }),
       settings: {
-        COCKROACH_RANGE_LEASE_DURATION: duration('6s', 'Time without a renewal until a node is not live.', {
-          tune: ['3s', '4s', '6s', '9s', '12s', '20s', '30s'],
-        }),
+        COCKROACH_RANGE_LEASE_DURATION: duration(
+          '6s',
+          'Time without a renewal before a node’s liveness record expires.',
+          {
+            tune: ['3s', '4s', '6s', '9s', '12s', '20s', '30s'],
+          },
+        ),
         'max-offset': maxOffset,
       },
       // renewed at half of its duration
@@ -77,7 +84,7 @@ export default {
       }),
       warning: ({ COCKROACH_RANGE_LEASE_DURATION: lease, 'max-offset': offset }) =>
         lease - offset <= lease / 2
-          ? 'Leaseholders stop before the next renewal: the lease must be longer than twice max-offset'
+          ? 'Leaseholders stop serving before the next renewal: the lease must be longer than twice max-offset'
           : undefined,
     }),
     raft: defineSystem({
@@ -88,9 +95,13 @@ export default {
       transport: 'stream',
       crash: election('a leader'),
       settings: {
-        COCKROACH_RAFT_ELECTION_TIMEOUT_TICKS: number(4, 'Ticks without a heartbeat until an election.', {
-          tune: [3, 4, 6, 8, 10, 15, 20],
-        }),
+        COCKROACH_RAFT_ELECTION_TIMEOUT_TICKS: number(
+          4,
+          'Number of ticks without a heartbeat before a follower starts an election.',
+          {
+            tune: [3, 4, 6, 8, 10, 15, 20],
+          },
+        ),
         COCKROACH_RAFT_HEARTBEAT_INTERVAL_TICKS: number(2, 'Ticks between heartbeats.'),
         COCKROACH_RAFT_TICK_INTERVAL: duration('500ms', 'Length of a tick.'),
       },
@@ -105,7 +116,7 @@ export default {
         };
       },
       limits: 'none',
-      note: 'The election timeout is random, from 2 to 4 s. With leader leases (since 25.1), an election follows as soon as store liveness has expired, whatever this timeout is.',
+      note: 'The election timeout is randomized between 2 and 4 s. With leader leases (since 25.1), an election starts as soon as store liveness expires, regardless of this timeout.',
     }),
     rpc: defineSystem({
       ...about,
@@ -117,7 +128,7 @@ export default {
       settings: {
         COCKROACH_RPC_HEARTBEAT_TIMEOUT: duration(
           '6s',
-          'Time without a reply until the connection is closed.',
+          'Time to wait for a ping response before closing the connection.',
           {
             tune: ['2s', '3s', '4s', '6s', '9s', '15s'],
           },

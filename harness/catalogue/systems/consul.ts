@@ -7,7 +7,7 @@ const file = {
   name: 'consul.hcl',
   format: 'hcl',
   own: /^[\s{"]*(?:server"?\s*[=:]|gossip_[lw]an\b|bootstrap_expect\b|retry_join\b)/m,
-  note: 'Restart the agents one after another to apply it.',
+  note: 'Apply the change with a rolling restart of the agents.',
 } as const;
 
 export default {

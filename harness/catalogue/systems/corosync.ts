@@ -20,10 +20,10 @@ function cluster(title: string, nodes: number, note: string): System {
     },
     prefixes: ['runtime', 'totem'],
     settings: {
-      token: milliseconds('3s', 'Time without the token until it counts as lost, with two nodes.', {
+      token: milliseconds('3s', 'Time before the token is declared lost in a two-node cluster.', {
         tune: ['1s', '2s', '3s', '5s', '8s', '10s', '20s', '30s'],
       }),
-      token_coefficient: milliseconds('650ms', 'Added to this time for each node beyond two.'),
+      token_coefficient: milliseconds('650ms', 'Time added to the token timeout for each node beyond two.'),
     },
     model: ({ token, token_coefficient: each }) => ({
       interval: Math.floor((token + (nodes - 2) * each) / RETRANSMITS),
@@ -47,13 +47,13 @@ export default {
   ...cluster(
     'Corosync with two nodes',
     2,
-    'Time until the token is lost. Then the nodes need 3.6 s to agree on a new membership.',
+    'The model covers the time until the token is declared lost. The nodes then need another 3.6 s to agree on a new membership.',
   ),
   variants: {
     '16-nodes': cluster(
       'Corosync with sixteen nodes',
       16,
-      'Time until the token is lost. Then the nodes need 14.5 s to agree on a new membership.',
+      'The model covers the time until the token is declared lost. The nodes then need another 14.5 s to agree on a new membership.',
     ),
   },
 } satisfies System;

@@ -14,10 +14,10 @@ export default defineSystem({
   transport: 'stream',
   crash: { who: 'a worker', next: 'its tasks are rescheduled' },
   settings: {
-    [TTL]: duration('5m', 'Time without a heartbeat until a worker is restarted or removed.', {
+    [TTL]: duration('5m', 'Time without a heartbeat before a worker is restarted or removed.', {
       tune: ['30s', '60s', '2m', '5m', '10m', '20m'],
       path: TTL,
-      off: { none: 'a dead worker is never noticed', null: 'a dead worker is never noticed' },
+      off: { none: 'a dead worker is never detected', null: 'a dead worker is never detected' },
     }),
   },
   // checked as often as it is long
@@ -27,8 +27,8 @@ export default defineSystem({
     with: { timeout: Math.max(values[TTL], 10 * HEARTBEAT), check: values[TTL] },
   }),
   warning: (values) =>
-    values[TTL] < 10 * HEARTBEAT ? 'Dask waits for at least ten heartbeats, which take 5 s' : undefined,
+    values[TTL] < 10 * HEARTBEAT ? 'Dask always waits for at least ten heartbeat intervals (5 s)' : undefined,
   falsePositive: 'work is duplicated: the worker’s results are lost, and its tasks are rescheduled',
-  note: 'For up to ten workers. With more, heartbeats are rarer. A task that holds the global lock of Python stops the heartbeats of its worker.',
+  note: 'The model holds for up to ten workers. Larger clusters use a longer heartbeat interval. A task that holds Python’s GIL blocks its worker’s heartbeats.',
   file: { name: 'distributed.yaml', format: 'yaml', own: /^distributed:/m },
 });

@@ -49,15 +49,15 @@ function checks(
         : { who: 'the master', next: 'a new master is elected' },
     prefixes: ['es', 'persistent', 'transient'],
     settings: {
-      [timeout!]: duration('10s', 'Time without a reply until a check fails.', {
+      [timeout!]: duration('10s', 'Timeout of one check.', {
         tune: ['2s', '3s', '5s', '10s', '15s', '20s', '30s'],
         path: [`"${timeout}"`, ...old('ping_timeout')],
       }),
-      [count!]: number(3, `Number of failed checks in a row until ${subject}.`, {
+      [count!]: number(3, `Number of consecutive failed checks before ${subject}.`, {
         tune: [1, 2, 3, 4, 5, 6, 10],
         path: [`"${count}"`, ...old('ping_retries')],
       }),
-      [interval!]: duration('1s', 'Time from a reply to the next check.', {
+      [interval!]: duration('1s', 'Delay between a reply and the next check.', {
         path: [`"${interval}"`, ...old('ping_interval')],
       }),
     },
@@ -76,7 +76,7 @@ function checks(
         ? `${timeout} must be at most ${longest / 1000}s`
         : undefined;
     },
-    note: `${before} If the connection closes, ${subject} at once.`,
+    note: `${before} If the connection closes, ${subject} immediately.`,
     log: logs[kind],
   });
 }
@@ -89,12 +89,12 @@ export function faultDetection(about: About & { readonly longest?: number }, mas
       besides:
         'Nodes detect an unresponsive master with the leader_check settings. To evaluate those, use the leader-check variant of this system.',
       before:
-        'This is about nodes that do not answer. Nodes notice a master that does not answer with leader_check: see the variant of that name.',
+        'The model covers unresponsive nodes. For an unresponsive master, see the leader-check variant.',
     }),
     variants: {
       'leader-check': checks('leader_check', {
         ...master,
-        before: 'This is about a master that does not answer, which nobody can do without.',
+        before: 'The model covers an unresponsive master, which affects every node.',
       }),
     },
   };
@@ -104,7 +104,7 @@ const file = {
   name: 'elasticsearch.yml',
   format: 'yaml',
   own: /^(?:cluster\.name|node\.(?:name|roles)|discovery\.|path\.data|network\.host)\S*:/m,
-  note: 'Restart the nodes one after another to apply it.',
+  note: 'Apply the change with a rolling restart of the nodes.',
 } as const;
 
 export default faultDetection(

@@ -11,10 +11,14 @@ export default defineSystem({
   crash: { who: 'a node', next: 'its peers mark it down' },
   prefixes: ['kernel'],
   settings: {
-    net_ticktime: seconds('60s', 'Silence after which a node is down, more or less one tick.', {
-      tune: ['8s', '15s', '30s', '45s', '60s', '90s', '120s'],
-    }),
-    net_tickintensity: number(4, 'Number of ticks in that time, from 4 to 1000.'),
+    net_ticktime: seconds(
+      '60s',
+      'Time without traffic before a node is considered down, plus or minus one tick.',
+      {
+        tune: ['8s', '15s', '30s', '45s', '60s', '90s', '120s'],
+      },
+    ),
+    net_tickintensity: number(4, 'Number of ticks per net_ticktime, from 4 to 1000.'),
   },
   model({ net_ticktime: total, net_tickintensity: ticks }) {
     const interval = total / ticks;
@@ -26,9 +30,9 @@ export default defineSystem({
   },
   warning: ({ net_tickintensity: ticks }) =>
     ticks < 4 || ticks > 1000
-      ? 'Erlang replaces a net_tickintensity that is not from 4 to 1000, without a word'
+      ? 'Erlang silently replaces a net_tickintensity outside the range 4 to 1000'
       : undefined,
-  note: 'This is about nodes that do not answer. If the connection closes, the node is down at once.',
+  note: 'The model covers unresponsive nodes. If the connection closes, the node is marked as down immediately.',
   log: logLines({
     suspicion: '** Node … not responding **',
     suspect: [/\*\* Node '?(?<peer>[^\s']+)'? not responding/],

@@ -17,10 +17,14 @@ export default {
     crash: election('the leader'),
     programs: ['etcd'],
     settings: {
-      'election-timeout': milliseconds('1s', 'Time without a heartbeat from the leader until an election.', {
-        tune: ['500ms', '1s', '1.5s', '2s', '3s', '5s', '10s'],
-      }),
-      'heartbeat-interval': milliseconds('100ms', 'Time between heartbeats of the leader.'),
+      'election-timeout': milliseconds(
+        '1s',
+        'Time without a heartbeat from the leader before a follower starts an election.',
+        {
+          tune: ['500ms', '1s', '1.5s', '2s', '3s', '5s', '10s'],
+        },
+      ),
+      'heartbeat-interval': milliseconds('100ms', 'Interval between the leader’s heartbeats.'),
     },
     // each member waits for a random time of one to two timeouts
     model: (values) => {
@@ -40,7 +44,7 @@ export default {
       interval: { name: 'heartbeat-interval', from: 0.5, to: 1.5 },
       source: 'etcd’s tuning guide',
     },
-    note: 'The time until an election is random, from one to two election timeouts. heartbeat-interval should be about the round trip time between members.',
+    note: 'The effective timeout is randomized between one and two election timeouts. heartbeat-interval should be close to the round-trip time between members.',
     file: {
       name: 'etcd.yaml',
       format: 'yaml',
@@ -107,10 +111,13 @@ export default {
       transport: 'stream',
       crash: { who: 'a client', next: 'its connection is closed' },
       settings: {
-        'grpc-keepalive-interval': duration('2h', 'Silence until the server sends a ping.', {
+        'grpc-keepalive-interval': duration('2h', 'Idle time before the server sends a ping.', {
           tune: ['10s', '30s', '60s', '5m', '30m', '2h'],
         }),
-        'grpc-keepalive-timeout': duration('20s', 'Time without a reply until the connection is closed.'),
+        'grpc-keepalive-timeout': duration(
+          '20s',
+          'Time to wait for a ping response before closing the connection.',
+        ),
       },
       model: (values) => ({
         interval: values['grpc-keepalive-interval'],

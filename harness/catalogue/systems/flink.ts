@@ -10,11 +10,15 @@ export default defineSystem({
   transport: 'stream',
   crash: { who: 'a TaskManager', next: 'its tasks are rescheduled' },
   settings: {
-    'heartbeat.timeout': milliseconds('50s', 'Time without a heartbeat until a TaskManager is lost.', {
-      tune: ['15s', '20s', '30s', '50s', '60s', '90s', '120s', '180s'],
-      path: '"heartbeat.timeout"',
-    }),
-    'heartbeat.interval': milliseconds('10s', 'Time between heartbeats.', { path: '"heartbeat.interval"' }),
+    'heartbeat.timeout': milliseconds(
+      '50s',
+      'Time without a heartbeat before a TaskManager is considered lost.',
+      {
+        tune: ['15s', '20s', '30s', '50s', '60s', '90s', '120s', '180s'],
+        path: '"heartbeat.timeout"',
+      },
+    ),
+    'heartbeat.interval': milliseconds('10s', 'Heartbeat interval.', { path: '"heartbeat.interval"' }),
   },
   model: (values) => ({
     interval: values['heartbeat.interval'],
@@ -25,7 +29,7 @@ export default defineSystem({
     values['heartbeat.timeout'] < values['heartbeat.interval']
       ? 'heartbeat.timeout must not be shorter than heartbeat.interval'
       : undefined,
-  note: 'Time until a silent TaskManager is lost. If its host rejects connections, two failed heartbeats are enough.',
+  note: 'The model covers an unresponsive TaskManager. If its host refuses connections, Flink gives up after two failed heartbeats.',
   file: { name: 'config.yaml', format: 'yaml', own: /^(?:job|task)manager\.\S+:/m },
   log: logLines({
     suspicion: 'heartbeat of TaskManager with id … timed out',

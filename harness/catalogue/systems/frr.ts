@@ -12,13 +12,10 @@ const bgp = defineSystem({
   crash: { who: 'a router', next: 'its routes are withdrawn' },
   prefixes: ['timers', 'bgp'],
   settings: {
-    holdtime: seconds('180s', 'Time without a message until the session is closed.', {
+    holdtime: seconds('180s', 'Time without a message before the session is closed.', {
       tune: ['9s', '15s', '30s', '60s', '90s', '180s'],
     }),
-    keepalive: seconds(
-      '60s',
-      'Longest time between keepalive messages. At most a third of the hold time is used.',
-    ),
+    keepalive: seconds('60s', 'Keepalive interval. FRR caps it at a third of the hold time.'),
   },
   model: ({ holdtime, keepalive }) => ({
     interval: Math.min(keepalive || Number.POSITIVE_INFINITY, holdtime / 3),
@@ -26,8 +23,8 @@ const bgp = defineSystem({
     with: { timeout: holdtime },
   }),
   problem: ({ holdtime }) =>
-    holdtime < 3000 ? 'holdtime must be at least 3; 0 switches the check off' : undefined,
-  note: 'Both are values of the command `timers bgp`. The shorter hold time of both routers counts. These are the defaults of the profile `traditional`; for `frr defaults datacenter`, see frr:bgp-datacenter.',
+    holdtime < 3000 ? 'holdtime must be at least 3; 0 disables the hold timer' : undefined,
+  note: 'Set both values with `timers bgp`. The two routers negotiate the shorter of their hold times. The defaults are those of the `traditional` profile. For `frr defaults datacenter`, see frr:bgp-datacenter.',
 });
 
 export default {
@@ -40,13 +37,17 @@ export default {
     transport: 'oneshot',
     crash: { who: 'a router', next: 'its session goes down' },
     settings: {
-      'detect-multiplier': number(3, 'Number of missing packets until the other router closes the session.', {
-        tune: [2, 3, 4, 5, 7, 10],
-      }),
-      'transmit-interval': milliseconds('300ms', 'Shortest time between packets to the other router.', {
+      'detect-multiplier': number(
+        3,
+        'Number of missed packets before the remote router declares the session down.',
+        {
+          tune: [2, 3, 4, 5, 7, 10],
+        },
+      ),
+      'transmit-interval': milliseconds('300ms', 'Minimum interval between transmitted packets.', {
         tune: ['50ms', '100ms', '200ms', '300ms', '500ms', '1s'],
       }),
-      'receive-interval': milliseconds('300ms', 'Shortest time between packets from the other router.'),
+      'receive-interval': milliseconds('300ms', 'Minimum interval between received packets.'),
     },
     // the slower side decides; then each interval is shortened at random, by up to a quarter
     model(values) {
@@ -66,7 +67,7 @@ export default {
     },
     together: (values, changed): Record<string, number> =>
       changed === 'transmit-interval' ? { 'receive-interval': values['transmit-interval'] } : {},
-    note: 'For two routers with the same values: change all of them on both. The multiplier of one decides when the other closes the session. Each interval is shortened at random by up to a quarter.',
+    note: 'The model assumes that both routers use the same values, so change them on both. Each router’s multiplier determines when the other router declares the session down. Jitter shortens each interval by up to 25%.',
   }),
   variants: {
     bgp,
@@ -74,7 +75,7 @@ export default {
       bgp,
       {
         title: 'BGP in FRRouting, profile datacenter',
-        note: 'For `frr defaults datacenter`. Both are values of the command `timers bgp`. The shorter hold time of both routers counts.',
+        note: 'The defaults are those of `frr defaults datacenter`. Set both values with `timers bgp`. The two routers negotiate the shorter of their hold times.',
       },
       { holdtime: '9s', keepalive: '3s' },
     ),

@@ -10,13 +10,17 @@ export default defineSystem({
   transport: 'stream',
   crash: { who: 'a node', next: 'the cluster continues without it' },
   settings: {
-    'evs.suspect_timeout': duration('5s', 'Silence after which a node is suspected.', {
+    'evs.suspect_timeout': duration('5s', 'Time without a message before a node is suspected.', {
       tune: ['2s', '3s', '5s', '8s', '10s', '15s', '30s'],
     }),
-    'evs.inactive_timeout': duration('15s', 'Silence after which a node is removed even if not all agree.', {
-      tune: ['15s', '30s', '60s'],
-    }),
-    'evs.keepalive_period': duration('1s', 'Time between messages when there is no other traffic.'),
+    'evs.inactive_timeout': duration(
+      '15s',
+      'Time without a message before a node is removed, even without consensus.',
+      {
+        tune: ['15s', '30s', '60s'],
+      },
+    ),
+    'evs.keepalive_period': duration('1s', 'Keepalive interval when there is no other traffic.'),
     'evs.inactive_check_period': duration('500ms', 'How often peers are checked.'),
   },
   model: (values) => ({
@@ -40,9 +44,9 @@ export default defineSystem({
   },
   warning: (values) =>
     values['evs.suspect_timeout'] > values['evs.inactive_timeout']
-      ? 'evs.inactive_timeout is shorter than evs.suspect_timeout, and removes a silent node before that'
+      ? 'evs.inactive_timeout is shorter than evs.suspect_timeout, so an unresponsive node is removed before it is suspected'
       : undefined,
-  note: 'A node is removed when all others suspect it. Galera writes durations as PT5S.',
+  note: 'A node is removed when all other nodes suspect it. Galera uses ISO 8601 durations, such as PT5S.',
   log: logLines({
     suspicion: 'suspecting node',
     suspect: [/evs::proto\(.*\) (?:suspecting|detected inactive) node: (?<peer>[\w-]+)/],

@@ -3,7 +3,7 @@ import { defineSystem, duration } from './define.ts';
 
 /** Servers written with gRPC-Go do not ping more often than this. */
 export function slowPings(interval: Ms): string | undefined {
-  return interval < 1000 ? 'gRPC-Go uses one second instead of a shorter time' : undefined;
+  return interval < 1000 ? 'gRPC-Go raises a keepalive time below 1 s to 1 s' : undefined;
 }
 
 /** Of Java, and of all languages that share the core in C. */
@@ -23,10 +23,10 @@ export default defineSystem({
   transport: 'stream',
   crash: { who: 'a client', next: 'its connection is closed' },
   settings: {
-    Time: duration('2h', 'Silence until the server sends a ping.', {
+    Time: duration('2h', 'Idle time before the server sends a ping.', {
       tune: ['10s', '30s', '60s', '5m', '30m', '2h'],
     }),
-    Timeout: duration('20s', 'Time without a reply until the connection is closed.'),
+    Timeout: duration('20s', 'Time to wait for a ping response before closing the connection.'),
   },
   model: ({ Time, Timeout }) => ({
     interval: Time,
@@ -41,9 +41,9 @@ export default defineSystem({
       names,
       note: ({ Time }) =>
         Time! < 300_000
-          ? 'These are values of a client, which closes the connection before its server does. But servers close connections that ping more often than every 5 minutes (too_many_pings), unless their enforcement policy allows it'
-          : 'These are values of a client. Its server may close a silent connection earlier, with values of its own',
+          ? 'This file configures a client, which times out before its server does. However, servers close connections that ping more often than every 5 minutes (too_many_pings), unless their enforcement policy allows it'
+          : 'This file configures a client. The server has its own keepalive settings and may close an unresponsive connection earlier',
     },
   ],
-  note: 'Clients send no pings by default. Scaled to fast heartbeats, the 20 s for a reply become shorter than any jitter.',
+  note: 'Clients send no pings by default. When the model is scaled to a short heartbeat interval, the 20 s ping timeout becomes shorter than normal jitter.',
 });

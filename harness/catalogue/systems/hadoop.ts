@@ -13,12 +13,12 @@ export default {
     settings: {
       'dfs.namenode.heartbeat.recheck-interval': milliseconds(
         '300s',
-        'How often the NameNode looks for dead nodes.',
+        'How often the NameNode checks for dead DataNodes.',
         {
           tune: ['15s', '30s', '60s', '120s', '300s', '600s'],
         },
       ),
-      'dfs.heartbeat.interval': seconds('3s', 'Time between heartbeats.'),
+      'dfs.heartbeat.interval': seconds('3s', 'Heartbeat interval.'),
     },
     model(values) {
       const [interval, recheck] = [
@@ -34,7 +34,7 @@ export default {
       };
     },
     limits: 'none',
-    note: 'A node is dead after ten and a half minutes of silence. The NameNode can notice this five minutes later.',
+    note: 'A DataNode times out after 10.5 minutes without a heartbeat. The NameNode’s periodic check can add another 5 minutes.',
   }),
   variants: {
     yarn: defineSystem({
@@ -48,15 +48,12 @@ export default {
       settings: {
         'yarn.nm.liveness-monitor.expiry-interval-ms': milliseconds(
           '600s',
-          'Silence after which a node is lost.',
+          'Time without a heartbeat before a NodeManager is considered lost.',
           {
             tune: ['30s', '60s', '120s', '300s', '600s', '900s'],
           },
         ),
-        'yarn.resourcemanager.nodemanagers.heartbeat-interval-ms': milliseconds(
-          '1s',
-          'Time between heartbeats.',
-        ),
+        'yarn.resourcemanager.nodemanagers.heartbeat-interval-ms': milliseconds('1s', 'Heartbeat interval.'),
       },
       model: (values) => {
         const expiry = values['yarn.nm.liveness-monitor.expiry-interval-ms'];

@@ -22,7 +22,7 @@ export function raftServers(
     crash: election('the leader'),
     ...about,
     settings: {
-      raft_multiplier: number(usual, 'Multiplies the heartbeat interval of 150 ms and the timeout of 1 s.', {
+      raft_multiplier: number(usual, 'Scales the 150 ms heartbeat interval and the 1 s timeout.', {
         tune: [1, 2, 3, 5, 7, 10],
         path,
       }),
@@ -44,11 +44,15 @@ export default defineSystem({
   transport: 'stream',
   crash: election('the leader'),
   settings: {
-    HeartbeatTimeout: duration('1s', 'Time without contact to the leader until an election.', {
-      tune: ['500ms', '1s', '2s', '3s', '5s', '10s'],
-    }),
-    ElectionTimeout: duration('1s', 'Time until an election that nobody wins is repeated.'),
-    LeaderLeaseTimeout: duration('500ms', 'Time without contact to a majority until the leader steps down.'),
+    HeartbeatTimeout: duration(
+      '1s',
+      'Time without contact with the leader before a follower starts an election.',
+      {
+        tune: ['500ms', '1s', '2s', '3s', '5s', '10s'],
+      },
+    ),
+    ElectionTimeout: duration('1s', 'Time before an election without a winner is retried.'),
+    LeaderLeaseTimeout: duration('500ms', 'Time without contact with a quorum before the leader steps down.'),
   },
   // the leader sends every tenth to fifth of the timeout
   model: ({ HeartbeatTimeout: timeout }) => follower(timeout, 0.15 * timeout),
@@ -59,5 +63,5 @@ export default defineSystem({
   },
   together: ({ HeartbeatTimeout: timeout, ElectionTimeout: election }) =>
     election < timeout ? { ElectionTimeout: timeout } : {},
-  note: 'A follower checks at random intervals of one to two timeouts. Heartbeats do not restart that timer.',
+  note: 'A follower checks for leader contact at random intervals of one to two timeouts. Heartbeats do not reset this timer.',
 });

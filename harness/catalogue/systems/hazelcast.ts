@@ -6,17 +6,17 @@ const PHI = 'hazelcast.heartbeat.phiaccrual.failuredetector';
 /** Names of properties contain dots. */
 const place = (property: string): string => `hazelcast.properties."${property}"`;
 
-const silence = seconds('60s', 'Silence that is always tolerated.', {
+const silence = seconds('60s', 'Heartbeat pause that is tolerated without suspicion.', {
   tune: ['5s', '10s', '15s', '20s', '30s', '60s', '90s', '120s'],
   path: place('hazelcast.max.no.heartbeat.seconds'),
 });
-const interval = seconds('5s', 'Time between heartbeats.', {
+const interval = seconds('5s', 'Heartbeat interval.', {
   path: place('hazelcast.heartbeat.interval.seconds'),
 });
 /** It starts with any values. */
 function tooShort(values: Values): string | undefined {
   return values['hazelcast.max.no.heartbeat.seconds']! <= values['hazelcast.heartbeat.interval.seconds']!
-    ? 'hazelcast.max.no.heartbeat.seconds is not longer than hazelcast.heartbeat.interval.seconds, so members are suspected between two heartbeats'
+    ? 'hazelcast.max.no.heartbeat.seconds is not longer than hazelcast.heartbeat.interval.seconds, so healthy members are suspected between heartbeats'
     : undefined;
 }
 const log = logLines({
@@ -82,7 +82,7 @@ export default {
         },
       },
     ],
-    note: 'This is about members that do not answer. If the connection closes, the member is removed at once. Heartbeats that took longer than half of hazelcast.max.no.heartbeat.seconds do not count, and after a pause of its own, or a jump of its clock, of that length, a member forgets what it heard of all others.',
+    note: 'The model covers unresponsive members. If the connection closes, the member is removed immediately. Hazelcast ignores heartbeats that are delayed by more than half of hazelcast.max.no.heartbeat.seconds. After a process pause or clock jump of that length, a member resets its heartbeat timestamps for all peers.',
     file,
     log,
   }),
@@ -101,12 +101,12 @@ export default {
           path: place(`${PHI}.threshold`),
         }),
         'hazelcast.heartbeat.interval.seconds': interval,
-        [`${PHI}.sample.size`]: number(200, 'Number of gaps to remember.', {
+        [`${PHI}.sample.size`]: number(200, 'Number of heartbeat gaps in the sample window.', {
           path: place(`${PHI}.sample.size`),
         }),
         [`${PHI}.min.std.dev.millis`]: milliseconds(
           '100ms',
-          'Least deviation of the gaps between heartbeats.',
+          'Minimum standard deviation of the gaps between heartbeats.',
           {
             path: place(`${PHI}.min.std.dev.millis`),
           },
@@ -128,7 +128,7 @@ export default {
         };
       },
       warning: tooShort,
-      note: 'Needs hazelcast.heartbeat.failuredetector.type: phi-accrual. With default values, it is slower than the usual detector.',
+      note: 'Requires hazelcast.heartbeat.failuredetector.type: phi-accrual. With default values, phi-accrual detects a crash later than the default detector.',
       file,
       log,
     }),

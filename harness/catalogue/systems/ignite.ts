@@ -11,7 +11,7 @@ export default defineSystem({
   settings: {
     failureDetectionTimeout: milliseconds(
       '10s',
-      'Time without a reply until the next node of the ring fails.',
+      'Time without a reply before the next node in the ring is considered failed.',
       {
         tune: ['2s', '3s', '5s', '10s', '15s', '20s', '30s', '60s'],
       },
@@ -22,5 +22,5 @@ export default defineSystem({
     return { interval, use: 'fixed', with: { timeout, check: interval } };
   },
   limits: 'none',
-  note: 'Has no effect if TcpDiscoverySpi sets socketTimeout, ackTimeout, maxAckTimeout or reconnectCount. The model omits connectionRecoveryTimeout, which can add 10 s.',
+  note: 'failureDetectionTimeout has no effect if TcpDiscoverySpi sets socketTimeout, ackTimeout, maxAckTimeout or reconnectCount. The model omits connectionRecoveryTimeout, which can add 10 s.',
 });

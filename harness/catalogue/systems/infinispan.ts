@@ -2,14 +2,14 @@ import type { System } from './define.ts';
 import { failureDetection, olderFailureDetection } from './jgroups.ts';
 
 const note =
-  'This is about nodes that do not answer. If the process ends, its TCP connection closes, and others notice this within about a second.';
+  'The model covers unresponsive nodes. If the process exits, its TCP connection closes, and its peers detect the crash within about a second.';
 
 export default {
   ...failureDetection({
     title: 'Infinispan',
     version: 'infinispan@1d96eb9',
     source: 'core/…/default-jgroups-tcp.xml, default-jgroups-udp.xml l.38–41',
-    note: `${note} Up to version 13, detection is four times as fast: see infinispan:13.`,
+    note: `${note} Up to version 13, detection is four times as fast (see infinispan:13).`,
   }),
   earlier: 'infinispan:13',
   variants: {

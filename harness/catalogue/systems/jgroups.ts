@@ -32,10 +32,10 @@ export function failureDetection(about: About): System {
     crash,
     log,
     settings: {
-      'FD_ALL3.timeout': milliseconds('40s', 'Silence after which a member is suspected.', {
+      'FD_ALL3.timeout': milliseconds('40s', 'Time without a heartbeat before a member is suspected.', {
         tune: ['8s', '16s', '24s', '32s', '40s', '64s', '80s', '120s'],
       }),
-      'FD_ALL3.interval': milliseconds('8s', 'Time between heartbeats, and between checks.'),
+      'FD_ALL3.interval': milliseconds('8s', 'Interval between heartbeats, and between timeout checks.'),
     },
     model(values) {
       const interval = values['FD_ALL3.interval'];
@@ -63,11 +63,11 @@ export function olderFailureDetection(about: About): System {
     crash,
     log,
     settings: {
-      'FD_ALL.timeout': milliseconds('10s', 'Silence after which a member is suspected.', {
+      'FD_ALL.timeout': milliseconds('10s', 'Time without a heartbeat before a member is suspected.', {
         tune: ['4s', '6s', '8s', '10s', '15s', '20s', '30s', '60s'],
       }),
-      'FD_ALL.interval': milliseconds('2s', 'Time between heartbeats.'),
-      'FD_ALL.timeout_check_interval': milliseconds('2s', 'Time between checks.'),
+      'FD_ALL.interval': milliseconds('2s', 'Heartbeat interval.'),
+      'FD_ALL.timeout_check_interval': milliseconds('2s', 'Interval between timeout checks.'),
     },
     model: (values) => ({
       interval: values['FD_ALL.interval'],
@@ -76,19 +76,19 @@ export function olderFailureDetection(about: About): System {
     }),
     warning: (values) =>
       values['FD_ALL.interval'] >= values['FD_ALL.timeout']
-        ? 'FD_ALL.interval is not shorter than FD_ALL.timeout, so members are suspected between two heartbeats'
+        ? 'FD_ALL.interval is not shorter than FD_ALL.timeout, so healthy members are suspected between heartbeats'
         : undefined,
   });
 }
 
 const VERSION = 'belaban/JGroups@06c847b';
 const note =
-  'Time until FD_ALL3 suspects a member. VERIFY_SUSPECT2 then sends a last probe, which takes another 1 to 1.5 s.';
+  'The model covers the time until FD_ALL3 suspects a member. VERIFY_SUSPECT2 then sends a final probe, which adds 1 to 1.5 s.';
 const usual = failureDetection({
   title: 'JGroups',
   version: VERSION,
   source: 'FailureDetection.java l.31–34; FD_ALL3.java; VERIFY_SUSPECT2.java l.35',
-  note: `${note} The file tcp.xml of JGroups has other values: see jgroups:tcp.`,
+  note: `${note} The tcp.xml that ships with JGroups uses different values (see jgroups:tcp).`,
 });
 
 export default {

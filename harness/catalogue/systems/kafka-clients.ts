@@ -22,7 +22,7 @@ const librdkafka: ClientFacts = {
   source: 'src/rdkafka_conf.c l.1343–1419, 4493; CHANGELOG.md, v1.7.0',
   besides:
     'A consumer that does not poll within max.poll.interval.ms leaves the group, regardless of its session timeout. If consumers drop out, check this first.',
-  note: 'For the classic protocol. Before librdkafka 1.7.0, the default session timeout was 10 s.',
+  note: 'The model covers the classic group protocol. Before librdkafka 1.7.0, the default session timeout was 10 s.',
   problem: (values) =>
     // src/rdkafka_conf.c l.4493
     values[MAX_POLL]! < values[SESSION]!
@@ -69,7 +69,7 @@ export const kafkaClients: readonly Library[] = [
       // consumer_group_session.go l.96; consumer_group.go l.54
       besides:
         'Sarama sends heartbeats from a separate goroutine, so a slow handler does not end the session. In a rebalance, ConsumeClaim must return within Consumer.Group.Rebalance.Timeout, 60 s by default.',
-      note: 'Sarama calls these Consumer.Group.Session.Timeout and Consumer.Group.Heartbeat.Interval.',
+      note: 'In Sarama, the settings are named Consumer.Group.Session.Timeout and Consumer.Group.Heartbeat.Interval.',
     },
   },
   {
@@ -79,7 +79,9 @@ export const kafkaClients: readonly Library[] = [
     bare: 'ms',
     // src/consumer/index.js l.54–56
     defaults: { [SESSION]: 30_000, [HEARTBEAT]: 3000 },
-    ignores: { [MAX_POLL]: 'KafkaJS has no such setting, and sessionTimeout limits a handler' },
+    ignores: {
+      [MAX_POLL]: 'KafkaJS has no such setting, and sessionTimeout limits how long a handler can run',
+    },
     client: {
       version: 'tulios/kafkajs@55b0b41',
       source: 'src/consumer/index.js l.54–56, 83; src/consumer/runner.js l.235–255, 297',
@@ -87,7 +89,7 @@ export const kafkaClients: readonly Library[] = [
       // src/consumer/runner.js l.235–255, 297
       besides:
         'KafkaJS sends no heartbeat while eachMessage or eachBatch runs, unless the handler calls heartbeat(). A handler that takes longer than session.timeout.ms loses its partitions. If consumers drop out, check this first.',
-      note: 'KafkaJS calls these sessionTimeout and heartbeatInterval.',
+      note: 'In KafkaJS, the settings are named sessionTimeout and heartbeatInterval.',
     },
   },
   // aiokafka 0.15.0, aiokafka/consumer/consumer.py l.254

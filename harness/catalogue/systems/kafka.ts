@@ -92,19 +92,19 @@ const consumers = defineSystem({
   settings: {
     'session.timeout.ms': milliseconds(
       '45s',
-      'Time without a heartbeat until a consumer loses its partitions.',
+      'Time without a heartbeat before a consumer loses its partitions.',
       { tune: ['9s', '10s', '15s', '20s', '30s', '45s', '60s', '90s'] },
     ),
     'heartbeat.interval.ms': milliseconds(
       '3s',
-      'Time between heartbeats. At most a third of the session timeout.',
+      'Heartbeat interval. Keep it at or below a third of the session timeout.',
     ),
     'max.poll.interval.ms': milliseconds(
       '5m',
-      'A consumer that does not poll for this time leaves the group, although its heartbeats arrive.',
+      'Maximum time between polls. A consumer that exceeds it leaves the group, even if its heartbeats arrive.',
     ),
-    'group.min.session.timeout.ms': milliseconds('6s', 'Shortest session that the brokers accept.'),
-    'group.max.session.timeout.ms': milliseconds('30m', 'Longest session that the brokers accept.'),
+    'group.min.session.timeout.ms': milliseconds('6s', 'Minimum session timeout that the brokers accept.'),
+    'group.max.session.timeout.ms': milliseconds('30m', 'Maximum session timeout that the brokers accept.'),
   },
   model: (values) => ({
     interval: values['heartbeat.interval.ms'],
@@ -116,16 +116,16 @@ const consumers = defineSystem({
     if (values['heartbeat.interval.ms'] >= session)
       return 'heartbeat.interval.ms must be shorter than session.timeout.ms';
     if (session < values['group.min.session.timeout.ms'])
-      return 'session.timeout.ms must be at least group.min.session.timeout.ms of the brokers';
+      return 'session.timeout.ms must be at least the brokers’ group.min.session.timeout.ms';
     return session > values['group.max.session.timeout.ms']
-      ? 'session.timeout.ms must be at most group.max.session.timeout.ms of the brokers'
+      ? 'session.timeout.ms must be at most the brokers’ group.max.session.timeout.ms'
       : undefined;
   },
   libraries: kafkaClients,
   besides:
     'A consumer that takes longer than max.poll.interval.ms to process one poll leaves the group, regardless of its session timeout. If consumers drop out, check this first.',
   earlier: 'kafka:2.8',
-  note: 'For the classic protocol. A consumer that takes longer than max.poll.interval.ms for its messages leaves the group as well, and no session timeout prevents that. Clients up to 2.8 have a session timeout of 10 s: see kafka:2.8.',
+  note: 'The model covers the classic group protocol. A consumer also leaves the group if it takes longer than max.poll.interval.ms to process one batch, regardless of its session timeout. Clients up to version 2.8 default to a 10 s session timeout (see kafka:2.8).',
   file: { name: 'consumer.properties', format: 'properties', own: /^group\.id\s*=/m },
   log,
 });
@@ -139,7 +139,7 @@ export default {
         title: 'Kafka consumers up to 2.8',
         version: 'apache/kafka 2.4.1, 2.8.2',
         source: 'ConsumerConfig.java; KIP-735',
-        note: 'The version of the client counts, not that of the brokers.',
+        note: 'The defaults depend on the client version, not the broker version.',
       },
       { 'session.timeout.ms': '10s' },
     ),
@@ -159,17 +159,20 @@ export default {
       settings: {
         [`${GROUP}.session.timeout.ms`]: milliseconds(
           '45s',
-          'Time without a heartbeat until a consumer loses its partitions.',
+          'Time without a heartbeat before a consumer loses its partitions.',
           { tune: ['15s', '20s', '30s', '45s', '60s'] },
         ),
-        [`${GROUP}.heartbeat.interval.ms`]: milliseconds('5s', 'Time between heartbeats.'),
+        [`${GROUP}.heartbeat.interval.ms`]: milliseconds('5s', 'Heartbeat interval.'),
         [`${GROUP}.min.session.timeout.ms`]: milliseconds(
           '45s',
-          'A broker with a shorter session timeout does not start. Lower this first.',
+          'Minimum session timeout. A broker does not start with a shorter session timeout, so lower this limit first.',
         ),
-        [`${GROUP}.max.session.timeout.ms`]: milliseconds('60s', 'The same for a longer one.'),
-        [`${GROUP}.min.heartbeat.interval.ms`]: milliseconds('5s', 'Shortest time between heartbeats.'),
-        [`${GROUP}.max.heartbeat.interval.ms`]: milliseconds('15s', 'Longest time between heartbeats.'),
+        [`${GROUP}.max.session.timeout.ms`]: milliseconds(
+          '60s',
+          'Maximum session timeout. A broker does not start with a longer session timeout.',
+        ),
+        [`${GROUP}.min.heartbeat.interval.ms`]: milliseconds('5s', 'Minimum heartbeat interval.'),
+        [`${GROUP}.max.heartbeat.interval.ms`]: milliseconds('15s', 'Maximum heartbeat interval.'),
       },
       model: (values) => ({
         interval: values[`${GROUP}.heartbeat.interval.ms`]!,
@@ -186,7 +189,7 @@ export default {
         }
         return undefined;
       },
-      note: 'The brokers set these values for all consumers. Since 4.0, a group can have its own: kafka-configs --entity-type groups --alter --add-config consumer.session.timeout.ms=…',
+      note: 'The brokers set these values for all consumers. Since 4.0, you can override them per group: kafka-configs --entity-type groups --alter --add-config consumer.session.timeout.ms=…',
       file: { ...brokers, note: 'Use the same values on all brokers.' },
     }),
     broker: defineSystem({
@@ -200,10 +203,10 @@ export default {
       settings: {
         'broker.session.timeout.ms': milliseconds(
           '9s',
-          'Time without a heartbeat until a broker is fenced.',
+          'Time without a heartbeat before a broker is fenced.',
           { tune: ['4s', '6s', '9s', '12s', '18s', '30s', '45s'] },
         ),
-        'broker.heartbeat.interval.ms': milliseconds('2s', 'Time between heartbeats.'),
+        'broker.heartbeat.interval.ms': milliseconds('2s', 'Heartbeat interval.'),
       },
       model: (values) => ({
         interval: values['broker.heartbeat.interval.ms'],
@@ -212,11 +215,11 @@ export default {
       }),
       warning: (values) =>
         values['broker.heartbeat.interval.ms'] >= values['broker.session.timeout.ms']
-          ? 'broker.heartbeat.interval.ms is not shorter than broker.session.timeout.ms, so brokers are fenced again and again'
+          ? 'broker.heartbeat.interval.ms is not shorter than broker.session.timeout.ms, so brokers are fenced repeatedly'
           : undefined,
       file: {
         ...brokers,
-        note: 'The controllers fence, so set broker.session.timeout.ms on them. broker.heartbeat.interval.ms is for the brokers.',
+        note: 'Set broker.session.timeout.ms on the controllers, because they fence the brokers. Set broker.heartbeat.interval.ms on the brokers.',
       },
       log: logLines({
         suspicion: 'Fencing broker … because its session has timed out',
@@ -242,18 +245,18 @@ export default {
       settings: {
         'controller.quorum.fetch.timeout.ms': milliseconds(
           '2s',
-          'Time without an answer until an election.',
+          'Time without a fetch response before a follower starts an election.',
           {
             tune: ['1s', '2s', '3s', '5s', '8s', '10s'],
           },
         ),
         'controller.quorum.election.timeout.ms': milliseconds(
           '1s',
-          'An election that nobody wins is repeated after one to two times this time.',
+          'An election without a winner is retried after one to two times this timeout.',
         ),
         'controller.quorum.election.backoff.max.ms': milliseconds(
           '1s',
-          'Longest pause before that, drawn at random.',
+          'Maximum random backoff before an election is retried.',
         ),
       },
       // followers fetch all the time, and each fetch can wait for half a second
@@ -263,7 +266,7 @@ export default {
         with: { timeout: values['controller.quorum.fetch.timeout.ms'] },
       }),
       limits: 'none',
-      note: 'The election follows at once. If nobody wins it, the next one is 1 to 2 s later.',
+      note: 'The election starts as soon as the fetch timeout expires. If it has no winner, the next election starts 1 to 2 s later.',
       file: brokers,
     }),
     zookeeper: defineSystem({
@@ -275,9 +278,13 @@ export default {
       transport: 'stream',
       crash: { who: 'a broker', next: 'its partitions get new leaders' },
       settings: {
-        'zookeeper.session.timeout.ms': milliseconds('18s', 'Time without a ping until a broker is dead.', {
-          tune: ['6s', '9s', '12s', '18s', '24s', '30s', '40s'],
-        }),
+        'zookeeper.session.timeout.ms': milliseconds(
+          '18s',
+          'Time without a ping before a broker’s ZooKeeper session expires.',
+          {
+            tune: ['6s', '9s', '12s', '18s', '24s', '30s', '40s'],
+          },
+        ),
       },
       // clients ping three times per session, and servers look for expired sessions once per tick
       model: ({ 'zookeeper.session.timeout.ms': session }) => ({
@@ -287,7 +294,7 @@ export default {
       }),
       warning: ({ 'zookeeper.session.timeout.ms': session }) =>
         session < 4000 || session > 40_000
-          ? 'ZooKeeper shortens or lengthens sessions to 2 to 20 of its ticks, usually 4 to 40 s'
+          ? 'ZooKeeper clamps session timeouts to between 2 and 20 ticks, usually 4 to 40 s'
           : undefined,
       note: 'Up to Kafka 2.4, the default is 6 s.',
       file: brokers,

@@ -11,9 +11,15 @@ export default defineSystem({
   prefixes: ['vrrp', 'instance'],
   settings: {
     advert_int: seconds('1s', 'Time between advertisements.', { tune: ['1s', '2s', '3s', '5s', '10s'] }),
-    priority: number(100, 'Priority of the backup, from 1 to 254. A lower one waits a little longer.'),
-    down_timer_adverts: number(3, 'Number of missing advertisements until the backup takes over.'),
-    vrrp_version: number(2, 'With version 3, a low priority costs a part of advert_int, not of a second.'),
+    priority: number(
+      100,
+      'Priority of the backup, from 1 to 254. A backup with a lower priority waits slightly longer.',
+    ),
+    down_timer_adverts: number(3, 'Number of missed advertisements before the backup takes over.'),
+    vrrp_version: number(
+      2,
+      'VRRP version. The priority-based skew time is a fraction of advert_int in version 3, and of one second in version 2.',
+    ),
   },
   model({ advert_int: every, priority, down_timer_adverts: misses, vrrp_version: version }) {
     const skew = ((256 - priority) / 256) * (version === 3 ? every : 1000);

@@ -31,13 +31,17 @@ const leaderElection = defineSystem({
   },
   prefixes: ['leader', 'elect', 'election', 'manager', 'controller', 'operator'],
   settings: {
-    'lease-duration': duration('15s', 'Time without a renewal until another replica takes over.', {
-      tune: ['10s', '15s', '20s', '30s', '45s', '60s', '90s', '120s'],
-      path: ['leader-elect-lease-duration', 'leader-election-lease-duration', 'lease-duration'],
-      // Go writes durations with a unit, so a number is a flag of the program's own
-      bare: 's',
-    }),
-    'renew-deadline': duration('10s', 'Time without a renewal until the leader gives up.', {
+    'lease-duration': duration(
+      '15s',
+      'Time without a renewal before another replica can acquire the lease.',
+      {
+        tune: ['10s', '15s', '20s', '30s', '45s', '60s', '90s', '120s'],
+        path: ['leader-elect-lease-duration', 'leader-election-lease-duration', 'lease-duration'],
+        // Go writes durations with a unit, so a number is a flag of the program's own
+        bare: 's',
+      },
+    ),
+    'renew-deadline': duration('10s', 'How long the leader retries a failed renewal before it steps down.', {
       tune: ['5s', '10s', '12s', '20s', '30s', '40s', '60s', '80s'],
       path: ['leader-elect-renew-deadline', 'leader-election-renew-deadline', 'renew-deadline'],
       bare: 's',
@@ -71,7 +75,7 @@ const leaderElection = defineSystem({
   // the deadline starts with the next renewal, one retry period after the last one
   warning: (values) =>
     values['renew-deadline'] + values['retry-period'] > values['lease-duration']
-      ? 'renew-deadline and retry-period together are longer than lease-duration, so a leader can go on for a while after another one has taken over'
+      ? 'renew-deadline plus retry-period is longer than lease-duration, so the old leader can keep running after a new leader has acquired the lease'
       : undefined,
   inUse: /--leader-elect(?:ion)?\b(?!["']?[=\s,"']+false)|\blease[-_]?duration/i,
   libraries: [
@@ -86,7 +90,7 @@ const leaderElection = defineSystem({
     },
   ],
   programs: ['kube-scheduler', 'kube-controller-manager', 'cluster-autoscaler', 'controller-runtime'],
-  note: 'False positives are leaders that give up: that depends on renew-deadline. Such a leader usually exits, and its pod restarts. A request to renew may last half of renew-deadline, so one that hangs costs half of it.',
+  note: 'A false positive is a healthy leader that loses its lease, which depends on renew-deadline. The leader then usually exits, and its pod restarts. A renewal request times out after half of renew-deadline, so one hung request uses up half of the deadline.',
   file: { name: 'deployment.yaml', format: 'flags' },
   log: logLines({
     suspicion: 'failed to renew lease',
@@ -117,9 +121,13 @@ const nodes = defineSystem({
   crash: { who: 'a node', next: 'it is marked NotReady' },
   prefixes: ['kube', 'controller', 'manager'],
   settings: {
-    'node-monitor-grace-period': duration('50s', 'Time without a heartbeat until a node is NotReady.', {
-      tune: ['45s', '50s', '60s', '90s', '120s'],
-    }),
+    'node-monitor-grace-period': duration(
+      '50s',
+      'Time without a heartbeat before a node is marked NotReady.',
+      {
+        tune: ['45s', '50s', '60s', '90s', '120s'],
+      },
+    ),
     'node-monitor-period': duration('5s', 'How often nodes are checked.'),
   },
   // a kubelet renews its lease of 40 s every 10 s
@@ -133,11 +141,11 @@ const nodes = defineSystem({
   }),
   warning: (values) =>
     values['node-monitor-grace-period'] < 45_000
-      ? 'node-monitor-grace-period is shorter than 45 s, which a kubelet needs to replace a dead connection: one such connection makes a healthy node NotReady'
+      ? 'node-monitor-grace-period is shorter than the 45 s that a kubelet needs to replace a dead connection, so one dead connection makes a healthy node NotReady'
       : undefined,
   besides: 'The node’s pods are rescheduled only after their tolerationSeconds, usually five minutes.',
   programs: ['kube-controller-manager'],
-  note: 'Time until the node is NotReady. Its pods are evicted five minutes later.',
+  note: 'The model covers the time until the node is marked NotReady. Its pods are evicted 5 minutes later.',
   file: { name: 'kube-controller-manager.yaml', format: 'flags' },
   log: logLines({
     suspicion: 'status is now: NodeNotReady',
@@ -239,11 +247,15 @@ export default {
         'These times apply to a hung container. A container that exits is restarted without a probe. Stopping a hung container can add up to terminationGracePeriodSeconds. If a container is restarted during startup, add a startupProbe.',
       inUse: /\blivenessProbe\b/,
       settings: {
-        failureThreshold: number(3, 'Number of failed probes in a row until the container restarts.', {
-          tune: [1, 2, 3, 4, 6, 10],
-          path: 'livenessProbe.failureThreshold',
-        }),
-        timeoutSeconds: seconds('1s', 'Time until a probe fails. An answer that comes later is none.', {
+        failureThreshold: number(
+          3,
+          'Number of consecutive failed probes before the container is restarted.',
+          {
+            tune: [1, 2, 3, 4, 6, 10],
+            path: 'livenessProbe.failureThreshold',
+          },
+        ),
+        timeoutSeconds: seconds('1s', 'Probe timeout. A later response counts as a failure.', {
           tune: ['1s', '2s', '3s', '5s', '10s'],
           path: 'livenessProbe.timeoutSeconds',
         }),
@@ -279,8 +291,11 @@ export default {
       transport: 'stream',
       crash: { who: 'an API server', next: 'the connection to it is closed' },
       settings: {
-        HTTP2_READ_IDLE_TIMEOUT_SECONDS: seconds('30s', 'Silence until the client sends a ping.'),
-        HTTP2_PING_TIMEOUT_SECONDS: seconds('15s', 'Time without a reply until the connection is closed.'),
+        HTTP2_READ_IDLE_TIMEOUT_SECONDS: seconds('30s', 'Idle time before the client sends a ping.'),
+        HTTP2_PING_TIMEOUT_SECONDS: seconds(
+          '15s',
+          'Time to wait for a ping response before closing the connection.',
+        ),
       },
       model: (values) => ({
         interval: values.HTTP2_READ_IDLE_TIMEOUT_SECONDS,

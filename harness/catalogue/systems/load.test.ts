@@ -41,11 +41,11 @@ describe('rejects a file', () => {
     ['with a wrong parameter', MODEL.replace('timeout:', 'timout:'), /did you mean "timeout"/],
     ['without an interval', MODEL.replace('1000', '0'), /interval: must be longer than 0/],
     ['with an unknown format', `${MODEL}, file: { name: 'a', format: 'ini' }`, /not ini/],
-    ['that starts members without reading their logs', `${MODEL}, run: {}`, /run needs log/],
+    ['that starts members without reading their logs', `${MODEL}, run: {}`, /run also needs log/],
     [
       'whose log does not say who is suspected',
       `${MODEL}, run: {}, log: { suspicion: '', nameless: /is down/ }`,
-      /is down.*needs a group \(\?<peer>/,
+      /is down.*add a named group \(\?<peer>/,
     ],
     [
       'with half a client',

@@ -40,7 +40,7 @@ export async function findSystem(name: string, folder: string): Promise<NamedSys
     const alike = ALIASES[name] ?? known.find((one) => one.includes(name));
     const hint = alike === undefined ? didYouMean(name, known) : `; did you mean "${alike}"?`;
     const message = `unknown system "${name}"${hint}`;
-    const fix = 'see: flatline list systems; for your own, write the path of its file';
+    const fix = 'run flatline list systems to see all names. For a custom system, give the path of its file';
     return { message: `${message} (${fix})`, error: { code: 'unknown-name', message, fix } };
   }
   const file = resolve(folder, name);
@@ -73,7 +73,7 @@ function check(system: System): void {
   }
   const format: unknown = system.file?.format;
   if (typeof format === 'string' && !formatNames.includes(format as FormatName))
-    throw new TypeError(`file.format must be ${formatNames.join(', ')}, not ${format}`);
+    throw new TypeError(`file.format must be one of ${formatNames.join(', ')}, not ${format}`);
   if (system.run) checkRun(system);
   const model = modelOf(system);
   for (const { use } of detectorsOf(model)) {
@@ -83,7 +83,7 @@ function check(system: System): void {
       );
   }
   const wrong = modelProblem(model);
-  if (wrong) throw new TypeError(`model() returns a wrong ${pathName(wrong.path)}: ${wrong.message}`);
+  if (wrong) throw new TypeError(`model() returns an invalid ${pathName(wrong.path)}: ${wrong.message}`);
   const problem = system.problem?.(defaultsOf(system));
   if (problem !== undefined) throw new TypeError(`problem() rejects the defaults: ${problem}`);
 }
@@ -92,10 +92,12 @@ function check(system: System): void {
 function checkRun(system: System): void {
   const { log, run } = system;
   if (!log)
-    throw new TypeError('run needs log too: logLines() says what members write when they suspect a peer');
+    throw new TypeError(
+      'run also needs log: use logLines() to describe what a node logs when it suspects a peer',
+    );
   if ((run!.log ?? log).nameless)
     throw new TypeError(
-      `the pattern ${(run!.log ?? log).nameless} in log does not say who is suspected: it needs a group (?<peer>…), as in /(?<peer>\\S+) is down/`,
+      `the pattern ${(run!.log ?? log).nameless} in log does not identify the suspected peer: add a named group (?<peer>…), as in /(?<peer>\\S+) is down/`,
     );
   for (const name of ['find', 'write', 'read'] as const)
     if (run!.client && typeof run!.client[name] !== 'function')
@@ -116,7 +118,7 @@ function detectorsOf({ use, with: params, holder }: Model): Pick<Model, 'use' | 
 export function modelProblem(model: Model): Problem | undefined {
   const { interval } = model;
   if (!(interval > 0 && Number.isFinite(interval)))
-    return { path: ['interval'], message: `must be longer than 0, not ${interval}` };
+    return { path: ['interval'], message: `must be greater than 0, not ${interval}` };
   return detectorsOf(model)
     .flatMap(({ use, with: params }) => {
       const model = { use, with: params };

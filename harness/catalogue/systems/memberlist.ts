@@ -64,14 +64,18 @@ export function membership(profile: Profile): System {
     transport: 'oneshot',
     crash: { who: 'a node', next: 'its peers declare it failed' },
     settings: {
-      [names.multiplier]: number(multiplier, 'How long a node can refute a suspicion, in probe intervals.', {
-        tune: [2, 3, 4, 5, 6, 8, 12, 20],
-        ...at(names.multiplier),
-      }),
+      [names.multiplier]: number(
+        multiplier,
+        'Time that a node has to refute a suspicion, in probe intervals.',
+        {
+          tune: [2, 3, 4, 5, 6, 8, 12, 20],
+          ...at(names.multiplier),
+        },
+      ),
       [names.interval]: duration(interval, 'Time between probes.', at(names.interval)),
       [names.timeout]: duration(
         timeout,
-        'Time for a direct reply. In what is left of the interval, other nodes are asked.',
+        'Timeout of a direct probe. The rest of the interval is used for indirect probes through other nodes.',
         at(names.timeout),
       ),
     },
@@ -85,9 +89,9 @@ export function membership(profile: Profile): System {
     },
     warning: (values) =>
       values[names.timeout]! > values[names.interval]!
-        ? `${names.timeout} is longer than ${names.interval}, so no other node is asked before a suspicion`
+        ? `${names.timeout} is longer than ${names.interval}, so a node is suspected without any indirect probes`
         : undefined,
-    note: `For up to ten nodes. With more, a node has more time to refute a suspicion. From ${multiplier} nodes on, others have to confirm it; if they do not, it lasts up to six times as long.`,
+    note: `The model holds for up to ten nodes. In larger clusters, a node has more time to refute a suspicion. With ${multiplier} or more nodes, a suspicion that no other node confirms lasts up to six times as long.`,
     ...(file && { file }),
     log: membershipLog(pool),
     ...(run && { run }),

@@ -9,10 +9,10 @@ export default defineSystem({
   transport: 'stream',
   crash: { who: 'an agent', next: 'the master marks it unreachable' },
   settings: {
-    max_agent_ping_timeouts: number(5, 'Number of missing replies until an agent is unreachable.', {
+    max_agent_ping_timeouts: number(5, 'Number of missed pings before an agent is marked as unreachable.', {
       tune: [2, 3, 4, 5, 8, 10, 20],
     }),
-    agent_ping_timeout: duration('15s', 'Time between pings, and time to reply.'),
+    agent_ping_timeout: duration('15s', 'Ping interval, which is also the timeout of each ping.'),
   },
   model: ({ max_agent_ping_timeouts: misses, agent_ping_timeout: period }) => ({
     interval: period,

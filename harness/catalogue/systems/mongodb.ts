@@ -12,10 +12,14 @@ export default defineSystem({
   transport: 'stream',
   crash: election('the primary'),
   settings: {
-    'settings.electionTimeoutMillis': milliseconds('10s', 'Time without the primary until an election.', {
-      tune: ['3s', '5s', '8s', '10s', '12s', '15s', '20s', '30s'],
-      path: ['settings.electionTimeoutMillis', 'electionTimeoutMillis'],
-    }),
+    'settings.electionTimeoutMillis': milliseconds(
+      '10s',
+      'Time without contact with the primary before a secondary calls an election.',
+      {
+        tune: ['3s', '5s', '8s', '10s', '12s', '15s', '20s', '30s'],
+        path: ['settings.electionTimeoutMillis', 'electionTimeoutMillis'],
+      },
+    ),
   },
   // members wait up to 15 % longer, at random
   model: ({ 'settings.electionTimeoutMillis': timeout }) => ({
@@ -24,7 +28,7 @@ export default defineSystem({
     with: { timeout, check: 0.15 * timeout },
   }),
   limits: 'none',
-  note: 'Change it with rs.reconfig().',
+  note: 'Change the setting with rs.reconfig().',
   log: logLines({
     suspicion: 'Member is now in state DOWN',
     suspect: [/"Member is now in state DOWN".*"hostAndPort":"(?<peer>[^"]+)"/],

@@ -8,7 +8,7 @@ const file = {
   format: 'hcl',
   // nginx has a block with this name, too
   own: /^server\s*\{\s+(?:enabled|bootstrap_expect)\b/m,
-  note: 'Restart the servers one after another to apply it.',
+  note: 'Apply the change with a rolling restart of the servers.',
 } as const;
 
 export default {
@@ -21,23 +21,31 @@ export default {
     transport: 'stream',
     crash: { who: 'a client', next: 'its allocations are rescheduled' },
     settings: {
-      heartbeat_grace: duration('10s', 'Time after a missed heartbeat until a client is down.', {
-        tune: ['5s', '10s', '15s', '20s', '30s', '60s', '120s'],
-        path: 'server.heartbeat_grace',
-      }),
+      heartbeat_grace: duration(
+        '10s',
+        'Grace period after a missed heartbeat before a client is marked as down.',
+        {
+          tune: ['5s', '10s', '15s', '20s', '30s', '60s', '120s'],
+          path: 'server.heartbeat_grace',
+        },
+      ),
       min_heartbeat_ttl: duration(
         '10s',
-        'Shortest time between heartbeats. Each is up to twice as long, at random.',
+        'Minimum heartbeat interval. Each interval is randomized up to twice this value.',
         { path: 'server.min_heartbeat_ttl' },
       ),
       failover_heartbeat_ttl: duration(
         '5m',
-        'After a new leader is elected, clients that died meanwhile are down only after this time.',
+        'Time after a leader election before the new leader marks silent clients as down.',
         { path: 'server.failover_heartbeat_ttl' },
       ),
-      max_heartbeats_per_second: number(50, 'With more clients than this allows, heartbeats are rarer.', {
-        path: 'server.max_heartbeats_per_second',
-      }),
+      max_heartbeats_per_second: number(
+        50,
+        'Cluster-wide limit on the heartbeat rate. In large clusters, the interval grows to stay within it.',
+        {
+          path: 'server.max_heartbeats_per_second',
+        },
+      ),
     },
     // a client sends when its time is over, so a heartbeat can always be late by the grace
     model({ heartbeat_grace: grace, min_heartbeat_ttl: least }) {
@@ -46,7 +54,7 @@ export default {
     },
     limits: 'none',
     besides: 'After a leader election, failover_heartbeat_ttl applies instead.',
-    note: 'For up to 500 clients. With more, heartbeats are rarer.',
+    note: 'The model holds for up to 500 clients. Larger clusters use a longer heartbeat interval.',
     file,
     log: logLines({
       suspicion: 'node TTL expired',

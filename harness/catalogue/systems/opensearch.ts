@@ -15,7 +15,7 @@ export default faultDetection(
     longest: 60_000,
     file: {
       ...file,
-      note: 'Restart the nodes one after another to apply it. follower_check.timeout can also be changed while they run, with the API of cluster settings.',
+      note: 'Apply the change with a rolling restart of the nodes. follower_check.timeout can also be changed at runtime through the cluster settings API.',
     },
   },
   {
@@ -23,6 +23,6 @@ export default faultDetection(
     version: 'OpenSearch@015c9e9',
     source: 'LeaderChecker.java',
     verified: 'source',
-    file: { ...file, note: 'Restart the nodes one after another to apply it.' },
+    file: { ...file, note: 'Apply the change with a rolling restart of the nodes.' },
   },
 );

@@ -10,10 +10,10 @@ export default defineSystem({
   transport: 'stream',
   crash: { who: 'a silo', next: 'another silo suspects it' },
   settings: {
-    NumMissedProbesLimit: number(3, 'Number of missing replies until a silo is suspected.', {
+    NumMissedProbesLimit: number(3, 'Number of missed probes before a silo is suspected.', {
       tune: [1, 2, 3, 4, 6, 8, 10],
     }),
-    ProbeTimeout: duration('5s', 'Time between probes, and time to reply.', {
+    ProbeTimeout: duration('5s', 'Probe interval, which is also the timeout of each probe.', {
       tune: ['2s', '3s', '5s', '10s', '15s', '20s'],
     }),
   },
@@ -23,7 +23,7 @@ export default defineSystem({
     with: { timeout: (misses + 1) * probe, check: probe, answerTimeout: probe },
   }),
   limits: 'none',
-  note: 'Time until one silo suspects another. Since version 7, its last probe goes through a third silo, and if that fails too, both vote, which is enough to remove the silent one. Newer versions adapt the timeout to the network.',
+  note: 'The model covers the time until one silo suspects another. Since version 7, the last probe is sent indirectly through a third silo. If that probe also fails, both silos vote, which is enough to evict the unresponsive silo. Newer versions adapt the timeout to the network.',
   log: logLines({
     suspicion: 'Putting my vote to mark silo … as DEAD',
     means: ['A silo voted a peer dead', 'Silos voted peers dead'],

@@ -34,23 +34,23 @@ export default defineSystem({
   },
   prefixes: ['dcs'],
   settings: {
-    ttl: seconds('30s', 'Time without a renewal until a replica takes over.', {
+    ttl: seconds('30s', 'Time without a renewal before the leader lock expires and failover starts.', {
       tune: ['20s', '30s', '45s', '60s', '90s', '120s'],
       path: places('ttl', 'leaderLeaseDurationSeconds'),
     }),
-    retry_timeout: seconds('10s', 'How long the leader tries to renew before it gives up.', {
+    retry_timeout: seconds('10s', 'How long the leader retries a failed renewal before it demotes itself.', {
       tune: ['3s', '5s', '10s', '15s', '20s', '30s', '45s'],
       path: places('retry_timeout'),
     }),
     loop_wait: seconds('10s', 'Time between renewals.', { path: places('loop_wait', 'syncPeriodSeconds') }),
     primary_race_backoff: seconds(
       '0s',
-      'Replicas wait that much longer while they still receive changes from the leader.',
+      'Extra delay before the leader race while replicas are still receiving WAL from the primary.',
       { path: places('primary_race_backoff') },
     ),
     primary_start_timeout: seconds(
       '300s',
-      'If PostgreSQL crashes while Patroni lives, a replica takes over only after this time.',
+      'Time before failover if PostgreSQL crashes but Patroni keeps running.',
       { path: [...places('primary_start_timeout'), ...places('master_start_timeout')] },
     ),
   },
@@ -73,12 +73,12 @@ export default defineSystem({
       used === values[name as 'ttl'] ? [] : [`${name} ${used / 1000}`],
     );
     return changes.length > 0
-      ? `ttl must be at least 20, and at least loop_wait + 2 × retry_timeout. Patroni uses ${changes.join(' and ')} instead, and versions before 3.2 do not check this`
+      ? `ttl must be at least 20, and at least loop_wait + 2 × retry_timeout. Patroni uses ${changes.join(' and ')} instead. Versions before 3.2 do not enforce this rule`
       : undefined;
   },
   besides:
     'If PostgreSQL crashes but Patroni keeps running, primary_start_timeout applies instead. If the failed host was also the etcd leader, replicas wait another full ttl.',
-  note: 'A leader that cannot renew its key stops accepting writes, before a replica takes over. With failsafe_mode, it goes on while all other members answer.',
+  note: 'A leader that cannot renew its lock stops accepting writes before a replica is promoted. With failsafe_mode, it keeps accepting writes as long as all other members respond.',
   file: {
     name: 'patroni.yml',
     format: 'yaml',

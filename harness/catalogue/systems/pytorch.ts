@@ -1,6 +1,6 @@
 import { defineSystem, milliseconds, number, type System, seconds } from './define.ts';
 
-const falsePositive = 'work is done twice: training goes back to the last checkpoint';
+const falsePositive = 'work is repeated: training restarts from the last checkpoint';
 
 export default {
   ...defineSystem({
@@ -13,10 +13,10 @@ export default {
     transport: 'stream',
     crash: { who: 'a node', next: 'the other nodes restart without it' },
     settings: {
-      keep_alive_max_attempt: number(3, 'Number of missing heartbeats until a node is removed.', {
+      keep_alive_max_attempt: number(3, 'Number of missed heartbeats before a node is removed.', {
         tune: [2, 3, 4, 6, 10, 20],
       }),
-      keep_alive_interval: seconds('5s', 'Time between heartbeats.'),
+      keep_alive_interval: seconds('5s', 'Heartbeat interval.'),
     },
     // each node looks at the others when it sends a heartbeat
     model: ({ keep_alive_max_attempt: misses, keep_alive_interval: interval }) => ({
@@ -26,12 +26,12 @@ export default {
     }),
     warning: ({ keep_alive_max_attempt: misses }) =>
       misses < 2
-        ? 'keep_alive_max_attempt is below 2, so nodes are removed between two heartbeats'
+        ? 'keep_alive_max_attempt is below 2, so healthy nodes are removed between heartbeats'
         : undefined,
     falsePositive,
     besides:
       'This assumes --rdzv-backend=c10d or etcd-v2. By default, torchrun sends no heartbeats, and neither setting has any effect.',
-    note: 'Both are keys of --rdzv-conf. Processes that wait for a dead node notice it only after the timeout of their collective operation, usually ten minutes.',
+    note: 'Both settings are keys of --rdzv-conf. Processes that are blocked on a dead node detect the failure only when their collective operation times out, usually after 10 minutes.',
   }),
   variants: {
     torchft: defineSystem({
@@ -43,10 +43,10 @@ export default {
       transport: 'stream',
       crash: { who: 'a replica', next: 'the cluster continues without it' },
       settings: {
-        heartbeat_timeout_ms: milliseconds('5s', 'Time without a heartbeat until a replica is out.', {
+        heartbeat_timeout_ms: milliseconds('5s', 'Time without a heartbeat before a replica is excluded.', {
           tune: ['1s', '2s', '3s', '5s', '10s', '20s', '30s'],
         }),
-        heartbeat_interval: milliseconds('100ms', 'Time between heartbeats.'),
+        heartbeat_interval: milliseconds('100ms', 'Heartbeat interval.'),
       },
       model: ({ heartbeat_timeout_ms: timeout, heartbeat_interval: interval }) => ({
         interval,
@@ -55,7 +55,7 @@ export default {
       }),
       warning: ({ heartbeat_timeout_ms: timeout, heartbeat_interval: interval }) =>
         interval >= timeout
-          ? 'heartbeat_interval is not shorter than heartbeat_timeout_ms, so replicas are out between two heartbeats'
+          ? 'heartbeat_interval is not shorter than heartbeat_timeout_ms, so healthy replicas are excluded between heartbeats'
           : undefined,
       falsePositive: 'a replica’s training is wasted until it rejoins and copies another replica’s state',
     }),

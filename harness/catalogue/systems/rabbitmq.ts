@@ -25,17 +25,18 @@ const named = (name: string) => ({ path: [`${ATEN}.${name}`, `aten.${name}`], fo
 /** The shorter heartbeat of client and broker counts, except for pika. */
 const agreed = {
   names: { 'requested-heartbeat': 'heartbeat' },
-  note: () => 'This file is a client’s. The shorter heartbeat of client and broker counts for both',
+  note: () =>
+    'This file configures a client. The client and the broker negotiate the shorter of their heartbeat timeouts',
   doubt: ({ heartbeat }: Values) =>
     heartbeat! > 60_000
-      ? `the client asks for ${heartbeat! / 1000} s, but the shorter heartbeat of client and broker counts, which is 60 s unless the broker has another one`
+      ? `the client requests ${heartbeat! / 1000} s, but the broker’s heartbeat timeout (60 s by default) applies if it is shorter`
       : undefined,
 };
 
 const clients: readonly Library[] = [
   {
     used: /\bpika\b/,
-    note: () => 'pika tells the broker to use this heartbeat, whatever the broker has itself',
+    note: () => 'pika overrides the broker’s heartbeat timeout with this value',
   },
   {
     ...agreed,
@@ -52,7 +53,7 @@ const clients: readonly Library[] = [
   {
     used: /\bAMQP\w*Connection\(/,
     doubt: (_, set) =>
-      set.length > 0 ? undefined : 'the heartbeat of this client is a parameter without a name',
+      set.length > 0 ? undefined : 'this client takes its heartbeat as a positional argument',
   },
   {
     ...agreed,
@@ -73,10 +74,10 @@ export default {
     settings: {
       heartbeat: seconds(
         '60s',
-        'The broker checks this often, and closes a connection that was silent twice.',
+        'Heartbeat timeout. The broker closes a connection after two such periods without traffic.',
         {
           tune: ['5s', '10s', '15s', '20s', '30s', '60s', '90s'],
-          off: { 0: 'heartbeats are off, so a silent peer is never noticed' },
+          off: { 0: 'heartbeats are disabled, so an unresponsive peer is never detected' },
         },
       ),
     },
@@ -86,7 +87,7 @@ export default {
       with: { mode: 'slot', misses: 2, period: heartbeat, grace: 0 },
     }),
     limits: 'none',
-    note: 'With a value of 60, the broker waits for 120 to 180 s. Clients can ask for a shorter time. Stream clients have stream.heartbeat, and nodes among each other net_ticktime: see erlang.',
+    note: 'With a value of 60, the broker closes an unresponsive connection after 120 to 180 s. Clients can request a shorter timeout. Stream clients use stream.heartbeat instead, and cluster nodes use net_ticktime (see erlang).',
     file,
     libraries: clients,
     log: logLines({
@@ -111,7 +112,7 @@ export default {
       settings: { net_ticktime: erlang.settings['net_ticktime']! },
       model: ({ net_ticktime }) => erlang.model({ net_ticktime, net_tickintensity: 4 }),
       limits: 'none',
-      note: 'If the connection closes, the node is down at once.',
+      note: 'If the connection closes, the node is marked as down immediately.',
       file,
       log: logLines({
         suspicion: 'node … down: net_tick_timeout',
@@ -133,18 +134,18 @@ export default {
           tune: ['500ms', '1s', '2s', '3s', '5s', '10s'],
           ...named('poll_interval'),
         }),
-        [`${ATEN}.scaling_factor`]: number(1.5, 'Multiplies the gaps of the past.', {
+        [`${ATEN}.scaling_factor`]: number(1.5, 'Factor applied to the sampled heartbeat gaps.', {
           tune: [1.2, 1.5, 2, 3, 5, 10],
           ...named('scaling_factor'),
         }),
         [`${ATEN}.detection_threshold`]: number(
           0.99,
-          'Share of past gaps that the silence must exceed.',
+          'Fraction of sampled gaps that the current silence must exceed.',
           named('detection_threshold'),
         ),
         [`${ATEN}.heartbeat_interval`]: milliseconds(
           '100ms',
-          'Time between heartbeats.',
+          'Heartbeat interval.',
           named('heartbeat_interval'),
         ),
       },
@@ -159,7 +160,7 @@ export default {
         },
       }),
       limits: 'none',
-      note: 'In rabbitmq.conf since 3.12; heartbeat_interval and detection_threshold since 4.3. In advanced.config, they are keys of aten.',
+      note: 'rabbitmq.conf supports these settings since 3.12, and heartbeat_interval and detection_threshold since 4.3. In advanced.config, set them under aten.',
       file,
     }),
   },

@@ -9,7 +9,7 @@ export default defineSystem({
   transport: 'stream',
   crash: { who: 'a node', next: 'one of its observers reports it' },
   settings: {
-    failureDetectorIntervalInMs: milliseconds('1s', 'Time between probes. Ten failed ones are an alert.', {
+    failureDetectorIntervalInMs: milliseconds('1s', 'Probe interval. Ten failed probes raise an alert.', {
       tune: ['200ms', '500ms', '1s', '2s', '3s', '5s'],
     }),
   },
@@ -20,5 +20,5 @@ export default defineSystem({
     with: { mode: 'slot', misses: 10, period: interval, grace: 0, reset: 'never', answerTimeout: 1000 },
   }),
   limits: 'none',
-  note: 'Models one of ten observers. It never resets its count of failed probes, so a healthy link with loss eventually fails.',
+  note: 'The model covers one of a node’s ten observers. Rapid never resets its count of failed probes, so any link with packet loss eventually raises an alert.',
 });

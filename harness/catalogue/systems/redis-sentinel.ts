@@ -17,10 +17,14 @@ const redis = defineSystem({
   },
   recognized: /^[ \t\uFEFF]*sentinel\s+(?:monitor|down-after-milliseconds|known-sentinel)\s/im,
   settings: {
-    'down-after-milliseconds': milliseconds('30s', 'Time without a valid reply until a node is down.', {
-      tune: ['1s', '2s', '3s', '5s', '10s', '15s', '20s', '30s', '45s', '60s'],
-      path: ['sentinel.down-after-milliseconds', 'down-after-milliseconds'],
-    }),
+    'down-after-milliseconds': milliseconds(
+      '30s',
+      'Time without a valid reply before a node is marked as subjectively down.',
+      {
+        tune: ['1s', '2s', '3s', '5s', '10s', '15s', '20s', '30s', '45s', '60s'],
+        path: ['sentinel.down-after-milliseconds', 'down-after-milliseconds'],
+      },
+    ),
   },
   // a Sentinel counts from the first ping without a reply, which is sent up to a second after the last reply
   model: (values) => {
@@ -31,12 +35,12 @@ const redis = defineSystem({
   limits: 'none',
   // sentinel.c reads it with atoi
   ignoresUnits: true,
-  note: 'Time until one Sentinel marks the node as subjectively down. A failover also needs the agreement of the quorum.',
+  note: 'The model covers the time until one Sentinel marks the node as subjectively down. A failover also requires a quorum of Sentinels to agree.',
   file: {
     name: 'sentinel.conf',
     format: 'words',
     own: /^sentinel\s/m,
-    note: 'Every Sentinel needs the change. One that runs rewrites its file, so change it with redis-cli -p 26379 SENTINEL SET <master> down-after-milliseconds <ms>.',
+    note: 'Apply the change to every Sentinel. A running Sentinel rewrites its config file, so use redis-cli -p 26379 SENTINEL SET <master> down-after-milliseconds <ms>.',
   },
   log: logLines({
     suspicion: '+sdown',

@@ -21,12 +21,12 @@ export default {
     settings: {
       'repl-timeout': seconds(
         '60s',
-        'Silence after which a replica gives up its master, and the master a replica.',
+        'Time without traffic before a master or replica closes the replication link.',
         {
           tune: ['15s', '20s', '30s', '45s', '60s', '90s', '120s'],
         },
       ),
-      'repl-ping-replica-period': seconds('10s', 'Time between pings of the master.', {
+      'repl-ping-replica-period': seconds('10s', 'Interval between the master’s pings to its replicas.', {
         path: ['repl-ping-replica-period', 'repl-ping-slave-period'],
         formerly: ['repl-ping-slave-period'],
       }),
@@ -38,9 +38,9 @@ export default {
     }),
     warning: (values) =>
       values['repl-timeout'] <= values['repl-ping-replica-period']
-        ? 'repl-timeout is not longer than repl-ping-replica-period, so replicas lose their master whenever there is little traffic'
+        ? 'repl-timeout is not longer than repl-ping-replica-period, so replicas disconnect from their master whenever traffic is low'
         : undefined,
-    note: 'Replicas notice a silent master by its pings. The other way round, replicas report every second. These values and min-replicas-max-lag also decide which replicas may take over.',
+    note: 'Replicas monitor the master through its pings, and report to the master every second. These settings and min-replicas-max-lag also determine which replicas can be promoted.',
     file,
     log: logLines({
       suspicion: 'MASTER timeout: no data nor PING received',
@@ -66,9 +66,13 @@ export default {
       transport: 'stream',
       crash: { who: 'a node', next: 'a peer marks it as possibly failing' },
       settings: {
-        'cluster-node-timeout': milliseconds('15s', 'Time without a reply until a node possibly fails.', {
-          tune: ['1s', '2s', '3s', '5s', '10s', '15s', '20s', '30s'],
-        }),
+        'cluster-node-timeout': milliseconds(
+          '15s',
+          'Time without a reply before a node is flagged as possibly failing (PFAIL).',
+          {
+            tune: ['1s', '2s', '3s', '5s', '10s', '15s', '20s', '30s'],
+          },
+        ),
       },
       // a node that was silent for half of the timeout gets a ping, and the timeout starts then
       model: ({ 'cluster-node-timeout': timeout }) => ({
@@ -77,7 +81,7 @@ export default {
         with: { timeout: 1.5 * timeout },
       }),
       limits: 'none',
-      note: 'At most, until one node marks another as possibly failing. In small clusters it takes one timeout and a few seconds, because each node also pings one of five random others every second. The node fails when most masters agree. cluster-replica-validity-factor then decides which replicas may take over.',
+      note: 'The model gives the worst-case time until one node flags another as PFAIL. Small clusters take one timeout plus a few seconds, because each node also pings one of five random peers every second. A node is marked as FAIL when a majority of masters agree. cluster-replica-validity-factor then determines which replicas can be promoted.',
       file,
       log: logLines({
         suspicion: 'Marking node … as failing',

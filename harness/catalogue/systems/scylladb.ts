@@ -14,9 +14,13 @@ export default {
     transport: 'stream',
     crash: { who: 'a node', next: 'its peers mark it down' },
     settings: {
-      failure_detector_timeout_in_ms: milliseconds('20s', 'Time without a reply until a node is down.', {
-        tune: ['5s', '10s', '15s', '20s', '30s', '45s', '60s'],
-      }),
+      failure_detector_timeout_in_ms: milliseconds(
+        '20s',
+        'Time without a reply before a node is marked as down.',
+        {
+          tune: ['5s', '10s', '15s', '20s', '30s', '45s', '60s'],
+        },
+      ),
     },
     // nodes are probed every 2 s
     model({ failure_detector_timeout_in_ms: silence }) {
@@ -51,7 +55,7 @@ export default {
       settings: {
         direct_failure_detector_ping_timeout_in_ms: milliseconds(
           '600ms',
-          'Time without a reply until a ping is repeated. A node that always takes longer is down.',
+          'Timeout of one ping. A node whose replies always take longer is marked as down.',
         ),
       },
       model: ({ direct_failure_detector_ping_timeout_in_ms: limit }) => ({
@@ -60,7 +64,7 @@ export default {
         with: { timeout: 2000, answerTimeout: limit },
       }),
       limits: 'none',
-      note: 'A node is down after 2 s without a reply, which cannot be changed.',
+      note: 'A node is marked as down after 2 s without a reply. This timeout is not configurable.',
       file,
     }),
   },

@@ -14,5 +14,5 @@ export default defineSystem({
   model: () => ({ interval: 10_000, use: 'fixed', with: { timeout: 60_000 } }),
   limits: 'none',
   falsePositive: 'jobs run twice if you use super_fetch, which requeues the jobs of a dead process',
-  note: 'These times cannot be changed. Without super_fetch (Sidekiq Pro), the jobs of a dead process are lost instead.',
+  note: 'The interval and the timeout are not configurable. Without super_fetch (Sidekiq Pro), the jobs of a dead process are lost.',
 });

@@ -23,7 +23,7 @@ export default defineSystem({
   transport: 'stream',
   crash: { who: 'a client', next: 'its connection is closed' },
   settings: {
-    pingTimeout: milliseconds('20s', 'Time without a reply until the connection is closed.', {
+    pingTimeout: milliseconds('20s', 'Time to wait for a ping response before closing the connection.', {
       tune: ['2s', '5s', '10s', '20s', '30s', '60s'],
     }),
     pingInterval: milliseconds('25s', 'Time between pings.', {

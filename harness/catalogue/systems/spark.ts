@@ -11,16 +11,20 @@ export default defineSystem({
   transport: 'stream',
   crash: { who: 'an executor', next: 'its tasks are rescheduled' },
   settings: {
-    'spark.network.timeout': seconds('120s', 'Time without a heartbeat until an executor is lost.', {
-      tune: ['30s', '60s', '120s', '180s', '300s', '600s', '800s'],
-    }),
+    'spark.network.timeout': seconds(
+      '120s',
+      'Time without a heartbeat before an executor is considered lost.',
+      {
+        tune: ['30s', '60s', '120s', '180s', '300s', '600s', '800s'],
+      },
+    ),
     'spark.network.timeoutInterval': milliseconds(
       '60s',
-      'How often executors are checked. At most spark.network.timeout.',
+      'How often executors are checked. Must not exceed spark.network.timeout.',
       { tune: ['10s', '30s', '60s'] },
     ),
-    'spark.executor.heartbeatInterval': milliseconds('10s', 'Time between heartbeats.'),
-    [OWN]: milliseconds('0s', 'Replaces spark.network.timeout for executors, unless it is 0.'),
+    'spark.executor.heartbeatInterval': milliseconds('10s', 'Heartbeat interval.'),
+    [OWN]: milliseconds('0s', 'Overrides spark.network.timeout for executors, unless it is 0.'),
   },
   model: (values) => ({
     interval: values['spark.executor.heartbeatInterval']!,
@@ -40,6 +44,6 @@ export default defineSystem({
       : undefined;
   },
   warning: (values) =>
-    values[OWN] ? `${OWN} is set, so spark.network.timeout does not decide about executors` : undefined,
+    values[OWN] ? `${OWN} is set, so spark.network.timeout does not apply to executor heartbeats` : undefined,
   file: { name: 'spark-defaults.conf', format: 'words', own: /^spark\./m },
 });

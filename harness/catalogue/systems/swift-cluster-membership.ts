@@ -11,13 +11,19 @@ export default defineSystem({
   settings: {
     'lifeguard.suspicionTimeoutMax': duration(
       '10s',
-      'How long a node can refute a suspicion that nobody confirms.',
+      'Time that a node has to refute an unconfirmed suspicion.',
       {
         tune: ['3s', '5s', '8s', '10s', '15s', '20s', '30s'],
       },
     ),
-    'lifeguard.suspicionTimeoutMin': duration('3s', 'The same if enough other nodes confirm it.'),
-    'lifeguard.maxIndependentSuspicions': number(4, 'How many nodes are enough.'),
+    'lifeguard.suspicionTimeoutMin': duration(
+      '3s',
+      'Time that a node has to refute a fully confirmed suspicion.',
+    ),
+    'lifeguard.maxIndependentSuspicions': number(
+      4,
+      'Number of independent suspicions that fully confirm a suspicion.',
+    ),
     probeInterval: duration('1s', 'Time between probes.'),
   },
   model({
@@ -35,5 +41,5 @@ export default defineSystem({
     values['lifeguard.suspicionTimeoutMax'] < values['lifeguard.suspicionTimeoutMin']
       ? 'suspicionTimeoutMax must not be shorter than suspicionTimeoutMin'
       : undefined,
-  note: 'Assumes that no other node confirms the suspicion. With three others, a node has 3 s to refute it.',
+  note: 'The model assumes that no other node confirms the suspicion. With three confirmations, a node has 3 s to refute it.',
 });

@@ -13,7 +13,7 @@ export default {
     // a ping and the pings of three other hosts fail after 1.5 s each, and then the host has 5 s to refute the suspicion
     model: () => ({ interval: 200, use: 'fixed', with: { timeout: 8000, check: 200 } }),
     limits: 'none',
-    note: 'For hosts of the Temporal server, with the defaults of its library ringpop. For heartbeats of activities, see temporal:activities.',
+    note: 'The model covers Temporal server hosts, with the defaults of the ringpop library. For activity heartbeats, see temporal:activities.',
   }),
   variants: {
     activities: defineSystem({
@@ -27,14 +27,14 @@ export default {
       settings: {
         HeartbeatTimeout: duration(
           '30s',
-          'Time without a heartbeat until an activity is tried again. It has no default.',
+          'Time without a heartbeat before an activity is retried. Temporal sets no default.',
           {
             tune: ['10s', '30s', '60s', '2m', '5m', '10m'],
           },
         ),
         MaxHeartbeatThrottleInterval: duration(
           '60s',
-          'Heartbeats are sent no more often than this, and than every 0.8 × HeartbeatTimeout.',
+          'Upper limit on heartbeat throttling. The SDK sends at this interval or at 0.8 × HeartbeatTimeout, whichever is shorter.',
         ),
       },
       model: ({ HeartbeatTimeout: timeout, MaxHeartbeatThrottleInterval: longest }) => ({
@@ -44,7 +44,7 @@ export default {
       }),
       limits: 'none',
       falsePositive: 'an activity runs twice: a second attempt starts while the first is still running',
-      note: 'However often the activity reports, the SDK sends after 0.8 × HeartbeatTimeout, so heartbeats can be late by a fifth of it only. A shorter MaxHeartbeatThrottleInterval gives more time. Without HeartbeatTimeout, a dead worker is noticed after StartToCloseTimeout.',
+      note: 'The SDK throttles heartbeats to one per 0.8 × HeartbeatTimeout, so a heartbeat can be late by only 20% of the timeout. A shorter MaxHeartbeatThrottleInterval widens this margin. Without HeartbeatTimeout, a dead worker is detected only after StartToCloseTimeout.',
     }),
   },
 } satisfies System;

@@ -3,7 +3,7 @@ import { defineSystem, duration, number, type System } from './define.ts';
 
 const PD = 'tikv/pd@a186e0c';
 
-const heartbeats = duration('10s', 'Time between heartbeats of a store.');
+const heartbeats = duration('10s', 'Interval between a store’s heartbeats to PD.');
 
 export default {
   ...defineSystem({
@@ -15,14 +15,18 @@ export default {
     transport: 'stream',
     crash: election('a leader'),
     settings: {
-      'raftstore.raft-election-timeout-ticks': number(10, 'Ticks without a heartbeat until an election.', {
-        tune: [10, 12, 15, 20, 30],
-      }),
+      'raftstore.raft-election-timeout-ticks': number(
+        10,
+        'Number of ticks without a heartbeat before a follower starts an election.',
+        {
+          tune: [10, 12, 15, 20, 30],
+        },
+      ),
       'raftstore.raft-heartbeat-ticks': number(2, 'Ticks between heartbeats.'),
       'raftstore.raft-base-tick-interval': duration('1s', 'Length of a tick.'),
       'raftstore.raft-store-max-leader-lease': duration(
         '9s',
-        'A leader answers reads alone for this time after its last contact to a majority.',
+        'How long a leader serves local reads after its last contact with a quorum.',
       ),
     },
     file: { name: 'tikv.toml', format: 'properties', own: /^\[(?:raftstore|storage|rocksdb|raftdb)\b/m },
@@ -45,7 +49,7 @@ export default {
         ? 'raft-store-max-leader-lease must be at least one tick shorter than the election timeout'
         : undefined;
     },
-    note: 'The time until an election is random, from one to two election timeouts. All stores need the same values: while they differ, a new leader can be elected during the lease of the old one, whose reads are then stale.',
+    note: 'The effective timeout is randomized between one and two election timeouts. Use the same values on all stores. If they differ, a new leader can be elected while the old leader’s lease is still valid, which causes stale reads.',
   }),
   variants: {
     'store-disconnected': defineSystem({
@@ -63,7 +67,7 @@ export default {
         with: { timeout: 20_000 },
       }),
       limits: 'none',
-      note: 'The 20 s cannot be changed.',
+      note: 'The 20 s timeout is not configurable.',
     }),
     'store-down': defineSystem({
       title: 'TiKV stores, down for PD',
@@ -76,7 +80,7 @@ export default {
       settings: {
         'schedule.max-store-down-time': duration(
           '30m',
-          'Silence after which PD replaces the data of a store.',
+          'Time without a heartbeat before PD re-replicates a store’s data.',
           { tune: ['5m', '10m', '15m', '30m', '60m', '2h'] },
         ),
         'raftstore.pd-store-heartbeat-tick-interval': heartbeats,
@@ -97,10 +101,14 @@ export default {
       transport: 'stream',
       crash: election('the leader'),
       settings: {
-        'election-interval': duration('3s', 'Time without a heartbeat from the leader until an election.', {
-          tune: ['2.5s', '3s', '4s', '5s', '8s', '10s', '15s'],
-        }),
-        'tick-interval': duration('500ms', 'Time between heartbeats of the leader.'),
+        'election-interval': duration(
+          '3s',
+          'Time without a heartbeat from the leader before a follower starts an election.',
+          {
+            tune: ['2.5s', '3s', '4s', '5s', '8s', '10s', '15s'],
+          },
+        ),
+        'tick-interval': duration('500ms', 'Interval between the leader’s heartbeats.'),
       },
       // each server waits for a random time of one to two timeouts
       model: (values) => {
@@ -113,7 +121,7 @@ export default {
           ? 'election-interval must be at least 5 × tick-interval'
           : undefined;
       },
-      note: 'The time until an election is random, from one to two election intervals.',
+      note: 'The effective timeout is randomized between one and two election intervals.',
     }),
   },
 } satisfies System;

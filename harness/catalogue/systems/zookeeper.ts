@@ -24,11 +24,11 @@ export default {
     crash: { who: 'a server', next: 'the leader drops it' },
     prefixes: ['zoo', 'zk'],
     settings: {
-      syncLimit: number(5, 'Number of ticks without an answer until a server is dropped.', {
+      syncLimit: number(5, 'Number of ticks without a response before a server is dropped.', {
         tune: [2, 3, 4, 5, 8, 10, 15, 20],
       }),
       tickTime: milliseconds('2s', 'Length of a tick. The leader sends two pings per tick.', tick),
-      initLimit: number(10, 'Number of ticks that a server has to catch up with the leader at its start.'),
+      initLimit: number(10, 'Number of ticks allowed for a follower to connect and sync with the leader.'),
     },
     model: ({ tickTime, syncLimit }) => ({
       interval: tickTime / 2,
@@ -74,12 +74,16 @@ export default {
       transport: 'stream',
       crash: { who: 'a client', next: 'its session expires' },
       settings: {
-        tickTime: milliseconds('2s', 'Length of a tick. The shortest session has two of them.', {
-          ...tick,
-          tune: ['500ms', '1s', '2s', '3s', '4s', '5s', '10s'],
-        }),
-        minSessionTimeout: milliseconds('0s', 'Shortest session, unless it is 0: then it has two ticks.'),
-        maxSessionTimeout: milliseconds('0s', 'Longest session, unless it is 0: then it has 20 ticks.'),
+        tickTime: milliseconds(
+          '2s',
+          'Length of a tick. By default, the minimum session timeout is two ticks.',
+          {
+            ...tick,
+            tune: ['500ms', '1s', '2s', '3s', '4s', '5s', '10s'],
+          },
+        ),
+        minSessionTimeout: milliseconds('0s', 'Minimum session timeout. 0 means 2 ticks.'),
+        maxSessionTimeout: milliseconds('0s', 'Maximum session timeout. 0 means 20 ticks.'),
       },
       // clients ping three times per session, and servers look for expired sessions once per tick
       model({ tickTime, minSessionTimeout: least }) {
@@ -95,8 +99,10 @@ export default {
           ? 'minSessionTimeout must not be longer than maxSessionTimeout'
           : undefined,
       warning: ({ minSessionTimeout: least }) =>
-        least ? 'minSessionTimeout is set, so tickTime does not decide how short sessions are' : undefined,
-      note: 'This is the shortest session. Clients choose their timeout, from 2 to 20 ticks.',
+        least
+          ? 'minSessionTimeout is set, so tickTime does not determine the minimum session timeout'
+          : undefined,
+      note: 'The model uses the minimum session timeout. Clients can request any timeout from 2 to 20 ticks.',
       file,
     }),
   },

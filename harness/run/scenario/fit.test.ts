@@ -115,7 +115,9 @@ test('names what a real system cannot do, and nodes that it does not have', asyn
   const faults = [{ fault: 'stall' as const, node: 'n1', at: '1s', for: '1s' }];
   const stalled = loadScenario({ name: 'stalled', duration: '9s', faults }, REAL, { systems });
   await expect(stalled).rejects.toThrow(/use the pause fault/);
-  await expect(load('crash', 'memberlist:ProbeInterval=2s')).rejects.toThrow(/Serf only has the profiles/);
+  await expect(load('crash', 'memberlist:ProbeInterval=2s')).rejects.toThrow(
+    /Serf supports only the profiles/,
+  );
   await expect(load('split', 'redis-sentinel')).rejects.toThrow(/needs 10 members; Redis Sentinel has 3/);
   await expect(load('crash', 'akka')).rejects.toMatchObject({
     code: 'unsupported',

@@ -35,7 +35,7 @@ export const etcd: RealSystem = {
         const answer = await call(ask, to, '/v3/maintenance/status', {}).catch(() => undefined);
         if (answer) return to;
       }
-      throw new Error('no member answers');
+      throw new Error('no etcd member responded');
     },
     async write(number, to, ask) {
       await call(ask, to, '/v3/kv/put', { key: btoa(`flatline/${number}`), value: '' });
@@ -81,6 +81,6 @@ async function call(ask: Ask, to: Endpoint, path: string, what: object): Promise
   const request = `POST ${path} HTTP/1.0\r\nHost: ${to.address}\r\nContent-Length: ${body.length}\r\n\r\n${body}`;
   const answer = new TextDecoder().decode(await ask(to, request));
   const [head = '', json = ''] = answer.split('\r\n\r\n');
-  if (!/^HTTP\S+ 200/.test(head)) throw new Error(json.trim() || head.split('\r\n')[0] || 'no answer');
+  if (!/^HTTP\S+ 200/.test(head)) throw new Error(json.trim() || head.split('\r\n')[0] || 'no response');
   return JSON.parse(json) as Answer;
 }

@@ -52,14 +52,14 @@ export const kafka: RealSystem = {
   // the partition that the client writes to
   leads: [/Leader flatline-0 with topic id .* starts at leader epoch/],
   client: {
-    usual: { name: 'Kafka’s own producer', patience: 30_000 },
+    usual: { name: 'Kafka’s Java producer', patience: 30_000 },
     async find(all, ask) {
       const to = { address: all[0]!.address, port: CLIENTS };
       // this also creates the topic
       const answer = await call(ask, to, METADATA, [...int(1), ...text(TOPIC)]);
       const leader = intAt(answer, behindTopic(answer) + 11);
       const member = all.find(({ number }) => number === leader);
-      if (!member) throw new Error('nobody leads the partition');
+      if (!member) throw new Error('the partition has no leader');
       return { address: member.address, port: CLIENTS };
     },
     write: (number, to, ask) => produce(ask, to, `write ${number};`),
@@ -108,7 +108,7 @@ async function produce(ask: Ask, to: Endpoint, value: string): Promise<void> {
 /** Answers say of the topic how many partitions it has, and then what they know of the only one. */
 function behindTopic(answer: Uint8Array): number {
   const found = latin1(answer).indexOf(TOPIC);
-  if (found < 0) throw new Error('no topic');
+  if (found < 0) throw new Error('the topic does not exist');
   return found + TOPIC.length;
 }
 

@@ -36,7 +36,7 @@ export const mongodb: RealSystem = {
         const [primary, port] = textIn(reply, 'primary')?.split(':') ?? [];
         if (primary !== undefined) return { address: primary, port: Number(port) };
       }
-      throw new Error('no member knows the primary');
+      throw new Error('no member reports a primary');
     },
     findNewest: (all, ask) => findNewestLeader(all, (member) => viewOf(member, ask)),
     async write(number, to, ask) {

@@ -77,7 +77,7 @@ describe('MongoDB', () => {
 
   test('nothing is read during an election', async () => {
     await expect(newest(mongodb.client!, { n2: secondary, n3: secondary })).rejects.toThrow(
-      'no member knows',
+      'no node reports',
     );
   });
 });

@@ -21,6 +21,6 @@ export async function findNewestLeader(
   const answers = replies.filter((reply) => reply.status === 'fulfilled').map(({ value }) => value);
   if (2 * answers.length < all.length) throw replies.find((reply) => reply.status === 'rejected')!.reason;
   const [newest] = answers.filter((view) => view !== undefined).toSorted((a, b) => b.epoch - a.epoch);
-  if (!newest) throw new Error('no member knows the leader');
+  if (!newest) throw new Error('no node reports a leader');
   return newest.leader;
 }

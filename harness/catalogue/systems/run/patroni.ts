@@ -97,8 +97,8 @@ async function query(ask: Ask, address: string, sql: string): Promise<string> {
   const request = Uint8Array.from([...start, QUERY, ...sized(zeroEnded(sql)), END, ...sized([])]);
   const answer = new TextDecoder('latin1').decode(await ask({ address, port: POSTGRES }, request));
   if (/S(ERROR|FATAL|PANIC)\0/.test(answer))
-    throw new Error(/\0M([^\0]+)\0/.exec(answer)?.[1] ?? 'PostgreSQL refused');
-  if (!/(INSERT 0 1|SELECT 1|CREATE TABLE)\0/.test(answer)) throw new Error('no answer');
+    throw new Error(/\0M([^\0]+)\0/.exec(answer)?.[1] ?? 'PostgreSQL rejected the query');
+  if (!/(INSERT 0 1|SELECT 1|CREATE TABLE)\0/.test(answer)) throw new Error('no response');
   return answer;
 }
 

@@ -66,10 +66,10 @@ function rejectFixed(system: System, values: Values): void {
   if (fixed === undefined || !changed) return;
   throw new FlatlineError(
     'unsupported',
-    `${system.title} cannot be started with another ${changed[0]}: ${fixed}`,
+    `${system.title} cannot be started with a different ${changed[0]}: ${fixed}`,
     {
       where: 'flag --system',
-      fix: 'leave out this setting, or try it on the model: flatline run -d system:<name>:<setting>=<value>',
+      fix: 'omit this setting, or test it on the model: flatline run -d system:<name>:<setting>=<value>',
     },
   );
 }
@@ -80,6 +80,6 @@ function withValues(system: System, name: string, text: string, values: Values):
   if (changed.notes.length === 0) return changed.text;
   throw new FlatlineError('unsupported', changed.notes.join(' '), {
     where: name,
-    fix: 'files in run.start() need a place for each setting',
+    fix: 'the config file that run.start() returns must have a place for each setting',
   });
 }

@@ -64,7 +64,7 @@ async function findMaster(all: readonly Member[], ask: Ask, name: string): Promi
     const master = await askForMaster(member, ask, name).catch(() => undefined);
     if (master) return master;
   }
-  throw new Error('no Sentinel knows the master');
+  throw new Error('no Sentinel reports a master');
 }
 
 async function askForMaster({ address }: Member, ask: Ask, name: string): Promise<Endpoint | undefined> {
@@ -93,7 +93,7 @@ function isWhole(answer: Uint8Array): boolean {
 }
 
 function expect(reply: string, wanted: RegExp): string {
-  if (!wanted.test(reply)) throw new Error(reply.split('\r\n')[0] || 'no answer');
+  if (!wanted.test(reply)) throw new Error(reply.split('\r\n')[0] || 'no response');
   return reply;
 }
 

@@ -9,7 +9,7 @@ export function serf(profile: 'lan' | 'wan' | 'local'): RealSystem {
       megabytes: 16,
     },
     members: 5,
-    fixed: 'Serf only has the profiles memberlist, memberlist:wan and memberlist:local',
+    fixed: 'Serf supports only the profiles memberlist, memberlist:wan and memberlist:local',
     start(me, all) {
       const [first, second] = all;
       const other = me === first ? second : first;

@@ -79,7 +79,7 @@ async function call(ask: Ask, to: Endpoint, type: number, request: readonly numb
   const messages = [HELLO, [...int(1), ...int(type), ...request], [...int(2), ...int(CLOSE)]];
   // the server closes the connection behind its last answer
   const [, answer] = messagesIn(await ask(to, Uint8Array.from(messages.flatMap(sized))));
-  if (!answer) throw new Error('no answer');
+  if (!answer) throw new Error('no response');
   // behind the number of the request and that of the last change
   const problem = intAt(answer, 12);
   if (problem !== 0) throw new Error(`error ${problem}`);

@@ -76,7 +76,7 @@ test.each<[text: string, interval: number, pings: number]>([
 
 test.each(['0', 'None'])('Celery has no heartbeats with broker_heartbeat = %s', (value) => {
   const text = `broker_url = 'amqp://a'\nbroker_heartbeat = ${value}\n`;
-  expect(() => read('celery', text)).toThrow(refusalAt(2, 'heartbeats are off'));
+  expect(() => read('celery', text)).toThrow(refusalAt(2, 'heartbeats are disabled'));
 });
 
 test('the heartbeat of Celery counts if RabbitMQ has none', () => {
