@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { besidesText, failoverTables } from './failovers.ts';
+import { failoverTables, slowerClients } from './failovers.ts';
 
 const outage = (time, forgotten = 0) => ({ time, end: 'took over', forgotten });
 const resultWith = (failovers) =>
@@ -16,8 +16,8 @@ test('each kind of fault has a row of its own', () => {
     ]),
   );
   expect(table!.rows.map(({ cells }) => cells.map(({ text }) => text))).toEqual([
-    ['a kill', '2', '2.00 s', '3.00 s', '3.10 s', '–'],
-    ['an isolation', '1', '2.10 s', '–', 'never', '30.4 s'],
+    ['a crash', '2', '2.00 s', '3.00 s', '3.10 s', '–'],
+    ['a partition', '1', '2.10 s', '–', 'none', '30.4 s'],
   ]);
 });
 
@@ -25,15 +25,12 @@ test('a single kind needs no table', () => {
   expect(failoverTables(resultWith([{ kind: 'killed', outage: outage(3300) }]))).toEqual([]);
 });
 
-test('a patient client is worth a sentence only if it could not write for clearly longer', () => {
+test('a client with a longer request timeout is named only if its downtime was clearly longer', () => {
   const after = (typical) =>
-    besidesText(
-      {
-        ...{ kind: 'silent', faults: 1, noticed: null, led: null, unreplaced: 0, forgotten: 0 },
-        writes: { failed: [1500], unended: [] },
-        patient: [{ patience: 5000, typical }],
-      },
-      true,
-    );
+    slowerClients({
+      ...{ kind: 'silent', faults: 1, noticed: null, led: null, unreplaced: 0, forgotten: 0 },
+      writes: { failed: [1500], unended: [] },
+      patient: [{ patience: 5000, typical }],
+    });
   expect([after(1600).length, after(5100).length]).toEqual([0, 1]);
 });

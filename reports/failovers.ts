@@ -1,10 +1,11 @@
 /** How real systems got over a fault: the same words in every report. */
+import type { Ms } from '../harness/base/model.ts';
 import type { Failover, Result, TypicalFailover } from '../harness/base/result.ts';
 import { greatest, least } from '../harness/base/stats/arrays.ts';
 import { formatDuration } from '../harness/base/util/units.ts';
 import { groupsOf, typicalFailovers, typicalOutage } from '../harness/judge/scoring/index.ts';
 import { type Cell, figures, type Table, tableOf, words } from './model.ts';
-import { counted, duration, list, outageSeconds, seconds, sentence, spaced } from './text.ts';
+import { outageSeconds, seconds, spaced } from './text.ts';
 
 interface Words {
   /** After … */
@@ -14,51 +15,36 @@ interface Words {
 }
 
 const KINDS: Readonly<Record<Failover['kind'], Words>> = {
-  killed: { event: 'a kill', what: 'was killed' },
-  silent: { event: 'a silent crash', what: 'fell silent' },
-  stopped: { event: 'a polite stop', what: 'was asked to end' },
-  isolated: { event: 'an isolation', what: 'was cut off' },
-  paused: { event: 'a pause', what: 'was paused' },
-  process: { event: 'a killed process', what: 'lost a process' },
-  other: { event: 'other faults', what: 'had trouble' },
+  killed: { event: 'a crash', what: 'crashed' },
+  silent: { event: 'a host failure', what: 'had a host failure' },
+  stopped: { event: 'a graceful shutdown', what: 'shut down gracefully' },
+  isolated: { event: 'a partition', what: 'was partitioned' },
+  paused: { event: 'a process pause', what: 'was paused' },
+  process: { event: 'a process crash', what: 'lost a process' },
+  other: { event: 'other faults', what: 'was hit by a fault' },
 };
 
-function eventText({ kind }: Pick<Failover, 'kind'>): string {
+export function eventText({ kind }: Pick<Failover, 'kind'>): string {
   return KINDS[kind].event;
 }
 
 /** `n1 was killed` */
 export function struckText({ node, kind, fault }: Failover): string {
-  return node === undefined ? `${fault} struck` : `${node} ${KINDS[kind].what}`;
+  return node === undefined ? `The ${fault} fault was injected` : `${node} ${KINDS[kind].what}`;
 }
 
-/** `others noticed after 2.08 s, and another member led after 3.05 s`; empty if nobody knows. */
-export function stepsText({ noticed, led }: Pick<TypicalFailover, 'noticed' | 'led'>): string {
-  return list([
-    ...(noticed === null ? [] : [`others noticed after ${seconds(noticed)}`]),
-    ...(led === null ? [] : [`another member led after ${seconds(led)}`]),
-  ]);
+/** `2.53–2.57 s` */
+export function secondsRange(shortest: Ms, longest: Ms): string {
+  return `${seconds(shortest).replace(' s', '')}–${seconds(longest)}`;
 }
 
 /** Smaller differences are noise. */
 const MUCH_LONGER = 1.1;
 
-/** What the typical time does not say, in whole sentences. */
-export function besidesText(one: TypicalFailover, isOnly: boolean): string[] {
-  const { faults, writes, unreplaced, patient } = one;
-  const event = isOnly ? '' : ` after ${eventText(one)}`;
-  const typical = writes && typicalOutage(writes).typical;
-  return [
-    ...(unreplaced > 0
-      ? [`${unreplaced} of ${counted(faults, 'time')}${event}, nobody could write until the node was back.`]
-      : []),
-    ...patient
-      .filter((one) => one.typical !== null && one.typical > MUCH_LONGER * (typical ?? 0))
-      .map(
-        (one) =>
-          `A client that waits ${duration(one.patience)} for an answer could not write for ${outageSeconds(one)}${event}.`,
-      ),
-  ];
+/** The clients whose longer request timeout clearly prolonged their downtime. */
+export function slowerClients({ writes, patient }: TypicalFailover): TypicalFailover['patient'] {
+  const downtime = (writes && typicalOutage(writes).typical) ?? 0;
+  return patient.filter(({ typical }) => typical !== null && typical > MUCH_LONGER * downtime);
 }
 
 interface FailoverRow extends TypicalFailover {
@@ -97,33 +83,33 @@ export function failoverTables({ scenarios }: Pick<Result, 'scenarios'>): Table[
           : []),
         figures('faults', ({ faults }) => String(faults)),
         figures(
-          'noticed',
+          'first suspicion p50',
           ({ noticed }) => (noticed === null ? '–' : seconds(noticed)),
-          'Median time from the fault until another member suspected the one that it struck.',
+          'Median time from the fault until another node first suspected the targeted node.',
         ),
         figures(
-          'new leader',
+          'new leader p50',
           ({ led }) => (led === null ? '–' : seconds(led)),
-          'Median time until another member led, if the fault struck the leader.',
+          'Median time until a new leader was elected, for faults that targeted the leader.',
         ),
         figures(
-          'writes failed for',
+          'write downtime p50',
           ({ writes }) => outageCell(writes),
-          'Median time after a fault in which a client could not write, for faults that made writes fail, and the range.',
+          'Median and range of the time during which writes failed, over the faults that interrupted writes.',
         ),
         figures(
-          'lost writes of',
+          'write loss window p50',
           ({ forgotten }) => (forgotten === 0 ? '–' : seconds(Math.max(10, forgotten))),
-          'Median time in which it confirmed only writes that were gone later.',
+          'Median length of the period in which every acknowledged write was later lost.',
         ),
         ...patiences.map((patience) =>
           figures<FailoverRow>(
-            `if it waits ${spaced(formatDuration(patience))}`,
+            `with ${spaced(formatDuration(patience))} timeout`,
             ({ patient }) => {
               const own = patient.find((one) => one.patience === patience);
-              return !own ? '–' : own.typical === null ? 'never' : outageSeconds(own);
+              return !own ? '–' : own.typical === null ? 'none' : outageSeconds(own);
             },
-            'The same for a client that waits for an answer for so long.',
+            'Median write downtime of a client with this request timeout.',
           ),
         ),
       ],
@@ -135,11 +121,11 @@ export function failoverTables({ scenarios }: Pick<Result, 'scenarios'>): Table[
 function outageCell(writes: TypicalFailover['writes']): string | Cell {
   if (!writes) return '–';
   const { failed } = writes;
-  if (failed.length === 0) return 'never';
+  if (failed.length === 0) return 'none';
   const [from, to] = [least(failed), greatest(failed)].map((time) => (time / 1000).toFixed(2));
   return {
     text: outageSeconds(typicalOutage(writes)),
-    ...(failed.length > 1 && { small: `${from} to ${to}` }),
+    ...(failed.length > 1 && { small: `${from}–${to}` }),
   };
 }
 
@@ -147,17 +133,17 @@ function outageCell(writes: TypicalFailover['writes']): string | Cell {
 export function storyText(failover: Failover): string {
   const { noticed, leader, outage } = failover;
   const steps = [
-    ...(noticed === undefined ? [] : [`the others noticed after ${seconds(noticed)}`]),
-    ...(leader ? [`${leader.node} led after ${seconds(leader.after)}`] : []),
+    ...(noticed === undefined ? [] : [`first suspected after ${seconds(noticed)}`]),
+    ...(leader ? [`${leader.node} became leader after ${seconds(leader.after)}`] : []),
     ...(!outage
       ? []
       : [
           outage.time === 0
-            ? 'writes went on'
+            ? 'no write downtime'
             : outage.end === 'open'
-              ? 'nobody could write until the end'
-              : `writes worked again after ${seconds(outage.time)}`,
+              ? 'writes did not recover before the trial ended'
+              : `writes recovered after ${seconds(outage.time)}`,
         ]),
   ];
-  return `${sentence(struckText(failover))}${steps.length > 0 ? `: ${steps.join(', ')}` : ''}.`;
+  return `${struckText(failover)}${steps.length > 0 ? `: ${steps.join(', ')}` : ''}.`;
 }

@@ -4,6 +4,11 @@ import type { OutageResult, StopwatchRecording } from '../harness/judge/scoring/
 import { verdictSentence } from './sections/outage.ts';
 import { counted, seconds } from './text.ts';
 
+const MILESTONES: Readonly<Record<StopwatchRecording['milestones'][number]['what'], string>> = {
+  noticed: 'detected',
+  'took over': 'new leader',
+};
+
 export function outageStory(recording: StopwatchRecording, result: OutageResult): string {
   const failedChecks = result.checks.filter(({ verdict }) => verdict === 'fail').map(verdictSentence);
   const paragraphs = [
@@ -19,8 +24,8 @@ function lostWritesLines({ settings }: OutageResult): string[] {
   return settings.flatMap(({ name, tries }) =>
     tries.flatMap(({ lost }, i) => {
       if (!lost?.total) return [];
-      const which = `Try ${i + 1} of ${tries.length}${name === undefined ? '' : ` with ${name}`}`;
-      return `${which} lost ${counted(lost.total, 'acknowledged write')}: ${lost.old} from over 1 s before the fault, ${lost.total - lost.old} from later.`;
+      const which = `Trial ${i + 1} of ${tries.length}${name === undefined ? '' : ` with ${name}`}`;
+      return `${which} lost ${counted(lost.total, 'acknowledged write')}: ${lost.old} acknowledged over 1 s before the fault, and ${lost.total - lost.old} acknowledged later.`;
     }),
   );
 }
@@ -37,21 +42,21 @@ function longestOutage(recording: StopwatchRecording, { settings }: OutageResult
   const { unrecovered } = longest;
   const events: (readonly [at: Ms, what: string])[] = [
     [-longest.began, `--break: ${recording.commands['break']![0]}`],
-    [broken - zero, '--break has ended'],
+    [broken - zero, '--break finished'],
     ...longest.gaps.flatMap(({ from, until }, i) => [
-      [from, 'nobody could write any more'] as const,
+      [from, 'writes started failing'] as const,
       ...(unrecovered && until >= unrecovered.after && i === longest.gaps.length - 1
         ? []
-        : [[until, 'somebody could write again'] as const]),
+        : [[until, 'writes recovered'] as const]),
     ]),
     ...(unrecovered ? [[unrecovered.after, 'the cluster had not recovered'] as const] : []),
     ...recording.milestones
       .filter(({ at }) => at >= struck && at < end)
-      .map(({ at, what, line }) => [at - zero, `${what}: ${line}`] as const),
+      .map(({ at, what, line }) => [at - zero, `${MILESTONES[what]}: ${line}`] as const),
     ...(healed === undefined ? [] : [[healed - zero, `--heal: ${recording.commands['heal']![0]}`] as const]),
   ];
   return [
-    `Try ${tries.indexOf(longest) + 1} of ${tries.length}${name === undefined ? '' : ` with ${name}`} took longest: writes failed for ${longest.isLonger ? 'over ' : ''}${seconds(longest.failed)}.`,
+    `Trial ${tries.indexOf(longest) + 1} of ${tries.length}${name === undefined ? '' : ` with ${name}`} had the longest write downtime: ${longest.isLonger ? 'over ' : ''}${seconds(longest.failed)}.`,
     '',
     ...events.toSorted(([a], [b]) => a - b).map(([at, what]) => `  ${seconds(at).padStart(8)}  ${what}`),
   ].join('\n');

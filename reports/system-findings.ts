@@ -1,66 +1,57 @@
-/** Findings about real systems in sentences: write downtime, and how soon all nodes know of a crash. */
+/** Findings about real systems in sentences: write downtime, and how soon all nodes detect a crash. */
 import type { Finding } from '../harness/base/result.ts';
-import { greatest, least, sum } from '../harness/base/stats/arrays.ts';
 import { commandLine } from '../harness/base/util/host.ts';
 import type { Setting } from '../harness/judge/scoring/index.ts';
-import { besidesText, stepsText } from './failovers.ts';
+import { writeFacts } from './system-facts.ts';
 import { counted, fewOf, outageSeconds, seconds, sentence } from './text.ts';
 
+type WritesFinding = Extract<Finding, { readonly kind: 'writes failed' }>;
+type NameOf = (label: string) => string;
+
 export function outageText(
-  { scenario, systems }: Extract<Finding, { readonly kind: 'writes failed' }>,
-  nameOf: (label: string) => string,
+  finding: WritesFinding,
+  nameOf: NameOf,
 ): { readonly text: string; readonly more: string } {
-  const [first] = systems as [(typeof systems)[number]];
+  const { systems } = finding;
+  const details = systems.flatMap((writes) => [
+    ...(systems.length > 1 ? [`With ${nameOf(writes.candidate)} –`] : []),
+    ...writeFacts(writes).map(([label, value]) => `${label}: ${value}.`),
+  ]);
+  return { text: downtimeHeadline(finding, nameOf), more: details.join(' ') };
+}
+
+function downtimeHeadline({ scenario, systems }: WritesFinding, nameOf: NameOf): string {
   const where = scenario === undefined ? '' : ` in ${scenario}`;
-  const times = systems.map(({ candidate, ...writes }) => {
-    const whose = systems.length > 1 ? ` with ${nameOf(candidate)}` : '';
-    return writes.typical === null ? `not at all${whose}` : `for ${outageSeconds(writes)}${whose}`;
-  });
-  const details = systems.map(({ candidate, failed, unended, faults, lost, after = [] }) => {
-    const [only] = after.length === 1 ? after : [];
-    const steps = only ? stepsText(only) : '';
-    const range = failed.length > 1 ? `, from ${seconds(least(failed))} to ${seconds(greatest(failed))}` : '';
-    const unreplaced = sum(after.map((one) => one.unreplaced));
-    const open =
-      unended.length > unreplaced
-        ? `. ${counted(unended.length - unreplaced, 'outage')} lasted until the end`
-        : '';
-    const gone = lost === null ? '. Lost writes were not measured' : '';
-    return [
-      ...(steps === '' ? [] : [`${sentence(steps)}.`]),
-      `${sentence(nameOf(candidate))}: ${failed.length} of ${counted(faults, 'fault')} made writes fail${range}${open}${gone}.`,
-      ...after.flatMap((one) => besidesText(one, after.length === 1)),
-    ].join(' ');
-  });
+  const whose = (candidate: string): string => (systems.length > 1 ? ` with ${nameOf(candidate)}` : '');
   const losses = systems.flatMap(({ candidate, lost }) => {
-    const whose = systems.length > 1 ? ` with ${nameOf(candidate)}` : '';
-    if (lost === null) return [`acknowledged writes could not be read back${whose}`];
+    if (lost === null) return [`acknowledged writes could not be read back${whose(candidate)}`];
     if (lost === 0) return [];
-    return [`${counted(lost, 'confirmed write')} ${lost === 1 ? 'was' : 'were'} lost${whose}`];
+    return [`${counted(lost, 'acknowledged write')} ${lost === 1 ? 'was' : 'were'} lost${whose(candidate)}`];
   });
   const loss = losses.join(', and ');
-  const text =
-    systems.length === 1 && first.typical === null
-      ? `${loss === '' ? 'Writes never failed' : 'No write failed'}${where}${loss && `, but ${loss}`}.`
-      : `Writes failed ${fewOf(times)}${where}${loss && `, and ${loss}`}.`;
-  return { text, more: details.join(' ') };
+  if (systems.every(({ typical }) => typical === null))
+    return `No write downtime${where}${loss && `, but ${loss}`}.`;
+  const times = systems.map((writes) => {
+    const statistic = writes.failed.length > 1 ? 'p50 ' : '';
+    const time = writes.typical === null ? 'none' : `${statistic}${outageSeconds(writes)}`;
+    return `${time}${whose(writes.candidate)}`;
+  });
+  return `Write downtime${where}: ${fewOf(times)}.${loss && ` ${sentence(loss)}.`}`;
 }
 
 export function knownToAllText(
   { scenario, systems }: Extract<Finding, { readonly kind: 'known to all' }>,
-  nameOf: (label: string) => string,
+  nameOf: NameOf,
 ): { readonly text: string; readonly more: string } {
-  const times = systems.map(({ candidate, typical }) => {
-    const whose = systems.length > 1 ? ` with ${nameOf(candidate)}` : '';
-    return `${seconds(typical)}${whose}`;
-  });
-  const crashes = systems.map(
-    ({ candidate, crashes: count }) =>
-      `${sentence(nameOf(candidate))}: median of ${counted(count, 'crash', 'crashes')}.`,
+  const whose = (candidate: string): string => (systems.length > 1 ? ` with ${nameOf(candidate)}` : '');
+  const times = systems.map(({ candidate, typical }) => `p50 ${seconds(typical)}${whose(candidate)}`);
+  const samples = systems.map(
+    ({ candidate, crashes }) => `${counted(crashes, 'crash', 'crashes')}${whose(candidate)}`,
   );
+  const where = scenario === undefined ? '' : ` in ${scenario}`;
   return {
-    text: `All other members knew of a crash after ${fewOf(times)}${scenario === undefined ? '' : ` in ${scenario}`}.`,
-    more: crashes.join(' '),
+    text: `Time until all nodes detected a crash${where}: ${fewOf(times)}.`,
+    more: `Measured over ${samples.join(', and ')}.`,
   };
 }
 

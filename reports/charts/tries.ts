@@ -8,11 +8,11 @@ const ROW = 22;
 const MARGIN = 70;
 /** What clients wait for, in the order in which it happens. */
 const PHASES = {
-  'nobody has noticed yet': 'muted',
-  'nobody has taken over yet': 'soft',
-  'clients are not back yet': 'bad',
-  'nobody can write': 'bad',
-  'after healing': 'ink',
+  'not yet detected': 'muted',
+  'no new leader yet': 'soft',
+  'clients reconnecting': 'bad',
+  'writes failing': 'bad',
+  'after --heal': 'ink',
 } as const;
 type PhaseName = keyof typeof PHASES;
 
@@ -32,7 +32,7 @@ export function triesChart(
   all: readonly TriedSetting[],
   isNarrow = false,
 ): TopLevelSpec {
-  const rows = tries.map((_, i) => `try ${i + 1}`);
+  const rows = tries.map((_, i) => `trial ${i + 1}`);
   const bars = tries.flatMap((one, i) => barsOf(one, rows[i]!));
   const ends = all.flatMap((setting) =>
     setting.tries.flatMap((one) => barsOf(one, '').map(({ until }) => until)),
@@ -44,11 +44,11 @@ export function triesChart(
     field: 'from',
     type: 'quantitative',
     scale: { domain: [0, end], nice: false },
-    axis: { title: 'Seconds since the last good write', tickCount: length / 80 },
+    axis: { title: 'Seconds since the last successful write', tickCount: length / 80 },
   } satisfies PositionFieldDef<string>;
   return {
     $schema: 'https://vega.github.io/schema/vega-lite/v6.json',
-    description: 'When nobody could write, in each try.',
+    description: 'Write downtime in each trial.',
     padding: 4,
     width: length,
     height: ROW * rows.length,
@@ -75,16 +75,16 @@ export function triesChart(
 function barsOf({ gaps, noticed, tookOver, healed }: TryResult, row: string): Bar[] {
   const cuts = [noticed, tookOver].filter((at) => at !== undefined);
   const phaseAt = (at: number): PhaseName => {
-    if (noticed === undefined) return 'nobody can write';
-    if (at < noticed) return 'nobody has noticed yet';
-    return tookOver !== undefined && at < tookOver ? 'nobody has taken over yet' : 'clients are not back yet';
+    if (noticed === undefined) return 'writes failing';
+    if (at < noticed) return 'not yet detected';
+    return tookOver !== undefined && at < tookOver ? 'no new leader yet' : 'clients reconnecting';
   };
   const bars = gaps.flatMap(({ from, until }) => {
     const edges = [from, ...cuts.filter((at) => at > from && at < until), until].sort((a, b) => a - b);
     return edges.slice(1).map((end, i) => ({ row, from: edges[i]!, until: end, what: phaseAt(edges[i]!) }));
   });
   const after: Bar[] = healed?.failed
-    ? [{ row, from: healed.at, until: healed.at + healed.failed, what: 'after healing' }]
+    ? [{ row, from: healed.at, until: healed.at + healed.failed, what: 'after --heal' }]
     : [];
   return [...bars, ...after].map((bar) => ({ ...bar, from: bar.from / 1000, until: bar.until / 1000 }));
 }

@@ -12,7 +12,9 @@ function titleWith(trouble: Partial<TryResult>): string {
 
 test('writes that were only late have not failed', () => {
   expect(titleWith({ trouble: 5000 })).toMatch(/^No write failed/);
-  expect(titleWith({ trouble: 5000, refused: 1 })).toMatch(/^Some writes failed for 5\.00 s/);
+  expect(titleWith({ trouble: 5000, refused: 1 })).toMatch(
+    /^No full outage in 1 trial, but some writes failed for up to 5\.00 s/,
+  );
 });
 
 const failover = {
@@ -45,8 +47,8 @@ test('advice is about the value that was given, so there is none where --before 
 test('a log that is later than clients tells no time of a takeover', () => {
   const saidWith = (tookOver: number) =>
     reportOn([{ tries: [{ ...failover, tookOver }], typical: { typical: 3200 } }]).said;
-  expect(saidWith(3000)).toContain('took over 0.90 s later');
-  expect(saidWith(3700)).not.toContain('took over');
+  expect(saidWith(3000)).toContain('["New leader","0.90 s later"]');
+  expect(saidWith(3700)).not.toContain('New leader');
 });
 
 test('the charts of two settings have the same axis', () => {
@@ -63,7 +65,7 @@ test('the charts of two settings have the same axis', () => {
 test.each<[Partial<TryResult>, string]>([
   [{ healed: { at: 5000, failed: 12_000 } }, ' After --heal, writes failed for 12.0 s.'],
   [{ healed: { at: 5000, failed: 300 } }, ''],
-  [{ later: 12_000 }, ' After a try, writes failed for 12.0 s.'],
+  [{ later: 12_000 }, ' After a trial had ended, writes failed for 12.0 s.'],
   [
     { prolonged: [{ kind: 'intermittent', time: 16_000, error: 40, isLater: false }] },
     ' Apart from brief successes, writes failed for 16.0 s.',
@@ -75,5 +77,5 @@ test.each<[Partial<TryResult>, string]>([
 ])('the headline names what lasted longer than the failover: %j', (more, addition) => {
   const settings = [{ tries: [{ ...failover, ...more }], typical: { typical: 3200 } }];
   const result = { settings, commands: {}, reasons: [], checks: [], comparisons: [], pace: 20 };
-  expect(outageReport(result as unknown as OutageResult).title).toBe(`Writes failed for 3.20 s.${addition}`);
+  expect(outageReport(result as unknown as OutageResult).title).toBe(`Write downtime: 3.20 s.${addition}`);
 });

@@ -74,9 +74,9 @@ export function systemLines(about: ReturnType<typeof aboutSystem>): string[] {
     ...settings.map(
       (one) => `  ${one.name.padEnd(nameWidth)}  ${one.value.padEnd(valueWidth)}  ${one.description}`,
     ),
-    ...(settings.length === 0 ? ['  none that you can change'] : []),
+    ...(settings.length === 0 ? ['  none are configurable'] : []),
     '',
-    `  file      ${file ?? 'flatline cannot read it'}`,
+    `  file      ${file ?? 'no config file defined'}`,
     `  detector  ${detector}`,
     ...(program ? [`  program   ${program.program} ${program.version}`] : []),
     ...(protocol === 'heartbeat' ? [] : [`  protocol  ${protocol}, modelled as heartbeats at that rate`]),

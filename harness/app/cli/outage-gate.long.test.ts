@@ -280,7 +280,7 @@ describe.concurrent('other subjects and limits', () => {
       limits,
     );
     expect({ exitCode, summary, faults }, output).toEqual({ exitCode: 3, summary: '', faults: 0 });
-    expect(output).toContain('nothing was broken');
+    expect(output).toContain('no fault was injected');
     expect(output).toContain('flag --read');
   });
 

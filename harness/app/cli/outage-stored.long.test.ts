@@ -69,7 +69,7 @@ describe.each([
     writeFileSync(journal, Buffer.alloc(RECORD_BYTES / 2), { flag: 'a' });
     expect(await report(folder)).toMatchObject({
       exitCode: 0,
-      stdout: expect.stringMatching(/^Writes failed for 1\./m),
+      stdout: expect.stringMatching(/^Write downtime: (p50 )?1\./m),
     });
   });
 
@@ -79,7 +79,7 @@ describe.each([
     const read = (name: string): string => readFileSync(join(folder, name), 'utf8');
     for (const text of [stdout, read('outage.md'), read('outage.html')]) {
       expect(text).toMatch(/lost writes were not checked/i);
-      expect(text).not.toContain('lost for');
+      expect(text).not.toContain('loss window');
     }
     const { lost, settings } = JSON.parse(read('outage.json'));
     expect([lost, settings[0].tries[0].lost, settings[0].tries[0].forgotten]).toEqual([null, null, null]);
@@ -142,7 +142,9 @@ test('explain names the failed check and the lost writes, also of a try that was
   const { stdout } = await flatline(['explain', lossy]);
   expect(stdout).toMatch(/^Failed: durability of acknowledged writes\. 16 acknowledged writes were lost/);
   expect(stdout).toContain(
-    'Try 2 of 2 lost 16 acknowledged writes: 5 from over 1 s before the fault, 11 from later.',
+    'Trial 2 of 2 lost 16 acknowledged writes: 5 acknowledged over 1 s before the fault, and 11 acknowledged later.',
   );
-  expect((await flatline(['explain', recordOutage(order)])).stdout).toMatch(/^Try 1 of 2 took longest/);
+  expect((await flatline(['explain', recordOutage(order)])).stdout).toMatch(
+    /^Trial 1 of 2 had the longest write downtime/,
+  );
 });

@@ -39,7 +39,7 @@ test('limits decide the exit code, and other commands read the recording', async
   expect((await flatline(['compare', 'long', 'short'], { cwd })).exitCode).toBe(0);
   expect((await flatline(['compare', 'short', 'long'], { cwd })).exitCode).toBe(1);
   expect(await measure(cwd, 'longer', 2000, '--compare', 'short')).toMatchObject({ exitCode: 1 });
-  expect((await flatline(['explain', 'long'], { cwd })).stdout).toContain('somebody could write again');
+  expect((await flatline(['explain', 'long'], { cwd })).stdout).toContain('writes recovered');
   const report = await flatline(['report', 'long', '--json'], { cwd });
   expect(JSON.parse(report.stdout).settings[0].tries).toHaveLength(4);
 });

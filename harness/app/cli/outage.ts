@@ -12,57 +12,71 @@ import { duration, IGNORE_UNREAD, OPEN, pattern, USE_DEFAULTS, wholeNumber } fro
 import { interruptible, type Terminal } from './terminal.ts';
 
 const HELP = `
-Only your commands change the cluster: flatline never chooses what to break.
+flatline injects no faults of its own: it only runs the commands that you pass.
 
-A write is one of
-  a command             'psql -h db -c "insert into t values ({n})"'   {n} numbers the writes, and needs a bigint
+--write accepts
+  a command             'psql -h db -c "insert into t values ({n})"'   {n} is the write's number (use a bigint)
   an address            'POST https://shop.example/orders', redis://:password@db:6379, postgres://me:password@db1,db2/shop
-  a system              redis-sentinel://host1,host2,host3, etcd://…, mongodb://…   finds out where to write, as clients do
-or --client names a program that stays open. It gets a number per line, and answers with that number when it is
-stored, or with the number and the reason.
+  a system              redis-sentinel://host1,host2,host3, etcd://…, mongodb://…   discovers the leader, as a real client does
+Alternatively, --client starts a long-running program that reads one number per line. The program prints the
+number once the write is stored, or the number and an error message if the write fails.
 
 Examples
   flatline outage --write 'redis-cli -h my-redis incr n' --break 'kubectl delete pod redis-0' --times 10 --max 10s
 
-  What did clients wait for?
+  Split the downtime into detection and failover:
     flatline outage --write … --break … --system redis-sentinel --log 'kubectl logs -f sentinel-1 --since=1s'
 
-  Undo the fault, and compare two settings:
+  Revert the fault after each trial, and compare two configurations:
     flatline outage --write … --break 'docker pause db1' --heal 'docker unpause db1' \\
       --before './set-timeout 5s' --before './set-timeout 2s'
 
-With --max or --threshold, a try that never recovers fails. So does losing a write that was acknowledged over 1 s
-before the fault, unless --max-lost sets another limit.
+With --max or --threshold, the measurement also fails if the cluster does not recover, or if it loses a write that
+was acknowledged over 1 s before the fault. --max-lost replaces the rule on lost writes.
 
 Exit codes
-  0   measured, and all limits were kept
+  0   the measurement finished, and no check failed
   1   --max, --threshold or --max-lost failed, or --compare found a regression
-  2   with --inconclusive fail: too few tries to decide, or --break had no effect on writes
-  3   the cluster was not well, so nothing more was broken`;
+  2   with --inconclusive fail: too few trials to decide, or --break had no effect on writes
+  3   the cluster was unhealthy, so no further faults were injected`;
 
 export function outageCommand(terminal: Terminal) {
   return new Command('outage')
-    .addOption(new Option('--write <what>', 'what writes once').conflicts('client'))
-    .option('--client <command>', 'a program that stays open and writes, such as your own client')
-    .requiredOption('--break <command>', 'what breaks the cluster')
+    .addOption(new Option('--write <what>', 'address or command that performs one write').conflicts('client'))
+    .option('--client <command>', 'long-running program that performs the writes')
+    .requiredOption('--break <command>', 'command that injects the fault')
     .option(
       '--heal <command>',
-      'what undoes that; runs after each try, after Ctrl-C, and if flatline is killed',
+      'command that reverts the fault; runs after each trial, after Ctrl-C, and if flatline is killed',
     )
-    .option('--ready <command>', 'ends with 0 when the cluster is well (default: when writes succeed)')
-    .option('--before <command>', 'runs before each try; several are compared', collect)
-    .option('--read <command>', 'prints the numbers of all writes that are stored, to find lost ones')
+    .option(
+      '--ready <command>',
+      'command that exits 0 when the cluster is healthy (default: healthy when writes succeed)',
+    )
+    .option(
+      '--before <command>',
+      'command to run before each trial; repeat the flag to compare configurations',
+      collect,
+    )
+    .option(
+      '--read <command>',
+      'command that prints the numbers of all stored writes, to check for lost writes',
+    )
     .option(
       '--ok <pattern>',
-      "what --write prints when the write is stored; for HTTP, redirects that count, such as '^302'",
+      "regular expression that matches the output of a successful write, or an HTTP redirect status such as '^302'",
       pattern,
     )
-    .option('--times <number>', 'how often to break it, with each --before', wholeNumber(1), 5)
-    .option('--max <time>', 'fail if nobody can write for longer in any of these tries', duration)
-    .option('--threshold <limit>', 'for all failovers, as far as these tries can tell, such as "p(50) < 10s"')
+    .option('--times <number>', 'number of trials per configuration', wholeNumber(1), 5)
+    .option(
+      '--max <time>',
+      'fail if write downtime exceeds this duration in any trial, such as 10s',
+      duration,
+    )
+    .option('--threshold <limit>', 'statistical threshold on write downtime, such as "p(50) < 10s"')
     .option(
       '--max-lost <number>',
-      'fail if more acknowledged writes are lost, of any age, in all tries together',
+      'fail if more acknowledged writes than this are lost across all trials, regardless of their age',
       wholeNumber(0),
     )
     .addOption(
@@ -72,28 +86,38 @@ export function outageCommand(terminal: Terminal) {
     )
     .option(
       '--patience <time>',
-      'how long a client waits for an answer (default: 5s; with --client, as long as that waits)',
+      'request timeout of each write (default: 5s; with --client, the value of --limit)',
       duration,
     )
-    .option('--pace <time>', 'time between two writes (default: 100ms for commands, else 20ms)', duration)
     .option(
-      '--calm <time>',
-      'a try is over when somebody could always write for so long (default: 5s)',
+      '--pace <time>',
+      'interval between writes (default: 100ms for commands, otherwise 20ms)',
       duration,
     )
+    .option('--calm <time>', 'end a trial after this long without write downtime (default: 5s)', duration)
     .option(
       '--limit <time>',
-      'how long to wait for a recovery (default: 2m; never less than --max or --threshold)',
+      'how long to wait for recovery (default: 2m; never less than --max or --threshold)',
       duration,
     )
-    .option('--system <name>', 'whose logs they are, such as redis-sentinel:down-after-milliseconds=5000')
-    .option('--settings <file>', 'with --system: its settings file')
+    .option(
+      '--system <name>',
+      'system that writes the --log output, such as redis-sentinel:down-after-milliseconds=5000',
+    )
+    .option('--settings <file>', 'config file of the --system')
     .option('--ignore-unread', IGNORE_UNREAD)
     .option('--use-defaults', USE_DEFAULTS)
-    .option('--log <command>', 'follows a log of the cluster, to tell what clients waited for', collect)
-    .option('--compare <folder>', 'an earlier measurement, such as .flatline/outage/2026-12-01T080000')
-    .option('--seed <number>', 'seed for the moments at which it strikes', wholeNumber(0), 42)
-    .option('-o, --out <folder>', 'folder for the report (default: .flatline/outage/<time>)')
+    .option(
+      '--log <command>',
+      'command that follows a cluster log, to split downtime into detection and failover (repeatable)',
+      collect,
+    )
+    .option(
+      '--compare <dir>',
+      'compare with an earlier measurement, such as .flatline/outage/2026-12-01T080000',
+    )
+    .option('--seed <number>', 'seed for the timing of faults', wholeNumber(0), 42)
+    .option('-o, --out <dir>', 'output directory (default: .flatline/outage/<time>)')
     .option('--open', OPEN)
     .option('--json', 'print the result as JSON')
     .addHelpText('after', HELP)
@@ -111,9 +135,9 @@ export function outageCommand(terminal: Terminal) {
       }) => {
         const { write, client, times, system, settings } = given;
         if (write === undefined && client === undefined)
-          throw new FlatlineError('missing-value', 'nobody writes', {
+          throw new FlatlineError('missing-value', 'outage needs --write or --client', {
             where: 'flags --write, --client',
-            fix: "say how to write once, such as --write 'redis-cli -h my-redis incr n'",
+            fix: "add a command or address that performs one write, such as --write 'redis-cli -h my-redis incr n'",
           });
         if (settings !== undefined && system === undefined)
           throw new FlatlineError('missing-value', '--settings needs --system', {
@@ -127,7 +151,7 @@ export function outageCommand(terminal: Terminal) {
         const folder =
           out ?? join('.flatline', 'outage', date.toISOString().slice(0, 19).replaceAll(':', ''));
         const count = times * Math.max(1, before.length);
-        await interruptible(terminal, 'stopping when the cluster is healed', async (stop) => {
+        await interruptible(terminal, 'stopping after the cluster is healed', async (stop) => {
           const measured = await measureOutages({
             ...{ ...given, before, logs, folder, stop, date, env: terminal.env },
             uniqueFolder: out === undefined,
@@ -141,7 +165,9 @@ export function outageCommand(terminal: Terminal) {
               const done = tried.flatMap(({ tries }) => tries).length;
               const last = tried[(done - 1) % tried.length]!.tries.at(-1)!;
               const time = `${last.isLonger ? 'over ' : ''}${(last.failed / 1000).toFixed(2)} s`;
-              terminal.log(`  ${done} of ${count}: ${time}${last.unrecovered ? ', not recovered' : ''}`);
+              terminal.log(
+                `  trial ${done} of ${count}: write downtime ${time}${last.unrecovered ? ', not recovered' : ''}`,
+              );
             },
           });
           const { result, failure } = measured;
@@ -202,9 +228,9 @@ async function earlierResult(named: string): Promise<OutageResult> {
   const { readOutage } = await import('../../judge/stored/index.ts');
   const found = readOutage(named);
   if (found?.result.settings.some(({ tries }) => tries.length > 0)) return found.result;
-  throw new FlatlineError('file-not-found', 'this is no measurement of flatline outage', {
+  throw new FlatlineError('file-not-found', 'no completed flatline outage trial was found at this path', {
     where: `flag --compare ${named}`,
-    fix: 'use its folder, such as .flatline/outage/2026-12-01T080000',
+    fix: 'pass the directory of an earlier measurement, such as .flatline/outage/2026-12-01T080000',
   });
 }
 

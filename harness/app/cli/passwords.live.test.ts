@@ -59,7 +59,7 @@ property.prop([passwords, passwords], { seed: 1, numRuns: 6, endOnFailure: true 
     expect(exitCode, output).toBe(0);
     expect([...logins]).toEqual([`me:${password}`]);
     expect(files).toEqual(expect.arrayContaining(['summary.md', 'outage.html', 'tries.json']));
-    expect(output).toMatch(/cannot read what is stored: ?••• refused/);
+    expect(output).toMatch(/cannot read the writes back: ?••• refused/);
     expect(leakedParts(password + other, output)).toEqual([]);
   },
 );

@@ -77,5 +77,5 @@ export class RealCluster implements Cluster {
 
 /** The scenario was rejected earlier; see REAL in ../cluster.ts. */
 function impossible(what: Capability): Promise<never> {
-  return Promise.reject(new Error(`not possible with a real system: ${what}`));
+  return Promise.reject(new Error(`not supported with a real system: ${what}`));
 }

@@ -45,9 +45,9 @@ export function wantedBy(system: System, version?: string): readonly WantedProgr
     if (i > 0 || version === undefined) return { title, needed };
     const isPinned = needed.conda !== undefined || needed.go !== undefined;
     if (!isPinned)
-      throw new FlatlineError('unsupported', `flatline cannot choose a version of ${title}`, {
+      throw new FlatlineError('unsupported', `flatline cannot install a specific version of ${title}`, {
         where: `@${version}`,
-        fix: `put the one that you mean on the PATH, and leave out @${version}`,
+        fix: `put that version on the PATH, and omit @${version}`,
       });
     rejectOlder(title, needed, version, `@${version}`);
     return { title, needed: { ...needed, version, isPinned: true } };
@@ -85,12 +85,12 @@ export async function findProgram({ title, needed }: WantedProgram): Promise<Fou
 export async function requireInstaller({ title, needed }: WantedProgram): Promise<Installer> {
   const { program, version, debian } = needed;
   if (!isSource(needed)) {
-    const byHand = 'install it, or write its whole path in run.start()';
+    const byHand = 'install the program, or give its absolute path in run.start()';
     throw missing(title, program, debian === undefined ? byHand : packageOf(debian));
   }
   const installer = await installerOf(needed);
   if ('make' in installer) return installer;
-  const byFlatline = `install ${installer.missing}, and flatline installs ${program} ${version} with it`;
+  const byFlatline = `install ${installer.missing}, which flatline then uses to install ${program} ${version}`;
   throw missing(title, program, debian === undefined ? byFlatline : `${packageOf(debian)}, or ${byFlatline}`);
 }
 
@@ -183,8 +183,11 @@ function rejectOlder(
   if (oldest === undefined || version === undefined || !isBefore(version, oldest)) return;
   throw new FlatlineError(
     'unsupported',
-    `flatline understands ${title} from ${program} ${oldest} on, and this is ${version}`,
-    { where, fix: `use a newer one; without it on the PATH, flatline installs one` },
+    `flatline needs ${program} ${oldest} or later to run ${title}, but found ${version}`,
+    {
+      where,
+      fix: `upgrade ${program}, or remove it from the PATH so that flatline installs a supported version`,
+    },
   );
 }
 

@@ -27,7 +27,7 @@ export class Ip {
     this.#child.stdout.setEncoding('utf8').on('data', (text: string) => this.#read(text));
     this.#child.stdin.on('error', () => undefined);
     this.#child.on('error', (error) => this.#fail(error.message));
-    this.#child.on('exit', () => this.#fail('it has ended'));
+    this.#child.on('exit', () => this.#fail('the process exited'));
   }
 
   /** Resolves when all of them are in force. */

@@ -138,9 +138,9 @@ export class Members {
     const { stranger } = this.#opinions;
     const why =
       stranger === undefined
-        ? 'no line of its log matched `suspect`. Either the patterns are wrong, or the members never found one another'
-        : `its log calls a peer “${printable(stranger)}”, which is neither the name nor the address of a member`;
-    return new FlatlineError('invalid-run', `members crashed, but ${why}; see ${this.#logOf(this.all[0]!)}`);
+        ? 'no log line matched a `suspect` pattern. Either the patterns are wrong, or the nodes never formed a cluster'
+        : `the log names the peer “${printable(stranger)}”, which is neither the name nor the address of a node`;
+    return new FlatlineError('invalid-run', `nodes crashed, but ${why}; see ${this.#logOf(this.all[0]!)}`);
   }
 
   kill(member: number): void {
@@ -158,7 +158,7 @@ export class Members {
     if (pids.length === 0)
       throw new FlatlineError(
         'invalid-run',
-        `no process called ${name} runs as ${this.all[member - 1]!.name}`,
+        `no process named ${name} is running on ${this.all[member - 1]!.name}`,
       );
     const own = (this.#processes.get(member) ?? []).filter(({ child }) => pids.includes(child.pid!));
     for (const { child } of own) this.#ending.add(child);
@@ -239,10 +239,10 @@ export class Members {
         return;
       }
       await Promise.race([closed, sleep(LAST_WORDS)]);
-      const words = last.length > 0 ? `: ${last.join(' | ')}` : ' without a word';
+      const words = last.length > 0 ? `: ${last.join(' | ')}` : ' with no output';
       const error = new FlatlineError(
         'invalid-run',
-        `${command[0]} of ${me.name} ended by itself (${how})${words}; see ${log}`,
+        `${command[0]} on ${me.name} exited unexpectedly (${how})${words}; see ${log}`,
       );
       reject(error);
       this.#fail(error);
@@ -267,15 +267,15 @@ export class Members {
         reject(
           new FlatlineError(
             'host-unsuitable',
-            `${me.name} did not start within ${formatDuration(START_LIMIT)}: no line of its log matched ${ready}`,
-            { where: log, fix: 'compare its lines with the pattern `ready`' },
+            `${me.name} did not start within ${formatDuration(START_LIMIT)}: no log line matched ${ready}`,
+            { where: log, fix: 'check the `ready` pattern against this log' },
           ),
         ),
       START_LIMIT,
     );
     const notice = setTimeout(() => {
-      const state = this.#clock ? 'was struck, and is still starting again' : 'is not ready yet';
-      say(`${me.name} ${state}: no line of its log matches ${ready}; see ${log}`);
+      const state = this.#clock ? 'is still restarting after a fault' : 'is not ready yet';
+      say(`${me.name} ${state}: no log line matches ${ready}; see ${log}`);
     }, PATIENCE);
     await promise.finally(() => {
       clearTimeout(timer);

@@ -101,7 +101,7 @@ export class Relay {
 function noVxlan(): FlatlineError {
   return new FlatlineError(
     'sandbox-unavailable',
-    'this kernel has no VXLAN, so links can be cut but not impaired in any other way',
+    'this kernel has no VXLAN, so partitions are the only network fault available',
     {
       fix: 'sudo apt-get install linux-modules-extra-$(uname -r), or use crashes, pauses and partitions only',
     },

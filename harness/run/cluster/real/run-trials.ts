@@ -7,7 +7,7 @@ import { greatest, sum } from '../../../base/stats/arrays.ts';
 import { asFlatlineError, EXIT, FlatlineError, messageOf } from '../../../base/util/errors.ts';
 import { makeFolder } from '../../../base/util/files.ts';
 import { entry } from '../../../base/util/host.ts';
-import { formatDuration } from '../../../base/util/units.ts';
+import { formatDuration, HOUR } from '../../../base/util/units.ts';
 import { isLiveTrial, keepLogsOf, liveTrialFolder, readLiveTrial, writePlan } from '../../../trace/index.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import { openLog } from '../live/processes.ts';
@@ -104,12 +104,19 @@ function announce({ scenarios, progress }: TrialRequest, atOnce: number): void {
     trials.map(planOf).flatMap(({ pattern, end }) => (pattern?.isProduct ? end + PREPARATION : [])),
   );
   const length = Math.max(greatest(lengths), sum(lengths) / atOnce);
-  progress.log(`this takes about ${formatDuration(length)}, because real systems run in real time`);
+  progress.log(`estimated time: ${minutesAndSeconds(length)} (real systems run in real time)`);
   for (const { title, stretched = 1 } of scenarios)
     if (stretched > 1)
       progress.log(
-        `${title}: all times are ${stretched} × as long as written, so that faults outlast the slowest system and any limit on detection time`,
+        `${title}: scenario stretched ${stretched}× so that each fault outlasts the longest timeout and any detection-time threshold`,
       );
+}
+
+/** `45s` or `1m10s`. From an hour on, seconds do not matter. */
+function minutesAndSeconds(length: Ms): string {
+  if (length >= HOUR) return formatDuration(length);
+  const seconds = Math.ceil(length / 1000);
+  return seconds < 60 ? `${seconds}s` : `${Math.floor(seconds / 60)}m${seconds % 60}s`;
 }
 
 const isProduct = ({ pattern }: TrialPlan): boolean => clusterFor('real', pattern) === 'real';
@@ -147,7 +154,7 @@ async function runInLab(
     if (isFromTerminal(signal) && (await isInterrupted(stop))) return 'interrupted';
     throw new FlatlineError(
       'invalid-run',
-      `the sandbox ended by itself (${signal ?? `exit code ${exitCode}`})`,
+      `the sandbox exited unexpectedly (${signal ?? `exit code ${exitCode}`})`,
       {
         where: join(folder, 'lab.log'),
       },

@@ -36,13 +36,13 @@ test.each([
     'Docker, on Ubuntu 24.04',
     'unshare: unshare failed: Operation not permitted',
     machine({ 'kernel/apparmor_restrict_unprivileged_userns': '1' }, { isRoot: true, inContainer: true }),
-    'start it with `docker run --privileged`',
+    'start the container with `docker run --privileged`',
   ],
   [
     'a container that shows no sign of it',
     'mount: /proc: permission denied.\n       dmesg(1) may have more information',
     machine({}, { isRoot: true }),
-    'start it with `docker run --privileged`',
+    'start the container with `docker run --privileged`',
   ],
   [
     'BusyBox',

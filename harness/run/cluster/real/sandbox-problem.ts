@@ -14,9 +14,9 @@ const PROGRAMS: Readonly<Record<string, string>> = {
   unshare: 'util-linux',
 };
 
-const CONTAINER = 'this container forbids it';
-const PRIVILEGED = 'start it with `docker run --privileged`';
-const ELSEWHERE = 'use a Linux machine of your own, a virtual machine, or `docker run --privileged`';
+const CONTAINER = 'this container does not allow namespaces';
+const PRIVILEGED = 'start the container with `docker run --privileged`';
+const ELSEWHERE = 'use a Linux host that you control, a virtual machine, or `docker run --privileged`';
 
 /** What may forbid a sandbox. */
 export interface Restrictions {
@@ -29,7 +29,7 @@ export interface Restrictions {
 /** Tries whether this machine can make a sandbox, which takes a moment. Undefined if it can. */
 export async function sandboxProblem(): Promise<FlatlineError | undefined> {
   if (process.platform !== 'linux')
-    return problem('real systems need the namespaces of Linux', process.platform, ELSEWHERE);
+    return problem('Linux namespaces are required', process.platform, ELSEWHERE);
   const found = await Promise.all(
     Object.keys(PROGRAMS).map(async (name) => [name, await which(name)] as const),
   );
@@ -69,31 +69,40 @@ const thisMachine: Restrictions = {
 /** @param output what the programs that make a sandbox said */
 export function explain(output: string, { isRoot, inContainer, setting }: Restrictions): FlatlineError {
   const full = ['user', 'net', 'mnt', 'pid'].find((kind) => setting(`user/max_${kind}_namespaces`) === '0');
-  if (full !== undefined) return forbidding('this machine allows', `user.max_${full}_namespaces`, 10_000);
+  if (full !== undefined)
+    return forbidding('namespaces are disabled on this host', `user.max_${full}_namespaces`, 10_000);
   if (/unrecognized option|invalid option/.test(output))
     return problem(
-      'the programs of util-linux are too old, or those of BusyBox',
+      'the util-linux tools are too old, or are the BusyBox versions',
       firstLine(output),
       'install a current util-linux (Alpine Linux: apk add util-linux util-linux-misc)',
     );
   if (inContainer) return problem(CONTAINER, firstLine(output), PRIVILEGED);
   if (!isRoot && setting('kernel/apparmor_restrict_unprivileged_userns') === '1')
-    return forbidding('AppArmor allows ordinary users', 'kernel.apparmor_restrict_unprivileged_userns', 0);
+    return forbidding(
+      'AppArmor blocks unprivileged user namespaces',
+      'kernel.apparmor_restrict_unprivileged_userns',
+      0,
+    );
   if (!isRoot && setting('kernel/unprivileged_userns_clone') === '0')
-    return forbidding('this machine allows ordinary users', 'kernel.unprivileged_userns_clone', 1);
+    return forbidding(
+      'unprivileged user namespaces are disabled on this host',
+      'kernel.unprivileged_userns_clone',
+      1,
+    );
   // a container without the usual signs of one
   if (/^mount: .*(denied|not permitted)/im.test(output))
     return problem(CONTAINER, firstLine(output), PRIVILEGED);
-  return problem('this machine forbids it', firstLine(output), ELSEWHERE);
+  return problem('this host does not allow namespaces', firstLine(output), ELSEWHERE);
 }
 
 /** A setting of the kernel is the reason. */
-function forbidding(who: string, setting: string, value: number): FlatlineError {
-  return problem(`${who} no namespaces`, setting, `sudo sysctl -w ${setting}=${value}`);
+function forbidding(why: string, setting: string, value: number): FlatlineError {
+  return problem(why, setting, `sudo sysctl -w ${setting}=${value}`);
 }
 
 function problem(why: string, where: string, fix: string): FlatlineError {
-  return new FlatlineError('sandbox-unavailable', `cannot make a sandbox for real systems: ${why}`, {
+  return new FlatlineError('sandbox-unavailable', `cannot create a sandbox for real systems: ${why}`, {
     where,
     fix,
   });

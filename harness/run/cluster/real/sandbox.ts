@@ -52,7 +52,8 @@ export function startInSandbox(module: string, log: WriteStream | 'inherit' = 'i
 
 /** Everything that changes addresses, rules or mounts calls this first: outside, it would change this machine. */
 export function requireSandbox(): void {
-  if (!isInSandbox()) throw new Error('this works only in a sandbox: it changes the network and /etc/hosts');
+  if (!isInSandbox())
+    throw new Error('refusing to run outside a sandbox: this code changes the network and /etc/hosts');
 }
 
 function isInSandbox(): boolean {

@@ -109,16 +109,16 @@ function startProcess<O extends ClientOrder | ReaderOrder>(
         return;
       }
       reject(
-        new FlatlineError('invalid-file', `client.${String(name)}() of the system returned no promise`, {
+        new FlatlineError('invalid-file', `the system’s client.${String(name)}() did not return a promise`, {
           where: order.system,
-          fix: `write: async ${String(name)}(…) { … }`,
+          fix: `declare it as async ${String(name)}(…) { … }`,
         }),
       );
     }),
   );
   const early = ended.then((): Promise<never> => {
     if (isOver) return new Promise(() => undefined);
-    throw new Error(`the ${program} of the product ended by itself`);
+    throw new Error(`the system’s ${program} process exited unexpectedly`);
   });
   const failure = Promise.race([misused, early]);
   failure.catch(() => undefined);

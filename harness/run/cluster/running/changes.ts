@@ -24,7 +24,9 @@ export async function startChanges(): Promise<Changes> {
     waiting.get(id)?.(end);
     waiting.delete(id);
   });
-  const killed = ended.then((): CommandEnd => ({ code: null, output: 'its process was killed' }));
+  const killed = ended.then(
+    (): CommandEnd => ({ code: null, output: 'the process that runs the command was killed' }),
+  );
   const send = (order: ChangeOrder): void => void child.send(order, () => undefined);
   let last = 0;
   return {

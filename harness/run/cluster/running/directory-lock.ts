@@ -44,7 +44,7 @@ export async function lockDirectory(folder: string, now: number): Promise<() => 
       const message = `another measurement is writing to this directory: process ${pid} on ${host}`;
       throw new FlatlineError('file-exists', message, {
         where: `flag --out ${folder}`,
-        fix: 'name another directory, or leave out --out to get a new one',
+        fix: 'choose another directory, or omit --out to create a new one',
       });
     }
     await sleep(POLL_INTERVAL);

@@ -17,7 +17,12 @@ export function createUniqueDirectory(path: string): string {
       return candidate;
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'EEXIST') continue;
-      throw writeFailed('cannot create the directory', error, candidate, 'choose a writable one with --out');
+      throw writeFailed(
+        'cannot create the directory',
+        error,
+        candidate,
+        'choose a writable directory with --out',
+      );
     }
   }
 }
@@ -31,9 +36,9 @@ export async function reserveDirectory(folder: string, now: number): Promise<() 
   const release = await lockDirectory(folder, now);
   if (existsSync(join(folder, TRIES_FILE))) {
     release();
-    throw new FlatlineError('invalid-value', 'this folder has a measurement already', {
+    throw new FlatlineError('invalid-value', 'this directory already contains a measurement', {
       where: `flag --out ${folder}`,
-      fix: `name another one; to hold the new one against it, add --compare ${shellQuoted(folder)}`,
+      fix: `choose another directory. To compare with the existing measurement, add --compare ${shellQuoted(folder)}`,
     });
   }
   rmSync(join(folder, WRITES_JOURNAL), { force: true });

@@ -17,7 +17,7 @@ const PROGRAMS: readonly KnownProgram[] = [
   { name: /\bpsql\b/, failed: /^(?:psql:.*)?(?:ERROR|FATAL): /m },
   {
     name: /\bcurl\b(?!.*(?:\s-\w*f|--fail))/s,
-    fix: 'add -f to curl, which otherwise also ends with 0 after “503 Service Unavailable”',
+    fix: 'add -f to curl, which otherwise exits 0 even after “503 Service Unavailable”',
   },
   { name: /\bcurl\b/ },
   { name: /\betcdctl\b/ },
@@ -28,8 +28,8 @@ const PROGRAMS: readonly KnownProgram[] = [
 export function misleading(command: string): RegExp | undefined {
   const known = PROGRAMS.find(({ name }) => name.test(command));
   if (known && known.fix === undefined) return known.failed;
-  throw new FlatlineError('invalid-value', 'flatline cannot tell whether such a write has failed', {
+  throw new FlatlineError('invalid-value', 'flatline cannot tell whether this write command succeeded', {
     where: 'flag --write',
-    fix: `${known ? `${known.fix}; or ` : ''}say what it prints when the write is stored, such as --ok '^OK'. If its exit code tells: --ok '.*'`,
+    fix: `${known ? `${known.fix}; or ` : ''}match the output of a successful write, such as --ok '^OK'. To rely on the exit code alone, use --ok '.*'`,
   });
 }

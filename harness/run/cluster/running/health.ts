@@ -86,7 +86,7 @@ export class Health {
   /** Why it is not well. */
   get trouble(): string {
     if (this.#lastWhy !== undefined) return this.#lastWhy;
-    return this.hasWritten ? 'writes succeed, but some are slow' : 'no write has ended yet';
+    return this.hasWritten ? 'writes succeed, but some are slow' : 'no write has completed yet';
   }
 
   /** For how long the oldest write has had no answer. */

@@ -8,16 +8,16 @@ export function unreadableWritesError(failure: string, read: string | undefined)
   const remedy = 'give --read a command that prints the numbers of all stored writes';
   return new FlatlineError(
     'invalid-run',
-    `the writes cannot be read back, so nothing was broken: ${failure}`,
+    `the writes cannot be read back, so no fault was injected: ${failure}`,
     {
       where: read === undefined ? 'flag --max-lost' : 'flag --read',
-      fix: read === undefined ? `${remedy}, or leave out --max-lost` : remedy,
+      fix: read === undefined ? `${remedy}, or omit --max-lost` : remedy,
     },
   );
 }
 
 export function describeMissing(missing: readonly number[], acknowledged: number): string {
-  return `the read-back lacks ${missing.length} of ${acknowledged} acknowledged writes, such as ${missing[0]}`;
+  return `the read-back is missing ${missing.length} of ${acknowledged} acknowledged writes, such as ${missing[0]}`;
 }
 
 interface MissingWrites {
@@ -30,11 +30,11 @@ interface MissingWrites {
 export function missingWritesError({ missing, acknowledged, waited, read }: MissingWrites): FlatlineError {
   const check =
     read === undefined
-      ? 'check that the cluster keeps what it acknowledges, and that the address reaches only one cluster'
-      : 'run the command by itself: it has to print the {n} of every stored write, and the write has to store its {n}';
+      ? 'check that the cluster stores the writes that it acknowledges, and that the address reaches only one cluster'
+      : 'run the --read command by hand. It must print the {n} of every stored write, and --write must store {n}';
   return new FlatlineError(
     'invalid-run',
-    `after ${formatDuration(waited)} without a fault, ${describeMissing(missing, acknowledged)}, so nothing was broken`,
+    `after ${formatDuration(waited)} without a fault, ${describeMissing(missing, acknowledged)}, so no fault was injected`,
     {
       where: read === undefined ? 'flag --write' : 'flag --read',
       fix: `${check}. If a replica lags for longer, raise --limit`,

@@ -31,7 +31,7 @@ export async function systemWriter(
   const path = /^\/([^?]*)/.exec(rest)?.[1] ?? '';
   const isRedis = /^(?:redis|valkey)/.test(scheme);
   if (login?.password !== undefined && !isRedis)
-    throw new FlatlineError('unsupported', `the client of ${scheme} has no passwords`, {
+    throw new FlatlineError('unsupported', `the built-in ${scheme} client does not support passwords`, {
       where: 'flag --write',
       fix: 'write with a command instead, such as --write "etcdctl --user … put key {n}"',
     });
@@ -59,7 +59,7 @@ export async function systemWriter(
       write(number).catch((error: unknown) => {
         const why = messageOf(error);
         throw why.includes('NOAUTH')
-          ? new Error(`${why} Write it into the address: ${scheme}://:$PASSWORD@…`)
+          ? new Error(`${why} Put the password in the address: ${scheme}://:$PASSWORD@…`)
           : error;
       }),
     read: () => stored(patiently, within(READ_FIND_LIMIT)),

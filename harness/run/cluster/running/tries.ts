@@ -239,13 +239,13 @@ class Stopwatch {
     const isDiscarding = !atEnd && gate && !(await this.#storesAgain(acknowledged));
     if (isDiscarding && gate.maxLost === undefined) {
       this.#giveUpOnLastTry('discarding');
-      say('the cluster acknowledges writes without storing them, so there are no more tries');
+      say('the cluster acknowledges writes without storing them, so the remaining trials are skipped');
       return false;
     }
     if (atEnd) {
       const waited = formatDuration(this.#recoveryLimit);
       say(
-        `the cluster has not recovered after ${waited}, so there are no more tries: ${this.#health.trouble}`,
+        `the cluster has not recovered after ${waited}, so the remaining trials are skipped: ${this.#health.trouble}`,
       );
     }
     return atEnd === undefined;
@@ -369,33 +369,36 @@ class Stopwatch {
       if (this.#isWell()) {
         const end = ready === undefined ? undefined : await commands.run(ready, stop);
         if (!end || end.code === 0) return;
-        unready = `--ready ended with exit code ${end.code}`;
+        unready = `--ready exited with code ${end.code}`;
         await sleep(ASK_EVERY, undefined, { signal: stop });
       }
       const waited = this.#clock.now() - from;
       const why = this.#logs.some((log) => log.isBlind)
-        ? 'a member stood still, and judges nobody for a while'
+        ? 'a node has suspended failure detection after a process pause'
         : (unready ?? this.#health.trouble);
       const isFirst = !this.#health.hasWritten;
       const isOverdue = waited > limit + calm;
       if (isFirst && this.#lastWriteError instanceof RedirectError && (isOverdue || waited > FIRST_SILENCE))
-        throw new FlatlineError('invalid-run', `writes are redirected, so nothing was broken: ${why}`, {
+        throw new FlatlineError('invalid-run', `writes are redirected, so no fault was injected: ${why}`, {
           where: 'flag --write',
-          fix: "write to the address that it redirects to; if this status means that the write is stored, name it, as in --ok '^302'",
+          fix: "write to the redirect target. If this status means that the write is stored, accept it with --ok, such as --ok '^302'",
         });
       if (!hasSaid && waited > (isFirst ? FIRST_SILENCE : SILENCE)) {
-        say(`${isFirst ? 'no write has succeeded yet' : 'waiting until the cluster is well'}: ${why}`);
+        say(
+          `${isFirst ? 'no write has succeeded yet' : 'waiting for the cluster to become healthy'}: ${why}`,
+        );
         hasSaid = true;
       }
       if (isOverdue) {
         this.#recordRelapse();
-        const outcome = this.#tries.length === 0 ? 'nothing was broken' : 'there are no more tries';
+        const outcome =
+          this.#tries.length === 0 ? 'no fault was injected' : 'the remaining trials are skipped';
         throw new FlatlineError(
           'invalid-run',
-          `the cluster was not well within ${formatDuration(limit)}, so ${outcome}: ${why}`,
+          `the cluster did not become healthy within ${formatDuration(limit)}, so ${outcome}: ${why}`,
           {
             where: `flag --${unready ? 'ready' : client === undefined ? 'write' : 'client'}`,
-            fix: 'try the command by itself, or wait longer with --limit',
+            fix: 'run the command by hand, or increase --limit',
           },
         );
       }
@@ -407,9 +410,9 @@ class Stopwatch {
   async #change(flag: 'before' | 'break' | 'heal', command: string): Promise<void> {
     const end = await this.#tools.changes.make(command);
     if (end.code === 0) return;
-    throw new FlatlineError('command-failed', `the command of --${flag} failed: ${reasonIn(end)}`, {
+    throw new FlatlineError('command-failed', `the --${flag} command failed: ${reasonIn(end)}`, {
       where: `flag --${flag}`,
-      fix: `try it by itself: it has to end with exit code 0, not ${end.code}`,
+      fix: `run the command by hand: it must exit 0, but exited ${end.code}`,
     });
   }
 
@@ -433,8 +436,8 @@ class Stopwatch {
           await sleep(ASK_EVERY);
           continue;
         }
-        const failure = timeout.aborted ? 'no answer in time' : messageOf(error);
-        say(`cannot read what is stored: ${failure}`);
+        const failure = timeout.aborted ? 'timed out' : messageOf(error);
+        say(`cannot read the writes back: ${failure}`);
         // an account that may only write has never been able to read, and its user has not asked for it
         if (read !== undefined || this.#newestFound !== undefined) this.#readFailure = failure;
         return failure;

@@ -81,7 +81,7 @@ function clientWriter(command: string, commands: Commands, over: AbortSignal): R
   const waiting = new Map<number, (why?: string) => void>();
   let child: ChildProcess | undefined;
   let opened = Number.NEGATIVE_INFINITY;
-  let last = 'it has not started yet';
+  let last = 'the client has not started yet';
   const open = (): ChildProcess => {
     opened = performance.now();
     const own = commands.open(command, over, (line, from) => {
@@ -91,7 +91,7 @@ function clientWriter(command: string, commands: Commands, over: AbortSignal): R
     });
     own.once('exit', (code) => {
       child = undefined;
-      last = `the client ended with exit code ${code}: ${last}`;
+      last = `the client exited with code ${code}: ${last}`;
       for (const end of waiting.values()) end(last);
     });
     return own;

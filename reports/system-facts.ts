@@ -1,0 +1,101 @@
+/** What a real system did in one scenario, as labelled values: write downtime, failover, detection and false positives. */
+import type { Figures, Finding, Row, TypicalFailover } from '../harness/base/result.ts';
+import { greatest, least, sum } from '../harness/base/stats/arrays.ts';
+import { formatDuration } from '../harness/base/util/units.ts';
+import { eventText, secondsRange, slowerClients } from './failovers.ts';
+import { showExposure, showNumber } from './quantities.ts';
+import { counted, outageSeconds, seconds, spaced } from './text.ts';
+
+export type SystemWrites = Extract<Finding, { readonly kind: 'writes failed' }>['systems'][number];
+export type SystemFact = readonly [label: string, value: string];
+
+export function writeFacts(writes: SystemWrites): SystemFact[] {
+  const { after = [], unended, lost } = writes;
+  const facts: SystemFact[] = [['Write downtime', downtimeText(writes)]];
+  for (const failover of after) facts.push(...failoverFacts(failover, after.length === 1));
+  const unrecovered = unended.length - sum(after.map(({ unreplaced }) => unreplaced));
+  if (unrecovered > 0)
+    facts.push(['No recovery', `${counted(unrecovered, 'outage')} lasted until the trial ended`]);
+  facts.push([
+    'Lost writes',
+    lost === null ? 'not measured (the read-back failed)' : counted(lost, 'acknowledged write'),
+  ]);
+  return facts;
+}
+
+function downtimeText(writes: SystemWrites): string {
+  const { failed, faults } = writes;
+  const share = `${failed.length} of ${counted(faults, 'fault')} interrupted writes`;
+  if (writes.typical === null) return `none (${share})`;
+  if (failed.length === 1) return `${outageSeconds(writes)} (${share})`;
+  return `p50 ${outageSeconds(writes)} (${secondsRange(least(failed), greatest(failed))}; ${share})`;
+}
+
+/** @param isOnlyKind with several kinds of faults, a table has the times of each */
+function failoverFacts(failover: TypicalFailover, isOnlyKind: boolean): SystemFact[] {
+  const { kind, faults, noticed, led, unreplaced, forgotten } = failover;
+  const event = isOnlyKind ? '' : ` after ${eventText(failover)}`;
+  const facts = slowerClients(failover).map((client): SystemFact => {
+    const timeout = spaced(formatDuration(client.patience));
+    return ['Client downtime', `p50 ${outageSeconds(client)} with a ${timeout} request timeout${event}`];
+  });
+  if (isOnlyKind && noticed !== null) facts.push(['First suspicion', `p50 ${seconds(noticed)}`]);
+  if (isOnlyKind && led !== null) facts.push(['New leader after', `p50 ${seconds(led)}`]);
+  if (unreplaced > 0) {
+    const share = `${unreplaced} of ${counted(faults, 'time')}${event}`;
+    facts.push(['No failover', `${share} (down until the node returned)`]);
+  }
+  if (kind === 'isolated' && led !== null && forgotten > 0)
+    facts.push(['Split brain', `p50 ${seconds(forgotten)} of acknowledged writes lost per partition`]);
+  return facts;
+}
+
+export function detectionFacts(figures: Figures): SystemFact[] {
+  const facts: SystemFact[] = [];
+  if (figures.crashes > 0) facts.push(['Detection time', detectionText(figures)]);
+  if (figures.observedTime > 0) facts.push(['False positives', falsePositivesText(figures)]);
+  return facts;
+}
+
+function detectionText({ crashes, unnoticed, typical, slowest }: Figures): string {
+  const share = `${crashes - unnoticed} of ${counted(crashes, 'crash', 'crashes')} detected`;
+  if (slowest === null) return share;
+  const median = typical === null ? '' : `p50 ${seconds(typical)}, `;
+  return `${median}max ${seconds(slowest)} (${share})`;
+}
+
+function falsePositivesText({ falsePositives, observedTime, perHour }: Figures): string {
+  const count = `${falsePositives} in ${showExposure(observedTime)}`;
+  if (falsePositives > 0 || typeof perHour.high !== 'number') return count;
+  return `${count} (95% upper bound: ${showNumber(perHour.high)} per link-hour)`;
+}
+
+const CRASH_KINDS: readonly TypicalFailover['kind'][] = ['killed', 'silent', 'stopped'];
+
+/** Explains why write downtime and detection time have different sample sizes. Undefined if they do not. */
+export function sampleSizeNote({ faults, after = [] }: SystemWrites, row: Row): string | undefined {
+  const { crashes } = row.figures;
+  if (crashes === faults) return undefined;
+  if (crashes > faults)
+    return 'There are more crashes than faults: simultaneous crashes count as one fault, and write downtime excludes faults injected while a node was restarting.';
+  const otherKinds = after.filter(({ kind }) => !CRASH_KINDS.includes(kind));
+  const hasShutdowns = after.some(({ kind }) => kind === 'stopped');
+  const reasons: readonly (readonly [count: number, reason: string])[] = [
+    [sum(otherKinds.map((kind) => kind.faults)), 'did not crash a node'],
+    [row.metrics['crashes_discarded']?.value ?? 0, 'could not be timed precisely (busy host)'],
+    [row.metrics['crashes_unobserved']?.value ?? 0, 'hit a node that no observer had heard from'],
+    [faults, `hit a node that ${hasShutdowns ? 'left gracefully or that ' : ''}no other node monitors`],
+  ];
+  let unexplained = faults - crashes;
+  const parts: string[] = [];
+  for (const [count, reason] of reasons) {
+    const explained = Math.min(count, unexplained);
+    if (explained > 0) parts.push(`${counted(explained, 'fault')} ${reason}`);
+    unexplained -= explained;
+  }
+  const coverage =
+    crashes === 0
+      ? 'Detection time was not measured'
+      : `Detection time covers ${crashes} of the ${faults} faults`;
+  return `${coverage}: ${parts.join(', and ')}.`;
+}
