@@ -390,13 +390,10 @@ test('a graceful handover is neither a missed crash nor a run without faults', (
 });
 
 test.each([
-  [[0], 'Writes never failed.'],
-  [[7], 'No write failed, but 7 confirmed writes were lost.'],
-  [[null], 'No write failed, but acknowledged writes could not be read back.'],
-  [
-    [0, 7],
-    'Writes failed not at all with fixed 1s and not at all with fixed 2s, and 7 confirmed writes were lost with fixed 2s.',
-  ],
+  [[0], 'No write downtime.'],
+  [[7], 'No write downtime, but 7 acknowledged writes were lost.'],
+  [[null], 'No write downtime, but acknowledged writes could not be read back.'],
+  [[0, 7], 'No write downtime, but 7 acknowledged writes were lost with fixed 2s.'],
 ])('the headline names lost writes, and those that were not read back: %j', (losses, headline) => {
   const given = realRun(
     ...losses.map((lost) => ({ figures }: Row) => ({

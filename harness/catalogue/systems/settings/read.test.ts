@@ -382,7 +382,7 @@ describe('values that cannot be understood stop everything, with their line', ()
       /\$\{a\}/,
     ],
     ['akka', `akka.cluster { failure-detector = \${base} { threshold = 9 } }`, 'settings:1', /\$\{base\}/],
-    ['rabbitmq', '\nheartbeat = 0\n', 'settings:2', /off/],
+    ['rabbitmq', '\nheartbeat = 0\n', 'settings:2', /disabled/],
     ['kafka', 'batch.session.timeout.ms=1800000\n', 'settings:1', /may be something else/],
     ['kafka', 'kafka.session-timeout=30\n', 'settings:1', /seconds or in milliseconds/],
     ['kafka', 'a=1\nsession.timeout.ms=soon\n', 'settings:2', /milliseconds/],
