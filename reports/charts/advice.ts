@@ -64,7 +64,7 @@ export function adviceChart(
   const whole = y.ticks.filter((tick) => tick >= 1);
   const at = {
     x: along('time', x, {
-      title: 'Typical time until a crash is noticed, seconds',
+      title: 'Detection time p50, seconds',
       values: x.ticks,
       format: '~r',
     }),

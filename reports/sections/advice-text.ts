@@ -27,7 +27,7 @@ export function answerOf(
         const [name, other] = both.map(({ values }) =>
           list(names.map((one) => `${names.length > 1 ? `${one} ` : ''}${show(one, values[one]!)}`)),
         );
-        return `Set a target: ${name} causes ${now} false positives, and ${other} only ${then}.`;
+        return `Set a target to decide: ${name} causes ${now} false positives, while ${other} causes only ${then}.`;
       }
       const kept = variedIn(options).map((name) => `${name} at ${show(name, today[name]!)}`);
       const met = `${kept.length > 1 ? 'they meet' : 'it meets'} the targets${needed === undefined ? '' : ' so far'}, with `;
@@ -45,15 +45,15 @@ export function answerOf(
       ].map(falsePositivesOf) as [number, number];
       const price =
         after > Math.max(MANY_TIMES * before, before + 1)
-          ? `, if ${after} false positives in ${duration(length)} are acceptable instead of ${before}`
+          ? `, if you can accept ${after} false positives in ${duration(length)} instead of ${before}`
           : '';
       return `Change ${list(parts)}${price}.`;
     }
     case 'too little data':
       return undecided(length, needed);
     case 'no setting': {
-      const spare = options.some(({ barely }) => barely) ? ' with room to spare' : '';
-      return `No setting of ${system.title} meets ${list(targets)}${spare}.`;
+      const spare = options.some(({ barely }) => barely) ? ' with a safety margin' : '';
+      return `No configuration of ${system.title} meets ${list(targets)}${spare}.`;
     }
   }
 }
@@ -69,7 +69,7 @@ export function comparisons(result: AdviceResult, system: System): string[] {
       const missed = missedBy(today);
       const why = missed.length > 0 ? `The current settings miss ${list(missed)}. ` : '';
       return [
-        `${why}With this change, crashes are noticed ${speedText(medianOf(advised), medianOf(today))}, ${costText(falsePositivesOf(advised), falsePositivesOf(today))}.`,
+        `${why}With this change, crashes are detected ${speedText(medianOf(advised), medianOf(today))}, ${costText(falsePositivesOf(advised), falsePositivesOf(today))}.`,
       ];
     }
     case 'no setting':
@@ -104,14 +104,14 @@ function refusedText({ refused: given, silences }: AdviceResult, system: System)
     ([name, value]) => `${name} ${valueText(system, name, value)}`,
   );
   return [
-    `It would take ${list(values)} to outlast the longest gap of ${duration(longest.length)}, but ${given.why}.`,
+    `Tolerating the longest gap (${duration(longest.length)}) would require ${list(values)}, but ${given.why}.`,
   ];
 }
 
 function closestText({ options, closest, targets }: AdviceResult, system: System): string[] {
   const nearest = options.find(({ changes }) => isSame(changes, closest));
   if (!nearest || targets.length > 1) return [];
-  const name = changesText(nearest.changes, system) || 'The current setting';
+  const name = changesText(nearest.changes, system) || 'The current configuration';
   return [`${name} comes closest.`];
 }
 
@@ -142,19 +142,19 @@ function neighbours(result: AdviceResult, system: System): string[] {
         ? `, but cause ${counted(more, 'more false positive')}`
         : tolerated === undefined
           ? ''
-          : `, but leave less margin: there were gaps of up to ${duration(tolerated)} between heartbeats`;
+          : `, but leave less margin: gaps between heartbeats reached ${duration(tolerated)}`;
     const sooner = duration(medianOf(today) - medianOf(faster));
-    lines.push(`${changesText(faster.changes, system)} would notice crashes ${sooner} sooner${price}.`);
+    lines.push(`${changesText(faster.changes, system)} would detect crashes ${sooner} sooner${price}.`);
   }
   const calmer = calmerThanToday(result, system);
   if (calmer) {
     const { value, avoided, of, later } = calmer;
     const all = of === 1 ? 'the false positive' : `all ${of} false positives`;
     const which = avoided === of ? all : counted(avoided, 'false positive');
-    lines.push(`${value} would avoid ${which}, but notice crashes ${later} later.`);
+    lines.push(`${value} would avoid ${which}, but detect crashes ${later} later.`);
   }
   if (targets.length === 0 && before > 0)
-    lines.push('Too many? Say what you accept: --target "false_positive_rate < 1/d"');
+    lines.push('To set a false-positive budget, add --target "false_positive_rate < 1/d"');
   if (needed !== undefined) lines.push(targets.length > 0 ? proofText(needed) : perhapsText(needed));
   return lines;
 }
@@ -198,7 +198,7 @@ export function aboutSilences({
   if (longest && longest.length > 60_000 && share > 0.5) {
     const percent = Math.min(99, Math.round(100 * share));
     lines.push(
-      `A single gap of ${duration(longest.length)} ${whenText(longest.at, about.startedAt)} makes up ${percent} % of the time in which live peers were suspected. No timeout prevents that.`,
+      `A single gap of ${duration(longest.length)} ${whenText(longest.at, about.startedAt)} accounts for ${percent}% of the time that live peers were suspected. No timeout can prevent this.`,
     );
   }
   return lines;
@@ -215,7 +215,7 @@ function whenText(at: Ms, startedAt: number | undefined): string {
 export function refused({ today }: AdviceResult, system: System): string[] {
   return Array.from(leftOut(system, today), ([why, values]) => {
     const shown = values.map(([name, value]) => valueText(system, name, value));
-    return `Left out: ${values[0]![0]} ${list(shown)}, because ${why}.`;
+    return `Not evaluated: ${values[0]![0]} ${list(shown)}, because ${why}.`;
   });
 }
 
@@ -226,6 +226,6 @@ export function aboutQueues({ options, interval }: AdviceResult, system: System)
   const check = checkPeriodOf(system.model(values));
   if (p50 === null || p99 === null || p99 <= 1.1 * (p50 + (interval + check) / 2)) return [];
   return [
-    `1 crash in 100 is noticed only after ${duration(p99)} or more, because heartbeats from before the crash arrive late.`,
+    `The p99 detection time is ${duration(p99)}, because heartbeats sent before a crash can arrive late.`,
   ];
 }

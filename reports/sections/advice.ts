@@ -21,7 +21,6 @@ import { howToRecord } from './recording-length.ts';
 import { countText, isNone } from './settings.ts';
 import { besidesText, settingsBasis } from './settings-file.ts';
 import { aboutLog } from './system-log.ts';
-import { nextOf } from './takeover.ts';
 
 export function adviceReport(result: AdviceResult, system: System): Report<AdviceResult> {
   const { about, decision, flatline, settingsFile } = result;
@@ -31,7 +30,7 @@ export function adviceReport(result: AdviceResult, system: System): Report<Advic
     facts: [
       ['system', `${system.title}, defaults of ${system.version}`],
       ...settingsFact(result),
-      ['recording', `${about.name}; ${about.origin}`],
+      ['trace', `${about.name}; ${about.origin}`],
       ['machine', showMachine(result.machine)],
       ['flatline', flatline],
     ],
@@ -63,7 +62,7 @@ export function adviceReport(result: AdviceResult, system: System): Report<Advic
         ],
       },
       {
-        heading: 'How this was decided',
+        heading: 'Method',
         more: true,
         blocks: [
           ...targetBlocks(result),
@@ -84,11 +83,11 @@ function settingsFact({ settingsFile }: AdviceResult): Fact[] {
 
 function methodOf({ targets }: AdviceResult): string[] {
   const [better, longer] =
-    targets.length > 0 ? ['meets the targets', '10 % longer'] : ['is better', 'twice as long'];
+    targets.length > 0 ? ['meets the targets', '10% longer'] : ['is better', 'twice as long'];
   return [
-    'Each setting was replayed on the recorded heartbeats, with simulated crashes at every instant.',
-    `A change is advised only if it ${better} in both halves of the recording, even with every gap between heartbeats ${longer}.`,
-    'Other networks, and other times, may need other settings.',
+    'flatline replayed each configuration on the trace, with a simulated crash at every instant.',
+    `A change is recommended only if it ${better} in both halves of the trace, even when every gap between heartbeats is ${longer}.`,
+    'A different network or time period may need different settings.',
   ];
 }
 
@@ -100,7 +99,7 @@ function listOf(lines: readonly string[]): Block[] {
 function basisOf(result: AdviceResult, system: System): Block[] {
   const { decision, length, observedTime, interval, every, about, parts, settingsFile, today, title } =
     result;
-  const peers = observedTime > 1.5 * length ? ` (${duration(observedTime)} over all peers)` : '';
+  const peers = observedTime > 1.5 * length ? ` (${duration(observedTime)} summed over all peers)` : '';
   const defaults = defaultsOf(system);
   const isDefault = Object.entries(today).every(([name, value]) => value === defaults[name]);
   const lines = [
@@ -110,22 +109,22 @@ function basisOf(result: AdviceResult, system: System): Block[] {
       : []),
     ...(parts && parts.read < parts.of
       ? [
-          `These are the newest ${parts.read} of ${parts.of} traces in the folder: flatline reads up to ${MOST_HEARTBEATS / 1e6} million heartbeats, all with the same interval.`,
+          `Only the newest ${parts.read} of ${parts.of} traces in the directory were used: flatline reads at most ${MOST_HEARTBEATS / 1e6} million heartbeats, all with the same interval.`,
         ]
       : []),
     ...damageNotes(result.damaged),
     ...(every > 1
       ? [
-          `Only 1 in ${round(every)} was used: the heartbeat interval of ${title} is ${duration(interval)}.`,
+          `Only 1 heartbeat in ${round(every)} was used, because the heartbeat interval of ${title} is ${duration(interval)}.`,
           ...(Number.isInteger(every)
             ? []
-            : [`Silences may be up to ${duration(about.interval)} longer or shorter than shown.`]),
+            : [`Gaps may be up to ${duration(about.interval)} longer or shorter than shown.`]),
         ]
       : []),
     ...(result.lost > 0 && system.transport === 'stream'
-      ? [`Lost heartbeats count as late, because heartbeats of ${title} use TCP, which sends them again.`]
+      ? [`Lost heartbeats are treated as late, because TCP retransmits the heartbeats of ${title}.`]
       : []),
-    ...(!settingsFile && isDefault ? ['Without a settings file, this assumes the defaults.'] : []),
+    ...(!settingsFile && isDefault ? ['No settings file was given, so this assumes the defaults.'] : []),
     ...(settingsFile ? [settingsBasis(result, system)] : []),
   ];
   return lines.length > 0 ? [text(lines.join(' '), 'aside')] : [];
@@ -172,21 +171,21 @@ function optionTable(result: AdviceResult, system: System): Block {
     [
       ...settingColumns(result.options, system),
       figures(
-        'typical detection',
+        'detection p50',
         ({ figures: { detection } }) => seconds(detection.p50),
-        'Median detection time: half of the crashes are noticed within it.',
+        'Median detection time: half of the crashes are detected within this time.',
       ),
       figures(
-        '99 % within',
+        'detection p99',
         ({ figures: { detection } }) => seconds(detection.p99),
-        'Detection time, 99th percentile: 99 of 100 crashes are noticed within it.',
+        'Detection time, 99th percentile: 99 of 100 crashes are detected within this time.',
       ),
       figures(
         'false positives',
         ({ figures: { falsePositives } }) => countText(falsePositives),
         'How often a live peer was suspected.',
       ),
-      figures('meets the targets', (option) => {
+      figures('meets targets', (option) => {
         const { verdict, barely } = option;
         if (!verdict) return '';
         if (verdict === 'pass' && barely) return 'barely';
@@ -204,19 +203,19 @@ function notesOn({ options, observedTime, length, targets }: AdviceResult, syste
   const shows = (is: (option: SystemOption) => boolean, note: string): string[] =>
     options.some(is) ? [note] : [];
   return [
-    ...shows(({ verdict }) => verdict === 'inconclusive', 'unknown: the recording is too short to tell'),
+    ...shows(({ verdict }) => verdict === 'inconclusive', 'unknown: the trace is too short to tell'),
     ...shows(
       ({ verdict, barely }) => verdict === 'pass' && barely === true,
-      'barely: not in each half of the recording, or not if gaps had lasted a tenth longer',
+      'barely: misses a target in one half of the trace, or with 10% longer gaps',
     ),
     ...shows(
       ({ figures: { falsePositives: count } }) => !isNone(count) && count < 0.5,
       '0–1: depends on when the system checks its peers',
     ),
     // others need more time for what follows, which answers without a recording include
-    ...(system.crash?.takes ? [`detection: until a crash is noticed, not until ${nextOf(system)}`] : []),
+    ...(system.crash?.takes ? ['detection: does not include the failover that follows'] : []),
     ...(targets.length > 0 && observedTime > 1.5 * length
-      ? ['Targets count false positives per peer, the table counts those of all peers.']
+      ? ['Targets apply per peer. The table sums false positives over all peers.']
       : []),
   ];
 }
@@ -253,7 +252,7 @@ function changeBlocks({ settingsFile, changes }: AdviceResult, system: System): 
       { kind: 'code', lines: line.split('\n').map((one) => ({ text: one, change: 'added' })) },
     ]),
     ...(complete && !written
-      ? [text('To change the file, run the same command with --write.', 'aside')]
+      ? [text('To apply this change, run the same command with --write.', 'aside')]
       : []),
     ...note,
   ];
@@ -267,7 +266,7 @@ function proofOf({ about, changes, file, system: name, today }: AdviceResult, sy
   );
   const command = `${commandLine()} run steady --system ${written.join(' ')} --network ${shellQuoted(file)}`;
   return [
-    text(`To try both with ${system.title} itself, on the worst moment of this recording:`),
+    text(`To test both configurations on the real ${system.title}, replay the worst part of this trace:`),
     { kind: 'code', lines: [{ text: command }] },
   ];
 }
@@ -275,7 +274,7 @@ function proofOf({ about, changes, file, system: name, today }: AdviceResult, sy
 /** How today’s settings and the advised ones do on each target. */
 function targetBlocks(result: AdviceResult): Block[] {
   if (result.targets.length === 0) return [];
-  const heads = { current: 'Current settings:', winner: 'Advised settings:' };
+  const heads = { current: 'Current settings:', winner: 'Recommended settings:' };
   return result.options.flatMap((option): Block[] => {
     const mark = markOf(option, result);
     if (!mark) return [];

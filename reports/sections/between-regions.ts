@@ -16,12 +16,12 @@ export function verdictOnRegions({ network, today }: AnswerResult, system: Syste
   const { rule, roundTrip } = network;
   const limit = parsedParams(system.model(today))['answerTimeout'] as Ms | undefined;
   if (limit !== undefined && limit <= roundTrip)
-    return `These regions are too far apart: an answer may take ${inMs(limit)}, and a round trip takes ${inMs(roundTrip)}.`;
+    return `These regions are too far apart: the response timeout is ${inMs(limit)}, but a round trip takes ${inMs(roundTrip)}.`;
   if (!rule) return undefined;
   const [yours, least] = [today[rule.setting]!, rule.least].map((ms) => valueText(system, rule.setting, ms));
   return rule.kept
-    ? `${rule.setting} ${yours} keeps the rule for these regions: it must be at least ${least}.`
-    : `${rule.setting} ${yours} is too short for these regions: it must be at least ${least}.`;
+    ? `${rule.setting} ${yours} is long enough for these regions (minimum: ${least}).`
+    : `${rule.setting} ${yours} is too short for these regions (minimum: ${least}).`;
 }
 
 export function aboutRegions(result: AnswerResult, system: System): Block[] {
@@ -42,13 +42,14 @@ function aboutRule({ options, today }: AnswerResult, { rule }: Network, system: 
   if (!rule) return [];
   const { setting, least, kept } = rule;
   const { source, atLeast } = system.roundTrips!;
-  const asked = `By ${source}, ${setting} must last at least ${atLeast} round trips.`;
+  const asked = `According to ${source}, ${setting} must be at least ${atLeast} round trips.`;
   if (kept) return [asked];
   const enough = options.find(({ values }) => values[setting]! >= least);
   if (enough) return [asked, `Use ${valueText(system, setting, enough.values[setting]!)} or more.`];
   const problem =
-    system.problem?.({ ...today, [setting]: least }) ?? 'no such value fits your other settings';
-  return [asked, `But ${problem}, so choose regions that are closer.`];
+    system.problem?.({ ...today, [setting]: least }) ??
+    'no value that long is compatible with your other settings';
+  return [asked, `However, ${problem}, so choose regions that are closer together.`];
 }
 
 /** Only if it is shorter than asked: a longer one does no harm as long as the system accepts it. */
@@ -60,7 +61,7 @@ function aboutInterval({ today }: AnswerResult, { roundTrip }: Network, system: 
   const written = (ms: Ms): string => valueText(system, name, ms);
   return [
     text(
-      `${name} should be near the round trip, from ${written(from)} to ${written(to)}. Your ${written(today[name]!)} sends more heartbeats than needed.`,
+      `${name} should be close to the round-trip time: ${written(from)} to ${written(to)}. The current value, ${written(today[name]!)}, sends more heartbeats than needed.`,
     ),
   ];
 }

@@ -72,9 +72,9 @@ test('the terminal shows the trace, its warnings, and the settings of today', as
   const text = await printed(result);
   expect(text).toContain(`
 a test
-  heartbeats       1 sender, heartbeats every 100ms: 35900 received, 100 lost (0.278%)
-  scored           1h of observed time after a warm-up of 1000 heartbeats, in 30 blocks
-  longest silence  2.17m
+  heartbeats   1 sender, heartbeats every 100ms: 35900 received, 100 lost (0.278%)
+  scored       1h of observed time after a warm-up of 1000 heartbeats, in 30 blocks
+  longest gap  2.17m
 `);
   expect(text.replace(/\n */g, ' ')).toContain('Such events are too rare in this trace');
   expect(text).toContain('Send times are unknown');
@@ -88,7 +88,7 @@ a test
     false positives  40
     per hour         40 (20 – 80)
     accuracy         99.600% (99% – 99.800%)
-    lasts ms         40 (30 – ?)`);
+    duration ms      40 (30 – ?)`);
   expect(text).toContain('A single trace supports a claim about that trace only.');
 });
 
@@ -98,7 +98,7 @@ test('compares each setting of today with the best of each detector at the same 
     'Within 300 ms, the detection p50 of ▸ fixed:timeout=300ms: the best of each detector\n',
   );
   const lines = table!.split('\n');
-  expect(lines[1]).toMatch(/setting +hour +95 % +× ▸ +ms +ms +ms$/);
+  expect(lines[1]).toMatch(/configuration +hour +95% CI +× ▸ +ms +ms +ms$/);
   expect(lines[2]).toMatch(/^ *phi:threshold=2 +10 +5 – 20 +0.25 +300 +450 +40$/);
   expect(lines[3]).toContain('=1+1:x=');
   expect(table).toMatch(/^ *no better setting: fixed$/m);

@@ -7,7 +7,7 @@ const SAME = 0.02;
 
 export function speedText(typical: Ms, before: Ms): string {
   const sooner = before - typical;
-  if (Math.abs(sooner) < SAME * before) return 'as fast as today';
+  if (Math.abs(sooner) < SAME * before) return 'as fast as now';
   return `${duration(Math.abs(sooner))} ${sooner > 0 ? 'sooner' : 'later'}`;
 }
 
@@ -15,5 +15,5 @@ export function speedText(typical: Ms, before: Ms): string {
 export function costText(count: number, before: number): string {
   if (count > before) return `with ${counted(count - before, 'more false positive')}`;
   if (count < before) return `with ${counted(before - count, 'fewer false positive')}`;
-  return count === 0 ? 'still without false positives' : `with as many false positives as today (${count})`;
+  return count === 0 ? 'still with no false positives' : `with the same number of false positives (${count})`;
 }

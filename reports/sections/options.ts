@@ -27,10 +27,10 @@ export function settingColumns<T extends Pick<SystemOption, 'values' | 'changes'
   const varied = variedIn(options);
   const names = varied.length > 0 ? varied : Object.keys(system.settings).slice(0, 1);
   const roleOf = (option: T): string => {
-    if (isToday(option)) return ' today';
-    return names.every((name) => option.values[name] === usual[name]) ? ' default' : '';
+    if (isToday(option)) return ' (current)';
+    return names.every((name) => option.values[name] === usual[name]) ? ' (default)' : '';
   };
-  if (names.length === 0) return [words<T>('', () => 'today')];
+  if (names.length === 0) return [words<T>('', () => 'current')];
   return names.map((name, i) =>
     words<T>(
       name,
@@ -62,5 +62,5 @@ export function nameOf(option: SystemOption, options: readonly SystemOption[], s
   const main = names[0]!;
   const isUnique = options.filter(({ values }) => values[main] === option.values[main]).length === 1;
   const shown = (isUnique ? [main] : names).map((name) => valueText(system, name, option.values[name]!));
-  return `${shown.join(', ')}${isToday(option) ? ' today' : ''}`;
+  return `${shown.join(', ')}${isToday(option) ? ' (current)' : ''}`;
 }

@@ -1,7 +1,6 @@
 /** `flatline tune --prometheus`: what happened for sure, what these metrics hide, and what to do next. */
 
 import type { Ms } from '../../harness/base/model.ts';
-import { OPEN_PORT } from '../../harness/base/util/host.ts';
 import { formatDate, formatDuration } from '../../harness/base/util/units.ts';
 import type { System } from '../../harness/catalogue/systems/define.ts';
 import { tunable } from '../../harness/catalogue/systems/offers.ts';
@@ -15,9 +14,9 @@ import type {
 import { type Block, type Fact, figures, filesNamed, type Report, tableOf, text, words } from '../model.ts';
 import { counted, duration, list, sentence, spaced } from '../text.ts';
 import { isSame, isToday, settingColumns, valueText } from './options.ts';
-import { commandsToRecord } from './recording-length.ts';
+import { EXITS_INCONCLUSIVE, stepsToRecord } from './recording-length.ts';
 import { settingsBasis } from './settings-file.ts';
-import { atTheLatest } from './takeover.ts';
+import { atTheLatest, worstCaseNote } from './takeover.ts';
 
 export function prometheusReport(result: PrometheusResult, system: System): Report<PrometheusResult> {
   const { period, settingsFile } = result;
@@ -83,13 +82,13 @@ function adviceText(result: PrometheusResult, system: System): string[] {
   const cost = (): string => `${boundsText({ least: 0, most }, 'false positives')} ${during(result)}`;
   if (decision === 'keep') {
     const kept = tunable(system).map((name) => `${name} at ${show(name, today[name]!)}`);
-    return [`Keep ${list(kept)}: they met the targets, with ${cost()}.`];
+    return [`Keep ${list(kept)}: the targets were met, with ${cost()}.`];
   }
   const parts = Object.entries(changes).map(
     ([name, value]) => `${name} from ${show(name, today[name]!)} to ${show(name, value)}`,
   );
   return decision === 'change'
-    ? [`Change ${list(parts)}: that is fast enough, and would have had ${cost()}.`]
+    ? [`Change ${list(parts)}: this is fast enough and would have caused ${cost()}.`]
     : [];
 }
 
@@ -107,7 +106,7 @@ function findings(result: PrometheusResult, system: System): string[] {
   const times = leaderChanges === 1 ? 'once' : `${number(leaderChanges ?? 0)} times`;
   const leader = leaderChanges
     ? `${system.title} lost or changed its leader at least ${times} ${when}.`
-    : `${system.title} counted no change of its leader ${when}.`;
+    : `${system.title} reported no leader changes ${when}.`;
   return [
     ...(leaderChanges === undefined ? [] : [leader]),
     ...(slow.length > 0
@@ -121,7 +120,7 @@ function coincidences({ histograms, period }: PrometheusResult): string[] {
   return histograms.flatMap(({ what, nearLeaderChanges: near }) =>
     near?.count && near.over > 0
       ? [
-          `${counted(near.count, 'change')} of the leader came within ${duration(2 * period!.step)} of ${what} that took over ${time(near.over)}.`,
+          `${counted(near.count, 'leader change')} occurred within ${duration(2 * period!.step)} of ${what} that took over ${time(near.over)}.`,
         ]
       : [],
   );
@@ -132,14 +131,14 @@ function histogramTable({ histograms }: PrometheusResult): Block {
     one.count.most > 0 ? cell(one) : '–';
   return tableOf(histograms, [
     words('', ({ what }) => what),
-    figures('counted', ({ count }) => countsCell(count)),
+    figures('count', ({ count }) => countsCell(count)),
     figures(
-      'typical',
+      'p50',
       ifAny(({ typical }) => timesCell(typical)),
       'The median of the slowest series.',
     ),
     figures(
-      'longest',
+      'max',
       ifAny(({ longest }) => timesCell(longest)),
     ),
   ]);
@@ -161,17 +160,18 @@ function optionTable(
         figures<PrometheusOption>(
           `slower ${what}`,
           ({ longer }) => countsCell(longer[name]!),
-          `How many took longer than ${timeout}.`,
+          `Number of ${what} that took longer than ${timeout}.`,
         ),
       ),
       figures(
-        'restarts at most',
+        'worst-case restarts',
         ({ mostFalsePositives: most }) => (most === undefined ? '–' : number(most)),
-        'If probes failed in the worst order, and the container was alive each time.',
+        'Assumes that probes failed in the worst possible order while the container was alive.',
       ),
       words('targets', ({ verdict }) => (verdict && probes ? VERDICTS[verdict] : '')),
     ],
     {
+      notes: [worstCaseNote(system)],
       markOf: (option) => {
         if (isToday(option)) return 'current';
         return decision === 'change' && isSame(option.changes, changes) ? 'winner' : undefined;
@@ -187,7 +187,7 @@ function tooFewRoundTrips({ histograms, today }: PrometheusResult, system: Syste
   if (!rule || rule.atLeast * least < today[rule.timeout]!) return [];
   const needed = valueText(system, rule.timeout, Math.floor(rule.atLeast * least));
   return [
-    `Most averaged round trips between two members took over ${time(least)}. ${rule.source} asks for ${rule.atLeast} of them as ${rule.timeout}, so more than ${needed}. Yours is shorter.`,
+    `${rule.timeout} is too short: the median round-trip time between two nodes is over ${time(least)}. According to ${rule.source}, it must be at least ${rule.atLeast} round trips, which is more than ${needed}.`,
   ];
 }
 
@@ -197,12 +197,12 @@ function doubts(
 ): string[] {
   const all = [
     probes?.otherInterval !== undefined &&
-      `A probe came every ${time(probes.otherInterval)} on average, but these settings say ${time(system.model(today).interval)}. Name yours with --settings. If they are right, the container was often down.`,
+      `Probes ran every ${time(probes.otherInterval)} on average, but the settings specify ${time(system.model(today).interval)}. Pass your own settings with --settings. If the settings are correct, the container was often down.`,
     restarts > 0 &&
-      `Counters started again ${restarts === 1 ? 'once' : `${number(restarts)} times`}, as after a restart. What was counted just before is lost.`,
+      `Counters were reset ${restarts === 1 ? 'once' : `${number(restarts)} times`}, probably by a restart. Events just before a reset are lost.`,
     longestGap > 0 &&
-      `Samples are missing for up to ${duration(longestGap)}. Counters go on meanwhile, unless they start again.`,
-    missing.length > 0 && `There is no ${missing.join(', and no ')}.`,
+      `Samples are missing for up to ${duration(longestGap)}. Events in that time are still counted, unless a counter was reset.`,
+    missing.length > 0 && `Missing metrics: ${missing.join(', ')}.`,
   ];
   return all.filter((one) => one !== false);
 }
@@ -211,15 +211,22 @@ function nextStep(result: PrometheusResult, system: System): Block[] {
   const { decision, probes, targets, options } = result;
   if (decision !== 'too little data') return [];
   if (probes && targets.length === 0)
-    return [text('To get "keep" or "change", say what you accept: --target "false_positive_rate < 1/d"')];
+    return [
+      text(
+        `No recommendation without a target ${EXITS_INCONCLUSIVE}. Add one, such as --target "false_positive_rate < 1/d"`,
+      ),
+    ];
   const isShort = probes && options.find(isToday)!.verdict === 'pass';
   if (isShort)
-    return [text('That meets the targets so far. Advice needs a day of probes that fit these settings.')];
+    return [
+      text(
+        `The targets are met so far, but a recommendation needs a day of probes that match these settings ${EXITS_INCONCLUSIVE}.`,
+      ),
+    ];
   return [
     text(
-      `Prometheus cannot tell whether to keep or change this. ${system.metrics!.hidden} Record heartbeats:`,
+      `These metrics are not enough for a recommendation ${EXITS_INCONCLUSIVE}. ${system.metrics!.hidden} Record heartbeats instead:`,
     ),
-    { kind: 'code', lines: commandsToRecord(result).map((command) => ({ text: command })) },
-    text(OPEN_PORT),
+    ...stepsToRecord(result),
   ];
 }

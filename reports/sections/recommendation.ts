@@ -15,7 +15,7 @@ export function recommendationReport(result: TuneResult): Report<TuneResult> {
   const order = prominence([frontiers]);
   const [first, second] = [chosenOn.observedTime, reportedOn.observedTime].map(formatDuration);
   const nameOf = ({ point: { spec }, today }: TunedRow, i: number): string => {
-    if (today) return `${TODAY} ${spec}  ← you are here`;
+    if (today) return `${TODAY} ${spec}  (current)`;
     return i === recommended ? `→ ${spec}` : spec;
   };
   const explained = rows.filter(({ today }, i) => today || i === recommended);
@@ -29,14 +29,14 @@ export function recommendationReport(result: TuneResult): Report<TuneResult> {
       ['targets', targets.join(' and ')],
       [
         'method',
-        `chosen on the first ${other ? 'recording' : 'half'} (${first} of observed time after ${counted(chosenOn.warmup, 'heartbeat')} of warm-up), tested on the ${other ? 'other' : 'second'} (${second})`,
+        `selected on the first ${other ? 'trace' : 'half'} (${first} of observed time after ${counted(chosenOn.warmup, 'heartbeat')} of warm-up), tested on the ${other ? 'other' : 'second'} (${second})`,
       ],
       ['machine', showMachine(result.machine)],
       ['flatline', result.flatline],
     ],
     sections: [
       {
-        heading: 'Today’s settings and the best of each detector',
+        heading: 'Current configurations and the best of each detector',
         blocks: [
           ...(decision === 'too little data'
             ? howToRecord(needed, chosenOn.about.interval, undefined, chosenOn.about.watched)
@@ -44,12 +44,12 @@ export function recommendationReport(result: TuneResult): Report<TuneResult> {
           ...(decision === 'keep' && needed !== undefined ? [text(proofText(needed))] : []),
           ...notesOn(result).map((line) => text(line, 'warning')),
           tableOf<TunedRow>(rows, [
-            words('setting', nameOf),
+            words('configuration', nameOf),
             ...MAIN_FIGURES,
             figures(
               'observed',
               ({ point }) => duration(point.observedTime),
-              'How long live peers were watched.',
+              'How long live peers were observed.',
             ),
             words('verdict', ({ verdict, barely }) => ({
               text: verdict === 'pass' && barely ? 'barely' : verdict,
@@ -77,7 +77,7 @@ export function recommendationReport(result: TuneResult): Report<TuneResult> {
       ...(sensitivity.length > 0
         ? [
             {
-              heading: 'What if this setting were a little different?',
+              heading: 'Sensitivity to small parameter changes',
               blocks: [
                 tableOf<(typeof sensitivity)[number]>(sensitivity, [
                   words('change', ({ change }) => change),
@@ -88,21 +88,21 @@ export function recommendationReport(result: TuneResult): Report<TuneResult> {
           ]
         : []),
       {
-        heading: `All settings, on the first ${other ? 'recording' : 'half'}`,
+        heading: `All configurations, on the first ${other ? 'trace' : 'half'}`,
         blocks: [
           tradeoffCurves(frontiers, 'p99', order, 0),
           tradeoffCurves(frontiers, 'p50', order),
           traceDetails(chosenOn),
-          ...(other ? [traceDetails(other, 'About the trace that tests them')] : []),
+          ...(other ? [traceDetails(other, 'About the test trace')] : []),
         ],
       },
       {
-        heading: 'What this shows',
+        heading: 'Limitations',
         blocks: [
           text(
             other
-              ? 'The first recording chose the best setting of each detector, and the other one measured them. The figures are a claim about its network at that time. A change of a real system must meet the targets on both. The confidence of a verdict holds for its row alone.'
-              : 'One trace supports a claim about that network at that time. Settings that were chosen on its first half are judged on the second half, those of today and of real systems on all of it. The confidence of a verdict holds for its row alone.',
+              ? 'The best configuration of each detector was selected on the first trace and measured on the test trace. The results apply only to the network and period of the test trace. A change to a system’s settings must meet the targets on both traces. Confidence levels apply to each row separately.'
+              : 'The results apply only to the network and period of this trace. Configurations selected on the first half are evaluated on the second half. Current configurations and system models are evaluated on the whole trace. Confidence levels apply to each row separately.',
           ),
         ],
       },
@@ -123,14 +123,14 @@ function answerOf(result: TuneResult): string {
     case 'too little data':
       return undecided(length, needed, reportedOn.recording?.file);
     case 'no setting': {
-      const spare = rows.some(({ barely }) => barely) ? ' with room to spare' : '';
+      const spare = rows.some(({ barely }) => barely) ? ' with a safety margin' : '';
       const inUse = rows.filter(({ today }) => today);
       const isSystem =
         inUse.length > 0 &&
         inUse.every(({ point: { spec } }) => spec.startsWith(SYSTEM)) &&
         notesOn(result).length === 0;
       const which = isSystem ? `of ${list(inUse.map(({ title }) => title))}` : 'that was tried';
-      return `No setting ${which} keeps ${targets.join(' and ')}${spare} on this trace.`;
+      return `No configuration ${which} meets ${targets.join(' and ')}${spare} on this trace.`;
     }
   }
 }

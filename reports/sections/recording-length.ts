@@ -1,10 +1,11 @@
 /** What `flatline tune` says if a recording is too short to decide: how long it must be, and how to get there. */
 import type { Ms } from '../../harness/base/model.ts';
+import { EXIT } from '../../harness/base/util/errors.ts';
 import { commandLine, OPEN_PORT } from '../../harness/base/util/host.ts';
 import { shellQuoted } from '../../harness/base/util/text.ts';
 import { DAY, exactDuration } from '../../harness/base/util/units.ts';
 import type { AnswerResult } from '../../harness/judge/tuning/index.ts';
-import { type Block, text } from '../model.ts';
+import { type Block, type Fact, text } from '../model.ts';
 import { counted, duration } from '../text.ts';
 
 function daysIn(time: Ms): number {
@@ -15,11 +16,34 @@ function daysText(time: Ms): string {
   return counted(daysIn(time), 'day');
 }
 
+/** Tells readers why a command that printed an answer did not exit 0. */
+export const EXITS_INCONCLUSIVE = `(exit code ${EXIT.inconclusive})`;
+
 /** The answer in one line. @param needed undefined if no length would do */
-export function undecided(length: Ms, needed: Ms | undefined, recording = 'This recording'): string {
+export function undecided(length: Ms, needed: Ms | undefined, recording = 'the trace'): string {
   return needed === undefined
-    ? 'Undecided: the measured values are too close to the targets.'
-    : `${recording} is too short: it has ${duration(length)}, and advice needs ${daysText(needed)}.`;
+    ? `Inconclusive ${EXITS_INCONCLUSIVE}: the measured values are too close to the targets.`
+    : `Too little data ${EXITS_INCONCLUSIVE}: ${recording} covers ${duration(length)}, and a recommendation needs ${daysText(needed)}.`;
+}
+
+/** Labels for the commands that record a trace. */
+interface Hosts {
+  readonly observer: string;
+  readonly sender: string;
+}
+
+const ANY_HOSTS: Hosts = { observer: 'on one host', sender: 'on another' };
+
+function step(label: string, command: string): Fact {
+  return [label, { text: `${commandLine()} ${command}`, code: true }];
+}
+
+function recordingSteps(interval: Ms, days: number, file: string, hosts: Hosts): Fact[] {
+  const every = exactDuration(interval);
+  return [
+    step(hosts.observer, `trace record --host 0.0.0.0 --interval ${every} --for ${days}d -o ${file}`),
+    step(hosts.sender, `trace send <first host>:7700 --interval ${every}`),
+  ];
 }
 
 /**
@@ -33,42 +57,36 @@ export function howToRecord(
   logs?: readonly string[] | undefined,
   isWatched = false,
 ): Block[] {
-  if (needed === undefined) return [text('A longer recording would not help.')];
-  if (logs) return [text(`Name older logs as well, if you still have them, such as ${logs[0]}*.`)];
+  if (needed === undefined) return [text('A longer trace would not help.')];
+  if (logs) return [text(`If you still have older logs, pass them too, as in ${logs[0]}*.`)];
   if (isWatched)
     return [
       text(`Let flatline watch run until it has recorded ${daysText(needed)}, then run flatline tune again.`),
     ];
-  const every = exactDuration(interval);
   return [
-    text('To record enough heartbeats, run the first command on one machine and the second on another:'),
-    {
-      kind: 'code',
-      lines: [
-        `trace record --host 0.0.0.0 --interval ${every} --for ${daysIn(needed)}d -o heartbeats.fltrace`,
-        `trace send <address of the first>:7700 --interval ${every}`,
-      ].map((command) => ({ text: `${commandLine()} ${command}` })),
-    },
+    text('Record a longer trace, then run flatline tune again on heartbeats.fltrace:'),
+    { kind: 'facts', facts: recordingSteps(interval, daysIn(needed), 'heartbeats.fltrace', ANY_HOSTS) },
     text(OPEN_PORT),
-    text('Then run flatline tune again with heartbeats.fltrace.'),
   ];
 }
 
-/** To record heartbeats for a system, and to judge its settings with them. */
-export function commandsToRecord({
-  interval,
-  system,
-  settingsFile,
-}: Pick<AnswerResult, 'interval' | 'system' | 'settingsFile'>): string[] {
+type RecordedSystem = Pick<AnswerResult, 'interval' | 'system' | 'settingsFile'>;
+
+/** The commands that record heartbeats for a system and evaluate its settings on them. */
+export function stepsToRecord(
+  { interval, system, settingsFile }: RecordedSystem,
+  hosts: Hosts = ANY_HOSTS,
+  length: 'day' | 'week' = 'week',
+): Block[] {
   const { path, choice } = settingsFile ?? {};
   const file = [path, choice].filter((part) => part !== undefined).join(':');
   const settings = file ? ` --settings ${shellQuoted(file)}` : '';
-  const every = exactDuration(interval);
-  return [
-    `trace record --host 0.0.0.0 --interval ${every} --for 7d -o week.fltrace`,
-    `trace send <address of the first>:7700 --interval ${every}`,
-    `tune week.fltrace --system ${shellQuoted(system)}${settings}`,
-  ].map((command) => `${commandLine()} ${command}`);
+  const trace = length === 'week' ? 'week.fltrace' : 'heartbeats.fltrace';
+  const facts = [
+    ...recordingSteps(interval, length === 'week' ? 7 : 1, trace, hosts),
+    step('then', `tune ${trace} --system ${shellQuoted(system)}${settings}`),
+  ];
+  return [{ kind: 'facts', facts }, text(OPEN_PORT)];
 }
 
 /** More than that is no help. */
@@ -77,11 +95,11 @@ const MOST_DAYS = 90;
 /** How much more it takes to be sure of a setting that meets the targets so far. */
 export function proofText(needed: Ms): string {
   return daysIn(needed) > MOST_DAYS
-    ? `To prove it, a recording would have to last ${daysText(needed)}.`
-    : `To be sure, record ${daysText(needed)}.`;
+    ? `Confirming this would take a trace of ${daysText(needed)}.`
+    : `To confirm this, record ${daysText(needed)}.`;
 }
 
 /** The same without targets. */
 export function perhapsText(needed: Ms): string {
-  return `Another value may be faster without more false positives. To find out, record ${daysText(needed)}.`;
+  return `Another value may detect crashes faster without adding false positives. To find out, record ${daysText(needed)}.`;
 }

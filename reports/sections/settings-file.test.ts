@@ -11,7 +11,9 @@ test('says where the values of today come from, also if the file has none', asyn
     const { system, settingsFile } = await settingInUse({ system: 'akka', settings });
     return settingsBasis({ today: system!.today, ...(settingsFile && { settingsFile }) }, system!.system);
   };
-  expect(await basisOf('a.conf')).toMatch(/a\.conf: threshold 12 \(line 1\)\. Defaults for 6 others\.$/);
+  expect(await basisOf('a.conf')).toMatch(
+    /a\.conf: threshold 12 \(line 1\)\. Defaults for 6 other settings\.$/,
+  );
   expect(await basisOf('b.conf')).toMatch(
     /No value was read from \S+b\.conf, so this assumes the defaults: acc/,
   );
@@ -26,7 +28,7 @@ test('says that a file sets nothing, also if its defaults are others than those 
     return settingsBasis({ today: system!.today, ...(settingsFile && { settingsFile }) }, system!.system);
   };
   expect(await basisOf('zookeeper')).toMatch(
-    /No value was read from \S+a\.yml, so this assumes the defaults: syncLimit 5, tickTime 3000\. A Helm chart.* other defaults\.$/,
+    /No value was read from \S+a\.yml, so this assumes the defaults: syncLimit 5, tickTime 3000\. A Helm chart.* different defaults\.$/,
   );
   expect(await basisOf('zookeeper:tickTime=1s')).toMatch(
     /^With tickTime 1000, and defaults for all others: none of them was read from \S+a\.yml\.$/,

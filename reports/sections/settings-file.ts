@@ -5,7 +5,7 @@ import { writeValue } from '../../harness/catalogue/systems/settings/index.ts';
 import type { AnswerResult } from '../../harness/judge/tuning/index.ts';
 import { counted, duration } from '../text.ts';
 
-/** `From application.conf: threshold 8 (line 2). Defaults for 5 others.` Empty if it sets none. */
+/** `From application.conf: threshold 8 (line 2). Defaults for 5 other settings.` Empty if it sets none. */
 export function settingsRead(
   { path, choice, lines = {}, given = [] }: NonNullable<AnswerResult['settingsFile']>,
   today: Values,
@@ -23,7 +23,7 @@ export function settingsRead(
   return [
     `From ${path}${chosen}: ${read.join(', ')}.`,
     ...(instead.length > 0 ? [`From --system: ${instead.join(', ')}.`] : []),
-    ...(others > 0 ? [`Defaults for ${counted(others, 'other')}.`] : []),
+    ...(others > 0 ? [`Defaults for ${counted(others, 'other setting')}.`] : []),
     ...keptDefaults(system, today),
   ].join(' ');
 }
@@ -35,7 +35,7 @@ function keptDefaults({ earlier = '', settings }: System, today: Values): string
     const own = today[name]!;
     if (own === setting.default || own !== before?.settings[name]?.default) return [];
     const [then, now] = [own, setting.default].map((value) => writeValue(setting, value));
-    return [`${name} ${then} is the default of ${before.title}; since then it is ${now}.`];
+    return [`${name} ${then} is the default for ${before.title}. Later versions default to ${now}.`];
   });
 }
 
@@ -54,10 +54,11 @@ export function settingsBasis(
     names.map((name) => `${name} ${writeValue(system.settings[name]!, today[name]!)}`).join(', ');
   if (given.length > 0) {
     // the file can have those that --system replaces
-    const none = settingsFile ? `: none of them was read from ${settingsFile.path}` : '';
-    return [`With ${shown(given)}, and defaults for all others${none}.`, ...keptDefaults(system, today)].join(
-      ' ',
-    );
+    const none = settingsFile ? ` (none was read from ${settingsFile.path})` : '';
+    return [
+      `Using ${shown(given)}, and defaults for all other settings${none}.`,
+      ...keptDefaults(system, today),
+    ].join(' ');
   }
   const names =
     system.redelivery === undefined
@@ -65,12 +66,12 @@ export function settingsBasis(
       : [system.redelivery];
   const where = settingsFile ? `No value was read from ${settingsFile.path}, so this` : 'This';
   return names.length === 0
-    ? 'These times cannot be changed.'
+    ? 'These times are not configurable.'
     : `${where} assumes the defaults: ${shown(names)}.${settingsFile ? OTHER_DEFAULTS : ''}`;
 }
 
 /** A values file that sets nothing leaves the value to its chart, whose default need not be the system's. */
-const OTHER_DEFAULTS = ' A Helm chart, operator or image may have other defaults.';
+const OTHER_DEFAULTS = ' A Helm chart, operator or image may have different defaults.';
 
 /** Whether a setting changes when the system suspects anybody. Of two, the shorter one may count. */
 function decides(system: System, today: Values, name: string): boolean {

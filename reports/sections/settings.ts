@@ -19,7 +19,7 @@ export function scalingNotes(specs: readonly string[], interval: Ms): string[] {
     const isModel = Object.keys(given).some((name) => settingNamed(system, name) === undefined);
     if (own === interval || (own > interval && !isModel)) return [];
     return [
-      `${spec} is for a heartbeat every ${formatDuration(own)}, and this trace has one every ${formatDuration(interval)}. All its times are multiplied by ${round(interval / own)}; add :scale=1 to keep them.`,
+      `${spec} expects a heartbeat interval of ${formatDuration(own)}, but this trace has ${formatDuration(interval)}. All of the model’s times are scaled by ${round(interval / own)}. Add :scale=1 to turn scaling off.`,
     ];
   });
 }
@@ -42,10 +42,13 @@ function detectionTime(name: 'p50' | 'p99' | 'mean', definition: string): Figure
   }));
 }
 
-export const p50 = detectionTime('p50', 'Median detection time: half of the crashes are detected within it.');
+export const p50 = detectionTime(
+  'p50',
+  'Median detection time: half of the crashes are detected within this time.',
+);
 export const p99 = detectionTime(
   'p99',
-  'Detection time, 99th percentile: 99 of 100 crashes are detected within it.',
+  'Detection time, 99th percentile: 99 of 100 crashes are detected within this time.',
 );
 const mean = detectionTime('mean', 'Mean detection time.');
 const worst = figure(
@@ -63,10 +66,10 @@ export const rate: Figure = {
   ...figure(
     'per hour',
     '1/h',
-    'False positives per hour and pair of nodes; < marks an upper bound, because none was seen.',
+    'False positives per link-hour. If there were none, < marks the upper bound.',
     (point) => point.rate,
   ),
-  small: '95 %',
+  small: '95% CI',
 };
 const accuracy = figure(
   'accuracy',
@@ -74,7 +77,7 @@ const accuracy = figure(
   'Share of the observed time in which the peer was trusted.',
   (point) => ({ value: point.accuracy, ...point.bounds?.accuracy }),
 );
-export const lasts = figure('lasts ms', 'ms', 'Mean duration of a false positive.', (point) => ({
+export const lasts = figure('duration ms', 'ms', 'Mean duration of a false positive.', (point) => ({
   value: point.falsePositiveDuration,
   ...point.bounds?.falsePositiveDuration,
 }));

@@ -1,19 +1,17 @@
 /** `flatline tune` with the log of a system: how often it suspected peers, and which suspicions a longer timeout would have avoided. */
 
 import { greatest } from '../../harness/base/stats/arrays.ts';
-import { commandLine, OPEN_PORT } from '../../harness/base/util/host.ts';
-import { shellQuoted } from '../../harness/base/util/text.ts';
-import { exactDuration } from '../../harness/base/util/units.ts';
 import { type System, withDefaults } from '../../harness/catalogue/systems/define.ts';
 import { recordingInterval } from '../../harness/catalogue/systems/offers.ts';
 import { writeValue } from '../../harness/catalogue/systems/settings/index.ts';
 import { defaultsNotice, withNotice } from '../../harness/catalogue/systems/settings/notices.ts';
 import type { HistoryResult, OfferedValues, SlowNode } from '../../harness/judge/tuning/index.ts';
 import { type Block, figures, filesNamed, type Report, tableOf, text } from '../model.ts';
-import { counted, duration, seconds } from '../text.ts';
+import { counted, duration, seconds, sentence } from '../text.ts';
 import { isToday, settingColumns } from './options.ts';
+import { EXITS_INCONCLUSIVE, stepsToRecord } from './recording-length.ts';
 import { settingsBasis, settingsRead } from './settings-file.ts';
-import { atTheLatest, takeoverText } from './takeover.ts';
+import { atTheLatest, takeoverText, worstCaseNote } from './takeover.ts';
 
 export function historyReport(result: HistoryResult, system: System): Report<HistoryResult> {
   const { settingsFile, stated = [] } = result;
@@ -33,17 +31,17 @@ export function historyReport(result: HistoryResult, system: System): Report<His
           ...aboutSuspicions(result, system),
           ...settingsInForce(result, system),
           ...choices(result, system),
-          ...(isCured(result, system) ? [] : howToRecord(result, system)),
+          ...nextStep(result, system),
           ...aboutUnread(result),
           ...(settingsFile?.notes ?? []).map((note) => text(note, 'warning')),
         ],
       },
       {
-        heading: 'How this was counted',
+        heading: 'Method',
         more: true,
         blocks: [
           text(
-            'An alarm is a peer that was suspected. A longer timeout avoids it if it is longer by more than the suspicion lasted: by then, the peer had been heard again.',
+            'An alarm is one logged suspicion of a peer. A longer timeout counts as avoiding an alarm if the increase exceeds the duration of the alarm, because the peer was back by then.',
           ),
           ...(system.note ? [text(`${system.title}: ${system.note}`)] : []),
         ],
@@ -61,9 +59,9 @@ function endedIn({ suspicions }: HistoryResult): number {
 function answerOf(result: HistoryResult, system: System): string {
   const [worst] = slowest(result);
   if (!worst) return suspicionsText(result, system);
-  const cure = system.log?.cures?.[worst.what] ?? 'No timeout cures that.';
+  const cure = system.log?.cures?.[worst.what] ?? 'Changing the timeout will not fix this.';
   return isMainCause(result)
-    ? `It was this node itself: it ${worst.what}. ${cure}`
+    ? `Likely cause: this node ${worst.what}. ${cure}`
     : `${slownessText(worst)} ${cure} ${suspicionsText(result, system)}`;
 }
 
@@ -89,30 +87,37 @@ function aboutSlowness(result: HistoryResult): Block[] {
 
 function slownessText({ what, count, longest, near }: SlowNode): string {
   const time = longest === undefined ? '' : ` (up to ${duration(longest)})`;
-  const then = near === 0 ? '' : ` ${counted(near, 'alarm')} came then, or soon after.`;
+  const then = near === 0 ? '' : ` ${counted(near, 'alarm')} occurred during or shortly after.`;
   return `The node that wrote this log ${what} ${timesText(count)}${time}.${then}`;
 }
 
 function suspicionsText(result: HistoryResult, { log, title }: System): string {
   const { suspicions, length, undated, failovers, unread } = result;
-  const lasted = suspicions.flatMap((one) => (one.lasted === null ? [] : [one.lasted]));
   const [once, often] = log?.means ?? [`${title} suspected a peer`, `${title} suspected peers`];
   const time = length < 1000 ? '' : ` in ${undated ? 'at least ' : ''}${duration(length)}`;
   if (suspicions.length === 0 && failovers)
-    return `${title} had ${counted(failovers, 'failover')}${time}, but this log has no suspicion that led to ${failovers === 1 ? 'it' : 'them'}.`;
+    return `${title} had ${counted(failovers, 'failover')}${time}, but this log shows no suspicion that caused ${failovers === 1 ? 'it' : 'them'}.`;
   if (suspicions.length === 0)
-    return `${title} suspected no peer${time}${unread === undefined ? '' : ', in the lines that flatline could read'}.`;
+    return `${title} suspected no peer${time}${unread === undefined ? '' : ' (in the lines that flatline could read)'}.`;
   const count = suspicions.length;
-  const some = lasted.length < count ? ` ${timesText(lasted.length)},` : '';
-  const least = undated ? 'at least ' : lasted.length > 1 ? 'up to ' : '';
-  const [it, does] = count === 1 ? ['it', once] : ['they', often];
-  const end =
-    lasted.length > 0
-      ? `${it} came back${some} after ${least}${duration(greatest(lasted))}`
-      : suspicions.some(({ cameBack }) => cameBack)
-        ? `the log does not say when ${it} came back`
-        : `${it} did not come back in this log`;
-  return `${does} ${timesText(count)}${time}, and ${end}.`;
+  return `${count === 1 ? once : often} ${timesText(count)}${time}. ${recoveryText(result)}`;
+}
+
+/** How long the alarms lasted. */
+function recoveryText({ suspicions, undated }: HistoryResult): string {
+  const lasted = suspicions.flatMap((one) => (one.lasted === null ? [] : [one.lasted]));
+  const isSingle = suspicions.length === 1;
+  if (lasted.length === 0) {
+    if (suspicions.some(({ cameBack }) => cameBack))
+      return `The log does not show when ${isSingle ? 'the alarm' : 'the alarms'} cleared.`;
+    return isSingle ? 'The alarm did not clear in this log.' : 'No alarm cleared in this log.';
+  }
+  const bound = undated ? 'after at least' : lasted.length > 1 ? 'within' : 'after';
+  const when = `${bound} ${duration(greatest(lasted))}`;
+  if (isSingle) return `The alarm cleared ${when}.`;
+  if (lasted.length === suspicions.length && !undated) return `Every alarm cleared ${when}.`;
+  if (lasted.length > 1 && undated) return `${lasted.length} alarms cleared, the longest ${when}.`;
+  return `${counted(lasted.length, 'alarm')} cleared ${when}.`;
 }
 
 function timesText(count: number): string {
@@ -133,27 +138,21 @@ function aboutSuspicions(result: HistoryResult, system: System): Block[] {
     ...(suspicions.length === 0 && failovers
       ? [
           ...(isInTitle ? [] : [suspicionsText(result, system)]),
-          `A failover can be manual, or follow the suspicions of other nodes: look for “${system.log?.suspicion}” in their logs.`,
+          `A failover can be manual, or triggered by other nodes. Search their logs for “${system.log?.suspicion}”.`,
         ]
       : []),
-    ...(ended > 0
-      ? [
-          ended < suspicions.length
-            ? 'Those that came back were false positives or restarts. The log cannot show which.'
-            : `Each${failovers ? ' other' : ''} was a false positive or a restart of the peer. The log cannot show which.`,
-        ]
-      : []),
+    ...(ended > 0 ? ['The log cannot tell false positives from restarts.'] : []),
     ...(unseen > 0 && ended > 0
       ? [
-          `${counted(unseen, 'alarm')} ended without a line about it: the same peer was suspected again later.`,
+          `${counted(unseen, 'alarm')} cleared without a log entry, because the same peer was suspected again later.`,
         ]
       : []),
     ...(open > 0 && ended > 0
-      ? [`${counted(open, 'alarm')} did not end in this log, as after a crash.`]
+      ? [`${counted(open, 'alarm')} never cleared in this log, which suggests a crash.`]
       : []),
     ...(late.count > 0
       ? [
-          `${counted(late.count, 'heartbeat')} came late without an alarm, after up to ${seconds(late.longest)}: a timeout below that could have caused more.`,
+          `${counted(late.count, 'heartbeat')} arrived late without raising an alarm (max gap ${seconds(late.longest)}). A timeout below that gap could have raised more alarms.`,
         ]
       : []),
   ];
@@ -162,7 +161,7 @@ function aboutSuspicions(result: HistoryResult, system: System): Block[] {
     ...(undated
       ? [
           text(
-            'The lines have a time but no date, so nobody knows how many days passed between them. Use a log with dates, for example from docker logs -t or kubectl logs --timestamps.',
+            'The timestamps have no date, so the number of days between lines is unknown. Use a log with dates, for example from docker logs -t or kubectl logs --timestamps.',
             'warning',
           ),
         ]
@@ -174,8 +173,8 @@ function aboutSuspicions(result: HistoryResult, system: System): Block[] {
 function failoversText(failovers: number, alarms: number): string {
   if (failovers > 0) return `${counted(failovers, 'failover')} followed.`;
   return alarms === 1
-    ? 'This alarm led to no failover.'
-    : `None of these ${alarms} alarms led to a failover.`;
+    ? 'The alarm did not cause a failover.'
+    : `None of the ${alarms} alarms caused a failover.`;
 }
 
 /** What a log says besides its heartbeats. */
@@ -197,7 +196,7 @@ function settingsInForce(result: HistoryResult, system: System): Block[] {
   const rest = { ...system, settings: unstated(system.settings) };
   const file = settingsFile && { ...settingsFile, lines: unstated(settingsFile.lines ?? {}) };
   const lines = [
-    `In force, as the log says: ${values.join(', ')}.`,
+    `Effective settings, from the log: ${values.join(', ')}.`,
     ...(file ? [settingsRead(file, today, rest)] : []),
   ].filter((line) => line !== '');
   return [text(lines.join(' '), 'aside')];
@@ -212,25 +211,28 @@ function choices(result: HistoryResult, system: System): Block[] {
   const avoidedBy = (option: OfferedValues): string => {
     const longer = options.find((one) => one === option);
     if (!longer) return UNKNOWN;
-    return isToday(option) ? '' : `at least ${longer.avoided} of ${ended}`;
+    return isToday(option) ? '' : `${longer.avoided} of ${ended}`;
   };
   const all = [...shorter, ...options];
   return [
-    text(takeoverText(today, system)),
+    text(sentence(takeoverText(today, system))),
     tableOf<OfferedValues>(
       all,
       [
         ...settingColumns(all, withDefaults(system, { title: system.title }, clientDefaults)),
         atTheLatest(system),
         ...(ended > 0
-          ? [figures('alarms avoided', avoidedBy, 'Alarms after which the peer came back.')]
+          ? [figures('alarms avoided', avoidedBy, 'A lower bound, out of the alarms that cleared.')]
           : []),
       ],
       {
-        notes:
-          shorter.length > 0 && ended > 0
-            ? [`${UNKNOWN}: no log shows how many alarms a shorter value would have added`]
-            : [],
+        notes: [
+          worstCaseNote(system),
+          ...(ended > 0 ? ['alarms avoided: a lower bound'] : []),
+          ...(shorter.length > 0 && ended > 0
+            ? [`${UNKNOWN}: a log cannot show how many alarms a shorter value would add`]
+            : []),
+        ],
         markOf: (option) => (isToday(option) ? 'current' : undefined),
       },
     ),
@@ -239,24 +241,14 @@ function choices(result: HistoryResult, system: System): Block[] {
 
 const UNKNOWN = 'unknown';
 
-function howToRecord({ system, today, settingsFile }: HistoryResult, described: System): Block[] {
-  const { path, choice } = settingsFile ?? {};
-  const file = [path, choice].filter((part) => part !== undefined).join(':');
-  const settings = file ? ` --settings ${shellQuoted(file)}` : '';
-  const flatline = commandLine();
-  const interval = exactDuration(recordingInterval(described, today));
+function nextStep(result: HistoryResult, system: System): Block[] {
+  if (isCured(result, system))
+    return [text(`A log is not enough to recommend a timeout ${EXITS_INCONCLUSIVE}.`)];
+  const interval = recordingInterval(system, result.today);
   return [
     text(
-      'This is no advice to change anything. Recorded heartbeats can show what each value would have done, also shorter ones:',
+      `A log is not enough for a recommendation ${EXITS_INCONCLUSIVE}. Record heartbeats to evaluate every value, including shorter ones:`,
     ),
-    {
-      kind: 'code',
-      lines: [
-        `trace record --host 0.0.0.0 --interval ${interval} --for 1d -o heartbeats.fltrace`,
-        `trace send <address of the first machine>:7700 --interval ${interval}`,
-        `tune heartbeats.fltrace --system ${shellQuoted(system)}${settings}`,
-      ].map((command) => ({ text: `${flatline} ${command}` })),
-    },
-    text(OPEN_PORT),
+    ...stepsToRecord({ ...result, interval }, undefined, 'day'),
   ];
 }

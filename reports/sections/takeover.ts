@@ -24,21 +24,37 @@ export function short(ms: Ms, round: (value: number) => number = Math.round): st
 
 /** What follows a crash, as in "a replica takes over". */
 export function nextOf({ crash }: System): string {
-  return crash?.next ?? 'others notice it';
+  return crash?.next ?? 'its peers detect the crash';
 }
 
+/** Without a model of what follows detection, the time ends there. */
+function measureOf({ crash }: System): 'failover' | 'detection' {
+  return crash?.takes ? 'failover' : 'detection';
+}
+
+function definitionOf(system: System): string {
+  const { after = 'a crash', who = 'a node' } = system.crash ?? {};
+  return `from ${after} of ${who} until ${nextOf(system)}`;
+}
+
+/** `failover takes about 17 s (worst case 24 s).` */
 export function takeoverText({ takeover }: OfferedValues, system: System): string {
-  const [typical, longest] = [short(takeover.typical), short(takeover.longest, Math.ceil)];
-  const when =
-    typical === longest ? `after ${typical}` : `after about ${typical}, at the latest after ${longest}`;
-  return `After ${system.crash?.after ?? 'a crash'}, ${nextOf(system)} ${when}.`;
+  const typical = short(takeover.typical);
+  const longest = short(takeover.longest, Math.ceil);
+  const time = typical === longest ? typical : `about ${typical} (worst case ${longest})`;
+  return `${measureOf(system)} takes ${time}.`;
 }
 
 /** The same longest time as in the sentence. */
 export function atTheLatest(system: System): ColumnOf<OfferedValues> {
   return figures(
-    'at the latest',
+    `worst-case ${measureOf(system)}`,
     ({ takeover: { longest } }) => short(longest, Math.ceil),
-    `The longest time from a crash until ${nextOf(system)}.`,
+    `The longest time ${definitionOf(system)}.`,
   );
+}
+
+/** Explains the column of `atTheLatest` below a table. */
+export function worstCaseNote(system: System): string {
+  return `${measureOf(system)}: ${definitionOf(system)}`;
 }

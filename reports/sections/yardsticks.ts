@@ -9,14 +9,14 @@ export function yardstickTable({ silence, places }: NonNullable<AnswerResult['ya
   return tableOf<Yardstick>(
     places,
     [
-      words('where', ({ where }) => where),
+      words('environment', ({ where }) => where),
       figures('observed', ({ observed }) => (observed ? counted(Math.round(observed / HOUR), 'hour') : '–')),
-      words('longer', silencesText),
+      words('longer gaps', silencesText),
     ],
     {
-      title: `Was anything silent for longer than ${short(silence, Math.floor)} where others have measured?`,
+      title: `Gaps longer than ${short(silence, Math.floor)}:`,
       notes: [
-        'a silence includes the time that TCP took to send lost data again',
+        'gaps include TCP retransmission delays',
         ...new Set(
           places.flatMap(({ source }) =>
             source ? `from ${source.name}, ${source.date}, ${source.licence}` : [],
@@ -28,10 +28,10 @@ export function yardstickTable({ silence, places }: NonNullable<AnswerResult['ya
 }
 
 function silencesText({ atLeast, atMost, longest, stated }: Yardstick): string {
-  if (longest === undefined) return 'unknown: no measurement that is free to use';
-  if (stated !== undefined) return `${atMost === 0 ? 'no' : 'can be'}: ${stated}`;
-  if (atMost === 0) return `no: the longest took ${short(longest)}`;
+  if (longest === undefined) return 'unknown: no freely licensed data';
+  if (stated !== undefined) return `${atMost === 0 ? 'none' : 'possible'}: ${stated}`;
+  if (atMost === 0) return `none (max ${short(longest)})`;
   const [least, most] = [atLeast, atMost].map((count) => count?.toLocaleString('en'));
   const count = most === undefined ? `at least ${least}` : least === most ? least : `${least} to ${most}`;
-  return `${count} ${most === '1' ? 'time' : 'times'}, up to ${short(longest)}`;
+  return `${count} (max ${short(longest)})`;
 }

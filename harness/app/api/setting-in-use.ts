@@ -50,8 +50,8 @@ export async function settingInUse({
     throw new FlatlineError(
       written === undefined ? 'missing-value' : 'conflicting-options',
       written === undefined
-        ? 'flatline does not know which setting you use today'
-        : '--system and --detector both say which setting you use today',
+        ? 'no current configuration given'
+        : '--system and --detector cannot be combined: both set the current configuration',
       {
         where: 'flags --system, --detector',
         fix: 'name your system, as in --system akka --settings application.conf, or a timeout, as in -d fixed:timeout=5s',
@@ -67,10 +67,14 @@ export async function settingInUse({
     };
   }
   if (interval !== undefined)
-    throw new FlatlineError('conflicting-options', 'the settings of the system say how often it sends', {
-      where: 'flag --interval',
-      fix: 'leave it out',
-    });
+    throw new FlatlineError(
+      'conflicting-options',
+      'the system’s settings already determine the heartbeat interval',
+      {
+        where: 'flag --interval',
+        fix: 'remove --interval',
+      },
+    );
   const { settingsFile, ...own } = await systemInUse(written, file, values, { ignoreUnread, useDefaults });
   return {
     ...(await settingsOfSystem(acceptingLateAnswers(own.system), own.today)),

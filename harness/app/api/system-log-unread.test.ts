@@ -261,7 +261,7 @@ describe('KafkaJS', () => {
 
   test('the table marks the default of KafkaJS, not that of the Java client', async () => {
     const { sections } = await read('kafka:session.timeout.ms=20000', [rejected('09:00:00')]);
-    expect(JSON.stringify(sections).match(/\d+ default/g)).toEqual(['30000 default']);
+    expect(JSON.stringify(sections).match(/\d+ \(default\)/g)).toEqual(['30000 (default)']);
   });
 
   test('two consumers with one client id count twice, also in a log of Docker', async () => {

@@ -76,9 +76,9 @@ export async function systemOfLogs(
   }
   const names = found.size > 0 ? [...found] : (possible ?? []);
   if (names.length < 2) return names[0];
-  throw new FlatlineError('missing-value', 'these can be logs of several systems', {
+  throw new FlatlineError('missing-value', 'these logs match several systems', {
     where: logs.join(', '),
-    fix: `say which one: ${names.map((name) => `--system ${name}`).join(' or ')}`,
+    fix: `choose one: ${names.map((name) => `--system ${name}`).join(' or ')}`,
   });
 }
 
@@ -103,10 +103,10 @@ function withStated(
   if (problem !== undefined)
     throw new FlatlineError(
       'invalid-value',
-      `the log has a heartbeat every ${formatDuration(interval)}, which does not fit the other settings: ${problem}`,
+      `the heartbeat interval in the log (${formatDuration(interval)}) conflicts with the other settings: ${problem}`,
       {
         where: 'flag --system',
-        fix: 'name the program if flatline knows it, as in kubernetes:cert-manager, or add --settings',
+        fix: 'name the matching variant, as in kubernetes:cert-manager, or add --settings',
       },
     );
   rejectOtherIntervals(own, all, interval);
@@ -121,14 +121,14 @@ function rejectOtherIntervals({ system, settingsFile }: Today, all: Values, inte
   if (own >= (1 - SAME_INTERVAL) * interval) return;
   const { initial } = system.file ?? {};
   const [what, where] = settingsFile?.set.length
-    ? [`the settings of ${settingsFile.path}`, settingsFile.path]
+    ? [`the settings in ${settingsFile.path}`, settingsFile.path]
     : ['these settings', 'flag --system'];
   throw new FlatlineError(
     settingsFile?.set.length ? 'invalid-file' : 'invalid-value',
-    `${what} are not those of this log: it has a heartbeat every ${formatDuration(interval)}, and they lead to one every ${formatDuration(own)}`,
+    `${what} do not match this log: its heartbeat interval is ${formatDuration(interval)}, but the settings imply ${formatDuration(own)}`,
     {
       where,
-      fix: `use --settings with those in force${initial ? `, as printed by: ${initial.inForce}` : ''}`,
+      fix: `pass the effective settings with --settings${initial ? `, as printed by: ${initial.inForce}` : ''}`,
     },
   );
 }
@@ -200,7 +200,7 @@ function historyIn(log: SystemLogEvents, logs: readonly string[], own: Today): H
             const [own, used] = [configured, today].map((from) =>
               writeValue(system.settings[one]!, from[one]!),
             );
-            return `${settingsFile.path} sets ${one} to ${own}, but the log says that ${used} was in force.`;
+            return `${settingsFile.path} sets ${one} to ${own}, but the log shows an effective value of ${used}.`;
           }),
         ],
       },

@@ -75,8 +75,8 @@ export function conversionOf({ title, log }: System, interval: Ms, epoch: Ms): C
     sendTimes: 'unknown',
     startAtZero: true,
     epoch,
-    clock: 'that of each log; send times are unknown and set to the times of the lines',
-    method: `each line of ${title} about a heartbeat, once per ${log!.heartbeats}, numbered consecutively, assuming no loss`,
+    clock: 'the clock of each log; send times are unknown, so log timestamps are used',
+    method: `heartbeat lines logged by ${title}, one per ${log!.heartbeats}, numbered consecutively, assuming no loss`,
   };
 }
 
@@ -90,7 +90,7 @@ export const heartbeatLogs: Readonly<Record<string, ImportFormat>> = Object.from
       [
         name,
         {
-          description: `log of ${title} with a line for each heartbeat`,
+          description: `${title} log with one line per heartbeat`,
           options: [],
           recognize: (head) => head.some(hasHeartbeat),
           async read(job) {
@@ -109,9 +109,9 @@ export const heartbeatLogs: Readonly<Record<string, ImportFormat>> = Object.from
             });
             if (unread !== undefined) job.warn(unread);
             if (job.interval === undefined && !heartbeats.areComplete)
-              throw new FlatlineError('not-enough-data', 'this log has no line for each heartbeat', {
+              throw new FlatlineError('not-enough-data', 'this log does not record individual heartbeats', {
                 where: job.log.file,
-                fix: `see what it says about suspicions: flatline tune ${shellQuoted(job.log.file)} --system ${name}`,
+                fix: `analyze its suspicions instead: flatline tune ${shellQuoted(job.log.file)} --system ${name}`,
               });
             return conversionOf(system, nominalInterval(job), epoch);
           },

@@ -133,8 +133,8 @@ export class LogLeftovers {
     }
     const mayBeSuspicions = counts.decisive > 0 && this.#unexplained.count + this.#peerFailures.count > 0;
     const description = mayBeSuspicions
-      ? `lines that may be suspicions of ${title}`
-      : 'lines with failure words';
+      ? `lines that may report suspicions by ${title}`
+      : 'lines that mention failures';
     return { description, lines, counts };
   }
 

@@ -157,7 +157,7 @@ export async function readSystemLog(
   const unused = leftovers.finish(recognized, system.title);
   const settle =
     otherSystem([...unused.lines.map(({ text }) => text), ...(isEmpty ? heads : [])], reader) ??
-    `check that this is a log of ${system.title}, at a level that includes “${reader.suspicion}”`;
+    `check that the log is from ${system.title} and that its log level includes “${reader.suspicion}”`;
   const unread = accountForLeftovers({ ...unused, settle }, ignoreUnread);
   if (isEmpty && (unread === undefined || !hasTimes)) throw nothingIn(files, heads, system);
   const { hasDates, epoch } = clock;
@@ -183,9 +183,9 @@ async function inOrder(logs: AsyncIterable<Log>): Promise<Log[]> {
 }
 
 function newestFirst({ file }: Log): FlatlineError {
-  return new FlatlineError('invalid-file', 'the newest lines come first in this log', {
+  return new FlatlineError('invalid-file', 'this log is in reverse order (newest first)', {
     where: file,
-    fix: `turn it around: tac ${shellQuoted(file)} > in-order.log`,
+    fix: `reverse it: tac ${shellQuoted(file)} > in-order.log`,
   });
 }
 
@@ -282,11 +282,11 @@ function nothingIn(
   heads: readonly string[],
   { title, log }: System,
 ): FlatlineError {
-  return new FlatlineError('not-enough-data', `found no suspicion of ${title} in this log`, {
+  return new FlatlineError('not-enough-data', `found no suspicions by ${title} in this log`, {
     where: files.join(', '),
     fix:
       otherSystem(heads, log) ??
-      `check that this is its log, at a level that includes “${log!.suspicion}”. If these are heartbeats, import them: flatline trace import --help`,
+      `check that the log is from this system and that its log level includes “${log!.suspicion}”. If the file lists heartbeats, import it: flatline trace import --help`,
   });
 }
 
@@ -298,15 +298,15 @@ function settingsAsLog(files: readonly string[]): FlatlineError {
 }
 
 function withoutTimes(where: string): FlatlineError {
-  return new FlatlineError('invalid-file', 'flatline cannot read the times in this log', {
+  return new FlatlineError('invalid-file', 'cannot parse the timestamps in this log', {
     where,
-    fix: 'use a log with times such as 2026-12-01 08:00:00.123, for example from kubectl logs --timestamps',
+    fix: 'use a log with timestamps such as 2026-12-01 08:00:00.123, for example from kubectl logs --timestamps',
   });
 }
 
 function outOfOrder(where: string): FlatlineError {
-  return new FlatlineError('invalid-file', 'this line is older than the one before', {
+  return new FlatlineError('invalid-file', 'this line is older than the previous line', {
     where,
-    fix: 'use the logs of a single node, the oldest first',
+    fix: 'pass the logs of a single node, oldest first',
   });
 }

@@ -26,7 +26,7 @@ export function rejectOtherSystem(
   );
   if (!found) return;
   const [other, { title }] = found;
-  throw new FlatlineError('invalid-file', `this file is about ${title}, not ${system.title}`, {
+  throw new FlatlineError('invalid-file', `this file configures ${title}, not ${system.title}`, {
     where: path,
     fix: `use --system ${other}`,
   });

@@ -22,15 +22,17 @@ export function systemsInFile(settings: string): string[][] {
   const { path } = fileAsWritten(settings);
   const found = systemsIn(readSettingsFile(path).text, path);
   if (found.length > 0) return found;
-  throw new FlatlineError('missing-value', 'this file has no settings of a system that flatline knows', {
+  throw new FlatlineError('missing-value', 'found no settings of a supported system in this file', {
     where: path,
-    fix: 'add the name of the system, such as --system akka. All of them: flatline list systems',
+    fix: 'name the system, such as --system akka (see: flatline list systems)',
   });
 }
 
 function initialNote({ file }: System, text: string): string[] {
   const { initial } = file ?? {};
-  return initial?.found.test(text) ? [`${initial.why}. To see what is in force: ${initial.inForce}`] : [];
+  return initial?.found.test(text)
+    ? [`${initial.why}. To see the effective values, run: ${initial.inForce}`]
+    : [];
 }
 
 interface TodayOptions {

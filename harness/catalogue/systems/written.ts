@@ -17,7 +17,7 @@ export async function systemAsWritten(
   const values = parseAssignments(given ?? []).map(({ name: own, value = '' }) => {
     const key = settingNamed(system, own);
     if (key === undefined)
-      throw new FlatlineError('unknown-name', `${own} is no setting of ${system.title}`, {
+      throw new FlatlineError('unknown-name', `${own} is not a setting of ${system.title}`, {
         where,
         fix: `use ${Object.keys(system.settings).join(', ')}`,
       });

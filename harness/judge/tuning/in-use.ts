@@ -77,11 +77,11 @@ export function recordingFor(
 function nothingToCompare(name: string, { title, redelivery }: System): FlatlineError {
   const why =
     redelivery === undefined
-      ? `flatline knows no settings of ${title} that it could compare`
-      : `no recording can judge ${redelivery} of ${title}: only the length of tasks matters`;
+      ? `flatline has no other values to compare for ${title}`
+      : `a trace cannot evaluate ${redelivery} of ${title}: only task duration matters`;
   return new FlatlineError('unsupported', why, {
     where: 'flag --system',
-    fix: `see what its settings mean, without a recording: flatline tune --system ${name}`,
+    fix: `evaluate the settings without a trace: flatline tune --system ${name}`,
   });
 }
 

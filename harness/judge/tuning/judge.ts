@@ -95,7 +95,7 @@ export async function judgeSystem(
 ): Promise<JudgedSystem> {
   const recordings: Recordings = test ? [recording, test] : [recording];
   const judged = await judgeAll(system, today, recordings, targets, async (all, silences) => {
-    const step = silences === 1 ? 'settings' : 'longer silences';
+    const step = silences === 1 ? 'configurations' : 'longer gaps';
     const figuresOn = (one: SystemRecording): Promise<SettingResult[]> =>
       replayValues(system, all, one, silences, (tasks, input) => tryAll(step, tasks, input, pool));
     const here = await figuresOn(recording);
@@ -155,14 +155,14 @@ function nothingElse(system: System, today: Values, file: string): FlatlineError
   if (otherValues(system, today).length > 0)
     return new FlatlineError(
       'not-enough-data',
-      `other values of ${system.title} need other heartbeats than this recording has`,
+      `the alternative values for ${system.title} need a different heartbeat interval than this trace has`,
       { where: file, fix: `record with --interval ${exactDuration(recordingInterval(system, today))}` },
     );
   const why = system.warning?.(today);
   return new FlatlineError(
     'unsupported',
-    `there is nothing that flatline could compare with these settings of ${system.title}${why === undefined ? '' : `: ${why}`}`,
-    { fix: 'see what depends on what: flatline explain' },
+    `flatline has no valid alternatives to these settings of ${system.title}${why === undefined ? '' : `: ${why}`}`,
+    { fix: 'see how the settings constrain each other: flatline explain' },
   );
 }
 

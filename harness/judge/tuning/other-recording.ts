@@ -16,13 +16,13 @@ export function otherRecording(request: ReplayRequest, first: ReplayInput, named
   if (Math.abs(found / wanted - 1) > TOLERANCE)
     throw new FlatlineError(
       'not-comparable',
-      `settings are chosen for a heartbeat every ${exactDuration(wanted)}, but this recording has one every ${exactDuration(found)}`,
-      { where: named.file, fix: 'use recordings with the same heartbeat interval' },
+      `the first trace has a heartbeat interval of ${exactDuration(wanted)}, but the test trace has ${exactDuration(found)}`,
+      { where: named.file, fix: 'use traces with the same heartbeat interval' },
     );
   if (fingerprint(first) === fingerprint(other.input))
-    throw new FlatlineError('conflicting-options', 'this recording would test the settings that it chose', {
+    throw new FlatlineError('conflicting-options', 'the test trace is the same as the first trace', {
       where: named.file,
-      fix: 'name another one, or none: one half of a recording then chooses, and the other half tests',
+      fix: 'pass a different test trace, or omit it to select on one half of the trace and test on the other',
     });
   return other;
 }

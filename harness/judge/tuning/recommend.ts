@@ -125,7 +125,7 @@ async function detectorChoices(
   );
   const variants = await Promise.all(today.map(({ task }) => changesOf(task, interval)));
   const tried = await replay(
-    other ? 'all settings' : 'first half',
+    other ? 'all configurations' : 'first half',
     [...tasks, ...variants.map(({ task }) => task)],
     first,
   );
@@ -147,10 +147,8 @@ async function detectorChoices(
       return there ? measuredThere(figures!, there.get(task)![0]!) : figures!;
     };
   };
-  const figuresOf = await measured('best settings');
-  const spareOf = await measured('longer silences', (input) =>
-    withLongerSilences(input, spareFactor(targets)),
-  );
+  const figuresOf = await measured('best configurations');
+  const spareOf = await measured('longer gaps', (input) => withLongerSilences(input, spareFactor(targets)));
   const curves = curvesOf(grids, tried);
   /** @param changed 0 for the settings of today */
   const tasksOf = new Map<TunedRow, ReplayTask>();

@@ -75,10 +75,10 @@ export function prepareReplay(
   if (trace.about.clocksOff) {
     throw new FlatlineError(
       'unsupported',
-      'this trial had clock faults, and its trace does not contain the times that detectors read',
+      'this trial had clock faults, and its trace does not contain the clock readings that the detectors saw',
       {
         where: file,
-        fix: 'use a trace without clock faults; the report of the run has the results of its detectors',
+        fix: 'use a trace without clock faults, or see the run’s report for its detector results',
       },
     );
   }
@@ -176,7 +176,7 @@ export function halves(input: ReplayInput, file: string): [ReplayInput, ReplayIn
   if (blocks > 1 && both.every((one) => observedTimeIn(one) > 0)) return both;
   throw new FlatlineError(
     'not-enough-data',
-    'this trace is too short to choose settings on one half and test them on the other',
+    'this trace is too short to select configurations on one half and test them on the other',
     { where: file, fix: SHORT },
   );
 }

@@ -24,9 +24,9 @@ export function readCurves(named: string, out: string): Pick<CurveResult, 'flatl
   const [, schema] = SCHEMA.exec(text) ?? [];
   if (schema === undefined) return undefined;
   if (schema !== CURVE_SCHEMA && schema !== TUNE_SCHEMA)
-    throw new FlatlineError('unsupported', 'this result of tune has no settings of detectors', {
+    throw new FlatlineError('unsupported', 'this tune result has no detector configurations', {
       where: file,
-      fix: 'compare detectors on a recording, without --system: flatline tune week.fltrace',
+      fix: 'compare detectors on a trace, without --system: flatline tune week.fltrace',
     });
   try {
     const found = JSON.parse(text) as CurveResult | TuneResult;
@@ -34,7 +34,7 @@ export function readCurves(named: string, out: string): Pick<CurveResult, 'flatl
   } catch (error) {
     throw new FlatlineError('invalid-file', `invalid result: ${messageOf(error)}`, {
       where: file,
-      fix: 'repeat flatline tune',
+      fix: 'run flatline tune again',
     });
   }
 }

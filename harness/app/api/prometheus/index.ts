@@ -51,14 +51,10 @@ export async function askPrometheus(request: PrometheusRequest) {
   const { name, system, values, today, settingsFile } = await systemToday(written, settings, { reading });
   const { metrics } = system;
   if (!metrics)
-    throw new FlatlineError(
-      'unsupported',
-      `flatline knows no metrics that show the timeout of ${system.title}`,
-      {
-        where: 'flag --prometheus',
-        fix: `it knows those of ${withMetrics().join(' and ')}. For others, ask a log or a recording`,
-      },
-    );
+    throw new FlatlineError('unsupported', `--prometheus does not support ${system.title}`, {
+      where: 'flag --prometheus',
+      fix: `the supported systems are ${withMetrics().join(' and ')}. For other systems, pass a log or a trace`,
+    });
   const targets = parseTargets(request.targets ?? []);
   checkTargets(targets);
   const asked = { metrics, matchers: parseLabels(request.labels ?? ''), last: request.last ?? WEEK };
@@ -115,18 +111,18 @@ async function seriesFrom(
   if (last !== undefined)
     throw new FlatlineError(
       'conflicting-options',
-      '--last has no effect here: only Prometheus itself can choose a period',
+      '--last has no effect here: only a Prometheus server can select a period',
       {
         where: 'flag --last',
-        fix: 'leave it out',
+        fix: 'remove --last',
       },
     );
   const queries = seriesNames(asked.metrics).map((name) => queryOf(name, asked));
-  const fix = `save the answers like this:${curlCommands(queries)}`;
+  const fix = `save the responses like this:${curlCommands(queries)}`;
   if (!server && sizeOf(written) > MOST_BYTES) throw tooLarge(written);
   const all = server
     ? await server.ask('')
-    : readSeries(readText(written, 'answer of Prometheus').text, written, fix);
+    : readSeries(readText(written, 'Prometheus response').text, written, fix);
   return { source, series: chosen(all, asked, source, fix) };
 }
 
@@ -156,7 +152,7 @@ async function queried(server: PrometheusServer, asked: Asked): Promise<Series[]
   if ((await groups(Object.keys(metrics.histograms), own)).length > 0) throw onlyNative(server.address);
   throw new FlatlineError(
     'not-enough-data',
-    `Prometheus has nothing of the last ${formatDuration(last)} in ${seriesNames(metrics).join(', ')}`,
+    `Prometheus has no samples from the last ${formatDuration(last)} for ${seriesNames(metrics).join(', ')}`,
     { where: server.address, fix: SCRAPE },
   );
 }
@@ -174,7 +170,7 @@ async function askForEach(
 }
 
 const SCRAPE =
-  'check that it scrapes them and does not drop them. If it began only minutes ago, add --last 1h. docs/prometheus.md says where they are';
+  'check that Prometheus scrapes these metrics and does not drop them (see docs/prometheus.md). If scraping began only minutes ago, add --last 1h';
 
 /** The series of the system, which must be raw counters of a single cluster or container. */
 function chosen(all: readonly Series[], { metrics, matchers }: Asked, where: string, fix: string): Series[] {
@@ -188,7 +184,7 @@ function chosen(all: readonly Series[], { metrics, matchers }: Asked, where: str
     if (all.some(({ name }) => Object.hasOwn(metrics.histograms, name))) throw onlyNative(where);
     if (all.some(({ name }) => name === '')) throw invalid(COMPUTED);
     throw invalid(
-      `this has ${all.length === 0 ? 'no series' : `none of ${names.map((name) => selectorOf(name, ownLabels(metrics))).join(', ')}`}`,
+      `the input has ${all.length === 0 ? 'no series' : `none of ${names.map((name) => selectorOf(name, ownLabels(metrics))).join(', ')}`}`,
     );
   }
   const series = having(own, matchers);
@@ -199,8 +195,7 @@ function chosen(all: readonly Series[], { metrics, matchers }: Asked, where: str
   return series;
 }
 
-const COMPUTED =
-  'these values were computed, as by rate() or sum(), and flatline needs the counters themselves';
+const COMPUTED = 'these values are derived, as by rate() or sum(), but flatline needs the raw counters';
 
 function having(all: readonly Series[], matchers: readonly Matcher[]): Series[] {
   const tests = matchers.map(matching);
@@ -212,7 +207,7 @@ function refuseSeveral(series: readonly Series[], metrics: SystemMetrics, where:
   if (choices.length > 1)
     throw new FlatlineError(
       'missing-value',
-      `there are ${choices.length} groups of series, which may have different settings`,
+      `found ${choices.length} groups of series, which may have different settings`,
       {
         where,
         fix: `choose one:${choicesText(choices)}`,
@@ -224,17 +219,17 @@ function noneWithLabels(others: readonly Series[], metrics: SystemMetrics, where
   const choices = choicesIn(others, metrics).filter((one) => one !== '');
   return new FlatlineError('not-enough-data', 'no series has samples with these labels', {
     where,
-    fix: choices.length > 0 ? `these exist:${choicesText(choices)}` : 'leave out --labels',
+    fix: choices.length > 0 ? `use one of:${choicesText(choices)}` : 'remove --labels',
   });
 }
 
 function onlyNative(where: string): FlatlineError {
   return new FlatlineError(
     'unsupported',
-    'these are native histograms, and flatline reads only those with buckets as series',
+    'these are native histograms, but flatline reads only classic histograms',
     {
       where,
-      fix: 'set always_scrape_classic_histograms: true for this job of Prometheus',
+      fix: 'set always_scrape_classic_histograms: true for this scrape job',
     },
   );
 }

@@ -18,9 +18,10 @@ export function parseLabels(written: string): Matcher[] {
   const text = written.trim().replace(/^\{(.*)\}$/s, '$1');
   const found = [...text.matchAll(MATCHER)];
   if (found.map(([whole]) => whole).join('') !== text)
-    throw wrongLabels(`cannot read the labels "${written}"`);
+    throw wrongLabels(`cannot parse the labels "${written}"`);
   return found.map(([, label, operator, quoted, single, bare]) => {
-    if (label === 'le' || label === 'result') throw wrongLabels(`flatline needs every value of ${label}`);
+    if (label === 'le' || label === 'result')
+      throw wrongLabels(`cannot filter on ${label}: flatline needs all of its values`);
     const value = quoted?.replaceAll(/\\(["\\])/g, '$1') ?? single ?? bare!;
     return { label: label!, operator: operator!, value };
   });
@@ -44,7 +45,7 @@ function wholeText(pattern: string): RegExp {
   try {
     return new RegExp(`^(?:${pattern})$`);
   } catch {
-    throw wrongLabels(`"${pattern}" is no regular expression`);
+    throw wrongLabels(`"${pattern}" is not a valid regular expression`);
   }
 }
 

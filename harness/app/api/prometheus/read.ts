@@ -7,9 +7,9 @@ import { splitDocuments } from './documents.ts';
 export const MOST_BYTES = 100e6;
 
 export function tooLarge(where: string): FlatlineError {
-  return new FlatlineError('too-large', `the answer of Prometheus has more than ${MOST_BYTES / 1e6} MB`, {
+  return new FlatlineError('too-large', `the Prometheus response is larger than ${MOST_BYTES / 1e6} MB`, {
     where,
-    fix: 'choose fewer series with --labels, such as pod=~api-1.*',
+    fix: 'select fewer series with --labels, such as pod=~api-1.*',
   });
 }
 
@@ -17,11 +17,11 @@ export function tooLarge(where: string): FlatlineError {
 export function readSeries(written: string, where: string, fix: string): Series[] {
   const text = written.trim();
   const invalid = (what: string): FlatlineError => new FlatlineError('invalid-file', what, { where, fix });
-  if (text === '') throw invalid('this is empty, and no answer of Prometheus');
-  if (text.startsWith('<')) throw invalid('this is a web page, and no answer of Prometheus');
+  if (text === '') throw invalid('expected a Prometheus response, but the input is empty');
+  if (text.startsWith('<')) throw invalid('expected a Prometheus response, but got a web page');
   const series = /^[{[]/.test(text) ? fromAnswers(text, invalid) : fromMetrics(text);
   if (series) return series;
-  throw invalid('this is neither an answer of the API of Prometheus nor the text of /metrics');
+  throw invalid('this is neither a Prometheus API response nor /metrics output');
 }
 
 interface ApiAnswer {
@@ -55,7 +55,7 @@ function fromAnswers(text: string, invalid: (what: string) => FlatlineError): Se
     if (!series) return undefined;
     const keys = series.map(({ name, labels }) => JSON.stringify([name, Object.entries(labels).sort()]));
     const repeated = series.find(({ name }, i) => name !== '' && seen.has(keys[i]!));
-    if (repeated) throw invalid(`${repeated.name} is in two answers, and would count twice`);
+    if (repeated) throw invalid(`${repeated.name} appears in two responses and would be counted twice`);
     for (const key of keys) seen.add(key);
     answers.push(series);
   }
@@ -64,18 +64,18 @@ function fromAnswers(text: string, invalid: (what: string) => FlatlineError): Se
 
 function fromApi(text: string, invalid: (what: string) => FlatlineError): Series[] | undefined {
   const answer = parsed(text);
-  if (!answer) throw invalid('this JSON is damaged or cut off');
-  if (answer.status === 'error') throw invalid(`Prometheus refused the query: ${String(answer.error)}`);
+  if (!answer) throw invalid('this JSON is malformed or truncated');
+  if (answer.status === 'error') throw invalid(`Prometheus rejected the query: ${String(answer.error)}`);
   // Thanos and VictoriaMetrics answer without the stores that are down
   const [warning] = Array.isArray(answer.warnings) ? answer.warnings : [];
   if (answer.isPartial === true || warning !== undefined)
-    throw invalid(`this answer may be incomplete: ${String(warning ?? 'it says isPartial')}`);
+    throw invalid(`this response may be incomplete: ${String(warning ?? 'isPartial is set')}`);
   const result = answer.data?.result;
   if (!Array.isArray(result) || !result.every((one) => one?.metric instanceof Object)) return undefined;
   return result.map(
     ({ metric: { __name__: name = '', ...labels }, value, values = value ? [value] : [] }) => {
       if (!Array.isArray(values) || !values.every((one) => Array.isArray(one) && Number.isFinite(one[0])))
-        throw invalid(`the samples of ${name} are no pairs of a time and a value`);
+        throw invalid(`the samples of ${name} are not [timestamp, value] pairs`);
       const samples = values.map(([at, count]): [number, number] => [Math.round(1000 * at), Number(count)]);
       return {
         name: String(name),

@@ -27,7 +27,7 @@ export interface Access {
 /** What people copy from their browser or their scripts, behind the address itself. */
 const PAGE = /(?:\/(?:graph|query|api\/v1(?:\/query(?:_range)?)?))?\/*$/;
 const ADDRESS =
-  'name the address of Prometheus with its path, if it has one, such as http://localhost:9090 or http://mimir:8080/prometheus';
+  'pass the Prometheus URL, including any path prefix, such as http://localhost:9090 or http://mimir:8080/prometheus';
 
 export function serverAt(
   written: string,
@@ -37,7 +37,7 @@ export function serverAt(
   const url = URL.parse(withoutLogin);
   // no path of Prometheus has an @, so the start of a password was taken for host and port
   if (!url || !/^https?:$/.test(url.protocol) || rest.includes('@'))
-    throw new FlatlineError('invalid-value', 'this is no address with http:// or https://', {
+    throw new FlatlineError('invalid-value', 'this is not a valid http:// or https:// URL', {
       where: 'flag --prometheus',
       fix: `${ADDRESS}. In a password, write / as %2F, # as %23 and ? as %3F`,
     });
@@ -68,21 +68,21 @@ export function serverAt(
           throw FlatlineError.from({ ...error.details, message: hide(error.message) });
         signal?.throwIfAborted();
         if (timeout.aborted)
-          throw failure(`Prometheus did not answer within ${formatDuration(patience)}`, LESS);
+          throw failure(`Prometheus did not respond within ${formatDuration(patience)}`, LESS);
         throw failure(...unreachable(error));
       }
     },
   };
 }
 
-const LESS = 'ask for less, with --labels or --last 1d';
+const LESS = 'narrow the query with --labels or --last 1d';
 
 function authorizationOf(login: Login | undefined, token: string): string | undefined {
   if (login?.user || login?.password) return basicAuthorization(login);
   if (token === '') return undefined;
   const bare = token.replace(/^Bearer /i, '');
   if (/^[!-~]+$/.test(bare)) return `Bearer ${bare}`;
-  throw new FlatlineError('invalid-value', 'the token has spaces or other characters that no token has', {
+  throw new FlatlineError('invalid-value', 'the token contains spaces or other invalid characters', {
     where: `variable ${TOKEN}`,
     fix: 'set it to the token alone',
   });
@@ -105,28 +105,28 @@ function refusalOf({ status, headers, url }: Response, text: string, hasLogin: b
   const to = status < 400 ? URL.parse(headers.get('location') ?? '', url) : null;
   if (to)
     return [
-      `this address redirects to ${to.origin}${to.pathname}, and flatline asks only the one that you name`,
-      'if that is your Prometheus, name it. If it is a page to log in, use kubectl port-forward or a saved answer',
+      `this URL redirects to ${to.origin}${to.pathname}, and flatline does not follow redirects`,
+      'if that is your Prometheus, pass its URL. If it is a login page, use kubectl port-forward or a saved response',
     ];
   if (text.includes('no org id'))
     return [
-      'this server wants the header X-Scope-OrgID',
-      'save its answer with curl -H, and name the file: docs/prometheus.md',
+      'this server requires the X-Scope-OrgID header',
+      'save the response with curl -H and pass the file (see docs/prometheus.md)',
     ];
   if (status === 401 || status === 403)
     return [
-      `Prometheus ${hasLogin ? 'does not accept this login' : 'wants a login'} (${status})`,
-      `write it into the address, as in https://me:password@host, or put a bearer token into ${TOKEN}`,
+      `Prometheus ${hasLogin ? 'rejected these credentials' : 'requires authentication'} (${status})`,
+      `put the credentials in the URL, as in https://me:password@host, or put a bearer token in ${TOKEN}`,
     ];
   const why = refusalIn(text);
   if (why !== undefined)
     return [
-      `Prometheus refused the query (${status}): ${why}`,
+      `Prometheus rejected the query (${status}): ${why}`,
       status === 400 ? 'check --labels. Prometheus must be 2.26 or newer' : LESS,
     ];
   return status >= 500 || status === 429
-    ? [`Prometheus cannot answer now (${status})`, `try again, or ${LESS}`]
-    : [`there is no API of Prometheus at this address (${status})`, ADDRESS];
+    ? [`Prometheus is unavailable (${status})`, `try again, or ${LESS}`]
+    : [`found no Prometheus API at this URL (${status})`, ADDRESS];
 }
 
 function unreachable(error: unknown): Problem {
@@ -134,7 +134,7 @@ function unreachable(error: unknown): Problem {
   return [
     `cannot reach Prometheus: ${messageOf(cause) || cause.code}`,
     /CERT|SIGNATURE/.test(cause.code ?? '')
-      ? 'name the certificate of your authority in NODE_EXTRA_CA_CERTS'
-      : 'check the address. In Kubernetes, kubectl port-forward brings Prometheus to localhost',
+      ? 'set NODE_EXTRA_CA_CERTS to your CA certificate'
+      : 'check the URL. In Kubernetes, use kubectl port-forward to reach Prometheus on localhost',
   ];
 }

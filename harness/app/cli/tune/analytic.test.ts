@@ -27,7 +27,7 @@ test('a law of delays: the settings of the paper’s example, and how little it 
   expect(text).toMatch(/1% of the heartbeats lost, delays exponential:mean=20ms/);
   expect(text).toMatch(/Send a heartbeat every 9.976s: 361 per hour and peer/);
   expect(text).toMatch(/nfd-s:delta=20.024s +with synchronized clocks/);
-  expect(text).toMatch(/chen:alpha=20.004s +without/);
+  expect(text).toMatch(/chen:alpha=20.004s +with unsynchronized clocks/);
   expect(text).toMatch(/31.5d +2.72s +99.9999% +24.9s +yes\n/);
   expect(text).toMatch(/twice the loss +6.3d +.*no\n.*twice the delays +6.72d +.*no\n/);
   expect(text).toMatch(/Bursts and TCP cause more false positives/);

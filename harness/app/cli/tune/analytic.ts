@@ -94,7 +94,9 @@ function modelOf({ loss, law, delayMean, delaySd }: AnalyticOptions): DelayModel
   }
   throw new FlatlineError(
     law ? 'conflicting-options' : 'missing-value',
-    law ? '--law already sets the mean and deviation of delays' : 'the delays of the network are missing',
+    law
+      ? '--law already sets the mean and standard deviation of delays'
+      : '--analytic needs the network delay',
     {
       where: 'flags --law, --delay-mean, --delay-sd',
       fix: 'use --law exponential:mean=20ms, or both --delay-mean and --delay-sd',
@@ -105,13 +107,15 @@ function modelOf({ loss, law, delayMean, delaySd }: AnalyticOptions): DelayModel
 function linesOf({ required, network, found, impossible }: Analysis): string[] {
   const { law, mean, variance, loss } = network;
   const delays =
-    law ?? `of ${exactDuration(mean)} on average, deviation ${formatDuration(Math.sqrt(variance))}`;
+    law ?? `mean ${exactDuration(mean)}, standard deviation ${formatDuration(Math.sqrt(variance))}`;
   const { detection, recurrence, duration } = required;
   return [
-    `Required   detection within ${exactDuration(detection)}; false positives at most every ${long(recurrence)}, for ${long(duration)} on average`,
-    `Network    ${formatPercent(loss)} of the heartbeats lost, delays ${delays}`,
+    `Required   detection within ${exactDuration(detection)}; on average, at most one false positive per ${long(recurrence)}, lasting at most ${long(duration)}`,
+    `Network    ${formatPercent(loss)} heartbeat loss; delay: ${delays}`,
     '',
-    ...(found ? settings(found, law === undefined) : [`No setting can do that: ${impossible}.`]),
+    ...(found
+      ? settings(found, law === undefined)
+      : [`No configuration meets these requirements: ${impossible}.`]),
   ];
 }
 
@@ -130,22 +134,22 @@ function settings(
   ]);
   const head = [
     unknownLaw ? 'worst case' : '',
-    'false positives every',
-    'lasting',
-    'trusted',
+    'false positive every',
+    'duration',
+    'accuracy',
     'mean detection',
-    'meets it',
+    'requirements met',
   ];
   return [
-    `Send a heartbeat every ${exactDuration(interval)}: ${round(messagesPerHour)} per hour and peer.`,
+    `Send a heartbeat every ${exactDuration(interval)} (${round(messagesPerHour)} per peer per hour).`,
     `  ${synchronized.padEnd(width)}  with synchronized clocks: suspect ${exactDuration(delta)} after the next heartbeat is due`,
     unsynchronized === null
       ? '  Clocks must be synchronized: the delays leave no margin past the expected arrival.'
-      : `  ${unsynchronized.padEnd(width)}  without: suspect ${exactDuration(alpha!)} after the next heartbeat is expected`,
+      : `  ${unsynchronized.padEnd(width)}  with unsynchronized clocks: suspect ${exactDuration(alpha!)} after the next heartbeat is expected`,
     '',
     ...aligned([head, ...rows]),
     '',
-    'This assumes independent losses and delays. Bursts and TCP cause more false positives: record your network and tune on that.',
+    'This assumes independent losses and delays. Loss bursts and TCP retransmissions cause more false positives, so verify the result on a trace of your network.',
   ];
 }
 

@@ -27,10 +27,27 @@ test('a manifest alone: what it means, what it costs, and how to record', async 
   expect(stdout).toMatch(/tune week\.fltrace --system kubernetes --settings deployment\.yaml$/m);
 });
 
+test('says why it exits 2, and shows published measurements only with --verbose', async () => {
+  const cwd = temporaryFolder();
+  const brief = await flatline(['tune', '--system', 'kafka'], { cwd });
+  expect(brief.stdout).toContain('No recommendation without data from your network (exit code 2).');
+  expect(brief.stdout).not.toContain('one phone on 4G');
+  const verbose = await flatline(['tune', '--system', 'kafka', '--verbose'], { cwd });
+  expect(verbose.stdout).toMatch(/one phone on 4G +24 hours +none \(max 4\.7 s\)/);
+  expect(verbose.stderr).not.toContain('has no effect');
+});
+
+test('without any input, shows an example of each kind', async () => {
+  const { exitCode, stderr } = await flatline(['tune'], { cwd: temporaryFolder() });
+  expect(exitCode).toBe(64);
+  expect(stderr).toMatch(/^error: nothing to tune \[missing-value\]/);
+  expect(stderr).toMatch(/--settings deployment\.yaml\n.*sentinel\.log\n.*week\.fltrace/);
+});
+
 test('a leader that gives up long before others take over', async () => {
   const system = 'kubernetes:lease-duration=60s,renew-deadline=10s';
   const { stdout } = await flatline(['tune', '--system', system], { cwd: temporaryFolder() });
-  expect(stdout.replaceAll(/\s+/g, ' ')).toContain('A longer renew-deadline avoids that');
+  expect(stdout.replaceAll(/\s+/g, ' ')).toContain('A longer renew-deadline avoids this');
 });
 
 test('neither a recording nor settings: the defaults, also as JSON', async () => {

@@ -30,15 +30,17 @@ test('counts what longer timeouts would have avoided, and gives no advice', asyn
   );
   expect(exitCode).toBe(2);
   expect(stdout).toMatch(
-    /^Akka Cluster suspected peers 3 times in 4 days, and they came back 2 times,\safter up to 3\.5 seconds\.$/m,
+    /^Akka Cluster suspected peers 3 times in 4 days\. 2 alarms cleared within\s3\.5\sseconds\.$/m,
   );
-  expect(stdout).toMatch(/^> 8s today/m);
-  expect(stdout).toMatch(/^ {2}12s .* at least 2 of 2$/m);
+  expect(stdout).toMatch(/^> 8s \(current\)/m);
+  expect(stdout).toMatch(/^ {2}12s .* 2 of 2$/m);
+  expect(stdout).toContain('alarms avoided: a lower bound');
+  expect(stdout).toContain('A log is not enough for a recommendation (exit code 2).');
   expect(stdout).toMatch(/trace record --host 0\.0\.0\.0 --interval 1s/);
   expect(stdout).toMatch(/trust\.\s--peers/);
   const wide = stdout
     .split('\n')
-    .filter((text) => text.length > 80 && !text.includes('npm run') && !text.includes('trace record'));
+    .filter((text) => text.length > 80 && !text.includes('npm run') && !text.includes('npx flatline'));
   expect(wide).toEqual([]);
   const { options } = JSON.parse(readFileSync(join(cwd, '.flatline/tune/tune.json'), 'utf8'));
   expect(options).toHaveLength(3);
@@ -76,8 +78,8 @@ test('what the node did itself comes first, and what helps against it', async ()
     'kafka',
     '2026-12-18 14:02:11.345 WARN [Consumer clientId=a, groupId=b] consumer poll timeout has expired. This means\n',
   );
-  expect(slow).toMatch(/^It was this node itself: .* A longer max\.poll\.interval\.ms avoids that/);
-  expect(slow).not.toMatch(/No timeout|trace record/);
+  expect(slow).toMatch(/^Likely cause: this node exceeded .* Raise max\.poll\.interval\.ms/);
+  expect(slow).not.toMatch(/Changing the timeout|trace record/);
   const tilted = await answerTo(
     'redis-sentinel',
     `1:X 03 Dec 2026 09:00:00.100 # +sdown master m 10.0.0.1 6379
@@ -87,7 +89,7 @@ test('what the node did itself comes first, and what helps against it', async ()
 `,
   );
   expect(tilted).toMatch(
-    /^The node that wrote this log stood still.* suspected a peer once .* 1 failover followed\./,
+    /^The node that wrote this log stalled.* suspected a peer once .* 1 failover followed\./,
   );
 });
 
@@ -103,9 +105,9 @@ test('a consumer that came back has another id, and its client id says who it is
   });
   const args = ['tune', 'server.log', '--system', 'kafka', '--settings', 'consumer.properties'];
   const { stdout } = await flatline(args, { cwd });
-  expect(stdout).toMatch(/^> 10000 today +13 s$/m);
-  expect(stdout).toMatch(/^ {2}15000 +18 s +at least 1 of 1$/m);
-  expect(stdout).toMatch(/^ {2}45000 default /m);
+  expect(stdout).toMatch(/^> 10000 \(current\) +13 s$/m);
+  expect(stdout).toMatch(/^ {2}15000 +18 s +1 of 1$/m);
+  expect(stdout).toMatch(/^ {2}45000 \(default\) /m);
   const { suspicions, failovers } = JSON.parse(readFileSync(join(cwd, '.flatline/tune/tune.json'), 'utf8'));
   expect([suspicions[0].lasted, failovers]).toEqual([3000, undefined]);
 });

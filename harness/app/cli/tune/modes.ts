@@ -4,7 +4,7 @@ import type { Mode } from '../modes.ts';
 export const TRACE = 'a trace';
 
 const OUTPUT = ['--json', '--out', '--quiet', '--no-config'];
-const REPORTS = [...OUTPUT, '--open', '--config'];
+const REPORTS = [...OUTPUT, '--open', '--config', '--verbose'];
 const SYSTEM = ['--system', '--settings', '--ignore-unread', '--use-defaults'];
 const REPLAY = [TRACE, '--warmup', '--jobs', '--workers', '--no-cache'];
 const DETECTORS = ['--detector', '--from', '--interval', '--points', '--thresholds'];
@@ -35,7 +35,7 @@ export const TUNE_MODES = {
     ],
   },
   settings: {
-    description: 'an answer without a recording',
+    description: 'settings alone (no trace)',
     takes: [...REPORTS, ...SYSTEM, '--network'],
     refuses: [...REFUSED_WITH_SYSTEM, '--target', '--write', '--warmup'],
   },
@@ -45,7 +45,7 @@ export const TUNE_MODES = {
     refuses: [...REFUSED_WITH_SYSTEM, '--network', '--target', '--write'],
   },
   advice: {
-    description: '--system or --settings and a recording or log',
+    description: '--system or --settings and a trace or log',
     takes: [...REPORTS, ...SYSTEM, ...REPLAY, '--target', '--write'],
     refuses: [...REFUSED_WITH_SYSTEM, '--network'],
   },

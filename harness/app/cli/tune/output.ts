@@ -51,14 +51,18 @@ export async function regionsOf(
   if (written === undefined) return undefined;
   const where = 'flag --network';
   if (recording !== undefined)
-    throw new FlatlineError('conflicting-options', `${recording} already shows its own network`, {
-      where,
-      fix: `leave out --network, or leave out ${recording} to ask about regions`,
-    });
+    throw new FlatlineError(
+      'conflicting-options',
+      `--network cannot be combined with the trace ${recording}`,
+      {
+        where,
+        fix: `remove --network to evaluate the trace, or remove ${recording} to evaluate the regions`,
+      },
+    );
   if (!hasSystem)
-    throw new FlatlineError('missing-value', '--network needs a system whose settings it judges', {
+    throw new FlatlineError('missing-value', '--network needs a system to evaluate', {
       where,
-      fix: 'add one, such as --system etcd, or its file with --settings',
+      fix: 'add a system, such as --system etcd, or pass its settings file with --settings',
     });
   return (await import('../../../trace/generate/index.ts')).readRegions(written);
 }

@@ -81,8 +81,8 @@ test.each([
 });
 
 test.each([
-  [401, '', 'network-unavailable', /does not accept this login/],
-  [404, 'not found', 'network-unavailable', /no API/],
+  [401, '', 'network-unavailable', /rejected these credentials/],
+  [404, 'not found', 'network-unavailable', /no Prometheus API/],
   [422, '{"status":"error","error":"too many samples for sesame"}', 'network-unavailable', /samples for •••/],
   [200, '<!doctype html>', 'invalid-file', /web page/],
   [200, NOTHING, 'not-enough-data', /prober_probe_total/],
@@ -225,9 +225,9 @@ const total = (name: string, value: number) =>
 
 test.each([
   ['', /empty/],
-  [WEEK.slice(0, 500), /cut off/],
-  [WEEK + WEEK.slice(0, 500), /cut off/],
-  [WEEK + WEEK, /count twice/],
+  [WEEK.slice(0, 500), /truncated/],
+  [WEEK + WEEK.slice(0, 500), /truncated/],
+  [WEEK + WEEK, /counted twice/],
   [`${WEEK}{"status":"error","error":"a \\"}"}`, /refused the query: a "\}/],
   ['[1]', /neither/],
   [NOTHING, /no series/],

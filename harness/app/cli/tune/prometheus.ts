@@ -8,14 +8,10 @@ export async function showPrometheus(
   output: TuneOutput,
 ): Promise<void> {
   if (files.length > 1)
-    throw new FlatlineError(
-      'conflicting-options',
-      '--prometheus takes one settings file, that of its system',
-      {
-        where: 'flag --settings',
-        fix: `name one, such as --settings ${files[0]}`,
-      },
-    );
+    throw new FlatlineError('conflicting-options', '--prometheus takes only one settings file', {
+      where: 'flag --settings',
+      fix: `pass only one, such as --settings ${files[0]}`,
+    });
   const { askPrometheus, TOKEN } = await import('../../api/tune.ts');
   const { prometheusReport } = await import('../../../../reports/sections/index.ts');
   const { terminal } = output;

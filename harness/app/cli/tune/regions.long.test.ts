@@ -38,7 +38,7 @@ test('a broken rule is the first thing to read, and is marked in the table', asy
   const { stdout, exitCode } = await tune('--system', 'etcd', '--network', FAR);
   expect(stdout).toMatch(/^election-timeout 1000 is too short/);
   expect(stdout).toMatch(/^> 1000 today .*too short$/m);
-  expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(/medians.*from 119 to 357/);
+  expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(/medians.*round-trip time: 119 to 357/);
   expect(exitCode).toBe(2);
 });
 

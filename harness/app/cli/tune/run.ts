@@ -80,9 +80,9 @@ export async function runTune(invocation: Invocation): Promise<void> {
 function requireCompanions({ points, thresholds, test, target, system, write, settings }: TuneFlags): void {
   if (points !== undefined) refuseTogether({ thresholds }, '--points');
   if (test !== undefined && target === undefined && system === undefined)
-    throw flagNeeds('test', 'target', 'say what you need, such as --target "false_positive_rate < 1/d"');
+    throw flagNeeds('test', 'target', 'add a target, such as --target "false_positive_rate < 1/d"');
   if (write && !settings?.[0])
-    throw flagNeeds('write', 'settings', 'add its settings file, such as --settings application.conf');
+    throw flagNeeds('write', 'settings', 'add the file to change, such as --settings application.conf');
 }
 
 /** Reads the configuration, and runs a mode until it ends or Ctrl-C stops it. */
@@ -137,15 +137,16 @@ async function runPrometheus(invocation: Invocation, prometheus: string): Promis
   );
 }
 
+const POSSIBLE_INPUTS = `pass a settings file, a log or a trace:
+    flatline tune --settings deployment.yaml
+    flatline tune sentinel.log
+    flatline tune week.fltrace --system akka`;
+
 async function runSettings({ flags, given, terminal, reading, output }: Session): Promise<void> {
   const { system, settings: files = [] } = flags;
   const hasSystem = system !== undefined || files.length > 0;
   const regions = await regionsOf(flags.network, { recording: undefined, hasSystem });
-  if (!hasSystem)
-    throw new FlatlineError('missing-value', 'no trace given', {
-      where: 'argument [trace...]',
-      fix: 'see: flatline trace --help',
-    });
+  if (!hasSystem) throw new FlatlineError('missing-value', 'nothing to tune', { fix: POSSIBLE_INPUTS });
   reportUnusedFlags(TUNE_MODES.settings, given, terminal);
   if (system !== undefined && files.length <= 1)
     return showAnswer({ system, settings: files[0], reading }, output, regions);
@@ -179,14 +180,14 @@ async function runRecording(session: Session): Promise<void> {
 async function selectSystemOfLogs({ names, flags, signal, output }: Session): Promise<string | undefined> {
   const { settings: files = [] } = flags;
   if (files.length > 1)
-    throw new FlatlineError('conflicting-options', 'a log takes one settings file, that of its system', {
+    throw new FlatlineError('conflicting-options', 'a log takes only one settings file', {
       where: 'flag --settings',
-      fix: `name one, such as --settings ${files[0]}`,
+      fix: `pass only one, such as --settings ${files[0]}`,
     });
   if (flags.system !== undefined || flags.from || flags.detector) return flags.system;
   const { systemOfLogs } = await import('../../api/system-log.ts');
   const system = await systemOfLogs(names, files[0], signal);
-  if (system !== undefined) output.log(`recognized: --system ${system}`);
+  if (system !== undefined) output.log(`detected: --system ${system}`);
   return system;
 }
 
@@ -204,7 +205,7 @@ async function runLogs(session: Session, system: string): Promise<void> {
   if (!recording) return showHistory(history, system, output);
   const { path, heard, senders } = recording;
   output.log(
-    `wrote ${oneLine(path)}: ${heard} heartbeats of ${senders} ${senders === 1 ? 'sender' : 'senders'}`,
+    `wrote ${oneLine(path)}: ${heard} heartbeats from ${senders} ${senders === 1 ? 'sender' : 'senders'}`,
   );
   const request = { ...options, trace: path, system: recording.system, settings, write: flags.write };
   await adviseOn({ ...request, targets: flags.target ?? [] }, output, history);

@@ -53,7 +53,7 @@ test('values of --system are no defaults', async () => {
   const system = 'kubernetes:renew-deadline=30s';
   const { stdout } = await flatline(['tune', '--system', system, '--settings', 'pod.yaml'], { cwd });
   expect(stdout.replaceAll(/\s+/g, ' ')).toContain(
-    'From --system: renew-deadline 30s. Defaults for 1 other.',
+    'From --system: renew-deadline 30s. Defaults for 1 other setting.',
   );
 });
 

@@ -61,12 +61,12 @@ export async function forEachSystem(
       }),
     );
   else if (system === undefined)
-    log(`\nfor one of them: --system ${[...new Set(found.map(({ names }) => names[0]))].join(', ')}`);
+    log(`\nto select one system: --system ${[...new Set(found.map(({ names }) => names[0]))].join(', ')}`);
   terminal.exitCode = exits.reduce((worst, exit) => (exit > worst ? exit : worst), EXIT.ok);
 }
 
 function ambiguous(names: readonly string[], where: string): FlatlineError {
-  return new FlatlineError('missing-value', 'these systems have the same settings', {
+  return new FlatlineError('missing-value', 'the settings in this file match several systems', {
     where,
     fix: `use ${names.map((name) => `--system ${name}`).join(' or ')}`,
   });

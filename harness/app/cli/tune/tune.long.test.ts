@@ -89,7 +89,7 @@ describe('flatline tune --system', () => {
     const { exitCode, stdout, stderr } = await flatline(args, { cwd });
     expect(exitCode, stderr).toBe(1);
     expect(stdout).toMatch(/^Change acceptable-heartbeat-pause from 3s to 2s\.$/m);
-    expect(stdout).toMatch(/^> 3s today +4\.5\d s +5\.4\d s +0 +no$/m);
+    expect(stdout).toMatch(/^> 3s \(current\) +4\.5\d s +5\.4\d s +0 +no$/m);
     // a comment beside the setting can hold a password
     expect(stdout).toMatch(/^ +\+ +acceptable-heartbeat-pause = 2 s$/m);
     expect(stdout).toMatch(

@@ -61,8 +61,8 @@ export function checkSilence(system: System, values: Values, where: string): voi
   const [every, silence] = [hasty.interval, Number(hasty.with['timeout'])].map(exactDuration);
   throw new FlatlineError(
     'invalid-value',
-    `${system.title}: ${system.warning?.(values) ?? 'live peers are suspected between any two heartbeats'}\n  a heartbeat every ${every}, and a timeout of ${silence}`,
-    { where, fix: 'use a longer timeout, or more frequent heartbeats' },
+    `${system.title}: ${system.warning?.(values) ?? 'the timeout expires before the next heartbeat, so live peers are suspected'}\n  heartbeat interval ${every}, timeout ${silence}`,
+    { where, fix: 'use a longer timeout or a shorter heartbeat interval' },
   );
 }
 

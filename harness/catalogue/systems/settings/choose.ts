@@ -206,7 +206,7 @@ function severalValues(path: string, rivals: readonly Group[], idle: readonly Gr
   const settings = [...new Set(rivals.flatMap(({ matches }) => matches.map(({ setting }) => setting)))];
   return new FlatlineError(
     'invalid-file',
-    [`the settings file has several values of ${settings.join(', ')}`, ...lines].join('\n'),
+    [`the settings file has several values for ${settings.join(', ')}`, ...lines].join('\n'),
     { where: path, fix: `choose one, as in --settings ${files[0]}` },
   );
 }
@@ -216,7 +216,7 @@ function unknownChoice(path: string, choice: string, groups: readonly Group[]): 
   const fix = known.length > 0 ? `use ${known.map((label) => `${path}:${label}`).join(', ')}` : `use ${path}`;
   return new FlatlineError(
     'unknown-name',
-    `the settings file has no settings of "${choice}"${didYouMean(choice, known)}`,
+    `the settings file has no settings for "${choice}"${didYouMean(choice, known)}`,
     { where: path, fix },
   );
 }

@@ -41,7 +41,7 @@ export function readEntries(written: string, origins?: readonly LineOrigin[]): E
   const list = (entry: Entry, at: number, around: readonly string[], depth: number): void => {
     if (entries.length >= MOST)
       throw new FlatlineError('too-large', `the settings file has more than ${MOST} values`, {
-        fix: 'choose a smaller file, or only the part with the settings',
+        fix: 'pass a smaller file that contains only the relevant settings',
       });
     const { path, owner, inherited, item } = entry;
     const place = {

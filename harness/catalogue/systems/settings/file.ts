@@ -7,7 +7,7 @@ import { MAX_SETTINGS_BYTES, type ReadBeside } from './include.ts';
 
 const SIZE_LIMIT = {
   bytes: MAX_SETTINGS_BYTES,
-  fix: 'choose a smaller file, or only the part with the settings',
+  fix: 'pass a smaller file that contains only the relevant settings',
 };
 
 export function readSettingsFile(path: string, kind = 'settings file'): ReturnType<typeof readText> {

@@ -82,7 +82,7 @@ export function findSettings(
     const add = howToAdd(system, match.setting, otherwise);
     const fix = isMeant(match)
       ? add
-      : `if it is, choose it with --settings ${path}:${match.entry.line}; if not, ${add}`;
+      : `if this is the right setting, select it with --settings ${path}:${match.entry.line}. Otherwise, ${add}`;
     unclear.set(match.setting, { match, why, fix });
   }
   const used = [
@@ -101,8 +101,8 @@ function whyUnclear(
   const { value, path, unless } = entry;
   if (!isMeant)
     return path.at(-1) === name
-      ? `${name} may be that of something else than ${system.title}`
-      : `${path.at(-1)} may be something else than ${name}`;
+      ? `${name} may belong to something other than ${system.title}`
+      : `${path.at(-1)} may not be the same setting as ${name}`;
   if (entry.doubt !== undefined) return `${setting} ${entry.doubt}`;
   if (unless === value) return undefined;
   const meaning = system.settings[setting]!.off?.[value.trim().toLowerCase()];
@@ -111,15 +111,15 @@ function whyUnclear(
   if (outside) {
     const { variable, instead } = outside;
     const origin = shown(value) ?? `${variable} in the environment`;
-    const otherwise = instead ? `: ${instead} is in force only where ${variable} is not set` : '';
+    const otherwise = instead ? `: ${instead} applies only if ${variable} is unset` : '';
     return `${setting} comes from ${origin}${otherwise}`;
   }
   if (/\$[\w({]|\{\{|\{%/.test(value))
     return shown(value) === undefined
-      ? `the value of ${setting} is put there by something else`
-      : `${setting} comes from ${shown(value)}, which is not in this file`;
+      ? `the value of ${setting} is substituted from outside this file`
+      : `${setting} comes from ${shown(value)}, which is not defined in this file`;
   if (bare === undefined && /^[\d.]+$/.test(value.trim()))
-    return `${setting} is ${value.trim()}, in seconds or in milliseconds`;
+    return `${setting} is ${value.trim()}, which could be seconds or milliseconds`;
   return undefined;
 }
 
@@ -131,7 +131,7 @@ export function howToAdd(
 ): string {
   const { unit } = system.settings[name]!;
   const example = unit === 'number' ? String(usual) : `${usual / 1000}s`;
-  return `add the value in force, as in --system ${nameOfSystem(system)}:${name}=${example}`;
+  return `pass the effective value, as in --system ${nameOfSystem(system)}:${name}=${example}`;
 }
 
 /** A system of your own can bring code that finds its values. */

@@ -53,5 +53,7 @@ test('a change stays in the file, unless a later include replaces it', () => {
 
 test('a file that includes itself ends', () => {
   const beside = files({ a: 'include "a"\n' });
-  expect(() => readSettings(akka, 'include "a"\n', { path: 'a', beside })).toThrow(/includes a/);
+  expect(() => readSettings(akka, 'include "a"\n', { path: 'a', beside })).toThrow(
+    /included file a is missing/,
+  );
 });

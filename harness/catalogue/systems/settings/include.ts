@@ -34,10 +34,10 @@ export function withIncluded(text: string, readBeside: ReadBeside): WholeText {
     const included = readBeside(name);
     length += included?.length ?? 0;
     if (length <= MAX_SETTINGS_BYTES || included === undefined) return included;
-    const message = `the settings file is larger than ${MAX_SETTINGS_BYTES / 1e6} MB with the files that it includes`;
+    const message = `the settings file is larger than ${MAX_SETTINGS_BYTES / 1e6} MB, counting included files`;
     throw new FlatlineError('too-large', message, {
       where: name,
-      fix: 'name the file that has the settings',
+      fix: 'pass the included file that contains the settings',
     });
   });
 }

@@ -17,8 +17,8 @@ export function misreadIn(
   if (unit && amount !== undefined && meant !== undefined) {
     const plain = writeValue({ unit: 'ms' }, meant, '0', unit);
     const why = system.ignoresUnits
-      ? `the unit of ${value} is ignored: for ${system.title}, ${setting} is then ${amount} ${UNITS[unit]}`
-      : `${setting} must be a plain number of ${UNITS[unit]}: with a unit, as in ${value}, it is refused`;
+      ? `${system.title} ignores the unit in ${value}, so ${setting} is ${amount} ${UNITS[unit]}`
+      : `${setting} must be a plain number of ${UNITS[unit]}: a value with a unit, such as ${value}, is rejected`;
     return { why, fix: `write ${plain} if you mean ${value}` };
   }
   // programs have shorter names for flags of their own, which can be plain numbers
@@ -29,7 +29,7 @@ export function misreadIn(
     (entry.syntax === 'flags' || entry.path.some((part) => /^extraArgs$/i.test(part)));
   if (!isFlagOfGo || !/^\d*\.?\d+$/.test(value) || Number(value) === 0) return undefined;
   return {
-    why: `${written} has no unit: the program refuses ${value} and does not start`,
+    why: `${written} has no unit: the program rejects ${value} and does not start`,
     fix: `write ${value}s if you mean seconds`,
   };
 }

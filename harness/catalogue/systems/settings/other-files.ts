@@ -19,12 +19,12 @@ export function otherThan(
   const name = nameOfSystem(system);
   if (isLog(text))
     return {
-      why: 'this is a log, and no settings file',
+      why: 'this is a log, not a settings file',
       ...(system.log && {
-        fix: `name it without --settings: flatline tune ${shellQuoted(path)} --system ${name}`,
+        fix: `pass it without --settings: flatline tune ${shellQuoted(path)} --system ${name}`,
       }),
     };
-  const why = `this file has no settings of ${system.title}`;
+  const why = `this file has no settings for ${system.title}`;
   const isManifest = /^apiVersion:/m.test(text) && /^kind:/m.test(text);
   if (isManifest && system.file?.format === 'flags')
     return /^kind:\s*\w+Configuration\b/m.test(text) || hasContainers(entries) ? undefined : { why };

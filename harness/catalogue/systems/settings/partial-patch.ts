@@ -27,10 +27,10 @@ export function rejectPartialPatch(system: System, found: Found, source: Setting
   if (missing.length === 0) return;
   throw new FlatlineError(
     'invalid-file',
-    `this patch does not set ${missing.join(' or ')}, and the value in the cluster need not be the default`,
+    `this patch does not set ${missing.join(' or ')}, and the cluster may not use the default`,
     {
       where: `${path}:${first.line}`,
-      fix: `see kubectl describe, and ${howToAdd(system, missing[0]!)}, or add --use-defaults`,
+      fix: `check kubectl describe and ${howToAdd(system, missing[0]!)}, or add --use-defaults`,
     },
   );
 }
@@ -42,10 +42,10 @@ function rejectRemoval({ text }: Found, path: string): void {
   if (!pointer) return;
   throw new FlatlineError(
     'invalid-file',
-    'this patch removes the liveness probe, so a hang is never noticed',
+    'this patch removes the liveness probe, so a hang is never detected',
     {
       where: `${path}:${pointer.line}`,
-      fix: 'use a file that has the probe, or add --use-defaults',
+      fix: 'use a file that defines the probe, or add --use-defaults',
     },
   );
 }

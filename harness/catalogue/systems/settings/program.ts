@@ -28,10 +28,13 @@ export function defaultsFor(system: System, found: Found, given: Values): Defaul
   const edition = editions.find(isStarted);
   if (edition) {
     const values = absentFrom(edition);
-    return { values, note: `Not in the file, so as in ${edition.title}: ${listed(values)}.` };
+    return {
+      values,
+      note: `Not set in the file, so using the defaults of ${edition.title}: ${listed(values)}.`,
+    };
   }
   if (isStarted(system) || (found.places.size === 0 && started.length === 0)) return usual;
-  const note = `Not in the file, so as in ${system.programs![0]}: ${listed(usual.values)}. If your program has other defaults, add them to --system.`;
+  const note = `Not set in the file, so using the defaults of ${system.programs![0]}: ${listed(usual.values)}. If your program has different defaults, pass them with --system.`;
   return { ...usual, note };
 }
 

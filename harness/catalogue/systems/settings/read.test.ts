@@ -398,7 +398,7 @@ describe('values that cannot be understood stop everything, with their line', ()
     ['akka', '\nakka.cluster.failure-detector.threshold = 0', 'settings:2', /threshold/],
     ['akka', 'akka.cluster.failure-detector.max-sample-size = 1.5', 'settings:1', /max-sample-size/],
     ['akka', 'akka.cluster.failure-detector.heartbeat-interval = 0s', 'settings:1', /heartbeat-interval/],
-    ['etcd', 'name: a\nlist: [1\n', 'settings:3', /not valid/],
+    ['etcd', 'name: a\nlist: [1\n', 'settings:3', /syntax error/],
     [
       'elasticsearch',
       'cluster.fault_detection.leader_check.timeout: 2s\n',

@@ -28,7 +28,7 @@ interface FoundSettings {
   readonly notes: readonly string[];
 }
 
-const USE_DEFAULTS = 'add --use-defaults if the defaults are in force';
+const USE_DEFAULTS = 'add --use-defaults if the defaults apply';
 
 export function readSettings(system: System, text: string, source: SettingsSource): FoundSettings {
   const { path, choice, given = {} } = source;
@@ -99,7 +99,7 @@ function accountForRest(system: System, found: Found, source: SettingsSource): s
   const leftovers = {
     description: `lines that resemble settings of ${system.title}`,
     lines,
-    settle: `add the values in force, as in --system ${nameOfSystem(system)}:${setting}=…`,
+    settle: `pass the effective values, as in --system ${nameOfSystem(system)}:${setting}=…`,
   };
   if (found.places.size > 0) return accountForLeftovers(leftovers, source.ignoreUnread ?? false);
   return accountForLeftovers({ ...leftovers, accept: USE_DEFAULTS }, source.useDefaults ?? false);
@@ -125,7 +125,9 @@ function notesOnLibrary(
   const usual = own.map((name) => `${name} ${writeValue(system.settings[name]!, values[name]!)}`);
   const note = set.length + own.length > 0 ? library.note?.(values) : undefined;
   return [
-    ...(usual.length > 0 ? [`Not in the file, so as in its client library: ${usual.join(', ')}.`] : []),
+    ...(usual.length > 0
+      ? [`Not set in the file, so using the defaults of the client library: ${usual.join(', ')}.`]
+      : []),
     ...(note === undefined ? [] : [`${note}.`]),
   ];
 }
@@ -142,14 +144,10 @@ function rejectMissingFiles(
 ): void {
   const open = tunable(system).find((name) => !places.has(name) && given[name] === undefined);
   if (file === undefined || open === undefined) return;
-  throw new FlatlineError(
-    'invalid-file',
-    `this file includes ${file}, which is not there, and may set ${open}`,
-    {
-      where: path,
-      fix: `put ${file} beside it, or ${howToAdd(system, open)}`,
-    },
-  );
+  throw new FlatlineError('invalid-file', `the included file ${file} is missing and may set ${open}`, {
+    where: path,
+    fix: `put ${file} next to this file, or ${howToAdd(system, open)}`,
+  });
 }
 
 /** Names the values that the system does not accept together, and where each of them is from. */
@@ -184,7 +182,7 @@ function rejectRefused(
       where: where.map((line) => `${path}:${line}`).join(', ') || path,
       fix:
         assumed &&
-        `if the default of ${assumed} is not in force, add the right value: --system ${nameOfSystem(system)}:${assumed}=…`,
+        `if ${assumed} is not at its default, pass the effective value: --system ${nameOfSystem(system)}:${assumed}=…`,
     },
   );
 }
@@ -200,10 +198,10 @@ function rejectWithoutSettings(
   if (faultyLine !== undefined)
     throw new FlatlineError(
       'invalid-file',
-      'the settings file is not valid from here on, and has no settings before',
+      'the settings file has a syntax error here, and no settings before it',
       {
         where: `${path}:${faultyLine}`,
-        fix: `mend this line, or ${fix}`,
+        fix: `correct this line, or ${fix}`,
       },
     );
   const [unread] = matchesIn(system, entries);
@@ -232,14 +230,14 @@ function rejectWithoutSettings(
   if (other)
     throw new FlatlineError(
       'invalid-file',
-      `this file has no settings of ${system.title}, but perhaps some of ${systems[other]!.title}`,
+      `this file has no settings for ${system.title}, but may have some for ${systems[other]!.title}`,
       { where: path, fix: `use --system ${other}, or another file` },
     );
   const [similar] = similarIn(system, entries);
   if (similar)
     throw new FlatlineError(
       'invalid-file',
-      `${similar.path.at(-1)} is no setting that flatline knows of ${system.title}`,
+      `${similar.path.at(-1)} is not a known setting of ${system.title}`,
       {
         where: whereOf(path, similar),
         fix,
@@ -258,19 +256,24 @@ function notesOn({ places, unclear, idle, text, missing }: Found, { path }: Sett
     const { unless, value, line } = match!.entry;
     if (unless === undefined) return [];
     return unless === value
-      ? `Line ${line} takes ${name} from ${unless}. Without that, the default is in force.`
-      : `If ${unless} is set, it replaces ${name}, and this advice is wrong.`;
+      ? `Line ${line} takes ${name} from ${unless}. If that variable is unset, the default applies.`
+      : `If ${unless} is set, it overrides ${name}, and this result does not apply.`;
   });
   const included = [...places].flatMap(([name, [match]]) =>
     match!.entry.file ? [{ name, ...match!.entry }] : [],
   );
   return [
-    ...included.map(({ name, file, line }) => `${name} is from ${file}:${line}, which this file includes.`),
-    ...missing.map((file) => `The file includes ${file}, which is not there.`),
+    ...included.map(
+      ({ name, file, line }) => `${name} comes from ${file}:${line}, which this file includes.`,
+    ),
+    ...missing.map((file) => `The included file ${file} is missing.`),
     ...(text.faultyLine === undefined
       ? []
-      : [`Line ${text.faultyLine} is not valid, so settings below it may be missing.`]),
+      : [`Line ${text.faultyLine} has a syntax error, so later settings may not have been read.`]),
     ...(unclear.size > 0 ? [] : optional),
-    ...idle.map((name) => `${name} sets none of these. For its defaults, use --settings ${path}:${name}`),
+    ...idle.map(
+      (name) =>
+        `${name} sets none of these settings. To evaluate its defaults, use --settings ${path}:${name}`,
+    ),
   ];
 }

@@ -108,7 +108,7 @@ class Program {
     if (doubt !== undefined) return { ...match, entry: { ...entry, doubt } };
     if (fromEnvironment(expression)) return { ...match, entry: { ...entry, value: expression } };
     if (parseValue(expression, bare ?? 'ms') === undefined) {
-      const why = `comes from ${name} (${this.#linesOf(name)}), and is not a plain value`;
+      const why = `comes from ${name} (${this.#linesOf(name)}), which is not a literal value`;
       return { ...match, entry: { ...entry, doubt: why } };
     }
     const shared = variables.find((one) => this.#countUses(one, entry.key) > 1);
@@ -131,7 +131,7 @@ class Program {
     const { entry } = match;
     if (!this.#isInCode(match)) return match;
     if (OPERATOR.test(this.#code.slice(entry.to, entry.to + 20)))
-      return { ...match, entry: { ...entry, doubt: 'is computed, and is not a plain value' } };
+      return { ...match, entry: { ...entry, doubt: 'is computed, not a literal value' } };
     const written = this.#text.slice(entry.from, expressionAt(this.#code, entry.from).to);
     const converted = withoutConversions(written);
     const offset = converted === written ? -1 : written.indexOf(converted);
@@ -197,7 +197,7 @@ class Program {
     if (!only.value || depth >= MAX_DEPTH || !reaches(this.#code, only, use))
       return {
         ...unknown,
-        doubt: `comes from ${name} (${this.#linesOf(name)}), whose value is known only when the program runs`,
+        doubt: `comes from ${name} (${this.#linesOf(name)}), whose value is known only at run time`,
       };
     const value = this.#evaluate(only.value, depth + 1);
     return { ...value, variables: [name, ...value.variables] };

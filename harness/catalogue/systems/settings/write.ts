@@ -66,7 +66,7 @@ export function changeSettings(
   const replacing = source.beside && replacedLater(system, additions.text, changes, source);
   if (replacing) {
     const notes = [
-      `Set ${replacing.setting} to ${usual(replacing.setting)} in ${replacing.entry.file}, which counts.`,
+      `Set ${replacing.setting} to ${usual(replacing.setting)} in ${replacing.entry.file}, which takes precedence.`,
     ];
     return { text, replaced: [], missing: [], notes };
   }
@@ -77,9 +77,9 @@ export function changeSettings(
     notes: [
       ...fixed.map(({ setting, entry: { line, value, readOnly } }) => {
         if (readOnly !== undefined)
-          return `Line ${line} stays as it is, because ${readOnly}: set ${setting} to ${usual(setting)} yourself.`;
+          return `Line ${line} cannot be changed automatically, because ${readOnly}. Set ${setting} to ${usual(setting)} manually.`;
         const origin = shown(value) ?? 'its value';
-        return `Line ${line} stays as it is: set ${setting} to ${usual(setting)} where ${origin} comes from.`;
+        return `Line ${line} cannot be changed automatically. Set ${setting} to ${usual(setting)} where ${origin} is defined.`;
       }),
       ...(failed.length > 0
         ? [byHand(system, Object.fromEntries(failed.map((name) => [name, usual(name)])))]
@@ -94,13 +94,13 @@ function byHand(
   values: Readonly<Record<string, string>>,
 ): string {
   const all = Object.entries(values);
-  const change = `Set ${all.map(([name, value]) => `${name} to ${value}`).join(' and ')} yourself`;
+  const change = `Set ${all.map(([name, value]) => `${name} to ${value}`).join(' and ')} manually`;
   if (call !== undefined)
     return `${change}: add ${all.map(([name, value]) => `${name}: ${value}`).join(', ')} to the options of each ${call}() that needs it.`;
   if (programs === undefined || file?.format !== 'flags')
     return `${change}: flatline found no safe place for it in this file.`;
   const flags = all.map(([name, value]) => `--${settings[name]!.path[0] ?? name}=${value}`);
-  return `${change}: add ${flags.join(' ')} if your program has such flags. Many do not, and refuse to start with them: these need the change in their source.`;
+  return `${change}: add ${flags.join(' ')} if your program supports these flags. Many programs refuse to start with them and need the change in their source code.`;
 }
 
 /** A value of a file that is included below the changed one. */

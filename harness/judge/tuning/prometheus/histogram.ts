@@ -22,7 +22,7 @@ export function bucketsOf(series: readonly Series[], sampling: Sampling): Bucket
   const edgeOf = (le: string): Ms => {
     if (/^\+?inf(inity)?$/i.test(le)) return Infinity;
     if (Number(le) > 0) return wholeMicroseconds(1000 * Number(le));
-    throw unusable(series, le === '' ? 'a bucket has no label le' : `a bucket ends at "${le}"`);
+    throw unusable(series, le === '' ? 'a bucket has no le label' : `a bucket has the invalid bound "${le}"`);
   };
   return countersOf(series, 'le', edgeOf).map((counters) => {
     if (!counters.columns.has(Infinity)) throw unusable(series, 'the bucket le="+Inf" is missing');
@@ -31,9 +31,9 @@ export function bucketsOf(series: readonly Series[], sampling: Sampling): Bucket
 }
 
 function unusable([first]: readonly Series[], why: string): FlatlineError {
-  return new FlatlineError('invalid-file', `${first!.name} is no whole histogram: ${why}`, {
+  return new FlatlineError('invalid-file', `${first!.name} is not a complete histogram: ${why}`, {
     where: 'flag --prometheus',
-    fix: 'keep all buckets, in the query and where Prometheus relabels metrics',
+    fix: 'keep all buckets, both in the query and in the relabeling rules',
   });
 }
 

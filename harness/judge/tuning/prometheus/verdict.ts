@@ -17,9 +17,9 @@ interface Known {
 export function checkTargets(targets: readonly Target[]): void {
   const other = targets.find((one) => !isOnTime(one) && one.metric !== 'false_positive_rate');
   if (other)
-    throw new FlatlineError('unsupported', `Prometheus knows nothing about ${other.metric}`, {
+    throw new FlatlineError('unsupported', `${other.metric} cannot be evaluated from Prometheus metrics`, {
       where: `flag --target "${other.text}"`,
-      fix: 'limit false_positive_rate or detection_time, or ask a recording',
+      fix: 'set a target on false_positive_rate or detection_time, or use a trace',
     });
 }
 
