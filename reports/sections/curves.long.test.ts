@@ -76,11 +76,11 @@ a test
   scored       1h of observed time after a warm-up of 1000 heartbeats, in 30 blocks
   longest gap  2.17m
 `);
-  expect(text.replace(/\n */g, ' ')).toContain('Such events are too rare in this trace');
+  expect(text.replace(/\n */g, ' ')).toContain('Such gaps are too rare in this trace');
   expect(text).toContain('Send times are unknown');
-  expect(text).toContain('1 setting suspected most of the time');
+  expect(text).toContain('1 configuration is excluded for suspecting peers most of the time');
   expect(text).toContain(`
-  ▸ fixed:timeout=300ms, with 95 % intervals
+  ▸ fixed:timeout=300ms, with 95% CIs
     p50 ms           300 (280 – 320)
     p99 ms           450 (440 – ?)
     mean ms          300
@@ -89,19 +89,19 @@ a test
     per hour         40 (20 – 80)
     accuracy         99.600% (99% – 99.800%)
     duration ms      40 (30 – ?)`);
-  expect(text).toContain('A single trace supports a claim about that trace only.');
+  expect(text).toContain('These results apply only to the trace that they were computed from.');
 });
 
 test('compares each setting of today with the best of each detector at the same detection time', async () => {
   const text = await printed(result);
   const [, table] = text.split(
-    'Within 300 ms, the detection p50 of ▸ fixed:timeout=300ms: the best of each detector\n',
+    'At least as fast as ▸ fixed:timeout=300ms (detection p50 300 ms): best of each detector\n',
   );
   const lines = table!.split('\n');
   expect(lines[1]).toMatch(/configuration +hour +95% CI +× ▸ +ms +ms +ms$/);
   expect(lines[2]).toMatch(/^ *phi:threshold=2 +10 +5 – 20 +0.25 +300 +450 +40$/);
   expect(lines[3]).toContain('=1+1:x=');
-  expect(table).toMatch(/^ *no better setting: fixed$/m);
+  expect(table).toMatch(/^ *no better configuration: fixed$/m);
   expect(table).toMatch(/^ *never as fast: slow, other0, other1/m);
 });
 
@@ -110,14 +110,14 @@ test('the frontier shows ties, settings of today, and upper bounds', async () =>
     [curveOf('fixed', [pointOf('fixed:timeout=300ms', 300, 40), pointOf('fixed:timeout=1s', 1000, 0)])],
     { today: [pointOf('mine:x=1', 300, 40)] },
   );
-  const [, table] = (await printed(curveResultOf(alone))).split('Settings that no other beats');
+  const [, table] = (await printed(curveResultOf(alone))).split('Pareto-optimal configurations');
   expect(table).toMatch(/▸ mine:x=1 \(\+1 equal\) +300 +450 +40 +40 +20 – 80 +99\.600%\n/);
   expect(table).toMatch(/fixed:timeout=1s +1000 +1500 +0 +<3 +100%\n/);
 });
 
 test('compares detectors at round detection times if no setting is in use today', async () => {
   const text = await printed(curveResultOf(second));
-  const [, table] = text.split('for a detection p50 of at most …\n');
+  const [, table] = text.split('by limit on detection p50\n');
   expect(table!.split('\n').slice(0, 3)).toEqual([
     '  detector            150ms  200ms  300ms  500ms  700ms',
     '  fixed (3 settings)  900 *  900     40     40     40',
@@ -167,8 +167,8 @@ test('writes no chart if no setting can be compared', async () => {
   });
   const files = await curveFiles(curveResultOf(blind));
   expect(Object.keys(files)).toEqual(['stdout', 'tune.json', 'tune.csv', 'tune.html']);
-  expect(files['stdout']).toContain('No setting can be compared.');
-  expect(files['tune.html']).toContain('No setting can be compared.');
+  expect(files['stdout']).toContain('No configuration can be compared.');
+  expect(files['tune.html']).toContain('No configuration can be compared.');
 });
 
 inChromium((open) => {
@@ -181,7 +181,7 @@ inChromium((open) => {
     expect(await shown.locator('h2').allInnerTexts()).toEqual([
       'a test',
       'another',
-      'What this shows',
+      'Limitations',
       'About this report',
     ]);
     expect(await shown.locator('.note.warning').count()).toBe(4);

@@ -31,6 +31,6 @@ test('says that a file sets nothing, also if its defaults are others than those 
     /No value was read from \S+a\.yml, so this assumes the defaults: syncLimit 5, tickTime 3000\. A Helm chart.* different defaults\.$/,
   );
   expect(await basisOf('zookeeper:tickTime=1s')).toMatch(
-    /^With tickTime 1000, and defaults for all others: none of them was read from \S+a\.yml\.$/,
+    /^Using tickTime 1000, and defaults for all other settings \(none was read from \S+a\.yml\)\.$/,
   );
 });

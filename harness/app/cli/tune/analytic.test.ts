@@ -23,22 +23,22 @@ async function calculate(options: AnalyticOptions): Promise<{ exit: number; text
 test('a law of delays: the settings of the paper’s example, and how little it takes to break them', async () => {
   const { exit, text } = await calculate({ ...asked, law });
   expect(exit).toBe(0);
-  expect(text).toMatch(/detection within 30s; false positives at most every 30d, for 1m on average/);
-  expect(text).toMatch(/1% of the heartbeats lost, delays exponential:mean=20ms/);
-  expect(text).toMatch(/Send a heartbeat every 9.976s: 361 per hour and peer/);
+  expect(text).toMatch(/detection within 30s; on average, at most one false positive per 30d, lasting at most 1m/);
+  expect(text).toMatch(/1% heartbeat loss; delay: exponential:mean=20ms/);
+  expect(text).toMatch(/Send a heartbeat every 9.976s \(361 per peer per hour\)/);
   expect(text).toMatch(/nfd-s:delta=20.024s +with synchronized clocks/);
   expect(text).toMatch(/chen:alpha=20.004s +with unsynchronized clocks/);
   expect(text).toMatch(/31.5d +2.72s +99.9999% +24.9s +yes\n/);
   expect(text).toMatch(/twice the loss +6.3d +.*no\n.*twice the delays +6.72d +.*no\n/);
-  expect(text).toMatch(/Bursts and TCP cause more false positives/);
+  expect(text).toMatch(/Loss bursts and TCP retransmissions cause more false positives/);
 });
 
 test('mean and deviation alone: the same, at the worst of all laws', async () => {
   const { exit, text } = await calculate({ ...asked, delayMean: 20, delaySd: Math.sqrt(0.02e6) });
   expect(exit).toBe(0);
-  expect(text).toMatch(/delays of 20ms on average, deviation 141ms/);
+  expect(text).toMatch(/delay: mean 20ms, standard deviation 141ms/);
   expect(text).toMatch(/every 9.709s/);
-  expect(text).toMatch(/worst case +false positives every/);
+  expect(text).toMatch(/worst case +false positive every/);
   expect(text).toMatch(/30.1d +9.81s +99.99962% +– +yes/);
 });
 
@@ -62,7 +62,7 @@ test('--json has the same, exactly, and detectors that can be run as they are', 
 test('what nothing satisfies is a check that failed, with the reason', async () => {
   const { exit, text } = await calculate({ ...asked, detection: 10, delayMean: 20, delaySd: 4 });
   expect(exit).toBe(1);
-  expect(text).toMatch(/No setting can do that: /);
+  expect(text).toMatch(/No configuration meets these requirements: /);
   const { text: json } = await calculate({ ...asked, detection: 10, delayMean: 20, delaySd: 4, json: true });
   expect(JSON.parse(json)).toMatchObject({ impossible: expect.stringMatching(/no heartbeat/) });
 });

@@ -21,9 +21,9 @@ test('a manifest alone: what it means, what it costs, and how to record', async 
   const { exitCode, stdout } = await flatline(args, { cwd });
   expect(exitCode).toBe(2);
   expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(
-    /^The leader survives 8 s in which the API server is down\. After a crash, another replica takes over after about 17 s, at the latest after 24 s\./,
+    /^Kubernetes leader election: failover takes about 17 s \(worst case 24 s\)\..* The leader tolerates .* API server downtime of 8 s /,
   );
-  expect(stdout).toMatch(/^> 15s today +10s +13 s +4.8 s +8 s +24 s$/m);
+  expect(stdout).toMatch(/^> 15s \(current\) +10s +13 s +4.8 s +8 s +24 s$/m);
   expect(stdout).toMatch(/tune week\.fltrace --system kubernetes --settings deployment\.yaml$/m);
 });
 
@@ -89,7 +89,7 @@ test.each([
     expect(exitCode).toBe(2);
     expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(
       new RegExp(
-        `^A task that takes longer than ${time} is done twice\\. After a crash, .* up to about ${time}\\.`,
+        `^A task that takes longer than ${time} runs twice\\. After a crash, .* within about ${time}\\.`,
       ),
     );
     expect(stdout).not.toMatch(/network|trace record/i);
@@ -107,7 +107,7 @@ test('names what matters besides, and the defaults of earlier versions', async (
     (await flatline(['tune', '--system', system], { cwd })).stdout.replaceAll(/\s+/g, ' ');
   const usual = await answer('kafka');
   expect(usual).toContain('max.poll.interval.ms (5 minutes)');
-  expect(usual).toContain('session.timeout.ms 10000. If you run one, use --system kafka:2.8.');
+  expect(usual).toContain('session.timeout.ms 10000. For those versions, use --system kafka:2.8.');
   expect(await answer('kafka:session.timeout.ms=30s')).not.toContain('kafka:2.8');
 });
 
@@ -133,7 +133,7 @@ test.each([
 });
 
 test.each([
-  [['--target', 'false_positive_rate < 1/d'], /--target has no effect with an answer without a recording/],
+  [['--target', 'false_positive_rate < 1/d'], /--target has no effect with settings alone \(no trace\)/],
   [['--settings', 'no.yaml'], /no\.yaml/],
 ])('rejects %j', async (args, says) => {
   const { exitCode, stderr } = await flatline(['tune', '--system', 'akka', ...args], {
@@ -153,18 +153,16 @@ test('a value that an earlier version had as its default is named, and the row o
   const answerTo = async (system: string) =>
     (await flatline(['tune', '--system', system], { cwd })).stdout.replaceAll(/\s+/g, ' ');
   const old = await answerTo('kafka:session.timeout.ms=10s');
-  expect(old).toMatch(/10000 is the default of Kafka consumers up to 2\.8; since then it is 45000\./);
-  expect(old).toMatch(/ 45000 default 42 s 20 s 48 s /);
+  expect(old).toMatch(/10000 is the default for Kafka consumers up to 2\.8\. Later versions default to 45000\./);
+  expect(old).toMatch(/ 45000 \(default\) 42 s 20 s 48 s /);
   const node = await answerTo('kubernetes:node:node-monitor-grace-period=40s');
-  expect(node).toMatch(/40s is the default of Kubernetes nodes up to 1\.31; since then it is 50s\./);
-  expect(await answerTo('kafka:session.timeout.ms=20s')).not.toContain('since then');
+  expect(node).toMatch(/40s is the default for Kubernetes nodes up to 1\.31\. Later versions default to 50s\./);
+  expect(await answerTo('kafka:session.timeout.ms=20s')).not.toContain('Later versions');
 });
 
 test('the first sentence and the table name the same longest time', async () => {
   const system = 'redis-sentinel:down-after-milliseconds=1000';
   const { stdout } = await flatline(['tune', '--system', system], { cwd: temporaryFolder() });
-  const [, longest] = /at the latest after (.*?)\.\n/.exec(
-    stdout.replace(/latest\s+after\s+/, 'latest after '),
-  )!;
-  expect(/^> 1000 today .* (\S+ \S+)$/m.exec(stdout)![1]).toBe(longest);
+  const [, longest] = /\(worst case (.*?)\)\.\n/.exec(stdout)!;
+  expect(/^> 1000 \(current\) .* (\S+ \S+)$/m.exec(stdout)![1]).toBe(longest);
 });

@@ -228,7 +228,7 @@ test.each([
   [WEEK.slice(0, 500), /truncated/],
   [WEEK + WEEK.slice(0, 500), /truncated/],
   [WEEK + WEEK, /counted twice/],
-  [`${WEEK}{"status":"error","error":"a \\"}"}`, /refused the query: a "\}/],
+  [`${WEEK}{"status":"error","error":"a \\"}"}`, /rejected the query: a "\}/],
   ['[1]', /neither/],
   [NOTHING, /no series/],
   [DUMP, /none of/],

@@ -37,7 +37,7 @@ test.each([
 test('a broken rule is the first thing to read, and is marked in the table', async () => {
   const { stdout, exitCode } = await tune('--system', 'etcd', '--network', FAR);
   expect(stdout).toMatch(/^election-timeout 1000 is too short/);
-  expect(stdout).toMatch(/^> 1000 today .*too short$/m);
+  expect(stdout).toMatch(/^> 1000 \(current\) .*too short$/m);
   expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(/medians.*round-trip time: 119 to 357/);
   expect(exitCode).toBe(2);
 });

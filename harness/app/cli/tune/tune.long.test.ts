@@ -185,7 +185,7 @@ describe('flatline tune --target', () => {
       { cwd },
     );
     expect(exitCode, stderr).toBe(1);
-    expect(stdout).toMatch(/← you are here/);
+    expect(stdout).toMatch(/▸ \S+ +\(current\)/);
     expect(stdout).toMatch(/^Change timeout 45s → \S+\.$/m);
     expect(existsSync(join(cwd, '.flatline', 'tune', 'tune.html'))).toBe(true);
   });
@@ -222,7 +222,7 @@ describe('flatline tune --target', () => {
         const { exitCode, stdout } = await flatline(['tune', 'a.fltrace', ...target, ...inUse], { cwd });
         // another detector would meet the target, but Akka has none
         expect(exitCode).toBe(3);
-        expect(stdout).toMatch(/^No setting of Akka Cluster /m);
+        expect(stdout).toMatch(/^No configuration of Akka Cluster /m);
       }
     });
 
@@ -237,7 +237,7 @@ describe('flatline tune --target', () => {
       const { rows } = JSON.parse(stdout) as TuneResult;
       expect(rows.filter(({ today }) => today)).toHaveLength(count);
       const text = await flatline(['tune', 'a.fltrace', ...target, ...inUse.slice(0, -1)], { cwd });
-      expect(/times\s+are\s+multiplied\s+by/.test(text.stdout)).toBe(interval === '30s');
+      expect(/times\s+are\s+scaled\s+by/.test(text.stdout)).toBe(interval === '30s');
     });
   });
 
@@ -273,7 +273,7 @@ describe('flatline tune --target', () => {
       ],
       { cwd },
     );
-    expect(stdout).toMatch(/^No setting that was tried keeps/m);
+    expect(stdout).toMatch(/^No configuration that was tried meets/m);
     expect(exitCode).toBe(3);
     expect(readdirSync(join(cwd, '.flatline', 'tune')).sort()).toEqual([
       'tune.html',
@@ -287,7 +287,7 @@ describe('flatline tune --target', () => {
     [['--target', 'false_positive_rate < 1/h'], /no trace given/],
     [
       ['small.fltrace', 'small.fltrace', '--target', 'false_positive_rate < 1/h'],
-      /single trace, but there are 2/,
+      /single trace, but found 2/,
     ],
     [['small.fltrace', '--test', 'other.fltrace'], /--test needs --target/],
     [['small.fltrace', '--test', 'other.fltrace', '--system', 'akka'], /--test has no effect with --system/],

@@ -56,7 +56,7 @@ test.each<[language: string, system: string, setting: string, text: string]>([
   const system = systems[name]!;
   const lines = text.split('\n').flatMap((line, i) => (/[63]0/.test(line) ? [String(i + 1)] : []));
   const read = (choice?: string) => readSettings(system, text, { path: 'a', choice }).values[setting];
-  expect(() => read()).toThrow(`the settings file has several values of ${setting}`);
+  expect(() => read()).toThrow(`the settings file has several values for ${setting}`);
   expect(lines.map(read)).toEqual([60_000, 30_000]);
   const changed = changeSettings(system, text, { [setting]: 90_000 }, { path: 'a', choice: lines[0] });
   expect(changed.text).toBe(text.replace('60', '90'));

@@ -166,13 +166,13 @@ test.each([
 ])('a single word in a program that names no system is a question: %j', (text, choice) => {
   const read = (source?: { choice: string }) =>
     readSettings(systems['rabbitmq']!, text, { path: 'a', ...source });
-  expect(read).toThrow('heartbeat may be that of something else than RabbitMQ clients (AMQP)');
+  expect(read).toThrow('heartbeat may belong to something other than RabbitMQ clients (AMQP)');
   expect(read({ choice }).values).toEqual({ heartbeat: 50_000 });
 });
 
 test('a value of PHP that comes from the environment is a question', () => {
   const text = "<?php return ['amqp' => ['heartbeat' => env('BEAT', 50)]];\n";
   expect(() => readSettings(systems['rabbitmq']!, text, { path: 'a.php' })).toThrow(
-    '50 is in force only where BEAT is not set',
+    '50 applies only if BEAT is unset',
   );
 });

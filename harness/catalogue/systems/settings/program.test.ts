@@ -37,7 +37,7 @@ test.each([
 test('asks for the defaults of a program that it does not know', () => {
   const { values, notes } = controller('mine', 'example.com/mine:1');
   expect(values).toMatchObject({ 'renew-deadline': 10_000 });
-  expect(notes[0]).toContain('If your program has other defaults');
+  expect(notes[0]).toContain('If your program has different defaults');
 });
 
 test('needs no word about programs that have the usual ones', () => {
