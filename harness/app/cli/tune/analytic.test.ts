@@ -23,7 +23,9 @@ async function calculate(options: AnalyticOptions): Promise<{ exit: number; text
 test('a law of delays: the settings of the paper’s example, and how little it takes to break them', async () => {
   const { exit, text } = await calculate({ ...asked, law });
   expect(exit).toBe(0);
-  expect(text).toMatch(/detection within 30s; on average, at most one false positive per 30d, lasting at most 1m/);
+  expect(text).toMatch(
+    /detection within 30s; on average, at most one false positive per 30d, lasting at most 1m/,
+  );
   expect(text).toMatch(/1% heartbeat loss; delay: exponential:mean=20ms/);
   expect(text).toMatch(/Send a heartbeat every 9.976s \(361 per peer per hour\)/);
   expect(text).toMatch(/nfd-s:delta=20.024s +with synchronized clocks/);

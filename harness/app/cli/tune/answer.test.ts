@@ -153,10 +153,14 @@ test('a value that an earlier version had as its default is named, and the row o
   const answerTo = async (system: string) =>
     (await flatline(['tune', '--system', system], { cwd })).stdout.replaceAll(/\s+/g, ' ');
   const old = await answerTo('kafka:session.timeout.ms=10s');
-  expect(old).toMatch(/10000 is the default for Kafka consumers up to 2\.8\. Later versions default to 45000\./);
+  expect(old).toMatch(
+    /10000 is the default for Kafka consumers up to 2\.8\. Later versions default to 45000\./,
+  );
   expect(old).toMatch(/ 45000 \(default\) 42 s 20 s 48 s /);
   const node = await answerTo('kubernetes:node:node-monitor-grace-period=40s');
-  expect(node).toMatch(/40s is the default for Kubernetes nodes up to 1\.31\. Later versions default to 50s\./);
+  expect(node).toMatch(
+    /40s is the default for Kubernetes nodes up to 1\.31\. Later versions default to 50s\./,
+  );
   expect(await answerTo('kafka:session.timeout.ms=20s')).not.toContain('Later versions');
 });
 
