@@ -237,7 +237,7 @@ test('a stopped run omits traces without results', async () => {
 test('flatline run lists traces, reports progress and sets the exit code', async () => {
   const cwd = folderWith({ thresholds: { detection_time: 'p(50) < 1s' } });
   expect(listAsText(await selectedIn(cwd))).toMatchInlineSnapshot(`
-    "wan › office  5m recorded, 2890 heartbeats, 2 settings
+    "wan › office  5m recorded, 2890 heartbeats, 2 configurations
 
     recorded: 1 trace, 2890 heartbeats"
   `);

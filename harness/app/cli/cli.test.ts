@@ -33,7 +33,7 @@ describe('rejects invalid input with exit code 64, before anything starts', () =
     ],
     [['run', 'crash', '-d', 'phi:treshold=3'], /^error: phi:treshold=3: .*did you mean "threshold"/m],
     [['run', 'crash', '--reporter', 'htm'], /unknown reporter "htm"; did you mean "html"\?/],
-    [['run', '--project', 'x'], /^error: no configuration file found \[file-not-found\]$/m],
+    [['run', '--project', 'x'], /^error: no config file found \[file-not-found\]$/m],
     [['trace', 'generate'], /^error: --out is required \[missing-value\]$/m],
     [
       ['run', 'crash', '-d', './gone.ts'],
