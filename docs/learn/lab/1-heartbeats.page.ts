@@ -47,7 +47,7 @@ near('requests', async () => {
         ? 'That is more than ten seconds.'
         : average(nights(perHour - Number(input.step))) > SOON
           ? `That is it: a customer every ten seconds, all night. And ${waits.filter((wait) => wait > SOON).length} of the ${NIGHTS} nights still take longer.`
-          : 'That is enough. Do fewer requests do it too?';
+          : 'That is enough. Would fewer requests do?';
     result.textContent = `${perHour} requests an hour: ${inWords(average(waits))} on average. ${verdict}`;
   });
   paint((width) => drawRequests(quiet, width, false));
@@ -71,7 +71,7 @@ near('interval', async () => {
     const verdict =
       took > WANTED ? 'Too late.' : interval < longest ? 'Can you send less often?' : 'That is it.';
     $('#interval .result').textContent =
-      `Noticed after ${Number.isFinite(took) ? seconds(took) : 'more than 15 s'}, with ${messages} messages an hour. ${verdict}`;
+      `Detected after ${Number.isFinite(took) ? seconds(took) : 'more than 15 s'}, with ${messages} messages an hour. ${verdict}`;
     input.setAttribute('aria-valuetext', `${interval / 1000} seconds`);
     paint((width) =>
       timeline({
@@ -107,7 +107,7 @@ near('drift', async () => {
   };
   guess('drift', (isRight) => {
     $('#drift .result').textContent =
-      `${isRight ? 'Right' : 'No'}: ${sentInAnHour(40).toLocaleString('en')}. Both metronomes start together. Watch them part, then let the sender work more.`;
+      `${isRight ? 'Right' : 'No'}: ${sentInAnHour(40).toLocaleString('en')}. Both metronomes start together. Watch them drift apart, then give the sender more work.`;
     play();
   });
   input.addEventListener('input', play);

@@ -50,13 +50,13 @@ export function requestRows(perHour: number): { readonly rows: Row[]; readonly u
             from: DEAD_AT,
             until: noticed,
             kind: 'unnoticed',
-            texts: [`nobody knows for ${minutes.toFixed(1)} minutes`, `${minutes.toFixed(1)} min`],
+            texts: [`undetected for ${minutes.toFixed(1)} minutes`, `${minutes.toFixed(1)} min`],
           },
           {
             from: noticed,
             until: HOUR.until,
             kind: 'right',
-            texts: ['a customer has seen an error', 'noticed'],
+            texts: ['a customer has seen an error', 'detected'],
           },
         ],
       },
@@ -109,7 +109,7 @@ export function drawNights(perHour: number, count: number, width: number): strin
   const mean = average(waits);
   const name = `average: ${inWords(mean)}`;
   return picture(width, floor + 20, `${waits.length} nights, ${name}`, [
-    text('tick', [0, 12], `Unnoticed for how long? Each dot is a night: ${waits.length}`),
+    text('tick', [0, 12], `Time until detection, one dot per night (${waits.length})`),
     ...Object.entries(WAITS).flatMap(([mark, ms]) => [
       line('grid', [x(ms), 44], [x(ms), floor]),
       text('tick', [x(ms), floor + 16], mark, 'middle'),
@@ -212,7 +212,7 @@ export function drawDrift(work: number, at: number, width: number): string {
     if (beat * interval <= at) parts.push(line('thin', due, sent), circle('server side-1', sent, radius));
     parts.push(circle('server side-0', due, radius));
   }
-  return picture(width, does + 30, `A sender that is ${late} behind its timetable`, parts);
+  return picture(width, does + 30, `A sender that is ${late} behind schedule`, parts);
 }
 
 // Pictures and numbers of the text

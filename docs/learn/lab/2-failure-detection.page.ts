@@ -75,7 +75,7 @@ near('you', async () => {
       ...WATCH,
       width,
       ...(!over && { now }),
-      label: over ? 'What happened, and who noticed it when' : 'Heartbeats that have arrived so far',
+      label: over ? 'What happened, and who detected the crash when' : 'Heartbeats that have arrived so far',
     });
   };
   const end = (): void => {
@@ -87,7 +87,7 @@ near('you', async () => {
     go.textContent = 'Another server';
     const [, , you] = watchRows(watched, presses);
     $('#you .result').textContent =
-      `You: ${you!.note!.replace(' false', you!.note!.endsWith(' 1 false') ? ' false alarm' : ' false alarms')}.`;
+      `You: ${you!.note!.replace(' false', you!.note!.endsWith(' 1 false') ? ' false positive' : ' false positives')}.`;
     draw();
     reveal('you');
   };
@@ -188,13 +188,13 @@ function timeoutFigure(
     const { alarms } = picture;
     const took = picture.verdict.crashes[0];
     $(`#${id} output`).textContent = `${value / 1000} s`;
-    input.setAttribute('aria-valuetext', `${value / 1000} seconds, ${alarms} false alarms`);
+    input.setAttribute('aria-valuetext', `${value / 1000} seconds, ${alarms} false positives`);
     if (width)
       stage.innerHTML = timeline({
         ...picture,
         width,
         handle: picture.last?.deadline,
-        label: `Timeout ${value / 1000} s: ${alarms} false alarms`,
+        label: `Timeout ${value / 1000} s: ${alarms} false positives`,
       });
     changed(value, alarms, took !== undefined && Number.isFinite(took) ? took : undefined);
   };
@@ -235,9 +235,11 @@ near('alarms', async () => {
     if (alarms === 0) best = Math.min(best, value);
     const least = Number($('#alarms').dataset['answer']);
     const crash =
-      took === undefined ? 'the crash is not noticed in time' : `the crash is unnoticed for ${seconds(took)}`;
+      took === undefined
+        ? 'the crash is not detected in time'
+        : `the crash goes undetected for ${seconds(took)}`;
     $('#alarms .result').textContent =
-      `${alarms === 0 ? 'No false alarm' : alarms === 1 ? '1 false alarm' : `${alarms} false alarms`}, ${crash}. ${alarms > 0 ? '' : value > least ? 'Can you go lower?' : 'Right: that is the shortest.'}`;
+      `${alarms === 0 ? 'No false positive' : alarms === 1 ? '1 false positive' : `${alarms} false positives`}, ${crash}. ${alarms > 0 ? '' : value > least ? 'Can you go lower?' : 'Right: that is the shortest.'}`;
     if (touched && best <= least) reveal('alarms');
   });
 });
@@ -262,7 +264,7 @@ near('luck', async () => {
     most = Math.max(most, took);
     $('#luck output').textContent = `at ${((crash - LUCK.from) / 1000).toFixed(2)} s`;
     $('#luck .result').textContent =
-      `Noticed after ${seconds(took)}.${most - least > 10 ? ` So far between ${seconds(least)} and ${seconds(most)}.` : ''}`;
+      `Detected after ${seconds(took)}.${most - least > 10 ? ` So far between ${seconds(least)} and ${seconds(most)}.` : ''}`;
     draw();
     if (least < 2300 && most > 3100) reveal('luck');
   });
@@ -318,7 +320,7 @@ near('cost', async () => {
       input.value = '2500';
       const { y } = costOf(recording, 2500);
       $('#cost .result').textContent =
-        `${button.dataset['right'] === undefined ? 'Fewer than that' : 'Right'}: ${Math.round(y)}. Drag along the line. Where do you wait longer for nothing?`;
+        `${button.dataset['right'] === undefined ? 'Fewer than that' : 'Right'}: ${Math.round(y)}. Drag along the line. Where does waiting longer gain nothing?`;
       draw();
       reveal('cost');
     });

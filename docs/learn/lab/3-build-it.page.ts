@@ -40,7 +40,7 @@ near('troubles', async () => {
     tried = made;
     const { line, why } = TROUBLES[name!];
     const verdict =
-      line === undefined ? 'Right, it survives this one.' : 'No, this one breaks the marked line.';
+      line === undefined ? 'Right, it handles this one.' : 'No, this one breaks the marked line.';
     $('#troubles .result').textContent = `${verdict} ${why}`;
     showCode();
     draw();
@@ -71,7 +71,7 @@ near('memory', async () => {
     const { took, alarms } = remembers(recording, gaps);
     const often = alarms >= 10 ? Math.round(alarms) : Number(alarms.toFixed(1));
     $('#memory .result').textContent =
-      `With ${gaps} gaps, the crash is noticed after ${Number.isFinite(took) ? seconds(took) : 'more than 20 s'}. On a normal day: ${often} false alarms an hour.`;
+      `With ${gaps} gaps, the crash is detected after ${Number.isFinite(took) ? seconds(took) : 'more than 20 s'}. On a normal day: ${often} false positives an hour.`;
     paint((width) => drawMemory(recording, gaps, width));
   };
   guess('memory', (isRight, said) => {

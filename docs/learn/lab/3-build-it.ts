@@ -43,7 +43,7 @@ export const TROUBLES = {
     name: 'Heartbeats come twice',
     faults: [{ fault: 'duplicate', rate: '40%', after: '300ms', at: '5s', for: '25s' }],
     line: undefined,
-    why: 'The number of the second copy is not new, so the observer ignores it.',
+    why: 'The observer has already seen the duplicate’s sequence number, so it ignores the duplicate.',
   },
   restart: {
     name: 'The server restarts',
@@ -55,13 +55,13 @@ export const TROUBLES = {
     name: 'Somebody sets the clock',
     faults: [{ fault: 'clock-jump', node: 'observer', by: '20s', at: '12s', for: '14s' }],
     line: lineOf('> 3 * usual'),
-    why: 'The clock on the wall jumps forward by 20 seconds. All at once, every server has been silent for 20 seconds. When the clock is set back, the detector learns a gap below zero, and is wrong for even longer.',
+    why: 'The wall clock jumps forward by 20 seconds. All at once, every server has been silent for 20 seconds. When the clock is set back, the detector learns a negative gap, and is wrong for even longer.',
   },
   pause: {
     name: 'The observer pauses',
     faults: [{ fault: 'stall', node: 'observer', at: '12s', for: '6s' }],
     line: lineOf('> 3 * usual'),
-    why: 'The observer slept for 6 seconds. When it wakes up, its timer runs first, and all heartbeats still wait to be read.',
+    why: 'The observer slept for 6 seconds. When it wakes up, its timer runs first, while the heartbeats are still waiting to be read.',
   },
   outage: {
     name: 'An outage, then a crash',
@@ -70,7 +70,7 @@ export const TROUBLES = {
       { fault: 'crash', node: 'n1', at: '22s', exact: true },
     ],
     line: lineOf('0.8 * usual'),
-    why: 'It learned the outage as a usual gap. Now it waits much longer, and notices the crash that follows much later.',
+    why: 'It learned the outage as a normal gap. Now its timeout is much longer, so it detects the next crash late.',
   },
 } as const satisfies Readonly<Record<string, Trouble>>;
 
@@ -254,7 +254,7 @@ export const drawMemory = (recording: Recording, window: number, width: number):
   rows(memoryRows(recording, window), {
     ...MEMORY,
     width,
-    label: 'An outage, then a crash: what memories of several lengths think',
+    label: 'An outage, then a crash: the opinions of detectors with different windows',
   });
 
 // Pictures and numbers of the text

@@ -22,9 +22,9 @@ near('gaps', async () => {
     const timeout = Number(input.value);
     const alarms = longerThan(gaps, timeout);
     $('#gaps output').textContent = seconds(timeout);
-    input.setAttribute('aria-valuetext', `${timeout / 1000} seconds, ${alarms} false alarms`);
+    input.setAttribute('aria-valuetext', `${timeout / 1000} seconds, ${alarms} false positives`);
     $('#gaps .result').textContent =
-      `${alarms === 1 ? '1 false alarm' : `${alarms} false alarms`} a day.${alarms > 1 ? '' : timeout > least ? ' Can you go lower?' : ' Right: that is the shortest.'}`;
+      `${alarms === 1 ? '1 false positive' : `${alarms} false positives`} a day.${alarms > 1 ? '' : timeout > least ? ' Can you go lower?' : ' Right: that is the shortest.'}`;
     paint((width) => drawGaps(gaps, timeout, width));
     if (touched && timeout === least) reveal('gaps');
   };
@@ -51,7 +51,7 @@ near('tries', async () => {
     const { one, three } = tries(losses);
     const few = (value: number): string => (value < 9.5 ? value.toFixed(1) : String(Math.round(value)));
     $('#tries .result').textContent =
-      `Of a thousand checks of a living server, A gets ${few(one)} wrong, and B ${few(three)}.`;
+      `Out of a thousand checks of a live server, A gets ${few(one)} wrong, and B ${few(three)}.`;
     paint((width) => drawTries(losses, width));
   };
   guess('tries', (isRight) => {
@@ -82,7 +82,7 @@ near('change', async () => {
   guess('change', (isRight) => {
     isOpen = true;
     $('#change .result').textContent =
-      `${isRight ? 'Right' : 'No'}: φ accrual. Now let heartbeats before the outage be later: who becomes more patient?`;
+      `${isRight ? 'Right' : 'No'}: φ accrual. Now delay the heartbeats before the outage. Which timeouts grow?`;
     draw();
   });
   const measure = latest(async (isOld) => {

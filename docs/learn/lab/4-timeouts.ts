@@ -258,7 +258,7 @@ export function drawChange(recording: Recording, width: number): string {
       `<text class="halo ${name}" x="${n(x(at!))}" y="${n(y(deadline! - at!) + (above ? -8 : 17))}" text-anchor="middle">${title}</text>`,
     );
   }
-  parts.push(`<text class="tick" x="0" y="11">↑ patience after each heartbeat</text>`);
+  parts.push(`<text class="tick" x="0" y="11">↑ timeout after each heartbeat</text>`);
   return `<svg viewBox="0 0 ${width} ${PATIENCE.height}" width="${width}" height="${PATIENCE.height}" role="img" aria-label="How long three detectors would wait while the network changes">${parts.join('')}</svg>`;
 }
 

@@ -20,10 +20,10 @@ import { projectorOf } from './projector.ts';
 import { $, choice, guess, type Losses, latest, near, pictureIn, reveal, seconds } from './shared.ts';
 
 function verdictOf({ interval, losses, alarms }: Try): string {
-  if (alarms < GOAL) return 'Yes, that is fewer than three. Now let them get lost in groups.';
+  if (alarms < GOAL) return 'Yes, that is fewer than three. Now let them get lost in bursts.';
   if (losses === 'groups')
     return interval <= 500
-      ? 'Still too many: with groups, no interval is short enough.'
+      ? 'Still too many: with bursts, no interval is short enough.'
       : 'Too many. Does any interval help?';
   if (alarms === GOAL)
     return 'Exactly three is not fewer than three. It only gets better when one more must get lost in a row.';
@@ -47,7 +47,7 @@ near('speed', async () => {
     const now = { interval, losses, alarms };
     tries = [...tries.filter((one) => one.interval !== interval || one.losses !== losses), now];
     $('#speed .result').textContent =
-      `${few(alarms)} false alarms an hour, for ${Math.round(3_600_000 / interval).toLocaleString('en')} messages. ${verdictOf(now)}`;
+      `${few(alarms)} false positives an hour, for ${Math.round(3_600_000 / interval).toLocaleString('en')} messages. ${verdictOf(now)}`;
     paint((width) => drawSpeed(recording, width) + drawTries(tries, width));
     if (interval < 1000) seen.add(losses);
     if (seen.size === 2) reveal('speed');
@@ -89,14 +89,14 @@ near('together', async () => {
   const play = (verdict = ''): void => {
     const jitter = Number(input.value) / 100;
     const all = arrivals(jitter);
-    $('#together output').textContent = `${input.value} %`;
+    $('#together output').textContent = `${input.value}%`;
     result.textContent = 'One second, in slow motion.';
     const done = (): void => {
       const advice =
         lost(jitter) > 0
           ? `${lost(jitter)} find the queue full. Make more of each interval random.`
           : 'None gets lost, and the traffic is the same.';
-      result.textContent = `${verdict}In the busiest fiftieth of a second, ${peak(jitter)} of 100 arrive. ${advice}`;
+      result.textContent = `${verdict}In the busiest 20 ms, ${peak(jitter)} of 100 arrive. ${advice}`;
     };
     projector.play({
       ...rushOf(all),

@@ -53,7 +53,7 @@ export function drawSpeed(recording: Recording, width: number): string {
   return rows(shown, {
     ...PICTURE,
     width,
-    label: 'Heartbeats that were lost and that arrived, and false alarms',
+    label: 'Heartbeats that were lost and that arrived, and false positives',
   });
 }
 
@@ -86,9 +86,9 @@ export function drawTries(tries: readonly Try[], width: number): string {
   return picture(
     width,
     floor + 22,
-    `${few(alarms)} false alarms an hour: the goal is ${isMet ? 'met' : 'missed'}`,
+    `${few(alarms)} false positives an hour: the goal is ${isMet ? 'met' : 'missed'}`,
     [
-      text('tick', [0, 12], '↑ false alarms an hour: ● one at a time, ○ in groups'),
+      text('tick', [0, 12], '↑ false positives an hour: ● one at a time, ○ in bursts'),
       box('goal', [32, y(GOAL)], width - 32, floor - y(GOAL), 0),
       text('mine', [width - 8, floor - 12], `the goal: fewer than ${GOAL}`, 'end'),
       ...[0, GOAL, 30, 300].map((count) => text('tick', [26, y(count) + 4], String(count), 'end')),
@@ -104,8 +104,8 @@ export function drawTries(tries: readonly Try[], width: number): string {
 // 2. Who sends to whom
 
 export const SHAPES = {
-  all: { title: 'everyone to everyone', links: (nodes: number) => nodes * (nodes - 1) },
-  star: { title: 'everyone to one', links: (nodes: number) => nodes - 1 },
+  all: { title: 'all-to-all', links: (nodes: number) => nodes * (nodes - 1) },
+  star: { title: 'in a star', links: (nodes: number) => nodes - 1 },
   ring: { title: 'in a ring', links: (nodes: number) => nodes },
 } as const;
 export type Shape = keyof typeof SHAPES;
@@ -237,12 +237,7 @@ export function drawQueue(all: readonly Arrival[], now: Ms, width: number): stri
       moved(
         [0, floor],
         [
-          text(
-            'tick',
-            [width, -66],
-            `heartbeats in each fiftieth of a second: up to ${Math.max(...counts)}`,
-            'end',
-          ),
+          text('tick', [width, -66], `heartbeats per 20 ms: up to ${Math.max(...counts)}`, 'end'),
           ...bars,
           line('thin', [0, 0], [width, 0]),
           line('now', [clock, -56], [clock, 0]),

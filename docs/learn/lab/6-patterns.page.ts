@@ -68,7 +68,7 @@ near('crash', async () => {
       projector.play({ ...QUIET, draw });
       return;
     }
-    result.textContent = `Server ${victim + 1} has crashed in all five. Who notices?`;
+    result.textContent = `Server ${victim + 1} has crashed in all five. Who detects it?`;
     const done = (): void => {
       result.textContent = verdictOf(runners, bet);
       reveal('crash');

@@ -61,11 +61,11 @@ export function verdictOf(runners: readonly Runner[], bet: PatternName | undefin
   const times = Math.round(bytes / cheapest.film.bytes);
   return [
     bet && (isWon ? 'You won your bet.' : 'You lost your bet.'),
-    `All know first with “${PATTERNS[winner.name]}”, after ${seconds(winner.finish)}.`,
+    `The winner is “${PATTERNS[winner.name]}”: every server knows after ${seconds(winner.finish)}.`,
     times > 1 &&
       `It sends ${times} times as much as “${PATTERNS[cheapest.name]}”, where only ${cheapest.knew.size} of ${nodes - 1} ever finds out.`,
     winner.crashed === 0 &&
-      'You crashed the one to whom everyone reports: now nobody watches the others there.',
+      'You crashed the centre of the star, so nothing watches its other servers any more.',
     nodes < 30 && 'Now try forty servers.',
   ]
     .filter(Boolean)
@@ -158,10 +158,12 @@ export function drawRace(runners: readonly Runner[], width: number): string {
   const end = endOf(runners);
   const size = Math.floor(width / runners.length);
   const clusters = runners.map((runner, i) => {
-    const name = PATTERNS[runner.name].replace('everyone to ', size < 120 ? 'to ' : '$&');
     return moved(
       [i * size, 0],
-      [...clusterParts(runner, end, size), text('soft', [size / 2, size + 12], name, 'middle')],
+      [
+        ...clusterParts(runner, end, size),
+        text('soft', [size / 2, size + 12], PATTERNS[runner.name], 'middle'),
+      ],
     );
   });
   return picture(width, size + 28 + TRACKS, labelOf(runners, end), [

@@ -64,9 +64,9 @@ export const soldAt = (sides: readonly Side[], at: number): number =>
 export function outcomeOf(sides: readonly Side[]): string {
   const [many, few] = sides.map(({ servers }) => servers.length).sort((a, b) => b - a);
   return [
-    'Not sold at all. Five of ten are no majority, so both sides stop, although all ten servers are well. That is the price of the rule.',
-    `Sold once. ${many} of 10 are a majority and go on. The side with ${few} stops and refuses its order. Now cut five from five.`,
-    'Sold twice. Each side takes the other one for dead, has a leader, and had one ticket left. Now switch on “Only a majority may act”.',
+    'Not sold at all. Five out of ten is not a majority, so both sides stop, although all ten servers are healthy. That is the price of the rule.',
+    `Sold once. ${many} of 10 are a majority and carry on. The side with ${few} stops and refuses its order. Now cut five from five.`,
+    'Sold twice. Each side suspects the other, has its own leader, and had one ticket left. Now switch on “Only a majority may act”.',
   ][soldAt(sides, STORY.until)]!;
 }
 

@@ -104,12 +104,12 @@ near('week', async () => {
     $('#week output').textContent = least === 1 ? '1 alarm' : `${least} alarms`;
     const verdict =
       found < 2
-        ? 'Too high: you sleep through real trouble.'
+        ? 'Too high: you sleep through a real incident.'
         : called > found
           ? 'Too low: you are woken for nothing.'
-          : 'That works: each call has a reason.';
+          : 'That works: each page has a reason.';
     $('#week .result').textContent =
-      `You are called ${called} ${called === 1 ? 'time' : 'times'} in this week, and ${found} of 2 real troubles ${found === 1 ? 'is' : 'are'} among them. ${verdict}`;
+      `You are paged ${called} ${called === 1 ? 'time' : 'times'} this week, and catch ${found} of the 2 real incidents. ${verdict}`;
     paint((width) => drawWeek(all, least, width));
     if (called === 2 && found === 2) reveal('week');
   };

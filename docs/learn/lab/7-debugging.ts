@@ -27,12 +27,12 @@ export const ALARMS: readonly Alarm[] = [
   {
     name: 'the observer paused',
     faults: [{ fault: 'stall', node: 'observer', at: '12s', for: '5s' }],
-    clue: 'All three fell silent at the same moment, and then everything arrived at once. The heartbeats were there. Nobody read them.',
+    clue: 'All three fell silent at the same moment, and then everything arrived at once. The heartbeats had arrived, but the observer was not reading them.',
   },
   {
     name: 'the network was down',
     faults: [{ fault: 'partition', from: ['n1', 'n2'], at: '12s', for: '6s' }],
-    clue: 'A and B stand in the same room, and C does not. Their numbers went on, but those heartbeats never arrived: see the hollow dots.',
+    clue: 'A and B are in the same room, and C is not. Their sequence numbers kept rising, but those heartbeats never arrived: see the hollow dots.',
   },
   {
     name: 'heartbeats got lost',
@@ -234,7 +234,7 @@ export function drawWeek({ hours, incidents }: Week, least: number, width: numbe
     `<line class="now" x1="0" x2="${width}" y1="${n(y(least - 0.5))}" y2="${n(y(least - 0.5))}"/>`,
     '<text class="tick" x="0" y="11">↑ alarms in an hour</text>',
   );
-  return `<svg viewBox="0 0 ${width} ${HEIGHT}" width="${width}" height="${HEIGHT}" role="img" aria-label="Alarms in each hour of a week, and the limit from which somebody is called">${parts.join('')}</svg>`;
+  return `<svg viewBox="0 0 ${width} ${HEIGHT}" width="${width}" height="${HEIGHT}" role="img" aria-label="Alarms in each hour of a week, and the threshold for paging someone">${parts.join('')}</svg>`;
 }
 
 // Pictures and numbers of the text

@@ -25,7 +25,7 @@ const reply = (message: Reply): void => postMessage(message);
 
 addEventListener('message', ({ data }: MessageEvent<Question>) => {
   void feedbackOn(data)
-    .catch((error: unknown) => mishap('Something in your answer needs mending.', messageWithPlace(error)))
+    .catch((error: unknown) => mishap('Your answer has an error.', messageWithPlace(error)))
     .then(reply);
 });
 
@@ -56,7 +56,7 @@ function definitionIn(file: string): DetectorDefinition {
   readerFile({ defineDetector }, exported);
   const { default: definition } = exported;
   if (!definition?.params)
-    throw new Error('it has no detector as its default export; add: export default defineDetector({ … })');
+    throw new Error('the file’s default export is not a detector. Add: export default defineDetector({ … })');
   return { ...definition, name: definition.name || file.replace(/\.\w+$/, '') };
 }
 
@@ -91,7 +91,7 @@ async function run(candidate: Candidate, trials: NonNullable<Question['trials']>
       text: condition,
       more: [
         ...(measured?.value == null ? [] : [`measured: ${withUnit(measured.value, measured.unit)}`]),
-        ...(verdict === 'inconclusive' ? ['inconclusive: too close to the limit to be sure'] : []),
+        ...(verdict === 'inconclusive' ? ['inconclusive: too close to the threshold to be sure'] : []),
       ],
     })),
     sentences: [

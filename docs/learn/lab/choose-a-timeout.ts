@@ -23,8 +23,8 @@ const long = (ms: number): string => (ms < 1000 ? `${ms}\u00a0ms` : `${ms / 1000
 export function adviceFor(given: Heartbeats): string {
   const { interval, spread, losses } = given;
   const timeout = long(timeoutFor(given));
-  const survived = ['Late heartbeats raise', 'One lost heartbeat raises'][losses];
-  return `<strong>Wait ${timeout}</strong> <b>= ${losses + 1} × ${long(interval)} + ${long(spread)} + ${long(littleOf(interval))}</b><br>${survived ?? `${losses} lost heartbeats in a row raise`} no alarm. A crash goes unnoticed for ${timeout} plus the delay of the network, at worst.`;
+  const survived = ['Late heartbeats cause', 'One lost heartbeat causes'][losses];
+  return `<strong>Wait ${timeout}</strong> <b>= ${losses + 1} × ${long(interval)} + ${long(spread)} + ${long(littleOf(interval))}</b><br>${survived ?? `${losses} lost heartbeats in a row cause`} no false positive. The worst-case detection time is ${timeout} plus the network delay.`;
 }
 
 /** That longest silence, and the timeout below it. */
@@ -49,7 +49,7 @@ export function drawSilence(given: Heartbeats, width: number): string {
     ),
     bar(due, due + spread, 'state', ['slowest − fastest', 'spread']),
     bar(due + spread, timeout, 'right', []),
-    `<text class="soft" x="0" y="12">a fast heartbeat</text><text class="soft" x="${x(due + spread) + 6}" y="12" text-anchor="end">a slow one</text><text class="soft" x="${width - 6}" y="84" text-anchor="end">a little</text>`,
+    `<text class="soft" x="0" y="12">a fast heartbeat</text><text class="soft" x="${x(due + spread) + 6}" y="12" text-anchor="end">a slow one</text><text class="soft" x="${width - 6}" y="84" text-anchor="end">margin</text>`,
   ];
   return `<svg viewBox="0 0 ${width} 88" width="${width}" height="88" role="img" aria-label="The timeout reaches from a fast heartbeat, over ${losses} lost ones, to just after a slow one">${parts.join('')}</svg>`;
 }

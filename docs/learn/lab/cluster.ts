@@ -3,8 +3,8 @@ import type { Film, Message, PatternName } from './patterns.ts';
 import { between, circle, type Place, path, point } from './svg.ts';
 
 export const PATTERNS: Readonly<Record<PatternName, string>> = {
-  push: 'everyone to everyone',
-  star: 'everyone to one',
+  push: 'all-to-all',
+  star: 'star',
   ring: 'ring',
   gossip: 'gossip',
   swim: 'SWIM',

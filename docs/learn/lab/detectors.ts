@@ -62,7 +62,7 @@ export const KINDS: Readonly<Record<DetectorName, DetectorText>> = {
     grid: lengths.map((ms) => ms - 1000),
     text: inSeconds,
     written: exactDuration,
-    rule: (value) => `Works out when the next heartbeat is due, and waits ${inSeconds(value)} longer.`,
+    rule: (value) => `Estimates when the next heartbeat will arrive, and waits ${inSeconds(value)} longer.`,
   },
   phi: {
     title: 'φ accrual',

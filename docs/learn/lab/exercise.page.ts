@@ -6,14 +6,14 @@ import { ask } from './exercise/ask.ts';
 import { type Answer, type Feedback, mishap, type Tick } from './exercise/messages.ts';
 import { $, later, loadScript, plan, type Recording, record, type ScenarioInput } from './shared.ts';
 
-const MARKS = { pass: ['✓', 'passed'], fail: ['✗', 'failed'], open: ['○', 'not decided'] } as const;
+const MARKS = { pass: ['✓', 'passed'], fail: ['✗', 'failed'], open: ['○', 'inconclusive'] } as const;
 
 for (const [i, exercise] of document.querySelectorAll<HTMLElement>('.exercise').entries())
   prepare(exercise, `flatline.exercise.${location.pathname.split('/').at(-1)}.${i + 1}`);
 
 function prepare(exercise: HTMLElement, key: string): void {
   const { scenario, start, label, isCode, answerOf, takeHome } = taskIn(exercise);
-  const home = made('details', 'home', made('summary', '', 'Take it home'), ...exercise.childNodes);
+  const home = made('details', 'home', made('summary', '', 'Run it in a terminal'), ...exercise.childNodes);
   const field = made(isCode ? 'textarea' : 'input', '');
   Object.assign(field, { value: kept(key) ?? start, spellcheck: false, autocapitalize: 'off' });
   field.setAttribute('autocorrect', 'off');
@@ -61,9 +61,9 @@ function prepare(exercise: HTMLElement, key: string): void {
     run.textContent = 'Stop';
     exercise.dataset['state'] = 'running';
     feedback.classList.remove('old');
-    feedback.replaceChildren(made('p', '', 'flatline checks your answer …'));
+    feedback.replaceChildren(made('p', '', 'Checking your answer …'));
     const { isSolved, headline, ticks, sentences } = await check(running.signal).catch(() =>
-      mishap('The check could not be loaded.', 'Press Run again, or take the exercise home.'),
+      mishap('The check could not be loaded.', 'Press Run again, or do the exercise in a terminal.'),
     );
     running = undefined;
     run.textContent = 'Run';
@@ -143,7 +143,7 @@ function ticksOf(ticks: readonly Tick[]): HTMLElement[] {
   const passed = ticks.filter(({ state }) => state === 'pass');
   return [
     ...listOf(ticks.filter(({ state }) => state !== 'pass')),
-    made('details', '', made('summary', '', `The ${passed.length} rules that hold`), ...listOf(passed)),
+    made('details', '', made('summary', '', `The ${passed.length} rules that passed`), ...listOf(passed)),
   ];
 }
 

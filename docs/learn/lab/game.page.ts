@@ -41,7 +41,7 @@ async function game(): Promise<void> {
   function comment(): void {
     const last = suspicionsFrom(presses, watched).at(-1);
     if (last && last.until > now) say('<b>You say that it is dead.</b> If it beats again, you were wrong …');
-    else if (last) say('<b class="bad">It was alive.</b> You have buried a living server. Keep watching.');
+    else if (last) say('<b class="bad">It was alive.</b> That was a false positive. Keep watching.');
     else say(rules);
   }
 
@@ -67,8 +67,8 @@ async function game(): Promise<void> {
   function enter(next: typeof state): void {
     state = next;
     section.dataset['state'] = state;
-    button.textContent = { before: 'Start', running: 'It’s dead', paused: 'Go on', over: 'Again' }[state];
-    pause.textContent = state === 'paused' ? 'Go on' : 'Pause';
+    button.textContent = { before: 'Start', running: 'It’s dead', paused: 'Resume', over: 'Again' }[state];
+    pause.textContent = state === 'paused' ? 'Resume' : 'Pause';
     draw();
     run();
   }

@@ -110,17 +110,18 @@ const wrong = (alarms: number): string => (alarms === 0 ? 'never wrong' : `wrong
 
 /** What the reader did, after “You” or “I”. */
 export function deedOf({ took, alarms }: GameScore): string {
-  const buried = alarms === 0 ? 'buried nobody' : `buried a living server ${times(alarms)}`;
+  const buried =
+    alarms === 0 ? 'never declared a live server dead' : `declared a live server dead ${times(alarms)}`;
   if (took === undefined) return alarms === 0 ? 'missed the crash' : `missed the crash, and ${buried}`;
   if (took === 0) return `said “dead” just before the crash, and ${buried}`;
-  return `noticed the crash after ${tenths(took)}\u00a0s and ${buried}`;
+  return `detected the crash after ${tenths(took)}\u00a0s and ${buried}`;
 }
 
 export function programsDid(programs: readonly GameScore[]): string {
   const [hasty, calm] = [programs[0]!, programs.at(-1)!].map(
     ({ took = 0, alarms }) => `took ${tenths(took)}\u00a0s and was ${wrong(alarms)}`,
   );
-  return `The most hurried program ${hasty}. The most patient one ${calm}.`;
+  return `The program with the shortest timeout ${hasty}. The one with the longest ${calm}.`;
 }
 
 /** What `rows` keeps free for its notes. */
@@ -146,7 +147,7 @@ export function story(watched: Watched, presses: readonly number[] | undefined, 
     part('What three programs said', programs.map(scored)),
   ].join(
     '',
-  )}<p class="key"><span><i class="k wrong"></i>false alarm</span><span><i class="k unnoticed"></i>not yet noticed</span><span><i class="k right"></i>noticed</span></p></div>`;
+  )}<p class="key"><span><i class="k wrong"></i>false positive</span><span><i class="k unnoticed"></i>not yet detected</span><span><i class="k right"></i>detected</span></p></div>`;
 }
 
 export const stills: Stills = { game: async (width) => story(await watch(0), undefined, width) };

@@ -36,9 +36,8 @@ export function showOwn(setting: Setting): void {
   const shown: Span = { from: silence.from - 15 * interval, until: silence.until + 15 * interval };
   const inPicture = ({ from, until }: Span): boolean => until > shown.from && from < shown.until;
   const length = fresh.at.at(-1)! - fresh.at[0]!;
-  const many =
-    senders > 1 ? `${link.from}, the one of ${senders} senders that was silent longest` : link.from;
-  result.textContent = `${name}: ${fresh.at.length.toLocaleString('en')} heartbeats of ${many}, in ${hours(length)}. The longest silence lasted ${seconds(silence.until - silence.from)}; the picture shows it.`;
+  const many = senders > 1 ? `${link.from}, which had the longest gap of ${senders} senders` : link.from;
+  result.textContent = `${name}: ${fresh.at.length.toLocaleString('en')} heartbeats in ${hours(length)} from ${many}. The picture shows the longest gap, ${seconds(silence.until - silence.from)}.`;
   const lines: Row[] = [
     {
       name: link.from.slice(0, 12),
@@ -55,7 +54,7 @@ export function showOwn(setting: Setting): void {
     rows(lines, {
       ...shown,
       width,
-      label: 'The longest silence of the recording, and who took it for a crash',
+      label: 'The longest gap in the trace, and which detectors suspected the sender',
     }),
   );
 }

@@ -1,5 +1,7 @@
 /** What a reader has ticked, and where they were in each chapter. It stays on their device; without storage, pages just forget. */
 
+import { currentWording } from './reworded-ticks.ts';
+
 const [DONE, PLACE] = ['flatline.done', 'flatline.place.'];
 
 function stored(key: string): string {
@@ -19,7 +21,7 @@ function store(key: string, text: string): void {
 }
 
 const all = <E extends HTMLElement>(selector: string): E[] => [...document.querySelectorAll<E>(selector)];
-const ticked = (): Set<string> => new Set(stored(DONE).split('\n').filter(Boolean));
+const ticked = (): Set<string> => new Set(stored(DONE).split('\n').filter(Boolean).map(currentWording));
 
 /** Cards and steps of chapters have the sentences of their ticks. */
 function showTicks(): void {

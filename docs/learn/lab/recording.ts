@@ -32,7 +32,7 @@ export function readRecording(name: string, bytes: Uint8Array<ArrayBuffer>): Own
     return { link, fresh, until, silence: { from: at[longest - 1]!, until: at[longest]! } };
   });
   const [worst] = all.sort((a, b) => b.silence.until - b.silence.from - (a.silence.until - a.silence.from));
-  if (!worst) throw new Error('it has fewer than three heartbeats of each sender');
+  if (!worst) throw new Error('no sender in the trace has at least three heartbeats');
   return { ...worst, interval: about.interval, senders: all.length };
 }
 

@@ -62,8 +62,8 @@ function said(): Said | undefined {
       title: `${about.title} with its defaults, a heartbeat every ${about.interval.replace(/(\d)([a-z])/, '$1 $2')}`,
       ...{ point, days: about.days },
       more: isSlow
-        ? `A plain timeout with the same heartbeats was as reliable, and noticed crashes within ${time(result.plain!)}.`
-        : 'A plain timeout with the same heartbeats is no better.',
+        ? `On the same heartbeats, a fixed timeout was as reliable, with a p99 detection time of ${time(result.plain!)}.`
+        : 'On the same heartbeats, a fixed timeout is no better.',
       commands: commandsFor(board.data, result, result.points[0]!),
     };
   }
@@ -80,9 +80,9 @@ function said(): Said | undefined {
 
 function sentence({ point, days: length, more }: Said): string {
   const { count, perDay, low, high, p50, p99 } = point;
-  const alarms = `${count.toLocaleString('en')} false alarm${count === 1 ? '' : 's'} in ${length} day${length === 1 ? '' : 's'}`;
-  const range = `95 %: ${amount(low)} to ${Number.isFinite(high) ? amount(high) : 'any number'}`;
-  return `${alarms}: ${amount(perDay)} a day (${range}). Half of all crashes were noticed within ${time(p50)}, 99 of 100 within ${time(p99)}. ${more}`;
+  const alarms = `${count.toLocaleString('en')} false positive${count === 1 ? '' : 's'} in ${length} day${length === 1 ? '' : 's'}`;
+  const range = `95% CI ${amount(low)} to ${Number.isFinite(high) ? amount(high) : '∞'}`;
+  return `${alarms}: ${amount(perDay)} per day (${range}). Detection time: p50 ${time(p50)}, p99 ${time(p99)}. ${more}`;
 }
 
 /** Replaces a table, and keeps the focus on the same button. */

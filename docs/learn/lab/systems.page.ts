@@ -23,8 +23,8 @@ function show(elapsed: number): void {
       : `${Math.floor(seconds / 60)} min ${Math.floor(seconds % 60)} s`;
   clock.textContent =
     waiting.length > 0
-      ? `Dead for ${time}. Still waiting: ${waiting.length} of ${rows.length}`
-      : 'All have gone on.';
+      ? `${time} since the crash. Still waiting: ${waiting.length} of ${rows.length}`
+      : 'All systems have reacted.';
   if (waiting.length === 0) clearInterval(timer);
 }
 

@@ -2,6 +2,7 @@
  * Pages score only simulations that they have just run. So checker.js and patterns.js leave out the scoring of real systems and whole
  * clusters, and the check that faults were delivered, which would make pages too heavy. These stand-ins give their results for such a trial.
  */
+import type { Scenario } from '../../../harness/base/model.ts';
 import type { Result } from '../../../harness/base/result.ts';
 import type { RecordedTrial } from '../../../harness/trace/trace.ts';
 
@@ -21,3 +22,18 @@ export const outageTimes = (): never[] => [];
 export const deliveriesIn = (): never[] => [];
 export const falseAlarmsPerTest = (): number => 0;
 export const repeatedIn = (): never[] => [];
+
+/** Only the HTML report tells the story of the longest false positive. */
+export const longerMistake = (): undefined => undefined;
+export class LongestTally {
+  readonly longest: undefined;
+  add(): void {
+    // there is nothing to keep
+  }
+}
+
+export function readExpectations({ phases }: Scenario): object {
+  if (phases.some(({ expect }) => expect.length > 0))
+    throw new Error('an exercise in a page cannot have `expect`');
+  return { expectations: [], problems: [] };
+}

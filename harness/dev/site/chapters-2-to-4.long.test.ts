@@ -43,7 +43,7 @@ inChromium((_, visit) => {
     await page.locator('#tries[data-ready]').waitFor();
     expect(await pressed()).toEqual(['over a hundred', 'one at a time']);
     await page.locator('#tries [data-losses=groups]').click();
-    expect(await pressed()).toEqual(['over a hundred', 'in groups']);
+    expect(await pressed()).toEqual(['over a hundred', 'in bursts']);
     await page.close();
   });
 });

@@ -1,4 +1,9 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { currentWording } from '../../../docs/learn/lab/reworded-ticks.ts';
+import { packageRoot } from '../../base/util/host.ts';
+import { markdownIn } from './addresses.ts';
 import { chapterOf, withExperiments } from './course.ts';
 
 const figure = (id: string) =>
@@ -25,4 +30,25 @@ test('an experiment that no chapter has stops the build', () => {
 test('the ticks of a chapter are those below “Done?”', () => {
   const text = '# 7. Last: one\n\n### Done?\n\n- [ ] I ran `it`.\n\n## The whole path\n\n- [ ] Other.\n';
   expect(chapterOf('7-last', text, '')).toMatchObject({ title: 'Last', ticks: ['I ran it.'] });
+});
+
+const ticks = markdownIn('learn').flatMap(
+  (name) => chapterOf(name, readFileSync(join(packageRoot(), 'docs/learn', name), 'utf8'), '').ticks,
+);
+
+test.each([
+  'I can explain why sending twice as often does not notice crashes sooner.',
+  'I can name four troubles that break a simple detector.',
+  'I found a timeout that meets both targets on the recording.',
+  'My detector notices a crash although the clock of the server is wrong.',
+  'My own ring notices them too.',
+  'My pattern notices both neighbours within the budget.',
+  'My pattern stays within the budget and notices crashes in time.',
+  'My sender keeps its timetable, and flatline finds no false positive.',
+])('a tick that was stored as “%s” still counts', (stored) => {
+  expect(ticks).toContain(currentWording(stored));
+});
+
+test('current ticks are read as they were stored', () => {
+  expect(ticks.map(currentWording)).toEqual(ticks);
 });

@@ -22,7 +22,7 @@ async function run(exercise: Locator, answer: string): Promise<string> {
   return (await exercise.locator('.headline').textContent({ timeout: 120_000 }))!;
 }
 
-/** Saves the files of "Take it home", and runs its command. */
+/** Saves the files of "Run it in a terminal", and runs its command. */
 async function atHome(exercise: Locator): Promise<{ exitCode: number | undefined; said: string }> {
   const cwd = temporaryFolder();
   for (const file of await exercise.locator('.file:has(b)').all())
@@ -88,8 +88,8 @@ inChromium((_, visit) => {
     const { page, problems } = await visit(site, 'learn/3-build-it.html');
     const exercise = page.locator('.exercise').nth(1);
     for (const [code, wanted] of [
-      [detector('return at + ;'), /^Line 4 cannot be read/],
-      [detector('if (at) { return at;'), /cannot be read|partner/],
+      [detector('return at + ;'), /^Line 4 has a syntax error/],
+      [detector('if (at) { return at;'), /syntax error|is closed/],
       [detector('return at + timeout;'), /timeout is not defined \(sent\.ts:4:13\)/],
       [detector('return 2500;'), /is a duration/],
       [detector('if (seq > 25) throw new Error("<b>oops</b>"); return at + 2500;'), /threw.*<b>oops<\/b>/],
@@ -110,7 +110,7 @@ inChromium((_, visit) => {
     await Promise.all([page.waitForEvent('worker'), exercise.getByRole('button', { name: 'Run' }).click()]);
     await exercise.getByRole('button', { name: 'Stop' }).click();
     expect(await exercise.locator('.headline').textContent()).toBe('Stopped.');
-    expect(await run(exercise, detector('for (;;);'))).toMatch(/no answer for 20 seconds/);
+    expect(await run(exercise, detector('for (;;);'))).toMatch(/did not respond for 20 seconds/);
     await page.close();
   });
 
@@ -118,7 +118,7 @@ inChromium((_, visit) => {
     const { page } = await visit(site, 'learn/2-failure-detection.html');
     const exercise = page.locator('.exercise').first();
     expect(await page.locator('script[src$="checker.js"]').count()).toBe(0);
-    expect(await run(exercise, 'soon')).toMatch(/needs mending/);
+    expect(await run(exercise, 'soon')).toMatch(/has an error/);
     await run(exercise, '3 s');
     await page.evaluate(axe.source);
     expect(await page.evaluate("axe.run('.exercise').then(({ violations }) => violations)")).toEqual([]);

@@ -10,7 +10,8 @@ const game = `
 .act .big{font-size:26px;font-weight:650;min-width:280px;min-height:76px;border-radius:12px;border:0;background:var(--go);color:var(--paper);touch-action:manipulation}.act .big:active{transform:translateY(2px)}
 [data-state=running] .big{background:var(--bad)}[data-state=over] .act .big{font-size:20px;min-width:140px;min-height:52px;border-radius:8px}.act .share{font-size:17px;min-height:52px;min-width:170px;border-radius:8px}
 #game:not([data-state=over]) .share,#game:not([data-state=running],[data-state=paused]) .pause,[data-state=over] .act small{display:none}
-#game .why{margin-top:28px;color:var(--soft)}#game .why a{display:inline-block;margin-right:12px;font-weight:600}
+#game .why{margin-top:28px;color:var(--soft)}#game :is(.why,.what) a{font-weight:600}
+#game .what{margin-top:20px;max-width:none;padding:16px 20px;border-radius:8px;background:var(--go-strip);font-size:18px}#game .what a{white-space:nowrap}
 #playground{margin-top:96px}#playground>h2{font-size:clamp(26px,3vw,36px)}
 @media (hover:none){.act .keys{display:none}}
 @media (max-width:680px){#game h1{padding-top:20px}#game .lead{font-size:17px;line-height:1.4;margin-top:8px}#game .stage{min-height:clamp(160px,100svh - 350px,250px);margin-top:12px}.act{margin-top:12px}.act .big{flex:1 0 100%;min-width:0}[data-state=over] .act .big{flex:1;min-width:0}.act small{flex:1}.story .whole{margin-bottom:-6px}.story>div:has(+div){margin-bottom:-14px}.story h2{margin-bottom:0}.story h2+.rows{margin-top:-4px}#playground{margin-top:64px}}
@@ -40,8 +41,8 @@ const paper = `
 @page{margin:14mm 16mm}
 @media print{
 *{print-color-adjust:exact}
-.needs-js,button,header nav,.chapters ol,.resume,.onward,.contents,footer{display:none!important}
-header,main{padding:0}body.text main{display:block}h1{padding-top:16px;font-size:28px}.chapters{margin-top:8px}.chapters+h1{padding-top:4px}
+.needs-js,button,header nav,.manual,.chapters ol,.resume,.onward,.contents,footer{display:none!important}
+header,main{padding:0}body.text main{display:block!important}h1{padding-top:16px;font-size:28px}.chapters{margin-top:8px}.chapters+h1{padding-top:4px}
 article{font-size:14px;line-height:1.5}article .lead{font-size:16px}article h2{font-size:20px}article section,section{padding-top:24px;break-inside:auto}
 h2,h3,summary,figcaption{break-after:avoid}tr,pre,.file,.cards li{break-inside:avoid}
 .wide-only{display:block}.narrow-only{display:none}article pre{white-space:pre-wrap}.scroll{overflow:visible}

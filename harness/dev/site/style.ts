@@ -7,7 +7,7 @@ import { standingsCss } from './standings-style.ts';
 import { systemsCss } from './systems/style.ts';
 
 const learn = `
-header a{color:inherit;text-decoration:none}header a:hover{text-decoration:underline}header nav{margin:0 0 0 auto;gap:4px 18px}header nav [aria-current]{color:var(--text);font-weight:600}
+header a{color:inherit;text-decoration:none}header a:hover{text-decoration:underline}header nav{margin:0 0 0 auto;gap:4px 16px}header nav [aria-current]{color:var(--text);font-weight:600}
 svg{display:block;max-width:100%;height:auto;overflow:visible;font-size:12px}svg text{fill:var(--text)}svg .tick{fill:var(--soft);font-size:11px}svg .soft{fill:var(--soft)}svg .strong{font-weight:600}svg .bad{fill:var(--bad)}
 .timeline .name{font-weight:600;stroke:none}.beat{stroke:var(--mute);stroke-width:1.25}.beat.lost{stroke-dasharray:2 3}.cross,.crash{stroke:var(--bad);fill:none;stroke-width:1.5}.crash{stroke-width:3;stroke-linecap:round}
 .dot{fill:var(--text)}.life{stroke:var(--text);stroke-width:2}.thin{stroke:var(--mute)}.state{fill:var(--strip);stroke:var(--line)}.patience{fill:var(--go-strip);stroke:var(--go);stroke-width:1;stroke-linejoin:round}
@@ -44,6 +44,9 @@ article pre{padding:14px 16px;overflow-x:auto;width:auto;min-width:0;white-space
 #what-to-remember~ol{list-style:none;padding:0;counter-reset:r}#what-to-remember~ol li{border-top:1px solid var(--line);padding:12px 0 6px;counter-increment:r;display:grid;grid-template-columns:26px 1fr}#what-to-remember~ol li::before{content:counter(r);color:var(--mute);font-weight:650}
 .task{list-style:none;margin-left:-22px}.task label{display:flex;gap:10px;align-items:baseline;margin-top:10px}.task input{accent-color:var(--go);width:16px;height:16px;flex:none;position:relative;top:2px}
 .onward{display:grid;grid-template-columns:1fr 1fr;gap:24px;border-top:1px solid var(--line);padding-top:20px;margin-top:64px}.onward a{font-weight:600}.onward small{display:block;color:var(--soft);font-size:13px}.onward>:last-child{text-align:right}
+.manual{display:none}
+@media (min-width:1101px){body.in-manual main{grid-template-columns:190px minmax(0,1fr) 160px;gap:0 36px}.manual{display:block;order:-1;margin-top:36px;line-height:1.35}}
+.manual b{display:block;margin-top:18px;font-size:13px}.manual ol{list-style:none;padding:0;margin:4px 0 0}.manual a{display:block;padding:3px 0;color:var(--soft);text-decoration:none}.manual a:hover{text-decoration:underline}.manual a[aria-current]{color:var(--go);font-weight:600}
 @media (max-width:1100px){body.text main{grid-template-columns:minmax(0,736px)}.contents{display:none}}
 @media (max-width:680px){article{font-size:16px}article .lead{font-size:18px;line-height:1.5}article section{padding-top:48px}article th,article td{padding-right:10px}.hide-small{display:none}}
 `;
@@ -77,8 +80,8 @@ header{position:relative}.search{position:relative;margin:0}.search svg{display:
 pre mark{background:var(--bad-strip);color:var(--bad)}
 img{max-width:100%;height:auto}
 /* one row on a phone: the name leads to the front page, and the search is an icon until somebody uses it */
-@media (max-width:860px){header>span{display:none}}
-@media (max-width:680px){header{align-items:center;gap:10px;padding-top:8px;font-size:13px}header nav{flex-wrap:nowrap;font-size:13px;gap:12px;overflow-x:auto}header nav a{padding:12px 0;outline-offset:-2px}header nav a:first-child{display:none}
+@media (max-width:1200px){header>span{display:none}}
+@media (max-width:680px){header{align-items:center;gap:10px;padding-top:8px;font-size:13px}header nav{flex-wrap:nowrap;font-size:13px;gap:12px;overflow-x:auto}header nav a{padding:12px 0;outline-offset:-2px}header nav a{white-space:nowrap}header nav{padding-right:24px;scrollbar-width:none;mask:linear-gradient(to left,transparent,#000 24px)}
 .search{position:static;flex:none;width:28px;height:40px}.search svg{display:block;position:absolute;right:18px;top:20px;fill:none;stroke:var(--soft);stroke-width:2;stroke-linecap:round;pointer-events:none}
 .search input{position:absolute;right:8px;top:10px;width:40px;height:40px;font-size:16px;opacity:0}.search:is(:focus-within,:has(ol:not([hidden]))) input{right:16px;width:calc(100% - 32px);opacity:1;z-index:2}.found-pages{right:16px;top:54px}}
 `;

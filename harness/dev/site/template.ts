@@ -1,13 +1,14 @@
 /** The frame of every page: what surrounds its text. */
 import type { PageSection } from './markdown.ts';
+import { headerEntries, type ManualSection, readManual, type SiteLink } from './navigation.ts';
 
 export interface PageFrame {
   readonly title: string;
   readonly description: string;
-  /** The entry of the navigation that it belongs to. */
+  /** The part of the site that it belongs to. */
   readonly part: keyof typeof parts;
-  /** From the folder of the page to that of the site, such as `../`. */
-  readonly root: string;
+  /** From the folder of the site. */
+  readonly path: string;
   readonly body: string;
   /** Scripts of the page, from the folder of the site. */
   readonly scripts?: readonly string[];
@@ -18,17 +19,18 @@ export interface PageFrame {
   readonly preview?: string;
 }
 
-/** The navigation. */
+/** The first page of each part. */
 const parts = {
-  playground: ['index.html', 'Playground'],
-  learn: ['learn/index.html', 'Learn'],
-  systems: ['systems/index.html', 'Systems'],
-  standings: ['standings.html', 'Standings'],
-  guides: ['guides/index.html', 'Guides'],
+  playground: 'index.html',
+  learn: 'learn/index.html',
+  systems: 'systems/index.html',
+  standings: 'standings.html',
+  guides: 'guides/index.html',
 } as const;
 
-/** The first page of each part. */
-export const partPages: readonly string[] = Object.values(parts).map(([path]) => path);
+export const partPages: readonly string[] = Object.values(parts);
+
+const manual: readonly ManualSection[] = readManual();
 
 export const PREVIEW = { width: 1200, height: 630 } as const;
 export const previewOf = (page: string): string => page.replace(/\.html$/, '.png');
@@ -43,17 +45,16 @@ export function pageOf({
   title,
   description,
   part,
-  root,
+  path,
   body,
   scripts = [],
   sections = [],
   kind,
-  preview = previewOf(parts[part][0]),
+  preview = previewOf(parts[part]),
 }: PageFrame): string {
-  const links = Object.entries(parts).map(
-    ([name, [path, text]]) =>
-      `<a href="${root}${path}"${name === part ? ' aria-current="page"' : ''}>${text}</a>`,
-  );
+  const root = '../'.repeat(path.split('/').length - 1);
+  const links = headerEntries(manual).map((entry) => linkTo(entry, root, entry.covers(path)));
+  const isManual = part === 'guides';
   const contents = sections.map(({ id, title: name }) => `<li><a href="#${id}">${attribute(name)}</a></li>`);
   return `<!doctype html>
 <html lang="en">
@@ -75,13 +76,14 @@ export function pageOf({
 <link rel="stylesheet" href="${root}site.css">
 <script>document.documentElement.classList.add('js')</script>
 </head>
-<body class="${kind}">
-<a class="skip" href="#main">Skip to the text</a>
+<body class="${kind}${isManual ? ' in-manual' : ''}">
+<a class="skip" href="#main">Skip to content</a>
 <header><b><a href="${root}index.html">flatline</a></b><span>failure detectors, measured</span><nav aria-label="Site">${links.join('')}</nav>
 <form class="search needs-js" role="search"><input type="search" aria-label="Search" placeholder="Search" autocomplete="off"><svg viewBox="0 0 20 20" width="20" height="20" aria-hidden="true"><circle cx="8.5" cy="8.5" r="6"/><path d="M13 13l5 5"/></svg><ol class="found-pages" aria-live="polite" hidden></ol></form></header>
 <main id="main">
 ${kind === 'text' ? `<article>\n${body}\n${footer}</article>` : `${body}\n${footer}`}
 ${contents.length > 0 ? `<nav class="contents" aria-label="On this page"><b>On this page</b><ol>${contents.join('')}</ol></nav>` : ''}
+${isManual ? sidebarOf(path, root) : ''}
 </main>
 <script>/* without JavaScript, all answers are open */for (const found of document.querySelectorAll('.found')) found.open = false</script>
 ${['page.js', ...scripts].map((script) => `<script src="${root}${script}" defer></script>`).join('\n')}
@@ -90,5 +92,18 @@ ${['page.js', ...scripts].map((script) => `<script src="${root}${script}" defer>
 `;
 }
 
+function linkTo({ title, path }: SiteLink, root: string, isCurrent: boolean): string {
+  return `<a href="${root}${path}"${isCurrent ? ' aria-current="page"' : ''}>${attribute(title)}</a>`;
+}
+
+/** All pages of the manual, as its index lists them. */
+function sidebarOf(current: string, root: string): string {
+  const sections = manual.map(({ title, pages }) => {
+    const items = pages.map((page) => `<li>${linkTo(page, root, page.path === current)}</li>`);
+    return `<b>${attribute(title)}</b><ol>${items.join('')}</ol>`;
+  });
+  return `<nav class="manual" aria-label="Manual">${sections.join('')}</nav>`;
+}
+
 const footer =
-  '<footer><p class="aside">Everything on this site is computed by the code of flatline, most of it in your browser. It asks no other host for anything.</p></footer>';
+  '<footer><p class="aside">The experiments on this site run flatline’s own code, mostly in your browser. The site makes no requests to other hosts.</p></footer>';

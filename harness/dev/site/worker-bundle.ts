@@ -12,13 +12,18 @@ const loaders = inPackage(
 );
 
 const WORKER_OMITTED = join(packageRoot(), 'docs/learn/lab/worker-omitted.ts');
-/** No page has a real system, a live run, an interval sweep or a command line, or shows the figures of a whole cluster. */
+/**
+ * No page has a real system, a live run, an interval sweep, an expectation or a command line. None shows the metrics of a whole cluster,
+ * or the story of a false positive.
+ */
 const omitted = inPackage(
   'harness/judge/scoring/cluster.ts',
   'harness/judge/scoring/delivery/delivery.ts',
+  'harness/judge/scoring/expectations.ts',
   'harness/judge/scoring/failovers.ts',
   'harness/judge/scoring/frontier-finding.ts',
   'harness/judge/scoring/live-repeat.ts',
+  'harness/judge/scoring/longest.ts',
   'harness/judge/scoring/watchers.ts',
   'reports/frontier.ts',
   'reports/next-run.ts',

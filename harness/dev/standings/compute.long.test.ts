@@ -54,7 +54,7 @@ test('a finding appears only as long as it holds', () => {
   expect(findings(board).length).toBeGreaterThanOrEqual(5);
   const named = (board_: Board): string[] => findings(board_).map(({ title }) => title);
   const [first] = named(board);
-  expect(first).toMatch(/^A plain timeout is as good as the best/);
+  expect(first).toMatch(/^A fixed timeout is as good as the best/);
   // a plain timeout with ten times as many false alarms
   const worse = data.results.map(
     (one): MeasuredCandidate =>

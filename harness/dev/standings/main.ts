@@ -28,7 +28,7 @@ const { values } = parseArgs({
 const { date, out, network, workers } = values;
 const [days, jobs] = [Number(values.days), Number(values.jobs)];
 if (!/^\d{4}-\d\d-\d\d$/.test(date ?? ''))
-  throw new Error('say which day it is: npm run standings -- --date 2026-12-24');
+  throw new Error('--date is required, for example: npm run standings -- --date 2026-12-24');
 if (!(days >= 1 && Number.isInteger(days)))
   throw new Error(`--days ${values.days}: expected a whole number above 0`);
 if (!(jobs >= 1 && Number.isInteger(jobs)))
@@ -55,5 +55,5 @@ await interruptible({ env: process.env, log }, 'stopping; what is complete is sa
 const { userCPUTime, systemCPUTime } = process.resourceUsage();
 const seconds = (time: number): string => time.toFixed(0);
 log(
-  `done after ${seconds((performance.now() - started) / 1000)} s, with ${seconds((userCPUTime + systemCPUTime) / 1e6)} s of processor time`,
+  `done after ${seconds((performance.now() - started) / 1000)} s, with ${seconds((userCPUTime + systemCPUTime) / 1e6)} s of CPU time`,
 );

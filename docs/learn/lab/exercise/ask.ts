@@ -20,7 +20,7 @@ export function ask(checker: string, code: string, question: Question, stop: Abo
     const wait = (): void => {
       clearTimeout(timer);
       const late = mishap(
-        `Your code gave no answer for ${PATIENCE / 1000} seconds, so it was stopped.`,
+        `Your code did not respond for ${PATIENCE / 1000} seconds, so it was stopped.`,
         STUCK,
       );
       timer = setTimeout(resolve, PATIENCE, late);
@@ -46,9 +46,9 @@ function unreadable({ message = '', lineno }: ErrorEvent, lines: number): Feedba
   const why = message.replace(/^Uncaught /, '');
   if (!why.startsWith('SyntaxError')) return mishap('The check could not run in this browser.', why);
   if (lineno > lines)
-    return mishap('The code ends too early or too late.', 'Does each ( [ and { have its partner?');
+    return mishap('The code has unbalanced brackets.', 'Check that every (, [ and { is closed exactly once.');
   return mishap(
-    `Line ${lineno} cannot be read: ${why.replace('SyntaxError: ', '')}.`,
+    `Line ${lineno} has a syntax error: ${why.replace('SyntaxError: ', '')}.`,
     'Look at this line, and at the end of the one before. The page runs JavaScript: leave out types, and import only defineDetector.',
   );
 }

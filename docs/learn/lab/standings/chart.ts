@@ -60,7 +60,7 @@ function frame(a: Axes, times: readonly number[], days: readonly number[], isNam
   }
   if (isNamed)
     out.push(
-      `<text class="tick" x="0" y="11">↑ false alarms a day</text><text class="tick" x="${a.w - a.right}" y="${a.h - 2}" text-anchor="end">99 of 100 crashes are noticed within, s →</text>`,
+      `<text class="tick" x="0" y="11">↑ false positives per day</text><text class="tick" x="${a.w - a.right}" y="${a.h - 2}" text-anchor="end">p99 detection time, s →</text>`,
     );
   return out.join('');
 }
@@ -145,7 +145,7 @@ export function chart(board: Board, w: number, { network, seconds, own, system }
   if (named) out.push(names.write(...place(a, named), name, 'own-name', ABOVE));
   out.push(`<text class="tick" x="${a.left + 8}" y="${a.zero - 18}">no detector gets here</text>`);
   const title = networks[network]!.title;
-  const about = `False alarms a day against the time in which crashes are noticed, ${title}. Within ${seconds} s, the best setting has ${best ? amount(best.perDay) : 'no value'} a day.`;
+  const about = `False positives per day against detection time, ${title}. Within ${seconds} s, the best configuration has ${best ? amount(best.perDay) : 'no value'} a day.`;
   return `<svg class="tradeoff" viewBox="0 0 ${w} ${a.h}" width="${w}" height="${a.h}" role="img" aria-label="${escaped(about)}">${out.join('')}</svg>`;
 }
 
@@ -223,7 +223,7 @@ export function stairs(board: Board, w: number, network: string): string {
       `<line class="grid" x1="${left}" x2="${w - right}" y1="${y(perDay)}" y2="${y(perDay)}"/><text class="tick" x="${left - 7}" y="${y(perDay) + 4}" text-anchor="end">${perDay === 1000 ? '1k' : perDay}</text>`,
     );
   out.push(
-    `<text class="tick" x="0" y="11">↑ false alarms a day</text><text class="tick" x="${w - right}" y="${h - 4}" text-anchor="end">plain timeout, s →</text>`,
+    `<text class="tick" x="0" y="11">↑ false positives per day</text><text class="tick" x="${w - right}" y="${h - 4}" text-anchor="end">fixed timeout, s →</text>`,
   );
   const ends = board.networks
     .toSorted((a, b) => Number(a === network) - Number(b === network))
@@ -243,7 +243,7 @@ export function stairs(board: Board, w: number, network: string): string {
       `<text class="halo ${end.name === network ? 'own-name' : 'soft'}" x="${end.x + 8}" y="${round(at)}">${escaped(networks[end.name]!.title)}</text>`,
     );
   }
-  return `<svg class="tradeoff" viewBox="0 0 ${w} ${h}" width="${w}" height="${h}" role="img" aria-label="False alarms a day of a plain timeout from one to six seconds. They fall in steps, at whole seconds.">${out.join('')}</svg>`;
+  return `<svg class="tradeoff" viewBox="0 0 ${w} ${h}" width="${w}" height="${h}" role="img" aria-label="False positives per day of a fixed timeout from one to six seconds. They fall in steps, at whole seconds.">${out.join('')}</svg>`;
 }
 
 /** In ms. */

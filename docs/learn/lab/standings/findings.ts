@@ -29,8 +29,8 @@ function plainTimeout(board: Board): SiteFinding | undefined {
   const equal = all.filter(Boolean).length;
   if (equal < 0.9 * all.length) return undefined;
   return {
-    title: `A plain timeout is as good as the best of ${board.detectors.length - 1} detectors.`,
-    text: `On ${board.networks.length} networks and at ${board.data.limits.length} speeds, its interval overlapped that of the best detector in ${equal === all.length ? 'each' : equal} of ${all.length} comparisons. Cleverer detectors mostly offer more ways to get it wrong.`,
+    title: `A fixed timeout is as good as the best of ${board.detectors.length - 1} detectors.`,
+    text: `On ${board.networks.length} networks and at ${board.data.limits.length} detection times, its confidence interval overlapped that of the best detector in ${equal === all.length ? 'each' : equal} of ${all.length} comparisons. Cleverer detectors mostly offer more ways to get it wrong.`,
   };
 }
 
@@ -43,8 +43,8 @@ function steps(board: Board): SiteFinding | undefined {
   const factor = below.count / above.count;
   if (factor < 5 || above.count > 2 * later.count) return undefined;
   return {
-    title: `A fifth of a second can be worth a factor of ${number(factor)}.`,
-    text: `On Wi-Fi, a timeout of 1.9 s had ${number(below.count)} false alarms, and one of 2.1 s had ${number(above.count)}. Another 0.7 s changed little: ${number(later.count)}.`,
+    title: `An extra 0.2 s can cut false positives by a factor of ${number(factor)}.`,
+    text: `On Wi-Fi, a timeout of 1.9 s had ${number(below.count)} false positives, and one of 2.1 s had ${number(above.count)}. Another 0.7 s changed little: ${number(later.count)}.`,
   };
 }
 
@@ -57,8 +57,8 @@ function lostHeartbeats(board: Board): SiteFinding | undefined {
   const thresholds = same.map(thresholdOf).sort((a, b) => a - b);
   if (!lost || thresholds.length < 2) return undefined;
   return {
-    title: 'As published, φ accrual takes every lost heartbeat for a crash.',
-    text: `In a quiet data center, ${number(lost)} heartbeats were lost. Each one was a false alarm, with every threshold from ${thresholds[0]} to ${thresholds.at(-1)}.`,
+    title: 'As published, φ accrual mistakes every lost heartbeat for a crash.',
+    text: `In a quiet data center, ${number(lost)} heartbeats were lost. Each loss caused a false positive, at every threshold from ${thresholds[0]} to ${thresholds.at(-1)}.`,
   };
 }
 
@@ -66,8 +66,8 @@ function slowAfterOutage(board: Board): SiteFinding | undefined {
   const eight = board.points('outages', PUBLISHED).find((point) => thresholdOf(point) === 8);
   if (!eight || eight.p99 < 5 * eight.p50) return undefined;
   return {
-    title: 'One outage slows it down for a quarter of an hour.',
-    text: `With a threshold of 8, half of all crashes were noticed within ${time(eight.p50)}. But one in a hundred took more than ${time(eight.p99)}, because an outage stays among the last 1,000 gaps and looks normal.`,
+    title: 'One outage slows φ accrual down for a quarter of an hour.',
+    text: `With a threshold of 8, the p50 detection time was ${time(eight.p50)}. But the p99 was ${time(eight.p99)}, because an outage stays in the window of 1,000 gaps and looks normal.`,
   };
 }
 
@@ -75,8 +75,8 @@ function cured(board: Board): SiteFinding | undefined {
   const [phi, plain] = ['phi', 'fixed'].map((name) => board.within('outages', name, 4.5));
   if (!phi || !plain || phi.low > plain.high || plain.low > phi.high) return undefined;
   return {
-    title: 'A least deviation makes φ accrual as good as a timeout.',
-    text: `On the network with outages, it then notices 99 of 100 crashes within ${time(phi.p99)}, with ${number(phi.count)} false alarms. A timeout that is as fast has ${number(plain.count)}.`,
+    title: 'A minimum standard deviation makes φ accrual as good as a fixed timeout.',
+    text: `On the network with outages, φ accrual then has a p99 detection time of ${time(phi.p99)}, with ${number(phi.count)} false positives. An equally fast fixed timeout has ${number(plain.count)}.`,
   };
 }
 
@@ -89,9 +89,9 @@ function systemsChooseAPrice(board: Board): SiteFinding | undefined {
   const [fast, slow] = [priced[0], priced.findLast(({ point }) => point.p99 < 600_000)];
   if (!fast || !slow || priced.length < all.length / 3) return undefined;
   const said = ({ system, point }: typeof fast): string =>
-    `${systemNamed(board.data, system)!.title}, with ${time(point.p99)} and ${amount(point.perDay)} false alarms a day`;
+    `${systemNamed(board.data, system)!.title}, with ${time(point.p99)} and ${amount(point.perDay)} false positives per day`;
   return {
-    title: 'Many real systems choose a price, not a better detector.',
-    text: `On the WAN, no plain timeout on the same heartbeats is 15 % faster than ${priced.length} of ${all.length} defaults. They range from ${said(fast)}, to ${said(slow)}.`,
+    title: 'Many systems differ in their trade-off, not in the quality of their detector.',
+    text: `For ${priced.length} of ${all.length} systems on the WAN, no equally reliable fixed timeout is 15% faster than the defaults. These systems range from ${said(fast)}, to ${said(slow)}.`,
   };
 }

@@ -8,7 +8,7 @@ export const networks: Readonly<Record<string, { readonly title: string; readonl
   },
   wifi: {
     title: 'Wi-Fi',
-    text: 'Delays vary widely, 2 % of heartbeats are lost, and every ten minutes the signal is gone for about a second.',
+    text: 'Delays vary widely, 2% of heartbeats are lost, and every ten minutes the signal is gone for about a second.',
   },
   bursts: {
     title: 'WAN with bursts',
@@ -31,12 +31,12 @@ export const networks: Readonly<Record<string, { readonly title: string; readonl
 /** Detectors, by what they do. */
 export const kinds: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'wait a fixed time': {
-    fixed: 'plain timeout',
+    fixed: 'fixed timeout',
     missed: 'missed heartbeats',
-    'pull-score': 'pull score of Mu',
+    'pull-score': 'Mu’s pull score',
     increasing: 'growing timeout',
   },
-  'expect the next heartbeat': {
+  'predict the next heartbeat': {
     'nfd-s': 'Chen NFD-S',
     'nfd-u': 'Chen NFD-U',
     chen: 'Chen NFD-E',
@@ -45,16 +45,16 @@ export const kinds: Readonly<Record<string, Readonly<Record<string, string>>>> =
     sfd: 'SFD, self-tuning',
     bertier: 'Bertier',
   },
-  'learn how long gaps are': {
+  'learn the gap distribution': {
     phi: 'φ accrual, tuned',
     'phi as published': 'φ accrual, as published',
-    akka: 'φ accrual of Akka',
-    hazelcast: 'φ accrual of Hazelcast',
-    cassandra: 'φ of Cassandra',
+    akka: 'Akka’s φ accrual',
+    hazelcast: 'Hazelcast’s φ accrual',
+    cassandra: 'Cassandra’s φ',
     exponential: 'exponential accrual',
     weibull: 'Weibull accrual',
     satzger: 'Satzger',
-    aten: 'aten of RabbitMQ',
+    aten: 'RabbitMQ’s aten',
     quantile: 'quantile of gaps',
     rto: 'TCP retransmission',
     ewma: 'moving average',

@@ -19,7 +19,7 @@ export function suiteTable({ scenarios, settings }: Suite, chosen: string): stri
     );
     return `<tbody><tr class="kind"><th scope="rowgroup">within ${within / 1000} s</th><td colspan="${scenarios.length}"></td></tr>${rows.join('')}</tbody>`;
   });
-  return `<table class="grid-of suite"><caption class="hidden">False alarms an hour in the standard suite</caption><thead><tr><th scope="col">detector</th>${scenarios.map((name) => `<th scope="col">${name}</th>`).join('')}</tr></thead>${bodies.join('')}</table>`;
+  return `<table class="grid-of suite"><caption class="hidden">False positives an hour in the standard suite</caption><thead><tr><th scope="col">detector</th>${scenarios.map((name) => `<th scope="col">${name}</th>`).join('')}</tr></thead>${bodies.join('')}</table>`;
 }
 
 const nameOf = (spec: SuiteSetting['spec']): string => titles[detectorOf(spec)] ?? detectorOf(spec);

@@ -33,7 +33,7 @@ export function matrix(board: Board, seconds: number, network: string, own: stri
     ([kind, group]) =>
       `<tbody><tr class="kind"><th colspan="${board.networks.length + 1}" scope="rowgroup">${kind}</th></tr>${group.map(row).join('')}</tbody>`,
   );
-  return `<table class="grid-of"><caption class="hidden">False alarms a day when 99 of 100 crashes are noticed within ${seconds} s</caption><thead><tr><th scope="col">detector</th>${heads(board, network)}</tr></thead>${bodies.join('')}</table>`;
+  return `<table class="grid-of"><caption class="hidden">False positives per day at a p99 detection time of up to ${seconds} s</caption><thead><tr><th scope="col">detector</th>${heads(board, network)}</tr></thead>${bodies.join('')}</table>`;
 }
 
 function figure({ fast, best }: Ranking, candidate: string): [kind: string, text: string] {
@@ -55,7 +55,7 @@ export function prices(board: Board): string {
     });
     return `<tr><th scope="row">${networks[name]!.title}</th>${cells.join('')}</tr>`;
   });
-  return `<table class="figures"><thead><tr><th scope="col">crashes noticed within</th>${limits.map((limit) => `<th scope="col">${limit} s</th>`).join('')}</tr></thead><tbody>${rows.join('')}</tbody></table>`;
+  return `<table class="figures"><thead><tr><th scope="col">p99 detection time</th>${limits.map((limit) => `<th scope="col">${limit} s</th>`).join('')}</tr></thead><tbody>${rows.join('')}</tbody></table>`;
 }
 
 /** How many times as long a system takes as a plain timeout on the same heartbeats that is as reliable. */
@@ -72,7 +72,7 @@ export function systemsTable(board: Board, network: string, marked: string | und
     const cells = board.networks.map((name) => cell(name, network, ...systemFigure(board, name, system)));
     return `<tr${system === marked ? ' class="today"' : ''}><th scope="row"><button data-system="${system}" aria-pressed="${system === marked}">${escaped(title)}</button></th><td class="within">${here && !givesUp(here) ? time(here.p99) : '–'}</td>${cells.join('')}</tr>`;
   });
-  return `<table class="grid-of systems"><thead><tr><th scope="col">system</th><th scope="col">notices within</th>${heads(board, network)}</tr></thead><tbody>${rows.join('')}</tbody></table>`;
+  return `<table class="grid-of systems"><thead><tr><th scope="col">system</th><th scope="col">p99 detection</th>${heads(board, network)}</tr></thead><tbody>${rows.join('')}</tbody></table>`;
 }
 
 function systemFigure(board: Board, network: string, system: string): [kind: string, text: string] {
@@ -101,13 +101,13 @@ function worstOf(board: Board, network: string, own: string): string {
     const mine = fast.find(({ candidate }) => candidate === own);
     return mine && best ? [{ seconds, mine, best }] : [];
   });
-  if (all.length === 0) return 'Never notices crashes within 30 s.';
+  if (all.length === 0) return 'Never detects crashes within 30 s.';
   const cost = ({ mine, best }: { mine: { best: Shown }; best: Shown }): number =>
     (mine.best.perDay + 0.3) / (best.perDay + 0.3);
   const [worst] = all.filter(({ mine }) => !mine.isEqual).sort((a, b) => cost(b) - cost(a));
   if (!worst || cost(worst) < 1.15) return 'As good as any other.';
   const [mine, least] = [worst.mine.best.perDay, worst.best.perDay];
-  return `Within ${worst.seconds} s, <b${mine > 2 * least + 1 ? ' class="bad"' : ''}>${amount(mine)}</b> false alarms a day. The best has ${amount(least)}.`;
+  return `Within ${worst.seconds} s, <b${mine > 2 * least + 1 ? ' class="bad"' : ''}>${amount(mine)}</b> false positives per day. The best has ${amount(least)}.`;
 }
 
 /** @param limit index of the time */
@@ -120,8 +120,8 @@ export function stats(board: Board, network: string, limit: number): string {
     point ? `${amount(point.perDay)} <small>a day</small>` : '–';
   const all = board.detectors.length - 1;
   const rows = [
-    ['Fewest false alarms', day(best), 'best'],
-    ['With a plain timeout', day(plain), ''],
+    ['Fewest false positives', day(best), 'best'],
+    ['With a fixed timeout', day(plain), ''],
     ['As good as the best', `${equal} <small>of ${all} detectors</small>`, ''],
     ...(faster && best
       ? [

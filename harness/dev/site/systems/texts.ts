@@ -1,4 +1,4 @@
-/** “How long does yours wait?”: a page of all systems, and one for each. Their figures are those of `flatline tune` and of docs/systems.md. */
+/** A page of all systems, and one for each. Their numbers are those of `flatline tune` and of docs/failovers.md. */
 import { toMarkdown } from '../../../../reports/markdown.ts';
 import { answerReport } from '../../../../reports/sections/first-answer.ts';
 import { valueText } from '../../../../reports/sections/options.ts';
@@ -40,18 +40,18 @@ function overview(known: readonly SystemWait[], all: readonly SystemWait[]): str
   const [quickest, slowest] = [known[0]!, known.at(-1)!];
   const byName = all.toSorted((a, b) => a.system.title.localeCompare(b.system.title, 'en'));
   return [
-    '# How long does yours wait?',
-    `A server dies. With its defaults, ${quickest.system.title} goes on after ${short(quickest.typical)}, and ${slowest.system.title} after ${short(slowest.typical)}. Find yours, and see what it gets for the wait.`,
+    '# Default failover times',
+    `How long does your system wait after a server crashes? With default settings, failover takes about ${short(quickest.typical)} for ${quickest.system.title}, and about ${short(slowest.typical)} for ${slowest.system.title}. Choose a system to see which pauses and outages it tolerates in return.`,
     waitsFigure(known),
     `## All ${all.length} systems`,
     [
-      '| system | setting | typically | at the latest |\n|---|---|--:|--:|',
+      '| system | main setting | typical failover | worst case |\n|---|---|--:|--:|',
       ...byName.map(({ system, file, typical, longest }) => {
         const [main] = tunable(system);
         return `| [${escapeMarkdown(system.title)}](${file}) | ${main ?? 'none'} | ${short(typical)} | ${short(longest, Math.ceil)} |`;
       }),
     ].join('\n'),
-    'Yours is missing? [Describe it](../guides/systems.html#your-own-system) in fifteen lines.',
+    'If your system is missing, you can [describe it](../guides/custom-systems.html) in about fifteen lines.',
   ].join('\n\n');
 }
 
@@ -64,22 +64,22 @@ function aboutOne(wait: SystemWait, beside: readonly SystemWait[]): string {
   const markdown = toMarkdown({ ...report, facts: [], sections: [{ blocks: said }] }).replace(/^# .*\n/, '');
   const command = `npx flatline tune --system ${shellQuoted(answer.system)}`;
   return [
-    `# ${escapeMarkdown(system.title)}: how long is the wait?`,
+    `# ${escapeMarkdown(system.title)}: failover time`,
     escapeMarkdown(report.title).replace(/(\d) (?=m?s\b|minutes|hours)/g, '$1\u00a0'),
     waitsFigure(beside, wait),
-    '## What the wait buys',
+    '## Pause and outage tolerance',
     ...(system.falsePositive
       ? [
-          `If it takes a live one for dead, ${escapeMarkdown(system.falsePositive)}. A longer wait makes that rarer.`,
+          `After a false positive, ${escapeMarkdown(system.falsePositive)}. A longer timeout makes false positives rarer.`,
         ]
       : []),
     markdown.replace(' today', ' default'),
-    '## Ask for your own values',
+    '## Evaluate your own settings',
     settingsOf(wait),
     ['```sh', `${command}${system.file ? ` --settings ${shellQuoted(system.file.name)}` : ''}`, '```'].join(
       '\n',
     ),
-    'This needs [flatline](../guides/install.html). With a log or a recording, it also says [whether to change them](../guides/timeout.html).',
+    '[Install flatline](../guides/install.html) to run this command. With a log or a trace, `tune` also [evaluates the settings on your own network](../guides/timeout.html).',
     ...measured(answer.system),
     `These are the defaults of ${escapeMarkdown([system.version, system.source].filter(Boolean).join(', '))}. [All systems](index.html)`,
   ].join('\n\n');
@@ -91,7 +91,7 @@ function settingsOf({ system, answer }: SystemWait): string {
       `| ${name} | ${valueText(system, name, answer.today[name]!)} | ${escapeMarkdown(description)} |`,
   );
   return rows.length === 0
-    ? 'It has no setting for this.'
+    ? 'This system’s timing is not configurable.'
     : ['| setting | default | meaning |\n|---|--:|---|', ...rows].join('\n');
 }
 
@@ -99,8 +99,8 @@ function measured(name: string): string[] {
   const product = readProducts(DATA).find(({ system }) => system === name);
   if (!product) return [];
   return [
-    '## What really happened',
-    'The figures above follow from a model of a machine that falls silent. flatline has also started the product itself with its defaults, and struck whoever led. A cell has the median, the range, and the number of faults. [How it was measured](../guides/systems.html#how-long-writes-fail)',
+    '## Measured write downtime',
+    'The times above come from a model of a host failure. flatline also ran the real system with its defaults, and injected faults into the leader. Each cell shows the median, the range and the number of faults. See [Failover times](../guides/failovers.html) for the method.',
     tableOfOne(product).replace(/ \((?=\d)/g, '<br>('),
   ];
 }

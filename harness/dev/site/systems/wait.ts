@@ -52,9 +52,9 @@ export function waitsFigure(waits: readonly SystemWait[], current?: SystemWait):
   });
   return [
     `<figure class="waits-of" data-left="${LEFT}" data-right="${RIGHT}">`,
-    '<div class="row needs-js"><button class="main" data-kill>Kill a server now</button><button data-hurry aria-pressed="false" hidden>60 times as fast</button><output aria-live="off"></output></div>',
+    '<div class="row needs-js"><button class="main" data-kill>Kill a server now</button><button data-hurry aria-pressed="false" hidden>60× speed</button><output aria-live="off"></output></div>',
     `<div class="marks" aria-hidden="true"><span></span><span>${marks.join('')}</span></div>`,
     `<ol>${rows.join('')}</ol>`,
-    '<figcaption>The typical time from a crash until others have taken over, or know. The pale end is the longest. The scale is logarithmic.</figcaption></figure>',
+    '<figcaption>Typical failover time according to each system’s model: from a crash until another node takes over, or until the crash is detected. The pale end of a bar is the worst case. The scale is logarithmic.</figcaption></figure>',
   ].join('');
 }
