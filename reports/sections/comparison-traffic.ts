@@ -1,5 +1,4 @@
 /** What a comparison says about changed heartbeats, their traffic, and what the traffic bought. */
-import { formatDuration } from '../../harness/base/util/units.ts';
 import {
   type ComparedScenario,
   type CompareResult,
@@ -15,6 +14,7 @@ import {
   showMessageRate,
   showNumber,
 } from '../quantities.ts';
+import { showTime } from '../text.ts';
 import { change } from './ratio.ts';
 
 /** The traffic of a scenario or of one pattern, and the comparisons of the rows that it serves. */
@@ -92,7 +92,7 @@ function describeDetection(comparisons: readonly Comparison[]): string {
   const slower = times.filter(({ verdict }) => verdict === 'worse');
   const faster = times.filter(({ verdict }) => verdict === 'better');
   if (slower.length > 0 && faster.length > 0)
-    return `detection partly slower ${shown(slower)} and partly faster ${shown(faster)}`;
+    return `detection slower in some cases ${shown(slower)} and faster in others ${shown(faster)}`;
   if (slower.length > 0) return `slower detection ${shown(slower)}`;
   if (faster.length > 0) return `faster detection ${shown(faster)}`;
   const open = times.filter(({ verdict }) => verdict === 'inconclusive');
@@ -104,7 +104,8 @@ function describeFalsePositives(comparisons: readonly Comparison[]): string {
   if (rates.length === 0) return 'false positives not compared';
   if (rates.every(({ a, b }) => a === 0 && b === 0)) return 'no false positives on either side';
   const verdicts = new Set(rates.map(({ verdict }) => verdict));
-  if (verdicts.has('worse') && verdicts.has('better')) return 'partly more and partly fewer false positives';
+  if (verdicts.has('worse') && verdicts.has('better'))
+    return 'more false positives in some cases and fewer in others';
   if (verdicts.has('worse')) return 'more false positives';
   if (verdicts.has('better')) return 'fewer false positives';
   return verdicts.has('inconclusive') ? 'false positives inconclusive' : 'same false-positive rate';
@@ -127,24 +128,28 @@ export function describeChanges(changes: HeartbeatChanges): string {
     ...shown('heartbeat interval', interval, showHeartbeatInterval),
     ...(isSizeKnown ? shown('heartbeat size', bytes, (size) => showBytes(size!)) : ['heartbeat settings']),
     ...shown('transport', transport, String),
-    ...shown('pattern', pattern, String),
+    ...shown('protocol', pattern, String),
   ];
   const derived = [
-    ...shown('warm-up', warmup, formatDuration),
-    ...shown('rewarm', rewarm, formatDuration),
-    ...shown('scored time per trial', scoredTime, formatDuration),
+    ...shown('warm-up', warmup, showTime),
+    ...shown('rewarm', rewarm, showTime),
+    ...shown('scored time per trial', scoredTime, showTime),
   ];
   return [
     ...(tuned.length > 0 ? [`Changed: ${tuned.join(', ')}.`] : []),
-    ...(derived.length > 0 ? [`Trials differ with the intervals of each run: ${derived.join(', ')}.`] : []),
+    ...(derived.length > 0 ? [`Changed along with the heartbeat interval: ${derived.join(', ')}.`] : []),
   ].join(' ');
 }
 
+const SIDES = { a: 'the old side', b: 'the new side' } as const;
+
 /** One sentence for each side that lacks traffic metrics. */
 export function describeUnmeasured({ unmeasured = [] }: ComparedScenario): string[] {
-  const bySides = Map.groupBy(unmeasured, ({ sides }) => (sides.length > 1 ? 'either side' : sides[0]!));
+  const bySides = Map.groupBy(unmeasured, ({ sides }) =>
+    sides.length > 1 ? 'either side' : SIDES[sides[0]!],
+  );
   return [...bySides].map(
-    ([sides, metrics]) => `not measured on ${sides}: ${metrics.map(({ label }) => label).join(', ')}`,
+    ([sides, metrics]) => `Not measured on ${sides}: ${metrics.map(({ label }) => label).join(', ')}`,
   );
 }
 

@@ -5,7 +5,8 @@ import { EVIL } from '../../harness/dev/testing/results.ts';
 import { compareSides } from '../../harness/judge/compare/compare.ts';
 import type { CompareResult } from '../../harness/judge/compare/result.ts';
 import { compileChart } from '../charts/compile.ts';
-import { between, comparisonReport, headline } from './comparison.ts';
+import { comparisonReport, headline } from './comparison.ts';
+import { between } from './comparison-tables.ts';
 import { change } from './ratio.ts';
 
 async function compareText(given: CompareResult): Promise<string> {
@@ -29,9 +30,7 @@ const rows = (time: number, falsePositives: number) => ({
 const found = compareSides(sideWith(rows(300, 4)), sideWith(rows(200, 12), {}, 'b'), usual);
 
 test('the headline counts worse, better and undecided comparisons', () => {
-  expect(headline(found)).toMatch(
-    /^b is worse than a in 1 of \d+ comparisons, and better in \d; \d are undecided$/,
-  );
+  expect(headline(found)).toMatch(/^a → b: 1 worse, \d better, \d inconclusive(, \d unchanged)?$/);
 });
 
 test('the headline leaves no figure out that a version computes differently', async () => {
@@ -42,12 +41,10 @@ test('the headline leaves no figure out that a version computes differently', as
     return sideWith({ swim: { ...times, observed } }, { ...given, flatline }, flatline);
   };
   const corrected = compareSides(side('0.1.0', 300), side('0.2.0', 600), usual);
-  expect(headline(corrected)).toMatch(
-    /^no difference between 0\.1\.0 and 0\.2\.0 in \d comparisons; \d figures computed differently$/,
-  );
+  expect(headline(corrected)).toMatch(/^0\.1\.0 → 0\.2\.0: 0 worse, \d unchanged, \d computed differently$/);
   const text = await compareText(corrected);
   expect(text).toMatch(/^Computed differently since flatline 0\.2\.0, because/m);
-  expect(text).not.toContain('More observed time');
+  expect(text).not.toContain('A longer run');
 });
 
 test('names the metrics that were redefined since a baseline, and says to save it again', async () => {
@@ -57,7 +54,7 @@ test('names the metrics that were redefined since a baseline, and says to save i
   };
   const now = sideWith(rows(300, 12), { flatline: '0.4.0' }, 'b');
   const text = (await compareText(compareSides(before, now, usual))).replace(/\s+/g, ' ');
-  expect(text).toMatch(/^b is worse than a in 1 of/);
+  expect(text).toMatch(/^a → b: 1 worse/);
   expect(text).toContain('Definition changed in flatline 0.4.0: false_positives, false_positive_rate (');
   expect(text).toContain('false_positive_duration, query_accuracy, observed_time (');
   expect(text).toContain('save the baseline again with --update-baseline');
@@ -69,22 +66,32 @@ test('explains rows that trade speed for false positives', async () => {
     rows: scenario.rows.map((row) => ({ ...row, trade: row.label === 'x y=1' })),
   }));
   expect(await compareText({ ...found, scenarios })).toMatch(
-    /x y=1: trades speed for false positives; whether/,
+    /^ {2}x y=1: faster detection, more false positives$/m,
   );
 });
 
 test('shows the figures of a comparison with their interval and sample size', async () => {
   const text = await compareText(found);
   expect(text).toMatch(
-    /worse +x y=1 +false-positive rate +240\/h +720\/h +×3 +×3 … ×3 .*120 false positives in 30m, 360 in 30m/,
+    /x y=1.*\n.*\n {2}false-positive rate +240\/h +720\/h +×3 +×3 … ×3 .* worse +120 false positives in 0.5 link-hours, 360 in 0.5/,
   );
   expect(text).toMatch(/seed 42/);
+});
+
+test('shows query accuracy as the time falsely suspected, which is what its change refers to', async () => {
+  const scenarios = found.scenarios.map((scenario) => {
+    const row = scenario.rows[0]!;
+    const accuracy = { metric: 'query_accuracy', unit: 'share', a: 0.999, b: 0.997, ratio: 3 } as const;
+    const comparisons = [{ ...row.comparisons[0]!, ...accuracy, identical: false }];
+    return { ...scenario, rows: [{ ...row, comparisons }] };
+  });
+  expect(await compareText({ ...found, scenarios })).toMatch(/time falsely suspected +0\.1% +0\.3% +×3 /);
 });
 
 test('shows which side is live and which is simulated', async () => {
   const simulated = { cluster: 'simulated', engine: 'simulated' } as const;
   const mixed = compareSides(sideWith(rows(300, 4)), sideWith(rows(299, 4), simulated, 'b'), usual);
-  expect(await compareText(mixed)).toMatch(/^test\n {2}a is live, b is simulated · 30 trials/m);
+  expect(await compareText(mixed)).toMatch(/^test\n {2}live → simulated · 30 trials/m);
   expect(await compareText(found)).toMatch(/^test\n {2}live · 30 trials/m);
 });
 
@@ -101,7 +108,7 @@ test('the chart compiles even without bounds, and is left out if all figures are
   const simulated = { cluster: 'simulated' } as const;
   const same = compareSides(sideWith(rows(1, 1), simulated), sideWith(rows(1, 1), simulated), usual);
   expect(chartOf(same)).toBe(undefined);
-  expect(await compareText(same)).toMatch(/^no difference between a and a in \d+ comparisons\n/);
+  expect(await compareText(same)).toMatch(/^a → a: 0 worse, \d+ unchanged\n/);
 });
 
 test.each([
@@ -118,5 +125,5 @@ test.each([
 test('shows intervals with missing bounds', () => {
   const one = found.scenarios[0]!.rows[0]!.comparisons[0]!;
   expect(between({ ...one, low: 1.5, high: null })).toBe('+50% or more');
-  expect(between({ ...one, low: null, high: null })).toBe('not bounded');
+  expect(between({ ...one, low: null, high: null })).toBe('unbounded');
 });

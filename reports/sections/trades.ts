@@ -79,7 +79,7 @@ export function tradesTables(group: Group, place = 'in the report'): Table[] {
         ...words<Setting>('mostly in', (setting) =>
           scenarios.length > 1 ? placesCell(setting, scenarios) : '',
         ),
-        minor: true,
+        minor: shown.length > 1,
       },
       words('checks', checksCell, 'A configuration that fails a check is never the best.'),
       words(

@@ -28,7 +28,7 @@ export interface CompareOptions {
   readonly confidence?: number | undefined;
   /** Configurations to compare even though their labels differ, such as `[['phi threshold=8', 'phi threshold=5']]`. */
   readonly pairs?: readonly (readonly [a: string, b: string])[] | undefined;
-  /** Allow runs with different seeds or trials. An unpaired comparison finds fewer differences (default: false). */
+  /** Allow runs with different seeds or trials. An unpaired comparison detects only larger differences (default: false). */
   readonly unpaired?: boolean | undefined;
   /** Directory in which to look up run IDs (default: `.flatline`). */
   readonly runs?: string | undefined;
@@ -106,7 +106,7 @@ export async function compareNamed(
   ] as const;
   for (const { name, invalid: reasons } of sides) {
     if (reasons.length === 0) continue;
-    throw new FlatlineError('invalid-run', `${name} is invalid: ${reasons[0]}`, { fix: 'run it again' });
+    throw new FlatlineError('invalid-run', `${name} is invalid: ${reasons[0]}`, { fix: 'repeat that run' });
   }
   return { result: compareSides(...sides, { confidence, margins, pairs, unpaired }), sides };
 }

@@ -45,8 +45,8 @@ export async function findSide(name: string, out: string): Promise<Side | Versio
   throw new FlatlineError('unknown-name', `unknown run, baseline or commit "${name}"`, {
     where: repository
       ? `searched ${resolve(out)} and the git repository ${repository}`
-      : `searched ${resolve(out)}; this folder is not in a git repository`,
-    fix: 'use the id or folder of a run, a result.json, latest, a baseline file, a commit, branch or tag, or . for the working tree',
+      : `searched ${resolve(out)}; the current directory is not in a git repository`,
+    fix: 'pass a run (its id, its directory, its result.json or latest), a baseline file, a git commit, branch or tag, or . for the working tree',
   });
 }
 
@@ -178,7 +178,7 @@ function checkPaths(version: Version, cwd: string, { scenarios, detectors }: Run
     throw new FlatlineError('file-not-found', `${path} does not exist in ${titleOf(version)}`, {
       fix:
         version.commit && existsSync(here)
-          ? `to use the file of the working tree for both sides, give its absolute path: ${here}`
+          ? `to use the working tree’s file on both sides, give its absolute path: ${here}`
           : 'use a file that exists on both sides',
     });
   }

@@ -51,20 +51,22 @@ test('compare fails a grudge that has fewer false positives, with a new and an o
   writeDetector(cwd, { hasGrudge: true });
   await flatline(cwd, ...RUN);
   const current = await flatline(cwd, 'compare', 'latest', '--baseline');
-  expect(current.text).toMatch(/ worse mine persistent suspicions 0 30 /);
+  expect(current.text).toMatch(/ persistent suspicions 0 30 [^a-z]*worse /);
 
   const file = join(cwd, 'flatline-baseline.json');
   const baseline = JSON.parse(readFileSync(file, 'utf8'));
   delete baseline.scenarios[0].rows[0].persistent;
   writeFileSync(file, JSON.stringify(baseline));
   const old = await flatline(cwd, 'compare', 'latest', '--baseline');
-  expect(old.text).toContain('a is too old to tell whether it had persistent suspicions');
+  expect(old.text).toContain(
+    'the old side comes from a flatline version that did not record persistent suspicions',
+  );
 
   for (const { exitCode, text } of [current, old]) {
     expect(exitCode).toBe(1);
     expect(text).toMatch(/latest kept a live peer suspected for up to \d/);
-    expect(text).toContain('no verdict mine false-positive rate');
-    expect(text).not.toMatch(/better in|better mine|trades speed/);
+    expect(text).toMatch(/ false-positive rate \S+ \S+ (?:\S+ ){0,6}no verdict /);
+    expect(text).not.toMatch(/\d better|(faster|slower) detection, /);
   }
 });
 

@@ -66,10 +66,12 @@ test('ten times the heartbeats fail, a tenth passes, and every format has the ro
   const { exitCode, headline, stdout, json } = await compare('before', 'after');
   expect(exitCode).toBe(1);
   expect(headline).toMatch(
-    /^after is worse than before: 10 times the traffic \(5.0 kB\/s → 50 kB\/s per node on the wire\), same detection time, no false positives on either side;/,
+    /^before → after: \d worse.*; 10 times the traffic \(5.0 kB\/s → 50 kB\/s per node on the wire\), same detection time, no false positives on either side$/m,
   );
   expect(json()).toMatchObject({ paired: false, scenarios: [{ changes: { interval: { a: 100, b: 10 } } }] });
-  expect(stdout).toMatch(/worse +heartbeats +messages per node +10 msg\/s +100 msg\/s +×10/);
+  expect(stdout).toMatch(
+    /^ {2}heartbeats\n(?:.+\n)* {2}messages per node +10 msg\/s +100 msg\/s +×10 +worse/m,
+  );
   for (const file of ['compare.md', 'compare.html'])
     expect(read(`.flatline/compare/${file}`)).toContain('100 msg/s');
 });

@@ -25,7 +25,7 @@ test('finds no difference between a run, itself and its own baseline', async () 
   const itself = await flatline(['compare', first!, join('.flatline', 'runs', first!)], { cwd });
   expect([itself.exitCode, itself.stdout.split('\n')[0]]).toEqual([
     0,
-    expect.stringMatching(/^no difference between .* in 7 comparisons$/),
+    expect.stringMatching(/^.* → .*: 0 worse, 7 unchanged$/),
   ]);
   expect((await flatline(['compare', first!, '--baseline', '--strict'], { cwd })).exitCode).toBe(0);
 });
@@ -35,7 +35,9 @@ test('calls a slower run worse, and saves it with --update-baseline', async () =
   const named = ['--baseline', '--update-baseline', './new.json'];
   const { exitCode, stdout, stderr } = await flatline(['compare', 'latest', ...named], { cwd });
   expect(exitCode).toBe(1);
-  expect(stdout).toMatch(/worse +fixed timeout=300ms → fixed timeout=400ms +detection time, mean/);
+  expect(stdout).toMatch(
+    /^ {2}fixed timeout=300ms → fixed timeout=400ms\n(?:.+\n)* {2}detection time, mean .* worse /m,
+  );
   expect(stderr).toMatch(/new\.json: created with \d+ values/);
   expect(readFileSync(join(cwd, 'flatline-baseline.json'), 'utf8')).toBe(before);
   expect((await flatline(['compare', '--baseline', './new.json'], { cwd })).exitCode).toBe(0);

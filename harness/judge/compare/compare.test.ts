@@ -155,7 +155,7 @@ test('compares a live with a simulated run crash by crash, and never calls them 
 test('explains why a single setting cannot be compared at equal detection times', () => {
   const rows = { 'x y=1': { falsePositives: [[1], [2]] } };
   expect(compareSides(sideWith(rows), sideWith(rows), usual).scenarios[0]!.matched).toEqual([
-    { detector: 'x', unmatched: 'one setting only' },
+    { detector: 'x', unmatched: 'each side needs at least two configurations' },
   ]);
 });
 
@@ -253,7 +253,7 @@ describe('figures that both sides compute differently', () => {
         partitioned,
       );
     const found = compareSides(run('trust', 60_000, 300), run('suspect', 40_000, 600), usual);
-    const why = expect.stringMatching(/^only a counts .*partitioned/);
+    const why = expect.stringMatching(/^only the old side counts .*partitioned/);
     for (const metric of ['false_positive_rate', 'query_accuracy'])
       expect(only(found, metric)).toMatchObject({ verdict: 'inconclusive', corrected: { why } });
     expect(only(found, 'detection_time_mean').verdict).toBe('worse');
@@ -321,7 +321,7 @@ describe('a baseline from before 0.4.0', () => {
     expect(verdictsOf(side('0.3.0', 20), side('0.4.0', 40, {}, 59_000))).toEqual(['worse', 'worse']);
     const each = <T>(value: T): T[][] => Array.from({ length: TRIALS }, () => [value]);
     const other = side('0.4.0', 20, { trials: { observedTime: each(60_000), crashes: each('n2.0') } });
-    expect(() => compareSides(side('0.3.0', 20), other, usual)).toThrow(/had different trials/);
+    expect(() => compareSides(side('0.3.0', 20), other, usual)).toThrow(/ran different trials/);
   });
 
   test('of a real system is compared on the pairs that watch each other', () => {

@@ -36,9 +36,10 @@ export function matchedIn(pair: ScenarioPair, paired: boolean): MatchedMeasure[]
   return detectors.flatMap((detector) => {
     const [a, b] = [own(pair.a, detector), own(pair.b, detector)];
     if (a.length === 0 || b.length === 0) return [];
-    if (a.length < 2 || b.length < 2) return [{ detector, unmatched: 'one setting only' }];
+    if (a.length < 2 || b.length < 2)
+      return [{ detector, unmatched: 'each side needs at least two configurations' }];
     const several = [varied(a), varied(b)].find((names) => names.length !== 1);
-    if (several) return [{ detector, unmatched: `its settings differ in ${several.join(' and ')}` }];
+    if (several) return [{ detector, unmatched: `the configurations differ in ${several.join(' and ')}` }];
     return [{ detector, ...matchedCurves(pair, curveOf(pair.a, a), curveOf(pair.b, b), paired) }];
   });
 }
@@ -75,14 +76,14 @@ function matchedCurves(
     .filter((time) => within(a, time) && within(b, time))
     .sort((x, y) => x - y);
   if (times.length === 0)
-    return { unmatched: 'the settings that made false positives are nowhere equally fast' };
+    return { unmatched: 'the configurations with false positives do not overlap in detection time' };
   const found = amounts(pair, interpolate(a, times), interpolate(b, times), paired);
-  if (!found) return { unmatched: 'no live time was scored' };
+  if (!found) return { unmatched: 'no time with a live peer was scored' };
   const { totals, observedTimes, test, identical } = found;
   const rate = (side: 0 | 1): number => hourlyRate(totals[side], observedTimes[side]);
   const measured: Measured = {
     metric: 'false_positive_rate_matched',
-    label: 'false positive rate, equally fast',
+    label: 'false-positive rate at equal detection time',
     unit: '1/h',
     margin: 'rate',
     a: rate(0),

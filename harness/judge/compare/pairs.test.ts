@@ -84,7 +84,7 @@ describe('sides', () => {
       });
     const a = sideWith(rows, simulated);
     expect(pairUp(a, other('n1.0'), usual)).toHaveLength(1);
-    expect(() => pairUp(a, other('n2.0'), usual)).toThrow(/had different trials/);
+    expect(() => pairUp(a, other('n2.0'), usual)).toThrow(/ran different trials/);
   });
 });
 

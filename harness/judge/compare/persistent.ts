@@ -22,7 +22,14 @@ export function measurePersistent(row: RowPair): Measured | undefined {
     identical: false,
     evidence: `longest suspicion of a live peer: ${longestOf(a)} and ${longestOf(b)}`,
   } as const;
-  if (!a) return { ...common, a: null, b: b.count, ratio: Number.NaN, unjudged: 'a does not record them' };
+  if (!a)
+    return {
+      ...common,
+      a: null,
+      b: b.count,
+      ratio: Number.NaN,
+      unjudged: 'the old side did not record them',
+    };
   if (isOneSided(a.count, b.count))
     return { ...common, a: a.count, b: b.count, ratio: b.count / a.count, repeatable: true };
   if (!isOneSided(a.endless, b.endless)) return undefined;

@@ -15,12 +15,12 @@ export function withRescheduling(measured: Measured, pair: ScenarioPair, margins
 /** A longer crash is missed less often. Only a verdict that holds in spite of that counts. */
 function byCrashLength({ a, b, changes: { scoredTime } }: ScenarioPair): Measured['withheld'] {
   if (!a.timing && b.interval > a.interval)
-    return { verdicts: ['better'], why: 'a does not record how long its crashes lasted' };
+    return { verdicts: ['better'], why: 'the old side did not record how long its crashes lasted' };
   if (!scoredTime) return undefined;
   const isLongerInB = scoredTime.b > scoredTime.a;
   return {
     verdicts: [isLongerInB ? 'better' : 'worse', 'no difference'],
-    why: `crashes last longer in ${isLongerInB ? 'b' : 'a'}, which leaves more time to detect them`,
+    why: `crashes last longer on the ${isLongerInB ? 'new' : 'old'} side, which leaves more time to detect them`,
   };
 }
 
@@ -38,6 +38,6 @@ function byObservedTime(
   if (Math.max(ratio, 1 / ratio) <= 1 + margins.rate) return undefined;
   return {
     verdicts: ['better'],
-    why: 'the sides count false positives in different parts of a trial, because rewarm and crashes follow the interval',
+    why: 'the sides count false positives in different parts of a trial (rewarm and crash durations scale with the heartbeat interval)',
   };
 }

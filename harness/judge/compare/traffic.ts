@@ -19,7 +19,7 @@ export function measureSharedTraffic(pair: ScenarioPair): Measured[] {
   if (!a || !b) return [];
   const measured = measureTraffic(pair, a, b);
   if (changesTraffic(pair.changes) || (pair.paired && bothSimulated(pair))) return measured;
-  const why = 'both sides send the same heartbeats, so pauses or a busy host caused the difference';
+  const why = 'both sides send the same heartbeats, so the difference must come from pauses or a busy host';
   return measured.map((one) => ({ ...one, withheld: { verdicts: ['better', 'worse'], why } }));
 }
 
@@ -33,7 +33,7 @@ export function measureTraffic(pair: ScenarioPair, rowA: SideRow, rowB: SideRow)
     const b = countedB ?? configuredTraffic(metric, pair, 'b');
     if (a === null || b === null) {
       if (!hidesChange(metric, pair)) return [];
-      const unjudged = 'the heartbeats changed, but a side did not measure its traffic';
+      const unjudged = 'the heartbeats changed, but one side did not measure its traffic';
       return [{ ...common, a, b, ratio: Number.NaN, identical: false, evidence: 'not measured', unjudged }];
     }
     const isCounted = countedA !== null && countedB !== null;
@@ -45,7 +45,9 @@ export function measureTraffic(pair: ScenarioPair, rowA: SideRow, rowB: SideRow)
         ratio: a === b ? 1 : b / a,
         repeatable: true,
         identical: isCounted && sameAs(pair, pair.paired, a, b),
-        evidence: isCounted ? 'counted over all trials' : 'from the heartbeat settings where not counted',
+        evidence: isCounted
+          ? 'counted over all trials'
+          : 'the heartbeat interval and size, where traffic was not counted',
       },
     ];
   });
