@@ -1,4 +1,4 @@
-/** What a cell of the tables says: `3.20 s (2.90 to 3.40, 5)` is the median, the range, and the number of faults. */
+/** What a cell of the tables says: `3.20 s (2.90–3.40, 5)` is the median, the range, and the number of faults. */
 import { seconds } from '../../../reports/text.ts';
 import type { Ms } from '../../base/model.ts';
 import { greatest, least } from '../../base/stats/arrays.ts';
@@ -12,7 +12,7 @@ export function outageCell(faults: readonly MeasuredFault[]): string {
   if (!typical?.writes) return NOTHING;
   const { failed } = typical.writes;
   const { typical: time, isLonger } = typicalOutage(typical.writes);
-  const cell = cellOf(failed, faults.length, `${isLonger ? 'over ' : ''}${seconds(time)}`);
+  const cell = failed.length === 0 ? `none (${faults.length})` : cellOf(failed, faults.length, `${isLonger ? 'over ' : ''}${seconds(time)}`);
   // a member that is cut off may confirm writes that nobody keeps
   const lost = faults.map(({ outage }) => outage!.forgotten).filter((length) => length >= SHORTEST_OUTAGE);
   if (lost.length === 0) return cell;
@@ -45,5 +45,5 @@ function cellOf(times: readonly Ms[], faults: number, typical: string): string {
   if (times.length === 0) return `never (${faults})`;
   const number = times.length === faults ? String(faults) : `${times.length} of ${faults}`;
   const [from, to] = [least(times), greatest(times)].map((time) => seconds(time).replace(' s', ''));
-  return `${typical} (${times.length > 1 ? `${from} to ${to}, ` : ''}${number})`;
+  return `${typical} (${times.length > 1 ? `${from}–${to}, ` : ''}${number})`;
 }

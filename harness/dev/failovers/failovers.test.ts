@@ -19,9 +19,9 @@ const etcd = (trials) => ({ system: 'etcd', programs: ['etcd 3.4.16'], setup: 'a
 
 test('a cell has the median, the range and the number of faults', () => {
   expect(outageCell([])).toBe('not measured yet');
-  expect(outageCell([fault(0), fault(0)])).toBe('never (2)');
+  expect(outageCell([fault(0), fault(0)])).toBe('none (2)');
   expect(outageCell([fault(1500)])).toBe('1.50 s (1)');
-  expect(outageCell([1000, 0, 3000, 2000].map((time) => fault(time)))).toBe('2.00 s (1.00 to 3.00, 3 of 4)');
+  expect(outageCell([1000, 0, 3000, 2000].map((time) => fault(time)))).toBe('2.00 s (1.00–3.00, 3 of 4)');
   expect(outageCell([fault(9500, { outage: outage(9500, 'healed') })])).toBe('over 9.00 s (1)');
   const forgetful = fault(0, { outage: { ...outage(0), forgotten: 50_000 } });
   expect(outageCell([forgetful, fault(0)])).toBe('50.0 s of writes lost (1 of 2)');
@@ -48,8 +48,8 @@ test('what is stored comes back, and is all that the page needs', () => {
   );
   expect(page).toMatch(/^a\n[\s\S]*\nb\n$/);
   expect(page).not.toContain('old');
-  expect(page).toContain(`| etcd 3.4.16 |${' 1.00 s (1.00 to 1.00, 2) |'.repeat(4)}`);
-  expect(page).toContain('npx flatline run failover --trials 5 --system etcd  # 2026-12-24, load 2.5');
+  expect(page).toContain(`| etcd 3.4.16 |${' 1.00 s (1.00–1.00, 2) |'.repeat(4)}`);
+  expect(page).toContain('| etcd 3.4.16 | `etcd` | 2.5 |');
 });
 
 test('faults that have not counted get a scenario of their own, the last one first', () => {

@@ -1,6 +1,6 @@
 /**
  * `npm run failovers` kills, silences, isolates and stops whoever leads each product, writes what followed into docs/failovers.json and
- * docs/systems.md, and prints the tables. It takes hours, and goes on where it stopped. `npm run failovers -- etcd` measures only etcd, and `--again` forgets what is known.
+ * docs/failovers.md, and prints the tables. It takes hours, and goes on where it stopped. `npm run failovers -- etcd` measures only etcd, and `--again` forgets what is known.
  */
 import { writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
@@ -19,7 +19,7 @@ const { values, positionals } = parseArgs({
 const wanted = positionals.length === 0 ? PRODUCTS : positionals.map((name) => startable(name).system);
 const unknown = wanted.find((name) => !PRODUCTS.includes(name));
 if (unknown !== undefined) {
-  log(`unknown product "${unknown}": choose from ${PRODUCTS.join(', ')}`);
+  log(`unknown system "${unknown}": choose from ${PRODUCTS.join(', ')}`);
   process.exit(EXIT.input);
 }
 

@@ -1,4 +1,4 @@
-/** The tables of docs/systems.md: what each product did after each fault. */
+/** The tables of docs/failovers.md: what each product did after each fault. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { spaced } from '../../../reports/text.ts';
@@ -13,7 +13,7 @@ import { ENOUGH, KINDS, PRODUCTS, SCENARIO } from './products.ts';
 
 /** What was measured so far. */
 export const DATA: string = join(packageRoot(), 'docs', 'failovers.json');
-export const PAGE: string = join(packageRoot(), 'docs', 'systems.md');
+export const PAGE: string = join(packageRoot(), 'docs', 'failovers.md');
 
 /** The page as it should be now. */
 export function pageWithTables(): string {
@@ -32,20 +32,27 @@ export function tablesOf(measured: readonly MeasuredProduct[]): string {
   const known = all.filter(({ trials }) => trials.length > 0);
   const withUsual = known.filter((one) => clientOf(one)?.usual);
   return [
-    table('**writes failed for**', all.filter(clientOf), nameOf, outageCell),
+    '### Write downtime',
+'Measured by a client with a 0.5 s request timeout.',
+table('system', all.filter(clientOf), nameOf, outageCell),
+'### Time until all nodes detected the fault',
+'These systems provide only membership, so they have no write downtime.',
     table(
-      '**nothing to write: all others knew after**',
+      'system',
       all.filter((one) => !clientOf(one)),
       nameOf,
       knownToAll,
     ),
     ...(withUsual.length > 0
-      ? [table('**the usual client could not write for**', withUsual, clientText, patientCell)]
+      ? ['### Write downtime with a default client', 'Measured by a second client that uses the default request timeout of a common client library.', table('system and client', withUsual, clientText, patientCell)]
       : []),
     ...(known.length > 0
       ? [
-          table('**another member noticed after**', known, nameOf, noticed),
-          ['```sh', ...known.map(repeated), '```'].join('\n'),
+          '### Time to first suspicion',
+'The time until any other node suspected the targeted node.',
+table('system', known, nameOf, noticed),
+'### Host load during the measurements',
+loadTable(known),
         ]
       : []),
   ].join('\n\n');
@@ -55,9 +62,9 @@ export function tablesOf(measured: readonly MeasuredProduct[]): string {
 export function tableOfOne(product: MeasuredProduct): string {
   const client = clientOf(product);
   const columns: readonly (readonly [string, Cell])[] = [
-    client ? ['writes failed for', outageCell] : ['all others knew after', knownToAll],
-    ...(client?.usual ? [[usualText(product), patientCell] as const] : []),
-    ['another member noticed after', noticed],
+    client ? ['write downtime', outageCell] : ['detected by all nodes', knownToAll],
+    ...(client?.usual ? [[`write downtime with ${usualText(product)}`, patientCell] as const] : []),
+    ['first suspicion', noticed],
   ];
   return [
     line([nameOf(product), ...columns.map(([head]) => head)]),
@@ -65,7 +72,7 @@ export function tableOfOne(product: MeasuredProduct): string {
     ...KINDS.map((kind) => line([HEADS[kind], ...columns.map(([, cell]) => cell(counted(product, kind)))])),
     '',
     '```sh',
-    repeated(product),
+    `${commandOf(product)}  # measured at a load of ${loadOf(product)} runnable processes per core`,
     '```',
   ].join('\n');
 }
@@ -83,10 +90,10 @@ function counted({ trials }: MeasuredProduct, kind: MeasuredFault['kind']): Meas
 }
 
 const HEADS: Readonly<Record<(typeof KINDS)[number], string>> = {
-  killed: 'a kill',
-  silent: 'silence',
-  isolated: 'isolation',
-  stopped: 'a polite stop',
+  killed: 'crash (SIGKILL)',
+  silent: 'host failure',
+  isolated: 'partition',
+  stopped: 'graceful shutdown (SIGTERM)',
 };
 
 function table(
@@ -115,19 +122,25 @@ function nameOf({ system, programs: [main = '', ...others] }: MeasuredProduct): 
 
 function usualText(product: MeasuredProduct): string {
   const { name, patience } = clientOf(product)!.usual!;
-  return `${name} waits ${spaced(formatDuration(patience))}`;
+  return `${name} (${spaced(formatDuration(patience)).replace(/ m$/, ' min')} timeout)`;
 }
 
 const clientText = (product: MeasuredProduct): string => `${nameOf(product)}: ${usualText(product)}`;
 
-/** It repeats a row. */
-function repeated({ system, trials }: MeasuredProduct): string {
-  const dates = trials.map(({ date }) => date).sort();
-  const when = [...new Set([dates[0], dates.at(-1)])].join(' to ');
-  const load = median(trials.map((one) => one.load))!;
-  const isWhole = trials.every(({ failovers }) => failovers.length === KINDS.length);
-  const command = isWhole
-    ? `npx flatline run ${SCENARIO} --trials ${ENOUGH} --system ${system}`
-    : `npm run failovers -- ${system} --again`;
-  return `${command}  # ${when}, load ${load}`;
+function commandOf({ system }: MeasuredProduct): string {
+  return `npx flatline run ${SCENARIO} --trials ${ENOUGH} --system ${system}`;
+}
+
+/** Runnable processes per core: the median over its trials. */
+function loadOf({ trials }: MeasuredProduct): number {
+  return median(trials.map(({ load }) => load))!;
+}
+
+function loadTable(products: readonly MeasuredProduct[]): string {
+  const rows = products.map((product) => [nameOf(product), `\`${product.system}\``, String(loadOf(product))]);
+  return [
+    line(['system', '`--system`', 'runnable processes per core (median over trials)']),
+    '|---|---|--:|',
+    ...rows.map(line),
+  ].join('\n');
 }
