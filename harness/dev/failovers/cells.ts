@@ -12,7 +12,10 @@ export function outageCell(faults: readonly MeasuredFault[]): string {
   if (!typical?.writes) return NOTHING;
   const { failed } = typical.writes;
   const { typical: time, isLonger } = typicalOutage(typical.writes);
-  const cell = failed.length === 0 ? `none (${faults.length})` : cellOf(failed, faults.length, `${isLonger ? 'over ' : ''}${seconds(time)}`);
+  const cell =
+    failed.length === 0
+      ? `none (${faults.length})`
+      : cellOf(failed, faults.length, `${isLonger ? 'over ' : ''}${seconds(time)}`);
   // a member that is cut off may confirm writes that nobody keeps
   const lost = faults.map(({ outage }) => outage!.forgotten).filter((length) => length >= SHORTEST_OUTAGE);
   if (lost.length === 0) return cell;

@@ -33,10 +33,10 @@ export function tablesOf(measured: readonly MeasuredProduct[]): string {
   const withUsual = known.filter((one) => clientOf(one)?.usual);
   return [
     '### Write downtime',
-'Measured by a client with a 0.5 s request timeout.',
-table('system', all.filter(clientOf), nameOf, outageCell),
-'### Time until all nodes detected the fault',
-'These systems provide only membership, so they have no write downtime.',
+    'Measured by a client with a 0.5 s request timeout.',
+    table('system', all.filter(clientOf), nameOf, outageCell),
+    '### Time until all nodes detected the fault',
+    'These systems provide only membership, so they have no write downtime.',
     table(
       'system',
       all.filter((one) => !clientOf(one)),
@@ -44,15 +44,19 @@ table('system', all.filter(clientOf), nameOf, outageCell),
       knownToAll,
     ),
     ...(withUsual.length > 0
-      ? ['### Write downtime with a default client', 'Measured by a second client that uses the default request timeout of a common client library.', table('system and client', withUsual, clientText, patientCell)]
+      ? [
+          '### Write downtime with a default client',
+          'Measured by a second client that uses the default request timeout of a common client library.',
+          table('system and client', withUsual, clientText, patientCell),
+        ]
       : []),
     ...(known.length > 0
       ? [
           '### Time to first suspicion',
-'The time until any other node suspected the targeted node.',
-table('system', known, nameOf, noticed),
-'### Host load during the measurements',
-loadTable(known),
+          'The time until any other node suspected the targeted node.',
+          table('system', known, nameOf, noticed),
+          '### Host load during the measurements',
+          loadTable(known),
         ]
       : []),
   ].join('\n\n');

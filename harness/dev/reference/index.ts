@@ -24,7 +24,7 @@ export async function referenceFiles(): Promise<Record<string, string>> {
   return {
     'docs/reference.md': overviewPage(pages),
     ...Object.fromEntries(Object.entries(pages).map(([name, text]) => [`docs/reference/${name}`, text])),
-    'docs/systems.md': pageWithTables(),
+    'docs/failovers.md': pageWithTables(),
     'docs/evidence.md': evidencePage(),
     'scenarios/schema.json': `${JSON.stringify(scenarioJsonSchema(), null, 2)}\n`,
   };

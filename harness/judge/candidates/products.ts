@@ -188,6 +188,6 @@ function notStartable(name: string, { title }: System): FlatlineError {
   const known = Object.keys(systems).filter((one) => systems[one]!.run);
   return new FlatlineError('unsupported', `flatline cannot start ${title}`, {
     where: 'flag --system',
-    fix: `run its model: --simulate -d ${SYSTEM}${name}. It can start ${known.join(', ')}; a file of your own can start any product: see ${guidePath('systems.md')}`,
+    fix: `run its model: --simulate -d ${SYSTEM}${name}. It can start ${known.join(', ')}; to start any other system, see ${guidePath('custom-systems.md')}`,
   });
 }

@@ -64,6 +64,6 @@ test.skipIf(await sandboxProblem()).each([
   await expectInterrupted(
     ['run', 'crash', '--system', './members.ts'],
     { PATH },
-    guideFolder('docs/systems.md'),
+    guideFolder('docs/custom-systems.md'),
   );
 });

@@ -33,7 +33,9 @@ test.each(['etcd', 'kafka', 'kubernetes:liveness', 'hadoop'])(
 );
 
 test.each(readProducts(DATA))('$system: what really happened is what the guide says', (product) => {
-  const rows = pageOf(product.system).match(/^\| (?:a kill|silence|isolation|a polite stop) \|.*/gm)!;
+  const rows = pageOf(product.system).match(
+    /^\| (?:crash \(SIGKILL\)|host failure|partition|graceful shutdown \(SIGTERM\)) \|.*/gm,
+  )!;
   const cells = rows.flatMap((row) => row.replaceAll('<br>', ' ').split('|').slice(2, -1));
   expect(rows).toHaveLength(4);
   expect(cells.filter((cell) => !tablesOf([product]).includes(`|${cell}|`))).toEqual([]);

@@ -11,9 +11,9 @@ import { guideFolder } from '../../../dev/testing/guides.ts';
 import { which } from '../programs.ts';
 
 test.skipIf(process.platform !== 'linux' || !(await which('python3')))(
-  'docs/systems.md: members of its example notice a crash, and a restart',
+  'docs/custom-systems.md: members of its example notice a crash, and a restart',
   async () => {
-    const folder = guideFolder('docs/systems.md');
+    const folder = guideFolder('docs/custom-systems.md');
     const { system } = await loadSystem('./members.ts', folder);
     const all = [1, 2, 3].map((number): Member => {
       return { number, name: `n${number}`, address: `127.7.0.${number}`, folder };
