@@ -19,7 +19,7 @@ import { overheadLines } from './overhead-csv.ts';
 /** Every figure with its bounds, for spreadsheets and scripts. */
 export default defineReporter<Result | CurveResult | BenchResult>({
   description:
-    'metrics.csv: one line per scenario, detector setting and phase; overhead.csv: traffic, CPU time and memory',
+    'metrics.csv: one row per scenario, configuration and phase; overhead.csv: traffic, CPU time and memory',
   render: ({ result, files, measured }) => ({
     [files.csv]: csvOf(linesOf(result)),
     ...(measured && 'scenarios' in result && { [OVERHEAD_CSV]: csvOf(overheadLines(result, measured)) }),

@@ -56,8 +56,8 @@ export function comparisonChart(
     scale: { type: 'log' as const, domain, nice: false },
     axis: {
       title: isNarrow
-        ? '← less · b over a · more →'
-        : '← b is less · b over a · b is more: slower, more false positives or more traffic →',
+        ? '← lower · b / a · higher →'
+        : '← b is lower · ratio b / a · b is higher (slower, more false positives or more traffic) →',
       labelOverlap: true,
       values: ticks.filter((tick) => tick >= domain[0]! && tick <= domain[1]!),
       labelExpr: "datum.value == 1 ? 'equal' : '×' + format(datum.value, '~r')",
@@ -76,7 +76,8 @@ export function comparisonChart(
   const color = { field: 'verdict', type: 'nominal' as const, scale };
   return {
     $schema: 'https://vega.github.io/schema/vega-lite/v6.json',
-    description: 'How b differs from a in each figure, with intervals and the margin; to the right is worse.',
+    description:
+      'Ratio of b to a for each metric, with confidence intervals and the margin; further right is worse.',
     padding: { left: 8, right: 18, top: 8, bottom: 8 },
     width,
     height: (isNarrow ? 34 : 24) * order.length + AROUND,

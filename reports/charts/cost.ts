@@ -66,7 +66,7 @@ export function costChart(
       ...(cpu.length > 0
         ? [chart(cpu, hasShare ? 'Process CPU, % of a core' : 'Process CPU per heartbeat, µs')]
         : []),
-      ...(state.length > 0 ? [chart(state, 'State per peer, bytes')] : []),
+      ...(state.length > 0 ? [chart(state, 'Memory per peer, bytes')] : []),
       ...(traffic.length > 0 ? [chart(traffic, 'Traffic per node, B/s')] : []),
     ],
     resolve: { scale: { x: 'independent', y: 'independent' } },
@@ -142,7 +142,7 @@ export function stateCostChart({ rows }: BenchResult): TopLevelSpec {
     // a log axis has no zero
     return { ...place(row), value: Math.max(1, bytesPerPeer), text };
   });
-  return benchChart(points, 'State per peer, bytes');
+  return benchChart(points, 'Memory per peer, bytes');
 }
 
 function place({ setting, window }: BenchRow): { detector: string; window: string } {

@@ -66,14 +66,13 @@ export function curveChart(data: CurveData, highlighted: readonly string[], time
   };
   return {
     $schema: 'https://vega.github.io/schema/vega-lite/v6.json',
-    description:
-      'What settings of failure detectors cost: detection time against false positive rate; lower left is better.',
+    description: 'Detection time against false-positive rate for each configuration; lower left is better.',
     ...layout,
     concat: [
       {
         width: length,
         height,
-        title: smallTitle('False positives per hour and pair'),
+        title: smallTitle('False positives per link-hour'),
         layer: [
           stripLayer({ x: 0, x2: length, y: height - y.strip[1], y2: height }),
           {

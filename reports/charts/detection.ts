@@ -39,7 +39,7 @@ export function detectionChart(scenario: ScenarioResult, width: number = WIDTH):
   const named = new Set([...labels.keys()].map(({ label }) => label));
   return {
     $schema: 'https://vega.github.io/schema/vega-lite/v6.json',
-    description: 'Share of crashes detected over time, for each setting; further left is faster.',
+    description: 'Share of crashes detected over time, for each configuration; further left is faster.',
     ...layout,
     concat: [
       {

@@ -9,14 +9,14 @@ const ROW = 15;
 /** What the bars of settings mean. All other bars are named where they are. */
 const OPINIONS = {
   suspected: 'ink',
-  'suspected wrongly': 'bad',
-  'suspected while cut off': 'muted',
+  'false positive': 'bad',
+  'suspected in partition': 'muted',
   'not scored': 'line',
 } as const;
-const OTHERS = { up: 'line', down: 'ink', stalled: 'soft', 'cut off': 'soft', fault: 'soft' } as const;
+const OTHERS = { up: 'line', down: 'ink', stalled: 'soft', partitioned: 'soft', fault: 'soft' } as const;
 /** The meaning of dark bars in rows that are no settings. */
 const TITLES: Readonly<Record<string, string>> = {
-  truth: 'peer down or cut',
+  truth: 'peer unreachable',
   observer: 'observer stalled',
 };
 const MARGIN = 30;
@@ -78,7 +78,7 @@ export function timelineChart(
   } satisfies PositionFieldDef<string>;
   return {
     $schema: 'https://vega.github.io/schema/vega-lite/v6.json',
-    description: `Truth, faults and opinions on the link from ${link.from} to ${link.to}.`,
+    description: `Peer state, faults and suspicions on the link from ${link.from} to ${link.to}.`,
     padding: 4,
     width: length,
     height: ROW * rows.length,
@@ -121,7 +121,7 @@ export function timelineChart(
   };
 }
 
-const STATES = { up: 'up', down: 'down', stalled: 'stalled', cut: 'cut off' } as const;
+const STATES = { up: 'up', down: 'down', stalled: 'stalled', cut: 'partitioned' } as const;
 
 function stateBars(row: string, spans: readonly TruthSpan[]) {
   return spans.map(({ state, from, until }) => ({
@@ -164,8 +164,8 @@ function splitByTruth(
 
 /** Nobody can tell a peer that is cut off from a dead one, so suspecting it is never shown as wrong. */
 function kindOf(state: TruthSpan['state'], isScored: boolean): keyof typeof OPINIONS {
-  if (state === 'cut') return 'suspected while cut off';
-  if (isScored) return 'suspected wrongly';
+  if (state === 'cut') return 'suspected in partition';
+  if (isScored) return 'false positive';
   return state === 'down' ? 'suspected' : 'not scored';
 }
 

@@ -77,7 +77,7 @@ const DOTS_PER_INCH = 600;
 
 export async function toPng(spec: object, size: Size, onMissing: OnMissing): Promise<Uint8Array> {
   const { Resvg, initWasm } = await import('@resvg/resvg-wasm').catch((cause: unknown) => {
-    throw new FlatlineError('missing-value', 'PNG needs a package that is not installed: @resvg/resvg-wasm', {
+    throw new FlatlineError('missing-value', 'PNG output needs @resvg/resvg-wasm, which is not installed', {
       where: 'flag --format png',
       fix: 'npm install --save-dev @resvg/resvg-wasm, or choose svg or pdf',
       cause,

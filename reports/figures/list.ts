@@ -4,8 +4,8 @@ export const figures = {
   tradeoff: 'detection time against false positives',
   frontier: 'detection time against traffic',
   detection: 'share of crashes detected over time',
-  timeline: 'what one observer thought of one peer',
-  cost: 'processor time and memory',
+  timeline: 'one observer’s suspicions of one peer over time',
+  cost: 'CPU time, memory and traffic',
 } as const;
 
 export type FigureName = keyof typeof figures;
@@ -16,8 +16,8 @@ export type Format = (typeof formats)[number];
 
 export const sizes = {
   column: { millimetres: 85, description: '85 mm, for one column of a paper' },
-  page: { millimetres: 170, description: '170 mm, for a whole page' },
-  web: { millimetres: undefined, description: '860 px, in the light or dark colours of the reader' },
+  page: { millimetres: 170, description: '170 mm, for the full page width' },
+  web: { millimetres: undefined, description: '860 px, follows the reader’s light or dark theme' },
 } as const;
 
 export type Size = keyof typeof sizes;

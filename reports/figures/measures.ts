@@ -36,7 +36,7 @@ export function measureNamed(id: string): Measure {
   const known = detectorMetrics.map((metric) => metric.id);
   throw new FlatlineError('unknown-name', `unknown metric "${id}"${didYouMean(id, known)}`, {
     where: 'flag --metric',
-    fix: 'use a name of: flatline list metrics',
+    fix: 'see flatline list metrics',
   });
 }
 
@@ -53,7 +53,7 @@ function titleOf({ metric, aggregate }: DetectorMetric): string {
 
 /** No metric, because it grows with the number of crashes. */
 export const slowest: Measure = {
-  ...{ title: 'Slowest detection', unit: 'ms', better: 'lower', isTime: true },
+  ...{ title: 'Max detection time', unit: 'ms', better: 'lower', isTime: true },
   of: ({ figures }) => ({ value: figures.unnoticed > 0 ? null : figures.slowest }),
 };
 

@@ -43,7 +43,7 @@ function axesOf(measures: readonly Measure[]): Axes {
   if (second)
     throw new FlatlineError('conflicting-options', `there is no axis left for “${second.title}”`, {
       where: 'flag --metric',
-      fix: 'choose one time, such as detection_time_mean, and one other metric, such as query_accuracy; a table takes any number: -o table.tex',
+      fix: 'choose one time metric and one other metric, such as detection_time_mean,query_accuracy; for more metrics, write a table with -o table.tex',
     });
   return { x, y: y?.id === 'false_positive_rate' ? undefined : y };
 }
@@ -110,7 +110,7 @@ function valueOn(measure: Measure, setting: PlottedSetting): Estimate | undefine
 
 function axisTitle({ title, unit, better }: Measure): string {
   if (unit === 'ms') return `${title}, seconds`;
-  if (unit === '1/h') return `${title} per hour`;
+  if (unit === '1/h') return `${title} per link-hour`;
   if (unit === 'share' && better === 'higher') return `1 − ${title.toLowerCase()}`;
   return headWithUnit(title, unit);
 }
@@ -133,7 +133,7 @@ export function highlighted(names: readonly string[] | undefined, plots: readonl
     );
     if (own.length > 0) return detectorsOf(own);
     const known = detectorsOf(settings);
-    throw new FlatlineError('unknown-name', `there is no detector "${name}"${didYouMean(name, known)}`, {
+    throw new FlatlineError('unknown-name', `this run has no detector "${name}"${didYouMean(name, known)}`, {
       where: 'flag --highlight',
       fix: `use one of ${known.join(', ')}`,
     });

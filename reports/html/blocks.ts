@@ -57,7 +57,7 @@ async function blockHtml(block: Block, level: 3 | 4): Promise<Html> {
     case 'chart': {
       const { title, caption } = block;
       const [spec, narrow] = [block.spec(), block.narrow?.()];
-      if (!spec) return html`<p class="aside">${title}: there are no figures to draw.</p>`;
+      if (!spec) return html`<p class="aside">${title}: no data to plot.</p>`;
       return html`<figure><figcaption>${headingOf(title, level)}${caption && html`<p class="aside">${caption}</p>`}</figcaption>
 ${await drawing(spec, title)}${narrow && html`<div class="narrow">${await drawing(narrow, title)}</div>`}</figure>`;
     }

@@ -8,7 +8,7 @@ import { nodesScript } from './run/overhead/nodes.ts';
 import { runCss } from './run/style.ts';
 
 export default defineReporter<unknown>({
-  description: 'report.html: tables and charts in one file that needs no network',
+  description: 'report.html: tables and charts in one self-contained file',
   async render(report) {
     const page = isRun(report)
       ? htmlDocument(titleOf(report.result), await runPage(report), runCss, nodesScript)

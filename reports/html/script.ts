@@ -29,7 +29,7 @@ export const script = `(() => {
     // the versions of a chart for other widths are hidden
     if (outline.width === 0) return;
     const labels = [...svg.querySelectorAll('text')].map((text) => text.getBoundingClientRect());
-    svg.firstChild.insertAdjacentHTML('beforeend', '<g class="today-mark"><circle r="8"/><text>today</text></g>');
+    svg.firstChild.insertAdjacentHTML('beforeend', '<g class="today-mark"><circle r="8"/><text>current</text></g>');
     const mark = svg.firstChild.lastChild;
     const word = mark.lastChild;
     mark.setAttribute('transform', 'translate(' + x + ' ' + y + ')');
@@ -37,10 +37,10 @@ export const script = `(() => {
       word.setAttribute('x', dx);
       word.setAttribute('y', dy);
       const box = word.getBoundingClientRect();
-      return x + dx + 40 < svg.viewBox.baseVal.width - 30 &&
+      return x + dx + 50 < svg.viewBox.baseVal.width - 30 &&
         labels.every((other) => box.left > other.right || box.right < other.left || box.top > other.bottom || box.bottom < other.top);
     };
-    if (![[12, 4], [-52, 4], [-20, -13], [-20, 22]].some(fits)) word.remove();
+    if (![[12, 4], [-62, 4], [-25, -13], [-25, 22]].some(fits)) word.remove();
   };
 
   const followHash = () => {

@@ -5,16 +5,16 @@ import { type ColumnOf, figures, filesNamed, type Report, tableOf, text, words }
 import { showMachine } from '../text.ts';
 
 export function benchReport(result: BenchResult): Report<BenchResult> {
-  const loop = { ...result.baseline, label: 'a bare loop', params: {}, ratio: 1 };
+  const loop = { ...result.baseline, label: 'bare loop', params: {}, ratio: 1 };
   const { machine, seed, beats, time, batch, flatline } = result;
   return {
-    title: 'What does a failure detector cost?',
+    title: 'Failure detector overhead',
     files: filesNamed('bench'),
     facts: [
       ['machine', showMachine(machine)],
       [
         'method',
-        `${beats}; seed ${seed}; ${round(time)} ms per task, batches of ${batch}; each detector runs alone in a worker, with its state in the CPU cache`,
+        `${beats}; seed ${seed}; ${round(time)} ms per measurement, batches of ${batch}; each detector runs alone in a worker thread, with its state in the CPU cache`,
       ],
       ['flatline', flatline],
     ],
@@ -26,7 +26,7 @@ export function benchReport(result: BenchResult): Report<BenchResult> {
             kind: 'chart',
             title: 'Time per heartbeat',
             caption:
-              'Points are medians. Bars include the 95 % interval of the mean, which disturbances shift to the right. The dashed line is a bare loop that only stores the last arrival.',
+              'Points are medians. Bars extend to the 95% CI of the mean, which host noise shifts to the right. The dashed line is a bare loop that only stores the last arrival.',
             spec: () => heartbeatCostChart(result),
           },
           { kind: 'chart', title: 'Memory per peer', spec: () => stateCostChart(result) },
@@ -48,25 +48,29 @@ type BenchLine = Pick<BenchRow, 'label' | 'params' | 'heartbeat' | 'ratio' | 'su
 const COLUMNS: readonly ColumnOf<BenchLine>[] = [
   words('detector', ({ label, params }) => ({ text: label, tooltip: JSON.stringify(params) })),
   figures(
-    'heartbeat, ns, median',
+    'heartbeat, ns, p50',
     ({ heartbeat }) => tenth(heartbeat.p50),
     'Median time per heartbeat. Each sample is the mean of a batch.',
   ),
   figures(
     '× loop',
     ({ ratio }) => tenth(ratio),
-    'Median time per heartbeat, relative to the baseline of the same run.',
+    'Median time per heartbeat, relative to the bare loop in the same run.',
   ),
   figures('p99', ({ heartbeat }) => tenth(heartbeat.p99), '99th percentile of the batches.'),
   figures('mean', ({ heartbeat }) => tenth(heartbeat.mean), 'Mean of the batches.'),
-  figures('±', ({ heartbeat }) => `${tenth(heartbeat.rme)}%`, 'Margin of error of the mean, 95 %.'),
   figures(
-    'suspicion, ns, median',
+    '±',
+    ({ heartbeat }) => `${tenth(heartbeat.rme)}%`,
+    'Margin of error of the mean, at 95% confidence.',
+  ),
+  figures(
+    'suspicion, ns, p50',
     ({ suspicion }) => (suspicion ? tenth(suspicion.p50) : '–'),
     'Median time to compute the suspicion level, within two intervals after the last heartbeat.',
   ),
   figures(
-    'state, bytes',
+    'memory, bytes',
     ({ state }) => String(state.bytesPerPeer),
     'Heap and array buffers per monitored peer.',
   ),
@@ -81,6 +85,8 @@ function peersText({ peers, rows }: BenchResult): string {
   const fewer = rows
     .filter(({ state }) => state.peers < peers)
     .map(({ label, state }) => `${label}: ${state.peers}`);
-  const text = `State is measured over ${peers} detectors at once, each with a full window`;
-  return fewer.length === 0 ? `${text}.` : `${text}; over fewer if that took too long (${fewer.join(', ')}).`;
+  const text = `Memory is averaged over ${peers} detector instances, each with a full window`;
+  return fewer.length === 0
+    ? `${text}.`
+    : `${text}. Slow detectors use fewer instances (${fewer.join(', ')}).`;
 }

@@ -7,17 +7,17 @@ import type { Terminal } from './terminal.ts';
 const MIN_TIME = 1;
 const MAX_TIME = 60_000;
 const HELP = `
-Each detector runs in a thread of its own, so that none affects the compiled code of another. Absolute times vary with
-the machine: compare the ratios to the bare loop within one run.`;
+Each detector runs in its own thread, so detectors cannot affect each other's JIT compilation. Absolute times depend
+on the machine, so compare the ratios to the bare loop within one run.`;
 
 export function benchCommand(terminal: Terminal) {
   return new Command('bench')
     .option(
       '-d, --detector <spec...>',
-      'detectors to measure, such as phi, phi:window=100 or ./my-detector.ts (default: all built-in ones)',
+      'detectors to measure, such as phi, phi:window=100 or ./my-detector.ts (default: all built-in detectors)',
     )
     .addOption(
-      new Option('--window <counts>', 'window sizes to try, separated by commas')
+      new Option('--window <counts>', 'comma-separated window sizes, in heartbeats')
         .argParser(windows)
         .default([100, 1000], '100,1000'),
     )
@@ -27,8 +27,8 @@ export function benchCommand(terminal: Terminal) {
         .default(250, '250ms'),
     )
     .option('--peers <number>', 'number of peers when measuring memory', wholeNumber(1), 10_000)
-    .option('--seed <number>', 'seed for jitter and losses', wholeNumber(0), SEED)
-    .option('-o, --out <folder>', 'folder for bench.html, bench.csv and bench.json', '.flatline/bench')
+    .option('--seed <number>', 'seed for jitter and packet loss', wholeNumber(0), SEED)
+    .option('-o, --out <directory>', 'directory for bench.html, bench.csv and bench.json', '.flatline/bench')
     .option('--json', 'print the result as JSON')
     .option('--quiet', 'hide progress')
     .addHelpText('after', HELP)

@@ -36,13 +36,17 @@ export async function saveFigures(
   if (!ending && /^[a-z]{3,4}$/.test(extension) && !existsSync(out))
     throw new FlatlineError('invalid-value', `flatline cannot write ${extension} files`, {
       where: 'flag --out',
-      fix: `use ${formats.map((known) => `.${known}`).join(', ')}, or an existing folder`,
+      fix: `use ${formats.map((known) => `.${known}`).join(', ')}, or an existing directory`,
     });
   if (ending && format && ending !== format)
-    throw new FlatlineError('conflicting-options', `${out} is no ${format} file`, {
-      where: 'flag --format',
-      fix: 'leave it out: the name of the file says the format',
-    });
+    throw new FlatlineError(
+      'conflicting-options',
+      `the extension of ${out} does not match --format ${format}`,
+      {
+        where: 'flag --format',
+        fix: 'remove --format, because the file extension selects the format',
+      },
+    );
   const missing = new Set<string>();
   const onMissing = (letters: string): void => [...letters].forEach((letter) => missing.add(letter));
   const chosen = ending ?? format ?? 'svg';
@@ -51,15 +55,15 @@ export async function saveFigures(
   const files = await ('traces' in found ? drawRecordings(found, request) : drawFigures(found, request));
   if (missing.size > 0)
     warn({
-      message: `no font on this machine has ${[...missing].join('')}, so the figure shows boxes: install one, such as Noto Sans, or write an SVG, which leaves them to the fonts of readers`,
+      message: `no installed font has glyphs for ${[...missing].join('')}, so the figure shows empty boxes. Install a font such as Noto Sans, or write an SVG, which uses the reader’s fonts`,
       where: `flag --format ${chosen}`,
     });
   if (!ending) return writeFiles(out, files);
   const [content, ...more] = Object.values(files);
   if (more.length > 0)
-    throw new FlatlineError('conflicting-options', `${figure} has a file for each scenario`, {
+    throw new FlatlineError('conflicting-options', `--figure ${figure} writes one file per scenario`, {
       where: 'flag --out',
-      fix: 'choose a folder, or one scenario with --scenario',
+      fix: 'pass a directory, or select one scenario with --scenario',
     });
   return writeFiles(dirname(out), { [basename(out)]: content! });
 }

@@ -39,7 +39,7 @@ export function tradeoffSheet(
   const unlabelled = [...new Set(scatters.flatMap((scatter) => scatter.unlabelled))];
   const key: KeyEntry[] = [
     ...(points.some((point) => isNoneSeen(point) && point.y.high)
-      ? [{ text: 'none seen, at its 95% upper bound', style: noneSeenStyle('soft', 30) }]
+      ? [{ text: 'none seen (95% upper bound)', style: noneSeenStyle('soft', 30) }]
       : []),
     ...(points.some(({ flaw }) => flaw !== undefined) ? [{ text: 'ruled out', style: flawedStyle(42) }] : []),
     ...(views.some(({ hollow = [] }) => hollow.length > 0)

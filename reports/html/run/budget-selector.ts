@@ -48,7 +48,9 @@ function statementOf(group: Group, budget: number): Html {
   }
   if (verdict === 'undecided') {
     const bound = typeof perHour.high === 'number' && perHour.high > budget;
-    const reason = bound ? `may have up to ${showNumber(perHour.high!)} per link-hour` : 'may be within it';
+    const reason = bound
+      ? `may have up to ${showNumber(perHour.high!)} per link-hour`
+      : 'may be within budget';
     return html`<b>This run is too short to decide:</b> ${name} ${reason}.`;
   }
   const statistic = statisticOf(group);
@@ -82,7 +84,7 @@ function passedOver(group: Group, chosen: Setting, budget: number): string {
   const worst = worstScenario(leftmost, budget);
   if (worst !== undefined) return ` ${leftmost.name} is faster, but has ${worst}.`;
   if (leftmost.mean! < chosen.mean!) return '';
-  return ` ${leftmost.name} has a lower ${statistic}, but the mean decides.`;
+  return ` ${leftmost.name} has a lower ${statistic}, but configurations are ranked by mean detection time.`;
 }
 
 /** `420 per link-hour in gc-pause`, if a scenario exceeds the budget with 95% confidence. */

@@ -55,7 +55,7 @@ export async function tradeoffFigure(group: Group, data: TradeoffData, placing: 
   const drawings = await scatterDrawings(data, variants, formats, RATE_MARGINS);
   const flawed = data.points.filter(({ flaw }) => flaw !== undefined);
   const key = [
-    data.points.some(isNoneSeen) && html`<span>▽ none seen, at its 95% upper bound</span>`,
+    data.points.some(isNoneSeen) && html`<span>▽ none seen (drawn at the 95% upper bound)</span>`,
     !data.points.every(isNoneSeen) && html`<span>│ 95% CI</span>`,
     flawed.length > 0 && html`<span><b class="bad">✕</b> ${flawed.length} ruled out: ${flawsIn(data)}</span>`,
   ];
@@ -126,7 +126,7 @@ export async function frontierFigure(sweep: Sweep, height: number, level: 2 | 3)
     caption: html`The fastest configuration within budget at each interval.`,
     yTitle: `↑ ${trafficAxisOf(sweep.main.settings).title}`,
     xTitle: `detection time, ${statisticOf(...sweep.groups)} →`,
-    alternative: `Traffic against detection time, under the budget of the run. ${described.join('; ') || 'No interval has a configuration within it'}.`,
+    alternative: `Traffic against detection time, under the run’s budget. ${described.join('; ') || 'No interval has a configuration within budget'}.`,
     drawings,
     key: absent,
   });
@@ -156,7 +156,7 @@ function timeTitle(group: Group): string {
 
 function alternativeText(amount: string, { points }: TradeoffData): string {
   const curves = fewOf(curveNamesOf(points));
-  return `${amount} of ${counted(points.length, 'configuration')} of ${curves}, against detection time. The tables below have the values.`;
+  return `${amount} against detection time for ${counted(points.length, 'configuration')} of ${curves}. The tables below have the values.`;
 }
 
 function scatterDrawings(

@@ -36,7 +36,7 @@ export async function chartsSection(page: RunPage): Promise<Html> {
   );
   const omitted = groups.length - drawn.length;
   return html`<section class="charts" aria-label="Trade-off">${budgetSelector(drawn)}
-${parts}${omitted > 0 && html`<p class="aside">Another ${omitted} have no charts. The tables below have their values.</p>`}</section>`;
+${parts}${omitted > 0 && html`<p class="aside">Charts are omitted for ${omitted} more. The tables below have their values.</p>`}</section>`;
 }
 
 async function groupCharts(

@@ -10,7 +10,7 @@ export async function checksSection({ result }: RunPage): Promise<Html> {
   const open = openChecks(checks);
   if (checks.length === 0) return html``;
   if (open.length === 0) return html`<p class="passed">All ${checks.length} checks passed.</p>`;
-  return html`<section class="checks" aria-labelledby="checks:"><h2 id="checks:">Which checks did not pass?</h2>
+  return html`<section class="checks" aria-labelledby="checks:"><h2 id="checks:">Checks that did not pass</h2>
 <p class="say">${showTally(checks.map(({ check }) => check))}.</p>
 ${await blocksHtml(open)}</section>`;
 }

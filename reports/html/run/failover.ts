@@ -14,7 +14,7 @@ export function failoverSection({ result }: RunPage): Html | undefined {
   if (!shown) return undefined;
   const others = all.filter((one) => one !== shown);
   const back = writesBack(shown);
-  const end = back === undefined ? '' : ` Writes worked again ${seconds(back)} later.`;
+  const end = back === undefined ? '' : ` Writes recovered after ${seconds(back)}.`;
   return html`<section aria-labelledby="failover:"><h2 id="failover:">${struckText(shown)}.${end}</h2>
 ${pictureOf(shown)}
 ${others.length > 0 && html`<details><summary>${others.length} more</summary><ul class="also">${others.map((one) => html`<li>${storyText(one)}</li>`)}</ul></details>`}</section>`;
@@ -46,15 +46,15 @@ function pictureOf(failover: Failover): Html {
 `;
   const lanes = [
     lane(node, [
-      bar('up', from, 0, 'works'),
+      bar('up', from, 0, 'up'),
       bar('down', 0, until, struckText(failover).slice(node.length + 1)),
     ]),
     ...(noticed === undefined
       ? []
       : [
           lane(
-            'the others',
-            [bar('up', from, noticed, `trust ${node}`), bar('stalled', noticed, until, 'suspect it')],
+            'other nodes',
+            [bar('up', from, noticed, `trust ${node}`), bar('stalled', noticed, until, `suspect ${node}`)],
             noticed,
           ),
         ]),
@@ -64,7 +64,7 @@ function pictureOf(failover: Failover): Html {
             'leader',
             [
               bar('up', from, 0, node),
-              bar('failing', 0, leader.after, 'nobody'),
+              bar('failing', 0, leader.after, 'none'),
               bar('up', leader.after, until, leader.node),
             ],
             leader.after,
@@ -76,9 +76,9 @@ function pictureOf(failover: Failover): Html {
           lane(
             'writes',
             [
-              bar('up', from, 0, 'work'),
+              bar('up', from, 0, 'succeed'),
               bar('failing', 0, back ?? until, 'fail'),
-              bar('up', back ?? until, until, 'work again'),
+              bar('up', back ?? until, until, 'succeed'),
             ],
             back,
           ),

@@ -30,8 +30,8 @@ export function mistakesSection(page: RunPage): Html {
   if (shown.length === 0) return html``;
   const rest = all.length - new Set(shown.map(({ setting }) => setting)).size;
   const command = explainCommand(page.result, all[0]![0]!.setting.label);
-  return html`<section class="mistakes" aria-labelledby="mistakes:"><h2 id="mistakes:">Why were live peers taken for dead?</h2>
-<p class="say">The longest false positives of ${rest > 0 ? counted(all.length - rest, 'setting') : 'each setting'}.${command && html` For others, name a setting, and <code>--peer</code> or <code>--at</code> if you like: <code>${command}</code>`}</p>
+  return html`<section class="mistakes" aria-labelledby="mistakes:"><h2 id="mistakes:">Longest false positives</h2>
+<p class="say">Shown for ${rest > 0 ? counted(all.length - rest, 'configuration') : 'each configuration'}.${command && html` To explain another false positive, run this command with a different <code>-d</code>, <code>--peer</code> or <code>--at</code>: <code>${command}</code>`}</p>
 ${shown.map((mistake) => mistakeHtml(mistake, page))}</section>`;
 }
 
@@ -59,7 +59,7 @@ function mistakeHtml({ setting, scenario, longest }: Mistake, { result }: RunPag
   const where = result.scenarios.length > 1 ? ` in ${scenario.title}` : '';
   const command = explainCommand(result, setting.label, { scenario, longest });
   return html`<details><summary>${setting.name}: ${seconds(lasted)}${where} <span>${incident.peer}, trial ${trial + 1}</span></summary>
-<p>${words}</p>${incident.heartbeats.length > 0 && drawing(incident)}${command && html`<p class="fine">What would have prevented it: <code>${command}</code></p>`}</details>
+<p>${words}</p>${incident.heartbeats.length > 0 && drawing(incident)}${command && html`<p class="fine">Find a fix: <code>${command}</code></p>`}</details>
 `;
 }
 
@@ -72,10 +72,10 @@ const STEP = 9;
 
 const KINDS = {
   waiting: ['wait', 'waiting'],
-  suspected: ['dead', 'taken for dead'],
-  'observer paused': ['met', 'observer did not run'],
-  'peer paused': ['met', 'peer did not run'],
-  'link cut': ['met', 'link cut'],
+  suspected: ['dead', 'suspected'],
+  'observer paused': ['met', 'observer paused'],
+  'peer paused': ['met', 'peer paused'],
+  'link cut': ['met', 'partition'],
 } as const satisfies Readonly<Record<IncidentBar['what'], readonly [string, string]>>;
 
 function drawing(incident: Incident): Html {
@@ -102,5 +102,5 @@ ${ticks.map((tick) => html`<path class="grid" d="M${x(tick)} ${TOP}V${bottom}"/>
 ${labels.map((row) => html`<text class="tick" x="${LEFT - 6}" y="${y(row) + 4}" text-anchor="end">${(heartbeats[row]!.at / 1000).toFixed(1)}</text>`)}
 ${[...paths].map(([what, path]) => html`<path class="${KINDS[what][0]}" d="${path}"/>`)}
 <path class="limit" d="${limits!.join('')}"/><path class="lost" d="${lost!.join('')}"/><path class="next" d="${arrivals!.join('')}"/></svg>
-<div class="key"><span><i class="next"></i>next heartbeat</span><span><i class="limit"></i>limit</span>${key.map(([kind, name]) => html`<span><i class="${kind}"></i>${name}</span>`)}${lost!.length > 0 && html`<span>× lost</span>`}</div></figure>`;
+<div class="key"><span><i class="next"></i>next heartbeat</span><span><i class="limit"></i>timeout</span>${key.map(([kind, name]) => html`<span><i class="${kind}"></i>${name}</span>`)}${lost!.length > 0 && html`<span>× lost</span>`}</div></figure>`;
 }

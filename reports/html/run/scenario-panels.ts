@@ -79,7 +79,7 @@ export async function scenarioPanels(group: ShownGroup, overall: TradeoffData, p
   const omitted = group.scenarios.length - panels.length;
   return html`${grid(figures.slice(0, MAX_OPEN_PANELS))}${
     collapsed.length > 0 &&
-    html`<details><summary>${counted(collapsed.length + omitted, 'more scenario')}</summary>${grid(collapsed)}${omitted > 0 && html`<p class="aside">Another ${omitted} have no panel. Their values are under “All numbers”.</p>`}</details>`
+    html`<details><summary>${counted(collapsed.length + omitted, 'more scenario')}</summary>${grid(collapsed)}${omitted > 0 && html`<p class="aside">Panels are omitted for ${omitted} more. Their values are under “All metrics”.</p>`}</details>`
   }`;
 }
 

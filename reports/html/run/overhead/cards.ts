@@ -54,12 +54,14 @@ export function wireCard({ groups }: RunPage): Html | undefined {
     ];
   });
   const transports = list([...new Set(used.map(({ transport }) => transport))]);
-  const otherSizes = byPayload.length > 1 ? ' Some scenarios have another heartbeat size.' : '';
+  const otherSizes = byPayload.length > 1 ? ' Some scenarios use a different heartbeat size.' : '';
   return card(
     `One ${showNumber(payload)}-byte heartbeat on the wire`,
     ['transport', 'packets', 'bytes', '×\u00a0payload'],
     rows,
-    [`This run uses ${transports}.${otherSizes} IPv4, both directions, with handshakes and ACKs.`],
+    [
+      `This run uses ${transports}.${otherSizes} Counts cover IPv4 packets in both directions, including handshakes and ACKs.`,
+    ],
   );
 }
 
@@ -74,9 +76,9 @@ export function detectorCard(
   measured: MeasuredOverhead | undefined,
   extrapolates: boolean,
 ): Html {
-  const title = 'CPU and memory of the detectors';
+  const title = 'Detector CPU and memory';
   if (!measured)
-    return card(title, [], [], ['Not measured: this run stored no measurements of its detectors.']);
+    return card(title, [], [], ['Not measured: this run has no saved CPU or memory measurements.']);
   const byLabel = new Map(measured.detectors.map((one) => [one.label, one]));
   const settings = groups.flatMap((group) => group.settings);
   const detectors = [...Map.groupBy(settings, ({ detector }) => detector)].map(([name, own]) => {
@@ -100,7 +102,7 @@ export function detectorCard(
   });
   const heads = ['detector', 'CPU per heartbeat', 'memory per peer'];
   const method =
-    'Measured in Node.js on the host of this run, without receiving and parsing. Ranges span configurations.';
+    'Measured in Node.js on this run’s host, excluding network I/O and parsing. A range covers all configurations of a detector.';
   return card(title, extrapolates ? [...heads, html`observer of ${nodeCount()} nodes`] : heads, rows, [
     ...(rows.length > 0 ? [method] : []),
     ...notMeasuredNotes(detectors.flatMap(({ overheads }) => overheads)),
@@ -157,12 +159,7 @@ export function processCard({ result }: RunPage): Html | undefined {
     }),
   );
   if (rows.length === 0) return undefined;
-  return card(
-    'CPU and memory of the live processes',
-    ['process', 'CPU, share of a core', 'peak memory'],
-    rows,
-    [
-      `Whole processes, with Node.js, recording and all detectors.${live.length > 1 ? ' A range spans the scenarios.' : ''}`,
-    ],
-  );
+  return card('Live process CPU and memory', ['process', 'CPU, share of a core', 'peak memory'], rows, [
+    `Values cover the whole process, including Node.js, trace recording and all detectors.${live.length > 1 ? ' A range covers all scenarios.' : ''}`,
+  ]);
 }

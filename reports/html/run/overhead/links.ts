@@ -37,7 +37,7 @@ export function linkTrafficHtml({ result, groups }: RunPage): Html | undefined {
   );
   return html`<table class="links"><thead><tr><th scope="col">Heartbeat interval<small>fastest configuration within budget</small></th>${columns.map(({ head, detail, isText }) => html`<th scope="col"${isText && html` class="words"`}>${head}<small>${detail}</small></th>`)}</tr></thead>
 ${bodies}</table>
-<p class="say">${budgetOverLinks(sweeps)} Cluster values are extrapolated, not measured: one link times the number of links, without congestion. ${trafficNotes(shown).join(' ')}</p>`;
+<p class="say">${budgetOverLinks(sweeps)} Cluster values are extrapolated, not measured: they multiply one link by the number of links and ignore congestion. ${trafficNotes(shown).join(' ')}</p>`;
 }
 
 /** A group outside any sweep is a sweep of one interval. */
@@ -67,9 +67,9 @@ function trafficNotes(groups: readonly Group[]): string[] {
   const sendsFewer = (group: Group): boolean =>
     (linkTrafficOf(group)!.messages * group.scenarios[0]!.interval) / 1000 < NEARLY_ALL_SENT;
   return [
-    ...(groups.some(sendsFewer) ? ['Senders skipped some heartbeats, as they do while paused.'] : []),
+    ...(groups.some(sendsFewer) ? ['Senders skipped some heartbeats, for example while paused.'] : []),
     ...(groups.some(hasMixedTraffic)
-      ? ['Scenarios differ in transport or heartbeat size, so traffic is their mean.']
+      ? ['Scenarios differ in transport or heartbeat size, so the table shows their mean traffic.']
       : []),
   ];
 }
@@ -95,9 +95,9 @@ function columnsFor(groups: readonly Group[]): Column[] {
   const hasP99 = groups.every((group) => detectionStatistic(group) === 'p99');
   const hasRivals = groups.some(({ settings }) => settings.length > 1);
   const limitedBy: Column = {
-    head: html`A faster one`,
+    head: html`Next faster`,
     detail: 'exceeds the budget in',
-    label: 'a faster one\nfails in',
+    label: 'next faster\nfails in',
     isText: true,
     cell: (point) => html`${unbrokenNames(fewOf(point.limitedBy) || '–')}`,
   };
@@ -193,7 +193,7 @@ function configurationOf({ setting, verdict, exceededLimits = [], isDominated }:
 
 function budgetOverLinks(sweeps: readonly Sweep[]): Html {
   const [ownBudget, ...others] = new Set(sweeps.map(({ main }) => budgetOf(main)));
-  if (others.length > 0) return html`False positives grow with the number of links too.`;
+  if (others.length > 0) return html`False positives also grow with the number of links.`;
   return forEachBudget(
     'span',
     ownBudget!,

@@ -23,9 +23,9 @@ export function patternTrafficHtml({ groups }: RunPage): Html | undefined {
   const patterns = groups.flatMap(patternsIn);
   if (patterns.length === 0) return undefined;
   const isMean = patterns.some(({ rows }) => rows.length > 1);
-  return html`<table class="links"><thead><tr><th scope="col">Pattern</th><th scope="col">Sent per node<small>on the wire</small></th><th scope="col">Payload<small>per node</small></th><th scope="col" class="words">Messages per second and node<small>by kind</small></th></tr></thead>
+  return html`<table class="links"><thead><tr><th scope="col">Protocol</th><th scope="col">Sent per node<small>on the wire</small></th><th scope="col">Payload<small>per node</small></th><th scope="col" class="words">Messages/s per node<small>by kind</small></th></tr></thead>
 <tbody>${patterns.map(patternRow)}</tbody></table>
-<p class="say">Traffic of patterns is counted at the cluster size that ran, and is not extrapolated: each pattern grows in its own way.${isMean && ' Values are means over the scenarios.'} ${describeTopologyChange(groups.flatMap(({ scenarios }) => scenarios))}</p>`;
+<p class="say">Protocol traffic is measured at this run’s cluster size. It is not extrapolated, because each protocol scales differently.${isMean && ' Values are means over the scenarios.'} ${describeTopologyChange(groups.flatMap(({ scenarios }) => scenarios))}</p>`;
 }
 
 function patternsIn({ scenarios }: Group): PatternTraffic[] {
