@@ -52,7 +52,7 @@ describe('flatline bench', () => {
     const cwd = temporaryFolder();
     const { stdout, stderr } = await flatline(['bench', '-d', 'fixed', ...brief, '--quiet'], { cwd });
     expect(stdout).toMatch(
-      /\n +a bare loop [\s\S]*\n +fixed [\s\S]*compare ratios within one run[\s\S]*seed 42/,
+      /\n +bare loop [\s\S]*\n +fixed [\s\S]*compare ratios within one run[\s\S]*seed 42/,
     );
     expect(stderr).toBe('');
     expect(readdirSync(join(cwd, '.flatline', 'bench'))).toContain('bench.html');

@@ -194,10 +194,10 @@ test('output that is not a run is called what it is', async () => {
   await run(`report ${measured} --reporter json`);
   await run(PROMETHEUS);
   for (const [line, message] of [
-    [`report ${measured} --figure timeline`, 'this is a measurement of flatline outage'],
-    [`report ${measured}/outage.json --figure timeline`, 'this is a measurement of flatline outage'],
-    [`report ${measured} --serve`, 'this is a measurement of flatline outage'],
-    [`compare . ${measured}`, 'this is a measurement of flatline outage'],
+    [`report ${measured} --figure timeline`, 'this is a result of flatline outage'],
+    [`report ${measured}/outage.json --figure timeline`, 'this is a result of flatline outage'],
+    [`report ${measured} --serve`, 'this is a result of flatline outage'],
+    [`compare . ${measured}`, 'this is a result of flatline outage'],
     ['report .flatline/tune --figure tradeoff', 'this result of tune has no settings of detectors'],
     ['compare .flatline/tune .', 'this is a result of flatline tune'],
     ['report a.fltrace', 'this is a trace'],
