@@ -66,7 +66,7 @@ test('gives no advice on a setting of today if the run is too short to choose on
   const html = await htmlOf(withFindings({ ...valid, scenarios: [{ ...valid.scenarios[0]!, rows }] }));
   expect(html).toMatch(/<h1[^>]*>No winner yet/);
   expect(html.match(/(?<=<template data-setting="[^"]+">).*?<\/b>/g)).toEqual(
-    Array.from({ length: 2 }, () => '<p><b>Undecided.</b>'),
+    Array.from({ length: 2 }, () => '<p><b>Inconclusive.</b>'),
   );
 });
 
@@ -94,9 +94,9 @@ inChromium((openPage) => {
     expect(await page.locator('h2').allInnerTexts()).toEqual([
       'Detection time against false positives',
       'Configurations',
-      'A typical false positive of fixed 300ms',
-      'Can you trust this?',
-      'All numbers',
+      'A typical false positive: fixed 300ms',
+      'Sample size and warnings',
+      'All metrics',
       'This run',
     ]);
     expect(problems).toEqual([]);
@@ -113,7 +113,7 @@ inChromium((openPage) => {
 
   test('shows failed checks with their cause, place and command right after the answer', async () => {
     const { page, problems } = await open(withFindings(checked));
-    expect(await page.locator('h2').first().innerText()).toBe('Which checks did not pass?');
+    expect(await page.locator('h2').first().innerText()).toBe('Checks that did not pass');
     const failed = page.locator('.checks details.fail').first();
     expect(await failed.innerText()).toMatch(
       /fail crash › fixed timeout=300ms: detection_time.*scenarios\/crash\.yaml:12:5[\s\S]*the deadline was 300ms[\s\S]*flatline run crash/,
@@ -132,7 +132,7 @@ inChromium((openPage) => {
     const advice = page.locator('#today [role=status]');
     await expect
       .poll(() => advice.innerText())
-      .toContain('Keep it only if 70 false positives in 5 hours are acceptable.');
+      .toContain('Keep it only if 70 false positives in 5 link-hours are acceptable.');
     expect(await page.locator('tr.today th').first().innerText()).toContain('fixed');
     expect(new URL(page.url()).hash).toBe('#today=fixed%20300ms');
     await page.reload();

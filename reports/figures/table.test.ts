@@ -85,7 +85,7 @@ test('names of users are no commands, and letters that LaTeX lacks are named', (
   }));
   const text = latexTable([{ ...plot, settings: named }], [], [], 'column');
   expect(text).toContain('детектор \\textbackslash{}u001b检测}');
-  expect(text).toMatch(/^% .* letters such as д: use LuaLaTeX/m);
+  expect(text).toMatch(/^% .* characters such as д: use LuaLaTeX/m);
   expect(text).toContain('\n{[}x]=0\\% &');
   expect(latexTable([plot], [], [], 'column')).not.toContain('LuaLaTeX');
 });

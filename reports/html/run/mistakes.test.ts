@@ -28,7 +28,7 @@ function sectionIn(html: string): string {
 test('explains the longest false positives of each setting, with the command for the rest', async () => {
   const section = sectionIn(await pageWith(2, 1));
   expect(section.match(/<summary>/g)).toHaveLength(2);
-  expect(section).toContain('four in a row were lost');
+  expect(section).toContain('four heartbeats in a row were lost');
   expect(section).toContain('npx flatline explain x -d &#39;fixed timeout=100ms&#39; --peer n1 --at 14.3s');
 });
 
