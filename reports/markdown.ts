@@ -83,12 +83,14 @@ function collapsed(summary: string, text: string, open = false): string {
 }
 
 function factList(facts: readonly Fact[]): string {
-  return facts
-    .map(
-      ([name, value]) =>
-        `- ${name}: ${typeof value === 'string' ? escapeMarkdown(value) : cellText(value)}\n`,
-    )
-    .join('');
+  const items: string[] = [];
+  for (const [name, value] of facts) {
+    const shown = typeof value === 'string' ? escapeMarkdown(value) : cellText(value);
+    // a fact without a name continues the previous one
+    if (name === '' && items.length > 0) items.push(`${items.pop()}; ${shown}`);
+    else items.push(`${name}: ${shown}`);
+  }
+  return items.map((item) => `- ${item}\n`).join('');
 }
 
 function cellText({ text, small, mark = '', verdict, best, code }: Cell): string {

@@ -12,7 +12,7 @@ import { loadDetector } from '../../../harness/judge/candidates/load.ts';
 import { createCandidate } from '../../../harness/judge/candidates/resolve.ts';
 import { findingsOf, readChecks, ScenarioScorer } from '../../../harness/judge/scoring/index.ts';
 import { SIMULATOR } from '../../../harness/run/cluster/simulated/trial.ts';
-import { statementsOf } from '../../../reports/findings.ts';
+import { type Statement, statementsOf } from '../../../reports/findings.ts';
 import { withUnit } from '../../../reports/text.ts';
 import { trustNotes } from '../../../reports/trust.ts';
 import { type Answer, type Feedback, mishap, type Question, type Reply } from './exercise/messages.ts';
@@ -86,6 +86,7 @@ async function run(candidate: Candidate, trials: NonNullable<Question['trials']>
   return {
     isSolved: statements.some(({ kind }) => kind === 'passed all checks'),
     headline: first!.text,
+    evidence: first!.check?.evidence ?? [],
     ticks: scored.checks.map(({ condition, verdict, measured }) => ({
       state: verdict === 'pass' || verdict === 'fail' ? verdict : 'open',
       text: condition,
@@ -95,11 +96,16 @@ async function run(candidate: Candidate, trials: NonNullable<Question['trials']>
       ],
     })),
     sentences: [
-      ...(first!.more ? [first!.more] : []),
-      ...others.map(({ text, more }) => [text, more].filter(Boolean).join(' ')),
+      ...(first!.more && !first!.check ? [first!.more] : []),
+      ...others.flatMap(sentencesOf),
       ...trustNotes(result).map((note) => `Warning: ${note}`),
     ],
   };
+}
+
+function sentencesOf({ text, more, check }: Statement): string[] {
+  if (check) return [text, ...check.evidence.map((line) => line.join(' '))];
+  return [[text, more].filter(Boolean).join(' ')];
 }
 
 async function checkContract(candidate: Candidate, interval: number): Promise<Feedback> {

@@ -62,7 +62,13 @@ function prepare(exercise: HTMLElement, key: string): void {
     exercise.dataset['state'] = 'running';
     feedback.classList.remove('old');
     feedback.replaceChildren(made('p', '', 'Checking your answer …'));
-    const { isSolved, headline, ticks, sentences } = await check(running.signal).catch(() =>
+    const {
+      isSolved,
+      headline,
+      evidence = [],
+      ticks,
+      sentences,
+    } = await check(running.signal).catch(() =>
       mishap('The check could not be loaded.', 'Press Run again, or do the exercise in a terminal.'),
     );
     running = undefined;
@@ -70,6 +76,7 @@ function prepare(exercise: HTMLElement, key: string): void {
     exercise.dataset['state'] = isSolved ? 'solved' : 'unsolved';
     feedback.replaceChildren(
       made('p', 'headline', headline),
+      ...evidence.map(([label, text]) => made('p', 'said', made('b', '', label), ` ${text}`)),
       ...ticksOf(ticks),
       ...sentences.map((sentence) => made('p', 'said', sentence)),
     );

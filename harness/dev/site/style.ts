@@ -24,7 +24,7 @@ input[type=range]{width:100%;accent-color:var(--go);margin:0;height:28px;display
 .row{display:flex;flex-wrap:wrap;gap:8px;align-items:center}
 html:not(.js) .needs-js{display:none!important}@media screen{.js .still{display:none}}
 .wide-only{display:block}.narrow-only{display:none}
-@media (max-width:680px){.wide-only{display:none}.narrow-only{display:block}header>span{display:none}}
+@media (max-width:680px){.wide-only{display:none}.narrow-only{display:block}}
 `;
 
 const text = `
@@ -80,8 +80,8 @@ header{position:relative}.search{position:relative;margin:0}.search svg{display:
 pre mark{background:var(--bad-strip);color:var(--bad)}
 img{max-width:100%;height:auto}
 /* one row on a phone: the name leads to the front page, and the search is an icon until somebody uses it */
-@media (max-width:1200px){header>span{display:none}}
-@media (max-width:680px){header{align-items:center;gap:10px;padding-top:8px;font-size:13px}header nav{flex-wrap:nowrap;font-size:13px;gap:12px;overflow-x:auto}header nav a{padding:12px 0;outline-offset:-2px}header nav a{white-space:nowrap}header nav{padding-right:24px;scrollbar-width:none;mask:linear-gradient(to left,transparent,#000 24px)}
+@media (max-width:1000px){header nav{flex-wrap:nowrap;overflow-x:auto;white-space:nowrap;padding-right:24px;scrollbar-width:none;mask:linear-gradient(to left,transparent,#000 24px)}header nav a{outline-offset:-2px}}
+@media (max-width:680px){header{align-items:center;gap:10px;padding-top:8px;font-size:13px}header nav{font-size:13px;gap:12px}header nav a{padding:12px 0}
 .search{position:static;flex:none;width:28px;height:40px}.search svg{display:block;position:absolute;right:18px;top:20px;fill:none;stroke:var(--soft);stroke-width:2;stroke-linecap:round;pointer-events:none}
 .search input{position:absolute;right:8px;top:10px;width:40px;height:40px;font-size:16px;opacity:0}.search:is(:focus-within,:has(ol:not([hidden]))) input{right:16px;width:calc(100% - 32px);opacity:1;z-index:2}.found-pages{right:16px;top:54px}}
 `;

@@ -78,7 +78,7 @@ export function pageOf({
 </head>
 <body class="${kind}${isManual ? ' in-manual' : ''}">
 <a class="skip" href="#main">Skip to content</a>
-<header><b><a href="${root}index.html">flatline</a></b><span>failure detectors, measured</span><nav aria-label="Site">${links.join('')}</nav>
+<header><b><a href="${root}index.html">flatline</a></b><nav aria-label="Site">${links.join('')}</nav>
 <form class="search needs-js" role="search"><input type="search" aria-label="Search" placeholder="Search" autocomplete="off"><svg viewBox="0 0 20 20" width="20" height="20" aria-hidden="true"><circle cx="8.5" cy="8.5" r="6"/><path d="M13 13l5 5"/></svg><ol class="found-pages" aria-live="polite" hidden></ol></form></header>
 <main id="main">
 ${kind === 'text' ? `<article>\n${body}\n${footer}</article>` : `${body}\n${footer}`}

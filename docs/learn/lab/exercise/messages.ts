@@ -19,6 +19,8 @@ export interface Tick {
 export interface Feedback {
   readonly isSolved: boolean;
   readonly headline: string;
+  /** Of a check that did not pass, as the terminal lists it below the headline. */
+  readonly evidence?: readonly (readonly [label: string, text: string])[];
   readonly ticks: readonly Tick[];
   readonly sentences: readonly string[];
 }

@@ -17,6 +17,13 @@ test('each system has a page of its own, to which the overview leads', () => {
   expect(Object.keys(texts).filter((file) => /undefined|NaN/.test(texts[file]!))).toEqual([]);
 });
 
+test('a page lists what the defaults tolerate, and leaves out what only the terminal needs', () => {
+  expect(pageOf('etcd')).toMatch(/^- The leader tolerates: a process pause .*; a network outage /m);
+  expect(pageOf('etcd')).toContain('| 1000 (default) |');
+  const forTerminal = /\(current\)|exit code|^- :/m;
+  expect(Object.keys(texts).filter((file) => forTerminal.test(texts[file]!))).toEqual([]);
+});
+
 test.each(['etcd', 'kafka', 'kubernetes:liveness', 'hadoop'])(
   '%s: its command gives the time of its picture',
   async (name) => {

@@ -59,21 +59,22 @@ function aboutOne(wait: SystemWait, beside: readonly SystemWait[]): string {
   const { system, answer } = wait;
   const report = answerReport(answer, system);
   const { blocks } = report.sections[0]!;
-  // up to the table of values; how to record stands in the guide
-  const said = blocks.slice(1, blocks.findIndex(({ kind }) => kind === 'table') + 1 || undefined);
+  // up to the table of values, and without the next step, which is for the terminal
+  const said = blocks.slice(1, blocks.findIndex(({ kind }) => kind === 'table') + 1 || -1);
   const markdown = toMarkdown({ ...report, facts: [], sections: [{ blocks: said }] }).replace(/^# .*\n/, '');
+  const lead = report.title.replace(`${system.title}: `, 'With default settings, ');
   const command = `npx flatline tune --system ${shellQuoted(answer.system)}`;
   return [
-    `# ${escapeMarkdown(system.title)}: failover time`,
-    escapeMarkdown(report.title).replace(/(\d) (?=m?s\b|minutes|hours)/g, '$1\u00a0'),
+    `# ${escapeMarkdown(system.title)}: default timeouts`,
+    escapeMarkdown(lead).replace(/(\d) (?=m?s\b|minutes|hours)/g, '$1\u00a0'),
     waitsFigure(beside, wait),
-    '## Pause and outage tolerance',
+    answer.survives ? '## Pause and outage tolerance' : '## Long-running tasks',
     ...(system.falsePositive
       ? [
-          `After a false positive, ${escapeMarkdown(system.falsePositive)}. A longer timeout makes false positives rarer.`,
+          `A false positive means that ${escapeMarkdown(system.falsePositive)}. A longer timeout makes false positives rarer.`,
         ]
       : []),
-    markdown.replace(' today', ' default'),
+    markdown.replace(' (current)', ' (default)'),
     '## Evaluate your own settings',
     settingsOf(wait),
     ['```sh', `${command}${system.file ? ` --settings ${shellQuoted(system.file.name)}` : ''}`, '```'].join(
