@@ -37,7 +37,7 @@ test('counts what longer timeouts would have avoided, and gives no advice', asyn
   expect(stdout).toContain('alarms avoided: a lower bound');
   expect(stdout).toContain('A log is not enough for a recommendation (exit code 2).');
   expect(stdout).toMatch(/trace record --host 0\.0\.0\.0 --interval 1s/);
-  expect(stdout).toMatch(/trust\.\s--peers/);
+  expect(stdout).toMatch(/trusted network\..*--peers/s);
   const wide = stdout
     .split('\n')
     .filter((text) => text.length > 80 && !text.includes('npm run') && !text.includes('npx flatline'));

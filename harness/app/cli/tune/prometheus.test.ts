@@ -232,8 +232,8 @@ test.each([
   ['[1]', /neither/],
   [NOTHING, /no series/],
   [DUMP, /none of/],
-  [total('', 3), /computed/],
-  [total('prober_probe_total', 0.3), /computed/],
+  [total('', 3), /derived/],
+  [total('prober_probe_total', 0.3), /derived/],
   [WEEK.replace('{', '{"warnings":["a store is down"],'), /incomplete/],
 ])('file %# is refused with the command that saves a good one', async (content, message) => {
   await expect(askPrometheus({ prometheus: saved(content), system })).rejects.toMatchObject({
