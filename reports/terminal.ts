@@ -176,5 +176,7 @@ function printed({ head, words = false }: Column, index: number, rows: readonly 
   const texts = cells.map(({ text }, i) => printable(text) + (room ? ` ${marks[i] ?? ' '}` : ''));
   const longest = Math.max(...[...texts, ...head.split(' ')].map((text) => stringWidth(text)));
   const lines = wrapText(printable(head), longest);
-  return { index, words, head: lines, texts, width: longest };
+  // a number and its unit stay on one line, which can then be wider than any word
+  const width = Math.max(longest, ...lines.map((line) => stringWidth(line)));
+  return { index, words, head: lines, texts, width };
 }

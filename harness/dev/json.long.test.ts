@@ -4,7 +4,7 @@ import { flatline } from './testing/cli.ts';
 import { argumentsOf, guideFolder, guideText } from './testing/guides.ts';
 
 const [common, ...sections] = guideText('docs/json.md').split(/^## /m);
-const figures = sections.find((section) => section.startsWith('Figures'));
+const figures = sections.find((section) => section.startsWith('Metrics of'));
 /** The fields of these are documented too. */
 const NESTED = [
   'options',

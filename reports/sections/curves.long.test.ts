@@ -98,8 +98,9 @@ test('compares each setting of today with the best of each detector at the same 
     'At least as fast as ▸ fixed:timeout=300ms (detection p50 300 ms): best of each detector\n',
   );
   const lines = table!.split('\n');
-  expect(lines[1]).toMatch(/configuration +hour +95% CI +× ▸ +ms +ms +ms$/);
+  expect(lines[1]).toMatch(/configuration +hour +95% CI +× ▸ +p50 ms +p99 ms +ms$/);
   expect(lines[2]).toMatch(/^ *phi:threshold=2 +10 +5 – 20 +0.25 +300 +450 +40$/);
+  expect(lines[2]).toHaveLength(lines[1]!.length);
   expect(lines[3]).toContain('=1+1:x=');
   expect(table).toMatch(/^ *no better configuration: fixed$/m);
   expect(table).toMatch(/^ *never as fast: slow, other0, other1/m);

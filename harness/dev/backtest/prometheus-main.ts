@@ -1,4 +1,4 @@
-/** `npm run backtest-prometheus`: prints the table of docs/prometheus.md, for the first week of each network of the backtest. */
+/** `npm run backtest-prometheus`: prints the table of docs/evidence/prometheus.md, for the first week of each network of the backtest. */
 import { EXIT } from '../../base/util/errors.ts';
 import { log, publish } from '../scripts.ts';
 import { generateNetwork, PAGE } from './networks.ts';

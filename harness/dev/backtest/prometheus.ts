@@ -89,7 +89,7 @@ function answersIn({ about, trials }: Trace, every: number): Float64Array {
   return answers;
 }
 
-/** For docs/prometheus.md. */
+/** For docs/evidence/prometheus.md. */
 export function tableOfBoth(all: readonly BothAnswers[]): string {
   const rows = [...Map.groupBy(all, ({ want }) => want), ['all', all] as const].map(([want, own]) => {
     const count = (is: (one: BothAnswers) => boolean): number => own.filter(is).length;

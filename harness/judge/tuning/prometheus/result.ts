@@ -1,4 +1,4 @@
-/** What `flatline tune --prometheus` found. docs/prometheus.md describes it for programs. */
+/** What `flatline tune --prometheus` found. docs/json.md describes it for programs. */
 import type { Ms } from '../../../base/model.ts';
 import type { Values } from '../../../catalogue/systems/define.ts';
 import type { AnswerResult, Decision, OfferedValues, TunedRow } from '../result.ts';
