@@ -22,22 +22,22 @@ export default defineDetector({
       'Suspicion level at which a peer is suspected. An approximation of φ: 8 equals an exact φ of about 7.06.',
     ),
     window: gapWindow().describe(
-      'Number of past gaps to remember (max-sample-size). More: steadier, but slower to adapt.',
+      'Number of recent gaps in the window (max-sample-size). More: steadier, but slower to adapt.',
     ),
     minStd: positiveDuration
       .prefault('100ms')
       .describe(
-        'Minimum deviation (min-std-deviation). On a network with little jitter, it alone sets the margin.',
+        'Minimum deviation (min-std-deviation). On a network with little jitter, this value determines the margin.',
       ),
     pause: duration
       .prefault('3s')
       .describe(
-        'Silence that is always tolerated (acceptable-heartbeat-pause). Longer: equally later detection.',
+        'Extra time without a heartbeat that is always tolerated (acceptable-heartbeat-pause). Increasing it delays detection by the same amount.',
       ),
     firstEstimate: positiveDuration
       .prefault('1s')
       .describe(
-        'Expected gap before the first is measured (heartbeat-interval). It has an effect for `window` gaps.',
+        'Expected gap before the first is measured (heartbeat-interval). This estimate stays in the window for `window` gaps.',
       ),
   },
   grid: ({ interval }) => ({

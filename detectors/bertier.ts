@@ -27,7 +27,7 @@ export default defineDetector({
       .min(0)
       .max(10)
       .default(1)
-      .describe('Share of the mean error to add to the expected arrival. 0: only the variation counts.'),
+      .describe('Fraction of the mean error to add to the expected arrival. 0: only the variation counts.'),
     gamma: z
       .number()
       .positive()

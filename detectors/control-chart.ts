@@ -31,7 +31,9 @@ export default defineDetector({
       .min(2)
       .max(1_000_000)
       .default(50)
-      .describe('Number of first gaps that define what is normal. More: a more accurate mean and deviation.'),
+      .describe(
+        'Number of initial gaps that define the normal range. More: a more accurate mean and deviation.',
+      ),
     mean: positiveDuration
       .optional()
       .describe(

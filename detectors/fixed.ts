@@ -12,7 +12,7 @@ export default defineDetector({
     timeout: positiveDuration
       .prefault('1s')
       .describe(
-        'Silence before a peer is suspected. Longer: fewer false positives, equally later detection.',
+        'Time without a heartbeat before a peer is suspected. Longer: fewer false positives, but detection is slower by the same amount.',
       ),
   },
   grid: ({ interval }) => ({

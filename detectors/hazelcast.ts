@@ -25,16 +25,16 @@ export default defineDetector({
     window: gapWindow(2, 200),
     minStd: positiveDuration
       .prefault('100ms')
-      .describe('Minimum deviation. On a network with little jitter, it alone sets the margin.'),
+      .describe('Minimum deviation. On a network with little jitter, this value determines the margin.'),
     pause: duration
       .prefault('60s')
       .describe(
-        'Silence that is always tolerated (max.no.heartbeat.seconds). Longer: equally later detection.',
+        'Extra time without a heartbeat that is always tolerated (max.no.heartbeat.seconds). Increasing it delays detection by the same amount.',
       ),
     firstEstimate: positiveDuration
       .prefault('5s')
       .describe(
-        'Expected gap before the first is measured (heartbeat interval). It has an effect for `window` gaps.',
+        'Expected gap before the first is measured (heartbeat interval). This estimate stays in the window for `window` gaps.',
       ),
   },
   memory: ({ window }) => window,

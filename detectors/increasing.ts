@@ -15,7 +15,7 @@ export default defineDetector({
   params: {
     timeout: positiveDuration
       .prefault('1s')
-      .describe('First and shortest timeout. Longer: fewer false positives at the start, slower detection.'),
+      .describe('Initial and minimum timeout. Longer: fewer false positives at the start, slower detection.'),
     increment: duration
       .prefault('100ms')
       .describe(
@@ -32,19 +32,19 @@ export default defineDetector({
     max: positiveDuration
       .prefault('1h')
       .describe(
-        'Longest timeout. Shorter: limits detection time, but longer gaps always cause false positives.',
+        'Maximum timeout. Shorter: limits detection time, but longer gaps always cause false positives.',
       ),
     decay: duration
       .prefault('0ms')
       .describe(
-        'Subtracted after every `decayEvery` heartbeats in time. Longer: detection becomes fast again earlier.',
+        'Subtracted after every `decayEvery` on-time heartbeats. Longer: the timeout recovers sooner.',
       ),
     decayEvery: z
       .int()
       .min(1)
       .max(1_000_000)
       .default(100)
-      .describe('Number of heartbeats in time before each decay. More: the timeout shrinks more slowly.'),
+      .describe('Number of on-time heartbeats before each decay. More: the timeout shrinks more slowly.'),
   },
   memory: () => Number.POSITIVE_INFINITY,
   grid: ({ interval }) => ({

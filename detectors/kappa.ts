@@ -21,7 +21,7 @@ export default defineDetector({
       .max(1000)
       .default(2)
       .describe(
-        'Number of missed heartbeats, partly late ones included. Higher: fewer false positives, slower detection.',
+        'Number of missed heartbeats. A late heartbeat counts as a fraction of a miss. Higher: fewer false positives, slower detection.',
       ),
     shape: z
       .enum(['step', 'ramp'])
@@ -30,7 +30,7 @@ export default defineDetector({
     from: duration
       .prefault('0ms')
       .describe(
-        'Lateness at which a heartbeat starts to count. Longer: tolerates more jitter, equally later detection.',
+        'Lateness at which a heartbeat starts to count. Longer: tolerates more jitter, slower detection.',
       ),
     to: duration
       .optional()

@@ -15,7 +15,9 @@ export default defineDetector({
   params: {
     delta: duration
       .prefault('500ms')
-      .describe('Time from sending to suspicion. Longer: fewer false positives, equally later detection.'),
+      .describe(
+        'Time from sending to suspicion. Longer: fewer false positives, but detection is slower by the same amount.',
+      ),
   },
   grid: ({ interval }) => ({
     delta: [0.1, 0.25, 0.5, 1, 1.5, 2, 3, 5, 10, 20].map((beats) => beats * interval),

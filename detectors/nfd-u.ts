@@ -17,9 +17,7 @@ export default defineDetector({
     alpha,
     delay: duration
       .prefault('0ms')
-      .describe(
-        'True mean delay of a heartbeat. Too short: false positives. Too long: equally later detection.',
-      ),
+      .describe('True mean delay of a heartbeat. Too short: false positives. Too long: slower detection.'),
   },
   grid: ({ interval }) => ({ alpha: MARGINS.map((beats) => beats * interval) }),
   family: {

@@ -10,7 +10,7 @@ export default defineDetector({
   name: 'pull-score',
   title: 'pull score',
   cite: 'Aguilera et al., Microsecond Consensus for Microsecond Applications, OSDI 2020; leader-switch.hpp (LPD-EPFL/mu@06a92b0)',
-  rule: 'suspect when a score is at most `alive`: each read that sees a heartbeat adds `gain`, any other subtracts 1',
+  rule: 'suspect when a score falls to `alive`. Each read that sees a heartbeat adds `gain`, and any other read subtracts 1',
   formula: 'τ = first read after T_last + (score − alive)·period',
   params: {
     alive: z
@@ -18,14 +18,14 @@ export default defineDetector({
       .min(0)
       .max(1000)
       .default(2)
-      .describe('The score that is too low. Higher: faster detection.'),
+      .describe('Score at or below which a peer is suspected. Higher: faster detection.'),
     gain: z
       .int()
       .min(1)
       .max(1000)
       .default(3)
-      .describe('What a heartbeat adds to the score. More: an outage is forgotten sooner.'),
-    most: z.int().min(1).max(1000).default(7).describe('The highest score. Higher: slower detection.'),
+      .describe('Amount that a heartbeat adds to the score. Higher: an outage is forgotten sooner.'),
+    most: z.int().min(1).max(1000).default(7).describe('Maximum score. Higher: slower detection.'),
     period: positiveDuration
       .optional()
       .describe('Time between reads (default: the heartbeat interval). Longer: slower detection.'),

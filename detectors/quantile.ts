@@ -22,7 +22,7 @@ export default defineDetector({
       .max(1000)
       .default(0.5)
       .describe(
-        'Safety margin, as a share of the quantile. Higher: fewer false positives, slower detection.',
+        'Safety margin, as a fraction of the quantile. Higher: fewer false positives, slower detection.',
       ),
     p: z
       .number()
@@ -32,14 +32,12 @@ export default defineDetector({
       .describe('Quantile of past gaps to use. Higher: fewer false positives. 1: the longest gap.'),
     extra: duration
       .prefault('0ms')
-      .describe(
-        'Fixed safety margin. Longer: fewer false positives with little jitter, equally later detection.',
-      ),
+      .describe('Fixed safety margin. Longer: fewer false positives with little jitter, slower detection.'),
     mode: z
       .enum(['exact', 'hdr', 'p2'])
       .default('exact')
       .describe(
-        '`exact` costs most, `hdr` is accurate to one per cent, `p2` needs least memory but never forgets.',
+        '`exact` is the most expensive, `hdr` is accurate to 1%, `p2` needs the least memory but never forgets.',
       ),
     window: gapWindow(2),
   },

@@ -17,7 +17,7 @@ export default defineDetector({
   params: {
     margin: duration
       .prefault('500ms')
-      .describe('First safety margin. Longer: fewer false positives until the margin settles.'),
+      .describe('Initial safety margin. Longer: fewer false positives until the margin settles.'),
     step: positiveDuration
       .prefault('10ms')
       .describe('Step by which the margin changes. Longer: settles faster, but varies more.'),
@@ -26,7 +26,7 @@ export default defineDetector({
       .positive()
       .max(1)
       .default(0.5)
-      .describe('Share of `step` per correction. Higher: settles faster, but varies more.'),
+      .describe('Fraction of `step` per correction. Higher: settles faster, but varies more.'),
     slot: z
       .int()
       .min(2)
@@ -44,7 +44,7 @@ export default defineDetector({
       .describe('Target for false positives per hour. Lower: a longer margin.'),
     accuracy: percent
       .prefault('99.9%')
-      .describe('Target for the share of time in which a live peer is trusted. Higher: a longer margin.'),
+      .describe('Target for the fraction of time for which a live peer is trusted. Higher: a longer margin.'),
     window: arrivalWindow,
   },
   // each outage increases the margin, which shrinks only if detection is too slow

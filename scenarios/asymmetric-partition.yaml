@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=./schema.json
-description: Nodes n1 and n2 hear n3 and n4, but are not heard by them. The two sides reach opposite opinions.
+description: Heartbeats from n1 and n2 to n3 and n4 are dropped, but the other direction works. The two sides disagree about which nodes are alive.
 topology: { shape: all-to-all, nodes: 4 }
 groups:
   mute: [n1, n2]

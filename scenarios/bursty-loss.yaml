@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=./schema.json
-description: The same loss rate as lossy-link, but in bursts of about 300 ms, as on radio links and with full queues.
+description: Heartbeats are lost at the same rate as in lossy-link, but in bursts of about 300 ms, as on a radio link or behind a full queue.
 topology: { shape: star, senders: 5 }
 warmup: 3s
 phases:

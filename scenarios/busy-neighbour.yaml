@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=./schema.json
-description: Another process uses every core of the host for a while, so all heartbeats are late. Always runs alone.
+description: Another process saturates every core of the host for a while, which delays all heartbeats. This scenario never runs in parallel with others.
 warmup: 4s
 phases:
   - name: busy

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=./schema.json
-description: Clocks are wrong, but no heartbeat is late. The observer's clock jumps forward and back by two seconds, then a sender's; a third clock drifts.
+description: The observer's clock jumps forward and back by 2 s, then a sender's clock does the same. A third clock drifts. The network delays no heartbeat.
 topology: { shape: star, senders: 4 }
 background:
   - { fault: latency, law: 'lognormal:median=5ms,sigma=0.4' }

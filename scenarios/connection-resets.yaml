@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=./schema.json
-description: A load balancer resets connections now and then. Each reset interrupts the link for one or two heartbeats; nothing crashes.
+description: A load balancer resets connections occasionally. Each reset interrupts the link for one or two heartbeats. No node crashes.
 heartbeat: { transport: stream }
 warmup: 4s
 phases:

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=./schema.json
-description: A crash, an outage of eight seconds, then another crash. Detectors that learned the outage as a normal gap detect the second crash late.
+description: One crash happens before an 8 s partition, and another after it. Detectors that learn the partition as a normal gap detect the second crash late.
 topology: { shape: star, senders: 8 }
 groups:
   first: [n1, n2, n3, n4]

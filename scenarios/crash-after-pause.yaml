@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=./schema.json
-description: A member stands still for some seconds. Just after it goes on, another one crashes.
+description: One node pauses for several seconds. Another node crashes just after the first resumes.
 topology: { shape: all-to-all, nodes: 3 }
 heartbeat: { interval: 1s }
 warmup: 5s

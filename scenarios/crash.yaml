@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=./schema.json
-description: Senders crash again and again, at different points between two heartbeats. How long does each crash go unnoticed?
+description: Senders crash repeatedly, at different points between two heartbeats. Measures detection time.
 topology: { shape: star, senders: 4 }
 warmup: 4s
 phases:

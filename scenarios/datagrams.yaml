@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=./schema.json
-description: Heartbeats as datagrams over an unreliable network. Some are lost in bursts, some are duplicated, some are reordered.
+description: Heartbeats travel as datagrams over an unreliable network, with burst loss, duplication and reordering.
 topology: { shape: star, senders: 4 }
 background:
   - { fault: latency, law: 'lognormal:median=30ms,sigma=0.4' }

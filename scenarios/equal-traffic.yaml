@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=./schema.json
-description: One of ten nodes crashes, and one message in fifty is lost. All patterns may send about 600 bytes per second and node.
+description: One of ten nodes crashes under 2% packet loss. Every protocol is configured to send about 600 B/s per node.
 topology: { shape: all-to-all, nodes: 10 }
 heartbeat:
   interval: 1s

@@ -1,12 +1,12 @@
 # yaml-language-server: $schema=./schema.json
-description: Whoever leads is killed, falls silent, is cut off, and is asked to end. For how long can nobody write? For real systems (--system); others lose a sender.
+description: The leader suffers a crash, a host failure, a partition and a graceful shutdown. Measures the write downtime of a real system (--system). Without --system, the faults target a sender.
 topology: { shape: star, senders: 4 }
 warmup: 4s
 truth: { partitioned: suspect }
 phases:
   - name: faults
     for: 200s
-    # longer than clients usually wait for an answer
+    # each fault outlasts the usual request timeouts of clients
     faults:
       - { fault: crash, node: leader, at: 1s, for: 33s }
       - { fault: crash, node: leader, sockets: silent, at: 54s, for: 33s }

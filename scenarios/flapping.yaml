@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=./schema.json
-description: An unstable link, as with a loose cable. It is down for 400 ms, up for 1.2 s, and so on.
+description: A link alternates between 400 ms down and 1.2 s up, as with a loose cable.
 warmup: 4s
 phases:
   - name: flapping

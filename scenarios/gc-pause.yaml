@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=./schema.json
-description: Senders pause for half a second now and then, as during garbage collection. They are slow, not dead.
+description: Senders have occasional GC pauses of 0.5 s. They are slow, not dead.
 topology: { shape: star, senders: 4 }
 warmup: 4s
 phases:

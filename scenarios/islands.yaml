@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=./schema.json
-description: A network falls apart into three islands, and heals after half a minute.
+description: The cluster splits into three partitions, and heals after 30 s.
 topology: { shape: all-to-all, nodes: 9 }
 groups:
   north: [n1, n2, n3]

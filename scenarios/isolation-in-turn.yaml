@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=./schema.json
-description: Each member is cut off for some seconds, one after the other, and comes back.
+description: Each node in turn is partitioned from the others for several seconds, and then rejoins.
 topology: { shape: all-to-all, nodes: 3 }
 heartbeat: { interval: 100ms }
 warmup: 5s

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=./schema.json
-description: The link between two nodes is cut in both directions, for each pair in turn. All nodes still reach the third one.
+description: Each pair of nodes in turn is partitioned in both directions. Both nodes can still reach the third.
 topology: { shape: all-to-all, nodes: 3 }
 heartbeat: { interval: 1s }
 warmup: 5s

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=./schema.json
-description: A member is cut off from all others for 40 s, and comes back.
+description: One node is partitioned from all others for 40 s, and then rejoins.
 topology: { shape: all-to-all, nodes: 5 }
 heartbeat: { interval: 1s }
 warmup: 5s

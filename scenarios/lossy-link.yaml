@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=./schema.json
-description: One heartbeat in ten is lost, independently of the others. Two or three losses in a row look like a crash.
+description: The link drops 10% of heartbeats at random. Two or three consecutive losses look like a crash.
 topology: { shape: star, senders: 9 }
 warmup: 3s
 phases:

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=./schema.json
-description: One of ten nodes crashes. Who notices, and what does it cost?
+description: One of ten nodes crashes. Compares the detection time and traffic of protocols.
 topology: { shape: all-to-all, nodes: 10 }
 heartbeat: { interval: 1s, pattern: [swim, gossip, ring, push] }
 warmup: 20s

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=./schema.json
-description: What n1 sends to n2 is lost for some seconds, while both still reach n3.
+description: Messages from n1 to n2 are dropped for several seconds. Both nodes can still reach n3.
 topology: { shape: all-to-all, nodes: 3 }
 heartbeat: { interval: 1s }
 warmup: 5s

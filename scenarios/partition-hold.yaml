@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=./schema.json
-description: The link holds back all heartbeats for three seconds and then delivers them at once, as TCP does after an outage.
+description: The link holds all heartbeats for 3 s and then delivers them in a burst, as TCP does after an outage.
 heartbeat: { transport: stream }
 warmup: 4s
 truth: { partitioned: suspect }

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=./schema.json
-description: Processes crash at random and restart within about a second. Slow detectors never notice.
+description: Nodes crash at random and restart within about a second. Slow detectors miss these crashes.
 topology: { shape: star, senders: 4 }
 warmup: 4s
 rewarm: 500ms

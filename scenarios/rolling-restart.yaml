@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=./schema.json
-description: Five nodes restart one after another, as in an upgrade. Each is down for two seconds.
+description: Five nodes restart one after another, as in a rolling upgrade. Each node is down for 2 s.
 topology: { shape: all-to-all, nodes: 10 }
 heartbeat: { interval: 1s, pattern: [swim, gossip, ring, push] }
 warmup: 20s

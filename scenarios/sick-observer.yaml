@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=./schema.json
-description: The observer is slow, not its peers. Its event loop blocks now and then, and it suspects healthy peers.
+description: The observer's event loop blocks occasionally, so the observer suspects healthy peers.
 topology: { shape: all-to-all, nodes: 4 }
 warmup: 4s
 phases:

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=./schema.json
-description: Whole machines fail again and again, so that nobody sees a closed socket. For real systems (--system); others see no difference to crash.
+description: Hosts fail repeatedly without closing their sockets. Intended for a real system (--system). Otherwise it behaves like the crash scenario.
 topology: { shape: star, senders: 4 }
 warmup: 4s
 phases:

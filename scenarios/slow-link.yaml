@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=./schema.json
-description: Heartbeats need 20 % more bandwidth than the link has for six seconds, so each one is later than the one before.
+description: For 6 s, heartbeats need 20% more bandwidth than the link has, so the queueing delay keeps growing.
 heartbeat: { transport: stream, bytes: 120 }
 warmup: 4s
 phases:

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=./schema.json
-description: An overloaded observer handles every heartbeat, but later and later. No sender is down.
+description: An overloaded observer processes every heartbeat, but falls further and further behind. No sender crashes.
 topology: { shape: star, senders: 8 }
 phases:
   - name: overload

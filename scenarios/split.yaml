@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=./schema.json
-description: A partition separates three nodes from the other seven, and heals after half a minute.
+description: A partition separates three nodes from the other seven, and heals after 30 s.
 topology: { shape: all-to-all, nodes: 10 }
 groups:
   minority: [n1, n2, n3]

@@ -1,16 +1,16 @@
 demo:
-  description: Six common problems in about a minute, for a first impression.
+  description: Six common faults in about a minute.
   scenarios: [crash, lossy-link, wan-jitter, gc-pause, partition-hold, crash-after-heal]
 first-minute:
-  description: Two detectors at three heartbeat intervals, under loss, GC pauses and a partition. Simulated, then repeated live at 100 ms. npm run demo runs it.
+  description: Two detectors at three heartbeat intervals, under loss, GC pauses and a partition. Simulated, then repeated live at 100 ms. This is the suite behind npm run demo.
   scenarios: [lossy-link, gc-pause, crash-after-heal]
   interval: 50ms|100ms|250ms
   detectors: ['fixed:timeout=280ms|430ms|580ms|680ms|1400ms', 'phi:threshold=1|3|8']
-  # 35 trials observe 3.4 link-hours at each interval, which bounds a rate of zero by 3.5 per link-hour
+  # 35 trials observe 3.4 link-hours at each interval, so zero false positives gives an upper bound of 3.5 per link-hour
   budget: 10/h
   simulate: 35
 standard:
-  description: All built-in scenarios that can run live, with real processes and Toxiproxy.
+  description: The core set of 18 detector scenarios. All of them can run live through Toxiproxy.
   scenarios:
     - steady
     - crash
@@ -31,13 +31,13 @@ standard:
     - connection-resets
     - busy-neighbour
 systems:
-  description: Default settings of real systems under the same faults, scaled to a heartbeat every 50 ms.
+  description: System models with their default settings under the same faults, scaled to a 50 ms heartbeat interval.
   scenarios: [systems-crash, systems-outage, systems-rough]
 simulated:
-  description: Scenarios that need virtual time (--simulate).
+  description: Detector scenarios with faults that can only be simulated (--simulate).
   scenarios: [heavy-tail, datagrams, slow-observer, clock-jump]
 patterns:
-  description: Heartbeat patterns compared in a cluster of ten, with crashes, partitions and slow nodes.
+  description: Protocols compared in a ten-node cluster, with crashes, partitions and slow nodes.
   scenarios:
     - one-crash
     - correlated-crashes
@@ -48,5 +48,5 @@ patterns:
     - flapping-node
     - mass-join
 scale:
-  description: How detection and traffic grow with the cluster, from ten to ten thousand nodes (--simulate).
+  description: Detection time and traffic in clusters of 10 to 10,000 nodes (--simulate).
   scenarios: [one-crash, crash-of-100, crash-of-1000, crash-of-10000]

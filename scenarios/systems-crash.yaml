@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=./schema.json
-description: How long do real systems take to detect a crash with their default settings? Scaled to a heartbeat every 50 ms, so that minutes become seconds.
+description: Measures the detection time of system models with their default settings. The models are scaled to a 50 ms heartbeat interval, so minutes become seconds.
 topology: { shape: star, senders: 4 }
 heartbeat: { interval: 50ms }
 warmup: 8s

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=./schema.json
-description: Which real systems suspect live peers when a link fails for 50 heartbeats, and how fast do they detect a crash afterwards? Scaled like systems-crash.
+description: A link fails for 50 heartbeats, and then senders crash. Measures the false positives and detection time of system models, scaled as in systems-crash.
 heartbeat: { interval: 50ms }
 warmup: 8s
 detectors: [systems]

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=./schema.json
-description: Which real systems suspect live peers on a link with loss and jitter, or when an observer or a sender pauses? Scaled like systems-crash.
+description: Measures the false positives of system models under packet loss, jitter, and pauses of the observer or a sender. The models are scaled as in systems-crash.
 heartbeat: { interval: 50ms }
 warmup: 8s
 detectors: [systems]

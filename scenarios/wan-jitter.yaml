@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=./schema.json
-description: A long-distance link with delays of 80 ms ± 60 ms, so heartbeats overtake one another.
+description: A long-distance link has delays of 80 ms ± 60 ms, so heartbeats arrive out of order.
 topology: { shape: star, senders: 4 }
 background:
   - { fault: latency, delay: 80ms, jitter: 60ms }

@@ -19,7 +19,9 @@ export function gapWindow(least = 2, byDefault = 1000): z.ZodDefault<z.ZodInt> {
     .min(least)
     .max(1_000_000)
     .default(byDefault)
-    .describe('Number of past gaps to remember. More: steadier, but an outage has an effect for longer.');
+    .describe(
+      'Number of recent gaps in the window. More: steadier, but an outage slows detection for longer.',
+    );
 }
 
 /** Satzger's factor: a silence exceeds a past gap when it is this many times as long. */
@@ -36,7 +38,7 @@ export const theta = z
   .positive()
   .max(1)
   .default(0.99)
-  .describe('Share of past gaps that a silence must exceed. 1: it must exceed the longest gap.');
+  .describe('Fraction of past gaps that a silence must exceed. 1: it must exceed the longest gap.');
 
 export const arrivalWindow = z
   .int()
@@ -48,7 +50,7 @@ export const arrivalWindow = z
 export const alpha = duration
   .prefault('500ms')
   .describe(
-    'Safety margin after the expected arrival. Longer: fewer false positives, equally later detection.',
+    'Safety margin after the expected arrival. Longer: fewer false positives, but detection is slower by the same amount.',
   );
 
 /** Safety margins worth trying, as multiples of the interval. */

@@ -9,7 +9,7 @@ export default defineWrapper<Ms>({
   name: 'answerTimeout',
   cite: 'kubernetes pkg/kubelet/prober/worker.go; Elasticsearch FollowersChecker.java; Ray gcs_health_check_manager.cc',
   value: positiveDuration.describe(
-    'Longest time for the answer to a probe. One that takes longer is none (needs synchronized clocks). Shorter: more false positives.',
+    'Probe timeout. A slower reply counts as lost. Needs synchronized clocks. Shorter: more false positives.',
   ),
   wrap: (inner, limit) => {
     let [deadline, last]: [Ms, Ms] = [Number.NEGATIVE_INFINITY, Number.NEGATIVE_INFINITY];

@@ -9,7 +9,7 @@ export default defineWrapper<Ms>({
   name: 'cutoff',
   cite: 'Chen, Toueg, Aguilera, On the Quality of Service of Failure Detectors, IEEE ToC 51(5), 2002, SFD',
   value: positiveDuration.describe(
-    'Longest delay: heartbeats that take longer are ignored (needs synchronized clocks). Shorter: detection time has a lower limit, but more false positives.',
+    'Heartbeats with a longer delay are ignored. Needs synchronized clocks. Shorter: a tighter bound on detection time, but more false positives.',
   ),
   wrap: (inner, longestDelay) => {
     let deadline: Ms | undefined;

@@ -15,7 +15,7 @@ export default defineWrapper<number>({
     .min(1)
     .max(1000)
     .describe(
-      'Highest health score (Lifeguard: 8). After missed heartbeats, timeouts are up to this plus 1 times as long. Higher: fewer false positives, but slower detection after problems.',
+      'Maximum health score (8 in Lifeguard). Missed heartbeats raise the score, and timeouts are multiplied by the score plus 1. Higher: fewer false positives, but slower detection after missed heartbeats.',
     ),
   wrap: (inner, highest) => new LocalHealth(inner, highest),
 });

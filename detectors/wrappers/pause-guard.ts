@@ -9,7 +9,7 @@ export default defineWrapper<Ms>({
   name: 'pauseGuard',
   cite: 'FailureDetector.java, cassandra.max_local_pause_in_ms (apache/cassandra@07242de); HDFS HeartbeatManager; Redis Sentinel TILT',
   value: positiveDuration.describe(
-    'After a pause longer than this, the observer suspects no further peers for this long. Shorter: also covers short pauses, but for less time.',
+    'If the observer itself pauses for longer than this, it raises no new suspicions for the same length of time. Shorter: covers shorter pauses, but protects for less time.',
   ),
   wrap: (inner, guard) => {
     let guardedUntil = Number.NEGATIVE_INFINITY;

@@ -27,7 +27,7 @@ export default defineWrapper<Policy>({
     ])
     .meta({ examples: ['skip-if-suspected', 'drop-above:2s', 'clamp:2s'] })
     .describe(
-      'Gaps to learn: `keep` all, `skip-if-suspected`, `drop-above:2s` ignores longer ones, `clamp:2s` shortens them. Ignoring gaps of outages keeps detection fast afterwards; with `keep`, an outage slows detection until its gap is forgotten.',
+      'Which gaps the detector learns. `keep` learns all gaps, and `skip-if-suspected` ignores gaps that caused a suspicion. `drop-above:2s` ignores longer gaps, and `clamp:2s` caps them. With `keep`, an outage slows detection until its gap leaves the window.',
     ) as unknown as z.ZodType<Policy>,
   wrap: (inner, policy, context) =>
     policy.keep === 'all' ? inner : new FilteredGaps(inner, policy, context),

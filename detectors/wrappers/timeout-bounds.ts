@@ -6,7 +6,7 @@ export const minTimeout = defineWrapper<number>({
   name: 'minTimeout',
   cite: 'RFC 6298, section 2.4; Orleans ClusterMembershipOptions.cs (dotnet/orleans@e558829)',
   value: positiveDuration.describe(
-    'Shortest silence before a peer is suspected. Longer: fewer false positives, slower detection.',
+    'Lower bound on the timeout. Longer: fewer false positives, slower detection.',
   ),
   wrap: (inner, shortest) => movingDeadline(inner, (deadline, at) => Math.max(deadline, at + shortest)),
 });
@@ -16,7 +16,7 @@ export const maxTimeout = defineWrapper<number>({
   name: 'maxTimeout',
   cite: 'RFC 6298, section 2.5; Orleans ClusterMembershipOptions.cs (dotnet/orleans@e558829)',
   value: positiveDuration.describe(
-    'Longest silence before a peer is suspected. Shorter: fast detection even after outages, but more false positives.',
+    'Upper bound on the timeout. Shorter: fast detection even after outages, but more false positives.',
   ),
   wrap: (inner, longest) => movingDeadline(inner, (deadline, at) => Math.min(deadline, at + longest)),
 });

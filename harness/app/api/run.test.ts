@@ -249,7 +249,9 @@ test('rejects what it cannot use, with a code and advice', async () => {
     code: 'invalid-value',
   });
   const relative = defineDetector({ name: 'relative', create: () => ({ heartbeat: () => 300 }) });
-  await expect(run({ ...crash, detectors: [relative] })).rejects.toThrow('return a time, such as at + 300');
+  await expect(run({ ...crash, detectors: [relative] })).rejects.toThrow(
+    'return an absolute deadline, such as at + 300',
+  );
   const wrong: readonly [object, string][] = [
     [{ simulate: '10 minutes' }, 'run(), simulate: expected a duration such as \'10m\', not "10 minutes"'],
     [{ jobs: 0 }, 'run(), jobs: must be at least 1, not 0'],

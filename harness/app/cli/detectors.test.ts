@@ -33,7 +33,7 @@ describe('detectors check', () => {
     const start = process.cpuUsage();
     const { exitCode, stdout } = await flatline(['detectors', 'check', join(broken, 'slower.ts')]);
     expect(exitCode).toBe(1);
-    expect(stdout).toMatch(/longer with every heartbeat.*\n.*fix: /);
+    expect(stdout).toMatch(/time per heartbeat keeps growing.*\n.*fix: /);
     // three seconds on an idle machine; processor time grows too where others share it
     expect(process.cpuUsage(start).user / 1e6).toBeLessThan(30);
   }, 60_000);

@@ -6,7 +6,7 @@ import type { Effect } from '../../base/model.ts';
 import { explain, type Problem } from '../../base/util/problems.ts';
 import { problemsError } from '../../base/util/source-file.ts';
 import type { FaultDefinition } from '../../catalogue/faults/define.ts';
-import { capabilitiesFor, LIVE } from '../../run/cluster/index.ts';
+import { type Capabilities, capabilitiesFor, LIVE, SIMULATED } from '../../run/cluster/index.ts';
 import { planTrials, scenarioSchemaWith } from '../../run/scenario/index.ts';
 import type { Truth } from '../../trace/trace.ts';
 
@@ -17,34 +17,43 @@ export interface FaultFacts {
   /** The right opinion of an affected peer. */
   readonly truth: string;
   readonly simulatedOnly: boolean;
+  /** Only a real system supports the fault. */
+  readonly systemOnly: boolean;
   /** Entries that have the same effect as the example, if the fault is composed of others. */
   readonly parts: readonly string[];
 }
 
 const TRUTHS = {
-  crash: 'the peer is down: suspecting it is right',
-  stall: 'as the scenario’s `truth.paused` says',
-  partition: 'as the scenario’s `truth.partitioned` says',
-  none: 'the peer is up: suspecting it is a false positive',
+  crash: 'the peer is down, so a suspicion is correct',
+  stall: 'set by `truth.paused` in the scenario',
+  partition: 'set by `truth.partitioned` in the scenario',
+  none: 'the peer is up, so a suspicion is a false positive',
 };
 
 /** @param name as a scenario refers to it */
 export function factsOf(name: string, definition: FaultDefinition): FaultFacts {
   const { entry, params, effects } = exampleOf(name, definition);
   const { target } = definition;
-  // the same faults can be impossible on one transport and possible on the other
-  const live = (['oneshot', 'stream'] as const).some((transport) =>
-    effects.flatMap(capabilitiesFor).every((capability) => LIVE.refuses(capability, transport) === undefined),
-  );
+  const isLive = canInject(LIVE, effects);
+  const isSimulated = canInject(SIMULATED, effects);
   return {
     example: lineOf(entry),
     affects: { node: '`node`', link: '`from`, `to`, `ways`', host: 'the host' }[target],
     truth: TRUTHS[causeOf(effects)],
-    simulatedOnly: !live,
+    simulatedOnly: isSimulated && !isLive,
+    systemOnly: !isSimulated && !isLive,
     parts: (definition.faults?.(definition.params.parse(params), { interval: 100 }) ?? []).map(
       ({ fault, ...settings }) => lineOf({ fault: fault.name || 'custom', ...settings }),
     ),
   };
+}
+
+/** One transport is enough, because a fault can be impossible on one transport and possible on the other. */
+function canInject(cluster: Capabilities, effects: readonly Effect[]): boolean {
+  const needed = effects.flatMap(capabilitiesFor);
+  return (['oneshot', 'stream'] as const).some((transport) =>
+    needed.every((capability) => cluster.refuses(capability, transport) === undefined),
+  );
 }
 
 function causeOf(effects: readonly Effect[]): Truth['cause'] | 'none' {

@@ -49,7 +49,7 @@ function describe(effects: readonly Effect[]): string {
     ? subject([...links], 'links')
     : strikesNode(first)
       ? subject([...nodes], 'nodes')
-      : 'the machine is';
+      : 'the host is';
   return `${struck} ${stateOf(first)}`;
 }
 

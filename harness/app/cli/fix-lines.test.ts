@@ -38,6 +38,6 @@ test('an unknown scenario gets a suggestion and a pointer to the list, not every
   const { stderr } = await flatline(['run', 'crsh']);
   expect(stderr.split('\n')).toEqual([
     'error: unknown scenario "crsh"; did you mean "crash"? [unknown-name]',
-    '  fix: see `flatline list scenarios`. For a file, pass its path: ./crsh.yaml',
+    '  fix: run `flatline list scenarios` to see the built-in scenarios, or pass the path of a file: ./crsh.yaml',
   ]);
 });

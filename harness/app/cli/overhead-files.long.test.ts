@@ -97,7 +97,7 @@ test('what was not measured is empty in overhead.csv, with its reason', async ()
       star_100_wire_B_per_s: '',
       cpu_per_heartbeat_ns: '',
       memory_per_peer_B: '',
-      not_measured: 'this pattern decides without a detector',
+      not_measured: 'this protocol does not use a detector',
     },
   ]);
 });

@@ -8,7 +8,6 @@ export class RunningWindow {
   readonly #size: number;
   /** Not a typed array: creating one takes longer than many trials. */
   readonly #offsets: number[] = [];
-  /** The number of samples in the window. */
   #count = 0;
   #base = 0;
   #next = 0;
@@ -20,6 +19,7 @@ export class RunningWindow {
     this.#size = size;
   }
 
+  /** The number of samples in the window. */
   get count(): number {
     return this.#count;
   }

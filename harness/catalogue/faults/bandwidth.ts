@@ -3,7 +3,7 @@ import { defineFault, throughout } from './define.ts';
 
 export default defineFault({
   name: 'bandwidth',
-  description: 'a slow or saturated link, on which heartbeats queue',
+  description: 'limits the bandwidth, so that heartbeats queue as on a slow or saturated link',
   target: 'link',
   params: {
     kilobytesPerSecond: z
@@ -12,7 +12,7 @@ export default defineFault({
       .max(1_000_000)
       .meta({ examples: [1] })
       .describe(
-        'Rate in kB/s (1000 bytes). It has an effect when `heartbeat.bytes` per interval exceeds it.',
+        'Bandwidth in kB/s (1 kB is 1000 bytes). Heartbeats queue if `heartbeat.bytes` per interval exceeds this rate.',
       ),
   },
   effects: ({ kilobytesPerSecond }, context) =>

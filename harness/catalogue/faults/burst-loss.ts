@@ -5,15 +5,15 @@ import { defineFault, type TimedEffect } from './define.ts';
 export default defineFault({
   name: 'burst-loss',
   description:
-    'radio fading, a congested queue or a rebooting switch: losses come in bursts (Gilbert–Elliott channel)',
+    'drops heartbeats in bursts (Gilbert–Elliott model), as with radio fading, a congested queue or a rebooting switch',
   target: 'link',
   params: {
     good: positiveDuration.describe('Mean length of a good period.'),
-    bad: positiveDuration.describe('Mean length of a bad period, the burst.'),
+    bad: positiveDuration.describe('Mean length of a bad period (a burst of loss).'),
     lossGood: percent.prefault('0%').describe('Probability of losing a heartbeat in a good period.'),
     lossBad: percent
       .prefault('100%')
-      .describe('Probability of losing a heartbeat in a bad period; at least `lossGood`.'),
+      .describe('Probability of losing a heartbeat in a bad period. Must be at least `lossGood`.'),
   },
   problem: ({ lossGood, lossBad }) =>
     lossBad < lossGood ? { param: 'lossBad', message: 'must be at least lossGood' } : undefined,

@@ -6,7 +6,7 @@ import { defineFault, throughout } from './define.ts';
 
 export default defineFault({
   name: 'busy',
-  description: 'a noisy neighbour that uses processor time all nodes need',
+  description: 'loads the CPU that all nodes share, like a noisy neighbour',
   target: 'host',
   together: true,
   params: {

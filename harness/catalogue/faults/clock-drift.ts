@@ -6,7 +6,7 @@ const MAX_PPM = 100_000;
 export default defineFault({
   name: 'clock-drift',
   description:
-    'an overheated quartz, a virtual machine that loses ticks or an unreachable time server: the clock runs fast or slow',
+    'makes a clock run fast or slow, as with an overheated oscillator, a VM that loses ticks or an unreachable time server',
   target: 'node',
   params: {
     ppm: z
@@ -15,7 +15,7 @@ export default defineFault({
       .max(MAX_PPM)
       .meta({ examples: [200] })
       .describe(
-        'How much too fast the clock runs, in parts per million; too slow if negative. A bad quartz has 200.',
+        'Clock drift in parts per million. A negative value makes the clock slow. A poor oscillator drifts by 200.',
       ),
   },
   problem: ({ ppm }) => (ppm === 0 ? { param: 'ppm', message: 'must not be 0' } : undefined),

@@ -4,16 +4,15 @@ import { defineFault, throughout } from './define.ts';
 
 export default defineFault({
   name: 'clock-jump',
-  description:
-    'a clock that is set: by a time server, after a virtual machine resumes, or to the wrong year by hand',
+  description: 'steps a clock, as after an NTP correction, a VM resume or a manual change',
   target: 'node',
   params: {
-    by: positiveDuration.describe('How far the clock is off while the fault lasts.'),
+    by: positiveDuration.describe('Clock offset while the fault lasts.'),
     direction: z
       .enum(['forward', 'back'])
       .default('forward')
       .describe(
-        'forward: timers in between fire at once, and heartbeats are skipped. back: timers wait until the clock has caught up.',
+        '`forward` fires the skipped timers at once and skips heartbeats. `back` delays timers until the clock has caught up.',
       ),
   },
   effects: ({ by, direction }, context) =>

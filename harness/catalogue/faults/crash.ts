@@ -3,20 +3,20 @@ import { defineFault, throughout } from './define.ts';
 
 export default defineFault({
   name: 'crash',
-  description: 'a killed process; it restarts as a new incarnation when the fault ends',
+  description: 'kills a node (SIGKILL), and restarts it as a new incarnation when the fault ends',
   target: 'node',
   params: {
     exact: z
       .boolean()
       .optional()
       .describe(
-        'Crash exactly at `at` (default: up to one interval later, so that all crashes together fall evenly between two heartbeats).',
+        'Crash exactly at `at` (default: up to one interval later, to spread crashes evenly between two heartbeats).',
       ),
     sockets: z
       .enum(['closed', 'silent'])
       .optional()
       .describe(
-        'What peers see: `closed` sockets, as after a killed process (default), or `silent` ones, as after a power cut. Detectors and patterns judge messages alone, so only real systems tell them apart.',
+        '`closed` (default) closes the sockets, as in a process crash. `silent` leaves them open, as in a host failure. Only real systems can tell the difference.',
       ),
   },
   effects: ({ exact, sockets }, context) =>

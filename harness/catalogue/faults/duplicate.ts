@@ -5,13 +5,13 @@ import { defineFault, throughout } from './define.ts';
 export default defineFault({
   name: 'duplicate',
   description:
-    'a flooding switch, two routes that both deliver or an unnecessary retransmission: heartbeats arrive twice',
+    'delivers heartbeats twice, as with a flooding switch, redundant routes or a spurious retransmission',
   target: 'link',
   params: {
     rate: percent.describe('Probability that a heartbeat arrives twice.'),
     after: distributionText
       .prefault('1ms')
-      .describe('Time between the first and the second arrival: a duration or a distribution.'),
+      .describe('Time between the two copies, as a duration or a distribution.'),
   },
   effects: ({ rate, after }, context) =>
     throughout(context, {

@@ -4,13 +4,13 @@ import { cutKind } from './partition.ts';
 
 export default defineFault({
   name: 'flapping',
-  description: 'a loose cable or a link that keeps renegotiating',
+  description: 'takes a link down and up repeatedly, as with a loose cable or repeated link renegotiation',
   target: 'link',
   together: true,
   params: {
     kind: cutKind.default('drop'),
-    down: positiveDuration.describe('How long the link is cut each time.'),
-    up: positiveDuration.describe('How long the link works in between.'),
+    down: positiveDuration.describe('How long the link is down in each cycle.'),
+    up: positiveDuration.describe('How long the link is up in each cycle.'),
   },
   effects({ kind, down, up }, { links, for: length }) {
     const effect = { kind: 'impairment' as const, links, impairment: { cut: kind } };

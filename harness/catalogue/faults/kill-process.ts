@@ -4,7 +4,7 @@ import { defineFault, throughout } from './define.ts';
 export default defineFault({
   name: 'kill-process',
   description:
-    'a single process of a real system that is killed, as when memory runs out; whatever supervises it may start it again at once',
+    'kills one process on a node of a real system, as the OOM killer does; a supervisor may restart the process at once',
   target: 'node',
   params: {
     process: z
@@ -12,7 +12,7 @@ export default defineFault({
       .min(1)
       .meta({ examples: ['postgres'] })
       .describe(
-        'The name of its program, such as `postgres`, or a word of its command line. If flatline started it, it starts again when the fault ends.',
+        'The program name, such as `postgres`, or a word of its command line. If flatline started the process, flatline restarts it when the fault ends.',
       ),
   },
   effects: ({ process }, context) => throughout(context, { kind: 'process', node: context.node, process }),

@@ -4,19 +4,21 @@ import { delay as anyDelay, defineFault, positiveDelay, throughout } from './def
 
 export default defineFault({
   name: 'latency',
-  description: 'a long route, a busy switch or a congested path: heartbeats arrive later',
+  description: 'delays heartbeats, as on a long route or a congested path',
   target: 'link',
   params: {
     delay: positiveDelay
       .optional()
-      .describe('Delay added to every heartbeat, in whole milliseconds. Required without `law`.'),
+      .describe('Delay added to every heartbeat, in whole milliseconds. Required unless `law` is set.'),
     jitter: anyDelay
       .prefault('0ms')
-      .describe('Random change of the delay, uniform between minus and plus this; at most `delay`.'),
+      .describe(
+        'The delay varies uniformly by up to this much in either direction. Must not exceed `delay`.',
+      ),
     law: distributionText
       .optional()
       .describe(
-        'Distribution of the delay, instead of `delay`; simulated only. For example `lognormal:median=80ms,sigma=0.4`, or the delays of a recording: `trace:mine.fltrace`.',
+        'Delay distribution to use instead of `delay`, such as `lognormal:median=80ms,sigma=0.4`. `trace:mine.fltrace` uses the delays of a trace. Not available on live links.',
       ),
   },
   problem({ delay, jitter, law }) {

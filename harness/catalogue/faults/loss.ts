@@ -3,7 +3,7 @@ import { defineFault, throughout } from './define.ts';
 
 export default defineFault({
   name: 'loss',
-  description: 'a link that drops heartbeats independently of one another',
+  description: 'drops each heartbeat independently with a fixed probability',
   target: 'link',
   params: {
     rate: percent.describe('Probability of losing a heartbeat.'),

@@ -5,12 +5,12 @@ import { defineFault, throughout } from './define.ts';
 export const cutKind = z
   .enum(['drop', 'hold', 'refuse'])
   .describe(
-    'drop: heartbeats are lost silently. hold: they arrive in a burst afterwards. refuse: connections are closed and refused.',
+    '`drop` discards heartbeats silently. `hold` delivers them in a burst afterwards. `refuse` closes connections and refuses new ones.',
   );
 
 export default defineFault({
   name: 'partition',
-  description: 'a failed switch, a firewall rule or a lost route',
+  description: 'blocks a link, as with a failed switch, a firewall rule or a lost route',
   target: 'link',
   together: true,
   params: { kind: cutKind.default('drop') },

@@ -3,7 +3,7 @@ import { defineFault, delay, delaySteps, positiveDelay } from './define.ts';
 
 export default defineFault({
   name: 'ramp',
-  description: 'a link that slows down gradually, as load grows',
+  description: 'increases the delay gradually, as under growing load',
   target: 'link',
   params: {
     start: delay.prefault('0ms').describe('Delay at the start.'),

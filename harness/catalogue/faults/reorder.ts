@@ -4,12 +4,12 @@ import { defineFault, throughout } from './define.ts';
 
 export default defineFault({
   name: 'reorder',
-  description: 'routes of different length: some heartbeats are delayed, and later ones overtake them',
+  description: 'delays some heartbeats so that they arrive out of order, as with multipath routing',
   target: 'link',
   params: {
     rate: percent.describe('Probability that a heartbeat is delayed.'),
     by: distributionText.describe(
-      'The delay: a duration or a distribution. Heartbeats delayed by more than an interval are overtaken.',
+      'The delay, as a duration or a distribution. A delay of more than one interval reorders heartbeats.',
     ),
   },
   effects: ({ rate, by }, context) =>

@@ -2,7 +2,7 @@ import { defineFault, throughout } from './define.ts';
 
 export default defineFault({
   name: 'reset',
-  description: 'a NAT or load balancer that forgets its connections',
+  description: 'resets connections, as when a NAT or load balancer loses its state',
   target: 'link',
   params: {},
   effects: (_, context) =>

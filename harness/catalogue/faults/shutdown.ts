@@ -5,19 +5,19 @@ import { defineFault, throughout } from './define.ts';
 export default defineFault({
   name: 'shutdown',
   description:
-    'a process that is asked to end (SIGTERM), as in a rolling upgrade: it can say goodbye, and hand over what it leads. It restarts as a new incarnation when the fault ends',
+    'shuts a node down gracefully (SIGTERM), as in a rolling upgrade, and restarts it as a new incarnation when the fault ends',
   target: 'node',
   params: {
     exact: z
       .boolean()
       .optional()
       .describe(
-        'Ask exactly at `at` (default: up to one interval later, so that all shutdowns together fall evenly between two heartbeats).',
+        'Send SIGTERM exactly at `at` (default: up to one interval later, to spread shutdowns evenly between two heartbeats).',
       ),
     grace: positiveDuration
       .prefault('30s')
       .describe(
-        'What has not ended by then is killed: Docker waits for 10s, Kubernetes for 30s, systemd for 90s. Heartbeats know no goodbye, so only real systems tell a shutdown from a crash.',
+        'Grace period before SIGKILL. Docker uses 10s, Kubernetes 30s and systemd 90s. Only a real system can use this time to leave the cluster or hand over leadership. For other nodes, a shutdown is the same as a crash.',
       ),
   },
   effects: ({ exact, grace }, context) =>

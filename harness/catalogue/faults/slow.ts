@@ -3,11 +3,11 @@ import { defineFault, throughout } from './define.ts';
 
 export default defineFault({
   name: 'slow',
-  description: 'a node that swaps, is throttled or writes to a failing disk: it works, but slowly',
+  description: 'slows down a node, as with swapping, CPU throttling or a failing disk',
   target: 'node',
   params: {
     work: distributionText.describe(
-      'Time to handle each message and each timer, one after another: a duration or a distribution.',
+      'Processing time per message or timer, as a duration or a distribution. The node processes one at a time.',
     ),
   },
   effects: ({ work }, context) => throughout(context, { kind: 'slow', node: context.node, law: work }),

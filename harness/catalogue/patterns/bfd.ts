@@ -7,15 +7,16 @@ const BYTES = 24;
 /** Bidirectional Forwarding Detection in asynchronous mode, with a session for each pair. A session that ends does so on both sides. */
 export default definePattern({
   name: 'bfd',
-  description: 'routers send one another packets, and say in them whether they hear the other one',
+  description:
+    'routers exchange control packets that also report whether the sender receives the peer’s packets',
   cite: 'RFC 5880, §6.8; FRRouting’s defaults, with 300 ms as the interval',
   counts: 'suspect',
   most: { nodes: 200, why: 'each pair of nodes has a session' },
   params: {
-    multiplier: wholeParam(3, 'Silence that ends a session, in intervals.'),
+    multiplier: wholeParam(3, 'Time without a packet after which the session goes down, in intervals.'),
     receive: param(
       '0ms',
-      'The shortest interval at which a node wants to receive packets. The slower side decides.',
+      'The shortest interval at which a node accepts packets. The slower side determines the rate.',
     ),
   },
   // the handshake runs at the slow rate

@@ -129,10 +129,10 @@ interface Description<S extends ParamFields> {
 /** The kind of application messages. They exist anyway, so they are no cost of the pattern. */
 export const APPLICATION = 'application';
 
-export const MOST_MEMBERS = { nodes: 100_000, why: 'more need too much memory' };
+export const MOST_MEMBERS = { nodes: 100_000, why: 'larger clusters need too much memory' };
 export const MOST_PAIRS = {
   nodes: 200,
-  why: 'each node hears of every other, and detectors judge each pair',
+  why: 'detectors run for every pair of nodes',
 };
 
 /** Time for a message or a rumour to reach every node. */

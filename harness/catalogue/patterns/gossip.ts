@@ -4,10 +4,11 @@ import { defaultAllowance, definePattern } from './define.ts';
 
 export default definePattern({
   name: 'gossip',
-  description: 'each node counts its heartbeats, and sends all counters that it knows to random nodes',
+  description:
+    'each node increments its own heartbeat counter, and sends all counters that it knows to random nodes',
   cite: 'van Renesse, Minsky and Hayden, A Gossip-Style Failure Detection Service, Middleware 1998; Cassandra’s Gossiper',
-  most: { nodes: 200, why: 'each message has the counters of all nodes' },
-  params: { fanout: wholeParam(1, 'How many nodes get the counters each time.') },
+  most: { nodes: 200, why: 'each message carries a counter for every node' },
+  params: { fanout: wholeParam(1, 'Number of nodes that receive the counters in each round.') },
   // a counter reaches a given node only by chance, so the slowest of all pairs takes long
   allowance: (_, cluster) => 3 * defaultAllowance(cluster),
   create({ fanout }, node) {

@@ -5,16 +5,16 @@ import { defaultAllowance, definePattern, type NodeNumber } from './define.ts';
 export default definePattern({
   name: 'hierarchy',
   description:
-    'nodes send heartbeats to all others in their zone; one per zone exchanges what it knows with other zones',
+    'nodes send heartbeats within their zone, and one representative per zone exchanges state with the other zones',
   params: {
     zone: wholeParam(
       0,
-      'Nodes per zone. 0: the square root of the number of nodes, which needs the fewest messages.',
+      'Nodes per zone. 0 uses the square root of the cluster size, which minimizes the number of messages.',
       0,
     ),
     takeover: positiveParam(
       3,
-      'The first node of a zone represents it. After this silence, in intervals, the next one does.',
+      'The first node of a zone is its representative. The next node takes over after this many intervals without a heartbeat.',
     ),
   },
   allowance: ({ takeover }, cluster) => takeover * cluster.interval + defaultAllowance(cluster),

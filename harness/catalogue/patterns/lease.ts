@@ -20,13 +20,14 @@ const JITTER = 1.2;
  */
 export default definePattern({
   name: 'lease',
-  description: 'the second node renews a lease in the first, and others take over when it expires',
+  description:
+    'the first node stores a lease, the second node holds and renews it, and the other nodes take over when it expires',
   cite: 'client-go’s leaderelection.go, with its retry period of 2 s as the interval: 15 s until a lease expires, 10 s to renew it',
   counts: 'suspect',
   watches: (node, peer) => (node === FIRST ? peer === STORE : node !== STORE && peer === FIRST),
   params: {
-    duration: positiveParam(7.5, 'Intervals until a lease expires.'),
-    deadline: positiveParam(5, 'Intervals in which the holder tries to renew it before it gives up.'),
+    duration: positiveParam(7.5, 'Lease duration, in intervals.'),
+    deadline: positiveParam(5, 'How long the holder retries a renewal before it steps down, in intervals.'),
   },
   allowance: ({ duration }, cluster) => duration * cluster.interval + defaultAllowance(cluster),
   create: ({ duration, deadline }, node) =>

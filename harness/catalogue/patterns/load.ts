@@ -23,11 +23,13 @@ function checked(pattern: Pattern, file: string): Pattern {
       let handlers: Handlers | undefined;
       const checkNode = (peer: NodeNumber, call: string): void => {
         if (!Number.isInteger(peer) || peer < 0 || peer >= node.size)
-          throw new RangeError(`${call}() for node ${peer}, but nodes are 0 to ${node.size - 1}`);
+          throw new RangeError(
+            `${call}() was called with node ${peer}, but nodes are numbered 0 to ${node.size - 1}`,
+          );
       };
       const checkDelay = (delay: Ms, call: string): void => {
         if (!(Number.isFinite(delay) && delay >= 0))
-          throw new RangeError(`${call}() needs a time in milliseconds, 0 or more, not ${delay}`);
+          throw new RangeError(`${call}() needs a time of 0 or more milliseconds, not ${delay}`);
       };
       handlers = pattern.create(
         params,
@@ -46,7 +48,7 @@ function checked(pattern: Pattern, file: string): Pattern {
           },
           every(interval, call) {
             if (!(Number.isFinite(interval) && interval > 0))
-              throw new RangeError(`every() needs a time in milliseconds, above 0, not ${interval}`);
+              throw new RangeError(`every() needs a positive time in milliseconds, not ${interval}`);
             node.every(interval, call);
           },
           send(to, kind, payload, bytes = 0) {
@@ -55,7 +57,9 @@ function checked(pattern: Pattern, file: string): Pattern {
               throw new RangeError(`send() needs the size of the payload in bytes, not ${bytes}`);
             if (handlers && !Object.hasOwn(handlers, kind)) {
               const known = Object.keys(handlers).join(', ') || 'none';
-              throw new TypeError(`nothing handles messages of kind "${kind}"; create() returns: ${known}`);
+              throw new TypeError(
+                `no handler for messages of kind "${kind}"; create() returns handlers for: ${known}`,
+              );
             }
             node.send(to, kind, payload, bytes);
           },
@@ -76,7 +80,7 @@ function checked(pattern: Pattern, file: string): Pattern {
       if (typeof handlers !== 'object')
         throw new FlatlineError(
           'pattern-failed',
-          'create() must return what the node does with each kind of message, such as { heartbeat: (from) => node.heard(from) }',
+          'create() must return a handler for each kind of message, such as { heartbeat: (from) => node.heard(from) }',
           { where: file },
         );
       return handlers;
@@ -89,10 +93,10 @@ export function patternError({ file }: Pick<PatternUse, 'file'>, error: unknown)
   if (file === undefined || !(error instanceof Error)) return undefined;
   const [, line] = /^(:\d+:\d+)/.exec(error.stack?.split(file)[1] ?? '') ?? [];
   if (line === undefined) return undefined;
-  const message = `the heartbeat pattern threw: ${messageOf(error)}`;
+  const message = `the protocol threw an error: ${messageOf(error)}`;
   return new FlatlineError('pattern-failed', message, {
     where: `${file}${line}`,
-    fix: 'correct this line of your pattern',
+    fix: 'fix this line of your protocol',
     cause: error,
   });
 }

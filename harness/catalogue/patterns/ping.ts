@@ -5,20 +5,20 @@ const SEQ_BYTES = 4;
 
 export default definePattern({
   name: 'ping',
-  description: 'each node pings all others, and suspects those that fail to answer several times',
+  description: 'each node pings all other nodes, and suspects a peer after several failed pings',
   cite: 'Kubernetes probes: timeout=0.1 pause=0.9; Elasticsearch’s FollowersChecker: timeout=10 pause=1',
   counts: 'suspect',
   most: { nodes: 200, why: 'each node pings all others' },
   params: {
-    timeout: positiveParam(0.5, 'Time for an answer, in intervals.'),
-    pause: positiveParam(0.5, 'Time from a failure to the next ping, in intervals.'),
-    backoff: positiveParam(1, 'How much longer the pause gets with each further failure. 2 doubles it.'),
-    longest: positiveParam(10, 'The longest pause, in intervals.'),
-    spread: param('0%', 'Shortens each pause by a random share, up to this one.'),
-    failures: wholeParam(3, 'Failures before a node is suspected.'),
+    timeout: positiveParam(0.5, 'Ping timeout, in intervals.'),
+    pause: positiveParam(0.5, 'Delay between a failed ping and the retry, in intervals.'),
+    backoff: positiveParam(1, 'Factor by which the retry delay grows after each further failure.'),
+    longest: positiveParam(10, 'Maximum retry delay, in intervals.'),
+    spread: param('0%', 'Shortens each retry delay by a random fraction of up to this value.'),
+    failures: wholeParam(3, 'Number of failed pings before a peer is suspected.'),
     window: wholeParam(
       0,
-      'They count among the last so many pings. With no more than `failures`, they must be consecutive.',
+      'Number of recent pings in which failures are counted. If this is at most `failures`, the failures must be consecutive.',
       0,
     ),
   },

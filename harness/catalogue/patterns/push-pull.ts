@@ -6,7 +6,7 @@ const UNHEARD = 2;
 export default definePattern({
   name: 'push-pull',
   description:
-    'like push, but heartbeats also say whether their sender hears the receiver, and count only if it does: a node notices broken links in both directions',
+    'like push, but a heartbeat counts only if it confirms that its sender hears the receiver, so both nodes detect a one-way link failure',
   cite: 'Remote state in BFD, RFC 5880',
   create(_, node) {
     /** Heartbeats that this node has sent to each peer since it last heard of it. */

@@ -13,32 +13,33 @@ const ELECTION_ROUNDS = 4;
  */
 export default definePattern({
   name: 'raft',
-  description: 'a leader sends heartbeats to all others, which elect a new one if these stop',
+  description:
+    'the leader sends heartbeats to all followers, which elect a new leader if the heartbeats stop',
   cite: 'Ongaro and Ousterhout, USENIX ATC 2014; etcd’s defaults, with its tick of 100 ms as the interval',
   counts: 'suspect',
   watches: (_, peer) => peer === FIRST,
   params: {
-    heartbeat: positiveParam(1, 'Intervals between heartbeats of the leader.'),
-    timeout: positiveParam(10, 'Intervals without a heartbeat until an election, at least.'),
-    spread: param('100%', 'How much longer this time can be, at random.'),
-    write: param('0ms', 'How long a node takes to write its vote to disk before it sends it.'),
+    heartbeat: positiveParam(1, 'Time between the leader’s heartbeats, in intervals.'),
+    timeout: positiveParam(10, 'Minimum election timeout, in intervals.'),
+    spread: param('100%', 'Maximum random extension of the election timeout.'),
+    write: param('0ms', 'Time that a node needs to persist its vote before sending it.'),
     behind: wholeParam(
       0,
-      'How many nodes have incomplete logs: the last ones, and each lacks more than the one before. They can vote, but hardly win.',
+      'Number of nodes with incomplete logs. These are the last nodes, and each is further behind than the previous one. They can vote, but rarely win an election.',
       0,
     ),
     dynatune: param(
       false,
-      'Dynatune (arXiv 2507.15154), which adapts etcd to the network: followers measure round trips and loss, and choose the time until an election and between heartbeats. Before, `timeout` and `heartbeat` hold. If round trips take few milliseconds, it often suspects a healthy leader. Most nodes must miss the leader before they elect another. Not modelled: leaders that give up without a majority, and its other timeout after a lost vote.',
+      'Use Dynatune (arXiv 2507.15154), which adapts etcd to the network. Followers derive the election timeout and the heartbeat interval from measured round-trip times and loss. `timeout` and `heartbeat` apply until they have enough samples. With round-trip times of a few milliseconds, Dynatune often suspects a healthy leader. An election starts only if a majority has lost the leader. The model omits leaders that step down without a quorum, and the separate timeout after a lost election.',
     ),
     safety: wholeParam(
       2,
-      'With `dynatune`, standard deviations that are added to the mean round trip. Its manual says 2, its code 3.',
+      'With `dynatune`: the number of standard deviations added to the mean round-trip time. Dynatune’s manual specifies 2, but its code uses 3.',
       0,
     ),
     reach: param(
       '99.9%',
-      'With `dynatune`, how likely one heartbeat at least should arrive in time. Its manual says 99.9 %, its code 99 %.',
+      'With `dynatune`: the target probability that at least one heartbeat arrives before the timeout. Dynatune’s manual specifies 99.9%, but its code uses 99%.',
     ),
   },
   // followers learn of the first node from a leader, whose election can split several times

@@ -15,22 +15,27 @@ const BATCH = 0.1;
 export default definePattern({
   name: 'rapid',
   description:
-    'ten observers probe each node, and all nodes that nearly all of them report go at once; this cut is taken as the decision, without a consensus',
+    'ten observers probe each node, and all nodes with enough alerts are removed together. The model omits the consensus round on this removal',
   cite: 'Suresh et al., USENIX ATC 2018; lalithsuresh/rapid: MultiNodeCutDetector.java, PingPongFailureDetector.java; its defaults, with 1 s as the interval',
   counts: 'dead',
-  most: { nodes: 1000, why: 'each node hears of each alert from every observer' },
+  most: { nodes: 1000, why: 'every observer broadcasts each alert to all nodes' },
   params: {
     failures: wholeParam(
       10,
-      'Failed probes until an observer reports a node. Answers in between do not reset them.',
+      'Number of failed probes before an observer raises an alert. A successful probe does not reset the count.',
     ),
-    high: z.int().min(5).max(10).default(9).describe('Reports that remove a node, of ten.'),
+    high: z
+      .int()
+      .min(5)
+      .max(10)
+      .default(9)
+      .describe('Number of alerts, out of ten, needed to remove a node.'),
     low: z
       .int()
       .min(1)
       .max(5)
       .default(4)
-      .describe('Nothing is decided while a node has so many reports, but fewer than `high`.'),
+      .describe('Removals are deferred while any node has at least this many alerts, but fewer than `high`.'),
   },
   // an observer repeats its report after `failures` intervals, and others join in after as many. Lost reports need several rounds
   allowance: ({ failures }, cluster) => 6 * failures * cluster.interval + defaultAllowance(cluster),

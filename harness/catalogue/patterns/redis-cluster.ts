@@ -17,12 +17,12 @@ const VALIDITY = 2;
  */
 export default definePattern({
   name: 'redis-cluster',
-  description: 'nodes ping one another now and then, and a node is dead when most of them suspect it',
+  description: 'nodes ping each other periodically, and declare a node dead when a majority suspects it',
   cite: 'Valkey and Redis, cluster_legacy.c: clusterCron, markNodeAsFailingIfNeeded; their defaults, with 1 s as the interval',
   counts: 'dead',
   most: { nodes: 1000, why: 'each node pings all others within half a timeout' },
   params: {
-    timeout: positiveParam(15, 'Time without an answer until a node is suspected, in intervals.'),
+    timeout: positiveParam(15, 'Time without a reply before a peer is suspected, in intervals.'),
   },
   watches: (_, _peer, size) => size > 2,
   // a failure is final for two timeouts, and the next ping can be half a timeout away

@@ -29,7 +29,7 @@ const application: Saving<number> = {
     .positive()
     .max(1000)
     .describe(
-      'Application messages that each node sends per second, to random nodes. They count as heartbeats, which are left out if one was just sent.',
+      'Application messages per second that each node sends to random nodes. Each counts as a heartbeat, so a node skips a heartbeat to a peer that it has just sent a message to.',
     ),
   needs: 'sendsBareHeartbeats',
   wrap(rate, node, create) {
@@ -54,7 +54,7 @@ const application: Saving<number> = {
 
 const batch: Saving<Ms> = {
   value: positiveDuration.describe(
-    'How long a message waits for others to the same node, to share one packet with them. Longer: fewer packets, but everything arrives later.',
+    'How long a message waits to share a packet with other messages to the same node. Longer: fewer packets, but higher latency.',
   ),
   wrap(longest, node, create) {
     const waiting = new Map<NodeNumber, Part[]>();
@@ -94,7 +94,7 @@ const batch: Saving<Ms> = {
 
 const jitter: Saving<number> = {
   value: percent.describe(
-    'Random part of each interval, so that nodes that started together do not send together. More: lower peaks, but less regular heartbeats.',
+    'Random fraction of each interval, which desynchronizes nodes that started together. Higher: lower traffic peaks, but less regular heartbeats.',
   ),
   needs: 'repeats',
   wrap: (share, node, create) =>
@@ -111,7 +111,7 @@ const together: Saving<boolean> = {
   value: z
     .boolean()
     .describe(
-      'All nodes send at the same time, as after a common start. Otherwise, each starts at a random point of the interval.',
+      'Make all nodes send at the same time, as after a simultaneous start. By default, each node starts at a random point in the interval.',
     ),
   needs: 'repeats',
   wrap: (isTogether, node, create) =>
@@ -133,7 +133,7 @@ const together: Saving<boolean> = {
 
 const interval: Saving<Ms> = {
   value: positiveDuration.describe(
-    'The heartbeat interval of this pattern (default: that of the scenario). Patterns with equal traffic are easier to compare.',
+    'The heartbeat interval of this protocol (default: the scenario’s interval). Use it to compare protocols at equal traffic.',
   ),
   wrap: (own, node, create) => create(changed(node, { interval: own })),
 };
@@ -147,7 +147,7 @@ const stretch: Saving<number> = {
     .min(1)
     .max(10)
     .describe(
-      'How many times longer the interval becomes while heartbeats arrive regularly. More: fewer messages, but timeouts must allow for it.',
+      'Factor by which the interval grows while heartbeats arrive regularly. Higher: fewer messages, but timeouts must be longer.',
     ),
   needs: 'repeats',
   wrap(most, node, create) {
@@ -191,7 +191,7 @@ interface Habits {
 
 const WHY = {
   repeats: 'it does not send at fixed intervals',
-  sendsBareHeartbeats: 'its messages carry data, so no other message can replace them',
+  sendsBareHeartbeats: 'its messages carry data, so application messages cannot replace them',
 } as const satisfies Record<keyof Habits, string>;
 
 /** Why some of these settings have no effect on a pattern. */
@@ -260,7 +260,9 @@ export function withSavings(pattern: Pattern): Pattern {
   const all = Object.entries(savings as unknown as Readonly<Record<string, Saving<unknown>>>);
   const taken = all.find(([name]) => Object.hasOwn(pattern.params.shape, name));
   if (taken)
-    throw new Error(`parameter "${taken[0]}" is reserved, because every pattern has it: choose another name`);
+    throw new Error(
+      `the parameter name "${taken[0]}" is reserved for a parameter that every protocol has; rename the parameter`,
+    );
   const shape = Object.fromEntries(all.map(([name, { value }]) => [name, value.optional()]));
   return {
     ...pattern,

@@ -5,13 +5,16 @@ const LEADER = 0;
 
 export default definePattern({
   name: 'star',
-  description: 'all nodes exchange heartbeats with the first one only, so nobody else notices their crashes',
+  description: 'all nodes exchange heartbeats only with the first node, which alone detects their crashes',
   cite: 'HDFS DataNodes and their NameNode',
   params: {
-    mutual: param(true, 'Whether the first node sends heartbeats too, so that the others notice its crash.'),
+    mutual: param(
+      true,
+      'Whether the first node also sends heartbeats, so that the other nodes can detect its crash.',
+    ),
   },
   watches: (node, peer, _, { mutual }) => node === LEADER || (mutual && peer === LEADER),
-  most: { nodes: 10_000, why: 'more need too much memory' },
+  most: { nodes: 10_000, why: 'larger clusters need too much memory' },
   create({ mutual }, node) {
     const { self, size } = node;
     if (self !== LEADER) node.every(node.interval, () => node.send(LEADER, 'heartbeat'));

@@ -17,37 +17,48 @@ import {
  */
 export default definePattern({
   name: 'swim',
-  description: 'each node probes one other per interval, others help, and suspicions can be refuted',
+  description:
+    'each node probes one peer per interval, falls back to indirect probes, and lets a suspected peer refute the suspicion',
   cite: 'Das, Gupta and Motivala, DSN 2002; Lifeguard: Dadgar, Phillips and Currey, DSN 2018; memberlist’s defaults',
   counts: 'dead',
   params: {
-    timeout: param('50%', 'Time for an answer before helpers are asked, as a share of the interval.'),
-    helpers: wholeParam(3, 'Number of other nodes that also ping a node that does not answer.', 0),
+    timeout: param(
+      '50%',
+      'Timeout of a direct probe before indirect probes start, as a fraction of the interval.',
+    ),
+    helpers: wholeParam(3, 'Number of nodes that are asked to probe an unresponsive peer indirectly.', 0),
     suspicion: z
       .number()
       .min(0)
       .default(4)
       .describe(
-        'Time to refute a suspicion, in intervals. Clusters of more than ten nodes get log10(nodes) times as much. 0: no suspicions, only deaths.',
+        'Time to refute a suspicion, in intervals. Above ten nodes, it is multiplied by log10(nodes). With 0, a peer is declared dead at once.',
       ),
     longest: positiveParam(
       6,
-      'With `suspicionByHealth`, how many times longer a suspicion lasts that no other node shares.',
+      'With `suspicionByHealth`: the factor by which a suspicion lasts longer if no other node confirms it.',
     ),
     repeats: wholeParam(
       4,
-      'How often a node passes on each piece of news, times log10(nodes + 1), rounded up.',
+      'Retransmission multiplier. A node gossips each update this many times log10(nodes + 1), rounded up.',
       0,
     ),
-    reconnect: wholeParam(30, 'Intervals between pings to a dead node, which heal partitions. 0: none.', 0),
+    reconnect: wholeParam(
+      30,
+      'Time between pings to a dead node, in intervals. These pings heal partitions. 0 disables them.',
+      0,
+    ),
     probeByHealth: param(
       true,
-      'Lifeguard: a node that gets few answers blames itself. It probes less often and waits longer.',
+      'Lifeguard: a node that receives few replies assumes that it is unhealthy itself. It probes less often and uses longer timeouts.',
     ),
-    suspicionByHealth: param(true, 'Lifeguard: a suspicion lasts longer until other nodes share it.'),
+    suspicionByHealth: param(
+      true,
+      'Lifeguard: the suspicion timeout starts long, and shrinks as other nodes confirm the suspicion.',
+    ),
     buddy: param(
       true,
-      'Lifeguard: a ping tells a suspected node that it is suspected, so it does not have to wait for the news.',
+      'Lifeguard: a ping tells a peer that it is suspected, so the peer can refute without waiting for gossip.',
     ),
   },
   // a reconnect pings one dead node at random and can be lost, so a heal can take several, each followed by gossip

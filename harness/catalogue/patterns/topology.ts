@@ -51,7 +51,7 @@ function addGroups(
   const problems: Problem[] = [];
   for (const [group, members] of Object.entries(groups)) {
     if (names.has(group)) {
-      const message = `"${group}" already names ${someOf(names.get(group)!)}`;
+      const message = `the name "${group}" already refers to ${someOf(names.get(group)!)}`;
       problems.push({ path: ['groups', group], key: group, message });
       continue;
     }

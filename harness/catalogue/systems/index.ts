@@ -100,6 +100,7 @@ const files: Readonly<Record<string, System>> = {
   zookeeper,
 };
 
+/** The built-in system models by name. */
 export const systems: Readonly<Record<string, System>> = Object.fromEntries(
   Object.entries(files).flatMap(([name, system]) => [
     [name, system],

@@ -26,7 +26,7 @@ export function parseSpec(text: string, where: string): CandidateSpec {
   let last = '';
   for (const { name, value, text: setting, isRepeated } of parseAssignments(params ?? [])) {
     if (!name || value === undefined || value === '') {
-      throw new FlatlineError('invalid-value', `"${setting}" is not a parameter with a value`, {
+      throw new FlatlineError('invalid-value', `expected param=value, not "${setting}"`, {
         where,
         // `k=3,6` is what people write for several values
         fix:

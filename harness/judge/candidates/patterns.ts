@@ -60,7 +60,7 @@ async function findPattern(use: string, folder: string): Promise<FoundPattern | 
   if (!namesFile(use)) {
     const names = Object.keys(patterns);
     return {
-      message: `unknown pattern "${use}"${didYouMean(use, names)} (built-in: ${names.join(', ')}; your own file: ./${use}.ts)`,
+      message: `unknown protocol "${use}"${didYouMean(use, names)} (built-in: ${names.join(', ')}; your own file: ./${use}.ts)`,
     };
   }
   const file = resolve(folder, use);
@@ -105,7 +105,7 @@ function usesOf(
     const readmission = patternAllowance(pattern, params, cluster);
     const { allowance } = readmission;
     if (!(Number.isFinite(allowance) && allowance > 0)) {
-      const message = `${name}: allowance() must return a time in milliseconds, above 0, not ${allowance}`;
+      const message = `${name}: allowance() must return a positive time in milliseconds, not ${allowance}`;
       problems.push({ path: PATH, message });
       return [];
     }

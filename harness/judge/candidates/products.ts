@@ -41,9 +41,9 @@ export function wantedSystems({
 }): WantedSystems | undefined {
   if (written !== undefined) return { written: [written].flat(), settings, folder, where };
   if (settings === undefined) return undefined;
-  throw new FlatlineError('missing-value', 'nobody knows whose settings these are', {
+  throw new FlatlineError('missing-value', 'a config file was given without a system', {
     where: settings,
-    fix: 'name the system too, such as --system redis-sentinel',
+    fix: 'add the system that the file configures, such as --system redis-sentinel',
   });
 }
 
@@ -57,14 +57,14 @@ export function rejectWithSystems(
   }: { readonly cluster: ClusterKind; readonly detectors?: unknown; readonly patterns?: unknown },
 ): void {
   if (cluster === 'simulated')
-    throw new FlatlineError('conflicting-options', 'a real system cannot run in virtual time', {
+    throw new FlatlineError('conflicting-options', 'a real system cannot be simulated', {
       where,
       fix: `run its model instead: --simulate ${written.map((one) => `-d ${shellQuoted(SYSTEM + one)}`).join(' ')}`,
     });
   if (detectors || patterns)
-    throw new FlatlineError('conflicting-options', 'a real system decides by itself who has failed', {
+    throw new FlatlineError('conflicting-options', 'a real system uses its own failure detection', {
       where,
-      fix: `leave out ${detectors ? 'the detectors' : 'the heartbeat patterns'}, or run them without the system`,
+      fix: `remove ${detectors ? 'the detectors' : 'the protocols'}, or run them without the system`,
     });
 }
 
@@ -188,6 +188,6 @@ function notStartable(name: string, { title }: System): FlatlineError {
   const known = Object.keys(systems).filter((one) => systems[one]!.run);
   return new FlatlineError('unsupported', `flatline cannot start ${title}`, {
     where: 'flag --system',
-    fix: `run its model: --simulate -d ${SYSTEM}${name}. It can start ${known.join(', ')}; to start any other system, see ${guidePath('custom-systems.md')}`,
+    fix: `run its model instead: --simulate -d ${SYSTEM}${name}. flatline can start ${known.join(', ')}. To add another system, see ${guidePath('custom-systems.md')}`,
   });
 }

@@ -124,6 +124,6 @@ describe('reports a program that', () => {
     expect(() => programDefinition(path)).toThrow(
       expect.objectContaining({ code: 'invalid-file', where: path }),
     );
-    expect(() => programDefinition(script('#!/no/such/interpreter\n'))).toThrow(failure(/does not start/));
+    expect(() => programDefinition(script('#!/no/such/interpreter\n'))).toThrow(failure(/failed to start/));
   });
 });

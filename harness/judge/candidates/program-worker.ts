@@ -40,11 +40,11 @@ child.stdout.on('data', (chunk: string) => {
 });
 // writing to a program that has ended fails; the event 'close' reports it
 child.stdin.on('error', () => undefined);
-child.on('error', (error) => end(`the program does not start: ${error.message}`));
+child.on('error', (error) => end(`the program failed to start: ${error.message}`));
 child.on('close', (code, signal) => {
   // what a shell answers if it cannot run a file
   const started = code !== 126 && code !== 127;
-  end(started ? `the program ended (${signal ?? `exit code ${code}`})` : 'the program does not start');
+  end(started ? `the program exited (${signal ?? `exit code ${code}`})` : 'the program failed to start');
 });
 
 parentPort!.on('message', (line: string) => {
@@ -56,9 +56,9 @@ parentPort!.on('message', (line: string) => {
 });
 
 function receive(line: string): void {
-  if (!waiting) end(`the program wrote a line without a question: ${line.slice(0, 200)}`);
+  if (!waiting) end(`the program wrote to standard output without a request: ${line.slice(0, 200)}`);
   else if (Buffer.byteLength(line) > MAX_ANSWER_BYTES)
-    end(`the program's answer is longer than ${MAX_ANSWER_BYTES} bytes`);
+    end(`the program's response is longer than ${MAX_ANSWER_BYTES} bytes`);
   else {
     waiting = false;
     answer(line, STATE.answered);

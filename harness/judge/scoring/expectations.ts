@@ -33,7 +33,15 @@ const opinion = z.strictObject({
 export const expectSchema = z
   .array(
     z
-      .strictObject({ suspected: opinion.optional(), trusted: opinion.optional(), level })
+      .strictObject({
+        suspected: opinion
+          .optional()
+          .describe('Nodes that must be suspected. Set either this key or `trusted`.'),
+        trusted: opinion
+          .optional()
+          .describe('Nodes that must be trusted. Set either this key or `suspected`.'),
+        level,
+      })
       .refine(({ suspected, trusted }) => (suspected === undefined) !== (trusted === undefined), {
         error: 'expected either `suspected` or `trusted`',
       }),

@@ -130,7 +130,7 @@ describe('a protocol that readmits a restarted node', () => {
   test('needs an allowance that is a time', async () => {
     const { exitCode, text } = await runProtocol(0, restart(), pattern('allowance: () => Infinity,'));
     expect(exitCode).toBe(64);
-    expect(text).toContain('allowance() must return a time in milliseconds');
+    expect(text).toContain('allowance() must return a positive time in milliseconds');
   });
 });
 

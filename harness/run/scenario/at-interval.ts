@@ -80,7 +80,7 @@ export function describeLengthenedCrashes(scenarios: readonly ScenarioId[]): str
   const names = new Set(lengthened.map(({ name }) => name));
   const lengths = new Set(lengthened.map(({ retimed }) => formatDuration(retimed!.minCrashLength!)));
   const length = `${[...lengths].join(' or ')} (${CRASH_INTERVALS} × the longest interval)`;
-  return `crashes are lengthened to ${length} in ${someOf([...names])}; \`stretch: false\` keeps them as written`;
+  return `crashes are lengthened to ${length} in ${someOf([...names])}; set \`stretch: false\` to keep their original length`;
 }
 
 /** The same time at every interval, so that all of them score the same part of a trial. undefined if that is the default. */

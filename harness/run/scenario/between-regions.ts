@@ -12,9 +12,9 @@ const MOST_NODES = 200;
 export function betweenRegions(body: ScenarioBody, { source, regions, pairs }: Regions): ScenarioBody {
   const { nodes, links } = topologyOf(body).topology;
   if (links.length === 0 && nodes.length > MOST_NODES)
-    throw new FlatlineError('too-large', `${nodes.length} nodes are too many to spread over regions`, {
+    throw new FlatlineError('too-large', `cannot place ${nodes.length} nodes in regions`, {
       where: 'flag --network',
-      fix: `use a scenario with at most ${MOST_NODES}`,
+      fix: `use a scenario with at most ${MOST_NODES} nodes`,
     });
   const regionOf = new Map(nodes.map((node, i) => [node, regions[i % regions.length]!]));
   const nodesIn = Map.groupBy(nodes, (node) => regionOf.get(node)!);
@@ -32,7 +32,7 @@ export function betweenRegions(body: ScenarioBody, { source, regions, pairs }: R
   const longest = pairs.find(({ between }) => between.every((region) => nodesIn.has(region)))?.roundTrip ?? 0;
   return {
     ...body,
-    description: `${body.description} ${places}. The longest round trip between them takes ${formatDuration(longest)} (${source}). ${MEDIANS}`,
+    description: `${body.description} Placement: ${places}. The longest round-trip time between these regions is ${formatDuration(longest)} (${source}). ${MEDIANS}`,
     background: [...body.background, ...delays],
   };
 }

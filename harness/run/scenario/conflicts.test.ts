@@ -11,19 +11,21 @@ test('rejects faults that cannot happen together', async () => {
   const [crash] = await said(
     withFault('{ fault: crash, node: n1, for: 5s }\n      - { fault: pause, node: n1, at: 2s, for: 1s }'),
   );
-  expect(crash).toBe('10 «{» phases[0].faults[1]: strikes n1 at 3s, but a crash keeps it down from 1s to 6s');
+  expect(crash).toBe(
+    '10 «{» phases[0].faults[1]: targets n1 at 3s, but a crash keeps the node down from 1s to 6s',
+  );
   const [refusal] = await said(
     withFault(
       '{ fault: partition, kind: refuse }\n      - { fault: pause, node: observer, at: 2s, for: 1s }',
     ),
   );
-  expect(refusal).toMatch(/faults\[1\]: stops the observer observer at 3s, while a partition refuses/);
+  expect(refusal).toMatch(/faults\[1\]: pauses the observer observer at 3s, while a partition refuses/);
 });
 
 test('requires time for a restart between crashes', async () => {
   expect(await said(withFault('{ fault: crash, node: n1, every: 350ms, for: 100ms }'))).toEqual([
     expect.stringMatching(
-      /^9 «\{» phases\[0\]\.faults\[0\]: strikes n1 at 1\.35s, too soon after a crash that keeps it down from 1s to 1\.1s: leave 1s/,
+      /^9 «\{» phases\[0\]\.faults\[0\]: targets n1 at 1\.35s, too soon after a crash that keeps the node down from 1s to 1\.1s; allow 1s/,
     ),
   ]);
   const [pause] = await said(
@@ -31,7 +33,7 @@ test('requires time for a restart between crashes', async () => {
       '{ fault: crash, node: n1, at: 2s, for: 3s }\n      - { fault: pause, node: n1, at: 5s, for: 1s }',
     ),
   );
-  expect(pause).toMatch(/^10 «\{» phases\[0\]\.faults\[1\]: strikes n1 at 6s, too soon after a crash/);
+  expect(pause).toMatch(/^10 «\{» phases\[0\]\.faults\[1\]: targets n1 at 6s, too soon after a crash/);
 });
 
 test('finds the same conflicts for every seed', async () => {
@@ -40,14 +42,14 @@ test('finds the same conflicts for every seed', async () => {
   ]);
   const random = '{ fault: crash, node: n1, at: 2s, every: { mean: 3s }, for: 500ms }';
   expect(await saidForSeeds(`${random}\n      - { fault: pause, node: all, at: 8s, for: 1s }`)).toEqual([
-    '10 «{» phases[0].faults[1]: strikes n1 at 9s, but a crash keeps it down at random times from 3s to 11s',
+    '10 «{» phases[0].faults[1]: targets n1 at 9s, but a crash keeps the node down at random times from 3s to 11s',
   ]);
 });
 
 test('rejects faults that delay more heartbeats than a sender can keep', async () => {
   const held = withFault('{ fault: partition, kind: hold, for: 9s }').replace('100ms', '2ms');
   expect(await said(held)).toEqual([
-    expect.stringMatching(/^9 «partition» phases\[0\]\.faults\[0\]\.fault: delays 4500 heartbeats .* 2048/),
+    expect.stringMatching(/^9 «partition» phases\[0\]\.faults\[0\]\.fault: queues 4500 heartbeats .* 2048/),
   ]);
   const [late] = await said(withFault('{ fault: latency, delay: 5m }'));
   expect(late).toContain('delays 3000 heartbeats');
@@ -60,11 +62,15 @@ test('rejects clock jumps after which heartbeats cannot be numbered', async () =
     (await said(withFault(faults.join('\n      - ')))).filter((line) => line.includes('.by: '));
   expect(await problems(jump('100000h'))).toEqual([]);
   expect(await problems(jump('1000000h'))).toEqual([
-    expect.stringMatching(/^9 «1000000h» phases\[0\]\.faults\[0\]\.by: too far: .* at most 119305h$/),
+    expect.stringMatching(/^9 «1000000h» phases\[0\]\.faults\[0\]\.by: jump too large: .* at most 119305h$/),
   ]);
   expect(await problems(jump('60000h'), jump('60000h'))).toEqual([
-    expect.stringMatching(/^9 «60000h» .*faults\[0\]\.by: too far: 120000h with all jumps of this node/),
-    expect.stringMatching(/^10 «60000h» .*faults\[1\]\.by: too far: 120000h with all jumps of this node/),
+    expect.stringMatching(
+      /^9 «60000h» .*faults\[0\]\.by: jump too large: the jumps on this node add up to 120000h/,
+    ),
+    expect.stringMatching(
+      /^10 «60000h» .*faults\[1\]\.by: jump too large: the jumps on this node add up to 120000h/,
+    ),
   ]);
   expect(await problems(jump('60000h'), jump('60000h', 'n2'))).toEqual([]);
 });

@@ -142,18 +142,18 @@ function conflictOf(one: Claim, other: Claim, node: NodeId): string | undefined 
     // of two crashes, only the later one is reported
     if (nodeCrashedBy(one.effect) !== undefined && one.from < other.from) return undefined;
     if (one.from < other.until)
-      return `strikes ${node} ${start}, but a ${other.fault} keeps it down ${otherTime}`;
+      return `targets ${node} ${start}, but a ${other.fault} keeps the node down ${otherTime}`;
     const spread =
       other.shift > 0
-        ? ` and one interval (${formatDuration(other.shift)}) because crashes start up to that much later`
+        ? `, plus one interval (${formatDuration(other.shift)}) because a crash can start that much later`
         : '';
-    return `strikes ${node} ${start}, too soon after a ${other.fault} that keeps it down ${otherTime}: leave ${formatDuration(RESTART_MS)} for the restart${spread}`;
+    return `targets ${node} ${start}, too soon after a ${other.fault} that keeps the node down ${otherTime}; allow ${formatDuration(RESTART_MS)} for the restart${spread}`;
   }
   if (blocksEventLoop(one.effect) && blocksEventLoop(other.effect))
-    return `stalls ${node} ${start}, but it is already stalled ${otherTime}`;
+    return `stalls ${node} ${start}, but the node is already stalled ${otherTime}`;
   // Toxiproxy connects to the observer for each connection; a stopped observer does not accept any, and the proxy hangs
   if (isRefusal(other.effect) && nodeStalledBy(one.effect) !== undefined)
-    return `stops the observer ${node} ${start}, while a partition refuses connections to it: Toxiproxy cannot do both`;
+    return `pauses the observer ${node} ${start}, while a partition refuses connections to it; Toxiproxy cannot combine these faults`;
   return undefined;
 }
 
@@ -173,7 +173,7 @@ export function queueProblems(
 ): Problem[] {
   const waiting = Math.ceil(longestWait(fault.sample) / interval);
   if (transport !== 'oneshot' || waiting <= MOST_WAITING) return [];
-  const message = `delays ${waiting} heartbeats of a link at once, but transport oneshot allows only ${MOST_WAITING}: use a shorter fault, a longer interval, or transport stream`;
+  const message = `queues ${waiting} heartbeats on one link, but the oneshot transport can queue only ${MOST_WAITING}; use a shorter fault, a longer interval, or the stream transport`;
   return [problemOf(fault, 'fault', message)];
 }
 
@@ -216,8 +216,8 @@ export function clockProblems(
     );
     const sum = Math.max(...sums);
     if (sum <= most) return [];
-    const total = sum > by ? `${formatDuration(sum)} with all jumps of this node; ` : '';
-    const message = `too far: ${total}with heartbeats every ${formatDuration(interval)}, a clock can jump by at most ${formatDuration(most)}`;
+    const total = sum > by ? `the jumps on this node add up to ${formatDuration(sum)}; ` : '';
+    const message = `jump too large: ${total}with heartbeats every ${formatDuration(interval)}, a clock can jump by at most ${formatDuration(most)}`;
     return [problemOf(fault, 'by' in fault.params ? 'by' : 'fault', message)];
   });
 }

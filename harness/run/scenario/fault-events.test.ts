@@ -92,7 +92,9 @@ describe('scheduledFaults', () => {
   test('reports an invalid effect at the fault', () => {
     expect(schedule(simple('broken', [{ kind: 'busy', cores: 'many' } as never]))).toEqual({
       faults: [],
-      problems: [{ path: [...PATH, 'fault'], message: expect.stringMatching(/^broken .*effect\.cores/) }],
+      problems: [
+        { path: [...PATH, 'fault'], message: expect.stringMatching(/^the fault broken .*effect\.cores/) },
+      ],
     });
   });
 
@@ -179,7 +181,7 @@ describe('composed faults', () => {
     const { faults, problems } = schedule(composed('whole', [part]));
     expect(faults).toEqual([]);
     expect(problems).toEqual([{ path: [...PATH, 'fault'], message: expect.stringMatching(facts) }]);
-    expect(problems[0]!.message).toMatch(/^whole /);
+    expect(problems[0]!.message).toMatch(/^the fault whole /);
   });
 });
 

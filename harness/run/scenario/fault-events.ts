@@ -133,7 +133,7 @@ function scheduled(
   } catch (error) {
     problems.push({
       path: [...path, 'fault'],
-      message: `${definition.name} fails: ${messageWithPlace(error)}`,
+      message: `the fault ${definition.name} failed: ${messageWithPlace(error)}`,
     });
     return [];
   }
@@ -159,7 +159,7 @@ function partOf(
   const definition = named(fault, 'custom');
   const { name } = definition;
   if (definition.target !== target && definition.target !== 'host')
-    throw new TypeError(`its target is "${target}", but that of ${name} is "${definition.target}"`);
+    throw new TypeError(`its target is "${target}", but its part ${name} targets "${definition.target}"`);
   const schema = definition.params.extend(timesSchema);
   const parsed = schema.safeParse(written);
   if (!parsed.success) {
@@ -218,7 +218,7 @@ export function targetsOf(
   const struck = (both ? 2 : 1) * from.size * to.size;
   const isUnlisted = topology.links.length === 0;
   if (isUnlisted && struck > MOST_STRUCK) {
-    const message = `strikes ${struck} links, but in a cluster of ${topology.nodes.length} nodes, a fault can strike at most ${MOST_STRUCK}: name fewer nodes in \`from\` or \`to\``;
+    const message = `targets ${struck} links, but the limit in a cluster of ${topology.nodes.length} nodes is ${MOST_STRUCK}; list fewer nodes in \`from\` or \`to\``;
     problems.push({ path, message });
     return [];
   }
@@ -229,7 +229,7 @@ export function targetsOf(
           (from.has(link.from) && to.has(link.to)) || (both && from.has(link.to) && to.has(link.from)),
       );
   if (links.length === 0 && from.size > 0 && to.size > 0) {
-    const message = `affects no link: ${shortList(from)} sends no heartbeats to ${shortList(to)}`;
+    const message = `targets no link: ${shortList(from)} sends no heartbeats to ${shortList(to)}`;
     problems.push({ path, message });
   }
   if (definition.together) return [{ node: '', links, key: 'together' }];

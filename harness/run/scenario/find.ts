@@ -82,7 +82,7 @@ export async function findScenario(name: string, from = '.', where?: string): Pr
   const known = await builtInScenarios();
   throw new FlatlineError('unknown-name', `unknown scenario "${name}"${didYouMean(name, known)}`, {
     where,
-    fix: `see \`flatline list scenarios\`. For a file, pass its path: ./${name}.yaml`,
+    fix: `run \`flatline list scenarios\` to see the built-in scenarios, or pass the path of a file: ./${name}.yaml`,
   });
 }
 

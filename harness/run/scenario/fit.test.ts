@@ -118,7 +118,7 @@ test('names what a real system cannot do, and nodes that it does not have', asyn
   await expect(load('crash', 'memberlist:ProbeInterval=2s')).rejects.toThrow(
     /Serf supports only the profiles/,
   );
-  await expect(load('split', 'redis-sentinel')).rejects.toThrow(/needs 10 members; Redis Sentinel has 3/);
+  await expect(load('split', 'redis-sentinel')).rejects.toThrow(/needs 10 nodes, but Redis Sentinel has 3/);
   await expect(load('crash', 'akka')).rejects.toMatchObject({
     code: 'unsupported',
     fix: expect.stringContaining('-d system:akka'),

@@ -34,10 +34,14 @@ export function fitted(
 ): FittedScenario {
   const needed = highestNode(body);
   if (needed > members)
-    throw new FlatlineError('unsupported', `this scenario needs ${needed} members; ${title} has ${members}`, {
-      where: 'flag --system',
-      fix: `choose another one, such as crash, or write one for n1 to n${members}`,
-    });
+    throw new FlatlineError(
+      'unsupported',
+      `this scenario needs ${needed} nodes, but ${title} has ${members}`,
+      {
+        where: 'flag --system',
+        fix: `choose another scenario, such as crash, or write one that uses only n1 to n${members}`,
+      },
+    );
   const { heartbeat } = patterns[0]!;
   const interval = Math.max(...patterns.map((pattern) => pattern.heartbeat!.interval));
   const shortest = body.stretch === false ? undefined : shortestFault(body, own);

@@ -21,10 +21,10 @@ export function rejectPatternIntervals(patterns: readonly PatternUse[], where: s
   if (!fixed) return;
   throw new FlatlineError(
     'conflicting-options',
-    `the pattern "${fixed.label}" sets its own heartbeat interval`,
+    `the protocol "${fixed.label}" sets its own heartbeat interval`,
     {
       where: `flag --interval and ${where}`,
-      fix: `use one of the two: leave out --interval, or name the pattern without interval=, as in -p ${fixed.name}`,
+      fix: `remove --interval, or remove interval= from the protocol, as in -p ${fixed.name}`,
     },
   );
 }

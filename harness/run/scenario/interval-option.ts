@@ -29,7 +29,7 @@ export function parseIntervals(values: readonly (string | Ms)[]): Ms[] | { probl
     if (interval === undefined || !Number.isFinite(interval)) return { problem: unreadable(String(value)) };
     const text = exactDuration(interval);
     if (interval < MIN_INTERVAL)
-      return { problem: `an interval must be at least 1ms, the resolution of timers, not ${text}` };
+      return { problem: `an interval must be at least 1ms (the timer resolution), not ${text}` };
     if (intervals.map(exactDuration).includes(text)) return { problem: `${text} is listed twice` };
     // `again` commands must read back the same number
     intervals.push(parseDuration(text) ?? interval);

@@ -25,13 +25,15 @@ test('`trials` is a minimum in a scenario, and exact as an override', () => {
 
 test('rejects live scenarios that would take days', async () => {
   const [problem] = await said(`${head}phases: [{ name: a, for: 10s }]\nobserve: 100h\n`);
-  expect(problem).toMatch(/observe: 36000 trials would take .*use --simulate/);
+  expect(problem).toMatch(/observe: 36000 live trials would take .*use --simulate/);
 });
 
 test('rejects live scenarios with more nodes than a host can run', async () => {
   const text = `${head.replace(/senders: \d+/, 'senders: 500')}phases: [{ name: a, for: 10s }]\n`;
   const [problem] = await said(text);
-  expect(problem).toMatch(/topology\.senders: 501 nodes are too many .*use fewer nodes, or --simulate$/);
+  expect(problem).toMatch(
+    /topology\.senders: a live cluster supports at most 201 nodes, not 501; use fewer nodes, or --simulate$/,
+  );
 });
 
 test('a scenario needs only a duration', () => {
@@ -51,7 +53,7 @@ test('a scenario needs only a duration', () => {
 test('`duration`, `faults` and `expect` are for a single phase', async () => {
   const phases = 'phases: [{ name: a, for: 10s }]';
   expect(await said(`duration: 1m\nfaults: []\n${phases}\n`)).toEqual([
-    '1 «1m» duration: cannot be combined with `phases`: each phase has a duration of its own, `for`',
+    '1 «1m» duration: cannot be combined with `phases`: each phase sets its own duration with `for`',
     '2 «[» faults: cannot be combined with `phases`: move `faults` into a phase',
   ]);
   expect(await said('description: x\n')).toEqual([
@@ -69,7 +71,7 @@ expect: [{ suspected: { nodes: n1, within: 11s } }]
 `;
   expect(await said(text)).toEqual([
     expect.stringMatching(/^2 «n9» faults\[0\]\.node: unknown node/),
-    '2 «20s» faults[1].at: never happens: the scenario ends after 10s',
+    '2 «20s» faults[1].at: the fault never starts: the scenario ends after 10s',
     '3 «11s» expect[0].suspected.within: must not be longer than the phase',
   ]);
   expect(await said('duration: 25h\n')).toContain('1 «25h» duration: too long: a trial can take at most 24h');

@@ -156,7 +156,7 @@ describe('reports problems of a fault file at its line in the scenario', () => {
       /^3 «n9» faults\[0\]\.from: unknown node or group "n9"/,
     );
     expect(await problemsOf('{ fault: ./mine.ts, at: 70s }', cutting)).toEqual([
-      '3 «70s» faults[0].at: never happens: the scenario ends after 1m',
+      '3 «70s» faults[0].at: the fault never starts: the scenario ends after 1m',
     ]);
   });
 
@@ -164,12 +164,14 @@ describe('reports problems of a fault file at its line in the scenario', () => {
     const throwing =
       "export default defineFault({ target: 'link', params: {}, effects: () => { throw new Error('oops'); } });";
     const [thrown] = await problemsOf('{ fault: ./mine.ts }', throwing);
-    expect(thrown).toMatch(/^3 «\.\/mine\.ts» faults\[0\]\.fault: mine fails: oops \(.*mine\.ts:\d+:\d+\)$/);
+    expect(thrown).toMatch(
+      /^3 «\.\/mine\.ts» faults\[0\]\.fault: the fault mine failed: oops \(.*mine\.ts:\d+:\d+\)$/,
+    );
     expect((await problemsOf('{ fault: ./mine.ts }', cutting.replace('from: 0', 'from: -1')))[0]).toMatch(
-      /mine fails: an effect cannot last from -1 to 2000 ms/,
+      /mine failed: invalid effect from -1 to 2000 ms/,
     );
     expect((await problemsOf('{ fault: ./mine.ts }', cutting.replace("cut: 'drop'", 'loss: 50')))[0]).toMatch(
-      /mine fails: effect\.impairment\.loss: must be at most 1/,
+      /mine failed: effect\.impairment\.loss: must be at most 1/,
     );
   });
 
@@ -188,7 +190,9 @@ describe('reports problems of a fault file at its line in the scenario', () => {
   test('a parameter with a reserved name', async () => {
     const reserved =
       "export default defineFault({ target: 'node', params: { for: '2s' }, effects: () => [] });";
-    expect((await problemsOf('{ fault: ./mine.ts }', reserved))[0]).toMatch(/parameter "for" is reserved/);
+    expect((await problemsOf('{ fault: ./mine.ts }', reserved))[0]).toMatch(
+      /parameter name "for" is reserved/,
+    );
   });
 
   test('parts with invalid parameters or other targets', async () => {
@@ -196,9 +200,11 @@ describe('reports problems of a fault file at its line in the scenario', () => {
       `export default defineFault({ target: 'link', params: { n: 5 }, faults: ({ n }) => [${part}] });`;
     expect(
       await problemsOf('{ fault: ./mine.ts }', composed('faults.spike.with({ peak: n, steps: 0 })')),
-    ).toEqual(['3 «./mine.ts» faults[0].fault: mine fails: spike: steps: must be at least 1, not 0']);
+    ).toEqual([
+      '3 «./mine.ts» faults[0].fault: the fault mine failed: spike: steps: must be at least 1, not 0',
+    ]);
     expect((await problemsOf('{ fault: ./mine.ts }', composed('faults.crash.with({})')))[0]).toMatch(
-      /mine fails: its target is "link", but that of crash is "node"/,
+      /mine failed: its target is "link", but its part crash targets "node"/,
     );
   });
 });

@@ -18,7 +18,7 @@ test('reports each detector at its place, however it is written', async () => {
   const detectors = ['phi:treshold=8', 'fixed:timeout', '5', '{ us: chen }'].map((one) => `  - ${one}\n`);
   const own = `phases: [{ name: a, for: 1s }]\ndetectors:\n${detectors.join('')}`;
   expect(await said(head + own)).toEqual([
-    '8 «fixed:timeout» detectors[1]: "timeout" is not a parameter with a value',
+    '8 «fixed:timeout» detectors[1]: expected param=value, not "timeout"',
     '9 «5» detectors[2]: expected a detector such as phi:threshold=8, or { use: phi }',
     '10 «us:» detectors[3].us: unknown key "us"; did you mean "use"?',
   ]);
@@ -90,7 +90,7 @@ test('suggests the nearest node, and lists all', async () => {
 
 test('rejects faults on links without heartbeats', async () => {
   expect(await said(withFault('{ fault: loss, rate: 5%, from: observer, to: n1 }'))).toEqual([
-    '9 «{» phases[0].faults[0]: affects no link: observer sends no heartbeats to n1',
+    '9 «{» phases[0].faults[0]: targets no link: observer sends no heartbeats to n1',
   ]);
 });
 
@@ -106,23 +106,23 @@ test('rejects faults that the transport does not support', async () => {
 
 test('rejects contradictory schedules', async () => {
   expect(await said(withFault('{ fault: pause, node: n1, at: 20s }'))).toEqual([
-    '9 «20s» phases[0].faults[0].at: never happens: phase "a" ends after 10s',
+    '9 «20s» phases[0].faults[0].at: the fault never starts: phase "a" ends after 10s',
   ]);
   expect(await said(withFault('{ fault: pause, node: n1, at: 8s, for: 3s }'))).toEqual([
     '9 «3s» phases[0].faults[0].for: too long: phase "a" ends after 10s',
   ]);
   const late = withFault('{ fault: crash, node: n1, at: 9.5s }').replace('100ms', '1s');
   expect(await said(late)).toEqual([
-    '9 «9.5s» phases[0].faults[0].at: too late: phase "a" ends after 10s, and crashes start up to one interval (1s) later',
+    '9 «9.5s» phases[0].faults[0].at: too late: phase "a" ends after 10s, and a crash can start up to one interval (1s) after `at`',
   ]);
   expect(await said(withFault('{ fault: pause, node: n1, every: 2s }'))).toEqual([
     '9 «2s» phases[0].faults[0].every: a repeated fault also needs `for`, its duration',
   ]);
   expect(await said(withFault('{ fault: pause, node: n1, every: 2s, for: 3s }'))).toEqual([
-    '9 «3s» phases[0].faults[0].for: longer than `every`, so the fault would overlap itself',
+    '9 «3s» phases[0].faults[0].for: must not be longer than `every`, or the fault would overlap itself',
   ]);
   expect(await said(withFault('{ fault: pause, node: n1, times: 3 }'))).toEqual([
-    '9 «3» phases[0].faults[0].times: also needs `every`, the time from one start to the next',
+    '9 «3» phases[0].faults[0].times: also needs `every`, the time between repetitions',
   ]);
 });
 
@@ -131,7 +131,7 @@ test('reports the first syntax error of a YAML file', async () => {
     '5 «warmup:» duplicate key',
   ]);
   expect(await said('heartbeat: interval: 100ms\nwarmup 1s\n\tphases: []\n')).toEqual([
-    '1 «interval:» a key inside a value: move the key to its own line, or put text that contains ": " in quotes',
+    '1 «interval:» found a key inside a value: move the key to its own line, or put text that contains ": " in quotes',
   ]);
   expect(await said('description: x\nwarmup 1s\nphases: []\n')).toEqual([
     '2 «warmup» expected ": " after the key, on the same line',
@@ -197,7 +197,7 @@ export default defineDetector({ name: 'broken', title: 'b', cite: 'c', rule: 'r'
     folder,
   );
   expect(line).toMatch(
-    /detectors\[0\]: broken fails on a regular heartbeat: the deadline after heartbeat 5 is not a number/,
+    /detectors\[0\]: broken failed on a regular heartbeat: the deadline after heartbeat 5 is not a number/,
   );
 });
 

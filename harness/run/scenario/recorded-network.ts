@@ -30,7 +30,7 @@ export function onRecordedNetwork(body: ScenarioBody, file: string): ScenarioBod
   const start = worst.sentAt + worst.silence / 2 - (before + phase.for / 2);
   return {
     ...body,
-    description: `${body.description} The network is that of ${file} around a silence of ${formatDuration(worst.silence)}.`,
+    description: `${body.description} The links replay ${file} around a gap of ${formatDuration(worst.silence)}.`,
     background: [...background, ...played(sent, start, end)],
   };
 }
@@ -41,9 +41,9 @@ function worstLink(file: string, most: Ms) {
   let shortest = Infinity;
   for (const trace of openTraces(file, DEFAULT_OUT).map(withoutPauses)) {
     if (trace.about.sendTimes === 'unknown')
-      throw new FlatlineError('invalid-file', 'the recording does not say when heartbeats were sent', {
+      throw new FlatlineError('invalid-file', 'the trace has no send times', {
         where: file,
-        fix: 'record with flatline trace record, or with ping',
+        fix: 'record the trace with flatline trace record, or import the output of ping',
       });
     for (const observation of observationsIn(trace)) {
       const sent = sentIn(observation);
@@ -57,10 +57,13 @@ function worstLink(file: string, most: Ms) {
   if (shortest < Infinity)
     throw new FlatlineError(
       'invalid-file',
-      `each heartbeat of the recording needed ${formatDuration(shortest)} or longer, and this scenario has ${formatDuration(most)} for it`,
-      { where: file, fix: 'compare the clocks of both machines, or make the first scored phase longer' },
+      `every heartbeat in the trace took at least ${formatDuration(shortest)} to arrive, but this scenario has room for only ${formatDuration(most)}`,
+      {
+        where: file,
+        fix: 'check that the clocks of both machines are synchronized, or make the first scored phase longer',
+      },
     );
-  throw new FlatlineError('invalid-file', 'the recording has no heartbeats', { where: file });
+  throw new FlatlineError('invalid-file', 'the trace has no heartbeats', { where: file });
 }
 
 /** In the order of sending. */

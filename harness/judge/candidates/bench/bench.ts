@@ -57,7 +57,7 @@ async function measureInThread(job: Measurement): Promise<BenchFigures> {
   try {
     return await new Promise<BenchFigures>((resolve, reject) => {
       thread.once('message', resolve).once('error', reject);
-      thread.once('exit', () => reject(new Error('its thread ended without a result')));
+      thread.once('exit', () => reject(new Error('the benchmark thread exited without a result')));
     });
   } catch (error) {
     const file = job.candidate?.file;
@@ -95,10 +95,10 @@ export async function benchCandidates(
     }
     for (const candidate of candidates) {
       if (isProgram(candidate.file)) {
-        const message = `${candidate.label} is a program: the benchmark would measure its pipe, not the detector`;
+        const message = `cannot benchmark ${candidate.label}: for an external program, the benchmark would measure the pipe instead of the detector`;
         throw new FlatlineError('unsupported', message, {
           where: candidate.file,
-          fix: 'measure it with tools for its language',
+          fix: 'use a benchmarking tool for the program’s language',
         });
       }
       const definition = await loadDetector(candidate);

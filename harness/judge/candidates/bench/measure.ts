@@ -112,7 +112,7 @@ export const INTERVAL: Ms = 100;
 const JITTER: Ms = 3;
 const LOSS = 0.01;
 /** Describes the heartbeats in reports. */
-export const BEATS = `heartbeats every ${INTERVAL} ms, ${JITTER} ms of jitter, ${100 * LOSS} % lost`;
+export const BEATS = `heartbeats every ${INTERVAL} ms, ${JITTER} ms of jitter, ${100 * LOSS}% lost`;
 
 /** Creates `count` received heartbeats. */
 export function beats(random: Rng, count: number, interval: Ms = INTERVAL): SyntheticHeartbeats {

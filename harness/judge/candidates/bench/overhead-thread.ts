@@ -116,7 +116,7 @@ async function memoryPerPeer(
     return {
       value: bytesPerPeer,
       n: peers,
-      note: 'no interval: the heap is measured for all instances together',
+      note: 'no confidence interval, because the heap is measured for all instances together',
     };
   } catch (error) {
     if (error instanceof TooSlow) return { value: null, note: TOO_SLOW };

@@ -80,7 +80,10 @@ test('a slow detector has its CPU time, but no memory', async () => {
 test('a detector that hangs is stopped', async () => {
   const hanging = inFile('hanging', 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 60_000)');
   const [found] = await measured([hanging], { limits: { cpuTime: 5000, timeout: 1000 } });
-  expect(found).toEqual({ label: 'hanging', notMeasured: expect.stringMatching(/did not end within 1 s/) });
+  expect(found).toEqual({
+    label: 'hanging',
+    notMeasured: expect.stringMatching(/did not finish within 1 s/),
+  });
 });
 
 test('nothing is measured beyond the limit on CPU time, or after an interrupt', async () => {

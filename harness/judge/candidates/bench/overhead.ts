@@ -75,9 +75,9 @@ function whyNotMeasured(uses: readonly MeasuredConfiguration[]): string | undefi
 }
 
 function whyImpossible({ file, pattern, modelOf }: Candidate): string | undefined {
-  if (pattern?.isProduct) return 'flatline cannot see the detector inside a real system';
-  if (modelOf !== undefined) return 'the cost of a model is not that of the real system';
-  if (pattern?.counts !== undefined) return 'this pattern decides without a detector';
+  if (pattern?.isProduct) return 'flatline cannot measure the detector inside a real system';
+  if (modelOf !== undefined) return 'a model does not have the overhead of the real system';
+  if (pattern?.counts !== undefined) return 'this protocol does not use a detector';
   if (isProgram(file)) return 'the detector is an external program';
   if (isObject(file))
     return 'the detector was passed as an object; pass the path of its file to measure it in isolation';
@@ -117,7 +117,7 @@ class DetectorMeter {
     } catch (error) {
       if (this.#stop.aborted) return { notMeasured: INTERRUPTED };
       const notMeasured = timeout.aborted
-        ? `the measurement did not end within ${this.#limits.timeout / 1000} s; use flatline bench`
+        ? `the measurement did not finish within ${this.#limits.timeout / 1000} s; use flatline bench`
         : `the measurement failed: ${messageOf(error)}`;
       this.#failures.set(source, notMeasured);
       return { notMeasured };

@@ -26,7 +26,7 @@ export const deadlines: readonly Clause[] = [
         if (deadline > heartbeats[i]!.at) return;
         throw new BrokenClause(
           `${formatHeartbeat(heartbeats[i]!)} is on time, but the deadline after it is ${formatMs(deadline)}, so the peer stays suspected`,
-          'After a heartbeat on time, return a deadline later than `at`.',
+          'After an on-time heartbeat, return a deadline later than `at`.',
         );
       });
     },
@@ -59,7 +59,7 @@ export const deadlines: readonly Clause[] = [
       const at = earlier < 0 ? after.length - 1 : earlier;
       throw new BrokenClause(
         `with regular heartbeats, ${formatHeartbeat(heartbeats[at]!)} moves the deadline from ${formatMs(after[at - 1]!)} to ${formatMs(after[at]!)}`,
-        'After a heartbeat on time, return a later deadline than before.',
+        'After an on-time heartbeat, return a later deadline than before.',
       );
     },
   },
@@ -79,7 +79,7 @@ export const deadlines: readonly Clause[] = [
         if (Math.abs(error) < 0.01) return;
         throw new BrokenClause(
           `with all times ${shift} ms later, the deadline after ${formatHeartbeat(heartbeats[i]!)} is wrong by ${formatMs(error)}`,
-          'Compute with differences between times, not with the times themselves, and avoid large sums: they lose precision.',
+          'Compute with time differences instead of absolute times, and avoid large sums, which lose precision.',
         );
       });
     },
@@ -95,8 +95,8 @@ function requireFiniteDeadlines(subject: Subject, params = subject.params, prefi
       throw new BrokenClause(
         `${prefix}with ${network}, the deadline after ${formatHeartbeat(heartbeat)} is ${String(deadline)}`,
         deadline === Number.POSITIVE_INFINITY
-          ? 'Return a finite deadline from the first heartbeat on: otherwise a crash is never detected.'
-          : 'Return a number of milliseconds. Check for divisions by 0, and for the square root of a variance that rounding made negative.',
+          ? 'Return a finite deadline after every heartbeat, including the first. Otherwise a crash is never detected.'
+          : 'Return a number of milliseconds. Check for division by 0, and for the square root of a variance that rounding made negative.',
       );
     }
   }

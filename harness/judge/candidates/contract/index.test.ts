@@ -81,13 +81,13 @@ describe('explains what is wrong with', () => {
 
   test('a detector that takes longer with every heartbeat', () => {
     const broken = brokenClauses(slower);
-    expect(broken['stays accurate over very many heartbeats']).toMatch(/longer with every heartbeat/);
+    expect(broken['stays accurate over very many heartbeats']).toMatch(/time per heartbeat keeps growing/);
   });
 
   test('a detector that learns the gap of an outage', () => {
     expect(brokenClauses(outage)).toEqual({
       'detects crashes as fast as before once it has forgotten an outage': expect.stringMatching(
-        /after an outage of 600 intervals and 100 heartbeats on time/,
+        /after an outage of 600 intervals and 100 on-time heartbeats/,
       ),
     });
   });

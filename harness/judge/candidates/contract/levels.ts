@@ -21,7 +21,7 @@ export const levels: readonly Clause[] = [
           if (!(level >= before)) {
             throw new BrokenClause(
               `in the silence after ${formatHeartbeat(heartbeat)}, the level is ${before} at ${formatMs(since)} and ${level} at ${formatMs(now)}`,
-              'Return a level from suspicion() that rises or stays the same until the next heartbeat, and is never NaN.',
+              'suspicion() must not decrease between heartbeats, and must never return NaN.',
             );
           }
           [before, since] = [level, now];
@@ -86,7 +86,7 @@ export const levels: readonly Clause[] = [
           if (centre !== reference.centre || spread !== reference.spread || !(spread >= 0)) {
             throw new BrokenClause(
               `${when}, centre and spread are ${centre} and ${spread}; with ${family.param}=${String(params[family.param])}, they are ${reference.centre} and ${reference.spread}`,
-              `Compute centre and spread without ${family.param}, and keep spread at 0 or above: \`flatline tune\` computes them once for all margins.`,
+              `Compute centre and spread without ${family.param}, because \`flatline tune\` computes them once for all margins. The spread must not be negative.`,
             );
           }
         }
@@ -118,7 +118,7 @@ export const levels: readonly Clause[] = [
       if (deadline < at + Math.max(DAY, 1e5 * subject.context.interval)) return;
       throw new BrokenClause(
         `after a single heartbeat, the deadline is ${formatMs(deadline)}`,
-        'Until there are gaps to learn from, use the nominal interval: create() gets it as `context.interval`.',
+        'Use the nominal interval until the detector has measured a gap. create() receives it as `context.interval`.',
       );
     },
   },

@@ -12,7 +12,7 @@ function hear(costOf: (heartbeat: number) => number): void {
 }
 
 test('a detector that takes longer with every heartbeat breaks the contract', () => {
-  expect(() => hear((heartbeat) => heartbeat / 1e5)).toThrow(/longer with every heartbeat/);
+  expect(() => hear((heartbeat) => heartbeat / 1e5)).toThrow(/time per heartbeat keeps growing/);
 });
 
 test.each([

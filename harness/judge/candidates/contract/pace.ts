@@ -53,8 +53,8 @@ export class Pace {
     if (now - this.#start < PATIENCE || this.#slower < REPEATED) return;
     const micros = (ms: number): string => `${Number((1000 * ms).toPrecision(2))} µs`;
     throw new BrokenClause(
-      `it takes longer with every heartbeat: ${micros(first)} at first, ${micros(last)} after ${this.#heartbeats} heartbeats`,
-      'Do not go through all earlier heartbeats each time. RunningWindow keeps the mean and deviation of the latest ones. For a median, keep the latest ones sorted, and put each new one in its place.',
+      `the time per heartbeat keeps growing: ${micros(first)} at first, ${micros(last)} after ${this.#heartbeats} heartbeats`,
+      'Do not iterate over all earlier heartbeats on each call. Use RunningWindow for the mean and deviation of recent samples. For a median, keep a sorted window and insert each new sample in order.',
     );
   }
 }

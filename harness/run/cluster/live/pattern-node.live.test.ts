@@ -83,6 +83,6 @@ export default definePattern({
   const { exitCode, stderr } = await spawnFlatline(['run', 'own.yaml'], { cwd });
   expect(exitCode).toBe(64);
   expect(stderr).toMatch(
-    /error: the heartbeat pattern threw: oops \[pattern-failed\]\n {2}at: \S*mine\.ts:5:13/,
+    /error: the protocol threw an error: oops \[pattern-failed\]\n {2}at: \S*mine\.ts:5:13/,
   );
 });

@@ -1,0 +1,26 @@
+/** What the catalogue claims about faults and suites is true. */
+import { expect, test } from 'vitest';
+import { flatline } from '../../dev/testing/cli.ts';
+import { LIVE } from '../../run/cluster/index.ts';
+import { describeScenario, suites } from '../../run/scenario/index.ts';
+import { catalogue } from './catalogue.ts';
+
+test('marks the faults that need --simulate or --system', async () => {
+  const faults = (await catalogue()).find(({ name }) => name === 'faults')!.items;
+  const marked = (mark: string): string[] =>
+    faults.filter(({ description }) => description.endsWith(mark)).map(({ name }) => name);
+  expect(marked('(--system only)')).toEqual(['kill-process']);
+  expect(marked('(--simulate only)')).toEqual(['duplicate', 'reorder', 'slow', 'clock-drift', 'clock-jump']);
+});
+
+test('explain reports that kill-process needs a real system', async () => {
+  const { stdout } = await flatline(['explain', 'kill-process']);
+  expect(stdout).toMatch(/^ {2}needs +--system$/m);
+  expect(stdout).not.toContain('--simulate');
+});
+
+test('the standard suite states its size, and all of its scenarios can run live', async () => {
+  const { description, scenarios } = (await suites())['standard']!;
+  expect(description).toContain(`${scenarios.length} detector scenarios`);
+  for (const name of scenarios) expect((await describeScenario(name, [LIVE])).clusters, name).toEqual([LIVE]);
+});
