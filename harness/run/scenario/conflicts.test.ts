@@ -52,7 +52,7 @@ test('rejects faults that delay more heartbeats than a sender can keep', async (
     expect.stringMatching(/^9 «partition» phases\[0\]\.faults\[0\]\.fault: queues 4500 heartbeats .* 2048/),
   ]);
   const [late] = await said(withFault('{ fault: latency, delay: 5m }'));
-  expect(late).toContain('delays 3000 heartbeats');
+  expect(late).toContain('queues 3000 heartbeats');
 });
 
 test('rejects clock jumps after which heartbeats cannot be numbered', async () => {
