@@ -140,7 +140,7 @@ test.each([
   ['disagreement', '< 5%', [], '--pattern'],
   ['peak_messages', '< 100', [], '--pattern'],
   ['refuted', '<= 0', ['-p', 'ring'], '{detector:swim}'],
-  ['state_bytes', '< 1MB', ['-p', 'swim'], 'without a detector'],
+  ['state_bytes', '< 1MB', ['-p', 'swim'], 'does not use a detector'],
   ['bytes_sent{phase:main}', '< 1MB/s', [], 'remove the `phase` tag'],
 ])('%s %s is not measured with the flags %j, so it fails', async (metric, limit, flags, remedy) => {
   const cwd = project({ [metric]: limit }, { trials: 1 });

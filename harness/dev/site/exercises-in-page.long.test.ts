@@ -91,7 +91,7 @@ inChromium((_, visit) => {
       [detector('return at + ;'), /^Line 4 has a syntax error/],
       [detector('if (at) { return at;'), /syntax error|is closed/],
       [detector('return at + timeout;'), /timeout is not defined \(sent\.ts:4:13\)/],
-      [detector('return 2500;'), /is a duration/],
+      [detector('return 2500;'), /looks like a timeout/],
       [detector('if (seq > 25) throw new Error("<b>oops</b>"); return at + 2500;'), /threw.*<b>oops<\/b>/],
       ['', /default export/],
     ] as const) {
