@@ -125,7 +125,7 @@ function evidenceText(step: FrontierStep, { finding, groups }: Context): string 
   if (verdict === 'undecided')
     return `The fastest so far is ${name}, with ${best.falsePositives === 0 ? 'no false positives' : counted(best.falsePositives, 'false positive')} in ${exposure}.`;
   const tail = finding.statistic === 'p99' ? `, p99 ${seconds(best.p99)}` : '';
-  const cost = best.traffic ? ` for ${showByteRate(best.traffic.wireBytes)} per ${best.traffic.per}` : '';
+  const cost = best.traffic ? `, using ${showByteRate(best.traffic.wireBytes)} per ${best.traffic.per}` : '';
   return `It detected ${allCrashes(best.crashes)} (p50 ${seconds(best.p50)}${tail})${cost}.`;
 }
 
@@ -136,10 +136,10 @@ function otherIntervalsText(featured: FrontierStep, { finding }: Context): strin
   const ends = [...new Set([usable[0], usable.at(-1)])].filter((step) => step && step !== featured);
   const clauses = ends.map((step) => {
     const { [statistic]: time, traffic } = step!.best!;
-    const cost = traffic ? ` for ${showByteRate(traffic.wireBytes)}` : '';
-    return `${showHeartbeatInterval(step!.interval)} gives ${statistic} ${seconds(time)}${cost}`;
+    const cost = traffic ? ` at ${showByteRate(traffic.wireBytes)}` : '';
+    return `a ${showHeartbeatInterval(step!.interval)} interval gives ${statistic} ${seconds(time)}${cost}`;
   });
-  const sentences = clauses.length > 0 ? [`Within ${limitName(finding)}, ${list(clauses)}.`] : [];
+  const sentences = clauses.length > 0 ? [`Within ${limitName(finding)}, ${clauses.join(', and ')}.`] : [];
   const longer = usable.find(({ interval }) => interval > featured.interval);
   if (featured.best?.isDominated && longer)
     sentences.push('A longer interval is therefore just as fast, with less traffic.');

@@ -13,7 +13,7 @@ export function repeatedText(
   nameOf: NameOf,
 ): { readonly text: string; readonly more: string } {
   const { group, settings } = finding;
-  const where = group === undefined ? '' : ` (${shortTitle(group)})`;
+  const where = group === undefined ? '' : ` (${shortTitle(group).replace(/^every /, 'heartbeat every ')})`;
   const invalid = invalidRepeatsText(finding);
   const [best] = settings;
   if (!best)

@@ -55,7 +55,7 @@ export function frontierTable(finding: FrontierFinding, groups: readonly Group[]
       ),
     ],
     {
-      title: `Detection time vs overhead${group === undefined ? '' : ` in ${group}`}`,
+      title: `Detection time against overhead${group === undefined ? '' : ` in ${group}`}`,
       markOf: (step) =>
         step === featuredStep(finding) && step.verdict === 'within budget' ? 'winner' : undefined,
       notes: [

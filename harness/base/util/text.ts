@@ -58,12 +58,15 @@ export function escapeHtml(text: string): string {
 const BEFORE_UNIT =
   /(?<=\d) (?=(?:[nµm]?s|min|h|[kMGT]?B|msg|(?:link-)?(?:second|minute|hour|day)s?)(?![\w-]))/g;
 
+/** The space in `< 3.5`. */
+const AFTER_SIGN = /(?<= <) (?=\d)/g;
+
 /**
  * Splits a text into lines of at most `width` characters, or of a single longer word. A no-break space joins two words, and a number
  * stays with its unit. The lines contain only ordinary spaces.
  */
 export function wrapText(text: string, width: number): string[] {
-  const joined = text.replace(BEFORE_UNIT, '\u00a0');
+  const joined = text.replace(BEFORE_UNIT, '\u00a0').replace(AFTER_SIGN, '\u00a0');
   const lines = joined.match(new RegExp(`.{1,${width}}(?:[^\\S\\u00a0]|$)|[\\S\\u00a0]+`, 'g')) ?? [text];
   return lines.map((line) => line.trim().replaceAll('\u00a0', ' '));
 }
