@@ -212,9 +212,8 @@ function nextStep(result: PrometheusResult, system: System): Block[] {
   if (decision !== 'too little data') return [];
   if (probes && targets.length === 0)
     return [
-      text(
-        `No recommendation without a target ${EXITS_INCONCLUSIVE}. Add one, such as --target "false_positive_rate < 1/d"`,
-      ),
+      text(`No recommendation without a target ${EXITS_INCONCLUSIVE}. For example, add:`),
+      { kind: 'code', lines: [{ text: '--target "false_positive_rate < 1/d"' }] },
     ];
   const isShort = probes && options.find(isToday)!.verdict === 'pass';
   if (isShort)

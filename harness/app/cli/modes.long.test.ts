@@ -198,7 +198,7 @@ test('output that is not a run is called what it is', async () => {
     [`report ${measured}/outage.json --figure timeline`, 'this is a result of flatline outage'],
     [`report ${measured} --serve`, 'this is a result of flatline outage'],
     [`compare . ${measured}`, 'this is a result of flatline outage'],
-    ['report .flatline/tune --figure tradeoff', 'this result of tune has no settings of detectors'],
+    ['report .flatline/tune --figure tradeoff', 'this tune result has no detector configurations'],
     ['compare .flatline/tune .', 'this is a result of flatline tune'],
     ['report a.fltrace', 'this is a trace'],
     ['compare a.fltrace a.fltrace', 'this is a trace'],

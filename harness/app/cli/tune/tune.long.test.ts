@@ -283,8 +283,8 @@ describe('flatline tune --target', () => {
   });
 
   test.each([
-    [[], /no trace given/],
-    [['--target', 'false_positive_rate < 1/h'], /no trace given/],
+    [[], /nothing to tune/],
+    [['--target', 'false_positive_rate < 1/h'], /nothing to tune/],
     [
       ['small.fltrace', 'small.fltrace', '--target', 'false_positive_rate < 1/h'],
       /single trace, but found 2/,
