@@ -12,7 +12,7 @@ import { showTime } from '../text.ts';
 import { showTraffic } from './comparison-traffic.ts';
 import { change } from './ratio.ts';
 
-export interface Line {
+export interface ComparisonLine {
   readonly row: string;
   readonly comparison: Comparison;
 }
@@ -20,7 +20,7 @@ export interface Line {
 const ORDER: readonly ComparisonVerdict[] = ['worse', 'better', 'inconclusive', 'no difference'];
 
 /** All comparisons of a scenario, worst first. */
-export function linesOf({ rows, matched, traffic }: ComparedScenario): Line[] {
+export function linesOf({ rows, matched, traffic }: ComparedScenario): ComparisonLine[] {
   const lines = [
     ...(traffic ?? []).map((comparison) => ({ row: 'heartbeats', comparison })),
     ...rows.flatMap((row) =>
@@ -32,7 +32,7 @@ export function linesOf({ rows, matched, traffic }: ComparedScenario): Line[] {
       comparison ? [{ row: `${detector}, as a curve`, comparison }] : [],
     ),
   ];
-  const rank = ({ comparison }: Line): number => ORDER.indexOf(comparison.verdict);
+  const rank = ({ comparison }: ComparisonLine): number => ORDER.indexOf(comparison.verdict);
   return lines.sort((x, y) => rank(x) - rank(y));
 }
 
@@ -50,7 +50,7 @@ export function nameOf({ label, labelB }: ComparedRow): string {
 
 /** The configuration with the worst verdict comes first. */
 export function changeTables(
-  lines: readonly Line[],
+  lines: readonly ComparisonLine[],
   { rows }: ComparedScenario,
   confidence: number,
 ): Table[] {
@@ -60,11 +60,11 @@ export function changeTables(
   });
 }
 
-export function identicalTable(lines: readonly Line[], confidence: number): Table {
+export function identicalTable(lines: readonly ComparisonLine[], confidence: number): Table {
   return tableOf(lines, [words('configuration', ({ row }) => row), ...columnsAt(confidence)]);
 }
 
-function tradeText(lines: readonly Line[]): string {
+function tradeText(lines: readonly ComparisonLine[]): string {
   const has = (metrics: RegExp, verdict: ComparisonVerdict): boolean =>
     lines.some(({ comparison }) => metrics.test(comparison.metric) && comparison.verdict === verdict);
   const isFaster = has(/^detection/, 'better') && has(/^(false_positive|query)/, 'worse');
@@ -78,7 +78,7 @@ const MARK: Readonly<Record<ComparisonVerdict, Verdict | undefined>> = {
   'no difference': undefined,
 };
 
-function columnsAt(confidence: number): ColumnOf<Line>[] {
+function columnsAt(confidence: number): ColumnOf<ComparisonLine>[] {
   return [
     words('metric', ({ comparison }) => comparison.label),
     figures('old', ({ comparison }) => showCompared(comparison, comparison.a), 'The value on the old side.'),
