@@ -1,10 +1,10 @@
-# The harness and the official Toxiproxy, each in its container, in one network namespace: everything listens on
+# Runs flatline and the official Toxiproxy image in two containers that share a network namespace. Everything listens on
 # loopback, and nothing is published to the host.
 services:
   toxiproxy:
     image: ghcr.io/shopify/toxiproxy:2.12.0
     environment:
-      # anything more talkative prints lines for every heartbeat
+      # more verbose levels log every heartbeat
       LOG_LEVEL: error
   flatline:
     build:

@@ -1,4 +1,4 @@
-# Combines the shards of shards.yaml into one run with its reports, in /runs on their volume.
+# Merges the shards from shards.yaml into one run, and writes its reports to /runs on the shared volume.
 apiVersion: batch/v1
 kind: Job
 metadata:

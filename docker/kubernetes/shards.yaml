@@ -1,10 +1,10 @@
-# A simulated run in eight parts, without a queue. Each pod computes one, and leaves it on a volume that all of them share:
+# Splits a simulated run into eight shards. Each pod runs one shard and saves it to a shared volume:
 #
 #   kubectl apply -f docker/kubernetes/shards.yaml
 #   kubectl wait --for condition=complete job/flatline-shards --timeout 1h
 #   kubectl apply -f docker/kubernetes/merge.yaml
 #
-# Build the image from docker/Dockerfile, and push it to where your cluster finds it.
+# Build the image from docker/Dockerfile, and push it to a registry that your cluster can pull from.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
@@ -22,7 +22,7 @@ metadata:
   name: flatline-shards
 spec:
   completionMode: Indexed
-  # also in --shard below
+  # must match the count in --shard below
   completions: 8
   parallelism: 8
   backoffLimitPerIndex: 2
@@ -42,7 +42,7 @@ spec:
             - -c
             - |
               out="/runs/shards/$JOB_COMPLETION_INDEX"
-              # a pod that ended early has left a part there
+              # remove the partial output of an earlier attempt
               rm -rf "$out"
               exec flatline run crash --simulate 1000h --shard "$((JOB_COMPLETION_INDEX + 1))/8" --out "$out" --inconclusive pass
           resources:

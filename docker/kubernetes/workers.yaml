@@ -1,4 +1,4 @@
-# Workers for long computations, and the queue between them and your runs:
+# Deploys workers for long simulations, and the job queue that connects them to your runs:
 #
 #   kubectl apply -f docker/kubernetes/workers.yaml
 #   kubectl scale deployment flatline-workers --replicas 20
@@ -6,13 +6,13 @@
 #   export FLATLINE_REDIS_PASSWORD=$(kubectl get secret flatline-queue -o jsonpath='{.data.password}' | base64 -d)
 #   flatline run crash --simulate 1000h --workers redis://localhost:6379
 #
-# Build the image from docker/Dockerfile, and push it to where your cluster finds it.
+# Build the image from docker/Dockerfile, and push it to a registry that your cluster can pull from.
 apiVersion: v1
 kind: Secret
 metadata:
   name: flatline-queue
 stringData:
-  # whoever knows it can fill the queue: choose your own
+  # change this password: anyone who knows it can submit jobs
   password: change-me
 ---
 apiVersion: apps/v1
@@ -32,7 +32,7 @@ spec:
       containers:
         - name: valkey
           image: valkey/valkey:9.1
-          # a full queue must refuse pieces, not forget some; runs send again what a restart loses, so nothing goes to disk
+          # A full queue must reject jobs instead of evicting them. Persistence is off, because runs resend their jobs after a restart.
           command: ["sh", "-c", 'exec valkey-server --save "" --maxmemory 1500mb --maxmemory-policy noeviction --requirepass "$PASSWORD"']
           env:
             - name: PASSWORD
@@ -79,7 +79,7 @@ spec:
     metadata:
       labels: *workers
     spec:
-      # a worker finishes its pieces before it ends
+      # a worker finishes its current jobs before it exits
       terminationGracePeriodSeconds: 60
       containers:
         - name: worker

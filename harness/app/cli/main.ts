@@ -108,7 +108,7 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, CommandEntry>>>> =
   'Scenarios and detectors:': {
     init: {
       description: 'Create a project with scenarios, a detector and a CI workflow',
-      guides: ['ci.md'],
+      guides: ['getting-started.md', 'ci.md'],
       load: async () => (await import('./init.ts')).initCommand,
     },
     list: {
@@ -142,7 +142,7 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, CommandEntry>>>> =
   [LAST_GROUP]: {
     doctor: {
       description: "Check Toxiproxy and this machine's timing accuracy",
-      guides: ['install.md', 'limits.md', 'evidence.md'],
+      guides: ['install.md', 'troubleshooting.md', 'limits.md', 'evidence.md'],
       load: async () => (await import('./doctor.ts')).doctorCommand,
     },
     completion: {

@@ -60,7 +60,7 @@ async function findPattern(use: string, folder: string): Promise<FoundPattern | 
   if (!namesFile(use)) {
     const names = Object.keys(patterns);
     return {
-      message: `unknown protocol "${use}"${didYouMean(use, names)} (built-in: ${names.join(', ')}; your own file: ./${use}.ts)`,
+      message: `unknown protocol "${use}"${didYouMean(use, names)} (see flatline list patterns; for a file, pass its path: ./${use}.ts)`,
     };
   }
   const file = resolve(folder, use);
