@@ -22,7 +22,7 @@ test('a run is invalid if Toxiproxy dies, and exits with 3', async () => {
   const { exitCode, stderr } = await run;
   expect(stderr.match(/toxiproxy-server exited unexpectedly/g)).toHaveLength(1);
   expect(stderr).toMatch(/error: toxiproxy-server exited unexpectedly \(signal SIGKILL\)/);
-  expect(stderr).toMatch(/fix: run again/);
+  expect(stderr).toMatch(/fix: repeat the run/);
   expect(exitCode).toBe(3);
   expect(result()).toMatchObject({ state: 'failed' });
   expect(await survivors(children)).toEqual([]);

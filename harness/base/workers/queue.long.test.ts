@@ -57,7 +57,7 @@ describe.skipIf(program === undefined)('the queue', () => {
       await startWorker(server);
       await expect(result).rejects.toMatchObject({
         code: 'workers-unavailable',
-        message: /^5 workers ended/,
+        message: /^5 workers died/,
       });
     });
   });
