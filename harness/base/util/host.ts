@@ -16,7 +16,7 @@ export function machine(): Machine {
   const processors = cpus();
   return {
     platform: `${process.platform} ${process.arch}`,
-    cpu: processors[0]?.model.trim() ?? 'unknown processor',
+    cpu: processors[0]?.model.trim() ?? 'unknown CPU',
     cores: processors.length,
     memoryGb: Math.round(totalmem() / 2 ** 30),
     node: process.versions.node,
