@@ -85,7 +85,7 @@ async function run(candidate: Candidate, trials: NonNullable<Question['trials']>
   const [first, ...others] = statements;
   return {
     isSolved: statements.some(({ kind }) => kind === 'passed all checks'),
-    headline: first!.text,
+    headline: withoutPlace(first!),
     evidence: first!.check?.evidence ?? [],
     ticks: scored.checks.map(({ condition, verdict, measured }) => ({
       state: verdict === 'pass' || verdict === 'fail' ? verdict : 'open',
@@ -103,8 +103,14 @@ async function run(candidate: Candidate, trials: NonNullable<Question['trials']>
   };
 }
 
-function sentencesOf({ text, more, check }: Statement): string[] {
-  if (check) return [text, ...check.evidence.map((line) => line.join(' '))];
+/** A page does not show the scenario file, so the place of a threshold in it would not help. */
+function withoutPlace({ text, check }: Statement): string {
+  return check ? text.replace(`(${check.example.where})`, '').trimEnd() : text;
+}
+
+function sentencesOf(statement: Statement): string[] {
+  const { text, more, check } = statement;
+  if (check) return [withoutPlace(statement), ...check.evidence.map((line) => line.join(' '))];
   return [[text, more].filter(Boolean).join(' ')];
 }
 

@@ -1,5 +1,5 @@
 /** `npm run site` writes the web site to site/: chapters, playground, guides and reference. Open site/index.html. */
-import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { standings } from '../../../docs/learn/lab/standings.ts';
 import { packageRoot } from '../../base/util/host.ts';
@@ -13,11 +13,14 @@ import { siteCss } from './style.ts';
 
 const out = process.argv[2] ?? join(packageRoot(), 'site');
 
+const docs = join(packageRoot(), 'docs');
+const dataFiles = readdirSync(docs).filter((name) => name.endsWith('.svg') || name === 'failovers.json');
+
 const pages: Page[] = await sitePages();
-const downloads = {
+const downloads: Record<string, string> = {
   'standings.json': jsonOf(standings),
   'standings.csv': csvOf(standings),
-  'guides/failovers.json': readFileSync(join(packageRoot(), 'docs', 'failovers.json'), 'utf8'),
+  ...Object.fromEntries(dataFiles.map((name) => [`guides/${name}`, readFileSync(join(docs, name), 'utf8')])),
 };
 const broken = brokenLinks(pages, Object.keys(downloads));
 if (broken.length > 0) throw new Error(`links that lead nowhere:\n${broken.join('\n')}`);
@@ -37,9 +40,6 @@ for (const { name, code, bytes } of await bundleSite()) {
   write(name, code);
   console.log(`${name}: ${Math.round(bytes / 1000)} kB gzipped`);
 }
-const docs = join(packageRoot(), 'docs');
-for (const name of readdirSync(docs))
-  if (name.endsWith('.svg')) cpSync(join(docs, name), join(out, 'guides', name));
 if (!existsSync(join(out, 'index.html'))) throw new Error('no front page');
 console.log(
   `${pages.length} pages: ${join(out, 'index.html')} ${readFileSync(join(out, 'index.html')).length} bytes`,

@@ -33,7 +33,7 @@ h1{padding-top:40px}article .lead{max-width:none}.meta{color:var(--soft);font-si
 article{font-size:17px;line-height:1.6;overflow-wrap:break-word}article p,article ul,article ol{margin-top:14px}article ul,article ol{padding-left:22px}article li{margin-top:6px}
 article section{padding-top:64px}article h2{font-size:26px}article h3{font-size:17px;margin-top:28px}
 article dfn{font-style:normal;font-weight:650}
-.contents{display:block;position:sticky;top:24px;align-self:start;margin-top:110px;font-size:14px;line-height:1.4}.contents b{font-size:13px;color:var(--soft);font-weight:400}.contents ol{list-style:none;padding:0;margin:8px 0 0}.contents li{margin-top:8px}.contents a{color:var(--soft);text-decoration:none}.contents a:hover{text-decoration:underline}.contents a[aria-current]{color:var(--text);font-weight:600}
+.contents{display:block;position:sticky;top:24px;max-height:calc(100vh - 48px);overflow-y:auto;align-self:start;margin-top:110px;font-size:14px;line-height:1.4}.contents b{font-size:13px;color:var(--soft);font-weight:400}.contents ol{list-style:none;padding:0;margin:8px 0 0}.contents li{margin-top:8px}.contents a{color:var(--soft);text-decoration:none}.contents a:hover{text-decoration:underline}.contents a[aria-current]{color:var(--text);font-weight:600}
 .lab{margin-top:32px;border-top:2px solid var(--text);padding-top:14px;font-size:15px;line-height:1.5}
 .lab figcaption b{display:block;color:var(--soft);font-weight:400;font-size:13px}.lab figcaption{text-wrap:balance;font-size:18px;font-weight:600;line-height:1.35;max-width:36em}
 .lab .stage,.lab .still{margin-top:18px}.lab .row{margin-top:14px}.lab .slider{margin-top:12px}.lab .result{margin-top:10px;min-height:24px;color:var(--soft)}.lab button.press{min-width:150px;min-height:48px}

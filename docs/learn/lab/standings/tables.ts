@@ -117,10 +117,10 @@ export function stats(board: Board, network: string, limit: number): string {
   const plain = board.within(network, 'fixed', limits[limit]!);
   const faster = limit > 0 ? board.ranking(network, limits[limit - 1]!).best : undefined;
   const day = (point: Shown | undefined): string =>
-    point ? `${amount(point.perDay)} <small>a day</small>` : '–';
+    point ? `${amount(point.perDay)} <small>false positives per day</small>` : '–';
   const all = board.detectors.length - 1;
   const rows = [
-    ['Fewest false positives', day(best), 'best'],
+    ['Best detector', day(best), 'best'],
     ['With a fixed timeout', day(plain), ''],
     ['As good as the best', `${equal} <small>of ${all} detectors</small>`, ''],
     ...(faster && best
