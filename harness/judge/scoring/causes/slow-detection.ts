@@ -40,7 +40,7 @@ export const detectionCauses: readonly Cause<SlowDetections>[] = [
       const some = most(detections, ({ kind, time, timeout }) => kind === 'missed' && time < timeout);
       if (!some) return undefined;
       const down = median(some.map(({ time }) => time))!;
-      return `${countOf(detections, some)} were shorter than the timeout: nodes restarted after ${showDuration(down)}, but the timeout was ${showDuration(timeoutOf(some))} (medians)`;
+      return `${countOf(detections, some)} involved a node that restarted before the timeout expired: nodes restarted after ${showDuration(down)}, but the timeout was ${showDuration(timeoutOf(some))} (medians)`;
     },
   },
   {
