@@ -2,21 +2,19 @@
 import { expect, test } from 'vitest';
 import { flatline, resultIn } from './testing/cli.ts';
 import {
+  abridged,
   argumentsOf,
   guideCommands,
-  guideFiles,
   guideFolder,
   guideOutputs,
   guideText,
 } from './testing/guides.ts';
-import { temporaryFolder, write } from './testing/projects.ts';
+import { temporaryFolder } from './testing/projects.ts';
 
 test.each(guideOutputs(/^run .*--simulate|^tune (--system (?!.*\.log)|sentinel\.log|(week|wan)\.fltrace)/))(
   '%s: flatline %s prints what it says',
   async (guide, command, output) => {
     const cwd = guideFolder(guide);
-    // the README shows what this guide explains
-    if (guide === 'README.md') write(cwd, guideFiles('docs/timeout.md'));
     const [, trace, detector] = /(\w+\.fltrace)|\.\/(\w+)\.ts/.exec(command) ?? [];
     const make = guideCommands(guide).find(
       (one) =>
@@ -31,10 +29,8 @@ test.each(guideOutputs(/^run .*--simulate|^tune (--system (?!.*\.log)|sentinel\.
   400_000,
 );
 
-test('the README shows the answer of the demo, apart from the CPU time and memory of this machine', async () => {
-  const [, shown] = /^```\n(Best with a heartbeat.*?)\n[^\n]+ CPU per heartbeat/ms.exec(
-    guideText('README.md'),
-  )!;
+test('the README shows the result of the demo', async () => {
+  const [, shown] = /^```\n(Best with a heartbeat.*?)\n```$/ms.exec(guideText('README.md'))!;
   const demo = ['run', '--suite', 'first-minute', '--simulate', '--no-config', '--quiet'];
   const { stdout, exitCode } = await flatline(demo, { cwd: temporaryFolder() });
   expect(exitCode).toBe(0);
@@ -51,15 +47,3 @@ test('the README counts the false positives of phi, Akka and Cassandra as its co
   const [{ rows }] = resultIn(cwd).scenarios;
   expect(rows.map(({ figures }) => figures.falsePositives)).toEqual(counts.map(Number));
 });
-
-/** What is shown, if the rest is where the guide has a line with `…`. Otherwise all that was printed. */
-function abridged(printed: string, shown: string): string {
-  let from = 0;
-  const parts = shown.split(/^…$/m).map((part) => part.trimEnd());
-  const found = parts.every((part) => {
-    const at = printed.indexOf(part, from);
-    from = at + part.length;
-    return at >= 0;
-  });
-  return found && (parts.length > 1 || printed === shown) ? shown : printed;
-}

@@ -55,11 +55,15 @@ export function guideCommands(guide: string): string[] {
   );
 }
 
+/** Pages whose steps build on each other. `walkthrough.long.test.ts` runs them in order and compares their output. */
+const WALKTHROUGHS = ['README.md', 'docs/getting-started.md'];
+
 /** Commands whose output a guide shows, without `$ npx flatline`. */
 export function guideOutputs(
   commands: RegExp,
 ): (readonly [guide: string, command: string, output: string])[] {
-  return guides.flatMap((guide) =>
+  const standalone = guides.filter((guide) => !WALKTHROUGHS.includes(guide));
+  return standalone.flatMap((guide) =>
     [...guideText(guide).matchAll(/^\$ npx flatline (.+)\n([\s\S]*?)^```$/gm)].flatMap(
       ([, command, output]) =>
         commands.test(command!) ? [[guide, command!, output!.replace(/\n$/, '')] as const] : [],
@@ -70,4 +74,16 @@ export function guideOutputs(
 /** As a shell splits them. */
 export function argumentsOf(command: string): string[] {
   return [...command.matchAll(/(["'])(.*?)\1|\S+/g)].map(([word, , quoted]) => quoted ?? word);
+}
+
+/** Returns `shown` if it equals `printed` apart from what its `…` lines leave out, and `printed` otherwise. */
+export function abridged(printed: string, shown: string): string {
+  let from = 0;
+  const parts = shown.split(/^…$/m).map((part) => part.trimEnd());
+  const found = parts.every((part) => {
+    const at = printed.indexOf(part, from);
+    from = at + part.length;
+    return at >= 0;
+  });
+  return found && (parts.length > 1 || printed === shown) ? shown : printed;
 }
