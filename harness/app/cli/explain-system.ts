@@ -58,6 +58,12 @@ export function aboutSystem({ written: name, system, values }: WrittenSystem) {
   };
 }
 
+const VERIFICATION: Readonly<Record<System['verified'], string>> = {
+  source: '',
+  partly: ' (only partly checked against the source code)',
+  'second-hand': ' (not checked against the source code)',
+};
+
 export function systemLines(about: ReturnType<typeof aboutSystem>): string[] {
   const { name, title, settings, note, falsePositive, others } = about;
   const { interval, silence, file, detector, program, protocol } = about;
@@ -80,7 +86,7 @@ export function systemLines(about: ReturnType<typeof aboutSystem>): string[] {
     `  detector  ${detector}`,
     ...(program ? [`  program   ${program.program} ${program.version}`] : []),
     ...(protocol === 'heartbeat' ? [] : [`  protocol  ${protocol}, modelled as heartbeats at that rate`]),
-    ...(source ? [`  source    ${about.verified === 'source' ? '' : `${about.verified}: `}${source}`] : []),
+    ...(source ? [`  source    ${source}${VERIFICATION[about.verified]}`] : []),
     ...(others.length > 0 ? [`  see also  ${others.join(', ')}`] : []),
     '',
     'Examples',

@@ -235,7 +235,7 @@ describe.concurrent('other subjects and limits', () => {
       flags: ['--times', '2'],
     });
     expect(exitCode, output).toBe(1);
-    expect(output).toContain('failed again, and did not recover');
+    expect(output).toContain('failed again and did not recover');
   });
 
   test.for([

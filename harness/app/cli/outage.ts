@@ -15,9 +15,13 @@ const HELP = `
 flatline injects no faults of its own: it only runs the commands that you pass.
 
 --write accepts
-  a command             'psql -h db -c "insert into t values ({n})"'   {n} is the write's number (use a bigint)
-  an address            'POST https://shop.example/orders', redis://:password@db:6379, postgres://me:password@db1,db2/shop
-  a system              redis-sentinel://host1,host2,host3, etcd://…, mongodb://…   discovers the leader, as a real client does
+  a command    'psql -h db -c "insert into t values ({n})"'
+  an address   'POST https://shop.example/orders', redis://:password@db:6379, postgres://me:password@db1,db2/shop
+  a system     redis-sentinel://host1,host2,host3, etcd://…, mongodb://…
+
+{n} is the number of the write; store it as a bigint. With a system address, flatline discovers the leader as a real
+client does.
+
 Alternatively, --client starts a long-running program that reads one number per line. The program prints the
 number once the write is stored, or the number and an error message if the write fails.
 
@@ -104,7 +108,7 @@ export function outageCommand(terminal: Terminal) {
       '--system <name>',
       'system that writes the --log output, such as redis-sentinel:down-after-milliseconds=5000',
     )
-    .option('--settings <file>', 'config file of the --system')
+    .option('--settings <file>', 'config file of the system named by --system')
     .option('--ignore-unread', IGNORE_UNREAD)
     .option('--use-defaults', USE_DEFAULTS)
     .option(
