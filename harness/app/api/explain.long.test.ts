@@ -94,6 +94,14 @@ test('texts and pictures fit into 80 columns', async () => {
     }
 });
 
+test('a scenario file is refused with the command that runs it', async () => {
+  const cwd = temporaryFolder();
+  writeFileSync(join(cwd, 'mine.yaml'), 'duration: 10s\n');
+  const { exitCode, stderr } = await flatline(['explain', './mine.yaml'], { cwd });
+  expect(stderr).toMatch(/not a YAML file \[invalid-file\][\s\S]*flatline run \.\/mine\.yaml/);
+  expect(exitCode).toBe(64);
+});
+
 test('a recording that does not exist is no detector', async () => {
   for (const [name, message] of [
     ['week.fltrace', 'unknown trace or run'],

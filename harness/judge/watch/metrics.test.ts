@@ -156,7 +156,7 @@ test.each(['grafana.json', 'flatline.rules.yml', 'flatline.rules.test.yml'])(
   },
 );
 
-test('docs/watch.md has all metrics as the code describes them', () => {
+test('docs/reference/watch.md has all metrics as the code describes them', () => {
   const rows = new Metrics(SECOND).registry
     .getMetricsAsArray()
     .filter(({ name }) => name.startsWith('flatline_'))
@@ -165,5 +165,5 @@ test('docs/watch.md has all metrics as the code describes them', () => {
       const labels = labelNames.map((label) => `\`${label}\``).join(', ');
       return `| \`${name}\` | ${type}${labels && `, ${labels}`} | ${help} |`;
     });
-  expect(file('docs/watch.md')).toContain(rows.join('\n'));
+  expect(file('docs/reference/watch.md')).toContain(rows.join('\n'));
 });

@@ -24,7 +24,8 @@ ${NAMES.map((name) => `  ${name.padEnd(8)} ${exportFormats[name].description}`).
 In tables, times are in milliseconds since the start of the trial. Tables have an incarnation column if a sender
 restarted, and a trial column if there are several trials.
 
-To share a trace without names: flatline trace export prod.fltrace --anonymous
+To share a trace without names, run:
+  flatline trace export prod.fltrace --anonymous
 The copy keeps times, losses, pauses, crashes and the licence. The date, marks, origin and all names are removed.`;
 
 export function exportCommand(terminal: Terminal) {

@@ -30,8 +30,7 @@ starts over counts as a restart. A sender becomes a peer after three heartbeats 
 or ten without sequence numbers.
 
 Heartbeats are saved continuously, so <file>.part stays readable if the recorder is killed. Any host that can reach
-the port may send unless you set --peers, so use --host only on trusted networks. For example senders in Python and
-shell, see docs/record.md.`;
+the port may send unless you set --peers, so use --host only on trusted networks. The guide has example senders.`;
 
 export function recordCommand(terminal: Terminal) {
   return new Command('record')

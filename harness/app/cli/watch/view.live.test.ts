@@ -68,7 +68,7 @@ inTerminal('shows who is suspected, answers keys, and leaves its last view', asy
   await expect.poll(text).toContain('suspected: the peer has exceeded');
   press('?');
   press('\r');
-  await expect.poll(text).toMatch(/flatline explain rec --peer db1[\s\S]* db1 /);
+  await expect.poll(text).toMatch(/flatline explain rec --peer db1[\s\S]*heartbeats from db1/);
   press('q');
   const { exitCode } = await run;
   expect(exitCode).toBe(0);
