@@ -5,7 +5,7 @@ export const figures = {
   frontier: 'detection time against traffic',
   detection: 'share of crashes detected over time',
   timeline: 'one observer’s suspicions of one peer over time',
-  cost: 'CPU time, memory and traffic',
+  cost: 'CPU time, memory and traffic of a live run',
 } as const;
 
 export type FigureName = keyof typeof figures;

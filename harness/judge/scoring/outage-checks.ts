@@ -59,7 +59,7 @@ export function checksOf(
   const judged = tries.map((one) => withProlongedOutages(one, counts));
   if (max !== undefined) {
     const judgement = explainProlonged(judgeLongest(judged, max), prolonged, max);
-    add(`the limit of ${max / 1000} s for each try`, [unlessUnrecovered(judgement), ...notes]);
+    add(`the limit of ${max / 1000} s per trial`, [unlessUnrecovered(judgement), ...notes]);
   }
   if (threshold) {
     const ofFaults = prolonged.filter(({ isLater }) => !isLater);

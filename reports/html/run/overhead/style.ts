@@ -7,7 +7,7 @@ export const overheadCss = `
 .overhead th,.overhead td{padding:8px 10px;border-top:1px solid var(--line);text-align:right;vertical-align:top}
 .overhead thead th{border:0;color:var(--soft);font-size:13px;vertical-align:bottom}
 .overhead th:first-child,.overhead .words{text-align:left}
-.overhead tbody th{overflow-wrap:anywhere;min-width:4.5em}
+.overhead tbody th{overflow-wrap:anywhere;min-width:5.5em}
 .overhead small{display:block;font-size:12px;font-weight:400}.overhead small:not(.bad){color:var(--soft)}
 .links{font-size:15px}.links tbody th{font-weight:600}.links .words{padding-left:3%}
 .overhead .say{margin-top:12px;font-size:14px;max-width:60em}
