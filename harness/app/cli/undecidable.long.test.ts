@@ -36,7 +36,7 @@ describe('crashes that are shorter than the limit', () => {
     const cwd = project(thresholds);
     const { exitCode, stderr } = await simulate(cwd, ['-d', HEALTHY]);
     expect([exitCode, verdictsIn(cwd)]).toEqual([0, ['pass']]);
-    expect(stderr).toContain('is longer than the crashes');
+    expect(stderr).toContain('allows more time than the crashes last');
   });
 
   test.each(['pass', 'warn', 'fail'])('fail a blind detector with --inconclusive %s', async (policy) => {
@@ -55,7 +55,7 @@ describe('crashes that are shorter than the limit', () => {
     const junit = readFileSync(join(cwd, 'out', 'latest', 'junit.xml'), 'utf8');
     expect(junit).toMatch(/<failure[^>]*32 of 32 crashes went undetected/);
     expect(junit).not.toContain('<skipped');
-    expect(readFileSync(summary, 'utf8')).toContain('make crashes last longer than 5s');
+    expect(readFileSync(summary, 'utf8')).toContain('make crashes last longer than 5 s');
   });
 
   test('fail run(), even if it accepts inconclusive checks', async () => {
