@@ -41,10 +41,14 @@ function axesOf(measures: readonly Measure[]): Axes {
   const [y, secondAmount] = measures.filter(({ isTime }) => !isTime);
   const second = secondTime ?? secondAmount;
   if (second)
-    throw new FlatlineError('conflicting-options', `too many metrics: the chart has no axis for “${second.title}”`, {
-      where: 'flag --metric',
-      fix: 'choose one time metric and one other metric, such as detection_time_mean,query_accuracy; for more metrics, write a table with -o table.tex',
-    });
+    throw new FlatlineError(
+      'conflicting-options',
+      `too many metrics: the chart has no axis for “${second.title}”`,
+      {
+        where: 'flag --metric',
+        fix: 'choose one time metric and one other metric, such as detection_time_mean,query_accuracy; for more metrics, write a table with -o table.tex',
+      },
+    );
   return { x, y: y?.id === 'false_positive_rate' ? undefined : y };
 }
 

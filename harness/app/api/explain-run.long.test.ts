@@ -167,7 +167,7 @@ describe('the command after a failed check', () => {
     expect(summary).toContain(
       `in ${count} of ${count} false positives, a reachable peer stayed suspected past the allowance`,
     );
-    expect(summary).not.toMatch(/came (before|within|because)/);
+    expect(summary).not.toMatch(/occurred (within|because)/);
     expect(explanation).toMatch(/n\d was up and reachable .* kept suspecting it.* \d+ heartbeats arrived/);
   });
 
