@@ -13,7 +13,7 @@ import { provisionNode } from './pinned-node/install.ts';
 /** The guides have a detector, a fault, a reporter, scenarios and a test, each in a file. */
 const guides = [
   'README.md',
-  ...['scenarios', 'detectors', 'results', 'ci'].map((name) => `docs/${name}.md`),
+  ...['scenarios', 'reference/plugins', 'detectors', 'results', 'ci'].map((name) => `docs/${name}.md`),
 ].map(guideFiles);
 
 const root = packageRoot();

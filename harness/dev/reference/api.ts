@@ -25,7 +25,7 @@ export function apiPage(): string {
   const groups = grouped(publicExports());
   return page('JavaScript API', [
     'Every export of the `flatline` package, with its signature and fields.',
-    "Import them with `import { run } from 'flatline'`. Times are in milliseconds (`Ms`), and options also accept strings such as `'10m'`. A field that ends with `?` is optional. The [CI guide](../ci.md) shows `run()` in a test.",
+    "Import them with `import { run } from 'flatline'`. Times are in milliseconds (`Ms`). Most options also accept a string such as `'10m'`. A field that ends with `?` is optional. `ScenarioInput` has the [scenario keys](scenario-keys.md), and `ConfigInput` has the [keys of the configuration file](configuration.md). The [CI guide](../ci.md) shows `run()` in a test.",
     table(
       ['group', 'exports'],
       groups.map(([title, members]) => [

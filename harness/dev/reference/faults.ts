@@ -7,7 +7,7 @@ export function faultsPage(): string {
   const faults = itemsOf('faults');
   return page('Faults', [
     'The built-in faults that a scenario can inject, with their parameters.',
-    'Every fault also takes the [timing and target keys](scenario-keys.md) `at`, `for`, `every` and `times`. `flatline explain <fault>` prints an example. To add your own, see the [scenario guide](../scenarios.md#write-a-fault).',
+    'Every fault also takes the [timing keys](scenario-keys.md#fault-entries) `at`, `for`, `every` and `times`. `flatline explain <fault>` prints an example. To add your own, see the [scenario guide](../scenarios.md#write-a-fault).',
     'A link that delivers nothing counts as partitioned, whichever fault is the cause. For example, `loss` at 100% is scored like `partition`.',
     contents(faults.map(({ name }) => name)),
     ...faults.flatMap(faultSection),

@@ -7,11 +7,17 @@ export function protocolsPage(): string {
   const protocols = itemsOf('patterns');
   return page('Protocols', [
     'The built-in heartbeat protocols, with their parameters and sources.',
-    'Select a protocol with `--pattern` on the command line, or with `pattern:` in a scenario. The [protocol guide](../patterns.md) shows how to compare protocols and how to add your own.',
+    'Select a protocol with `--pattern` on the command line, or with `heartbeat.pattern` in a scenario. The [protocol guide](../patterns.md) shows how to compare protocols and how to add your own.',
+    bullets([
+      'A protocol needs a link between every pair of nodes, so a star topology becomes all-to-all. For example, 9 senders and their observer run as 10 nodes. The report notes the change.',
+      'In a live run, each node is a process, and each pair of nodes is connected through Toxiproxy.',
+      'A simulated cluster can have up to 100,000 nodes. flatline skips a protocol if the cluster exceeds its limit, and reports why.',
+    ]),
     contents(protocols.map(({ name }) => name)),
     ...protocols.flatMap(protocolSection),
     '## Parameters of every protocol',
     descriptionTable('parameter', itemsOf('savings')),
+    'Reports and the `interval_ms` column of `metrics.csv` show a protocol’s own `interval`. The warm-up, the default detector and the scale of `system:` models still follow the scenario’s interval. `--interval` changes those too.',
   ]);
 }
 
@@ -22,7 +28,7 @@ function protocolSection(protocol: Item): string[] {
     sentence(protocol.description),
     bullets([
       `Suspicions: ${judged === 'by itself' ? 'raised by the protocol' : 'raised by the detectors of the run'}`,
-      `Nodes: ${nodes}`,
+      `Cluster size: ${nodes!.replace(': ', ' nodes, because ')}`,
       ...(protocol.cite ? [`Source: ${protocol.cite}`] : []),
     ]),
     ...parameterTable(protocol),

@@ -3,8 +3,39 @@ import * as z from 'zod';
 import { targets, times } from '../../catalogue/faults/index.ts';
 import { scenarioJsonSchema } from '../../run/scenario/json-schema.ts';
 import { splitDefault } from './defaults.ts';
-import { anchorOf, code, page, prose, table } from './markdown.ts';
+import { anchorOf, bullets, code, page, prose, table } from './markdown.ts';
 import { type JsonSchema, nestedKeys, type SchemaKey, typeOf } from './schema-keys.ts';
+
+const ALLOWANCE = [
+  '## Allowance',
+  'After the warm-up, a restart, a pause or a healed partition, a live peer must be trusted again within the allowance. A suspicion that lasts longer is a [persistent false positive](../results.md#persistent-suspicions), even during `rewarm`.',
+  table(
+    ['under test', 'the allowance starts', 'default length'],
+    [
+      [
+        'detector',
+        'At the first delivered heartbeat, so that TCP retransmission backoff does not use it up.',
+        '5 intervals, and until 5 more heartbeats have arrived.',
+      ],
+      [
+        'protocol',
+        'When the peer is up and the link works in both directions.',
+        '[Declared by the protocol](plugins.md#protocol-allowance).',
+      ],
+      [
+        'real system',
+        'When the node is ready. After a partition or a host failure, the start is delayed by the length of the fault (at most 120 s) to allow for retransmission backoff.',
+        'Twice the slowest failover of its model, plus 5 intervals.',
+      ],
+    ],
+  ),
+  bullets([
+    'Protocols and real systems get an additional 20 times the longest link delay.',
+    'A detector that runs on a protocol must meet both limits, because a broken protocol may never deliver a first heartbeat.',
+    '`truth.allowance` overrides the length for every configuration in the scenario.',
+    'A system without `trust` log lines has no allowance, because flatline cannot tell when its suspicions end.',
+  ]),
+];
 
 export function scenarioKeysPage(): string {
   const keys = nestedKeys(scenarioJsonSchema() as JsonSchema);
@@ -15,13 +46,15 @@ export function scenarioKeysPage(): string {
   );
   return page('Scenario keys', [
     'Every key of a scenario file, with its type and default.',
-    'A scenario needs either `duration` or `phases`. All other top-level keys are optional. The [scenario guide](../scenarios.md) shows examples, and `flatline validate --schema` prints this page as JSON Schema.',
+    'A scenario needs either `duration` or `phases`. All other top-level keys are optional. The [scenario guide](../scenarios.md) shows examples, and `flatline validate --schema` prints the JSON Schema.',
     'A *duration* has a unit, such as `500ms`, `2s` or `10m`. A *distribution* is a duration or a model such as `lognormal:median=80ms,sigma=0.4`. In the name of a key, `[]` stands for an entry of a list.',
     keyTable(topLevel, new Set(sections.keys())),
     ...[...sections].flatMap(([parent, children]) => [`## ${parent}`, keyTable(children)]),
     '## Fault entries',
     'An entry of `faults` or `background` has the keys below, plus the [parameters of its fault](faults.md). A fault targets either nodes (`node`) or links (`from`, `to` and `ways`).',
     keyTable(nestedKeys(faultEntrySchema())),
+    'The same seed injects the same faults at the same times, as long as the scenario and its phases keep their names.',
+    ...ALLOWANCE,
   ]);
 }
 
