@@ -75,20 +75,11 @@ function originOf(statement: ESTree.Node, name: string): { source: string; name:
 }
 
 function declaredNames(node: ESTree.Node): string[] {
-  switch (node.type) {
-    case 'VariableDeclaration':
-      return node.declarations.flatMap(({ id }) => (id.type === 'Identifier' ? [id.name] : []));
-    case 'ExportAllDeclaration':
-      return node.exported ? [nameOf(node.exported)] : [];
-    case 'ClassDeclaration':
-    case 'FunctionDeclaration':
-    case 'TSDeclareFunction':
-    case 'TSInterfaceDeclaration':
-    case 'TSTypeAliasDeclaration':
-      return node.id ? [node.id.name] : [];
-    default:
-      return [];
-  }
+  if (node.type === 'VariableDeclaration')
+    return node.declarations.flatMap(({ id }) => (id.type === 'Identifier' ? [id.name] : []));
+  if (node.type === 'ExportAllDeclaration') return node.exported ? [nameOf(node.exported)] : [];
+  // a class, function, interface or type alias
+  return 'id' in node && node.id?.type === 'Identifier' ? [node.id.name] : [];
 }
 
 function nameOf(node: ESTree.ModuleExportName): string {
