@@ -82,7 +82,7 @@ describe('reports a program that', () => {
     [
       'refuses a question',
       `(q) => q.flatline ? { name: 'no' } : { error: 'too early' }`,
-      /refused .*"peer":1.*: too early/,
+      /returned an error for .*"peer":1.*: too early/,
     ],
     [
       'gives an invalid answer',
@@ -110,7 +110,7 @@ describe('reports a program that', () => {
       for (let i = 0; i < 1000; i++) detector.heartbeat(i, i, i);
     };
     // if a question is already waiting, the line counts as its answer
-    expect(ask).toThrow(failure(/without a question: by the way|is not JSON/));
+    expect(ask).toThrow(failure(/without a request: by the way|is not JSON/));
   });
 
   test('does not describe itself', () => {
