@@ -230,7 +230,7 @@ describe('without heartbeats', () => {
     const later = { ...manifest, startedAt: new Date(8.64e15).toISOString(), pid: 2 ** 30 };
     writeFileSync(join(killed!, 'run.json'), JSON.stringify(later));
     const { stdout, stderr } = await flatline(['report'], { cwd });
-    expect(stderr).toMatch(/^the last run, killed, ended without a result/m);
+    expect(stderr).toMatch(/^the last run, killed, did not finish/m);
     expect(stdout).toContain('fixed had no false positives');
   });
 

@@ -167,7 +167,7 @@ test('shards leave the measurement to the merged run', async () => {
       ['run', './own.yaml', '--simulate', ...FIXED, '--shard', `${index}/2`, '-o', `shard-${index}`],
       { cwd },
     );
-    expect(fileIn(cwd, 'overhead.json', `shard-${index}/latest`)).toContain('one shard');
+    expect(fileIn(cwd, 'overhead.json', `shard-${index}/latest`)).toContain('a single shard');
   }
   await flatline(['merge', 'shard-1', 'shard-2', '-o', 'out'], { cwd });
   expect(measuredIn(cwd)[0]!.cpuPerHeartbeat!.value).toBeGreaterThan(0);
