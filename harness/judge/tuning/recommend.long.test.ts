@@ -108,7 +108,11 @@ describe('with another recording', () => {
 
   test.each([
     ['the same heartbeats', smallTrace(20_000), /test trace is the same as the first/],
-    ['another interval', smallTrace(20_000, 8, { interval: 1000 }), /every 100ms, .* every 1s/],
+    [
+      'another interval',
+      smallTrace(20_000, 8, { interval: 1000 }),
+      /interval of 100ms, but the test trace has 1s/,
+    ],
   ])('rejects %s', async (_, test, says) => {
     await expect(tuned(targets, ['fixed'], [], trace, test)).rejects.toThrow(says);
   });
