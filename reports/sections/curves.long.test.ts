@@ -120,9 +120,9 @@ test('compares detectors at round detection times if no setting is in use today'
   const text = await printed(curveResultOf(second));
   const [, table] = text.split('by limit on detection p50\n');
   expect(table!.split('\n').slice(0, 3)).toEqual([
-    '  detector            150ms  200ms  300ms  500ms  700ms',
-    '  fixed (3 settings)  900 *  900     40     40     40',
-    '  phi (4 settings)      –    800 *   10 *   10 *   <3 *',
+    '  detector                  150ms  200ms  300ms  500ms  700ms',
+    '  fixed (3 configurations)  900 *  900     40     40     40',
+    '  phi (4 configurations)      –    800 *   10 *   10 *   <3 *',
   ]);
   expect(text).not.toContain('▸');
 });

@@ -101,7 +101,7 @@ describe('live', () => {
       const reasons = { 'loses-data': 'writes_lost', 'never-recovers': 'write_outage' };
       const run = await runSystems(context, 'storeWith', Object.keys(reasons));
       expectFailures(context, run, reasons);
-      context.expect(run.output.replaceAll(/\s+/g, ' ')).toContain('lost acknowledged writes');
+      context.expect(run.output.replaceAll(/\s+/g, ' ')).toMatch(/\d acknowledged writes were lost/);
     });
   });
 });
