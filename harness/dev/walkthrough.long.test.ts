@@ -8,7 +8,7 @@ import { packageRoot } from '../base/util/host.ts';
 import { sandboxProblem } from '../run/cluster/real/sandbox-problem.ts';
 import { abridged } from './testing/guides.ts';
 import { write } from './testing/projects.ts';
-import { type CommandStep, readSteps, type Step } from './testing/walkthrough.ts';
+import { type CommandStep, type PageStep, readSteps } from './testing/walkthrough.ts';
 
 const root = packageRoot();
 const work = mkdtempSync(join(tmpdir(), 'flatline-walkthrough-'));
@@ -16,8 +16,9 @@ const clone = join(work, 'flatline');
 const installed = join(work, 'installed');
 afterAll(() => rmSync(work, { recursive: true, force: true }));
 
-const isCommand = (step: Step, start: string) => step.kind === 'command' && step.command.startsWith(start);
-const startsRealSystem = (step: Step) => isCommand(step, 'npx flatline run crash --system');
+const isCommand = (step: PageStep, start: string) =>
+  step.kind === 'command' && step.command.startsWith(start);
+const startsRealSystem = (step: PageStep) => isCommand(step, 'npx flatline run crash --system');
 
 /** A page's steps before, of and after the installation into the user's project. */
 function splitAtInstallation(page: string) {
@@ -73,7 +74,7 @@ function replaceInFile(cwd: string, path: string, before: string, after: string)
   write(cwd, { [path]: text.replace(before, after) });
 }
 
-async function follow(steps: readonly Step[], cwd: string) {
+async function follow(steps: readonly PageStep[], cwd: string) {
   expect(steps).not.toEqual([]);
   for (const step of steps) {
     if (step.kind === 'command') await runCommand(step, cwd);

@@ -10,20 +10,20 @@ export interface CommandStep {
   readonly output?: string;
 }
 
-export type Step =
+export type PageStep =
   | CommandStep
   | { readonly kind: 'file'; readonly path: string; readonly content: string }
   | { readonly kind: 'edit'; readonly path: string; readonly before: string; readonly after: string };
 
 const BLOCK_OR_INLINE_COMMAND = /^```(\w*)\n([\s\S]*?)^```$|`((?:npm|npx flatline) [^`]+)`/gm;
 
-export function readSteps(page: string): Step[] {
+export function readSteps(page: string): PageStep[] {
   return [...guideText(page).matchAll(BLOCK_OR_INLINE_COMMAND)].flatMap(([, language, block, inline]) =>
     inline === undefined ? parseBlock(language!, block!.trimEnd().split('\n')) : [parseCommand(inline)],
   );
 }
 
-function parseBlock(language: string, lines: readonly string[]): Step[] {
+function parseBlock(language: string, lines: readonly string[]): PageStep[] {
   const [first = '', ...rest] = lines;
   const path = first.replace(/^ ?(#|\/\/) /, '');
   switch (language) {
