@@ -222,7 +222,7 @@ function otherLines(week: Week, before: Week | null, { timeZone }: LetterStyle):
         ]
       : []),
     ...(damaged.length > 0
-      ? [`Damaged traces, only partly read: ${named(damaged.map(({ file }) => file))}`]
+      ? [`Damaged traces, not fully read: ${named(damaged.map(({ file }) => file))}`]
       : []),
     ...(longest
       ? [

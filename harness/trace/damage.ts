@@ -8,5 +8,5 @@ export interface DamagedFile {
 /** A sentence, or nothing. */
 export function damageNotes(damaged: readonly DamagedFile[] = []): string[] {
   const files = damaged.map(({ file, problem }) => `${file} (${problem})`);
-  return files.length === 0 ? [] : [`Damaged traces, only partly read: ${files.join(', ')}.`];
+  return files.length === 0 ? [] : [`Damaged traces, not fully read: ${files.join(', ')}.`];
 }

@@ -274,7 +274,7 @@ test('a damaged day is named, and the others are explained', async () => {
     '2026-12-24T05-01-00.fltrace (the trace is damaged',
   );
   await expect(explainWatch(folder, { at: '2026-12-24T05:08' })).rejects.toThrow(
-    'nothing was recorded at 2026-12-24T05:08 UTC\nDamaged traces, only partly read: 2026-12-24T05-01-00',
+    'nothing was recorded at 2026-12-24T05:08 UTC\nDamaged traces, not fully read: 2026-12-24T05-01-00',
   );
   await expect(explain(latest, {})).rejects.toThrow('wrong checksum');
 });
@@ -335,6 +335,21 @@ test('what a watch has told while it could not record is counted and shown', asy
   expect(outcomes.find(({ isToday }) => isToday)).toMatchObject({ falsePositives: 2, unrecorded: 1 });
   const { gap } = await explainWatch(folder, { at: '05:00:30', peer: 'db1' });
   expect(gap).toMatchObject({ why: 'not recorded', told: [{ what: 'false positive', at: 30_500 }] });
+});
+
+test.each([
+  ['stopped recording, but is still watching: the disk is full', 'not recorded'],
+  ['resumed recording', 'not recorded'],
+  ['detected that the system clock was set back by 1m', 'not recorded'],
+  ['records nothing, but goes on watching: the disk is full', 'not recorded'],
+  ['the clock of this machine was set back by 1m', 'not recorded'],
+  ['is exiting because its terminal was closed', 'off'],
+])('with the note “%s”, a gap counts as %s', async (text, why) => {
+  const folder = restartedWatch();
+  const note = { what: 'note', peer: 'flatline', left: 0, missing: 0, silence: 0 } as const;
+  appendEvents(folder, [{ ...note, text, at: START + 30_500 }]);
+  const { gap } = await explainWatch(folder, { at: '05:00:30', peer: 'db1' });
+  expect(gap).toMatchObject({ why, told: why === 'off' ? [] : [{ text }] });
 });
 
 test('times are UTC on any machine, unless people name a time zone', async () => {

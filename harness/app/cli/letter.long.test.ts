@@ -145,7 +145,7 @@ test('names what is damaged, and has nothing to say if that is everything', asyn
   const [first, ...others] = readdirSync(join(cwd, 'watch')).sort();
   damage(first!);
   const { stdout } = await letterFor(cwd, '--until', '2026-12-14');
-  expect(stdout).toContain(`- Damaged traces, only partly read: \`${first}\``);
+  expect(stdout).toContain(`- Damaged traces, not fully read: \`${first}\``);
   others.forEach(damage);
   const { stderr, exitCode } = await letterFor(cwd, '--until', '2026-12-14');
   expect([stderr, exitCode]).toEqual([expect.stringContaining('the trace is damaged'), 64]);

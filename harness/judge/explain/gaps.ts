@@ -49,9 +49,18 @@ export function reachesInto({ at, silence }: WatchEvent, { from, until }: Span):
   return at > from + SAME_TIME && at - silence <= until + SAME_TIME;
 }
 
+/** How the notes about a full disk or a clock change begin: as `WatchSession` writes them, and as flatline 0.3.0 and earlier did. */
+const ABOUT_RECORDING: readonly string[] = [
+  'stopped recording',
+  'resumed recording',
+  'detected that the system clock ',
+  'records ',
+  'the clock ',
+];
+
 /** A note that says nothing about the recording, such as the last words of a watch that ends. */
 function isAside({ what, text = '' }: WatchEvent): boolean {
-  return what === 'note' && !/^(?:records|the clock) /.test(text);
+  return what === 'note' && !ABOUT_RECORDING.some((start) => text.startsWith(start));
 }
 
 interface Question {
