@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { OutageResult, TryResult } from '../../harness/judge/scoring/index.ts';
-import { outageReport } from './outage.ts';
+import { outageReport, verdictSentence } from './outage.ts';
 
 /** Somebody could always write. */
 function titleWith(trouble: Partial<TryResult>): string {
@@ -78,4 +78,13 @@ test.each<[Partial<TryResult>, string]>([
   const settings = [{ tries: [{ ...failover, ...more }], typical: { typical: 3200 } }];
   const result = { settings, commands: {}, reasons: [], checks: [], comparisons: [], pace: 20 };
   expect(outageReport(result as unknown as OutageResult).title).toBe(`Write downtime: 3.20 s.${addition}`);
+});
+
+test('a check on --max is shown as a limit per trial', () => {
+  const sentence = verdictSentence({
+    text: 'the limit of 10 s for each try',
+    verdict: 'fail',
+    why: 'too long',
+  });
+  expect(sentence).toBe('Failed: the limit of 10 s per trial. Too long.');
 });

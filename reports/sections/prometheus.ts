@@ -17,6 +17,7 @@ import { isSame, isToday, settingColumns, valueText } from './options.ts';
 import { EXITS_INCONCLUSIVE, stepsToRecord } from './recording-length.ts';
 import { settingsBasis } from './settings-file.ts';
 import { atTheLatest, worstCaseNote } from './takeover.ts';
+import { wordingOf } from './wording.ts';
 
 export function prometheusReport(result: PrometheusResult, system: System): Report<PrometheusResult> {
   const { period, settingsFile } = result;
@@ -102,7 +103,7 @@ function findings(result: PrometheusResult, system: System): string[] {
     return [`${sentence(boundsText(probes.failed, 'probes'))} failed ${when}, which caused ${restarts}.`];
   }
   const limit = time(today[system.metrics!.timeout]!);
-  const slow = histograms.map(({ name, what }) => boundsText(longer[name]!, what));
+  const slow = histograms.map(({ name, what }) => boundsText(longer[name]!, wordingOf(what)));
   const times = leaderChanges === 1 ? 'once' : `${number(leaderChanges ?? 0)} times`;
   const leader = leaderChanges
     ? `${system.title} lost or changed its leader at least ${times} ${when}.`
@@ -120,7 +121,7 @@ function coincidences({ histograms, period }: PrometheusResult): string[] {
   return histograms.flatMap(({ what, nearLeaderChanges: near }) =>
     near?.count && near.over > 0
       ? [
-          `${counted(near.count, 'leader change')} occurred within ${duration(2 * period!.step)} of ${what} that took over ${time(near.over)}.`,
+          `${counted(near.count, 'leader change')} occurred within ${duration(2 * period!.step)} of ${wordingOf(what)} that took over ${time(near.over)}.`,
         ]
       : [],
   );
@@ -130,7 +131,7 @@ function histogramTable({ histograms }: PrometheusResult): Block {
   const ifAny = (cell: (one: HistogramSummary) => string) => (one: HistogramSummary) =>
     one.count.most > 0 ? cell(one) : '–';
   return tableOf(histograms, [
-    words('', ({ what }) => what),
+    words('', ({ what }) => wordingOf(what)),
     figures('count', ({ count }) => countsCell(count)),
     figures(
       'p50',
@@ -158,9 +159,9 @@ function optionTable(
       atTheLatest(system),
       ...histograms.map(({ name, what }) =>
         figures<PrometheusOption>(
-          `slower ${what}`,
+          `slower ${wordingOf(what)}`,
           ({ longer }) => countsCell(longer[name]!),
-          `Number of ${what} that took longer than ${timeout}.`,
+          `Number of ${wordingOf(what)} that took longer than ${timeout}.`,
         ),
       ),
       figures(

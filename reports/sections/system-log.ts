@@ -12,6 +12,7 @@ import { isToday, settingColumns } from './options.ts';
 import { EXITS_INCONCLUSIVE, stepsToRecord } from './recording-length.ts';
 import { settingsBasis, settingsRead } from './settings-file.ts';
 import { atTheLatest, takeoverText, worstCaseNote } from './takeover.ts';
+import { wordingOf } from './wording.ts';
 
 export function historyReport(result: HistoryResult, system: System): Report<HistoryResult> {
   const { settingsFile, stated = [] } = result;
@@ -61,7 +62,7 @@ function answerOf(result: HistoryResult, system: System): string {
   if (!worst) return suspicionsText(result, system);
   const cure = system.log?.cures?.[worst.what] ?? 'Changing the timeout will not fix this.';
   return isMainCause(result)
-    ? `Likely cause: this node ${worst.what}. ${cure}`
+    ? `Likely cause: this node ${wordingOf(worst.what)}. ${cure}`
     : `${slownessText(worst)} ${cure} ${suspicionsText(result, system)}`;
 }
 
@@ -88,7 +89,7 @@ function aboutSlowness(result: HistoryResult): Block[] {
 function slownessText({ what, count, longest, near }: SlowNode): string {
   const time = longest === undefined ? '' : ` (up to ${duration(longest)})`;
   const then = near === 0 ? '' : ` ${counted(near, 'alarm')} occurred during or shortly after.`;
-  return `The node that wrote this log ${what} ${timesText(count)}${time}.${then}`;
+  return `The node that wrote this log ${wordingOf(what)} ${timesText(count)}${time}.${then}`;
 }
 
 function suspicionsText(result: HistoryResult, { log, title }: System): string {

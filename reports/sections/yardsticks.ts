@@ -4,12 +4,13 @@ import type { AnswerResult, Yardstick } from '../../harness/judge/tuning/index.t
 import { type Block, figures, tableOf, words } from '../model.ts';
 import { counted } from '../text.ts';
 import { short } from './takeover.ts';
+import { wordingOf } from './wording.ts';
 
 export function yardstickTable({ silence, places }: NonNullable<AnswerResult['yardsticks']>): Block {
   return tableOf<Yardstick>(
     places,
     [
-      words('environment', ({ where }) => where),
+      words('environment', ({ where }) => wordingOf(where)),
       figures('observed', ({ observed }) => (observed ? counted(Math.round(observed / HOUR), 'hour') : '–')),
       words('longer gaps', silencesText),
     ],

@@ -37,7 +37,7 @@ export default defineSystem({
     suspect: [/InetAddress \/?(?<peer>\S+) is now DOWN/],
     trust: [/InetAddress \/?(?<peer>\S+) is now UP/],
     slow: {
-      stalled: [/due to local pause of (?<ns>\d+)(?:ns)? >/],
+      'stood still': [/due to local pause of (?<ns>\d+)(?:ns)? >/],
       'collected garbage': [/GCInspector.* GC (?:in|for \w+:) (?<ms>\d+) ?ms/],
     },
   }),

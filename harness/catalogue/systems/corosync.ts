@@ -38,7 +38,7 @@ function cluster(title: string, nodes: number, note: string): System {
       each: /(\d+)/g,
       suspect: [/Failed to receive the leave message\. failed:(?<peers>[ \d]+)/],
       trust: [/A new membership .* was formed\. Members joined:(?<peers>[ \d]+)/],
-      slow: { stalled: [/was not scheduled .*for (?<ms>[\d.]+) ms/] },
+      slow: { 'stood still': [/was not scheduled .*for (?<ms>[\d.]+) ms/] },
     }),
   });
 }

@@ -4,7 +4,7 @@ import { logLines } from './log-lines.ts';
 type About = Pick<System, 'title' | 'version' | 'source' | 'file' | 'verified' | 'besides'>;
 
 const slow = {
-  stalled: [/timer thread slept for \[[^\]]*?\/(?<ms>\d+)ms\] on absolute clock/],
+  'stood still': [/timer thread slept for \[[^\]]*?\/(?<ms>\d+)ms\] on absolute clock/],
   'collected garbage': [/\[gc\].* overhead, spent \[(?<time>[\w.]+)\] collecting/],
 };
 /** Nodes whose connection closed are no matter of timeouts. */

@@ -75,9 +75,9 @@ export default {
           // version 2
           /failed to send out heartbeat on time \(deadline exceeded for (?<time>[\w.]+)/,
         ],
-        'stalled on disk I/O': [/slow fdatasync.*took\W+(?<time>[\w.]+)/],
+        'waited for its disk': [/slow fdatasync.*took\W+(?<time>[\w.]+)/],
         // shorter ones are frequent and harmless
-        'served requests slowly': [/request took too long.*"took\W+(?<time>(?:\d+m)?[\d.]+s)/],
+        'took long for requests': [/request took too long.*"took\W+(?<time>(?:\d+m)?[\d.]+s)/],
       },
       inForce: {
         'election-timeout': [/etcdserver: election = (?<time>\S+)/, /"election-timeout":\s*"(?<time>\w+)"/],

@@ -51,7 +51,7 @@ export default defineSystem({
     suspicion: 'suspecting node',
     suspect: [/evs::proto\(.*\) (?:suspecting|detected inactive) node: (?<peer>[\w-]+)/],
     trust: [/connection established to (?<peer>[\w-]+)/],
-    slow: { stalled: [/last inactive check more than \S+ ago \(PT(?<s>[\d.]+)S\)/] },
+    slow: { 'stood still': [/last inactive check more than \S+ ago \(PT(?<s>[\d.]+)S\)/] },
     inForce: Object.fromEntries(
       ['suspect_timeout', 'inactive_timeout', 'keepalive_period', 'inactive_check_period'].map((name) => [
         `evs.${name}`,

@@ -28,7 +28,7 @@ const POLL_EXCEEDED = String.raw`Application maximum poll interval \((?<ms>\d+)m
 /** KafkaJS writes its fields as JSON behind the message. A member id is the client id and a suffix, which people shorten in logs that they share. */
 const MEMBER_ID = `"memberId": ?"(?<peer>[^"]+?)(?:-(?<instance>${UUID}|[^"-]+))?"`;
 
-const SLOW_POLL = 'exceeded max.poll.interval.ms';
+const SLOW_POLL = 'took longer than max.poll.interval.ms for its messages';
 
 /** Of a broker, or of a consumer, which also writes each heartbeat at debug level. */
 const log = logLines({

@@ -274,7 +274,7 @@ export default {
       // pkg/kubelet/prober/worker.go, doProbe
       metrics: {
         timeout: 'timeoutSeconds',
-        histograms: { prober_probe_duration_seconds: 'responses' },
+        histograms: { prober_probe_duration_seconds: 'answers' },
         labels: { probe_type: 'Liveness' },
         apart: ['container'],
         probes: { counter: 'prober_probe_total', inRow: 'failureThreshold' },

@@ -52,7 +52,7 @@ export type LogEvent =
   | { readonly peer: string; readonly state: 'started' }
   /** After a suspicion, another one has taken over. */
   | { readonly state: 'failover' }
-  /** The node that writes the log was slow itself, as in "stalled". Hardly any setting cures that. */
+  /** The node that writes the log was slow itself, as in "stood still". Hardly any setting cures that. */
   | { readonly state: 'slow'; readonly what: string; readonly took?: Ms }
   /** A timeout fired after this time, so the setting is no longer than that. */
   | { readonly state: 'fired'; readonly setting: string; readonly after: Ms }

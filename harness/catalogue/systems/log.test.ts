@@ -58,7 +58,7 @@ const LOGS: Record<string, readonly [log: string, events: readonly string[]]> = 
 2026-12-24 06:43:28,320 [myid:2] - INFO  [QuorumPeer[myid=2](plain=[0:0:0:0:0:0:0:0]:2181)(secure=disabled):o.a.z.s.q.Learner@267] - Disconnected from leader (with address: zoo1/10.0.0.1:2888). Was connected for 19204ms. Sync state: true
 2026-12-24 06:43:29,320 [myid:2] - INFO  [LeaderConnector-zoo1/10.0.0.1:2888:o.a.z.s.q.Learner@404] - Successfully connected to leader, using address: zoo1/10.0.0.1:2888`,
     [
-      '18980 slow: stalled on disk I/O 1532',
+      '18980 slow: waited for its disk 1532',
       'tickTime = 2000',
       'syncLimit = 5',
       '17200 suspect 3',
@@ -139,7 +139,7 @@ Members {size:2, ver:4} [
 	session.timeout.ms = 10000
 	group.consumer.session.timeout.ms = 45000`,
     [
-      '10000 slow: exceeded max.poll.interval.ms',
+      '10000 slow: took longer than max.poll.interval.ms for its messages',
       'session.timeout.ms = 10000',
       '0 suspect shop-1',
       '4000 trust shop-1',
@@ -194,7 +194,7 @@ missed heartbeats from client, timeout: 60s
     `7:S 01 Dec 2026 08:00:00.100 * Asynchronous AOF fsync is taking too long (disk is busy?). Writing the AOF buffer without waiting for fsync to complete, this may slow down Redis.
 7:S 01 Dec 2026 08:00:10.100 # MASTER timeout: no data nor PING received...
 7:S 01 Dec 2026 08:00:14.100 * MASTER <-> REPLICA sync: Finished with success`,
-    ['0 slow: stalled on disk I/O', '10000 suspect MASTER', '14000 trust MASTER'],
+    ['0 slow: waited for its disk', '10000 suspect MASTER', '14000 trust MASTER'],
   ],
   'redis:cluster': [
     `7:M 01 Dec 2026 08:00:10.100 * FAIL message received from ${'a'.repeat(40)} (one) about ${'b'.repeat(40)} (two)
@@ -207,7 +207,7 @@ missed heartbeats from client, timeout: 60s
 2026-12-01  8:00:20 0 [Note] WSREP: evs::proto(aaaaaaaa-0003, OPERATIONAL, view_id(REG,aaaaaaaa-0001,6)) suspecting node: bbbbbbbb-0001
 2026-12-01  8:00:24 0 [Note] WSREP: (aaaaaaaa-0003, 'tcp://0.0.0.0:4567') connection established to bbbbbbbb-0001 tcp://10.0.0.2:4567`,
     [
-      '10000 slow: stalled 3500',
+      '10000 slow: stood still 3500',
       'evs.suspect_timeout = 10000',
       '20000 suspect bbbbbbbb-0001',
       '24999 trust bbbbbbbb-0001',
@@ -222,7 +222,7 @@ missed heartbeats from client, timeout: 60s
   ],
   opensearch: [
     `[2026-12-01T08:00:10,100][WARN ][o.o.t.ThreadPool         ] [os-1] timer thread slept for [2.6m/157205ms] on absolute clock which is above the warn threshold of [5000ms]`,
-    ['0 slow: stalled 157205'],
+    ['0 slow: stood still 157205'],
   ],
   'kubernetes:node': [
     `I1201 08:00:00.100000       1 flags.go:64] FLAG: --node-monitor-grace-period="40s"
@@ -252,7 +252,7 @@ I1201 08:00:14.100000       1 node_lifecycle_controller.go:918] "Node is healthy
 Dec 01 08:00:10 a corosync[374]:   [TOTEM ] A new membership (1.1b0) was formed. Members left: 2 3
 Dec 01 08:00:10 a corosync[374]:   [TOTEM ] Failed to receive the leave message. failed: 2 3
 Dec 01 08:00:14 a corosync[374]:   [TOTEM ] A new membership (1.1b8) was formed. Members joined: 3`,
-    ['0 slow: stalled 4242.5', '2000 suspect 2', '2000 suspect 3', '6999 trust 3'],
+    ['0 slow: stood still 4242.5', '2000 suspect 2', '2000 suspect 3', '6999 trust 3'],
   ],
   nomad: [
     `2026-12-01T08:00:10.100Z [WARN]  nomad.heartbeat: node TTL expired: node_id=5c645ff5-528a

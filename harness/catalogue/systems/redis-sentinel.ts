@@ -48,7 +48,7 @@ const redis = defineSystem({
     // after a failover, the old master is another instance at the same address, and has to be converted when it is back
     trust: [/(?:-sdown|\+convert-to-slave|-role-change) \w+ \S+ (?<peer>\S+) (?<port>\d+)/],
     failover: [/\+switch-master\b/],
-    slow: { 'stalled or had a clock jump': [/\+tilt\b/] },
+    slow: { 'stood still, or its clock jumped': [/\+tilt\b/] },
     inForce: { 'down-after-milliseconds': [/\+set .*\bdown-after-milliseconds (?<ms>\d+)/] },
   }),
   run: redisSentinel('redis-server', {

@@ -2,7 +2,7 @@ import { defineSystem, milliseconds, type System, seconds } from './define.ts';
 import { logLines } from './log-lines.ts';
 
 const VERSION = 'redis@4f8cdc2, 2024-10';
-const slow = { 'stalled on disk I/O': [/AOF fsync is taking too long/] };
+const slow = { 'waited for its disk': [/AOF fsync is taking too long/] };
 const file = {
   name: 'redis.conf',
   format: 'words',

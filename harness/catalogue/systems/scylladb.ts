@@ -36,7 +36,7 @@ export default {
       suspect: [/InetAddress \/?(?<peer>[^\s/]+)\S* is now DOWN(?!, status = shutdown)/],
       trust: [/InetAddress \/?(?<peer>[^\s/]+)\S* is now UP/],
       slow: {
-        stalled: [
+        'stood still': [
           /[Rr]eactor stalled for (?<ms>\d+) ms/,
           /due to local pause of (?<ms>\d+) > \d+ \(milliseconds\)/,
         ],

@@ -56,7 +56,7 @@ export default {
       ],
       // sessions of clients, which have timeouts of their own
       routine: [/\bsession(?:id)?:? 0x[\da-f]+/i],
-      slow: { 'stalled on disk I/O': [/fsync-ing the write ahead log in .* took (?<ms>\d+)ms/] },
+      slow: { 'waited for its disk': [/fsync-ing the write ahead log in .* took (?<ms>\d+)ms/] },
       inForce: {
         tickTime: [/tickTime set to (?<ms>\d+)/],
         syncLimit: [/syncLimit set to (?<number>\d+)/],

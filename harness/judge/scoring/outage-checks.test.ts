@@ -97,7 +97,7 @@ test('lost writes show that the fault had an effect, although no write failed', 
 
 const RECOVERY = 'recovery from each fault';
 const DURABILITY = 'durability of acknowledged writes';
-const TIME_LIMIT = 'the limit of 10 s per trial';
+const TIME_LIMIT = 'the limit of 10 s for each try';
 const losesOldWrites: RecordingOrder = { readings: [35_000], isMissing: (at) => at <= 20_000 };
 const partial: RecordingOrder = { tries: [{ gaveUp: { state: 'partial', at: 35_000 } }], readings: [35_000] };
 

@@ -20,6 +20,7 @@ export interface OutageLimits {
 type Judgement = Pick<ThresholdVerdict, 'verdict' | 'why'>;
 
 export interface TriesCheck extends Judgement {
+  /** Programs identify a check by this text, so its wording never changes. */
   readonly text: string;
   /** Absent if there is only one. */
   readonly setting?: string;
@@ -59,7 +60,7 @@ export function checksOf(
   const judged = tries.map((one) => withProlongedOutages(one, counts));
   if (max !== undefined) {
     const judgement = explainProlonged(judgeLongest(judged, max), prolonged, max);
-    add(`the limit of ${max / 1000} s per trial`, [unlessUnrecovered(judgement), ...notes]);
+    add(`the limit of ${max / 1000} s for each try`, [unlessUnrecovered(judgement), ...notes]);
   }
   if (threshold) {
     const ofFaults = prolonged.filter(({ isLater }) => !isLater);

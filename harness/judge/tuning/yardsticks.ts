@@ -52,7 +52,7 @@ const PLACES: readonly Place[] = [
     source: TYRELL,
   },
   {
-    where: 'Azure host maintenance',
+    where: 'Azure updates a host',
     longest: 30_000,
     stated: 'mostly under 10 s, rarely 30 s',
     source: {

@@ -37,6 +37,16 @@ test('says why it exits 2, and shows published measurements only with --verbose'
   expect(verbose.stderr).not.toContain('has no effect');
 });
 
+test('JSON keeps the released name of a place that the report words differently', async () => {
+  const cwd = temporaryFolder();
+  const text = await flatline(['tune', '--system', 'kafka', '--verbose'], { cwd });
+  expect(text.stdout).toContain('Azure host maintenance');
+  const json = await flatline(['tune', '--system', 'kafka', '--json'], { cwd });
+  expect(JSON.parse(json.stdout).yardsticks.places).toContainEqual(
+    expect.objectContaining({ where: 'Azure updates a host' }),
+  );
+});
+
 test('without any input, shows an example of each kind', async () => {
   const { exitCode, stderr } = await flatline(['tune'], { cwd: temporaryFolder() });
   expect(exitCode).toBe(64);
