@@ -56,7 +56,7 @@ test('a hundred peers in 80 columns and 24 rows', async () => {
     03:09:52 db3 near miss: 3 s of silence, 1 s left, 2 lost
     03:05:15 db5 restarted after 16 s of silence
     03:05:03 db5 SUSPECTED after 4 s without a heartbeat
-    ? help  q stops the watch"
+    . on time  5-9 tenths of timeout used  X suspected     ? help  q stops the watch"
   `);
 });
 
@@ -101,7 +101,7 @@ test('six peers in 120 columns and 40 rows', async () => {
 
 
 
-    . on time  5-9 tenths of the timeout used  X suspected                                         ? help  q stops the watch"
+    . on time  5-9 tenths of timeout used  X suspected                                             ? help  q stops the watch"
   `);
 });
 
