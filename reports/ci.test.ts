@@ -51,6 +51,8 @@ describe('junit', () => {
     const evidence = evidenceOf(checksOf(checked)[0]!);
     expect(evidence.map(([name]) => name)).toEqual(['measured', 'baseline', 'likely cause', 'reproduce']);
     for (const [, text] of evidence) expect(suites[0]).toContain(text.replaceAll('<', '&#60;'));
+    expect(suites[0]).toContain('(scenarios/crash.yaml:12:5)');
+    expect(suites[0]).toMatch(/report {2,}.* --reporter html\n +page {2,}report\.html#\S/);
   });
 
   test('reports inconclusive checks by the policy, and never fails because of a warning', async () => {

@@ -133,7 +133,7 @@ describe('a project of traces', () => {
     expect(text).toMatch(/would detect (a|every) crash.*p50 0\.46 s/);
     expect(text).toContain('recorded · 1 sender → 1 observer · a heartbeat every 100 ms · 300 s');
     expect(text).toMatch(/to decide +record a trace of about [\d.]+h/);
-    expect(text).not.toMatch(/CPU a heartbeat sent|clean\/stall/);
+    expect(text).not.toMatch(/>(sender CPU|false positives in stalls)[^<]*<\/th>/);
   });
 });
 

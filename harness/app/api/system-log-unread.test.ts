@@ -44,7 +44,7 @@ describe('lines that were not understood', () => {
   test('a log without any failure is not said to have suspected nobody', async () => {
     await expect(read('cassandra', [at('08:00:00', 'Starting')])).rejects.toMatchObject({
       code: 'not-enough-data',
-      fix: expect.not.stringContaining('nobody'),
+      fix: expect.stringMatching(/^check that the log is from (?!.*(nobody|no peer))/),
     });
   });
 
