@@ -17,7 +17,11 @@ export default defineReporter<Result>({
 const EVENTS_SCHEMA = 'flatline-events/1';
 
 const scenario = z.string().describe('The scenario.');
-const trial = { scenario, trial: z.int().min(1).describe('From 1.'), trials: z.int().min(1) };
+const trial = {
+  scenario,
+  trial: z.int().min(1).describe('The number of the trial, starting at 1.'),
+  trials: z.int().min(1),
+};
 const figure = z.number().nullable();
 const again = z.string().describe('The command that reruns the scenario with the same seed.');
 
@@ -28,9 +32,9 @@ function event<E extends string, S extends z.ZodRawShape>(name: E, description: 
 }
 
 export const eventSchema = z.discriminatedUnion('event', [
-  event('run-started', 'Recording starts.', {
+  event('run-started', 'The run starts.', {
     schema: z.literal(EVENTS_SCHEMA),
-    folder: z.string().describe('The folder of the run.'),
+    folder: z.string().describe('The run directory.'),
   }),
   event('trial-started', 'A live trial starts. Simulated trials have no such event.', trial),
   event('trial-ended', 'A trial ends.', {
@@ -48,7 +52,7 @@ export const eventSchema = z.discriminatedUnion('event', [
   }),
   event('check', 'The outcome of a check.', {
     scenario,
-    row: z.string().describe('The detector’s label.'),
+    row: z.string().describe('The label of the configuration.'),
     condition: z.string().describe('The check as it is written.'),
     verdict: z.enum(['pass', 'fail', 'inconclusive', 'invalid']),
     level: z.enum(['fail', 'warn']),
@@ -56,8 +60,8 @@ export const eventSchema = z.discriminatedUnion('event', [
       .enum(['passed', 'warned', 'failed', 'invalid'])
       .describe('The outcome under `--inconclusive`.'),
     why: z.string(),
-    likely: z.string().optional().describe('The likely cause, if the figures show one.'),
-    where: z.string().describe('The place that defines the check.'),
+    likely: z.string().optional().describe('The likely cause, if the results point to one.'),
+    where: z.string().describe('Where the check is defined.'),
     again,
     unit: z.enum(['ms', '1/h', 'share', 'count', '1/s', 'B/s', 'us', 'B', 'MB', 'h']).optional(),
     limit: z.number().optional(),
@@ -71,7 +75,7 @@ export const eventSchema = z.discriminatedUnion('event', [
     failure: z.string().optional(),
     checks: z
       .record(z.enum(['pass', 'warning', 'fail', 'inconclusive', 'invalid']), z.int())
-      .describe('Number of checks by verdict. A failed check of the level warn counts as a warning.'),
+      .describe('Number of checks by verdict. A failed check with `level: warn` counts as a warning.'),
   }),
 ]);
 
