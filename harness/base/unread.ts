@@ -10,7 +10,7 @@ import { oneLine } from './util/text.ts';
 export interface Reading {
   /** Continue even if relevant lines of the input could not be parsed (default: false). */
   readonly ignoreUnread?: boolean | undefined;
-  /** Use the system's defaults if its config file contains no known setting (default: false). */
+  /** Use the system's defaults if its settings file contains no known setting (default: false). */
   readonly useDefaults?: boolean | undefined;
 }
 

@@ -50,7 +50,7 @@ export interface RunOptions {
    * `'redis-sentinel:down-after-milliseconds=5000'` (default: flatline runs its own nodes).
    */
   readonly system?: string | readonly string[] | undefined;
-  /** With `system`: the path of the system's config file (default: the system's defaults). */
+  /** With `system`: the path of the system's settings file (default: the system's defaults). */
   readonly settings?: string | undefined;
   /** With `settings`: continue even if lines that look like settings could not be parsed (default: false). */
   readonly ignoreUnread?: boolean | undefined;

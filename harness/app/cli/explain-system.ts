@@ -82,7 +82,7 @@ export function systemLines(about: ReturnType<typeof aboutSystem>): string[] {
     ),
     ...(settings.length === 0 ? ['  none are configurable'] : []),
     '',
-    `  file      ${file ?? 'no config file defined'}`,
+    `  file      ${file ?? 'no settings file defined'}`,
     `  detector  ${detector}`,
     ...(program ? [`  program   ${program.program} ${program.version}`] : []),
     ...(protocol === 'heartbeat' ? [] : [`  protocol  ${protocol}, modelled as heartbeats at that rate`]),

@@ -56,7 +56,7 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, CommandEntry>>>> =
       load: async () => (await import('./compare.ts')).compareCommand,
     },
     tune: {
-      description: 'Evaluate timeouts from a config file, log or heartbeat trace',
+      description: 'Evaluate timeouts from a settings file, log or heartbeat trace',
       guides: ['timeout.md', 'prometheus.md', 'agents.md'],
       load: async () => (await import('./tune/index.ts')).tuneCommand,
     },

@@ -108,7 +108,7 @@ export function outageCommand(terminal: Terminal) {
       '--system <name>',
       'system that writes the --log output, such as redis-sentinel:down-after-milliseconds=5000',
     )
-    .option('--settings <file>', 'config file of the system named by --system')
+    .option('--settings <file>', 'settings file of the system named by --system')
     .option('--ignore-unread', IGNORE_UNREAD)
     .option('--use-defaults', USE_DEFAULTS)
     .option(

@@ -146,5 +146,8 @@ test('the network of a project: a table beside the configuration, or Azure', asy
   });
   await flatline(['run'], { cwd: join(folder, 'below') });
   const { scenarios } = resultIn(join(folder, '.flatline'));
-  expect(scenarios.map(({ description }) => /takes (\S+)/.exec(description)?.[1])).toEqual(['22ms', '87ms']);
+  expect(scenarios.map(({ description }) => /regions is (\S+)/.exec(description)?.[1])).toEqual([
+    '22ms',
+    '87ms',
+  ]);
 });

@@ -41,16 +41,16 @@ export interface System {
   readonly earlier?: string;
   /** The consequence of a false positive, such as "a job runs twice". */
   readonly falsePositive?: string;
-  /** The name and format of the system's config file. */
+  /** The name and format of the system's settings file. */
   readonly file?: SettingsFile;
   /**
    * The setting that determines when an unfinished task is redelivered to another worker. Heartbeats do not extend
    * this timeout, so only the task duration matters.
    */
   readonly redelivery?: string;
-  /** Matches a config file that uses this system, even if the file contains none of its settings. */
+  /** Matches a settings file that uses this system, even if the file contains none of its settings. */
   readonly inUse?: RegExp;
-  /** Matches a config file of this system, but not one of a similar system. */
+  /** Matches a settings file of this system, but not one of a similar system. */
   readonly recognized?: RegExp;
   /** Prefixes that may precede the name of a setting, as in `consumer.session.timeout.ms`. */
   readonly prefixes?: readonly string[];

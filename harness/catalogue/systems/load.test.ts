@@ -39,7 +39,7 @@ describe('rejects a file', () => {
     ['without a model', '', /its default export is not a system/],
     ['with an unknown detector', MODEL.replace('fixed', 'fixd'), /did you mean "fixed"/],
     ['with a wrong parameter', MODEL.replace('timeout:', 'timout:'), /did you mean "timeout"/],
-    ['without an interval', MODEL.replace('1000', '0'), /interval: must be longer than 0/],
+    ['without an interval', MODEL.replace('1000', '0'), /interval: must be greater than 0/],
     ['with an unknown format', `${MODEL}, file: { name: 'a', format: 'ini' }`, /not ini/],
     ['that starts members without reading their logs', `${MODEL}, run: {}`, /run also needs log/],
     [

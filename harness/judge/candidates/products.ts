@@ -41,7 +41,7 @@ export function wantedSystems({
 }): WantedSystems | undefined {
   if (written !== undefined) return { written: [written].flat(), settings, folder, where };
   if (settings === undefined) return undefined;
-  throw new FlatlineError('missing-value', 'a config file was given without a system', {
+  throw new FlatlineError('missing-value', 'a settings file was given without a system', {
     where: settings,
     fix: 'add the system that the file configures, such as --system redis-sentinel',
   });

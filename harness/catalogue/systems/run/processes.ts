@@ -80,6 +80,6 @@ function withValues(system: System, name: string, text: string, values: Values):
   if (changed.notes.length === 0) return changed.text;
   throw new FlatlineError('unsupported', changed.notes.join(' '), {
     where: name,
-    fix: 'the config file that run.start() returns must have a place for each setting',
+    fix: 'the settings file that run.start() returns must have a place for each setting',
   });
 }

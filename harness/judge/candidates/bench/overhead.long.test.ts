@@ -111,7 +111,14 @@ test('says why a candidate cannot be measured', async () => {
     named('twin', { file: '/a/twin.ts' }),
     named('twin', { file: '/b/twin.ts' }),
   ]);
-  const reasons = [/does not use a detector/, /real system/, /model/, /program/, /object/, /different detectors/];
+  const reasons = [
+    /does not use a detector/,
+    /real system/,
+    /model/,
+    /program/,
+    /object/,
+    /different detectors/,
+  ];
   expect(found.map(({ label: _, ...rest }) => rest)).toEqual(
     reasons.map((reason) => ({ notMeasured: expect.stringMatching(reason) })),
   );

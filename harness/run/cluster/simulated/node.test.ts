@@ -176,6 +176,6 @@ describe('a wrong clock', () => {
     } as const;
     const trace = { about, trials: [trial], unfinished: false };
     expect(() => prepareReplay(trace, 'a.fltrace', {})).toThrow('clock faults');
-    expect(infoOf(trace).notes).toEqual([expect.stringContaining('wrong clocks')]);
+    expect(infoOf(trace).notes).toEqual([expect.stringContaining('clock faults')]);
   });
 });

@@ -1,0 +1,49 @@
+/** Keeps paraphrases of standard terms out of the manual and out of everything that flatline prints. */
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { packageRoot } from '../base/util/host.ts';
+import { guideText, markdownFiles } from './testing/guides.ts';
+
+/** Each paraphrase, with the term to use instead. */
+const PARAPHRASES = [
+  [/\b(take[sn]?|took|taking)\b[^.]{0,30} for dead\b/i, 'suspect, or false positive'],
+  [/\bat the latest\b/i, 'max, or worst case'],
+  [/\brarely wrong\b/i, 'the false-positive rate'],
+  [/\bnobody (can|could) write\b/i, 'write downtime'],
+  [/\bbest trades\b/i, 'Pareto-optimal'],
+  [/\bstands still\b/i, 'pauses, or stalls'],
+  [/\bever later\b/i, 'retransmission backoff'],
+  [/\bprocessor time\b/i, 'CPU time'],
+  [/\blasting connection/i, 'persistent connection'],
+  [/\bruns already\b/i, 'running cluster'],
+  [/\bpolite stop/i, 'graceful shutdown'],
+] as const;
+
+const COMMENT = /^\s*(\/\/|\/?\*)/;
+
+function findParaphrases(path: string, text: string): string[] {
+  return text.split('\n').flatMap((line, index) => {
+    if (path.endsWith('.ts') && COMMENT.test(line)) return [];
+    const found = PARAPHRASES.filter(([paraphrase]) => paraphrase.test(line));
+    return found.map(([, term]) => `${path}:${index + 1}: write "${term}"`);
+  });
+}
+
+function sourcesIn(directory: string): string[] {
+  return readdirSync(join(packageRoot(), directory), { recursive: true, encoding: 'utf8' })
+    .map((name) => `${directory}/${name.replaceAll('\\', '/')}`)
+    .filter((path) => /\.(ts|yaml)$/.test(path) && !/\.test\.ts$|\/(testdata|node_modules)\//.test(path));
+}
+
+test('a paraphrase is found in a message, but not in a comment', () => {
+  const source = "// taken for dead\nprint('phi took a live node for dead');";
+  expect(findParaphrases('a.ts', source)).toEqual(['a.ts:2: write "suspect, or false positive"']);
+});
+
+test('the manual and the messages use the standard terms', () => {
+  // the tutorial introduces each term in everyday words first
+  const manual = markdownFiles.filter((path) => !path.startsWith('docs/learn/'));
+  const sources = ['harness', 'reports', 'detectors', 'scenarios'].flatMap(sourcesIn);
+  expect([...manual, ...sources].flatMap((path) => findParaphrases(path, guideText(path)))).toEqual([]);
+});
