@@ -402,3 +402,29 @@ test.each([
   );
   expect(statementsOf(given)[0]!.text).toBe(headline);
 });
+
+/** Two scenarios, each with only the configurations at these indexes. */
+function inTwoScenarios(given: Result, ...kept: readonly [number[], number[]]): Result {
+  const [scenario] = given.scenarios as [Result['scenarios'][0]];
+  const scenarios = kept.map((indexes, i) => ({
+    ...scenario,
+    id: `scenario-${i}`,
+    rows: indexes.map((index) => scenario.rows[index]!),
+  }));
+  return { ...given, scenarios, findings: findingsOf({ ...given, scenarios }) };
+}
+
+test('a configuration that skipped a scenario is not said to have suspected live peers', () => {
+  const short = { times: [100], hours: 0.1 };
+  const given = run(short, short, short, { ...short, accuracy: 0.1 });
+  expect(statementsOf(inTwoScenarios(given, [0, 1, 2, 3], [0, 1, 3]))[0]!.text).toBe(
+    'No winner yet: fixed 1s and fixed 2s are left; fixed 3s had no results in some scenarios; fixed 4s suspected live peers most of the time.',
+  );
+});
+
+test('configurations that share no scenario are not said to have suspected live peers', () => {
+  const given = run({ times: [100] }, { times: [200] });
+  expect(statementsOf(inTwoScenarios(given, [0], [1]))[0]!.text).toBe(
+    'The configurations cannot be compared: fixed 1s and fixed 2s had no results in some scenarios.',
+  );
+});
