@@ -78,4 +78,4 @@ export {
 export { scoredPhases } from './truth.ts';
 export { type ThresholdEstimate, verdictOf } from './verdict.ts';
 export { BUSY } from './warnings.ts';
-export { fastestWithin, isTrafficCheck } from './within-budget.ts';
+export { fastestWithin, isTooShort, isTrafficCheck } from './within-budget.ts';

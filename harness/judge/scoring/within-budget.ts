@@ -24,6 +24,11 @@ export function fastestWithin(group: Group, budget: number): BudgetChoice {
   return choices.get(budget)!;
 }
 
+/** Whether the run is too short to name the fastest. One configuration may be within the budget while a faster one is still open. */
+export function isTooShort({ verdict, observe }: BudgetChoice): boolean {
+  return verdict === 'undecided' || (verdict === 'within budget' && observe !== undefined);
+}
+
 export function isTrafficCheck({ condition }: Pick<Check, 'condition'>): boolean {
   return /^(?:messages_|bytes_|wire_bytes_|peak_messages)/.test(condition);
 }

@@ -12,6 +12,7 @@ import {
   frontierOf,
   type Group,
   groupsOf,
+  isTooShort,
   isWrongTooOften,
   recommendedPoint,
   type Setting,
@@ -144,12 +145,13 @@ function flawOf(setting: Setting): string | undefined {
 const MAX_RINGS = 3;
 
 function viewOf(group: Group, budget: number): BudgetView {
-  const { verdict, setting } = fastestWithin(group, budget);
+  const fastest = fastestWithin(group, budget);
+  const { verdict, setting } = fastest;
   // under the run's own budget, the chart must agree with the headline
   const winners = budget === budgetOf(group) ? winnersOf(group) : [];
   const isCandidate = setting !== undefined && verdict !== 'over budget';
   const chosen = winners.length > 0 ? winners.slice(0, MAX_RINGS) : isCandidate ? [setting] : [];
-  const isUndecided = verdict === 'undecided';
+  const isUndecided = isTooShort(fastest);
   const statistic = statisticOf(group);
   const choices = chosen.map((choice, index) => {
     const time = `${statistic} ${seconds(detectionTimeOf(choice, statistic))}`;

@@ -3,6 +3,7 @@ import {
   budgetOf,
   fastestWithin,
   type Group,
+  isTooShort,
   reliesOnThresholds,
   type Setting,
 } from '../../../harness/judge/scoring/index.ts';
@@ -35,7 +36,8 @@ export function budgetStatement(group: Group): Html {
 }
 
 function statementOf(group: Group, budget: number): Html {
-  const { verdict, setting, rivals, observe } = fastestWithin(group, budget);
+  const fastest = fastestWithin(group, budget);
+  const { verdict, setting, rivals } = fastest;
   if (!setting) return html`<b class="bad">Every configuration is ruled out.</b>`;
   const { name, perHour } = setting;
   if (verdict === 'over budget') {
@@ -56,12 +58,12 @@ function statementOf(group: Group, budget: number): Html {
   const statistic = statisticOf(group);
   const time = `${statistic} ${seconds(detectionTimeOf(setting, statistic))}`;
   const names = rivals.length === 1 ? rivals[0]!.name : `${rivals.length} others`;
-  const tie =
-    rivals.length > 0 &&
-    (observe === undefined
-      ? ` Tied with ${names}.`
-      : ` A longer run may prefer ${rivals.length === 1 ? names : `one of ${names}`}.`);
   const limit = budget === budgetOf(group) && reliesOnThresholds(setting) ? 'the thresholds' : 'budget';
+  if (isTooShort(fastest)) {
+    const rival = rivals.length === 1 ? names : `one of ${names}`;
+    return html`<b>This run is too short to decide:</b> ${name} is within ${limit}, but a longer run may prefer ${rival}.`;
+  }
+  const tie = rivals.length > 0 && ` Tied with ${names}.`;
   const lead = `${group.settings.length === 1 ? 'Within' : 'Fastest within'} ${limit}`;
   return html`${lead}: <b class="chosen">${name}</b>, ${time}.${tie || passedOver(group, setting, budget)}`;
 }

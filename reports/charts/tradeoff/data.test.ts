@@ -1,0 +1,62 @@
+import { expect, test } from 'vitest';
+import type { Result, Row } from '../../../harness/base/result.ts';
+import { poissonInterval } from '../../../harness/base/stats/intervals.ts';
+import { result, withCrashes } from '../../../harness/dev/testing/results.ts';
+import { findingsOf } from '../../../harness/judge/scoring/findings.ts';
+import { groupsOf } from '../../../harness/judge/scoring/index.ts';
+import { headlineOf } from '../../findings.ts';
+import { budgetStatement } from '../../html/run/budget-selector.ts';
+import { tradeoffData } from './data.ts';
+
+const HOURS = 8;
+const [scenario] = result.scenarios as [Result['scenarios'][0]];
+
+function rowOf(timeout: number, falsePositives: number): Row {
+  const { low, high } = poissonInterval(falsePositives);
+  const metrics = {
+    false_positives: { value: falsePositives },
+    false_positive_rate: { value: falsePositives / HOURS, low: low / HOURS, high: high / HOURS },
+    observed_time: { value: HOURS },
+  };
+  const row = { ...scenario.rows[0]!, label: `fixed timeout=${timeout}ms`, metrics, phases: [] };
+  return withCrashes(
+    row,
+    Array.from({ length: 30 }, () => [timeout]),
+  );
+}
+
+/** The slower of two configurations is within the budget. */
+function shown(falsePositivesOfFaster: number) {
+  const rows = [rowOf(500, falsePositivesOfFaster), rowOf(900, 0)];
+  const run = { ...result, scenarios: [{ ...scenario, invalid: [], rows }] };
+  const group = groupsOf(run.scenarios)[0]!;
+  return {
+    headline: headlineOf({ ...run, findings: findingsOf(run) }),
+    view: tradeoffData(group, [1]).views[0]!,
+    statement: budgetStatement(group).text,
+  };
+}
+
+test('headline, ring and page are undecided while a faster configuration may be within the budget', () => {
+  const { headline, view, statement } = shown(8);
+  expect(headline).toMatch(/^No winner yet/);
+  expect(view).toMatchObject({
+    isUndecided: true,
+    choices: [{ id: 'fixed timeout=900ms', note: expect.stringMatching(/, undecided$/) }],
+    highlighted: [],
+  });
+  expect(statement).toContain(
+    'too short to decide:</b> fixed 900ms is within budget, but a longer run may prefer fixed 500ms.',
+  );
+});
+
+test('headline, ring and page name the best once the faster configuration exceeds the budget', () => {
+  const { headline, view, statement } = shown(40);
+  expect(headline).toMatch(/^Best: fixed 900ms/);
+  expect(view).toMatchObject({
+    isUndecided: false,
+    choices: [{ id: 'fixed timeout=900ms' }],
+    highlighted: ['fixed'],
+  });
+  expect(statement).toContain('Fastest within budget: <b class="chosen">fixed 900ms</b>');
+});
