@@ -76,6 +76,15 @@ test('creates a project that runs, with a workflow that works from end to end', 
   );
 });
 
+test('the project includes scenarios that end in .yml', async () => {
+  const cwd = project();
+  await flatline(['init', '--no-install'], { cwd });
+  const scenario = 'duration: 10s\nfaults: [{ fault: crash, node: n1, at: 5s }]\n';
+  writeFileSync(join(cwd, 'scenarios/other.yml'), scenario);
+  const { stdout } = await flatline(['run', '--list'], { cwd });
+  expect(stdout).toMatch(/^simulated › other /m);
+});
+
 test('adds what it needs to a project that has grown', async () => {
   const cwd = project();
   writeFileSync(join(cwd, 'pnpm-lock.yaml'), '');

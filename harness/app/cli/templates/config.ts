@@ -7,7 +7,7 @@ export default defineConfig({
       // Simulated: an hour takes seconds, and the results are the same on every machine.
       name: 'simulated',
       cluster: 'simulated',
-      scenarios: ['./scenarios/*.yaml'],
+      scenarios: ['./scenarios/*.{yaml,yml}'],
       observe: '1h',
       thresholds: {
         missed: '<= 0',
