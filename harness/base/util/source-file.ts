@@ -181,6 +181,10 @@ const MESSAGES: readonly (readonly [parserMessage: RegExp, message: string])[] =
   [/^MULTIPLE_DOCS/, 'found a second YAML document: move it to a separate file'],
   [/ Flow (map|sequence) in block/, 'a { or [ above this line is not closed'],
   [/ at node end$/, 'unexpected text after a value: put the whole value in quotes'],
+  [
+    / Not a YAML token| Block scalar header includes extra/,
+    'YAML needs quotes around a value that starts with > or |, as in "> 99%"',
+  ],
   [/^BAD_INDENT/, 'wrong indentation: align this line with the lines around it'],
   [/ Sequence item without - /, 'wrong indentation: align this line with the lines around it'],
 ];

@@ -132,6 +132,8 @@ export function nearest(name: string, known: Iterable<string>): string | undefin
     // each missing letter is an edit
     if (Math.abs(candidate.length - name.length) >= bestDistance) continue;
     const distance = editDistance(name.toLowerCase(), candidate.toLowerCase());
+    // two edits turn many longer words into a two-letter name, such as "rate" into "at"
+    if (distance >= candidate.length && name.length > candidate.length) continue;
     if (distance < bestDistance) {
       best = candidate;
       bestDistance = distance;

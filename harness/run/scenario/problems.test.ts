@@ -126,6 +126,17 @@ test('rejects contradictory schedules', async () => {
   ]);
 });
 
+test.each(['> 99%', '>99%', '>= 99%'])('asks for quotes around the threshold %s', async (limit) => {
+  expect(await said(`duration: 1m\nthresholds:\n  query_accuracy: ${limit}\n`)).toEqual([
+    expect.stringMatching(/^3 .* YAML needs quotes around a value that starts with > or \|, as in "> 99%"$/),
+  ]);
+});
+
+test('does not suggest a short key that has little in common with the unknown one', async () => {
+  const problems = await said(withFault('{ fault: bandwidth, rate: 1kB/s }'));
+  expect(problems).toContainEqual(expect.stringMatching(/unknown key "rate" \(known: .*kilobytesPerSecond/));
+});
+
 test('reports the first syntax error of a YAML file', async () => {
   expect(await said(`${head}warmup: 2s\nphases: [{ name: a, for: 1s }]\n`)).toEqual([
     '5 «warmup:» duplicate key',
