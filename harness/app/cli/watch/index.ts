@@ -83,7 +83,7 @@ export function watchCommand(terminal: Terminal) {
         .choices(['own', 'shared'])
         .default('own' as const),
     )
-    .option('-o, --out <folder>', 'directory to record to', '.flatline/watch')
+    .option('-o, --out <directory>', 'directory to record to', '.flatline/watch')
     .option('--keep <duration>', 'delete traces older than this (default: 30d)', duration)
     .option('--most <size>', 'delete the oldest traces when the total exceeds this size (default: 1GB)', size)
     .option(
