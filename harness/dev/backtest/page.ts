@@ -66,8 +66,8 @@ export function pageOf({ networks, first, days, version }: Backtested): string {
 
 <!-- written by npm run backtest -->
 
-**On simulated networks with outages, ${shareText(tallyOf(calmer).met)} of the configurations that \`flatline tune --system\` recommended or kept in order to reduce false positives
-met that target over the following ${days / 2} days.** In ${unanswered} of ${questions.length} such cases, tune made no recommendation. When the only target was speed, on any network,
+**We asked \`flatline tune --system\` to meet a false-positive target on simulated networks with outages. Of the configurations that it recommended or kept,
+${shareText(tallyOf(calmer).met)} met that target over the following ${days / 2} days.** In ${unanswered} of ${questions.length} such cases, tune made no recommendation. When the only target was speed, on any network,
 ${shareText(tallyOf(faster).more)} of the recommended changes added false positives, and ${shareText(tallyOf(faster).best)} had close to the fewest false positives that the target allows.
 
 The backtest covers ${simulated.length} simulated networks${recorded.length > 0 ? ' and one recorded trace' : ''}. The networks come from ${kinds.size} models that we wrote. flatline ${version} saw the first ${days / 2} days of each network, and its

@@ -181,7 +181,7 @@ export function pooledCoverageTable(all: readonly PooledCoverage[]): string {
   });
   const worst = Math.min(...all.map((one) => percent(one.methods.sum)));
   return [
-    `**95% confidence intervals of the false-positive rate over several scenarios contained the true rate in at least ${worst}% of ${RUNS} runs, in each of ${all.length} pools.**`,
+    `**We tested ${all.length} sets of scenarios, with ${RUNS} runs each. For every set, the 95% confidence interval of the combined false-positive rate contained the true rate in at least ${worst}% of the runs.**`,
     '',
     `| pool | scenarios | false positives per run, expected / measured | ${methods.join(' | ')} |`,
     `|---|---|---:|${methods.map(() => '---:|').join('')}`,
