@@ -19,7 +19,7 @@ function faultSection(fault: Item): string[] {
   return [
     `## ${fault.name}`,
     sentence(fault.description),
-    bullets([`Target: ${affects}`, `Scoring: ${truth}`]),
+    bullets([`Target: ${affects!.startsWith('`') ? `selected with ${affects}` : affects}`, `Scoring: ${truth}`]),
     ...parameterTable(fault),
   ];
 }

@@ -11,13 +11,13 @@ export function protocolsPage(): string {
     bullets([
       'A protocol needs a link between every pair of nodes, so a star topology becomes all-to-all. For example, 9 senders and their observer run as 10 nodes. The report notes the change.',
       'In a live run, each node is a process, and each pair of nodes is connected through Toxiproxy.',
-      'A simulated cluster can have up to 100,000 nodes. flatline skips a protocol if the cluster exceeds its limit, and reports why.',
+      'A simulated cluster can have up to 100,000 nodes. Many protocols have a lower limit, which is listed below. If the cluster is too large for a protocol, flatline skips that protocol and reports why.',
     ]),
     contents(protocols.map(({ name }) => name)),
     ...protocols.flatMap(protocolSection),
     '## Parameters of every protocol',
     descriptionTable('parameter', itemsOf('savings')),
-    'Reports and the `interval_ms` column of `metrics.csv` show a protocol’s own `interval`. The warm-up, the default detector and the scale of `system:` models still follow the scenario’s interval. `--interval` changes those too.',
+    'If you give a protocol its own `interval`, reports and the `interval_ms` column of `metrics.csv` show that interval. The warm-up, the default detector and `system:` models are still scaled to the scenario’s interval. To change the scenario’s interval too, use `--interval` instead.',
   ]);
 }
 

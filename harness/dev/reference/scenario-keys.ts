@@ -30,10 +30,10 @@ const ALLOWANCE = [
     ],
   ),
   bullets([
-    'Protocols and real systems get an additional 20 times the longest link delay.',
-    'A detector that runs on a protocol must meet both limits, because a broken protocol may never deliver a first heartbeat.',
+    'For protocols and real systems, the allowance is extended by 20 times the longest link delay.',
+    'If a detector runs on a protocol, the allowances of both apply. The detector’s allowance alone is not enough: it starts at the first heartbeat, which a broken protocol may never deliver.',
     '`truth.allowance` overrides the length for every configuration in the scenario.',
-    'A system without `trust` log lines has no allowance, because flatline cannot tell when its suspicions end.',
+    'If a system does not log when it trusts a peer again, no allowance applies, because flatline cannot tell when its suspicions end.',
   ]),
 ];
 

@@ -10,7 +10,7 @@ export function systemsPage(): string {
     'Use `system:<name>` wherever you can name a detector. `flatline explain system:<name>` lists the settings of a system. The [systems guide](../systems.md) shows how to run a real system.',
     bullets([
       'flatline scales the durations of a model to the heartbeat interval of the scenario. Set `scale=1` to keep the original durations.',
-      '*Tolerates* is the longest time from the last heartbeat to suspicion, if all earlier heartbeats were on time.',
+      '*Tolerates* is the longest time that a peer can be silent before it is suspected. It assumes that all earlier heartbeats were on time.',
       '*Program* is what `flatline run --system` starts. If the program is missing, flatline installs the listed version.',
     ]),
     table(
@@ -29,7 +29,7 @@ export function systemsPage(): string {
       systems.map(systemRow),
     ),
     '## Log lines',
-    '`flatline tune <log> --system <name>` counts these lines as suspicions. It also recognizes the lines that report that a peer is back.',
+    '`flatline tune <log> --system <name>` counts the log lines below as suspicions. It also recognizes the lines that report that a peer is back.',
     table(['system', 'line'], logLineRows(systems)),
   ]);
 }

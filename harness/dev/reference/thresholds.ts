@@ -6,7 +6,7 @@ export function thresholdsPage(): string {
   return page('Thresholds and targets', [
     'The metrics that you can limit with a threshold in a run, or with a target in `flatline tune`.',
     '## Thresholds',
-    'Set thresholds in a scenario or in `flatline.config.ts`, as `"metric{tag:value}": [p(99)|avg] <op> <value> [@confidence]`. The tags are `detector` and `phase`. False-positive metrics also take `cause`. See the [CI guide](../ci.md) for examples.',
+    'Set thresholds in a scenario or in `flatline.config.ts`, as `"metric{tag:value}": [p(99)|avg] <op> <value> [@confidence]`. A tag restricts the threshold to one `detector` or `phase`. False-positive metrics also take the tag `cause`. See the [CI guide](../ci.md) for examples.',
     limitTable('thresholds'),
     '## Targets',
     'Pass targets to `flatline tune --target`, as `<metric> [p(99)|avg] <op> <value> [@confidence]`.',
