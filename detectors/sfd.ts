@@ -12,7 +12,7 @@ export default defineDetector({
   name: 'sfd',
   title: 'SFD (self-tuning)',
   cite: 'Xiong, Vasilakos, Wu, Yang, Rindos, Zhou, Song, Pan, A Self-tuning Failure Detection Scheme for Cloud Computing Service, IPDPS 2012',
-  rule: 'suspect some time after the next heartbeat was expected; adjust that margin until the targets are met',
+  rule: 'suspect when a heartbeat is late by more than a safety margin, which adapts to meet targets for speed and accuracy',
   formula: 'τ = EA(ℓ+1) + SM;  after each slot SM ← max(0, SM ± rate·step)',
   params: {
     margin: duration

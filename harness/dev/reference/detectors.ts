@@ -8,7 +8,7 @@ export function detectorsPage(): string {
   return page('Detectors', [
     'The built-in failure detectors, with their formulas, parameters and sources.',
     'Select a detector with `-d phi`, and set its parameters with `-d phi:threshold=10,minStd=5ms`. To add your own, see the [detector guide](../detectors.md).',
-    'In the formulas, τ is the time at which the peer is suspected, and T_last is the arrival time of the last heartbeat. η is the heartbeat interval, ℓ is the highest sequence number received, and EA(j) is the expected arrival time of heartbeat j. The *margin parameter* trades detection time against false positives.',
+    'In the formulas, τ is the time at which the peer is suspected, and T_last is the arrival time of the last heartbeat. η is the heartbeat interval, ℓ is the highest sequence number received, and EA(j) is the expected arrival time of heartbeat j. The *margin parameter* of a detector is the one that you tune to trade detection time against false positives.',
     contents(detectors.map(({ name }) => name)),
     ...detectors.flatMap(detectorSection),
     '## Parameters of every detector',

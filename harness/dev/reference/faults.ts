@@ -19,7 +19,10 @@ function faultSection(fault: Item): string[] {
   return [
     `## ${fault.name}`,
     sentence(fault.description),
-    bullets([`Target: ${affects!.startsWith('`') ? `selected with ${affects}` : affects}`, `Scoring: ${truth}`]),
+    bullets([
+      `Target: ${affects!.startsWith('`') ? `selected with ${affects}` : affects}`,
+      `Scoring: ${truth}`,
+    ]),
     ...parameterTable(fault),
   ];
 }
