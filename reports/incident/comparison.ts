@@ -128,5 +128,7 @@ function persistentAdvice({ count, endless, longest }: PersistentSuspicions, tit
 /** An event while the detector still learned is not counted, but shows it too. */
 function evidence(count: number, isFalse: boolean): string {
   const what = isFalse ? 'false positive' : 'slow detection';
-  return count > 1 ? `The evidence is ${counted(count, what)}.` : `The evidence is a single ${what}.`;
+  return count > 1
+    ? `This advice is based on ${counted(count, what)}.`
+    : `This advice is based on a single ${what}.`;
 }

@@ -62,7 +62,7 @@ test('an outage that was learned', async () => {
 
     Fix: samples=skip-if-suspected would have detected this crash sooner. With this
     value, the detector ignores gaps during which the peer was suspected. The trace
-    shows no downside. The evidence is a single slow detection.
+    shows no downside. This advice is based on a single slow detection.
 
     Before you change the configuration, tune on the whole trace:
       npx flatline tune learnt-outage.fltrace --from phi"
@@ -116,7 +116,7 @@ test('lost heartbeats', async () => {
     * a 10% longer gap would have caused a suspicion
 
     Fix: timeout=4s would have prevented this false positive. Detection time would
-    rise from 2.5 s to 4 s. The evidence is a single false positive.
+    rise from 2.5 s to 4 s. This advice is based on a single false positive.
 
     Before you change the configuration, tune on the whole trace:
       npx flatline tune two-losses.fltrace --from fixed:timeout=2.5s"
@@ -170,7 +170,7 @@ test('a pause of the observer', async () => {
 
     Fix: pauseGuard=1s would have prevented this false positive. This parameter
     suppresses suspicions for the given time after an observer pause. The trace
-    shows no downside. The evidence is 3 false positives.
+    shows no downside. This advice is based on 3 false positives.
 
     Before you change the configuration, tune on the whole trace:
       npx flatline tune observer-pause.fltrace --from fixed:timeout=2.5s"

@@ -74,7 +74,7 @@ function notTrustedAgainWords(incident: Incident, setting: Setting, clock: Incid
   const arrived = heartbeats ? `, although ${counted(heartbeats, 'heartbeat')} arrived` : '';
   return [
     `False positive: ${peer} was up and reachable again ${clock.on(from)}, but ${observer} kept suspecting it for ${span(until - from)}${arrived}.`,
-    'A suspicion that outlasts its allowance counts as a false positive.',
+    'A suspicion counts as a false positive if it outlasts the time allowed for trusting a peer again.',
     heartbeats
       ? `When those heartbeats arrived, the detector did not set a deadline in the future.`
       : `Check how ${setting.title} readmits a peer, or raise truth.allowance if it needs more time.`,

@@ -67,7 +67,7 @@ export function comparisons(result: AdviceResult, system: System): string[] {
     case 'change': {
       const advised = options.find((option) => markOf(option, result) === 'winner')!;
       const missed = missedBy(today);
-      const why = missed.length > 0 ? `The current settings miss ${list(missed)}. ` : '';
+      const why = missed.length > 0 ? `The current settings do not meet ${list(missed)}. ` : '';
       return [
         `${why}With this change, crashes are detected ${speedText(medianOf(advised), medianOf(today))}, ${costText(falsePositivesOf(advised), falsePositivesOf(today))}.`,
       ];
@@ -198,7 +198,7 @@ export function aboutSilences({
   if (longest && longest.length > 60_000 && share > 0.5) {
     const percent = Math.min(99, Math.round(100 * share));
     lines.push(
-      `A single gap of ${duration(longest.length)} ${whenText(longest.at, about.startedAt)} accounts for ${percent}% of the time that live peers were suspected. No timeout can prevent this.`,
+      `A single gap of ${duration(longest.length)} (${whenText(longest.at, about.startedAt)}) accounts for ${percent}% of the time that live peers were suspected. No timeout can prevent this.`,
     );
   }
   return lines;
@@ -206,7 +206,7 @@ export function aboutSilences({
 
 /** `on Tue 15 Dec at 03:12 UTC`, or the time since the start if the recording has no date. */
 function whenText(at: Ms, startedAt: number | undefined): string {
-  if (startedAt === undefined) return `${duration(at)} after the start`;
+  if (startedAt === undefined) return `${duration(at)} into the trace`;
   const [weekday, day, month, , time] = new Date(startedAt + at).toUTCString().replace(',', '').split(' ');
   return `on ${weekday} ${day} ${month} at ${time!.slice(0, 5)} UTC`;
 }

@@ -85,7 +85,7 @@ function methodOf({ targets }: AdviceResult): string[] {
   const [better, longer] =
     targets.length > 0 ? ['meets the targets', '10% longer'] : ['is better', 'twice as long'];
   return [
-    'flatline replayed each configuration on the trace, with a simulated crash at every instant.',
+    'flatline replayed each configuration on the trace, and computed the detection time for every moment at which a crash could occur.',
     `A change is recommended only if it ${better} in both halves of the trace, even when every gap between heartbeats is ${longer}.`,
     'A different network or time period may need different settings.',
   ];
@@ -122,7 +122,9 @@ function basisOf(result: AdviceResult, system: System): Block[] {
         ]
       : []),
     ...(result.lost > 0 && system.transport === 'stream'
-      ? [`Lost heartbeats are treated as late, because TCP retransmits the heartbeats of ${title}.`]
+      ? [
+          `Heartbeats that were lost in the trace count as late, because ${title} would retransmit them over TCP.`,
+        ]
       : []),
     ...(!settingsFile && isDefault ? ['No settings file was given, so this assumes the defaults.'] : []),
     ...(settingsFile ? [settingsBasis(result, system)] : []),
@@ -203,17 +205,22 @@ function notesOn({ options, observedTime, length, targets }: AdviceResult, syste
   const shows = (is: (option: SystemOption) => boolean, note: string): string[] =>
     options.some(is) ? [note] : [];
   return [
-    ...shows(({ verdict }) => verdict === 'inconclusive', 'unknown: the trace is too short to tell'),
+    ...shows(
+      ({ verdict }) => verdict === 'inconclusive',
+      'unknown: the trace is too short to tell whether the value meets the targets',
+    ),
     ...shows(
       ({ verdict, barely }) => verdict === 'pass' && barely === true,
-      'barely: misses a target in one half of the trace, or with 10% longer gaps',
+      'barely: misses a target on one half of the trace, or if gaps were 10% longer',
     ),
     ...shows(
       ({ figures: { falsePositives: count } }) => !isNone(count) && count < 0.5,
-      '0–1: depends on when the system checks its peers',
+      '0–1: a false positive is possible, depending on when the system checks its peers',
     ),
     // others need more time for what follows, which answers without a recording include
-    ...(system.crash?.takes ? ['detection: does not include the failover that follows'] : []),
+    ...(system.crash?.takes
+      ? ['detection: time until a crashed node is suspected; the failover takes longer']
+      : []),
     ...(targets.length > 0 && observedTime > 1.5 * length
       ? ['Targets apply per peer. The table sums false positives over all peers.']
       : []),

@@ -26,7 +26,7 @@ export function benchReport(result: BenchResult): Report<BenchResult> {
             kind: 'chart',
             title: 'Time per heartbeat',
             caption:
-              'Points are medians. Bars extend to the 95% CI of the mean, which host noise shifts to the right. The dashed line is a bare loop that only stores the last arrival.',
+              'Points are medians. Bars extend to the 95% CI of the mean. Other activity on the machine raises the mean, which shifts the bars to the right. The dashed line is a bare loop that only stores the last arrival.',
             spec: () => heartbeatCostChart(result),
           },
           { kind: 'chart', title: 'Memory per peer', spec: () => stateCostChart(result) },
@@ -88,5 +88,5 @@ function peersText({ peers, rows }: BenchResult): string {
   const text = `Memory is averaged over ${peers} detector instances, each with a full window`;
   return fewer.length === 0
     ? `${text}.`
-    : `${text}. Slow detectors use fewer instances (${fewer.join(', ')}).`;
+    : `${text}. Slow detectors were measured with fewer instances (${fewer.join(', ')}).`;
 }

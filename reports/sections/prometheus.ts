@@ -136,7 +136,7 @@ function histogramTable({ histograms }: PrometheusResult): Block {
     figures(
       'p50',
       ifAny(({ typical }) => timesCell(typical)),
-      'The median of the slowest series.',
+      'The median in the slowest Prometheus time series.',
     ),
     figures(
       'max',

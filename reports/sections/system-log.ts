@@ -88,7 +88,7 @@ function aboutSlowness(result: HistoryResult): Block[] {
 
 function slownessText({ what, count, longest, near }: SlowNode): string {
   const time = longest === undefined ? '' : ` (up to ${duration(longest)})`;
-  const then = near === 0 ? '' : ` ${counted(near, 'alarm')} occurred during or shortly after.`;
+  const then = near === 0 ? '' : ` ${counted(near, 'alarm')} occurred at such a time or shortly afterwards.`;
   return `The node that wrote this log ${wordingOf(what)} ${timesText(count)}${time}.${then}`;
 }
 
@@ -142,10 +142,12 @@ function aboutSuspicions(result: HistoryResult, system: System): Block[] {
           `A failover can be manual, or triggered by other nodes. Search their logs for “${system.log?.suspicion}”.`,
         ]
       : []),
-    ...(ended > 0 ? ['The log cannot tell false positives from restarts.'] : []),
+    ...(ended > 0
+      ? ['An alarm that cleared was a false positive or a restart, but the log does not show which.']
+      : []),
     ...(unseen > 0 && ended > 0
       ? [
-          `${counted(unseen, 'alarm')} cleared without a log entry, because the same peer was suspected again later.`,
+          `${counted(unseen, 'alarm')} must have cleared without a log entry, because the same peer was suspected again later.`,
         ]
       : []),
     ...(open > 0 && ended > 0
@@ -223,13 +225,19 @@ function choices(result: HistoryResult, system: System): Block[] {
         ...settingColumns(all, withDefaults(system, { title: system.title }, clientDefaults)),
         atTheLatest(system),
         ...(ended > 0
-          ? [figures('alarms avoided', avoidedBy, 'A lower bound, out of the alarms that cleared.')]
+          ? [
+              figures(
+                'alarms avoided',
+                avoidedBy,
+                'Of the alarms that cleared, the value would have prevented at least this many.',
+              ),
+            ]
           : []),
       ],
       {
         notes: [
           worstCaseNote(system),
-          ...(ended > 0 ? ['alarms avoided: a lower bound'] : []),
+          ...(ended > 0 ? ['alarms avoided: the value would have prevented at least this many alarms'] : []),
           ...(shorter.length > 0 && ended > 0
             ? [`${UNKNOWN}: a log cannot show how many alarms a shorter value would add`]
             : []),

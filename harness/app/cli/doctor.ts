@@ -82,11 +82,21 @@ function report(
         : `Toxiproxy ${wanted}, found via ${printable(found.origin)}`,
       problem: missing && 'see the error below',
     },
-    { name: 'timers', text: `lateness: ${show(timerLateness)}`, problem: timerLateness.p99 >= 10 && slow },
+    {
+      name: 'timers',
+      text: `fire late by: ${show(timerLateness)}`,
+      problem: timerLateness.p99 >= 10 && slow,
+    },
     { name: 'event loop', text: `lag: ${show(loopLag)}`, problem: loopLag.p99 >= 10 && slow },
     { name: 'loopback', text: `round trip: ${show(loopback)}`, problem: loopback.p99 >= 10 && slow },
     ...(proxied
-      ? [{ name: 'proxied', text: `round trip: ${show(proxied)}`, problem: proxied.p99 >= 10 && slow }]
+      ? [
+          {
+            name: 'proxied',
+            text: `round trip through Toxiproxy: ${show(proxied)}`,
+            problem: proxied.p99 >= 10 && slow,
+          },
+        ]
       : []),
     ...(change
       ? [{ name: 'faults', text: `time to take effect: ${show(change)}`, problem: change.p99 >= 20 && slow }]
@@ -104,7 +114,7 @@ function report(
           text: 'Windows has no signal that pauses a process',
           problem: 'use --simulate for the pause fault',
         }
-      : { name: 'pause', text: 'SIGSTOP and SIGCONT' },
+      : { name: 'pause', text: 'processes can be paused with SIGSTOP and SIGCONT' },
     sandbox,
   ];
   const { errorMs, shortestInterval } = trustOf(examination);

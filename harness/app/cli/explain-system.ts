@@ -72,7 +72,7 @@ export function systemLines(about: ReturnType<typeof aboutSystem>): string[] {
   const source = [about.version, about.source].filter(Boolean).join('; ');
   return [
     name === title ? name : `${name}: ${title}`,
-    `  Tolerates ${formatDuration(silence)} of silence with a heartbeat every ${formatDuration(interval)}.`,
+    `  A peer is suspected after ${formatDuration(silence)} without a heartbeat. Heartbeats are sent every ${formatDuration(interval)}.`,
     ...(falsePositive ? [`  A false positive means that ${falsePositive}.`] : []),
     ...(note ? [`  ${note}`] : []),
     '',
@@ -85,7 +85,9 @@ export function systemLines(about: ReturnType<typeof aboutSystem>): string[] {
     `  file      ${file ?? 'no settings file defined'}`,
     `  detector  ${detector}`,
     ...(program ? [`  program   ${program.program} ${program.version}`] : []),
-    ...(protocol === 'heartbeat' ? [] : [`  protocol  ${protocol}, modelled as heartbeats at that rate`]),
+    ...(protocol === 'heartbeat'
+      ? []
+      : [`  protocol  ${protocol}, modelled as heartbeats at the interval above`]),
     ...(source ? [`  source    ${source}${VERIFICATION[about.verified]}`] : []),
     ...(others.length > 0 ? [`  see also  ${others.join(', ')}`] : []),
     '',

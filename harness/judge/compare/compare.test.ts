@@ -155,7 +155,7 @@ test('compares a live with a simulated run crash by crash, and never calls them 
 test('explains why a single setting cannot be compared at equal detection times', () => {
   const rows = { 'x y=1': { falsePositives: [[1], [2]] } };
   expect(compareSides(sideWith(rows), sideWith(rows), usual).scenarios[0]!.matched).toEqual([
-    { detector: 'x', unmatched: 'each side needs at least two configurations' },
+    { detector: 'x', unmatched: 'at least one side ran only one configuration of the detector' },
   ]);
 });
 

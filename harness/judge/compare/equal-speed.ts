@@ -37,7 +37,7 @@ export function matchedIn(pair: ScenarioPair, paired: boolean): MatchedMeasure[]
     const [a, b] = [own(pair.a, detector), own(pair.b, detector)];
     if (a.length === 0 || b.length === 0) return [];
     if (a.length < 2 || b.length < 2)
-      return [{ detector, unmatched: 'each side needs at least two configurations' }];
+      return [{ detector, unmatched: 'at least one side ran only one configuration of the detector' }];
     const several = [varied(a), varied(b)].find((names) => names.length !== 1);
     if (several) return [{ detector, unmatched: `the configurations differ in ${several.join(' and ')}` }];
     return [{ detector, ...matchedCurves(pair, curveOf(pair.a, a), curveOf(pair.b, b), paired) }];

@@ -67,7 +67,7 @@ interface ModelledTrace {
 const lan: NamedModel = {
   description: 'a quiet local network: a heartbeat every 20 ms, 0.09 ms delay, no loss',
   source:
-    '7,104,446 heartbeats every 20 ms without a loss and a mean round trip of 179 µs, as quoted for a trace by the authors of the φ accrual detector; unverified. Assumed: lognormal delays with sigma 0.3, timers 0.1 ms late on average',
+    'the model is fitted to unverified statistics quoted for a trace by the authors of the φ accrual detector. That trace has 7,104,446 heartbeats, one every 20 ms, with no loss and a mean round trip of 179 µs. The model assumes that delays are lognormal (sigma 0.3), and that timers fire 0.1 ms late on average',
   count: 7_104_446,
   model: {
     interval: 20,
@@ -96,7 +96,7 @@ const starlink: NamedModel = {
   description:
     'a satellite link that loses 30 to 34 heartbeats in a row at each handover (every 15 s), with other bursts in between',
   source:
-    'statistics of a Starlink ping log: nominally 10 ms, 3.26% lost in 20 bursts, of which 10 were 30 to 34 long and 15.0 s apart; round trips p50 151 ms, p99 217 ms. Derived: 150 s of log, so ten other bursts with 169 losses. Assumed: lognormal delays of half the round trip with a correlation of 0.95, in order; exponential bursts',
+    'the model is fitted to the statistics of a Starlink ping log with a nominal interval of 10 ms. In that log, 3.26% of pings were lost in 20 bursts. Ten bursts came 15.0 s apart and lost 30 to 34 pings each. This implies a log of 150 s, in which the other ten bursts lost 169 pings in total. Round trips took 151 ms (p50) and 217 ms (p99). The model assumes that delays are lognormal, half as long as a round trip, and similar from one heartbeat to the next (correlation 0.95). It also assumes no reordering, and exponentially distributed burst lengths',
   // one hour
   count: 360_000,
   model: {
@@ -173,11 +173,11 @@ function quantiles(median: number, count: number, max: number): number[] {
 const bursts = { kind: 'listed', lengths: burstLengths(), per: SENT } as const;
 const wanBase = { ...sending, bursts, loss: 0, fifo: false } as const;
 const PUBLISHED =
-  '5,845,713 heartbeats sent every 103.501 ms (deviation 0.189), 23,192 lost in 814 bursts, the longest 1093, 819, 621, 503 and 495; gaps of 103.9 ms (deviation 104.1); round trips of 283.338 ms (deviation 27.342, minimum 270.201): as quoted for the trace of Hayashibara, Défago, Yared and Katayama, The φ Accrual Failure Detector, SRDS 2004';
+  'the model is fitted to the statistics quoted for the week-long trace in Hayashibara, Défago, Yared and Katayama, The φ Accrual Failure Detector, SRDS 2004. In that trace, 5,845,713 heartbeats were sent, one every 103.501 ms (sd 0.189). Of these, 23,192 were lost in 814 bursts. The five longest bursts lost 1093, 819, 621, 503 and 495 heartbeats. The mean gap was 103.9 ms (sd 104.1), and the mean round trip 283.338 ms (sd 27.342, minimum 270.201). The model estimates the lengths of the shorter bursts, and assumes that the network did not change during the week';
 
 const wan: NamedModel = {
   description: 'a week between Japan and Switzerland in 2004, with burst loss and periods of high delay',
-  source: `${PUBLISHED}. Assumed: lognormal delays with a correlation of 0.85, the lengths of the other 809 bursts, and constant conditions over the week`,
+  source: `${PUBLISHED}. It also assumes that delays are lognormal, and that each delay is similar to the previous one (correlation 0.85)`,
   count: SENT,
   model: { ...wanBase, delay: heavyTailedDelay(), correlation: 0.85 },
 };
@@ -195,7 +195,7 @@ function heavyTailedDelay(): Distribution {
 const wanLight: NamedModel = {
   description:
     'like wan, but with independent, normally distributed delays; both fit the published statistics',
-  source: `${PUBLISHED}. Assumed: normal delays with a deviation of 11.3 ms (so the deviation of round trips does not match), the lengths of the other 809 bursts, and constant conditions over the week`,
+  source: `${PUBLISHED}. It also assumes that delays are normally distributed (sd 11.3 ms), so its round trips vary less than those in the paper`,
   count: SENT,
   model: {
     ...wanBase,

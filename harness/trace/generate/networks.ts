@@ -63,7 +63,7 @@ export const networks = {
   satellite: {
     description:
       'a satellite link with a 0.3 s dropout every 15 s, and an obstruction of about 2 s every 10 minutes',
-    source: 'Delays and handovers as in `starlink`. Assumed: the other losses',
+    source: 'Delays and handovers as in `starlink`. The losses between handovers are an assumption',
     delay: lognormal(75, 0.16),
     loss: 0.01,
     outages: [

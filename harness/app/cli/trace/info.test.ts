@@ -42,13 +42,13 @@ test('shows one link in 80 columns, without control characters', () => {
       heartbeats   arrived  lost    loss         95% CI  stale  dup  restarts
       n1-observer      596     4  0.667%  0.26% to 1.7%      0    0         0
       losses came in 1 burst (mean length 4): 1 of length 3 to 4
-      longest bursts: 4 at 10s on n1-observer
+      longest bursts: 4 lost at 10s on n1-observer
 
       gaps between arrivals, ms
                           mean    sd   p50  p90  p99  p99.9   max
       n1-observer          101  85.6  99.8  106  116   2096  2096
-      correlation between successive gaps is -0.54: this indicates a fixed schedule,
-      in which a late heartbeat does not delay the next one
+      the sender appears to keep a fixed schedule: a late heartbeat does not delay
+      the next one (correlation between successive gaps: -0.54)
 
       gaps longer than  2 intervals  5  10  100  silent at the end
       n1-observer                 2  2   1    0              597ms
@@ -82,7 +82,7 @@ test('shows all links together, and the worst ones', () => {
   const text = infoText(infoOf(traceOf(observations)));
   for (const line of text.split('\n')) expect(line.length).toBeLessThanOrEqual(80);
   expect(text).toMatch(/^ {2}… and 28 more links with shorter gaps: see --json$/m);
-  expect(text).toMatch(/^ {2}longest bursts: 39 at 2s on sender-with-a-long-name-39-o, 38 at 2s/m);
+  expect(text).toMatch(/^ {2}longest bursts: 39 lost at 2s on sender-with-a-long-name-39-o, 38 lost at 2s/m);
 });
 
 test('shows no picture of a trace without heartbeats', () => {
@@ -92,10 +92,10 @@ test('shows no picture of a trace without heartbeats', () => {
 });
 
 test.each([
-  [-0.5, 'this indicates a fixed'],
-  [-0.2, 'between a fixed schedule'],
-  [0, 'each interval is timed'],
-  [0.4, 'long gaps cluster'],
+  [-0.5, 'appears to keep a fixed schedule'],
+  [-0.2, 'unclear whether the sender'],
+  [0, 'appears to wait a full interval'],
+  [0.4, 'long gaps tend to follow'],
   [null, 'too few gaps'],
 ])('explains a correlation of %s', (correlation, words) => {
   const info = infoOf(rough());

@@ -144,7 +144,7 @@ function settings(
     `Send a heartbeat every ${exactDuration(interval)} (${round(messagesPerHour)} per peer per hour).`,
     `  ${synchronized.padEnd(width)}  with synchronized clocks: suspect ${exactDuration(delta)} after the next heartbeat is due`,
     unsynchronized === null
-      ? '  Clocks must be synchronized: the delays leave no margin past the expected arrival.'
+      ? '  Clocks must be synchronized: otherwise, the mean delay is too long to meet the required detection time.'
       : `  ${unsynchronized.padEnd(width)}  with unsynchronized clocks: suspect ${exactDuration(alpha!)} after the next heartbeat is expected`,
     '',
     ...aligned([head, ...rows]),

@@ -34,7 +34,7 @@ test('counts what longer timeouts would have avoided, and gives no advice', asyn
   );
   expect(stdout).toMatch(/^> 8s \(current\)/m);
   expect(stdout).toMatch(/^ {2}12s .* 2 of 2$/m);
-  expect(stdout).toContain('alarms avoided: a lower bound');
+  expect(stdout).toContain('alarms avoided: the value would have prevented at least this many alarms');
   expect(stdout).toContain('A log is not enough for a recommendation (exit code 2).');
   expect(stdout).toMatch(/trace record --host 0\.0\.0\.0 --interval 1s/);
   expect(stdout).toMatch(/trusted network\..*--peers/s);
