@@ -8,7 +8,7 @@ const MIN_TIME = 1;
 const MAX_TIME = 60_000;
 const HELP = `
 Each detector runs in its own thread, so detectors cannot affect each other's JIT compilation. Absolute times depend
-on the machine, so compare the ratios to the bare loop within one run.`;
+on the machine. Compare detectors by their ratio to the "bare loop" row, which times a loop that only stores the last arrival.`;
 
 export function benchCommand(terminal: Terminal) {
   return new Command('bench')
@@ -17,17 +17,20 @@ export function benchCommand(terminal: Terminal) {
       'detectors to measure, such as phi, phi:window=100 or ./my-detector.ts (default: all built-in detectors)',
     )
     .addOption(
-      new Option('--window <counts>', 'comma-separated window sizes, in heartbeats')
+      new Option(
+        '--window <counts>',
+        'comma-separated window sizes to measure; the window is the number of recent heartbeats that a detector remembers',
+      )
         .argParser(windows)
         .default([100, 1000], '100,1000'),
     )
     .addOption(
-      new Option('--time <duration>', 'time per measurement, 1ms to 1m')
+      new Option('--time <duration>', 'how long each measurement runs, from 1ms to 1m')
         .argParser(taskTime)
         .default(250, '250ms'),
     )
     .option('--peers <number>', 'number of peers when measuring memory', wholeNumber(1), 10_000)
-    .option('--seed <number>', 'seed for jitter and packet loss', wholeNumber(0), SEED)
+    .option('--seed <number>', 'random seed for the simulated jitter and packet loss', wholeNumber(0), SEED)
     .option('-o, --out <directory>', 'directory for bench.html, bench.csv and bench.json', '.flatline/bench')
     .option('--json', 'print the result as JSON')
     .option('--quiet', 'hide progress')

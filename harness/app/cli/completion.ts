@@ -53,10 +53,10 @@ export function completionCommand(terminal: Terminal, commands: Readonly<Record<
   const shells = Object.keys(SCRIPTS);
   return new Command('completion')
     .addArgument(
-      new Argument('<shell>', 'your shell; "words" is used by the completion script').choices([
-        ...shells,
-        'words',
-      ]),
+      new Argument(
+        '<shell>',
+        'your shell; the choice "words" is for internal use by the completion script',
+      ).choices([...shells, 'words']),
     )
     .argument('[word...]', 'the words typed so far (passed by the completion script)')
     .addHelpText(

@@ -27,7 +27,7 @@ export function detectorsCommand(terminal: Terminal) {
 
 function checkCommand(terminal: Terminal) {
   return new Command('check')
-    .description('Check detectors against the detector contract')
+    .description('Check that detectors follow the rules of the detector contract')
     .argument(
       '[detectors...]',
       'detectors to check, such as phi or ./my-detector.ts:alpha=2 (default: all built-in detectors)',

@@ -13,19 +13,22 @@ Examples
   Summarize the last seven days, and recommend whether to change the settings:
     flatline letter
 
-  Run it from crontab every Monday at 08:00:
+  Print the digest every Monday at 08:00 (a crontab line):
     0 8 * * 1  cd /srv/flatline && npx flatline letter
 
 Exit codes (the same as for flatline tune)
-  0  keep the current settings, or no system was given
-  1  change the settings
-  2  too little data for a recommendation
+  0  no change of settings is recommended
+  1  a change of settings is recommended
+  2  there is too little data for a recommendation
   3  no configuration meets the targets`;
 
 export function letterCommand(terminal: Terminal) {
   return new Command('letter')
     .argument('[folder]', 'directory that flatline watch records to', '.flatline/watch')
-    .option('--system <name>', "the system that you run, such as akka (default: the watch's system)")
+    .option(
+      '--system <name>',
+      'the system that you run, such as akka (default: the system that was passed to flatline watch)',
+    )
     .option(
       '--settings <file>',
       "with --system: a file that contains its settings (default: the system's defaults)",
@@ -34,16 +37,16 @@ export function letterCommand(terminal: Terminal) {
     .option('--use-defaults', USE_DEFAULTS)
     .option(
       '-d, --detector <spec>',
-      'your current configuration, instead of --system, such as fixed:timeout=5s',
+      'the detector that you use now, such as fixed:timeout=5s; an alternative to --system',
     )
     .option('--interval <duration>', 'with --detector: the heartbeat interval (default: 1s)', duration)
     .option(
       '--target <target...>',
-      'with --system: recommend settings that meet these targets, as flatline tune does',
+      'with --system: recommend settings that meet these targets, such as "false_positive_rate < 1/d" (see flatline tune --help)',
     )
     .option(
       '--until <time>',
-      'end of the week in UTC, such as 2026-12-21 or 2026-12-21T08:00 (default: now)',
+      'end of the seven days to summarize, in UTC, such as 2026-12-21 or 2026-12-21T08:00 (default: now)',
       date,
     )
     .option(

@@ -11,14 +11,18 @@ import { usageError } from './usage-errors.ts';
 const EXIT_CODES = `
 Exit codes:
   0    success
-  1    a check failed, compare found a regression, or tune recommends a change
-  2    an inconclusive result with --inconclusive fail or --strict,
-       or too little data for tune to make a recommendation
-  3    the run is invalid, or tune found no configuration that meets the targets
+  1    run: a check against a threshold failed
+       compare: a metric got worse
+       tune: a change of settings is recommended
+  2    run: a check is inconclusive, and --inconclusive fail is set
+       compare: a comparison is inconclusive, and --strict is set
+       tune: there is too little data for a recommendation
+  3    run, compare: a run is invalid, for example because Toxiproxy failed
+       tune: no configuration meets the targets
   64   invalid input
   69   a dependency or resource is unavailable: Toxiproxy, a port, disk space
   70   a bug in flatline
-  130  interrupted; the results so far are saved`;
+  130  the command was interrupted (run saves its results so far)`;
 
 interface CommandEntry {
   /** An imperative label that fits on one line of `flatline --help`. */
@@ -95,7 +99,7 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, CommandEntry>>>> =
       load: async () => (await import('./explain.ts')).explainCommand,
     },
     report: {
-      description: 'Regenerate the reports of a run, or recover a killed run',
+      description: 'Regenerate the reports of a run, even if it was killed',
       guides: ['results.md', 'figures.md'],
       load: async () => (await import('./report.ts')).reportCommand,
     },
@@ -141,7 +145,7 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, CommandEntry>>>> =
   },
   [LAST_GROUP]: {
     doctor: {
-      description: "Check Toxiproxy and this machine's timing accuracy",
+      description: "Check that Toxiproxy works and this machine's timers are accurate",
       guides: ['install.md', 'troubleshooting.md', 'limits.md', 'evidence.md'],
       load: async () => (await import('./doctor.ts')).doctorCommand,
     },

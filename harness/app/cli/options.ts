@@ -18,9 +18,9 @@ export const NO_CONFIG = 'do not load a config file';
 export const OUT = 'directory to save the run in (default: .flatline, next to the config file)';
 export const NAME = 'name for the run; named runs are never deleted (default: an id based on the start time)';
 export const KEEP =
-  'number of runs to keep, or "all"; older unnamed runs are deleted (default: 20 live and 20 simulated)';
+  'number of runs to keep, or "all"; older unnamed runs are deleted (default: 20 live runs and 20 simulated runs)';
 export const VERBOSE = 'also print the metrics for each scenario';
-export const REPORTERS = `comma-separated reporters: ${Object.keys(reporters).join(', ')}, or a file such as ./my-reporter.ts (default: terminal, html, csv, markdown; in CI also junit and github)`;
+export const REPORTERS = `comma-separated reporters: ${Object.keys(reporters).join(', ')}, or a file such as ./my-reporter.ts (default: terminal, html, csv and markdown, plus junit and github in CI)`;
 export const [, WORKERS] = runOptions.workers.flag;
 export const OPEN = 'open the HTML report in the browser';
 export const [, IGNORE_UNREAD] = runOptions.ignoreUnread.flag;

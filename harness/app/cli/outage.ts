@@ -19,11 +19,11 @@ flatline injects no faults of its own: it only runs the commands that you pass.
   an address   'POST https://shop.example/orders', redis://:password@db:6379, postgres://me:password@db1,db2/shop
   a system     redis-sentinel://host1,host2,host3, etcd://…, mongodb://…
 
-{n} is the number of the write; store it as a bigint. With a system address, flatline discovers the leader as a real
-client does.
+flatline replaces {n} with a unique number for each write. Store it as a bigint, because it can overflow a signed
+32-bit integer. With an address such as redis-sentinel://, flatline finds the current leader as a real client does.
 
-Alternatively, --client starts a long-running program that reads one number per line. The program prints the
-number once the write is stored, or the number and an error message if the write fails.
+Alternatively, --client starts a long-running program that reads one number per line from standard input and writes it to the cluster. The program prints the
+number once the write is stored. If the write fails, it prints the number and an error message.
 
 Examples
   flatline outage --write 'redis-cli -h my-redis incr n' --break 'kubectl delete pod redis-0' --times 10 --max 10s
@@ -35,19 +35,24 @@ Examples
     flatline outage --write … --break 'docker pause db1' --heal 'docker unpause db1' \\
       --before './set-timeout 5s' --before './set-timeout 2s'
 
-With --max or --threshold, the measurement also fails if the cluster does not recover, or if it loses a write that
-was acknowledged over 1 s before the fault. --max-lost replaces the rule on lost writes.
+With --max or --threshold, the measurement also fails if the cluster does not recover. It fails too if the cluster loses a write that
+was acknowledged more than 1 s before the fault. To allow a fixed number of lost writes instead, set --max-lost.
 
 Exit codes
   0   the measurement finished, and no check failed
-  1   --max, --threshold or --max-lost failed, or --compare found a regression
-  2   with --inconclusive fail: too few trials to decide, or --break had no effect on writes
+  1   a check failed (--max, --threshold, --max-lost), or the result is worse than the measurement given to --compare
+  2   a check is inconclusive, and --inconclusive fail is set. Typical causes are too few trials, or a --break command that did not affect writes
   3   the cluster was unhealthy, so no further faults were injected`;
 
 export function outageCommand(terminal: Terminal) {
   return new Command('outage')
-    .addOption(new Option('--write <what>', 'address or command that performs one write').conflicts('client'))
-    .option('--client <command>', 'long-running program that performs the writes')
+    .addOption(
+      new Option(
+        '--write <what>',
+        'how to perform one write: a command to run, or an address to write to (see the examples below)',
+      ).conflicts('client'),
+    )
+    .option('--client <command>', 'long-running program that performs the writes; an alternative to --write')
     .requiredOption('--break <command>', 'command that injects the fault')
     .option(
       '--heal <command>',
@@ -55,20 +60,20 @@ export function outageCommand(terminal: Terminal) {
     )
     .option(
       '--ready <command>',
-      'command that exits 0 when the cluster is healthy (default: healthy when writes succeed)',
+      'command that exits 0 when the cluster is healthy (default: the cluster counts as healthy when writes succeed)',
     )
     .option(
       '--before <command>',
-      'command to run before each trial; repeat the flag to compare configurations',
+      'command to run before each trial, for example to set a timeout. If you repeat the flag, each command is measured as a separate configuration',
       collect,
     )
     .option(
       '--read <command>',
-      'command that prints the numbers of all stored writes, to check for lost writes',
+      'command that prints the {n} of every write that the cluster has stored, so that flatline can find lost writes',
     )
     .option(
       '--ok <pattern>',
-      "regular expression that matches the output of a successful write, or an HTTP redirect status such as '^302'",
+      "regular expression that a write command's output must match to count as a success. For HTTP writes, it names the redirect statuses to accept, such as '^302'",
       pattern,
     )
     .option('--times <number>', 'number of trials per configuration', wholeNumber(1), 5)
@@ -77,43 +82,47 @@ export function outageCommand(terminal: Terminal) {
       'fail if write downtime exceeds this duration in any trial, such as 10s',
       duration,
     )
-    .option('--threshold <limit>', 'statistical threshold on write downtime, such as "p(50) < 10s"')
+    .option(
+      '--threshold <limit>',
+      'limit on a statistic of write downtime across trials; for example, "p(50) < 10s" limits the median',
+    )
     .option(
       '--max-lost <number>',
-      'fail if more acknowledged writes than this are lost across all trials, regardless of their age',
+      'fail if the cluster loses more than this many acknowledged writes in all trials together, however recently they were acknowledged',
       wholeNumber(0),
     )
     .addOption(
-      new Option('--inconclusive <policy>', 'how to treat inconclusive checks (default: warn)').choices(
-        policy.options,
-      ),
+      new Option(
+        '--inconclusive <policy>',
+        'how to treat a check that the data cannot decide; with fail, the command exits 2 (default: warn)',
+      ).choices(policy.options),
     )
     .option(
       '--patience <time>',
-      'request timeout of each write (default: 5s; with --client, the value of --limit)',
+      'request timeout of each write (default: 5s with --write; the same as --limit with --client)',
       duration,
     )
     .option(
       '--pace <time>',
-      'interval between writes (default: 100ms for commands, otherwise 20ms)',
+      'interval between writes (default: 100ms if --write is a command, otherwise 20ms)',
       duration,
     )
-    .option('--calm <time>', 'end a trial after this long without write downtime (default: 5s)', duration)
+    .option('--calm <time>', 'end a trial once writes have succeeded for this long (default: 5s)', duration)
     .option(
       '--limit <time>',
-      'how long to wait for recovery (default: 2m; never less than --max or --threshold)',
+      'how long to wait for the cluster to recover (default: 2m). flatline always waits at least as long as the downtime that --max or --threshold allows',
       duration,
     )
     .option(
       '--system <name>',
-      'system that writes the --log output, such as redis-sentinel:down-after-milliseconds=5000',
+      'the system whose log --log follows, so that flatline can parse it, such as redis-sentinel:down-after-milliseconds=5000',
     )
     .option('--settings <file>', 'settings file of the system named by --system')
     .option('--ignore-unread', IGNORE_UNREAD)
     .option('--use-defaults', USE_DEFAULTS)
     .option(
       '--log <command>',
-      'command that follows a cluster log, to split downtime into detection and failover (repeatable)',
+      'command that streams a log of the cluster; flatline uses the log to split the downtime into detection and failover (repeatable)',
       collect,
     )
     .option(

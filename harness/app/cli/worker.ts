@@ -20,7 +20,7 @@ export function workerCommand(terminal: Terminal, more: WorkModules = {}) {
     .option('-j, --jobs <number>', 'number of threads (default: the number of CPU cores)', wholeNumber(1))
     .option(
       '--trust',
-      'also run custom detectors and protocols; anyone who can reach the server can then run code on this worker',
+      'accept jobs that contain custom detectors or protocols. Anyone who can reach the Redis or Valkey server can then run code on this worker',
     )
     .addHelpText('after', HELP)
     .action(async (text, { jobs: threads = availableParallelism(), trust }) => {

@@ -62,7 +62,7 @@ export const runOptions = {
   budget: {
     flag: [
       '--budget <rate>',
-      'false-positive budget per link, such as 10/h or 1/d; used to choose the best configuration, and never fails a run (default: the threshold on false_positive_rate, or 1/h)',
+      'highest acceptable false-positive rate per link, such as 10/h or 1/d. flatline uses it to choose the best configuration; exceeding it does not fail the run (default: the threshold on false_positive_rate if there is one, otherwise 1/h)',
     ],
     ...inBoth(
       positiveRate,
@@ -90,17 +90,23 @@ export const runOptions = {
     ),
   },
   ignoreUnread: {
-    flag: ['--ignore-unread', 'continue even if relevant lines of the input cannot be parsed'],
+    flag: [
+      '--ignore-unread',
+      'continue even if a settings file or log has lines that flatline cannot parse and that might change the result',
+    ],
     code: z.boolean(),
   },
   useDefaults: {
-    flag: ['--use-defaults', 'use the system’s defaults if no value can be read from the settings file'],
+    flag: [
+      '--use-defaults',
+      'if flatline finds no known setting in the settings file, continue with the system’s defaults',
+    ],
     code: z.boolean(),
   },
   patience: {
     flag: [
       '--patience <time...>',
-      'with --system: client request timeouts, such as 500ms 5s; each gets its own client, and thresholds apply to the first (default: 500ms, plus the timeout of the system’s usual client)',
+      'with --system: request timeouts to test, such as 500ms 5s. flatline runs one client per timeout, and checks thresholds against the first client (default: 500ms, and a second client with the timeout of the system’s most common client library, if known)',
     ],
     ...inBoth(
       z.array(time).min(1).max(8),
@@ -117,7 +123,7 @@ export const runOptions = {
   network: {
     flag: [
       '--network <network>',
-      'a trace whose longest gap is replayed on the links, or regions to spread the nodes across, such as azure:eastus,westeurope or my-sites.csv:berlin,paris (default: set by the scenario)',
+      'network conditions for the run. Pass a trace file to replay its longest gap between heartbeats. Or pass regions, such as azure:eastus,westeurope or my-sites.csv:berlin,paris, to add the delays between them (default: set by the scenario)',
     ],
     ...inBoth(
       text,
@@ -127,14 +133,14 @@ export const runOptions = {
   simulate: {
     flag: [
       '--simulate [time]',
-      'simulate the run instead of starting live processes; a duration such as 10h also sets --observe',
+      'simulate the run instead of starting live processes. --simulate 10h is short for --simulate --observe 10h',
     ],
     code: z.union([z.boolean(), time]),
   },
   observe: {
     flag: [
       '--observe <time>',
-      'total time to observe each scenario, such as 10m, excluding warm-up; sets the number of trials',
+      'total time to observe each scenario, such as 10m, excluding warm-up; flatline runs as many trials as it takes to fill this time',
     ],
     code: time,
     project: positiveDuration
@@ -164,7 +170,7 @@ export const runOptions = {
   workers: {
     flag: [
       '--workers <address>',
-      'Redis or Valkey server through which to send jobs to workers, such as redis://host:6379 (see flatline worker --help)',
+      'distribute the work to workers through this Redis or Valkey server, such as redis://host:6379 (see flatline worker --help)',
     ],
     code: z.string(),
   },

@@ -144,11 +144,11 @@ export const distributions = {
     }),
   }),
   pareto: define({
-    why: 'A heavy-tailed power law. With a shape near 1, the longest delay is about as long as all others combined.',
+    why: 'A heavy-tailed power law. If shape is near 1, the longest delay is about as long as all other delays combined.',
     params: {
       scale: positiveTime('Minimum.'),
       shape: positive(
-        'Pr(D > x) = (scale / x)^shape. The mean is infinite for shape ≤ 1, and the variance for shape ≤ 2.',
+        'A smaller value gives a longer tail: a delay exceeds x with probability (scale / x)^shape. The mean is infinite if shape ≤ 1. The variance is infinite if shape ≤ 2.',
       ),
     },
     create: ({ scale, shape }) => ({
@@ -161,7 +161,7 @@ export const distributions = {
     }),
   }),
   empirical: define<string>({
-    why: 'Defined by the quantiles of a sample, and uniform between adjacent quantiles.',
+    why: 'Built from quantiles that you measured. Delays are spread evenly between one quantile and the next.',
     params: {},
     quantiles: time('Quantiles such as p50 or p99.9. p0 (minimum) and p100 (maximum) are required.'),
     create(params) {

@@ -90,7 +90,7 @@ export const heartbeatLogs: Readonly<Record<string, ImportFormat>> = Object.from
       [
         name,
         {
-          description: `${title} log with one line per heartbeat`,
+          description: `a log of ${title} that has one line per heartbeat`,
           options: [],
           recognize: (head) => head.some(hasHeartbeat),
           async read(job) {

@@ -94,7 +94,7 @@ const Z99 = 2.326;
 
 const starlink: NamedModel = {
   description:
-    'a satellite link that loses 30 to 34 heartbeats in a row at each handover (every 15 s), with other bursts in between',
+    'a satellite link that loses 30 to 34 heartbeats in a row every 15 s, when it switches satellites, and has other bursts of loss in between',
   source:
     'the model is fitted to the statistics of a Starlink ping log with a nominal interval of 10 ms. In that log, 3.26% of pings were lost in 20 bursts. Ten bursts came 15.0 s apart and lost 30 to 34 pings each. This implies a log of 150 s, in which the other ten bursts lost 169 pings in total. Round trips took 151 ms (p50) and 217 ms (p99). The model assumes that delays are lognormal, half as long as a round trip, and similar from one heartbeat to the next (correlation 0.95). It also assumes no reordering, and exponentially distributed burst lengths',
   // one hour

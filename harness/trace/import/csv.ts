@@ -32,7 +32,7 @@ const FIRST_RECORDS = 1000;
 
 const csv: ImportFormat = {
   description:
-    'one heartbeat per line, in any order: seq,sent_ms,arrived_ms (empty if lost), and optionally peer. Also reads any table with a column of dates, or of times with a unit (time_s, or --unit)',
+    'one heartbeat per line, in any order: seq,sent_ms,arrived_ms and optionally peer. Leave arrived_ms empty for a lost heartbeat. Any other table also works if it has a column of dates or times. Give the unit of the times in the column name (time_s) or with --unit',
   options: ['clocks', 'unit', 'columns', 'up', 'down'],
   recognize: (head) => !/^\s*\{/.test(head[0] ?? '') && separatorIn(head) !== undefined,
   async read(job) {

@@ -7,7 +7,8 @@ const DEFAULT_INTERVAL = 100;
 
 /** Delivery opportunities as mahimahi replays them: Winstein, Sivaraman and Balakrishnan, NSDI 2013. */
 const delivery: ImportFormat = {
-  description: 'times at which a link can deliver a packet, in ms, one per line, as in mahimahi traces',
+  description:
+    'a trace for the mahimahi network emulator: each line is a time, in ms, at which the link can deliver a packet',
   options: [],
   recognize: () => false,
   async read(job) {

@@ -34,7 +34,8 @@ const CONTAINER = /^\d{4}-\d\d-\d\dT[\d:.]+Z (?:std(?:out|err) [FP] )?/;
 const LATEST_START = 60_000_000;
 
 const gcLog: ImportFormat = {
-  description: 'a JVM log from -Xlog:gc*, -Xlog:safepoint or -Xloggc; each pause delays the sender',
+  description:
+    'a JVM log from -Xlog:gc*, -Xlog:safepoint or -Xloggc; flatline simulates a heartbeat sender that stops during each logged pause',
   options: ['stalled', 'delay'],
   recognize: (head) =>
     head

@@ -14,7 +14,7 @@ const TYPICAL = /^\d+ \d+ \d{12,} \d{12,} \d+\s*$/;
 
 const planetlab: ImportFormat = {
   description:
-    'PlanetLab reception logs: site, number, sent, received, hops, in ns; set --columns and --unit for other layouts',
+    'PlanetLab heartbeat logs, with the columns site, sequence number, send time, arrival time and hops. Times are in ns. For other layouts, set --columns and --unit',
   options: ['columns', 'unit', 'clocks'],
   recognize: (head) => head.length > 0 && head.every((line) => TYPICAL.test(line)),
   async read(job) {

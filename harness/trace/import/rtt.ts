@@ -11,7 +11,8 @@ const FLOOR = 0.05;
 const FLAW = 'every outage becomes a single late heartbeat, so false positives are underestimated';
 
 const rtt: ImportFormat = {
-  description: 'round-trip times, one per line (--unit); each request was sent after the previous response',
+  description:
+    'one round-trip time per line (set the unit with --unit), from a client that waited for each response before sending the next request',
   options: ['unit', 'conversion'],
   recognize: () => false,
   async read(job) {

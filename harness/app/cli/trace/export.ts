@@ -21,12 +21,12 @@ const HELP = `
 Formats:
 ${NAMES.map((name) => `  ${name.padEnd(8)} ${exportFormats[name].description}`).join('\n')}
 
-In tables, times are in milliseconds since the start of the trial. Tables have an incarnation column if a sender
-restarted, and a trial column if there are several trials.
+In csv, parquet and npy, times are in milliseconds since the start of the trial. If a sender
+restarted, an extra column named incarnation tells the runs of that sender apart. If there are several trials, a trial column is added.
 
 To share a trace without names, run:
   flatline trace export prod.fltrace --anonymous
-The copy keeps times, losses, pauses, crashes and the licence. The date, marks, origin and all names are removed.`;
+The copy keeps the times, losses, pauses, crashes and the licence. It omits the date, annotations (marks), the note on where the trace came from, and all names.`;
 
 export function exportCommand(terminal: Terminal) {
   return new Command('export')

@@ -27,17 +27,17 @@ Models:
 ${Object.entries(models)
   .map(([name, { description }]) => `  ${name.padEnd(12)} ${description}`)
   .join('\n')}
-Other options override parts of the model. The value \`none\` removes a part.
+Flags such as --loss override that part of the model. To remove a part, pass \`none\`, as in --loss none.
 
-Distributions, such as lognormal:median=20ms,sigma=0.5 (a plain duration is a constant):
+Distributions, such as lognormal:median=20ms,sigma=0.5 (a plain duration such as 20ms means a constant delay):
 ${Object.entries(distributions).map(distributionHelp).join('\n')}
-  Every distribution also accepts shift, which is added to each delay.
+  Every distribution also accepts shift, a fixed time that is added to each delay.
 
 Burst loss follows the Gilbert model: the link alternates between a good state and a bad state that drops every packet.
   mean=4,rate=0.5%        bursts of 4 heartbeats on average, 0.5% of all heartbeats lost
   enter=0.1%,leave=25%    probability per heartbeat of entering and leaving the bad state
 
-The same options and seed produce the same trace. Changing one part does not affect the random numbers of other parts.`;
+The same options and seed produce the same trace. Each part of the model has its own random numbers. For example, changing --delay does not change which packets --loss drops.`;
 
 function distributionHelp([name, { why, params, quantiles }]: [string, DistributionKind]): string {
   const all = { ...params, ...(quantiles && { 'p50, …': quantiles }) };
@@ -48,13 +48,13 @@ function distributionHelp([name, { why, params, quantiles }]: [string, Distribut
 export function generateCommand(terminal: Terminal) {
   return new Command('generate')
     .description('Generate a trace from a model of a sender and a network')
-    .option('--model <name>', `start from a model: ${Object.keys(models).join(', ')}`)
+    .option('--model <name>', `built-in network model to start from: ${Object.keys(models).join(', ')}`)
     .option('--interval <duration>', 'heartbeat interval (default: 100ms)')
     .option('--count <number>', 'number of heartbeats (default: 100000)')
     .option('--for <duration>', 'duration of the trace, such as 1h (instead of --count)')
     .option(
       '--schedule <kind>',
-      'absolute (default): send on a fixed schedule; relative: start each interval at the previous heartbeat, so that delays accumulate',
+      'when heartbeats are sent. absolute (default) keeps a fixed schedule. relative waits one interval after the previous heartbeat, so one late heartbeat shifts all later ones',
     )
     .option('--send-jitter <distribution>', 'how late each heartbeat is sent (default: on time)')
     .option('--delay <distribution>', 'network delay (default: 1ms)')
@@ -64,7 +64,7 @@ export function generateCommand(terminal: Terminal) {
     )
     .option(
       '--correlation <number>',
-      'correlation between successive delays, at least 0 and less than 1 (default: 0)',
+      'how closely each delay follows the previous one, from 0 (independent) to just below 1 (default: 0)',
     )
     .option('--loss <percent>', 'independent packet loss, such as 1% (default: none)')
     .option(
@@ -73,16 +73,16 @@ export function generateCommand(terminal: Terminal) {
     )
     .option(
       '--stall <settings>',
-      'sender pauses, such as every=10m,for=1s or every=5m,for=lognormal:median=700ms,sigma=0.8; add ",skip" to drop missed heartbeats, or ",regular" to pause at fixed intervals (default: none)',
+      'pauses of the sender, such as every=10m,for=1s or every=5m,for=lognormal:median=700ms,sigma=0.8. Add ",skip" to drop the heartbeats that were due during a pause. Add ",regular" to pause at fixed instead of random intervals (default: none)',
     )
     .option(
       '--outage <settings>',
-      'network outages, such as every=1h,for=30s or every=6h,for=exponential:mean=30s; add ",hold" to deliver queued heartbeats afterwards, or ",regular" for fixed intervals (default: none)',
+      'network outages, such as every=1h,for=30s or every=6h,for=exponential:mean=30s. Add ",hold" to deliver heartbeats after the outage instead of losing them. Add ",regular" for outages at fixed instead of random intervals (default: none)',
     )
     .option('--fifo', 'deliver heartbeats in order')
     .option(
       '--tcp',
-      'model a persistent TCP connection: lost heartbeats are retransmitted, and backoff can nearly double the length of an outage',
+      'model a persistent TCP connection: lost heartbeats are retransmitted. Retransmission backoff can make the silence nearly twice as long as the outage that caused it',
     )
     .option('--seed <number>', 'random seed', wholeNumber(0), 1)
     .requiredOption('-o, --out <file>', 'trace file to write, such as wan.fltrace')

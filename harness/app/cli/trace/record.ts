@@ -25,12 +25,12 @@ Send one heartbeat per UDP datagram, or per line on a TCP connection:
 
   peer seq sent_ms        for example: db1 17 1203.441
 
-seq and sent_ms are optional. A sender without a name is identified by its address and port. A sequence number that
-starts over counts as a restart. A sender becomes a peer after three heartbeats with increasing sequence numbers,
-or ten without sequence numbers.
+The sequence number (seq) and the send time (sent_ms) are optional. A sender without a name is identified by its address
+and port. If a sender's sequence numbers start over, flatline records a restart. flatline accepts a new sender as a peer
+after three heartbeats with increasing sequence numbers. A sender without sequence numbers needs ten heartbeats.
 
-Heartbeats are saved continuously, so <file>.part stays readable if the recorder is killed. Any host that can reach
-the port may send unless you set --peers, so use --host only on trusted networks. The guide has example senders.`;
+Heartbeats are saved continuously, so you can still read <file>.part if the recorder is killed. Unless you set --peers, any host that can reach
+the port can send heartbeats. Change --host only on a trusted network. The guide has example senders.`;
 
 export function recordCommand(terminal: Terminal) {
   return new Command('record')
@@ -41,15 +41,18 @@ export function recordCommand(terminal: Terminal) {
       "the senders' heartbeat interval, such as 100ms (required without --system)",
       duration,
     )
-    .option('--system <name>', 'choose the interval that flatline tune needs for this system, such as etcd')
-    .option('--udp <port>', `UDP port to listen on (default: ${PORT}, on both UDP and TCP)`, port)
+    .option(
+      '--system <name>',
+      'the system that you plan to tune with this trace, such as etcd; flatline then chooses a suitable --interval',
+    )
+    .option('--udp <port>', `UDP port to listen on (default: UDP and TCP port ${PORT})`, port)
     .option('--tcp <port>', 'TCP port to listen on', port)
     .option('--host <address>', 'address to listen on', '127.0.0.1')
     .addOption(peersOption())
     .addOption(
       new Option(
         '--clock <kind>',
-        "clock that senders use for sent_ms: own (each sender has its own) or shared (this host's monotonic clock)",
+        "clock that the senders take their timestamps from: own if each sender has its own clock, shared if all use this host's monotonic clock",
       )
         .choices(['own', 'shared'])
         .default('own' as const),
@@ -168,7 +171,7 @@ function rejectExisting(out: string, force: boolean | undefined): void {
 export function peersOption() {
   return new Option(
     '--peers <file or network>',
-    'allowed senders: a network such as 10.0.0.0/8, or a file of names and networks; repeatable (default: any sender)',
+    'accept heartbeats only from this network, such as 10.0.0.0/8, or from the names and networks listed in this file; repeatable (default: any sender)',
   ).argParser((text: string, before: string[] = []) => [...before, text]);
 }
 

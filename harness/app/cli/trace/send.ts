@@ -14,7 +14,7 @@ export function sendCommand(terminal: Terminal) {
   return new Command('send')
     .description('Send heartbeats to `flatline trace record`')
     .argument('<host:port>', `address of the recorder (default port: ${PORT})`)
-    .option('--peer <name>', 'name of this sender', hostname())
+    .option('--peer <name>', 'name under which the recorder lists this sender', hostname())
     .option('--interval <duration>', 'heartbeat interval (default: 100ms)', duration)
     .option('--udp', 'send UDP datagrams (default)')
     .option('--tcp', 'send over a persistent TCP connection, and reconnect if it breaks')

@@ -50,17 +50,17 @@ Examples
   Ping two hosts, and see what a 5 s timeout would do:
     flatline watch -d fixed:timeout=5s <(ping db1) <(ping db2)
 
-  Combine the watches of three nodes in one view:
+  Show what flatline watch records on three nodes in a single view:
     flatline watch n1/.flatline/watch n2/.flatline/watch n3/.flatline/watch
 
-  Show the suspicions in Akka's log next to those that its model predicts:
+  Compare the suspicions that Akka logs with those that flatline predicts:
     flatline watch --system akka --settings application.conf --udp 7700 akka.log`;
 
 export function watchCommand(terminal: Terminal) {
   return new Command('watch')
     .argument(
       '[file...]',
-      'files or pipes to follow, - for standard input, or directories of other watches (default: listen on the network)',
+      'files or pipes to read heartbeats from; use - for standard input. To view other flatline watch processes, pass their output directories (default: listen on the network)',
     )
     .option('--system <name>', 'the system that you run, such as akka (see: flatline list systems)')
     .option(
@@ -71,15 +71,18 @@ export function watchCommand(terminal: Terminal) {
     .option('--use-defaults', USE_DEFAULTS)
     .option(
       '-d, --detector <spec>',
-      'your current configuration, instead of --system, such as fixed:timeout=5s',
+      'the detector that you use now, such as fixed:timeout=5s; an alternative to --system',
     )
     .option('--interval <duration>', 'with --detector: the heartbeat interval (default: 1s)', duration)
-    .option('--udp <port>', `UDP port to listen on (default: ${PORT}, on both UDP and TCP)`, port)
+    .option('--udp <port>', `UDP port to listen on (default: UDP and TCP port ${PORT})`, port)
     .option('--tcp <port>', 'TCP port to listen on', port)
     .option('--host <address>', 'address to listen on', '127.0.0.1')
     .addOption(peersOption())
     .addOption(
-      new Option('--clock <kind>', 'clock that senders use for sent_ms (see: flatline trace record --help)')
+      new Option(
+        '--clock <kind>',
+        'clock that the senders take their timestamps from: own if each sender has its own clock, shared if all use this host’s monotonic clock',
+      )
         .choices(['own', 'shared'])
         .default('own' as const),
     )
