@@ -24,9 +24,7 @@ export function cliffCommand(terminal: Terminal) {
     .option(...runOptions.detectors.flag)
     .addOption(new Option(...runOptions.system.flag).conflicts(['detector', 'simulate']))
     .option('--simulate', 'simulate the trials instead of starting live processes')
-    .addOption(
-      durationOption('--step <time>', 'precision with which to find the shortest pause or delay', 100),
-    )
+    .addOption(durationOption('--step <time>', 'precision of the result', 100))
     .addOption(durationOption('--up-to <time>', 'longest pause or delay to try', 10_000))
     .option('--trials <number>', 'number of trials for each pause or delay that is tried', wholeNumber(1), 10)
     .option('--seed <number>', 'random seed (default: 42)', wholeNumber(0))

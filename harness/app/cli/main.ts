@@ -145,7 +145,7 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, CommandEntry>>>> =
   },
   [LAST_GROUP]: {
     doctor: {
-      description: "Check that Toxiproxy works and this machine's timers are accurate",
+      description: 'Check that Toxiproxy works and that timers are accurate',
       guides: ['install.md', 'troubleshooting.md', 'limits.md', 'evidence.md'],
       load: async () => (await import('./doctor.ts')).doctorCommand,
     },

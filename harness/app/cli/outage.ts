@@ -19,20 +19,24 @@ flatline injects no faults of its own: it only runs the commands that you pass.
   an address   'POST https://shop.example/orders', redis://:password@db:6379, postgres://me:password@db1,db2/shop
   a system     redis-sentinel://host1,host2,host3, etcd://…, mongodb://…
 
-flatline replaces {n} with a unique number for each write. Store it as a bigint, because it can overflow a signed
+{n} is replaced with a unique number for each write. Store it as a bigint, because it can overflow a signed
 32-bit integer. With an address such as redis-sentinel://, flatline finds the current leader as a real client does.
 
 Alternatively, --client starts a long-running program that reads one number per line from standard input and writes it to the cluster. The program prints the
 number once the write is stored. If the write fails, it prints the number and an error message.
 
 Examples
-  flatline outage --write 'redis-cli -h my-redis incr n' --break 'kubectl delete pod redis-0' --times 10 --max 10s
+  Delete a pod ten times, and fail if writes ever stop for more than 10 s:
+    flatline outage --write 'redis-cli -h my-redis incr n' \\
+      --break 'kubectl delete pod redis-0' --times 10 --max 10s
 
   Split the downtime into detection and failover:
-    flatline outage --write … --break … --system redis-sentinel --log 'kubectl logs -f sentinel-1 --since=1s'
+    flatline outage --write … --break … --system redis-sentinel \\
+      --log 'kubectl logs -f sentinel-1 --since=1s'
 
   Revert the fault after each trial, and compare two configurations:
-    flatline outage --write … --break 'docker pause db1' --heal 'docker unpause db1' \\
+    flatline outage --write … --break 'docker pause db1' \\
+      --heal 'docker unpause db1' \\
       --before './set-timeout 5s' --before './set-timeout 2s'
 
 With --max or --threshold, the measurement also fails if the cluster does not recover. It fails too if the cluster loses a write that

@@ -9,8 +9,11 @@ import { sendCommand } from './send.ts';
 
 const HELP = `
 You may already have a log that can be imported as a trace:
-  flatline trace import gc.log --interval 1s    JVM pauses, logged with -Xlog:gc* or -Xlog:safepoint
-  flatline trace import leases.json             Kubernetes nodes: kubectl get lease -n kube-node-lease -w -o json`;
+  Import JVM pauses that were logged with -Xlog:gc* or -Xlog:safepoint:
+    flatline trace import gc.log --interval 1s
+  Import the heartbeats of Kubernetes nodes:
+    kubectl get lease -n kube-node-lease -w -o json > leases.json
+    flatline trace import leases.json`;
 
 export function traceCommand(terminal: Terminal) {
   const trace = new Command('trace');
