@@ -56,10 +56,12 @@ function criterionOf({ candidate, passedChecks }: BestFinding, group: BestGroup)
     (other) => best && other.mean !== null && other.mean < best.mean! && passesChecks(other),
   );
   if (passedChecks && !fasterOnePassed) return 'the fastest that passed all checks';
-  if (best && reliesOnThresholds(best)) return `the fastest within ${OWN_THRESHOLDS}`;
+  if (best && reliesOnThresholds(best)) return `the fastest that meets ${OWN_THRESHOLDS}`;
   const isWithin = !best || meetsBudget(best);
-  if (isWithin === false) return `though it exceeds ${budget}`;
-  return `the fastest ${isWithin ? '' : 'that may be '}within ${budget}`;
+  if (isWithin === false) return `though it has more than ${budget}`;
+  return isWithin
+    ? `the fastest with at most ${budget}`
+    : `the fastest that may still meet the budget of ${budget}`;
 }
 
 /** All others had false positives, but the run is too short to show that this one is within the budget. */

@@ -87,21 +87,21 @@ function headline(step: FrontierStep, { finding, groups }: Context): string {
   const where = group === undefined ? '' : ` in ${group}`;
   const heartbeat = `with a heartbeat every ${showHeartbeatInterval(step.interval)}`;
   const byThresholds = finding.byThresholds && step.verdict !== 'over budget';
-  const within = `within ${byThresholds ? OWN_THRESHOLDS : showBudget(budget)}`;
+  const criterion = byThresholds ? `that meets ${OWN_THRESHOLDS}` : `with at most ${showBudget(budget)}`;
   const origin = groups[0]!.cluster;
   const name = bestNameAt(step, groups);
   const best = step.observe === undefined ? 'Best' : 'Best so far';
   if (recommendedInterval !== undefined)
-    return `${best}${where}: ${name} ${heartbeat}, the fastest ${within} and the traffic limit (${origin}).`;
+    return `${best}${where}: ${name} ${heartbeat}, the fastest under the traffic limit ${criterion} (${origin}).`;
   switch (step.verdict) {
     case 'within budget':
-      return `${best}${where} ${heartbeat}: ${name}, the fastest ${within} (${origin}).`;
+      return `${best}${where} ${heartbeat}: ${name}, the fastest ${criterion} (${origin}).`;
     case 'undecided':
       if (step.missing)
         return `No configuration can be chosen${where} ${heartbeat}: there are no valid results for ${fewOf(step.missing)}.`;
-      return `This run is too short to find a configuration ${within}${hasInconclusiveCheck(step, groups) ? ' that passes its checks' : ''}${where}, ${heartbeat}.`;
+      return `This run is too short to find a configuration ${criterion}${hasInconclusiveCheck(step, groups) ? ', and that passes its checks' : ''}${where} (heartbeat every ${showHeartbeatInterval(step.interval)}).`;
     case 'over budget':
-      return `No configuration is ${within}${where} ${heartbeat} (${origin}).`;
+      return `No configuration meets the budget of ${showBudget(budget)}${where} ${heartbeat} (${origin}).`;
     case 'none eligible':
       return `No configuration can be chosen${where} ${heartbeat}: each one missed crashes or was ruled out.`;
   }
@@ -136,10 +136,11 @@ function otherIntervalsText(featured: FrontierStep, { finding }: Context): strin
   const ends = [...new Set([usable[0], usable.at(-1)])].filter((step) => step && step !== featured);
   const clauses = ends.map((step) => {
     const { [statistic]: time, traffic } = step!.best!;
-    const cost = traffic ? ` at ${showByteRate(traffic.wireBytes)}` : '';
-    return `a ${showHeartbeatInterval(step!.interval)} interval gives ${statistic} ${seconds(time)}${cost}`;
+    const cost = traffic ? ` and uses ${showByteRate(traffic.wireBytes)}` : '';
+    return `a ${showHeartbeatInterval(step!.interval)} interval gives a ${statistic} of ${seconds(time)}${cost}`;
   });
-  const sentences = clauses.length > 0 ? [`Within ${limitName(finding)}, ${clauses.join(', and ')}.`] : [];
+  const limit = finding.byThresholds ? 'thresholds' : 'false-positive budget';
+  const sentences = clauses.length > 0 ? [`With the same ${limit}, ${clauses.join(', while ')}.`] : [];
   const longer = usable.find(({ interval }) => interval > featured.interval);
   if (featured.best?.isDominated && longer)
     sentences.push('A longer interval is therefore just as fast, with less traffic.');

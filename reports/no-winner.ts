@@ -26,7 +26,7 @@ export function noWinnerHeadline(
     return `Every configuration without false positives missed crashes${where}; ${who} ${missedText(finding)}.`;
   const closest =
     leastWrong > names.length
-      ? `${who} ${names.length > 1 ? 'are' : 'is'} the fastest of the ${leastWrong} with the fewest (${count})`
+      ? `${who} ${names.length > 1 ? 'are' : 'is'} the fastest of the ${leastWrong} with the fewest false positives (${count})`
       : `${who} had the fewest false positives (${names.length > 1 ? 'as few as ' : ''}${count})${unnoticed > 0 ? ', but missed crashes' : ''}`;
   return `${whyNoWinner(group)}${where}; ${closest}.`;
 }
@@ -53,7 +53,7 @@ export function noWinnerEvidence(finding: NoWinnerFinding, name: string): string
   const partition =
     suspectedWhileCut < falsePositives
       ? `${suspectedWhileCut.toLocaleString('en')} of the false positives came while the link was down.`
-      : 'The link was down during every false positive. If such suspicions are correct, set truth: { partitioned: suspect }.';
+      : 'The link was down during every false positive. If suspecting an unreachable peer is correct for you, set truth: { partitioned: suspect } in the scenario.';
   return `${missed}${detection} ${partition}`;
 }
 
@@ -66,7 +66,7 @@ function detectionText({ typical, slowest, unnoticed, crashes }: NoWinnerFinding
   if (typical === null) return `The longest detection time was ${seconds(slowest)}.`;
   // the replay of a recording has no maximum, and stores its p99 there
   if (crashes === 0)
-    return `${subject} would detect a crash in p50 ${seconds(typical)}, p99 ${seconds(slowest)}.`;
+    return `${subject} would detect a crash in ${seconds(typical)} (p50), or ${seconds(slowest)} (p99).`;
   const detected = unnoticed > 0 ? 'the others' : 'every crash';
   return `${subject} detected ${detected} (p50 ${seconds(typical)}, max ${seconds(slowest)}).`;
 }

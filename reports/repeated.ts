@@ -1,7 +1,7 @@
 /** Live repeats beside the simulation, in sentences. */
 import type { Estimate, Finding, LiveAgreement, Repeated } from '../harness/base/result.ts';
 import { greatest } from '../harness/base/stats/arrays.ts';
-import { showExposure, showFalsePositiveRate, showRateInterval } from './quantities.ts';
+import { showExposure, showFalsePositiveRate, showNumber, showRateInterval } from './quantities.ts';
 import { counted, fewOf, seconds } from './text.ts';
 
 export type RepeatedLive = Extract<Finding, { readonly kind: 'repeated live' }>;
@@ -24,7 +24,12 @@ export function repeatedText(
       more: [countsText(finding, best, nameOf), ...invalid].join(' '),
     };
   }
-  const details = [ratesText(finding, nameOf), ...tooShortText(finding, nameOf), ...invalid];
+  const details = [
+    ...uncomparedText(finding, nameOf),
+    ratesText(finding, nameOf),
+    ...tooShortText(finding, nameOf),
+    ...invalid,
+  ];
   return { text: `${verdictText(finding, nameOf)}${where}.`, more: details.join(' ') };
 }
 
@@ -52,7 +57,12 @@ function verdictText(finding: RepeatedLive, nameOf: NameOf): string {
   const count = finding.settings.length;
   const open = withAgreement(finding, 'no interval');
   if (open.length === 0) return count === 1 ? agree : `${agree} for all ${count} configurations`;
-  return `${agree} for ${count - open.length} of ${count} configurations; ${open.length} ${open.length === 1 ? 'has' : 'have'} no CI`;
+  return `${agree} for ${count - open.length} of ${count} configurations`;
+}
+
+function uncomparedText(finding: RepeatedLive, nameOf: NameOf): string[] {
+  const names = withAgreement(finding, 'no interval').map(({ candidate }) => nameOf(candidate));
+  return names.length === 0 ? [] : [`There is too little data to compare the rates of ${fewOf(names)}.`];
 }
 
 /** The best configuration, and one that disagrees. The table has all others. */
@@ -61,13 +71,18 @@ function ratesText(finding: RepeatedLive, nameOf: NameOf): string {
   const disagreeing = withAgreement(finding, 'higher live', 'lower live');
   const other = disagreeing.find((one) => one !== best);
   const rates = ({ candidate, live, simulated }: RepeatedSetting): string =>
-    `${nameOf(candidate)} had ${rateText(live.perHour!)} live and ${rateText(simulated.perHour!)} simulated`;
+    `Per link-hour, ${nameOf(candidate)} had ${rateText(live.perHour!, 'false positives live')} and ${rateText(simulated.perHour!, 'simulated')}.`;
+  const median = ({ typical }: Repeated): string =>
+    typical === null ? 'unknown (missed crashes)' : seconds(typical);
   const hasCrashes = best.live.crashes !== 0 && best.simulated.crashes !== 0;
-  const times = hasCrashes
-    ? ` Detection p50 of ${nameOf(best.candidate)}: ${detectionText(best.live)} live, ${detectionText(best.simulated)} simulated.`
-    : '';
-  const exposures = `${exposureOf(finding, 'live')} live, ${exposureOf(finding, 'simulated')} simulated`;
-  return `Per link-hour (95% CI), ${rates(best)}${other ? `; ${rates(other)}` : ''}.${times} Observed: ${exposures}.`;
+  const sentences = [
+    rates(best),
+    hasCrashes &&
+      `Its p50 detection time was ${median(best.live)} live and ${median(best.simulated)} simulated.`,
+    other && rates(other),
+    `The live run covered ${exposureOf(finding, 'live')}, and the simulation covered ${exposureOf(finding, 'simulated')}.`,
+  ];
+  return sentences.filter(Boolean).join(' ');
 }
 
 /** Configurations share their exposure, except that a persistent suspicion shortens it. */
@@ -80,16 +95,21 @@ export function detectionText({ typical, crashes }: Repeated): string {
   return crashes === 0 ? '–' : 'missed';
 }
 
-function rateText(rate: Estimate): string {
+/** `220 simulated (95% CI 212–229)`, or `0 simulated (95% upper bound 0.25)`. */
+function rateText(rate: Estimate, what: string): string {
+  if (rate.value === 0) {
+    const bound = typeof rate.high === 'number' ? ` (95% upper bound ${showNumber(rate.high)})` : '';
+    return `0 ${what}${bound}`;
+  }
   const interval = showRateInterval(rate);
-  return showFalsePositiveRate(rate) + (interval === '' ? '' : ` (${interval})`);
+  return `${showFalsePositiveRate(rate)} ${what}${interval && ` (95% CI ${interval})`}`;
 }
 
 function tooShortText(finding: RepeatedLive, nameOf: NameOf): string[] {
-  const [first, ...others] = withAgreement(finding, 'too short');
-  if (!first) return [];
-  const more = others.length > 0 ? ` and ${others.length} more` : '';
-  return [`The live run is too short to confirm the budget for ${nameOf(first.candidate)}${more}.`];
+  const names = withAgreement(finding, 'too short').map(({ candidate }) => nameOf(candidate));
+  if (names.length === 0) return [];
+  const verb = names.length === 1 ? 'meets' : 'meet';
+  return [`The live run is too short to confirm that ${fewOf(names)} ${verb} the false-positive budget.`];
 }
 
 function invalidRepeatsText({ scenarios, planned, reason = '' }: RepeatedLive): string[] {

@@ -104,14 +104,17 @@ function limitNote(steps: readonly FrontierStep[]): string {
     ({ verdict, best }) => verdict === 'within budget' && best!.limitedBy.length > 0,
   );
   const byScenario = Map.groupBy(limited, ({ best }) => best!.limitedBy[0]!);
-  const places = [...byScenario].map(([scenario, own]) => `${scenario} (${intervalsOf(own)})`);
-  return places.length > 0 ? `The next faster configuration exceeds the budget in ${fewOf(places)}.` : '';
+  const sentences = [...byScenario].map(
+    ([scenario, own]) =>
+      `At ${intervalsOf(own)}, the next faster configuration had too many false positives in the ${scenario} scenario.`,
+  );
+  return sentences.join(' ');
 }
 
 function dominatedNote(steps: readonly FrontierStep[]): string {
   const dominated = steps.filter(({ best }) => best?.isDominated);
   return dominated.length > 0
-    ? `Not Pareto-optimal: ${intervalsOf(dominated)}; a longer interval is just as fast.`
+    ? `At ${intervalsOf(dominated)}, the extra traffic gains nothing: a longer interval is just as fast.`
     : '';
 }
 

@@ -55,7 +55,7 @@ const AGREEMENT_CELLS: Readonly<Record<LiveAgreement, Cell>> = {
   'too short': { text: 'live run too short' },
   'higher live': { text: 'disagree: higher live', verdict: 'warning' },
   'lower live': { text: 'disagree: lower live', verdict: 'warning' },
-  'no interval': { text: 'no CI' },
+  'no interval': { text: 'too little data' },
 };
 
 function rateCell({ perHour, falsePositives }: Repeated): Cell {
@@ -81,6 +81,10 @@ function notesOn(finding: RepeatedLive): string[] {
   return [
     samples,
     'Rates agree if their 95% CIs overlap. “<” marks the 95% upper bound of a rate with no false positives.',
-    ...(isTooShort ? [`Too short: the live upper bound is above the budget of ${showBudget(budget)}.`] : []),
+    ...(isTooShort
+      ? [
+          `“Live run too short” means that the live rate may still exceed the budget of ${showBudget(budget)}.`,
+        ]
+      : []),
   ];
 }

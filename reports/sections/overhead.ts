@@ -31,7 +31,7 @@ function linkFacts({ messages, wireBytes }: Traffic, { scenarios }: Group): Fact
   return [
     [
       'overhead per link',
-      `${showMessageRate(messages)}, ${showByteRate(wireBytes)} on the wire (${interval}, ${transports})`,
+      `${showMessageRate(messages)}, ${showByteRate(wireBytes)} on the wire (${interval} interval, ${transports})`,
     ],
     [`for ${EXAMPLE_NODES} nodes`, `${star} as a star, ${allToAll} all-to-all (extrapolated)`],
   ];
@@ -58,10 +58,12 @@ export function detectorFacts(shown: readonly Setting[], measured: MeasuredOverh
       ...(typeof cpuPerHeartbeat?.value === 'number'
         ? [`${showCpuTime(cpuPerHeartbeat.value)} CPU per heartbeat`]
         : []),
-      ...(typeof memoryPerPeer?.value === 'number' ? [`${showBytes(memoryPerPeer.value)} per peer`] : []),
+      ...(typeof memoryPerPeer?.value === 'number'
+        ? [`${showBytes(memoryPerPeer.value)} of memory per peer`]
+        : []),
     ];
     return costs.length > 0
-      ? [[setting!.cluster ? `detector of ${setting!.name}` : setting!.name, costs.join(', ')]]
+      ? [[setting!.cluster ? `detector in ${setting!.name}` : setting!.name, costs.join(', ')]]
       : [];
   });
 }

@@ -20,6 +20,9 @@ import { type Cell, figures, type Table, tableOf, type Verdict, words } from '..
 import { showByteRate, showExposure, showNumber, showRateWithInterval } from '../quantities.ts';
 import { counted, outageSeconds, seconds, typicalSeconds } from '../text.ts';
 
+const ALL_OPTIMAL = 'Every row is Pareto-optimal: no other configuration is better in every respect.';
+const KNOWN_TO_ALL = '“Known to all nodes” is the p50 time until every node has detected a crash.';
+
 /**
  * Detection time, false positives and traffic of each configuration, and how they grow with the cluster.
  * @param place where readers find all other configurations
@@ -93,7 +96,8 @@ export function tradesTables(group: Group, place = 'in the report'): Table[] {
       markOf: (setting) => (winners.includes(setting) ? 'winner' : undefined),
       settingOf: ({ label }) => label,
       notes: [
-        [...(areBest ? ['All of these are Pareto-optimal.'] : []), ...aboutTrades(group, place)].join(' '),
+        [...(areBest ? [ALL_OPTIMAL] : []), ...aboutTrades(group, place)].join(' '),
+        ...(shown.some(({ cluster }) => cluster) ? [KNOWN_TO_ALL] : []),
       ],
     },
   );

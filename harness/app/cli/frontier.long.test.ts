@@ -66,12 +66,12 @@ describe('the frontier', () => {
       expect(best.traffic.wireBytes / best.traffic.messages).toBeCloseTo(496);
     }
     expect(prose).toContain(
-      'Best with a heartbeat every 100 ms: fixed 560ms, the fastest within 10 false positives per link-hour (simulated).',
+      'Best with a heartbeat every 100 ms: fixed 560ms, the fastest with at most 10 false positives per link-hour (simulated).',
     );
     expect(stdout).toMatch(/^250 ms +fixed 700ms +0\.57 s +< 6 +3\.9 +1\.9 kB\/s$/m);
     expect(stdout).toMatch(/^overhead per link +9\.4 msg\/s, 4\.6 kB\/s on the wire/m);
     expect(stdout).toMatch(/^for 100 nodes +460 kB\/s as a star, 46 MB\/s all-to-all \(extrapolated\)$/m);
-    expect(stdout).toMatch(/^fixed 560ms +[\d.]+ [nµ]s CPU per heartbeat, [\d.]+ k?B per peer$/m);
+    expect(stdout).toMatch(/^fixed 560ms +[\d.]+ [nµ]s CPU per heartbeat, [\d.]+ k?B of memory per peer$/m);
     const markdown = readFileSync(join(cwd, 'out/latest/summary.md'), 'utf8');
     expect(markdown).toMatch(/^\| 250 ms \| fixed 700ms \| 0\.57 s \| .* \| 1\.9 kB\/s \|$/m);
     expect(markdown).toMatch(
@@ -88,7 +88,7 @@ describe('the frontier', () => {
     // the same timeout expires sooner after a crash if heartbeats are further apart
     const { frontier, prose } = await sweep({ detectors: 'fixed:timeout=2s' });
     expect(frontier.steps.map(({ best }) => best.isDominated)).toEqual([true, true, undefined]);
-    expect(prose).toContain('Not Pareto-optimal: 50 ms and 100 ms');
+    expect(prose).toContain('At 50 ms and 100 ms, the extra traffic gains nothing');
   });
 
   test('never calls a configuration the best if it exceeds the budget', async () => {
@@ -98,7 +98,7 @@ describe('the frontier', () => {
       'over budget',
       'over budget',
     ]);
-    expect(prose).toMatch(/^No configuration is within 10 false positives per link-hour/);
+    expect(prose).toMatch(/^No configuration meets the budget of 10 false positives per link-hour/);
   });
 
   test('never offers a configuration that misses crashes', async () => {
@@ -162,19 +162,19 @@ describe('the claim of a headline', () => {
       const { frontier, prose } = await sweep({ thresholds, flags: [] });
       expect(frontier.byThresholds).toBe(true);
       expect(frontier.steps[1].best.perHour.low).toBeGreaterThan(frontier.budget);
-      expect(prose).toContain('fixed 300ms, the fastest within the thresholds on false positives');
-      expect(prose).not.toMatch(/within (1 false|the budget|budget)/i);
+      expect(prose).toContain('fixed 300ms, the fastest that meets the thresholds on false positives');
+      expect(prose).not.toMatch(/at most 1 false|within (the )?budget|same false-positive budget/i);
     },
   );
 
   test('names the budget if a threshold sets it', async () => {
     const { frontier, prose } = await sweep({ thresholds: 'false_positive_rate: < 10/h', flags: [] });
     expect(frontier).not.toHaveProperty('byThresholds');
-    expect(prose).toContain('fixed 560ms, the fastest within 10 false positives per link-hour');
+    expect(prose).toContain('fixed 560ms, the fastest with at most 10 false positives per link-hour');
   });
 
   test.each([
-    [['--budget', '10/h'], 'fixed 560ms, the fastest within 10 false positives per link-hour'],
+    [['--budget', '10/h'], 'fixed 560ms, the fastest with at most 10 false positives per link-hour'],
     [[], 'fixed 300ms, the fastest that passed all checks'],
   ])('with %j is true although all configurations pass their checks', async (flags, claim) => {
     const { prose } = await sweep({ thresholds: 'false_positives: <= 100000', intervals: '100ms', flags });

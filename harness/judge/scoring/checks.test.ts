@@ -46,7 +46,7 @@ test('checks each threshold for the candidates that its tags select', async () =
   ]);
   const p99 = checks.find(({ condition }) => condition.includes('p(99)'))!;
   expect(p99).toMatchObject({ verdict: 'inconclusive', level: 'warn', moreObservedTime: 13, phase: null });
-  expect(p99.why).toMatch(/A bound needs 299 events, and this run has 24$/);
+  expect(p99.why).toMatch(/Deciding the check takes at least 299 events, and this run has 24$/);
   // metrics that can be compared with a baseline; counts cannot
   const metrics = checks.filter(({ row }) => row === slow).map(({ measured }) => measured?.metric);
   expect(metrics).toEqual([

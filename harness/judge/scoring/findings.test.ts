@@ -63,14 +63,14 @@ test.each<[string, Seen[], string[]]>([
     'the fastest without false positives; of two middle times, the lower one is typical',
     [{ times: [100, 200, 300, 400], falsePositives: 300 }, { times: [500, 600, 700, 800] }, { times: [900] }],
     [
-      'Best: fixed 2s, the fastest within 1 false positive per link-hour (live, heartbeat every 100 ms). It detected all 40 crashes (p50 0.60 s, max 0.80 s), with no false positives in 100 link-hours.',
+      'Best: fixed 2s, the fastest with at most 1 false positive per link-hour (live, heartbeat every 100 ms). It detected all 40 crashes (p50 0.60 s, max 0.80 s), with no false positives in 100 link-hours.',
     ],
   ],
   [
     'the fastest within the budget',
     [{ times: [100], falsePositives: 300 }, { times: [200], falsePositives: 9 }, { times: [300] }],
     [
-      'Best: fixed 2s, the fastest within 1 false positive per link-hour (live, heartbeat every 100 ms). It detected all 10 crashes (p50 0.20 s, max 0.20 s), with 9 false positives in 100 link-hours.',
+      'Best: fixed 2s, the fastest with at most 1 false positive per link-hour (live, heartbeat every 100 ms). It detected all 10 crashes (p50 0.20 s, max 0.20 s), with 9 false positives in 100 link-hours.',
     ],
   ],
   [
@@ -93,7 +93,7 @@ test.each<[string, Seen[], string[]]>([
       { times: [50], hours: 0.1, falsePositives: 9 },
     ],
     [
-      'No winner yet: fixed 1s and fixed 2s are left; fixed 3s had more false positives than the others. The run is too short to find the fastest within 1 false positive per link-hour. Run longer to decide (up to 2.9 seconds on this machine): flatline run crash --simulate 40m -d fixed:timeout=1s fixed:timeout=2s',
+      'No winner yet: fixed 1s and fixed 2s could still be the best; fixed 3s had more false positives. The run is too short to find the fastest with at most 1 false positive per link-hour. Run longer to decide (up to 2.9 seconds on this machine): flatline run crash --simulate 40m -d fixed:timeout=1s fixed:timeout=2s',
     ],
   ],
   [
@@ -104,7 +104,7 @@ test.each<[string, Seen[], string[]]>([
       { times: [10], accuracy: 0.1, hours: 1 },
     ],
     [
-      'Best: fixed 1s (live, heartbeat every 100 ms), because 4 of 6 configurations had more false positives than it; fixed 6s suspected live peers most of the time. It detected all 10 crashes (p50 0.40 s, max 0.40 s), with 2 false positives in 1 link-hour. The true false-positive rate may be up to 7.2 per link-hour (95% confidence).',
+      'Best: fixed 1s (live, heartbeat every 100 ms), because 4 of 6 configurations had more false positives; fixed 6s suspected live peers most of the time. It detected all 10 crashes (p50 0.40 s, max 0.40 s), with 2 false positives in 1 link-hour. The true false-positive rate may be up to 7.2 per link-hour (95% confidence).',
     ],
   ],
   [
@@ -157,7 +157,7 @@ test.each<[string, Seen[], string[]]>([
     'live peers were always suspected',
     [{ times: [0], accuracy: 0.1 }],
     [
-      'Every configuration suspected live peers most of the time. Detection times are therefore meaningless. The table shows no false positives, because these suspicions began during the warm-up or a fault and were still within their allowance.',
+      'Every configuration suspected live peers most of the time. Detection times are therefore meaningless. The table shows no false positives, because these suspicions began during the warm-up or a fault and were still within the time allowed for trusting a peer again.',
     ],
   ],
   [
@@ -167,7 +167,7 @@ test.each<[string, Seen[], string[]]>([
       { times: [200, 200], phases: [200, 200] },
     ],
     [
-      'Best: fixed 2s, the fastest within 1 false positive per link-hour (live, heartbeat every 100 ms). It detected all 20 crashes (p50 0.20 s, max 0.20 s), with no false positives in 100 link-hours.',
+      'Best: fixed 2s, the fastest with at most 1 false positive per link-hour (live, heartbeat every 100 ms). It detected all 20 crashes (p50 0.20 s, max 0.20 s), with no false positives in 100 link-hours.',
       'fixed 1s took 0.90 s to detect later crashes in crash. For the first crashes, detection took 0.10 s.',
     ],
   ],
@@ -175,7 +175,7 @@ test.each<[string, Seen[], string[]]>([
     'a detector that notices nothing after its first crashes',
     [{ times: [100, null], phases: [100, null] }, { times: [200, 200] }],
     [
-      'Best: fixed 2s, the fastest within 1 false positive per link-hour (live, heartbeat every 100 ms). It detected all 20 crashes (p50 0.20 s, max 0.20 s), with no false positives in 100 link-hours.',
+      'Best: fixed 2s, the fastest with at most 1 false positive per link-hour (live, heartbeat every 100 ms). It detected all 20 crashes (p50 0.20 s, max 0.20 s), with no false positives in 100 link-hours.',
       'fixed 1s missed most crashes after the first ones in crash. For the first crashes, detection took 0.10 s.',
     ],
   ],
@@ -418,7 +418,7 @@ test('a configuration that skipped a scenario is not said to have suspected live
   const short = { times: [100], hours: 0.1 };
   const given = run(short, short, short, { ...short, accuracy: 0.1 });
   expect(statementsOf(inTwoScenarios(given, [0, 1, 2, 3], [0, 1, 3]))[0]!.text).toBe(
-    'No winner yet: fixed 1s and fixed 2s are left; fixed 3s had no results in some scenarios; fixed 4s suspected live peers most of the time.',
+    'No winner yet: fixed 1s and fixed 2s could still be the best; fixed 3s had no results in some scenarios; fixed 4s suspected live peers most of the time.',
   );
 });
 

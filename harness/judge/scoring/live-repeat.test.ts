@@ -78,17 +78,21 @@ test('2,640 simulated and 21 live false positives are the same rate', () => {
   ]);
   const text = said(given);
   expect(text).toContain('rates agree for all 2 configurations');
-  expect(text).toContain('6 link-minutes live, 12 link-hours simulated');
+  expect(text).toContain('The live run covered 6 link-minutes, and the simulation covered 12 link-hours');
   expect(text).toContain(
-    'patient 3s had < 30 live and < 0.25 simulated. Detection p50 of patient 3s: 0.27 s live, 0.25 s simulated.',
+    'patient 3s had 0 false positives live (95% upper bound 30) and 0 simulated (95% upper bound 0.25). Its p50 detection time was 0.27 s live and 0.25 s simulated.',
   );
-  expect(text).toContain('The live run is too short to confirm the budget for patient 3s');
+  expect(text).toContain(
+    'The live run is too short to confirm that patient 3s meets the false-positive budget',
+  );
 });
 
 test('a disagreement is named although the best configuration agrees', () => {
   const given = repeated([2640, 0], [90, 0]);
   expect(said(given)).toMatch(/^Live and simulated false-positive rates disagree for fixed 300ms\./);
-  expect(said(given)).toContain('fixed 300ms had 900 (724–1,106) live and 220 (212–229) simulated');
+  expect(said(given)).toContain(
+    'fixed 300ms had 900 false positives live (95% CI 724–1,106) and 220 simulated (95% CI 212–229)',
+  );
   expect(cellsOf(given)[1]).toEqual(['fixed 300ms', '900', '220', 'disagree: higher live']);
 });
 
@@ -109,8 +113,10 @@ test('a rate without an interval is not counted as agreeing', () => {
   };
   const scenarios = [simulation, { ...live, rows: [fixed, unbounded] }];
   const given = { ...result, scenarios, findings: findingsOf({ ...result, scenarios }) };
-  expect(said(given)).toContain('agree for 1 of 2 configurations; 1 has no CI.');
-  expect(cellsOf(given)[0]).toEqual(['patient 3s', '40', '< 0.25', 'no CI']);
+  expect(said(given)).toContain(
+    'agree for 1 of 2 configurations. There is too little data to compare the rates of patient 3s.',
+  );
+  expect(cellsOf(given)[0]).toEqual(['patient 3s', '40', '< 0.25', 'too little data']);
 });
 
 test('a stored finding with only counts shows them, and claims no agreement', () => {

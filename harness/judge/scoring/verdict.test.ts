@@ -24,19 +24,29 @@ const verdictOn = (limit: ReturnType<typeof parseTarget>, counted: Counted) =>
 
 // one-sided 95 % bounds of Poisson counts: 0 → 3.00, 2 → 0.355 to 6.30, 64 → 51.3 to 78.8
 test.each([
-  [over(2, 27.78), 0.5, 'pass', /^2 in 27.8 link-hours; at most 0.227\/h at 95% confidence$/],
-  [over(64, 27.78), 0.5, 'fail', /^64 in 27.8 link-hours; at least 1.85\/h at 95% confidence$/],
+  [
+    over(2, 27.78),
+    0.5,
+    'pass',
+    /^2 in 27.8 link-hours; the true value is at most 0.227\/h with 95% confidence$/,
+  ],
+  [
+    over(64, 27.78),
+    0.5,
+    'fail',
+    /^64 in 27.8 link-hours; the true value is at least 1.85\/h with 95% confidence$/,
+  ],
   [
     over(10, 27.78),
     0.5,
     'inconclusive',
-    /; at least 0.195\/h and at most 0.611\/h at .* the check would pass with 2.6× the observed time/,
+    /; the true value is at least 0.195\/h and at most 0.611\/h with .* the check would pass with 2.6× the observed time/,
   ],
   [
     over(0, 6),
     0.5,
     'pass',
-    /^none in 6 link-hours, assuming independent events; at most 0.499\/h at 95% confidence$/,
+    /^none in 6 link-hours, assuming independent events; the true value is at most 0.499\/h with 95% confidence$/,
   ],
   [over(0, 5), 0.5, 'inconclusive', / the check would .* with 1.2× the observed time/],
   [
@@ -120,9 +130,15 @@ test.each([
     '1s',
     { value: 900, low: 880, high: 990 },
     'pass',
-    /^900 ms in this run; at most 976 ms at 95% confidence$/,
+    /^900 ms in this run; the true value is at most 976 ms with 95% confidence$/,
   ],
-  ['850ms', { value: 900, low: 880, high: 990 }, 'fail', /; at least 883 ms at /],
+  [
+    '850ms',
+    { value: 900, low: 900, high: 990 },
+    'fail',
+    /^900 ms in this run, which violates the limit with 95% confidence$/,
+  ],
+  ['850ms', { value: 900, low: 880, high: 990 }, 'fail', /; the true value is at least 883 ms with /],
   [
     '950ms',
     { value: 900, low: 880, high: 990 },
@@ -136,7 +152,7 @@ test.each([
     'inconclusive',
     /at least 883 ms.*\. There is too little data for an upper bound$/,
   ],
-  ['800ms', { value: 900, low: 880, high: null }, 'fail', /; at least 883 ms at /],
+  ['800ms', { value: 900, low: 880, high: null }, 'fail', /; the true value is at least 883 ms with /],
   ['1s', { value: null }, 'inconclusive', /^no such event was observed$/],
 ] as const)('detection within %s, measured %o: %s', (limit, measured, verdict, why) => {
   expect(verdictOf(within(limit), measured)).toMatchObject({ verdict, why: expect.stringMatching(why) });
@@ -151,11 +167,11 @@ test('if higher is better, the lower bound must keep the threshold', () => {
   const target = parseTarget('query_accuracy > 99.9%');
   expect(verdictOf(target, { value: 0.9996, low: 0.9993, high: 0.9998 })).toMatchObject({
     verdict: 'pass',
-    why: '99.96% in this run; at least 99.935% at 95% confidence',
+    why: '99.96% in this run; the true value is at least 99.935% with 95% confidence',
   });
   expect(verdictOf(target, { value: 0.9985, low: 0.998, high: 0.9988 })).toMatchObject({
     verdict: 'fail',
-    why: '99.85% in this run; at most 99.88% at 95% confidence',
+    why: '99.85% in this run; the true value is at most 99.88% with 95% confidence',
   });
   expect(verdictOf(target, { value: 0.9993, low: 0.998, high: 0.9998 }).verdict).toBe('inconclusive');
 });

@@ -62,7 +62,7 @@ export const mechanisms: readonly Cause<FalsePositives>[] = [
       const some = falsePositives.most(({ byObserver }) => byObserver);
       return (
         some &&
-        `${falsePositives.countOf(some)} followed a pause of the observer itself, during which it received no heartbeats (pauseGuard prevents this)`
+        `${falsePositives.countOf(some)} followed a pause of the observer itself, during which it received no heartbeats (wrapping the detector in pauseGuard prevents this)`
       );
     },
   },
@@ -114,7 +114,7 @@ export const mechanisms: readonly Cause<FalsePositives>[] = [
       const some = falsePositives.most(({ heard }) => heard < memory);
       if (!some) return undefined;
       const heard = greatest(some.map((falsePositive) => falsePositive.heard));
-      return `${falsePositives.countOf(some)} occurred within ${heard} heartbeats of a start, before the detector had filled its ${memory}-heartbeat window`;
+      return `${falsePositives.countOf(some)} occurred within ${heard} heartbeats of a node starting, before the detector had filled its ${memory}-heartbeat window`;
     },
   },
   {
@@ -215,7 +215,7 @@ export const places: readonly Cause<FalsePositives>[] = [
         for (const name of new Set(falsePositives.all.map((falsePositive) => falsePositive[role]))) {
           const some = falsePositives.most((falsePositive) => falsePositive[role] === name);
           if (!some || some.length < FEWEST) continue;
-          return `${falsePositives.countOf(some)} ${role === 'sender' ? `concerned ${name}, one of ${senders} peers` : `came from ${name}, one of ${observers} observers`}`;
+          return `${falsePositives.countOf(some)} ${role === 'sender' ? `were suspicions of ${name}, one of ${senders} monitored peers` : `came from ${name}, one of ${observers} observers`}`;
         }
         return undefined;
       },

@@ -30,7 +30,7 @@ test('explains slow detection by an outage that the detector remembers', async (
     (_, at) => (at >= 5000 && at < 10_000 ? undefined : at + 1 + ((7 * at) % 5)),
   );
   expect(cause).toMatch(
-    /^3 of 3 slow detections followed an outage .*\. One 5(\.\d+)? s gap among the last \d+ raised the timeout from 1\d\d ms to \d\.\d+ s$/,
+    /^3 of 3 slow detections followed an outage .*\. Of the last \d+ gaps between heartbeats, one lasted 5(\.\d+)? s and raised the timeout from 1\d\d ms to \d\.\d+ s$/,
   );
 });
 
@@ -49,7 +49,7 @@ test('explains false positives by lost heartbeats of one peer', async () => {
     gone,
   );
   expect(cause).toMatch(
-    /^8 of 8 false positives followed 3 or more consecutive lost heartbeats\. With a heartbeat every 100 ms, .* the timeout \(median 250 ms\)\. 8 of 8 false positives concerned n2, one of 3 peers$/,
+    /^8 of 8 false positives followed 3 or more consecutive lost heartbeats\. With a heartbeat every 100 ms, .* the timeout \(median 250 ms\)\. 8 of 8 false positives were suspicions of n2, one of 3 monitored peers$/,
   );
 });
 

@@ -65,7 +65,7 @@ describe('causes of false positives', () => {
     [
       'warming-up',
       () => ({ heard: 30 }),
-      /within 30 heartbeats of a start, before .* its 200-heartbeat window/,
+      /within 30 heartbeats of a node starting, before .* its 200-heartbeat window/,
     ],
     [
       'timeout-too-short',
@@ -85,7 +85,7 @@ describe('causes of false positives', () => {
       () => ({ phase: 'storm' }),
       /occurred in phase "storm", which covers 20% of the observed time$/,
     ],
-    ['one-peer', () => ({ sender: 'n4' }), /concerned n4, one of 5 peers$/],
+    ['one-peer', () => ({ sender: 'n4' }), /were suspicions of n4, one of 5 monitored peers$/],
     ['one-observer', () => ({ observer: 'o4' }), /came from o4, one of 5 observers$/],
   ];
 
@@ -135,7 +135,7 @@ describe('causes of slow detection', () => {
     [
       'outage-remembered',
       { timeout: 4500, gap: { length: 8000, among: 200, timeoutBefore: 240 } },
-      /One 8 s gap among the last 200 raised the timeout from 240 ms to 4.5 s$/,
+      /Of the last 200 gaps between heartbeats, one lasted 8 s and raised the timeout from 240 ms to 4.5 s$/,
     ],
     [
       'restarted-too-soon',

@@ -31,7 +31,7 @@ export const detectionCauses: readonly Cause<SlowDetections>[] = [
       if (!some) return undefined;
       const typical = some.find(({ timeout }) => timeout === timeoutOf(some))!;
       const { length, among, timeoutBefore } = typical.gap!;
-      return `${countOf(detections, some)} followed an outage that was still in the detector’s window. One ${showDuration(length)} gap among the last ${among} raised the timeout from ${showDuration(timeoutBefore)} to ${showDuration(typical.timeout)}`;
+      return `${countOf(detections, some)} followed an outage that was still in the detector’s window. Of the last ${among} gaps between heartbeats, one lasted ${showDuration(length)} and raised the timeout from ${showDuration(timeoutBefore)} to ${showDuration(typical.timeout)}`;
     },
   },
   {
