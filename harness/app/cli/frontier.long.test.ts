@@ -245,7 +245,7 @@ phases: [{ name: calm, for: 60s }, { name: crashes, for: 4s, faults: [{ fault: c
   test('in their transport have a mean traffic', async () => {
     const { steps, prose } = await withCalm();
     expect(steps.map(({ verdict }) => verdict)).toEqual(['within budget', 'within budget']);
-    expect(prose).toContain('(100 ms, mean of oneshot and stream)');
+    expect(prose).toContain('(100 ms interval, mean of oneshot and stream)');
   });
 });
 
