@@ -193,8 +193,7 @@ function heavyTailedDelay(): Distribution {
 }
 
 const wanLight: NamedModel = {
-  description:
-    'like wan, but with independent, normally distributed delays; both fit the published statistics',
+  description: 'the same link as wan, but with independent, normally distributed delays',
   source: `${PUBLISHED}. It also assumes that delays are normally distributed (sd 11.3 ms), so its round trips vary less than those in the paper`,
   count: SENT,
   model: {
