@@ -14,20 +14,20 @@ export default defineDetector({
   name: 'akka',
   title: 'φ accrual (Akka)',
   cite: 'akka-remote/src/main/scala/akka/remote/PhiAccrualFailureDetector.scala (akka/akka@9892c5e)',
-  rule: 'suspect when φ reaches `threshold`, allowing `pause` on top of the mean gap. Gaps that caused a suspicion are left out of the mean',
+  rule: 'suspect when the suspicion level φ reaches `threshold`, allowing `pause` on top of the mean gap. Gaps that caused a suspicion are left out of the mean',
   formula:
     'τ = T_last + mean + pause + y(threshold) · max(deviation, minStd),  φ(y) = log10(1 + exp(1.5976·y + 0.070566·y³))',
   params: {
     threshold: phiThreshold.describe(
-      'Suspicion level at which a peer is suspected. An approximation of φ: 8 equals an exact φ of about 7.06.',
+      'Suspicion level at which a peer is suspected. Akka only approximates φ, so its 8 equals an exact φ of about 7.06.',
     ),
     window: gapWindow().describe(
-      'Number of recent gaps in the window (max-sample-size). More: steadier, but slower to adapt.',
+      'Number of recent gaps in the window (max-sample-size). More: a steadier timeout, but slower to adapt.',
     ),
     minStd: positiveDuration
       .prefault('100ms')
       .describe(
-        'Minimum deviation (min-std-deviation). On a network with little jitter, this value determines the margin.',
+        'Lower bound on the standard deviation of the gaps (min-std-deviation). On a network with little jitter, this value determines the margin.',
       ),
     pause: duration
       .prefault('3s')

@@ -12,7 +12,7 @@ export default defineDetector({
   name: 'bertier',
   title: 'Bertier',
   cite: 'Bertier, Marin, Sens, Implementation and Performance Evaluation of an Adaptable Failure Detector, DSN 2002',
-  rule: 'suspect when a heartbeat is later than expected by `beta` mean errors plus `phi` mean absolute errors',
+  rule: 'suspect when a heartbeat is later than predicted by `beta` times the mean prediction error plus `phi` times the mean absolute error',
   formula:
     'τ = EA(ℓ+1) + beta·delay + phi·var;  e = A − EA − delay,  delay ← delay + gamma·e,  var ← var + gamma·(|e| − var)',
   params: {
@@ -27,7 +27,9 @@ export default defineDetector({
       .min(0)
       .max(10)
       .default(1)
-      .describe('Fraction of the mean error to add to the expected arrival. 0: only the variation counts.'),
+      .describe(
+        'Fraction of the mean prediction error to add to the expected arrival. With 0, only `phi` sets the margin.',
+      ),
     gamma: z
       .number()
       .positive()

@@ -10,7 +10,7 @@ export default defineDetector({
   name: 'ewma',
   title: 'EWMA moments',
   cite: 'Finch, Incremental calculation of weighted mean and variance, 2009; Roberts, Control Chart Tests Based on Geometric Moving Averages, Technometrics 1(3), 1959',
-  rule: 'suspect when the silence exceeds the weighted mean gap by `l` weighted deviations',
+  rule: 'suspect when the silence exceeds the moving average of the gaps by `l` standard deviations, with more weight on recent gaps',
   formula: 'τ = T_last + m + l·max(√v, minStd);  d = x − m,  m ← m + λ·d,  v ← (1−λ)·(v + λ·d²)',
   params: {
     l: z
@@ -27,7 +27,9 @@ export default defineDetector({
       .describe('Weight of the newest gap. Higher: adapts faster, forgets faster.'),
     minStd: duration
       .prefault('1ms')
-      .describe('Minimum deviation. Longer: fewer false positives with little jitter, slower detection.'),
+      .describe(
+        'Lower bound on the estimated deviation (jitter). Longer: fewer false positives with little jitter, slower detection.',
+      ),
   },
   // the effect of an outage on the variance has fallen to e⁻²⁰ by then
   memory: ({ lambda }) => Math.ceil(20 / lambda),

@@ -11,7 +11,7 @@ export default defineDetector({
   name: 'exponential',
   title: 'ED (exponential accrual)',
   cite: 'Xiong, Défago, ED FD: Improving the Phi Accrual Failure Detector, JAIST IS-RR-2007-007, 2007',
-  rule: 'suspect when a silence this long has probability 10^−threshold, if gaps are exponentially distributed',
+  rule: 'suspect when the probability of so long a silence falls to 10^−threshold, assuming that gaps are exponentially distributed',
   formula: 'τ = T_last + threshold · ln 10 · mean  (= T_last − mean · ln(1 − E))',
   params: { threshold: phiThreshold.default(2), window: gapWindow(1) },
   memory: ({ window }) => window,

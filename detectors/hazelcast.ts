@@ -13,19 +13,21 @@ export default defineDetector({
   name: 'hazelcast',
   title: 'φ accrual (Hazelcast)',
   cite: 'com.hazelcast.internal.cluster.fd.PhiAccrualFailureDetector (hazelcast/hazelcast@9445eea), PhiAccrualClusterFailureDetector (@037f064)',
-  rule: 'suspect when φ reaches `threshold`, allowing `pause` on top of the mean gap. The mean includes gaps that caused a suspicion',
+  rule: 'suspect when the suspicion level φ reaches `threshold`, allowing `pause` on top of the mean gap. The mean includes gaps that caused a suspicion',
   formula:
     'τ = T_last + mean + pause + y(threshold) · max(deviation, minStd),  φ(y) = log10(1 + exp(1.5976·y + 0.070566·y³))',
   params: {
     threshold: phiThreshold
       .default(10)
       .describe(
-        'Suspicion level at which a peer is suspected. An approximation of φ, reached earlier than the exact φ.',
+        'Suspicion level at which a peer is suspected. Hazelcast only approximates φ, and reaches the threshold earlier than the exact φ would.',
       ),
     window: gapWindow(2, 200),
     minStd: positiveDuration
       .prefault('100ms')
-      .describe('Minimum deviation. On a network with little jitter, this value determines the margin.'),
+      .describe(
+        'Lower bound on the standard deviation of the gaps. On a network with little jitter, this value determines the margin.',
+      ),
     pause: duration
       .prefault('60s')
       .describe(

@@ -12,7 +12,7 @@ export default defineDetector({
   name: 'kappa',
   title: 'κ accrual',
   cite: 'Hayashibara, Défago, Katayama, Flexible Failure Detection with κ-FD, JAIST IS-RR-2004-006; Défago et al., Definition and Specification of Accrual Failure Detectors, DSN 2005',
-  rule: 'suspect when the contributions of all overdue heartbeats add up to `threshold`',
+  rule: 'suspect when `threshold` heartbeats are overdue, where a slightly late heartbeat counts as a fraction',
   formula: 'κ(now) = sum over j > ℓ of c(now − EA(j));  τ = EA(ℓ+1) + x with κ = threshold after x',
   params: {
     threshold: z

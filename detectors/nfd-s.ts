@@ -10,7 +10,7 @@ export default defineDetector({
   name: 'nfd-s',
   title: 'Chen NFD-S',
   cite: 'Chen, Toueg, Aguilera, On the Quality of Service of Failure Detectors, IEEE ToC 51(5), 2002, NFD-S',
-  rule: 'suspect `delta` after the next heartbeat is due to be sent, with synchronized clocks',
+  rule: 'suspect when a heartbeat has not arrived `delta` after it was due to be sent (needs synchronized clocks)',
   formula: 'τ = σ(ℓ+1) + delta,  σ(ℓ+1) = time of sending + η',
   params: {
     delta: duration

@@ -11,7 +11,7 @@ export default defineDetector({
   name: 'nfd-u',
   title: 'Chen NFD-U',
   cite: 'Chen, Toueg, Aguilera, On the Quality of Service of Failure Detectors, IEEE ToC 51(5), 2002, NFD-U',
-  rule: 'suspect `alpha` after the expected arrival of the next heartbeat, with a known mean delay',
+  rule: 'suspect when a heartbeat is `alpha` later than expected (needs the mean network delay)',
   formula: 'τ = EA(ℓ+1) + alpha,  EA(ℓ+1) = time of sending + η + delay',
   params: {
     alpha,

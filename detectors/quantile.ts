@@ -29,7 +29,7 @@ export default defineDetector({
       .positive()
       .max(1)
       .default(0.99)
-      .describe('Quantile of past gaps to use. Higher: fewer false positives. 1: the longest gap.'),
+      .describe('Quantile of past gaps to use. Higher: fewer false positives. 1 selects the longest gap.'),
     extra: duration
       .prefault('0ms')
       .describe('Fixed safety margin. Longer: fewer false positives with little jitter, slower detection.'),

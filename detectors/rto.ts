@@ -12,7 +12,7 @@ export default defineDetector({
   name: 'rto',
   title: 'Jacobson/Karels (RFC 6298)',
   cite: 'RFC 6298, Computing TCP’s Retransmission Timer, section 2; Jacobson, Karels, Congestion Avoidance and Control, SIGCOMM 1988',
-  rule: 'suspect when the silence exceeds the smoothed gap by `k` smoothed deviations',
+  rule: 'suspect when the silence exceeds the moving average of the gaps by `k` times their mean deviation, as in TCP’s retransmission timer',
   formula:
     'τ = T_last + SRTT + k·max(RTTVAR, minVar);  RTTVAR ← (1−b)·RTTVAR + b·|SRTT − x|,  SRTT ← (1−a)·SRTT + a·x',
   params: {
@@ -36,7 +36,9 @@ export default defineDetector({
       .describe('Weight of the newest deviation. Higher: one late heartbeat increases the margin more.'),
     minVar: duration
       .prefault('250us')
-      .describe('Minimum deviation. Longer: fewer false positives with little jitter, slower detection.'),
+      .describe(
+        'Lower bound on the estimated deviation (jitter). Longer: fewer false positives with little jitter, slower detection.',
+      ),
   },
   // the effect of an outage has fallen to e⁻¹⁰ by then
   memory: ({ a, b }) => Math.ceil(10 / Math.min(a, b)),

@@ -25,7 +25,7 @@ export default defineDetector({
       .prefault('10s')
       .describe('Longer gaps count as this long. Shorter: less memory, and outages have less effect.'),
     window: gapWindow(2).describe(
-      'Number of gaps after which all counts are halved. More: steadier, but slower to forget.',
+      'Number of gaps after which all counts are halved. More: a steadier timeout, but slower to forget.',
     ),
   },
   problem: ({ bin, max }) =>

@@ -10,7 +10,7 @@ export default defineDetector({
   name: 'two-window',
   title: '2W-FD',
   cite: 'Tomsic, Sens, Garcia, Arantes, Sopena, 2W-FD: A Failure Detector Algorithm with QoS, IPDPS 2015',
-  rule: 'suspect `alpha` after the later of two expected arrivals, estimated over a short and a long window',
+  rule: 'suspect when a heartbeat is `alpha` later than both a short and a long window of past arrivals predict',
   formula: 'τ = max(EA_short(ℓ+1), EA_long(ℓ+1)) + alpha',
   params: {
     alpha,
@@ -20,7 +20,7 @@ export default defineDetector({
         'Number of heartbeats in the short window. Fewer: reacts faster when heartbeats become later.',
       ),
     long: arrivalWindow.describe(
-      'Number of heartbeats in the long window. More: steadier, but slower to adapt to a faster network.',
+      'Number of heartbeats in the long window. More: a steadier timeout, but slower to adapt to a faster network.',
     ),
   },
   memory: ({ short, long }) => Math.max(short, long),

@@ -12,7 +12,7 @@ export default defineDetector({
   name: 'weibull',
   title: 'Weibull accrual',
   cite: 'Liu, Wu, Li et al., A Weibull distribution accrual failure detector for cloud computing, PLoS ONE 12(3), 2017',
-  rule: 'suspect when a silence this long has probability 10^−threshold, if gaps are Weibull-distributed',
+  rule: 'suspect when the probability of so long a silence falls to 10^−threshold, assuming that gaps are Weibull-distributed',
   formula: 'τ = T_last + scale · (threshold · ln 10)^(1/shape)',
   params: { threshold: phiThreshold, window: gapWindow() },
   memory: ({ window }) => window,

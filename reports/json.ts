@@ -6,7 +6,7 @@ import { defineReporter } from './define.ts';
 /** The result itself. `flatline report` makes every other report from it. */
 export default defineReporter({
   description:
-    'result.json: everything, with a versioned schema; overhead.json: CPU time and memory of detectors',
+    'result.json: all results, with a versioned schema; overhead.json: CPU time and memory of detectors',
   render: ({ result, files, measured }) => {
     const written = { [files.json]: `${readableJson(result)}\n` };
     if (!measured) return written;

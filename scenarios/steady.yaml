@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=./schema.json
-description: Nothing fails until the end of the trial. Every earlier suspicion is a false positive.
+description: Nothing fails until the end of the trial. Any suspicion before then is a false positive.
 warmup: 4s
 phases:
   - { name: calm, for: 15s }

@@ -2,7 +2,7 @@ demo:
   description: Six common faults in about a minute.
   scenarios: [crash, lossy-link, wan-jitter, gc-pause, partition-hold, crash-after-heal]
 first-minute:
-  description: Two detectors at three heartbeat intervals, under loss, GC pauses and a partition. Simulated, then repeated live at 100 ms. This is the suite behind npm run demo.
+  description: Two detectors at three heartbeat intervals, under loss, GC pauses and a partition. The scenarios are simulated first, then repeated live with a heartbeat every 100 ms. This is the suite behind npm run demo.
   scenarios: [lossy-link, gc-pause, crash-after-heal]
   interval: 50ms|100ms|250ms
   detectors: ['fixed:timeout=280ms|430ms|580ms|680ms|1400ms', 'phi:threshold=1|3|8']

@@ -20,7 +20,7 @@ export function gapWindow(least = 2, byDefault = 1000): z.ZodDefault<z.ZodInt> {
     .max(1_000_000)
     .default(byDefault)
     .describe(
-      'Number of recent gaps in the window. More: steadier, but an outage slows detection for longer.',
+      'Number of recent gaps in the window. More: a steadier timeout, but an outage slows detection for longer.',
     );
 }
 
@@ -38,14 +38,18 @@ export const theta = z
   .positive()
   .max(1)
   .default(0.99)
-  .describe('Fraction of past gaps that a silence must exceed. 1: it must exceed the longest gap.');
+  .describe(
+    'Fraction of past gaps that a silence must exceed. With 1, a silence must exceed the longest gap.',
+  );
 
 export const arrivalWindow = z
   .int()
   .min(1)
   .max(1_000_000)
   .default(1000)
-  .describe('Number of heartbeats to average. More: steadier, but slower to adapt to a changed network.');
+  .describe(
+    'Number of heartbeats to average. More: a steadier timeout, but slower to adapt to a changed network.',
+  );
 
 export const alpha = duration
   .prefault('500ms')

@@ -9,7 +9,7 @@ export default defineWrapper<number>({
   name: 'check',
   cite: 'Akka’s reaper, Cassandra’s gossip round, aten’s poll, HDFS’s recheck',
   value: positiveDuration.describe(
-    'Time between checks of the deadline. A check delays detection by half this time on average. Longer: slower detection, but suspicions that end between two checks go unreported.',
+    'Time between checks for an expired timeout. On average, detection is delayed by half this time. Longer: slower detection, but suspicions that end between two checks go unreported.',
   ),
   wrap: (inner, period, { phase = 0 }) => {
     let origin = Number.NaN;

@@ -9,7 +9,7 @@ export default defineWrapper<Ms>({
   name: 'cutoff',
   cite: 'Chen, Toueg, Aguilera, On the Quality of Service of Failure Detectors, IEEE ToC 51(5), 2002, SFD',
   value: positiveDuration.describe(
-    'Heartbeats with a longer delay are ignored. Needs synchronized clocks. Shorter: a tighter bound on detection time, but more false positives.',
+    'Heartbeats that take longer than this to arrive are ignored. Needs synchronized clocks. Shorter: a tighter bound on detection time, but more false positives.',
   ),
   wrap: (inner, longestDelay) => {
     let deadline: Ms | undefined;

@@ -27,7 +27,7 @@ export default defineWrapper<Policy>({
     ])
     .meta({ examples: ['skip-if-suspected', 'drop-above:2s', 'clamp:2s'] })
     .describe(
-      'Which gaps the detector learns. `keep` learns all gaps, and `skip-if-suspected` ignores gaps that caused a suspicion. `drop-above:2s` ignores longer gaps, and `clamp:2s` caps them. With `keep`, an outage slows detection until its gap leaves the window.',
+      'Which gaps between heartbeats the detector learns from. `keep` uses all gaps, and `skip-if-suspected` ignores gaps that caused a suspicion. `drop-above:2s` ignores longer gaps, and `clamp:2s` caps them. With `keep`, an outage slows detection until its gap leaves the window.',
     ) as unknown as z.ZodType<Policy>,
   wrap: (inner, policy, context) =>
     policy.keep === 'all' ? inner : new FilteredGaps(inner, policy, context),

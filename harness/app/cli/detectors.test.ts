@@ -83,7 +83,7 @@ describe('explain', () => {
 
   test('a detector: rule, formula, parameters, source, and deadlines', async () => {
     const { stdout } = await flatline(['explain', 'chen:alpha=50ms']);
-    expect(stdout).toMatch(/suspect `alpha` after the next heartbeat was expected/);
+    expect(stdout).toMatch(/suspect when a heartbeat is `alpha` later than expected/);
     expect(stdout).toMatch(/τ = EA/);
     expect(stdout).toMatch(/alpha +50ms +Safety margin/);
     expect(stdout).toMatch(/10 +1000 ms +100 ms +1150 ms +150ms/);

@@ -25,8 +25,8 @@ export interface FaultFacts {
 
 const TRUTHS = {
   crash: 'the peer is down, so a suspicion is correct',
-  stall: 'set by `truth.paused` in the scenario',
-  partition: 'set by `truth.partitioned` in the scenario',
+  stall: '`truth.paused` in the scenario decides whether a suspicion is a false positive',
+  partition: '`truth.partitioned` in the scenario decides whether a suspicion is a false positive',
   none: 'the peer is up, so a suspicion is a false positive',
 };
 

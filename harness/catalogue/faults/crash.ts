@@ -3,7 +3,7 @@ import { defineFault, throughout } from './define.ts';
 
 export default defineFault({
   name: 'crash',
-  description: 'kills a node (SIGKILL), and restarts it as a new incarnation when the fault ends',
+  description: 'kills a node (SIGKILL), and restarts it as a new process when the fault ends',
   target: 'node',
   params: {
     exact: z

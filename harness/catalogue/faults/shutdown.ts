@@ -5,7 +5,7 @@ import { defineFault, throughout } from './define.ts';
 export default defineFault({
   name: 'shutdown',
   description:
-    'shuts a node down gracefully (SIGTERM), as in a rolling upgrade, and restarts it as a new incarnation when the fault ends',
+    'shuts a node down gracefully (SIGTERM), as in a rolling upgrade, and restarts it as a new process when the fault ends',
   target: 'node',
   params: {
     exact: z

@@ -94,7 +94,7 @@ const batch: Saving<Ms> = {
 
 const jitter: Saving<number> = {
   value: percent.describe(
-    'Random fraction of each interval, which desynchronizes nodes that started together. Higher: lower traffic peaks, but less regular heartbeats.',
+    'Fraction by which each interval varies at random, so that nodes that started together drift apart. Higher: lower traffic peaks, but less regular heartbeats.',
   ),
   needs: 'repeats',
   wrap: (share, node, create) =>

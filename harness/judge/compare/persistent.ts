@@ -20,7 +20,7 @@ export function measurePersistent(row: RowPair): Measured | undefined {
     margin: 'rate',
     test: null,
     identical: false,
-    evidence: `longest suspicion of a live peer: ${longestOf(a)} and ${longestOf(b)}`,
+    evidence: `longest suspicion of a live peer: ${longestOf(a)} (old), ${longestOf(b)} (new)`,
   } as const;
   if (!a)
     return {

@@ -57,7 +57,7 @@ function worstLink(file: string, most: Ms) {
   if (shortest < Infinity)
     throw new FlatlineError(
       'invalid-file',
-      `every heartbeat in the trace took at least ${formatDuration(shortest)} to arrive, but this scenario has room for only ${formatDuration(most)}`,
+      `every heartbeat in the trace took at least ${formatDuration(shortest)} to arrive, but the longest delay that fits in this scenario is ${formatDuration(most)}`,
       {
         where: file,
         fix: 'check that the clocks of both machines are synchronized, or make the first scored phase longer',

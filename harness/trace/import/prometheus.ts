@@ -109,7 +109,10 @@ function parseSeries({ metric, values }: { metric?: Labels | null; values?: unkn
     const [time, value] = Array.isArray(sample) ? sample : [];
     const number = /^[01](?:\.0+)?$/.test(String(value)) ? Number(value) : undefined;
     if (typeof time !== 'number' || (number === undefined && value !== 'NaN'))
-      throw invalid(file, `expected a time and 0 or 1, not ${JSON.stringify(sample).slice(0, 60)}`);
+      throw invalid(
+        file,
+        `expected a sample with a time and a value of 0 or 1, not ${JSON.stringify(sample).slice(0, 60)}`,
+      );
     return { at: 1000 * Math.round(1000 * time), isUp: number === 1 };
   });
   return { labels, samples: samples.sort((a, b) => a.at - b.at) };
