@@ -82,5 +82,5 @@ test('says that delays are too long, not that there are no heartbeats', async ()
   }));
   const file = join(temporaryFolder(), 'slow.fltrace');
   writeTrace(file, traceOf([observationOf(beats)], { about: { interval: 1000 } }));
-  await expect(played(file)).rejects.toThrow(/took at least 30s to arrive.* only 20s/);
+  await expect(played(file)).rejects.toThrow(/took at least 30s to arrive.* fits in this scenario is 20s/);
 });
