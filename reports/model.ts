@@ -245,7 +245,9 @@ export function compact(table: Table, fits: (table: Table) => boolean): Table {
       ...(alike.length > 0
         ? [`${table.rows.length === 1 ? 'also' : 'in every row'}: ${alike.join(' · ')}`]
         : []),
-      ...(named.length > 0 ? [`more columns in other formats: ${named.join(' · ')}`] : []),
+      ...(named.length > 0
+        ? [`columns that only fit in the HTML and Markdown reports: ${named.join(' · ')}`]
+        : []),
     ],
   });
   for (;;) {

@@ -177,7 +177,7 @@ test('scores the recorded trials of a killed shard, and marks the merged run as 
   const { result, exit } = await mergeAll(join(folder, 'merged'), ...runs);
   expect(result).toMatchObject({
     state: 'failed',
-    failure: expect.stringMatching(/^shard 2\/2: killed/),
+    failure: expect.stringMatching(/^shard 2\/2: the run was killed/),
   });
   expect(result.scenarios[0]!.trialCount).toEqual({ planned: 5, completed: 4 });
   expect(exit).toBe(3);
@@ -260,7 +260,7 @@ describe('rejects, and leaves no files behind,', () => {
     scenarios: manifest.scenarios.map((one) => ({ ...one, ...change(one) })),
   });
   test.each<[string, (manifest: RunManifest) => unknown]>([
-    ['version of flatline', (manifest) => ({ ...manifest, flatline: '0.0.1' })],
+    ['flatline version', (manifest) => ({ ...manifest, flatline: '0.0.1' })],
     ['policy for inconclusive checks', (manifest) => ({ ...manifest, inconclusive: 'fail' })],
     ['number of shards', (manifest) => ({ ...manifest, shard: { index: 2, count: 3 } })],
     [

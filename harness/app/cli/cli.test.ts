@@ -14,7 +14,7 @@ describe('rejects invalid input with exit code 64, before anything starts', () =
     [['run', '--suite', 'dmo'], /did you mean "demo"\? \[unknown-name\]/],
     [
       ['run', 'crash', '--sed', '1'],
-      /^error: unknown flag --sed; did you mean --seed\? \[unknown-name\]\n {2}at: command flatline run\n {2}fix: see: flatline run --help$/m,
+      /^error: unknown flag --sed; did you mean --seed\? \[unknown-name\]\n {2}at: command flatline run\n {2}fix: see `flatline run --help`$/m,
     ],
     [
       ['run', 'crash', '--seed', 'x'],

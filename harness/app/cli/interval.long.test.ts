@@ -199,7 +199,9 @@ describe('a sweep', () => {
     const explained = async (scenario: string) =>
       (await flatline(['explain', latestRun(cwd), '-d', 'phi', '--scenario', scenario], { cwd })).stdout;
     for (const interval of [50, 100, 250])
-      expect(await explained(`lossy-link.${interval}ms`)).toMatch(new RegExp(`every\\s${interval}\\sms`));
+      expect(await explained(`lossy-link.${interval}ms`)).toMatch(
+        new RegExp(`interval\\sof\\s${interval}\\sms`),
+      );
     expect(stdout).toMatch(/ explain .* --scenario [\w-]+\.100ms/);
   });
 

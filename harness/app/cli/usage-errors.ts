@@ -48,7 +48,7 @@ const READERS: readonly (readonly [text: RegExp, read: Reader])[] = [
 export function usageError({ message }: CommanderError, command: CommandUnknownOpts): FlatlineError {
   const text = message.replace(/^error: /, '');
   const name = fullName(command);
-  const rest = { where: `command ${name}`, fix: `see: ${name} --help` };
+  const rest = { where: `command ${name}`, fix: `see \`${name} --help\`` };
   for (const [pattern, read] of READERS) {
     const found = pattern.exec(text);
     if (found) return FlatlineError.from({ ...rest, ...read(...found.slice(1)) });

@@ -44,7 +44,7 @@ export function required<
     if (value !== undefined) return value;
     throw new FlatlineError('missing-value', `--analytic needs --${name}`, {
       where: `flag --${name}`,
-      fix: 'see: flatline tune --help',
+      fix: 'see `flatline tune --help`',
     });
   };
   return {
