@@ -133,7 +133,7 @@ export function nearest(name: string, known: Iterable<string>): string | undefin
     if (Math.abs(candidate.length - name.length) >= bestDistance) continue;
     const distance = editDistance(name.toLowerCase(), candidate.toLowerCase());
     // two edits turn many longer words into a two-letter name, such as "rate" into "at"
-    if (distance >= candidate.length && name.length > candidate.length) continue;
+    if (distance === 2 && candidate.length <= 2 && name.length > 2) continue;
     if (distance < bestDistance) {
       best = candidate;
       bestDistance = distance;

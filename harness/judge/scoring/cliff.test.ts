@@ -38,16 +38,16 @@ test('warns if slightly earlier or later deadlines change the false positives se
   expect(at250).toBe(at206);
   const [late, early, ...others] = warnings;
   expect(late).toBe(
-    `fixed timeout=200ms is on a cliff: with a 3% longer timeout, it would have ${at206} false positives instead of ${at200}`,
+    `a 3% longer timeout would give fixed timeout=200ms ${at206} false positives instead of ${at200}`,
   );
-  expect(early).toMatch(/^fixed timeout=206ms is on a cliff: with a 3% shorter timeout, .* instead of/);
+  expect(early).toMatch(/^a 3% shorter timeout would give fixed timeout=206ms .* instead of/);
   expect(others).toEqual([]);
 });
 
 test('replays a bounded sample of long trials', async () => {
   const { warnings } = await scored(lossy(2, '30m'), '200ms', '250ms');
   expect(warnings).toEqual([
-    expect.stringMatching(/^fixed timeout=200ms .* \(in a sample of 10000 heartbeats\)$/),
+    expect.stringMatching(/ fixed timeout=200ms .* \(in a sample of 10000 heartbeats\)$/),
   ]);
 });
 
