@@ -14,7 +14,7 @@ export default defineDetector({
   name: 'akka',
   title: 'φ accrual (Akka)',
   cite: 'akka-remote/src/main/scala/akka/remote/PhiAccrualFailureDetector.scala (akka/akka@9892c5e)',
-  rule: 'suspect when the suspicion level φ reaches `threshold`, allowing `pause` on top of the mean gap. Gaps that caused a suspicion are left out of the mean',
+  rule: 'suspect when the suspicion level φ reaches `threshold`. φ grows as the silence exceeds the mean gap between heartbeats plus `pause`. Gaps that caused a suspicion are left out of the mean',
   formula:
     'τ = T_last + mean + pause + y(threshold) · max(deviation, minStd),  φ(y) = log10(1 + exp(1.5976·y + 0.070566·y³))',
   params: {

@@ -12,7 +12,7 @@ export default defineDetector({
   name: 'bertier',
   title: 'Bertier',
   cite: 'Bertier, Marin, Sens, Implementation and Performance Evaluation of an Adaptable Failure Detector, DSN 2002',
-  rule: 'suspect when a heartbeat is later than predicted by `beta` times the mean prediction error plus `phi` times the mean absolute error',
+  rule: 'suspect when a heartbeat misses its predicted arrival by more than a margin. The margin is `beta` times the mean prediction error, plus `phi` times the mean absolute error',
   formula:
     'τ = EA(ℓ+1) + beta·delay + phi·var;  e = A − EA − delay,  delay ← delay + gamma·e,  var ← var + gamma·(|e| − var)',
   params: {

@@ -11,7 +11,7 @@ export default defineDetector({
   name: 'control-chart',
   title: 'EWMA control chart',
   cite: 'Roberts, Control Chart Tests Based on Geometric Moving Averages, Technometrics 1(3), 1959',
-  rule: 'suspect when the current gap would raise the weighted mean gap above its control limit',
+  rule: 'suspect when the current silence, counted as a gap, would raise the moving average of the gaps above a limit. The limit is the normal mean gap plus `l` standard deviations of that average',
   formula: 'τ = T_last + (UCL − (1−λ)·z)/λ;  z ← λ·x + (1−λ)·z,  UCL = μ0 + l·σ0·√(λ/(2−λ)·(1 − (1−λ)^2k))',
   params: {
     l: z

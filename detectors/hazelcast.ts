@@ -13,7 +13,7 @@ export default defineDetector({
   name: 'hazelcast',
   title: 'φ accrual (Hazelcast)',
   cite: 'com.hazelcast.internal.cluster.fd.PhiAccrualFailureDetector (hazelcast/hazelcast@9445eea), PhiAccrualClusterFailureDetector (@037f064)',
-  rule: 'suspect when the suspicion level φ reaches `threshold`, allowing `pause` on top of the mean gap. The mean includes gaps that caused a suspicion',
+  rule: 'suspect when the suspicion level φ reaches `threshold`. φ grows as the silence exceeds the mean gap between heartbeats plus `pause`. The mean includes gaps that caused a suspicion',
   formula:
     'τ = T_last + mean + pause + y(threshold) · max(deviation, minStd),  φ(y) = log10(1 + exp(1.5976·y + 0.070566·y³))',
   params: {

@@ -10,7 +10,7 @@ export default defineDetector({
   name: 'pull-score',
   title: 'pull score',
   cite: 'Aguilera et al., Microsecond Consensus for Microsecond Applications, OSDI 2020; leader-switch.hpp (LPD-EPFL/mu@06a92b0)',
-  rule: 'suspect when a score falls to `alive`. The observer polls periodically, and adds `gain` if it finds a new heartbeat or subtracts 1 if not',
+  rule: 'suspect when the peer’s score falls to `alive`. The observer polls once per `period`. A poll that finds a new heartbeat adds `gain` to the score, and any other poll subtracts 1',
   formula: 'τ = first read after T_last + (score − alive)·period',
   params: {
     alive: z

@@ -10,7 +10,7 @@ export default defineDetector({
   name: 'two-window',
   title: '2W-FD',
   cite: 'Tomsic, Sens, Garcia, Arantes, Sopena, 2W-FD: A Failure Detector Algorithm with QoS, IPDPS 2015',
-  rule: 'suspect when a heartbeat is `alpha` later than both a short and a long window of past arrivals predict',
+  rule: 'suspect when a heartbeat is `alpha` later than expected. Its arrival is predicted from a short and from a long window of past arrivals, and the later prediction counts',
   formula: 'τ = max(EA_short(ℓ+1), EA_long(ℓ+1)) + alpha',
   params: {
     alpha,

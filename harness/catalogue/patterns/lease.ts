@@ -22,7 +22,7 @@ export default definePattern({
   name: 'lease',
   description:
     'the first node stores a lease, the second node holds and renews it, and the other nodes take over when it expires',
-  cite: 'client-go’s leaderelection.go, with its retry period of 2 s as the interval: 15 s until a lease expires, 10 s to renew it',
+  cite: 'client-go’s leaderelection.go, whose retry period of 2 s is the heartbeat interval. At that interval, a lease expires after 15 s, and the holder has 10 s to renew it',
   counts: 'suspect',
   watches: (node, peer) => (node === FIRST ? peer === STORE : node !== STORE && peer === FIRST),
   params: {

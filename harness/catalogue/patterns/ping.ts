@@ -6,7 +6,7 @@ const SEQ_BYTES = 4;
 export default definePattern({
   name: 'ping',
   description: 'each node pings all other nodes, and suspects a peer after several failed pings',
-  cite: 'Kubernetes probes: timeout=0.1 pause=0.9; Elasticsearch’s FollowersChecker: timeout=10 pause=1',
+  cite: 'Kubernetes probes (to model them, set timeout=0.1 pause=0.9); Elasticsearch’s FollowersChecker (set timeout=10 pause=1)',
   counts: 'suspect',
   most: { nodes: 200, why: 'each node pings all others' },
   params: {

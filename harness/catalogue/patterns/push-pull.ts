@@ -6,7 +6,7 @@ const UNHEARD = 2;
 export default definePattern({
   name: 'push-pull',
   description:
-    'like push, but a heartbeat counts only if it confirms that its sender hears the receiver, so both nodes detect a one-way link failure',
+    'each node sends heartbeats to all others. Node A counts a heartbeat from B only if it confirms that B hears A, so both nodes detect a one-way link failure',
   cite: 'Remote state in BFD, RFC 5880',
   create(_, node) {
     /** Heartbeats that this node has sent to each peer since it last heard of it. */

@@ -15,7 +15,7 @@ const BATCH = 0.1;
 export default definePattern({
   name: 'rapid',
   description:
-    'ten observers probe each node, and all nodes with enough alerts are removed together. The model omits the consensus round on this removal',
+    'ten observers probe each node, and raise an alert if probes fail. All nodes with enough alerts (9 by default) are removed from the cluster together. The model omits the consensus round on this removal',
   cite: 'Suresh et al., USENIX ATC 2018; lalithsuresh/rapid: MultiNodeCutDetector.java, PingPongFailureDetector.java; its defaults, with 1 s as the interval',
   counts: 'dead',
   most: { nodes: 1000, why: 'every observer broadcasts each alert to all nodes' },

@@ -3,6 +3,27 @@ import type { Item } from '../../app/cli/catalogue.ts';
 import { itemsOf } from './items.ts';
 import { bullets, code, contents, page, parameterTable, sentence, table } from './markdown.ts';
 
+/** What the symbols mean that the introduction of the page does not define. */
+const SYMBOLS: Readonly<Record<string, string>> = {
+  missed:
+    'Each `mode` has its formula. A slot is the time between two checks. kept is the number of earlier misses that `reset` has not cleared.',
+  'nfd-u': 'The time of sending is that of heartbeat ℓ.',
+  'nfd-s': 'The time of sending is that of heartbeat ℓ.',
+  chen: 'A_i is the arrival time of heartbeat i, and s_i is its sequence number.',
+  bertier:
+    'A is the actual arrival time, and e is the prediction error. delay is the moving average of A − EA, and var is the moving average of |e|.',
+  rto: 'x is the newest gap, SRTT is the moving average of the gaps, and RTTVAR is their mean deviation.',
+  sfd: 'SM is the safety margin. It is corrected after every `slot` heartbeats.',
+  phi: 'Z is a standard normal variable. mean and deviation are those of the last `window` gaps.',
+  akka: 'y(threshold) is the number of standard deviations y at which φ(y) equals `threshold`.',
+  hazelcast: 'y(threshold) is the number of standard deviations y at which φ(y) equals `threshold`.',
+  exponential: 'E is the threshold as the paper writes it: 1 − 10^−threshold.',
+  weibull: 'scale and shape describe the Weibull distribution that is fitted to the last `window` gaps.',
+  kappa:
+    'c is how much a heartbeat counts, from 0 to 1, given how late it is. x is how late the next heartbeat must be for the sum κ to reach `threshold`.',
+  'pull-score': 'A read is one poll. score is the score after the first poll that sees the last heartbeat.',
+};
+
 export function detectorsPage(): string {
   const detectors = itemsOf('detectors');
   return page('Detectors', [
@@ -27,6 +48,7 @@ function detectorSection(detector: Item): string[] {
     bullets([
       `Name: ${title}`,
       ...(formula ? [`Formula: ${code(formula)}`] : []),
+      ...(SYMBOLS[detector.name] ? [`Symbols: ${SYMBOLS[detector.name]}`] : []),
       ...(margin ? [`Margin parameter: ${code(margin)}`] : []),
       `Source: ${detector.cite}`,
     ]),

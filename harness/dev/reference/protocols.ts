@@ -17,7 +17,7 @@ export function protocolsPage(): string {
     ...protocols.flatMap(protocolSection),
     '## Parameters of every protocol',
     descriptionTable('parameter', itemsOf('savings')),
-    'If you give a protocol its own `interval`, reports and the `interval_ms` column of `metrics.csv` show that interval. The warm-up, the default detector and `system:` models are still scaled to the scenario’s interval. To change the scenario’s interval too, use `--interval` instead.',
+    'If you give a protocol its own `interval`, reports and the `interval_ms` column of `metrics.csv` show that interval. The scenario’s interval still determines the length of the warm-up, and the durations of the default detector and of models such as `system:akka`. To change the scenario’s interval too, use `--interval` instead.',
   ]);
 }
 
@@ -27,7 +27,7 @@ function protocolSection(protocol: Item): string[] {
     `## ${protocol.name}`,
     sentence(protocol.description),
     bullets([
-      `Suspicions: ${judged === 'by itself' ? 'raised by the protocol' : 'raised by the detectors of the run'}`,
+      `Suspicions: ${judged === 'by itself' ? 'raised by the protocol' : 'raised by the detectors that you select, such as `-d phi`'}`,
       `Cluster size: ${nodes!.replace(': ', ' nodes, because ')}`,
       ...(protocol.cite ? [`Source: ${protocol.cite}`] : []),
     ]),
