@@ -25,8 +25,8 @@ export interface FaultFacts {
 
 const TRUTHS = {
   crash: 'the peer is down, so a suspicion is correct',
-  stall: '`truth.paused` in the scenario decides whether a suspicion is a false positive',
-  partition: '`truth.partitioned` in the scenario decides whether a suspicion is a false positive',
+  stall: 'a suspicion is a false positive, unless the scenario sets `truth.paused: suspect`',
+  partition: 'a suspicion is a false positive, unless the scenario sets `truth.partitioned: suspect`',
   none: 'the peer is up, so a suspicion is a false positive',
 };
 

@@ -3,6 +3,12 @@ import type { Item } from '../../app/cli/catalogue.ts';
 import { itemsOf } from './items.ts';
 import { bullets, contents, page, parameterTable, sentence } from './markdown.ts';
 
+const TARGETS: Readonly<Record<string, string>> = {
+  '`node`': 'the nodes that the `node` key names',
+  '`from`, `to`, `ways`':
+    'the links from the nodes in `from` to the nodes in `to`; `ways` selects one direction or both',
+};
+
 export function faultsPage(): string {
   const faults = itemsOf('faults');
   return page('Faults', [
@@ -19,10 +25,7 @@ function faultSection(fault: Item): string[] {
   return [
     `## ${fault.name}`,
     sentence(fault.description),
-    bullets([
-      `Target: ${affects!.startsWith('`') ? `selected with ${affects}` : affects}`,
-      `Scoring: ${truth}`,
-    ]),
+    bullets([`Target: ${TARGETS[affects!] ?? affects}`, `Scoring: ${truth}`]),
     ...parameterTable(fault),
   ];
 }

@@ -8,7 +8,7 @@ import { type JsonSchema, nestedKeys, type SchemaKey, typeOf } from './schema-ke
 
 const ALLOWANCE = [
   '## Allowance',
-  'After the warm-up, a restart, a pause or a healed partition, a live peer must be trusted again within the allowance. A suspicion that lasts longer is a [persistent false positive](../results.md#persistent-suspicions), even during `rewarm`.',
+  'The allowance is the time that a detector, protocol or system has to trust a live peer again after the warm-up, a restart, a pause or a healed partition. A suspicion that lasts longer is a [persistent false positive](../results.md#persistent-suspicions), even during `rewarm`, the period after a restart in which other false positives are not counted.',
   table(
     ['under test', 'the allowance starts', 'default length'],
     [
@@ -31,8 +31,8 @@ const ALLOWANCE = [
   ),
   bullets([
     'For protocols and real systems, the allowance is extended by 20 times the longest link delay.',
-    'If a detector runs on a protocol, the allowances of both apply. The detector’s allowance alone is not enough: it starts at the first heartbeat, which a broken protocol may never deliver.',
-    '`truth.allowance` overrides the length for every configuration in the scenario.',
+    'If a detector gets its heartbeats from a protocol such as gossip, each has its own allowance. The peer must be trusted again before the first of the two ends. The detector’s allowance alone is not enough: it starts at the first heartbeat, which a broken protocol may never deliver.',
+    'The scenario key `truth.allowance` sets the length of the allowance for every configuration in the scenario.',
     'If a system does not log when it trusts a peer again, no allowance applies, because flatline cannot tell when its suspicions end.',
   ]),
 ];
