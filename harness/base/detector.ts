@@ -14,8 +14,9 @@ import {
 export type { Ms } from './model.ts';
 
 /**
- * Monitors one peer: takes heartbeats and returns deadlines. A detector must not use clocks, timers or randomness,
- * so that the same heartbeats give the same deadlines in live runs, simulations and replays.
+ * Monitors one peer: takes each heartbeat and returns a deadline, the time at which it will suspect the peer unless
+ * another heartbeat arrives. A detector must not use clocks, timers or randomness, so that the same heartbeats give
+ * the same deadlines in live runs, simulations and replays.
  */
 export interface Detector {
   /**
@@ -82,7 +83,8 @@ export interface DetectorDefinition<P = Record<string, unknown>> {
 }
 
 /**
- * A detector whose deadline is `centre + margin · spread`, where one parameter controls only the margin. `flatline
+ * A detector that computes its deadline as `centre + margin · spread`: for example, the expected arrival time plus 3
+ * (the margin) standard deviations. One parameter sets the margin, and has no effect on centre or spread. `flatline
  * tune` computes centre and spread once for all values of that parameter.
  */
 export interface Family<P> {

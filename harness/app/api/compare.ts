@@ -20,7 +20,10 @@ import { findSide, isVersion, runVersion, titleOf, type Version } from './sides.
 /** One shows how fast crashes are detected, the other how often live peers are suspected. */
 const DEFAULT_SCENARIOS = ['crash', 'lossy-link'];
 
-/** The options of `compare()`. If a side is a commit or `.`, flatline runs that side first. */
+/**
+ * The options of `compare()`. If you compare a commit or `.` (the working tree), flatline first runs the scenarios
+ * on that version of your repository.
+ */
 export interface CompareOptions {
   /** Ignore relative differences below these margins (default: `{ time: 0.05, rate: 0.1 }`, which is 5% and 10%). */
   readonly margins?: Partial<Margins> | undefined;
@@ -80,7 +83,10 @@ const optionsSchema = z.strictObject({
   log: any.optional(),
 });
 
-/** One side of a comparison: a result of `run()`, a run ID, a baseline file, a commit, `.` or `latest`. */
+/**
+ * One of the two things to compare: a result of `run()`, a run ID, a baseline file, a commit, `.` (the working tree)
+ * or `latest` (the most recent run).
+ */
 export type Comparable = string | RunResult;
 
 export async function compare(

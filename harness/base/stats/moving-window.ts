@@ -1,8 +1,9 @@
 /**
  * Mean and population standard deviation of the last `size` samples, in constant time per sample.
  *
- * Samples are stored as offsets from a base near them, because squares of large, nearly equal numbers would cancel. Base and sums
- * are recomputed each time the window wraps, so rounding errors do not add up over millions of heartbeats.
+ * Each sample is stored as its offset from a base value close to the samples. Otherwise, computing the variance
+ * would subtract large, nearly equal squares and lose precision. The base value and the running sums are recomputed
+ * after every `size` samples, so rounding errors do not add up over millions of heartbeats.
  */
 export class RunningWindow {
   readonly #size: number;

@@ -249,7 +249,8 @@ export type FormatName = (typeof formatNames)[number];
 /**
  * Defines the model of a system. Make the result the default export of its file.
  *
- * Takes the fields of `System`. The fields below are typed with the names of your settings.
+ * Takes the fields of `System`. In the fields below, TypeScript knows the setting names that you declare in
+ * `settings`, and rejects any other name.
  */
 export function defineSystem<const S extends Readonly<Record<string, SystemSetting>>>(
   description: Description<S>,

@@ -101,8 +101,8 @@ export interface RealSystem<Setting extends string = string> {
 }
 
 /**
- * A client that writes to a real system during a trial. flatline calls `write` in a loop. It calls `find` before
- * the first write and after each failed write.
+ * A client that writes to a real system during a trial. flatline calls `write` in a loop. Before the first write and
+ * after each failed write, it calls `find` to locate the node that accepts writes.
  */
 export interface SystemClient {
   /**

@@ -23,8 +23,8 @@ export interface ContractOptions {
 }
 
 /**
- * Returns the clauses of the detector contract, for use in your own tests. `check` throws a `BrokenClause` if the
- * detector violates the clause.
+ * Returns the rules (clauses) that every detector must follow, for use in your own tests. Each clause has a `check`
+ * function, which throws a `BrokenClause` if the detector violates that clause.
  */
 export function contractOf(
   definition: DetectorDefinition,
