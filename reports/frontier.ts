@@ -167,7 +167,7 @@ function longerRunText(
   if (open.length === 0) return undefined;
   const observe = greatest(open.map((step) => step.observe!));
   const intervals = fewOf(open.map(({ interval }) => showHeartbeatInterval(interval)));
-  const problem = `There is no winner yet at ${intervals}.`;
+  const problem = `There is no winner yet with a heartbeat every ${intervals}.`;
   if (run.shard) return { text: `${problem} Merge all shards first with flatline merge.` };
   const scenarios = groups.flatMap((group) => group.scenarios);
   const everyLabel = scenarios[0]!.rows.map(({ label }) => label);

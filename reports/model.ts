@@ -246,7 +246,7 @@ export function compact(table: Table, fits: (table: Table) => boolean): Table {
         ? [`${table.rows.length === 1 ? 'also' : 'in every row'}: ${alike.join(' · ')}`]
         : []),
       ...(named.length > 0
-        ? [`columns that only fit in the HTML and Markdown reports: ${named.join(' · ')}`]
+        ? [`columns left out here for lack of space (see the HTML or Markdown report): ${named.join(' · ')}`]
         : []),
     ],
   });

@@ -62,7 +62,9 @@ function verdictText(finding: RepeatedLive, nameOf: NameOf): string {
 
 function uncomparedText(finding: RepeatedLive, nameOf: NameOf): string[] {
   const names = withAgreement(finding, 'no interval').map(({ candidate }) => nameOf(candidate));
-  return names.length === 0 ? [] : [`There is too little data to compare the rates of ${fewOf(names)}.`];
+  return names.length === 0
+    ? []
+    : [`There is too little data to compare the live and simulated rates for ${fewOf(names)}.`];
 }
 
 /** The best configuration, and one that disagrees. The table has all others. */

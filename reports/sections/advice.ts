@@ -115,7 +115,7 @@ function basisOf(result: AdviceResult, system: System): Block[] {
     ...damageNotes(result.damaged),
     ...(every > 1
       ? [
-          `Only 1 heartbeat in ${round(every)} was used, because the heartbeat interval of ${title} is ${duration(interval)}.`,
+          `Only 1 in ${round(every)} heartbeats of the trace was used, to match the heartbeat interval of ${title} (${duration(interval)}).`,
           ...(Number.isInteger(every)
             ? []
             : [`Gaps may be up to ${duration(about.interval)} longer or shorter than shown.`]),

@@ -85,7 +85,7 @@ function peersText({ peers, rows }: BenchResult): string {
   const fewer = rows
     .filter(({ state }) => state.peers < peers)
     .map(({ label, state }) => `${label}: ${state.peers}`);
-  const text = `Memory is averaged over ${peers} detector instances, each with a full window`;
+  const text = `Memory is averaged over ${peers} detector instances, each with a full window of past heartbeats`;
   return fewer.length === 0
     ? `${text}.`
     : `${text}. Slow detectors were measured with fewer instances (${fewer.join(', ')}).`;

@@ -58,7 +58,7 @@ function describeConfidence(what: string, trials: number): string {
   const bound = formatPercent(1 - 0.05 ** (1 / trials));
   return [
     `Each duration was tested in ${trials} ${trials === 1 ? 'trial' : 'trials'}.`,
-    `With this sample size, a ${what} that caused no false positive could still cause one in up to ${bound} of trials (95% confidence).`,
+    `Even if a ${what} caused no false positive here, the chance that it causes one in a trial may be up to ${bound} (95% confidence).`,
   ].join('\n');
 }
 

@@ -93,7 +93,7 @@ test.each<[string, Seen[], string[]]>([
       { times: [50], hours: 0.1, falsePositives: 9 },
     ],
     [
-      'No winner yet: fixed 1s and fixed 2s could still be the best; fixed 3s had more false positives. The run is too short to find the fastest with at most 1 false positive per link-hour. Run longer to decide (up to 2.9 seconds on this machine): flatline run crash --simulate 40m -d fixed:timeout=1s fixed:timeout=2s',
+      'No winner yet: fixed 1s and fixed 2s could still be the best; fixed 3s had more false positives. The run is too short to tell which configuration detects crashes fastest with at most 1 false positive per link-hour. Run longer to decide (up to 2.9 seconds on this machine): flatline run crash --simulate 40m -d fixed:timeout=1s fixed:timeout=2s',
     ],
   ],
   [

@@ -114,7 +114,7 @@ test('a rate without an interval is not counted as agreeing', () => {
   const scenarios = [simulation, { ...live, rows: [fixed, unbounded] }];
   const given = { ...result, scenarios, findings: findingsOf({ ...result, scenarios }) };
   expect(said(given)).toContain(
-    'agree for 1 of 2 configurations. There is too little data to compare the rates of patient 3s.',
+    'agree for 1 of 2 configurations. There is too little data to compare the live and simulated rates for patient 3s.',
   );
   expect(cellsOf(given)[0]).toEqual(['patient 3s', '40', '< 0.25', 'too little data']);
 });

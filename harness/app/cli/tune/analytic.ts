@@ -149,7 +149,7 @@ function settings(
     '',
     ...aligned([head, ...rows]),
     '',
-    'This assumes independent losses and delays. Loss bursts and TCP retransmissions cause more false positives, so verify the result on a trace of your network.',
+    'This assumes that each heartbeat is lost or delayed independently of the others. Loss bursts and TCP retransmissions cause more false positives, so verify the result on a trace of your network.',
   ];
 }
 

@@ -8,7 +8,7 @@ export const deadlines: readonly Clause[] = [
     check: (subject) => requireFiniteDeadlines(subject),
   },
   {
-    sentence: 'returns finite deadlines with every value of its grid',
+    sentence: 'returns finite deadlines with every parameter value listed in its `grid`',
     check(subject) {
       for (const [param, values] of Object.entries(subject.definition.grid(subject.context))) {
         for (const value of values ?? []) {

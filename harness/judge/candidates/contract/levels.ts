@@ -52,7 +52,7 @@ export const levels: readonly Clause[] = [
   },
   {
     sentence:
-      'returns centre + margin · spread if it has a family, and only the margin depends on its parameter',
+      'if it defines `family`: the deadline is centre + margin · spread, and `family.param` changes only the margin',
     check(subject) {
       const { definition, params, context } = subject;
       const { family } = definition;
@@ -94,7 +94,8 @@ export const levels: readonly Clause[] = [
     },
   },
   {
-    sentence: 'never suspects earlier when the parameter of its family is higher',
+    sentence:
+      'if it defines `family`: raising the parameter named in `family.param` never makes it suspect earlier',
     check({ definition, params, context }) {
       const { family } = definition;
       const grid = family && definition.grid(context)[family.param];
