@@ -8,7 +8,7 @@ const MIN_TIME = 1;
 const MAX_TIME = 60_000;
 const HELP = `
 Each detector runs in its own thread, so detectors cannot affect each other's JIT compilation. Absolute times depend
-on the machine. Compare detectors by their ratio to the "bare loop" row, which times a loop that only stores the last arrival.`;
+on the machine. To compare detectors, divide each one’s time by the time in the "bare loop" row. That row measures a loop that only stores the last arrival time.`;
 
 export function benchCommand(terminal: Terminal) {
   return new Command('bench')

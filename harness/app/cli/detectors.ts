@@ -27,13 +27,13 @@ export function detectorsCommand(terminal: Terminal) {
 
 function checkCommand(terminal: Terminal) {
   return new Command('check')
-    .description('Check that detectors follow the rules of the detector contract')
+    .description('Check detectors against the rules that all detectors must obey')
     .argument(
       '[detectors...]',
       'detectors to check, such as phi or ./my-detector.ts:alpha=2 (default: all built-in detectors)',
     )
     .option('--json', 'print the result as JSON')
-    .addHelpText('after', '\nExits 1 if a detector violates the contract.')
+    .addHelpText('after', '\nThe output lists each rule. Exits 1 if a detector breaks one.')
     .action(async (named, options) => {
       const wanted = named.length > 0 ? named : Object.keys(detectors);
       const candidates = await namedCandidates(wanted, INTERVAL, 'argument [detectors...]');

@@ -13,7 +13,7 @@ Examples
   Summarize the last seven days, and recommend whether to change the settings:
     flatline letter
 
-  Print the digest every Monday at 08:00 (a crontab line):
+  Print the weekly summary every Monday at 08:00 (a crontab line):
     0 8 * * 1  cd /srv/flatline && npx flatline letter
 
 Exit codes (the same as for flatline tune)
@@ -31,7 +31,7 @@ export function letterCommand(terminal: Terminal) {
     )
     .option(
       '--settings <file>',
-      "with --system: a file that contains its settings (default: the system's defaults)",
+      "settings file of the system named by --system (default: the system's defaults)",
     )
     .option('--ignore-unread', IGNORE_UNREAD)
     .option('--use-defaults', USE_DEFAULTS)
@@ -51,10 +51,10 @@ export function letterCommand(terminal: Terminal) {
     )
     .option(
       '--time-zone <name>',
-      'time zone of the digest, such as Europe/Berlin (default: the local time zone)',
+      'time zone of the weekly summary, such as Europe/Berlin (default: the local time zone)',
       timeZone,
     )
-    .option('--json', 'print the digest as JSON')
+    .option('--json', 'print the weekly summary as JSON')
     .addHelpText('after', HELP)
     .action(async (folder, { json, until = Date.now(), target = [], timeZone: zone, ...setting }) => {
       const { settingInUse, settingOfRecording } = await import('../api/setting-in-use.ts');

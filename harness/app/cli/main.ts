@@ -99,7 +99,7 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, CommandEntry>>>> =
       load: async () => (await import('./explain.ts')).explainCommand,
     },
     report: {
-      description: 'Regenerate the reports of a run, even if it was killed',
+      description: 'Regenerate the reports of a finished or killed run',
       guides: ['results.md', 'figures.md'],
       load: async () => (await import('./report.ts')).reportCommand,
     },
@@ -126,7 +126,7 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, CommandEntry>>>> =
       load: async () => (await import('./validate.ts')).validateCommand,
     },
     detectors: {
-      description: 'Create a detector, or check one against the detector contract',
+      description: 'Create a detector, or check that one obeys the required rules',
       guides: ['detectors.md'],
       load: async () => (await import('./detectors.ts')).detectorsCommand,
     },

@@ -22,7 +22,7 @@ flatline injects no faults of its own: it only runs the commands that you pass.
 {n} is replaced with a unique number for each write. Store it as a bigint, because it can overflow a signed
 32-bit integer. With an address such as redis-sentinel://, flatline finds the current leader as a real client does.
 
-Alternatively, --client starts a long-running program that reads one number per line from standard input and writes it to the cluster. The program prints the
+Alternatively, --client starts a long-running program that reads one number per line from standard input and stores each number in the cluster. The program prints the
 number once the write is stored. If the write fails, it prints the number and an error message.
 
 Examples
@@ -68,16 +68,16 @@ export function outageCommand(terminal: Terminal) {
     )
     .option(
       '--before <command>',
-      'command to run before each trial, for example to set a timeout. If you repeat the flag, each command is measured as a separate configuration',
+      'command to run before each trial, for example to set a timeout. If you repeat the flag, flatline runs and reports a separate set of trials for each command',
       collect,
     )
     .option(
       '--read <command>',
-      'command that prints the {n} of every write that the cluster has stored, so that flatline can find lost writes',
+      'command that prints the unique number of every write that the cluster has stored, so that flatline can find lost writes. flatline substitutes this number for {n} in --write',
     )
     .option(
       '--ok <pattern>',
-      "regular expression that a write command's output must match to count as a success. For HTTP writes, it names the redirect statuses to accept, such as '^302'",
+      "regular expression that a write command's output must match to count as a success. For HTTP writes, a redirect also counts as a success if its status matches the expression, such as '^302'",
       pattern,
     )
     .option('--times <number>', 'number of trials per configuration', wholeNumber(1), 5)
@@ -92,7 +92,7 @@ export function outageCommand(terminal: Terminal) {
     )
     .option(
       '--max-lost <number>',
-      'fail if the cluster loses more than this many acknowledged writes in all trials together, however recently they were acknowledged',
+      'fail if the cluster loses more than this many acknowledged writes in all trials together. Even writes acknowledged just before the fault count',
       wholeNumber(0),
     )
     .addOption(
@@ -103,7 +103,7 @@ export function outageCommand(terminal: Terminal) {
     )
     .option(
       '--patience <time>',
-      'request timeout of each write (default: 5s with --write; the same as --limit with --client)',
+      'request timeout of each write (default: 5s; with --client, the value of --limit)',
       duration,
     )
     .option(
@@ -114,12 +114,12 @@ export function outageCommand(terminal: Terminal) {
     .option('--calm <time>', 'end a trial once writes have succeeded for this long (default: 5s)', duration)
     .option(
       '--limit <time>',
-      'how long to wait for the cluster to recover (default: 2m). flatline always waits at least as long as the downtime that --max or --threshold allows',
+      'how long to wait for the cluster to recover (default: 2m). If --max or --threshold allows a longer downtime, flatline waits at least that long',
       duration,
     )
     .option(
       '--system <name>',
-      'the system whose log --log follows, so that flatline can parse it, such as redis-sentinel:down-after-milliseconds=5000',
+      'the system that the cluster runs, such as redis-sentinel:down-after-milliseconds=5000; tells flatline how to parse the output of --log',
     )
     .option('--settings <file>', 'settings file of the system named by --system')
     .option('--ignore-unread', IGNORE_UNREAD)

@@ -62,7 +62,7 @@ export const runOptions = {
   budget: {
     flag: [
       '--budget <rate>',
-      'highest acceptable false-positive rate per link, such as 10/h or 1/d. flatline uses it to choose the best configuration; exceeding it does not fail the run (default: the threshold on false_positive_rate if there is one, otherwise 1/h)',
+      'highest acceptable false-positive rate per link, such as 10/h or 1/d. The fastest configuration within this rate is reported as the best. A higher rate does not fail the run (default: the limit that your thresholds set for false_positive_rate, if any, otherwise 1/h)',
     ],
     ...inBoth(
       positiveRate,
@@ -106,7 +106,7 @@ export const runOptions = {
   patience: {
     flag: [
       '--patience <time...>',
-      'with --system: request timeouts to test, such as 500ms 5s. flatline runs one client per timeout, and checks thresholds against the first client (default: 500ms, and a second client with the timeout of the system’s most common client library, if known)',
+      'with --system: request timeouts of the clients that write to the system, such as 500ms 5s. flatline runs one client per timeout. Thresholds apply only to the first client’s results (default: 500ms and, if known, the default timeout of the system’s most common client library)',
     ],
     ...inBoth(
       z.array(time).min(1).max(8),
@@ -123,7 +123,7 @@ export const runOptions = {
   network: {
     flag: [
       '--network <network>',
-      'network conditions for the run. Pass a trace file to replay its longest gap between heartbeats. Or pass regions, such as azure:eastus,westeurope or my-sites.csv:berlin,paris, to add the delays between them (default: set by the scenario)',
+      'network conditions for the run. Pass a trace (a file of recorded heartbeats) to replay the delay and loss around its longest gap between heartbeats. Or pass regions, such as azure:eastus,westeurope or my-sites.csv:berlin,paris, to add the delays between them (default: set by the scenario)',
     ],
     ...inBoth(
       text,

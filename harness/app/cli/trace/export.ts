@@ -22,7 +22,7 @@ Formats:
 ${NAMES.map((name) => `  ${name.padEnd(8)} ${exportFormats[name].description}`).join('\n')}
 
 In csv, parquet and npy, times are in milliseconds since the start of the trial. If a sender
-restarted, an extra column named incarnation tells the runs of that sender apart. If there are several trials, a trial column is added.
+restarted, an extra column named incarnation separates its heartbeats before and after each restart. If there are several trials, a trial column is added.
 
 To share a trace without names, run:
   flatline trace export prod.fltrace --anonymous

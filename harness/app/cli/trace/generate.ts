@@ -37,7 +37,7 @@ Burst loss follows the Gilbert model: the link alternates between a good state a
   mean=4,rate=0.5%        bursts of 4 heartbeats on average, 0.5% of all heartbeats lost
   enter=0.1%,leave=25%    probability per heartbeat of entering and leaving the bad state
 
-The same options and seed produce the same trace. Each part of the model has its own random numbers. For example, changing --delay does not change which packets --loss drops.`;
+The same options and seed produce the same trace. Delay, loss and the other parts of the model draw their random numbers independently. For example, changing --delay does not change which packets --loss drops.`;
 
 function distributionHelp([name, { why, params, quantiles }]: [string, DistributionKind]): string {
   const all = { ...params, ...(quantiles && { 'p50, …': quantiles }) };

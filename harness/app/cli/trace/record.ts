@@ -27,7 +27,7 @@ Send one heartbeat per UDP datagram, or per line on a TCP connection:
 
 The sequence number (seq) and the send time (sent_ms) are optional. A sender without a name is identified by its address
 and port. If a sender's sequence numbers start over, flatline records a restart. flatline accepts a new sender as a peer
-after three heartbeats with increasing sequence numbers. A sender without sequence numbers needs ten heartbeats.
+after three heartbeats with increasing sequence numbers. A sender without sequence numbers is accepted after ten heartbeats.
 
 Heartbeats are saved continuously, so you can still read <file>.part if the recorder is killed. Unless you set --peers, any host that can reach
 the port can send heartbeats. Change --host only on a trusted network. The guide has example senders.`;

@@ -50,22 +50,22 @@ Examples
   Ping two hosts, and see what a 5 s timeout would do:
     flatline watch -d fixed:timeout=5s <(ping db1) <(ping db2)
 
-  Show what flatline watch records on three nodes in a single view:
+  Combine the recordings of three flatline watch processes in one view:
     flatline watch n1/.flatline/watch n2/.flatline/watch n3/.flatline/watch
 
-  Compare the suspicions that Akka logs with those that flatline predicts:
+  Check whether Akka’s log reports peers as down when flatline predicts it:
     flatline watch --system akka --settings application.conf --udp 7700 akka.log`;
 
 export function watchCommand(terminal: Terminal) {
   return new Command('watch')
     .argument(
       '[file...]',
-      'files or pipes to read heartbeats from; use - for standard input. To view other flatline watch processes, pass their output directories (default: listen on the network)',
+      'files or pipes to read heartbeats from; use - for standard input. To see what other flatline watch processes are recording, pass their output directories (default: listen on the network)',
     )
     .option('--system <name>', 'the system that you run, such as akka (see: flatline list systems)')
     .option(
       '--settings <file>',
-      "with --system: a file that contains its settings (default: the system's defaults)",
+      "settings file of the system named by --system (default: the system's defaults)",
     )
     .option('--ignore-unread', IGNORE_UNREAD)
     .option('--use-defaults', USE_DEFAULTS)
