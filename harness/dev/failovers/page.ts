@@ -36,7 +36,7 @@ export function tablesOf(measured: readonly MeasuredProduct[]): string {
     'Measured by a client with a 0.5 s request timeout.',
     table('system', all.filter(clientOf), nameOf, outageCell),
     '### Time until all nodes detected the fault',
-    'These systems provide only membership, so they have no write downtime.',
+    'These systems only track which nodes are in the cluster. They accept no writes, so they have no write downtime.',
     table(
       'system',
       all.filter((one) => !clientOf(one)),

@@ -9,7 +9,7 @@ export function systemsPage(): string {
     'The built-in models of systems that rely on heartbeats, with their default timing and their sources.',
     'Use `system:<name>` wherever you can name a detector. `flatline explain system:<name>` lists the settings of a system. The [systems guide](../systems.md) shows how to run a real system.',
     bullets([
-      'flatline scales the durations of a model to the heartbeat interval of the scenario. Set `scale=1` to keep the original durations.',
+      'If a scenario sends heartbeats 20 times as often as the real system, flatline makes the durations in the model, such as its timeout, 20 times shorter. Other ratios scale likewise. Set `scale=1` to keep the original durations.',
       '*Tolerates* is the longest time that a peer can be silent before it is suspected. It assumes that all earlier heartbeats were on time.',
       '*Program* is what `flatline run --system` starts. If the program is missing, flatline installs the listed version.',
     ]),
