@@ -1,5 +1,5 @@
 /** The package as somebody else gets it: packed, unpacked into an empty project, run there with files of their own. */
-import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
@@ -81,6 +81,8 @@ test('the files of all guides work in an empty project', async () => {
   const bundled = [...list.stderr.matchAll(/\/dist\/packages\/(.*)\.js$/gm)].map(([, name]) => name);
   expect(bundled).toEqual(['@commander-js/extra-typings']);
   expect(list.stdout).toBe((await flatline(['list'])).stdout);
+  // the README's scenario is meant to fail, and the project of `init` would include it
+  rmSync(join(project, 'scenarios/lossy.yaml'));
   // what it writes into a project runs there
   for (const verb of [
     ['init', '--no-install'],

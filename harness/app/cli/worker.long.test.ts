@@ -71,7 +71,7 @@ describe.skipIf(program === undefined)('workers', { timeout }, () => {
       expect(contentOf(cwd)).toEqual(await alone());
       for (const worker of workers.slice(2)) worker.kill('SIGINT');
       for (const worker of workers.slice(2)) {
-        const computed = Number(/computed (\d+) piece/.exec((await worker).stderr)![1]);
+        const computed = Number(/processed (\d+) job/.exec((await worker).stderr)![1]);
         expect(computed).toBeGreaterThan(0);
         expect(computed).toBeLessThanOrEqual(GROUPS);
       }
