@@ -15,7 +15,7 @@ export default defineWrapper<number>({
     .min(1)
     .max(1000)
     .describe(
-      'Lengthens the timeout after missed heartbeats, as Lifeguard does. Each miss adds 1 to a score, and the timeout is multiplied by the score plus 1. This value is the maximum score (8 in Lifeguard). Higher: fewer false positives, but slower detection after missed heartbeats.',
+      'Lengthens the timeout after missed heartbeats, as Lifeguard does. Each miss adds 1 to a score, and each heartbeat on time subtracts 1. The timeout is multiplied by the score plus 1. This value is the maximum score (8 in Lifeguard). Higher: fewer false positives, but slower detection after missed heartbeats.',
     ),
   wrap: (inner, highest) => new LocalHealth(inner, highest),
 });

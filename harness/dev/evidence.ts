@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { packageRoot } from '../base/util/host.ts';
 import { withPart } from './generated-part.ts';
 
-/** The hardest test comes first. */
+/** The page shows the claims in this order. */
 const CLAIMS: readonly (readonly [about: string, page: string, heading?: string])[] = [
   ['recommendations of `tune`', 'backtest.md'],
   ['detectors', 'validation.md'],

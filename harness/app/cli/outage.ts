@@ -103,7 +103,7 @@ export function outageCommand(terminal: Terminal) {
     )
     .option(
       '--patience <time>',
-      'request timeout of each write (default: 5s; with --client, the value of --limit)',
+      'how long to wait for one write before it counts as failed (default: 5s with --write). A --client program usually has its own timeouts, so by default flatline waits as long as --limit for it',
       duration,
     )
     .option(

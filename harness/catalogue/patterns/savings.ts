@@ -94,7 +94,7 @@ const batch: Saving<Ms> = {
 
 const jitter: Saving<number> = {
   value: percent.describe(
-    'Fraction by which each interval varies at random, so that nodes that started together drift apart. Higher: lower traffic peaks, but less regular heartbeats.',
+    'Delays each heartbeat by a random time of up to this fraction of the interval, so that nodes that started together do not send at the same moment. Higher: lower traffic peaks, but less regular heartbeats.',
   ),
   needs: 'repeats',
   wrap: (share, node, create) =>

@@ -57,7 +57,10 @@ export function generateCommand(terminal: Terminal) {
       'when heartbeats are sent. absolute (default) keeps a fixed schedule. relative waits one interval after the previous heartbeat, so one late heartbeat shifts all later ones',
     )
     .option('--send-jitter <distribution>', 'how late each heartbeat is sent (default: on time)')
-    .option('--delay <distribution>', 'network delay (default: 1ms)')
+    .option(
+      '--delay <distribution>',
+      'network delay; replaces the delay of --model. With --network, it is added to the delay between the regions (default: the delay of --model or --network, otherwise 1ms)',
+    )
     .option(
       '--network <regions>',
       'set the delay to half of the longest round-trip time between these regions, such as azure:eastus,westeurope or my-sites.csv:berlin,paris; --delay is added on top',

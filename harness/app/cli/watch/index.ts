@@ -39,6 +39,11 @@ import { SessionScreen } from './watched-session.ts';
 const FLUSH = 10_000;
 
 const HELP = `
+Input
+  a file or pipe   Follow the heartbeats in it, or the log of the --system
+  -                Do the same with standard input
+  directories      Show what other watch processes record in these directories
+
 Examples
   Watch services that send heartbeats (see flatline trace record --help):
     flatline watch --system akka --settings application.conf
@@ -60,7 +65,7 @@ export function watchCommand(terminal: Terminal) {
   return new Command('watch')
     .argument(
       '[file...]',
-      'files or pipes to read heartbeats from; use - for standard input. To see what other flatline watch processes are recording, pass their output directories (default: listen on the network)',
+      'where to read from (see Input below). If you pass no file, flatline listens for heartbeats on the network',
     )
     .option('--system <name>', 'the system that you run, such as akka (see: flatline list systems)')
     .option(
