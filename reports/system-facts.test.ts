@@ -21,7 +21,7 @@ const writesWith = (changes = {}) =>
 
 test('every time of a failover has a label and a statistic', () => {
   expect(writeFacts(writesWith())).toEqual([
-    ['Write downtime', 'p50 2.31 s (2.07–3.29 s; 4 of 4 faults interrupted writes)'],
+    ['Write downtime', 'p50 2.31 s (range 2.07–3.29 s; 4 of 4 faults interrupted writes)'],
     ['Client downtime', 'p50 over 5.03 s with a 5 s request timeout'],
     ['First suspicion', 'p50 2.20 s'],
     ['New leader after', 'p50 2.22 s'],

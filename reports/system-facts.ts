@@ -28,7 +28,7 @@ function downtimeText(writes: SystemWrites): string {
   const share = `${failed.length} of ${counted(faults, 'fault')} interrupted writes`;
   if (writes.typical === null) return `none (${share})`;
   if (failed.length === 1) return `${outageSeconds(writes)} (${share})`;
-  return `p50 ${outageSeconds(writes)} (${secondsRange(least(failed), greatest(failed))}; ${share})`;
+  return `p50 ${outageSeconds(writes)} (range ${secondsRange(least(failed), greatest(failed))}; ${share})`;
 }
 
 /** @param isOnlyKind with several kinds of faults, a table has the times of each */

@@ -106,7 +106,7 @@ export const runOptions = {
   patience: {
     flag: [
       '--patience <time...>',
-      'with --system: request timeouts of the clients that write to the system, such as 500ms 5s. flatline runs one client per timeout. Thresholds apply only to the first client’s results (default: 500ms and, if known, the default timeout of the system’s most common client library)',
+      'with --system: start one writing client for each of these request timeouts, such as 500ms 5s. Thresholds apply to the first client. By default, one client uses 500ms, and a second one uses the timeout of the system’s usual client library, if that is known',
     ],
     ...inBoth(
       z.array(time).min(1).max(8),
