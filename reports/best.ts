@@ -1,13 +1,9 @@
 /** The best configuration of a run in sentences. */
 import type { Finding } from '../harness/base/result.ts';
-import {
-  budgetOf,
-  detectionStatistic,
-  type Group,
-  meetsBudget,
-  passesChecks,
-  reliesOnThresholds,
-} from '../harness/judge/scoring/index.ts';
+import { budgetOf } from '../harness/judge/scoring/budget.ts';
+import { meetsBudget, reliesOnThresholds } from '../harness/judge/scoring/choice.ts';
+import { detectionStatistic } from '../harness/judge/scoring/detection-statistic.ts';
+import { type Group, passesChecks } from '../harness/judge/scoring/summary.ts';
 import { showBudget, showExposure, showHeartbeatInterval, showNumber } from './quantities.ts';
 import { counted, fewOf, seconds } from './text.ts';
 

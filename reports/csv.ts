@@ -1,18 +1,11 @@
 import { stringify } from 'csv-stringify/sync';
 import { OVERHEAD_CSV } from '../harness/base/measured.ts';
 import type { Result, Row, ScenarioResult } from '../harness/base/result.ts';
-import type { BenchResult, Timing } from '../harness/judge/candidates/bench/index.ts';
+import type { Bounds } from '../harness/base/stats/intervals.ts';
+import type { BenchResult, Timing } from '../harness/judge/candidates/bench/result.ts';
 import { heartbeatIntervalOf } from '../harness/judge/scoring/row-pattern.ts';
-import {
-  type Bounds,
-  type CurveResult,
-  type DetectorCurve,
-  frontiersOf,
-  QUANTILES,
-  type SettingResult,
-  type Step,
-  type TraceFrontiers,
-} from '../harness/judge/tuning/index.ts';
+import { frontiersOf, QUANTILES, type Step, type TraceFrontiers } from '../harness/judge/tuning/frontier.ts';
+import type { CurveResult, DetectorCurve, SettingResult } from '../harness/judge/tuning/result.ts';
 import { defineReporter } from './define.ts';
 import { overheadLines } from './overhead-csv.ts';
 

@@ -38,4 +38,3 @@ export interface RenderOptions {
 export function defineReporter<R = Result>(reporter: Reporter<R>): Reporter<R> {
   return reporter;
 }
-export type { Report } from './model.ts';

@@ -3,7 +3,8 @@ import type { Ms } from '../harness/base/model.ts';
 import type { Failover, Result, TypicalFailover } from '../harness/base/result.ts';
 import { greatest, least } from '../harness/base/stats/arrays.ts';
 import { formatDuration } from '../harness/base/util/units.ts';
-import { groupsOf, typicalFailovers, typicalOutage } from '../harness/judge/scoring/index.ts';
+import { typicalFailovers, typicalOutage } from '../harness/judge/scoring/failovers.ts';
+import { groupsOf } from '../harness/judge/scoring/summary.ts';
 import { type Cell, figures, type Table, tableOf, words } from './model.ts';
 import { outageSeconds, seconds, spaced } from './text.ts';
 

@@ -1,7 +1,7 @@
 /** The result of an interval sweep in sentences. */
 import type { Finding, FrontierStep, Result } from '../harness/base/result.ts';
 import { greatest } from '../harness/base/stats/arrays.ts';
-import { type Group, groupsOf } from '../harness/judge/scoring/index.ts';
+import { type Group, groupsOf } from '../harness/judge/scoring/summary.ts';
 import { allCrashes, OWN_THRESHOLDS } from './best.ts';
 import { longerRun, timeToSimulate } from './next-run.ts';
 import {

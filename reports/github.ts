@@ -1,5 +1,5 @@
 import { outcomeOf, type Result, type ScenarioResult } from '../harness/base/result.ts';
-import { isSpare } from '../harness/judge/scoring/index.ts';
+import { isSpare } from '../harness/judge/scoring/summary.ts';
 import { checksOf, evidenceText, type ReportedCheck, showTally, showVerdict } from './checks.ts';
 import { defineReporter } from './define.ts';
 import { headlineOf } from './findings.ts';

@@ -78,5 +78,3 @@ function lazy(load: () => Promise<{ readonly default: Reporter }>) {
     render: async (...given: Parameters<Reporter['render']>) => (await load()).default.render(...given),
   };
 }
-
-export type { RunEvent } from './jsonl.ts';

@@ -1,6 +1,6 @@
 import { outcomeOf, type Result, type ScenarioResult } from '../harness/base/result.ts';
 import { escapeXml } from '../harness/base/util/text.ts';
-import { isSpare } from '../harness/judge/scoring/index.ts';
+import { isSpare } from '../harness/judge/scoring/summary.ts';
 import { checksOf, evidenceText, type ReportedCheck, showVerdict } from './checks.ts';
 import { defineReporter } from './define.ts';
 import { headlineOf } from './findings.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { LETTER_SCHEMA, type LetterResult } from '../harness/judge/watch/letter/letter.ts';
 import type { PeerWeek, Week } from '../harness/judge/watch/letter/week.ts';
-import { letterText } from './watch/index.ts';
+import { letterText } from './letter.ts';
 
 const DAY = 86_400_000;
 const UNTIL = Date.UTC(2026, 11, 21);

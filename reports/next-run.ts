@@ -5,7 +5,7 @@ import { type Result, type Row, type ScenarioResult, scoredTime } from '../harne
 import { sum } from '../harness/base/stats/arrays.ts';
 import { shellQuoted } from '../harness/base/util/text.ts';
 import { patterns } from '../harness/catalogue/patterns/index.ts';
-import { partsOfLabel } from '../harness/judge/candidates/judging.ts';
+import { partsOfLabel } from '../harness/judge/candidates/label.ts';
 import { wholeTime } from './text.ts';
 
 /** What a command that runs a scenario again begins with. */

@@ -1,6 +1,7 @@
 /** The headline of a run in which no configuration is within the false-positive budget. */
 import type { Finding } from '../harness/base/result.ts';
-import { budgetOf, isWrongTooOften } from '../harness/judge/scoring/index.ts';
+import { budgetOf } from '../harness/judge/scoring/budget.ts';
+import { isWrongTooOften } from '../harness/judge/scoring/choice.ts';
 import { type BestGroup, conditionsOf } from './best.ts';
 import { showBudget, showExposure } from './quantities.ts';
 import { counted, fewOf, seconds } from './text.ts';

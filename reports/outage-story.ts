@@ -1,6 +1,6 @@
 /** Explains a measurement of `flatline outage`: its failed checks, its lost writes, and its longest outage line by line. */
 import type { Ms } from '../harness/base/model.ts';
-import type { OutageResult, StopwatchRecording } from '../harness/judge/scoring/index.ts';
+import type { OutageResult, StopwatchRecording } from '../harness/judge/scoring/stopwatch.ts';
 import { verdictSentence } from './sections/outage.ts';
 import { counted, seconds } from './text.ts';
 

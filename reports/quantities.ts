@@ -1,6 +1,6 @@
 /** The quantities of the trade-off as text: false-positive rates, traffic, CPU time and memory. */
 import type { Ms } from '../harness/base/model.ts';
-import type { Estimate } from '../harness/base/result.ts';
+import type { Estimate } from '../harness/base/stats/intervals.ts';
 import { exactDuration, HOUR, MINUTE } from '../harness/base/util/units.ts';
 import { spaced } from './text.ts';
 

@@ -1,6 +1,8 @@
 /** Live repeats beside the simulation, in sentences. */
-import type { Estimate, Finding, LiveAgreement, Repeated } from '../harness/base/result.ts';
+
+import type { Finding, LiveAgreement, Repeated } from '../harness/base/result.ts';
 import { greatest } from '../harness/base/stats/arrays.ts';
+import type { Estimate } from '../harness/base/stats/intervals.ts';
 import { showExposure, showFalsePositiveRate, showNumber, showRateInterval } from './quantities.ts';
 import { counted, fewOf, seconds } from './text.ts';
 

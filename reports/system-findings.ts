@@ -1,7 +1,7 @@
 /** Findings about real systems in sentences: write downtime, and how soon all nodes detect a crash. */
 import type { Finding } from '../harness/base/result.ts';
 import { commandLine } from '../harness/base/util/host.ts';
-import type { Setting } from '../harness/judge/scoring/index.ts';
+import type { Setting } from '../harness/judge/scoring/summary.ts';
 import { writeFacts } from './system-facts.ts';
 import { counted, fewOf, outageSeconds, seconds, sentence } from './text.ts';
 

@@ -1,5 +1,6 @@
 /** Detectors to put inside a wrapper. */
-import type { Detector, Ms } from '../../harness/base/detector.ts';
+import type { Detector } from '../../harness/base/detector.ts';
+import type { Ms } from '../../harness/base/model.ts';
 
 type Heartbeat = readonly [at: Ms, seq: number, sentAt: Ms];
 

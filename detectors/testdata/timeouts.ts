@@ -1,6 +1,7 @@
 /** Helpers for timeouts that are computed by hand. */
 import { expect } from 'vitest';
-import type { Detector, Ms } from '../../harness/base/detector.ts';
+import type { Detector } from '../../harness/base/detector.ts';
+import type { Ms } from '../../harness/base/model.ts';
 
 /** Not 0, where the sum and the difference of two times are equal. */
 const FIRST_ARRIVAL: Ms = 1000;

@@ -1,4 +1,5 @@
-import { defineWrapper, type Ms } from '../../harness/base/detector.ts';
+import { defineWrapper } from '../../harness/base/detector.ts';
+import type { Ms } from '../../harness/base/model.ts';
 import { positiveDuration } from '../../harness/base/util/units.ts';
 
 /**

@@ -1,5 +1,6 @@
 import * as z from 'zod';
-import { type Detector, defineWrapper, type Ms } from '../../harness/base/detector.ts';
+import { type Detector, defineWrapper } from '../../harness/base/detector.ts';
+import type { Ms } from '../../harness/base/model.ts';
 
 /**
  * Lifeguard's local health multiplier: an observer that misses heartbeats may itself be the problem, so it waits longer.

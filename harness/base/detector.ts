@@ -11,8 +11,6 @@ import {
   paramSchema,
 } from './util/params.ts';
 
-export type { Ms } from './model.ts';
-
 /**
  * Monitors one peer: takes each heartbeat and returns a deadline, the time at which it will suspect the peer unless
  * another heartbeat arrives. A detector must not use clocks, timers or randomness, so that the same heartbeats give

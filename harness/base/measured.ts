@@ -2,7 +2,7 @@
  * What detectors cost in CPU time and memory. These measurements vary between runs and machines, so they are kept apart from `Result`,
  * which a simulation reproduces byte for byte.
  */
-import type { Estimate } from './stats/index.ts';
+import type { Estimate } from './stats/intervals.ts';
 
 export const OVERHEAD_SCHEMA = 'flatline-overhead/1';
 /** Files in the folder of a run. */

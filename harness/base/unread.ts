@@ -2,7 +2,7 @@
  * What a reader did not understand must not count as absent. Readers of settings, logs and tables list the leftover lines that look
  * relevant, and this decides for all of them: refuse if a leftover could change the answer, and otherwise warn once.
  */
-import { secretHider } from './secrets/index.ts';
+import { secretHider } from './secrets/hide.ts';
 import { FlatlineError } from './util/errors.ts';
 import { oneLine } from './util/text.ts';
 

@@ -18,7 +18,6 @@ import subsetFont from 'subset-font';
 import { readWholeFont, weights } from '../../reports/figures/font.ts';
 import { catalogue } from '../app/cli/catalogue.ts';
 import { packageRoot } from '../base/util/host.ts';
-import { nameFilesOfTypes } from './direct-types.ts';
 import { bundlePackages, licences } from './packages.ts';
 import { referenceFiles } from './reference/index.ts';
 
@@ -54,7 +53,6 @@ if (process.argv[2] === 'docs') {
     preferLocal: true,
     stdio: 'inherit',
   });
-  nameFilesOfTypes(dist);
   await removeInternalTypes(dist);
   const { dependencies, peerDependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
     dependencies: Record<string, string>;

@@ -5,26 +5,21 @@
 import { chen, fixed, phi } from '../../detectors/index.ts';
 import { type DetectorDefinition, FamilyDetector } from '../base/detector.ts';
 import type { Candidate, Ms, Scenario, TrialPlan } from '../base/model.ts';
-import { opinionTimeline, replayOpinions } from '../judge/candidates/judging.ts';
-import {
-  type FalsePositive,
-  type Pair,
-  pairsOf,
-  scopeOf,
-  scoredPhases,
-  scoreObservation,
-  scoreScope,
-  type TrialScope,
-} from '../judge/scoring/index.ts';
-import type { Span } from '../trace/index.ts';
+import { opinionTimeline, replayOpinions } from '../judge/candidates/opinions.ts';
+import { type FalsePositive, scoreObservation } from '../judge/scoring/observation.ts';
+import { type Pair, pairsOf } from '../judge/scoring/pairs.ts';
+import { scopeOf, scoreScope, type TrialScope } from '../judge/scoring/scope.ts';
+import { scoredPhases } from '../judge/scoring/truth.ts';
+import type { Span } from '../trace/timeline.ts';
 import type { RecordedTrial } from '../trace/trace.ts';
-import { simulatePush } from './cluster/simulated/index.ts';
-import { planTrials, type ScenarioInput, scenarioSchema } from './scenario/index.ts';
+import { simulatePush } from './cluster/simulated/trial.ts';
+import { planTrials } from './scenario/plan.ts';
+import { type ScenarioInput, scenarioSchema } from './scenario/schema.ts';
 
 export type { Ms, TrialPlan } from '../base/model.ts';
 export { Rng } from '../base/stats/random.ts';
 export { exactDuration, formatDuration } from '../base/util/units.ts';
-export type { ScenarioInput } from './scenario/index.ts';
+export type { ScenarioInput } from './scenario/schema.ts';
 
 /** A recorded trial, ready for any detector. */
 export interface Recording {

@@ -5,8 +5,9 @@ import type { EarlyStop, PlannedScenario, ScenarioId, TrialPlan } from '../base/
 import type { Result, ScenarioResult } from '../base/result.ts';
 import { diskFull, FlatlineError } from '../base/util/errors.ts';
 import { exactRate } from '../base/util/units.ts';
-import { ScenarioScorer, type ScoredScenario, scoreRun, watchThresholds } from '../judge/scoring/index.ts';
-import { ScenarioRecorder, ScenarioTrace, traceFile } from '../trace/index.ts';
+import { watchThresholds } from '../judge/scoring/early-stop.ts';
+import type { ScoredScenario } from '../judge/scoring/pool.ts';
+import { ScenarioScorer, scoreRun } from '../judge/scoring/score.ts';
 import {
   detectorsHash,
   newRunFolder,
@@ -14,12 +15,13 @@ import {
   type ScenarioManifest,
   writeManifest,
 } from '../trace/run-folder.ts';
+import { ScenarioRecorder, ScenarioTrace, traceFile } from '../trace/run-traces.ts';
 import type { RecordedTrial } from '../trace/trace.ts';
-import { inRounds } from './cluster/index.ts';
+import { inRounds } from './cluster/trials.ts';
 import { measureOverhead } from './measure-overhead.ts';
 import { NO_RESULT, partsIn, type RunPart, recordedIn } from './recover.ts';
 import { detectorFailure, exitOf, type RunOutcome, resultOf } from './run.ts';
-import { formatIntervals } from './scenario/index.ts';
+import { formatIntervals } from './scenario/interval-option.ts';
 
 interface MergeRequest {
   /** Folders of runs, or folders that contain some. */

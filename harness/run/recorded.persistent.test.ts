@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { ScenarioResult } from '../base/result.ts';
 import { completed, selectedIn, temporaryFolder, write, writeConfig } from '../dev/testing/projects.ts';
 import { observationOf, steady, traceOf, writeTrace } from '../dev/testing/traces.ts';
-import { groupsOf } from '../judge/scoring/index.ts';
+import { groupsOf } from '../judge/scoring/summary.ts';
 import { typedDetectors } from '../judge/tuning/grid.ts';
 import { settingsInUse } from '../judge/tuning/in-use.ts';
 import { recommend } from '../judge/tuning/recommend.ts';

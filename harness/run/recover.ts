@@ -9,9 +9,10 @@ import { FlatlineError } from '../base/util/errors.ts';
 import { isRunning } from '../base/util/host.ts';
 import { checkHeap } from '../base/util/memory.ts';
 import { isObject } from '../judge/candidates/kinds.ts';
-import { pool, ScenarioScorer, type ScoredScenario, savedScore, saveScore } from '../judge/scoring/index.ts';
-import { readResult } from '../judge/stored/index.ts';
-import { isTraced, ScenarioTrace, traceFile } from '../trace/index.ts';
+import { pool, type ScoredScenario } from '../judge/scoring/pool.ts';
+import { savedScore, saveScore } from '../judge/scoring/saved.ts';
+import { ScenarioScorer } from '../judge/scoring/score.ts';
+import { readResult } from '../judge/stored/result.ts';
 import {
   findUnscored,
   MANIFEST,
@@ -20,6 +21,7 @@ import {
   readManifest,
   type ScenarioManifest,
 } from '../trace/run-folder.ts';
+import { isTraced, ScenarioTrace, traceFile } from '../trace/run-traces.ts';
 import { resultOf } from './run.ts';
 
 /** Why a run without a result is incomplete. */

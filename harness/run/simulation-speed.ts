@@ -1,7 +1,7 @@
 /** How fast this machine simulates what ran live, so that a report can say how long a longer run takes. */
 import type { Ms, PlannedScenario } from '../base/model.ts';
-import { scoringPlan, TrialScorer } from '../judge/scoring/index.ts';
-import { simulate } from './cluster/simulated/index.ts';
+import { scoringPlan, TrialScorer } from '../judge/scoring/trial.ts';
+import { simulate } from './cluster/simulated/simulate.ts';
 
 const UNWATCHED = { stopped: () => false, reached: () => undefined };
 

@@ -1,7 +1,7 @@
 import type { TopLevelSpec } from 'vega-lite';
 import type { ComparisonVerdict } from '../../harness/base/result.ts';
 import { greatest, least } from '../../harness/base/stats/arrays.ts';
-import type { Comparison, Margins } from '../../harness/judge/compare/index.ts';
+import type { Comparison, Margins } from '../../harness/judge/compare/result.ts';
 import { type Colour, colour, config, WIDTH } from './theme.ts';
 
 interface Line {

@@ -1,7 +1,8 @@
 import type { TopLevelSpec } from 'vega-lite';
-import type { MetricInfo, ScenarioResult, Unit } from '../../harness/base/result.ts';
+import type { Unit } from '../../harness/base/model.ts';
+import type { MetricInfo, ScenarioResult } from '../../harness/base/result.ts';
 import { greatest } from '../../harness/base/stats/arrays.ts';
-import type { BenchResult, BenchRow } from '../../harness/judge/candidates/bench/index.ts';
+import type { BenchResult, BenchRow } from '../../harness/judge/candidates/bench/result.ts';
 import { withUnit } from '../text.ts';
 import { namesIn } from './names.ts';
 import { colour, config, logTicks, WIDTH } from './theme.ts';

@@ -3,11 +3,11 @@ import { greatest, least } from '../../harness/base/stats/arrays.ts';
 import { HOUR } from '../../harness/base/util/units.ts';
 import {
   type Quantile,
-  type SettingResult,
   type Step,
   type TraceFrontiers,
   timeOf,
-} from '../../harness/judge/tuning/index.ts';
+} from '../../harness/judge/tuning/frontier.ts';
+import type { SettingResult } from '../../harness/judge/tuning/result.ts';
 
 export interface CurveData {
   readonly curves: readonly Corner[];

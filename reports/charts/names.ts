@@ -1,5 +1,5 @@
 import type { ScenarioResult } from '../../harness/base/result.ts';
-import { groupsOf, type Setting } from '../../harness/judge/scoring/index.ts';
+import { groupsOf, type Setting } from '../../harness/judge/scoring/summary.ts';
 
 /** The settings of a scenario with their short names, the best trades first. Also of an invalid one. */
 export function settingsOf(scenario: ScenarioResult): Setting[] {

@@ -1,7 +1,7 @@
 import type { TopLevelSpec } from 'vega-lite';
 import type { PositionFieldDef } from 'vega-lite/types_unstable/channeldef.d.ts';
 import { greatest } from '../../harness/base/stats/arrays.ts';
-import type { TriedSetting, TryResult } from '../../harness/judge/scoring/index.ts';
+import type { TriedSetting, TryResult } from '../../harness/judge/scoring/tries.ts';
 import { colour, config, PHONE, WIDTH } from './theme.ts';
 
 const ROW = 22;

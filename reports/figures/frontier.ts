@@ -1,6 +1,8 @@
 /** The figure of detection time against traffic. */
 import type { ScenarioResult } from '../../harness/base/result.ts';
-import { budgetOf, groupsOf, sweepsOf } from '../../harness/judge/scoring/index.ts';
+import { budgetOf } from '../../harness/judge/scoring/budget.ts';
+import { sweepsOf } from '../../harness/judge/scoring/frontier.ts';
+import { groupsOf } from '../../harness/judge/scoring/summary.ts';
 import {
   hasDetectionTimes,
   intervalPoints,

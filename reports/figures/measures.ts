@@ -1,8 +1,12 @@
 /** What figures and tables show of a setting: metrics, by the names of `flatline list metrics`. */
-import type { Estimate, Row, Unit } from '../../harness/base/result.ts';
+
+import type { Unit } from '../../harness/base/model.ts';
+import type { Row } from '../../harness/base/result.ts';
+import type { Estimate } from '../../harness/base/stats/intervals.ts';
 import { FlatlineError } from '../../harness/base/util/errors.ts';
 import { didYouMean } from '../../harness/base/util/text.ts';
-import { type DetectorMetric, detectorMetrics } from '../../harness/judge/scoring/index.ts';
+import type { DetectorMetric } from '../../harness/judge/scoring/metric.ts';
+import { detectorMetrics } from '../../harness/judge/scoring/metrics.ts';
 import { sentence } from '../text.ts';
 
 export interface Measure {

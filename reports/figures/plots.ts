@@ -1,9 +1,12 @@
 /** What figures and tables show: the settings of a run or of `flatline tune`, with their estimates. */
 import type { Pooled, Row, ScenarioResult } from '../../harness/base/result.ts';
-import { SYSTEM } from '../../harness/judge/candidates/index.ts';
-import { partsOfLabel } from '../../harness/judge/candidates/judging.ts';
-import { type Group, groupsOf, recordedRow, winnersOf } from '../../harness/judge/scoring/index.ts';
-import { frontiersOf, type TraceCurves, thinned } from '../../harness/judge/tuning/index.ts';
+import { partsOfLabel } from '../../harness/judge/candidates/label.ts';
+import { SYSTEM } from '../../harness/judge/candidates/lineups.ts';
+import { winnersOf } from '../../harness/judge/scoring/answer.ts';
+import { recordedRow } from '../../harness/judge/scoring/row.ts';
+import { type Group, groupsOf } from '../../harness/judge/scoring/summary.ts';
+import { frontiersOf, thinned } from '../../harness/judge/tuning/frontier.ts';
+import type { TraceCurves } from '../../harness/judge/tuning/result.ts';
 import { withFew } from '../text.ts';
 import { type Measure, type MeasuredRow, measureNamed, slowest } from './measures.ts';
 

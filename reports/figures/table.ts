@@ -1,5 +1,5 @@
 /** The figures of settings as a LaTeX table, for `\input`: a group of columns for each network. It needs the package booktabs. */
-import type { Estimate } from '../../harness/base/result.ts';
+import type { Estimate } from '../../harness/base/stats/intervals.ts';
 import { wrapText } from '../../harness/base/util/text.ts';
 import { HOUR, round } from '../../harness/base/util/units.ts';
 import { headWithUnit, showValue } from '../text.ts';

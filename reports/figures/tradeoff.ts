@@ -1,9 +1,9 @@
 /** The figure of detection time against false positives, or against the metrics that `--metric` names. */
 import { basename, extname } from 'node:path';
-import type { Estimate } from '../../harness/base/result.ts';
+import type { Estimate } from '../../harness/base/stats/intervals.ts';
 import { FlatlineError } from '../../harness/base/util/errors.ts';
 import { didYouMean } from '../../harness/base/util/text.ts';
-import { budgetOf } from '../../harness/judge/scoring/index.ts';
+import { budgetOf } from '../../harness/judge/scoring/budget.ts';
 import { statisticOf, tradeoffData } from '../charts/tradeoff/data.ts';
 import { RATE_TITLE } from '../charts/tradeoff/index.ts';
 import type { TradeoffData, TradeoffPoint } from '../charts/tradeoff/model.ts';

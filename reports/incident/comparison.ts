@@ -3,7 +3,8 @@
 import type { Ms } from '../../harness/base/model.ts';
 import type { PersistentSuspicions } from '../../harness/base/result.ts';
 import { wrapText } from '../../harness/base/util/text.ts';
-import type { Explanation, SettingOutcome } from '../../harness/judge/explain/index.ts';
+import type { Explanation } from '../../harness/judge/explain/explain.ts';
+import type { SettingOutcome } from '../../harness/judge/explain/remedies.ts';
 import { counted, duration } from '../text.ts';
 import { span } from '../watch/words.ts';
 

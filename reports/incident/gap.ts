@@ -1,7 +1,7 @@
 /** Says when a watch did not record, before anything else is said about that time. */
 import { wrapText } from '../../harness/base/util/text.ts';
 import { DAY } from '../../harness/base/util/units.ts';
-import type { Explanation } from '../../harness/judge/explain/index.ts';
+import type { Explanation } from '../../harness/judge/explain/explain.ts';
 import { sentence } from '../watch/words.ts';
 import type { IncidentClock } from './clock.ts';
 

@@ -1,6 +1,6 @@
 /** Warns that an explanation rests on a replay that differs from the run. */
 import { wrapText } from '../../harness/base/util/text.ts';
-import type { Explanation } from '../../harness/judge/explain/index.ts';
+import type { Explanation } from '../../harness/judge/explain/explain.ts';
 import { counted } from '../text.ts';
 
 const WIDTH = 80;

@@ -5,7 +5,7 @@ import { FlatlineError } from '../../harness/base/util/errors.ts';
 import { writeIncident } from '../../harness/dev/testing/incidents.ts';
 import { temporaryFolder } from '../../harness/dev/testing/projects.ts';
 import { observationOf, type SentHeartbeat, traceOf, writeTrace } from '../../harness/dev/testing/traces.ts';
-import { explanationLines } from '../watch/index.ts';
+import { explanationLines } from './words.ts';
 
 async function textOf(name: Parameters<typeof writeIncident>[1], detector: string): Promise<string> {
   const path = writeIncident(temporaryFolder(), name);

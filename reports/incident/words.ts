@@ -2,8 +2,9 @@
 import type { Ms } from '../../harness/base/model.ts';
 import type { Incident } from '../../harness/base/result.ts';
 import { wrapText } from '../../harness/base/util/text.ts';
-import { type Explanation, isOnClock } from '../../harness/judge/explain/index.ts';
-import { damageNotes } from '../../harness/trace/index.ts';
+import type { Explanation } from '../../harness/judge/explain/explain.ts';
+import { isOnClock } from '../../harness/judge/explain/instant.ts';
+import { damageNotes } from '../../harness/trace/damage.ts';
 import { counted, duration } from '../text.ts';
 import { span } from '../watch/words.ts';
 import { clockFrom, type IncidentClock } from './clock.ts';

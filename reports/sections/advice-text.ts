@@ -3,7 +3,7 @@ import type { Ms } from '../../harness/base/model.ts';
 import type { System } from '../../harness/catalogue/systems/define.ts';
 import { checkPeriodOf } from '../../harness/catalogue/systems/modelled-detector.ts';
 import { leftOut } from '../../harness/catalogue/systems/offers.ts';
-import type { AdviceResult, SystemOption } from '../../harness/judge/tuning/index.ts';
+import type { AdviceResult, SystemOption } from '../../harness/judge/tuning/result.ts';
 import { counted, duration, list } from '../text.ts';
 import { costText, speedText } from './difference.ts';
 import { changesText, isSame, isToday, markOf, valueText, variedIn } from './options.ts';

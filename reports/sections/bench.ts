@@ -1,5 +1,5 @@
 import { round } from '../../harness/base/util/units.ts';
-import type { BenchResult, BenchRow } from '../../harness/judge/candidates/bench/index.ts';
+import type { BenchResult, BenchRow } from '../../harness/judge/candidates/bench/result.ts';
 import { heartbeatCostChart, stateCostChart } from '../charts/cost.ts';
 import { type ColumnOf, figures, filesNamed, type Report, tableOf, text, words } from '../model.ts';
 import { showMachine } from '../text.ts';

@@ -3,8 +3,8 @@ import type { Ms } from '../../harness/base/model.ts';
 import { round } from '../../harness/base/util/units.ts';
 import type { System } from '../../harness/catalogue/systems/define.ts';
 import { parsedParams } from '../../harness/catalogue/systems/modelled-detector.ts';
-import type { AnswerOption, AnswerResult } from '../../harness/judge/tuning/index.ts';
-import { MEDIANS } from '../../harness/trace/generate/index.ts';
+import type { AnswerOption, AnswerResult } from '../../harness/judge/tuning/result.ts';
+import { MEDIANS } from '../../harness/trace/generate/regions/regions.ts';
 import { type Block, type ColumnOf, text, words } from '../model.ts';
 import { valueText } from './options.ts';
 

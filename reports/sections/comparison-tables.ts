@@ -6,7 +6,7 @@ import {
   type ComparedScenario,
   type Comparison,
   isTraffic,
-} from '../../harness/judge/compare/index.ts';
+} from '../../harness/judge/compare/result.ts';
 import { type ColumnOf, figures, type Table, tableOf, type Verdict, words } from '../model.ts';
 import { showTime } from '../text.ts';
 import { showTraffic } from './comparison-traffic.ts';

@@ -6,7 +6,7 @@ import {
   type HeartbeatChanges,
   isTraffic,
   TRAFFIC_METRICS,
-} from '../../harness/judge/compare/index.ts';
+} from '../../harness/judge/compare/result.ts';
 import {
   showByteRate,
   showBytes,

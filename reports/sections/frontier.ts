@@ -1,7 +1,7 @@
 /** The frontier of an interval sweep as a table: one row for each heartbeat interval. */
 import type { FrontierStep } from '../../harness/base/result.ts';
 import { greatest, least } from '../../harness/base/stats/arrays.ts';
-import type { Group } from '../../harness/judge/scoring/index.ts';
+import type { Group } from '../../harness/judge/scoring/summary.ts';
 import {
   bestNameAt,
   type FrontierFinding,

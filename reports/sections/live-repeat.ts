@@ -1,6 +1,7 @@
 /** Live repeats beside the simulation, with a row for each configuration. */
 import type { LiveAgreement, Repeated, Result } from '../../harness/base/result.ts';
-import { groupsOf, winnersOf } from '../../harness/judge/scoring/index.ts';
+import { winnersOf } from '../../harness/judge/scoring/answer.ts';
+import { groupsOf } from '../../harness/judge/scoring/summary.ts';
 import { type Cell, figures, type Section, type Table, tableOf, words } from '../model.ts';
 import { showBudget, showFalsePositiveRate, showRateInterval } from '../quantities.ts';
 import {

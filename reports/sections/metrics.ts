@@ -1,5 +1,7 @@
 /** The table of metrics. Its columns come from the result, so a new metric needs no change here. */
-import type { Estimate, MetricInfo, Row } from '../../harness/base/result.ts';
+
+import type { MetricInfo, Row } from '../../harness/base/result.ts';
+import type { Estimate } from '../../harness/base/stats/intervals.ts';
 import { type Cell, type ColumnOf, figures, type RowMark, type Table, tableOf, words } from '../model.ts';
 import { estimateCell, headWithUnit, showValue } from '../text.ts';
 

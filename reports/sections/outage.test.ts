@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import type { OutageResult, TryResult } from '../../harness/judge/scoring/index.ts';
+import type { OutageResult } from '../../harness/judge/scoring/stopwatch.ts';
+import type { TryResult } from '../../harness/judge/scoring/tries.ts';
 import { outageReport, verdictSentence } from './outage.ts';
 
 /** Somebody could always write. */

@@ -1,7 +1,8 @@
 /** The overhead of a group of scenarios in a few lines: traffic, what it comes to in a cluster, and the cost of each detector. */
 import type { MeasuredOverhead } from '../../harness/base/measured.ts';
 import type { Traffic } from '../../harness/base/result.ts';
-import { EXAMPLE_NODES, type Group, linksIn, type Setting } from '../../harness/judge/scoring/index.ts';
+import { EXAMPLE_NODES, linksIn } from '../../harness/judge/scoring/cluster-traffic.ts';
+import type { Group, Setting } from '../../harness/judge/scoring/summary.ts';
 import type { Block, Fact } from '../model.ts';
 import {
   showByteRate,

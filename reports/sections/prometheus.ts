@@ -10,7 +10,7 @@ import type {
   HistogramSummary,
   PrometheusOption,
   PrometheusResult,
-} from '../../harness/judge/tuning/index.ts';
+} from '../../harness/judge/tuning/prometheus/result.ts';
 import { type Block, type Fact, figures, filesNamed, type Report, tableOf, text, words } from '../model.ts';
 import { counted, duration, list, sentence, spaced } from '../text.ts';
 import { isSame, isToday, settingColumns, valueText } from './options.ts';

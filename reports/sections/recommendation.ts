@@ -1,6 +1,7 @@
 import { formatDuration } from '../../harness/base/util/units.ts';
-import { SYSTEM } from '../../harness/judge/candidates/index.ts';
-import { frontiersOf, prominence, type TunedRow, type TuneResult } from '../../harness/judge/tuning/index.ts';
+import { SYSTEM } from '../../harness/judge/candidates/lineups.ts';
+import { frontiersOf, prominence } from '../../harness/judge/tuning/frontier.ts';
+import type { TunedRow, TuneResult } from '../../harness/judge/tuning/result.ts';
 import { type Block, figures, filesNamed, type Report, tableOf, text, words } from '../model.ts';
 import { counted, duration, list, showMachine } from '../text.ts';
 import { howToRecord, proofText, undecided } from './recording-length.ts';

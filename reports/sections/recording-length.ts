@@ -4,7 +4,7 @@ import { EXIT } from '../../harness/base/util/errors.ts';
 import { commandLine, OPEN_PORT } from '../../harness/base/util/host.ts';
 import { shellQuoted } from '../../harness/base/util/text.ts';
 import { DAY, exactDuration } from '../../harness/base/util/units.ts';
-import type { AnswerResult } from '../../harness/judge/tuning/index.ts';
+import type { AnswerResult } from '../../harness/judge/tuning/result.ts';
 import { type Block, type Fact, text } from '../model.ts';
 import { counted, duration } from '../text.ts';
 

@@ -1,8 +1,8 @@
 /** What was read from the settings file of a system. */
 import { defaultsOf, type System, type Values } from '../../harness/catalogue/systems/define.ts';
 import { systems } from '../../harness/catalogue/systems/index.ts';
-import { writeValue } from '../../harness/catalogue/systems/settings/index.ts';
-import type { AnswerResult } from '../../harness/judge/tuning/index.ts';
+import { writeValue } from '../../harness/catalogue/systems/settings/value.ts';
+import type { AnswerResult } from '../../harness/judge/tuning/result.ts';
 import { counted, duration } from '../text.ts';
 
 /** `From application.conf: threshold 8 (line 2). Defaults for 5 other settings.` Empty if it sets none. */

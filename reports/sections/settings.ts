@@ -1,11 +1,12 @@
 /** The figures of a setting in the reports of `flatline tune`: the columns of their tables. */
-import type { Ms } from '../../harness/base/model.ts';
-import type { Estimate, Unit } from '../../harness/base/result.ts';
+import type { Ms, Unit } from '../../harness/base/model.ts';
+import type { Estimate } from '../../harness/base/stats/intervals.ts';
 import { formatDuration, round } from '../../harness/base/util/units.ts';
 import { defaultsOf, settingNamed } from '../../harness/catalogue/systems/define.ts';
 import { systems } from '../../harness/catalogue/systems/index.ts';
-import { parseDetector, SYSTEM } from '../../harness/judge/candidates/index.ts';
-import type { SettingResult } from '../../harness/judge/tuning/index.ts';
+import { SYSTEM } from '../../harness/judge/candidates/lineups.ts';
+import { parseDetector } from '../../harness/judge/candidates/parse.ts';
+import type { SettingResult } from '../../harness/judge/tuning/result.ts';
 import { type ColumnOf, figures } from '../model.ts';
 import { estimateCell } from '../text.ts';
 

@@ -3,9 +3,9 @@
 import { greatest } from '../../harness/base/stats/arrays.ts';
 import { type System, withDefaults } from '../../harness/catalogue/systems/define.ts';
 import { recordingInterval } from '../../harness/catalogue/systems/offers.ts';
-import { writeValue } from '../../harness/catalogue/systems/settings/index.ts';
 import { defaultsNotice, withNotice } from '../../harness/catalogue/systems/settings/notices.ts';
-import type { HistoryResult, OfferedValues, SlowNode } from '../../harness/judge/tuning/index.ts';
+import { writeValue } from '../../harness/catalogue/systems/settings/value.ts';
+import type { HistoryResult, OfferedValues, SlowNode } from '../../harness/judge/tuning/result.ts';
 import { type Block, figures, filesNamed, type Report, tableOf, text } from '../model.ts';
 import { counted, duration, seconds, sentence } from '../text.ts';
 import { isToday, settingColumns } from './options.ts';

@@ -2,7 +2,7 @@
 import type { Ms } from '../../harness/base/model.ts';
 import { HOUR } from '../../harness/base/util/units.ts';
 import type { System } from '../../harness/catalogue/systems/define.ts';
-import type { OfferedValues } from '../../harness/judge/tuning/index.ts';
+import type { OfferedValues } from '../../harness/judge/tuning/result.ts';
 import { type ColumnOf, figures } from '../model.ts';
 
 const UNITS = [

@@ -1,12 +1,8 @@
 /** What the reports of `flatline tune` say about a trace, and its trade-off chart. */
 import type { TopLevelSpec } from 'vega-lite';
 import { preciseDuration, round } from '../../harness/base/util/units.ts';
-import type {
-  DetectorFrontier,
-  Quantile,
-  TraceCurves,
-  TraceFrontiers,
-} from '../../harness/judge/tuning/index.ts';
+import type { DetectorFrontier, Quantile, TraceFrontiers } from '../../harness/judge/tuning/frontier.ts';
+import type { TraceCurves } from '../../harness/judge/tuning/result.ts';
 import { curveChart } from '../charts/curve.ts';
 import { curveData, FEWEST_HEARTBEATS } from '../charts/curve-data.ts';
 import type { Block, Fact } from '../model.ts';

@@ -2,18 +2,17 @@
 import type { Ms } from '../../harness/base/model.ts';
 import type { Figures, ScenarioResult } from '../../harness/base/result.ts';
 import { thinned } from '../../harness/base/stats/arrays.ts';
+import { answerOf, openIn, winnersOf } from '../../harness/judge/scoring/answer.ts';
+import { isWrongTooOften } from '../../harness/judge/scoring/choice.ts';
+import { detectionStatistic } from '../../harness/judge/scoring/detection-statistic.ts';
+import { typicalOutage } from '../../harness/judge/scoring/failovers.ts';
 import {
-  answerOf,
-  detectionStatistic,
+  checksOn,
   type Group,
-  isWrongTooOften,
-  openIn,
+  hasPersistentSuspicion,
   type Setting,
   sizesIn,
-  typicalOutage,
-  winnersOf,
-} from '../../harness/judge/scoring/index.ts';
-import { checksOn, hasPersistentSuspicion } from '../../harness/judge/scoring/summary.ts';
+} from '../../harness/judge/scoring/summary.ts';
 import { verdictOf } from '../checks.ts';
 import { describeHeartbeats } from '../heartbeat-setup.ts';
 import { type Cell, figures, type Table, tableOf, type Verdict, words } from '../model.ts';

@@ -1,6 +1,7 @@
 /** The silence that a setting survives, beside silences that others have measured. */
 import { HOUR } from '../../harness/base/util/units.ts';
-import type { AnswerResult, Yardstick } from '../../harness/judge/tuning/index.ts';
+import type { AnswerResult } from '../../harness/judge/tuning/result.ts';
+import type { Yardstick } from '../../harness/judge/tuning/yardsticks.ts';
 import { type Block, figures, tableOf, words } from '../model.ts';
 import { counted } from '../text.ts';
 import { short } from './takeover.ts';

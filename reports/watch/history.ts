@@ -1,7 +1,7 @@
 /** The last events, and how many there were in a period such as seven days. Uses little memory, however much happens. */
 import type { Ms } from '../../harness/base/model.ts';
 import { HOUR } from '../../harness/base/util/units.ts';
-import type { WatchEvent } from '../../harness/judge/watch/index.ts';
+import type { WatchEvent } from '../../harness/judge/watch/peer.ts';
 import { counted } from '../text.ts';
 import { type ShownEvent, shownEvent } from './snapshot.ts';
 

@@ -1,6 +1,7 @@
 /** What watches know at one moment, as plain values. So a paused display can still be scrolled, sorted and resized. */
 import type { Ms, NodeId } from '../../harness/base/model.ts';
-import type { Minute, PeerWatch, Watch, WatchEvent } from '../../harness/judge/watch/index.ts';
+import type { Minute, PeerWatch, WatchEvent } from '../../harness/judge/watch/peer.ts';
+import type { Watch } from '../../harness/judge/watch/watch.ts';
 import { compareNames, peerName } from './peer-name.ts';
 import { sentence } from './words.ts';
 

@@ -7,10 +7,13 @@ import { asWrapped, type DetectorDefinition, defineDetector } from '../../../har
 import { type Candidate, type PlannedScenario, plannedBy } from '../../../harness/base/model.ts';
 import { messageWithPlace } from '../../../harness/base/util/error-place.ts';
 import type { Source } from '../../../harness/base/util/source-file.ts';
-import { clausesOf, tallyOf, verdictOn } from '../../../harness/judge/candidates/contract/index.ts';
+import { clausesOf } from '../../../harness/judge/candidates/contract/index.ts';
+import { tallyOf, verdictOn } from '../../../harness/judge/candidates/contract/verdicts.ts';
 import { loadDetector } from '../../../harness/judge/candidates/load.ts';
 import { createCandidate } from '../../../harness/judge/candidates/resolve.ts';
-import { findingsOf, readChecks, ScenarioScorer } from '../../../harness/judge/scoring/index.ts';
+import { readChecks } from '../../../harness/judge/scoring/checks.ts';
+import { findingsOf } from '../../../harness/judge/scoring/findings.ts';
+import { ScenarioScorer } from '../../../harness/judge/scoring/score.ts';
 import { SIMULATOR } from '../../../harness/run/cluster/simulated/trial.ts';
 import { type Statement, statementsOf } from '../../../reports/findings.ts';
 import { withUnit } from '../../../reports/text.ts';

@@ -46,5 +46,3 @@ hurry.addEventListener('click', () => {
   isHurried = !isHurried;
   hurry.setAttribute('aria-pressed', String(isHurried));
 });
-
-export {};

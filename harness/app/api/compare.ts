@@ -3,17 +3,13 @@ import * as z from 'zod';
 import type { Ms } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { exactDuration, HOUR } from '../../base/util/units.ts';
-import {
-  type CompareResult,
-  compareSides,
-  type Margins,
-  plainTitle,
-  type Side,
-  sideOf,
-} from '../../judge/compare/index.ts';
+import { compareSides } from '../../judge/compare/compare.ts';
+import { type CompareResult, type Margins, type Side, sideOf } from '../../judge/compare/result.ts';
+import { plainTitle } from '../../judge/compare/scenario-matching.ts';
 import { recoverRun } from '../../run/recover.ts';
 import { formatIntervals, intervalsInCode } from '../../run/scenario/interval-option.ts';
-import { any, count, readOptions, time } from './options.ts';
+import { count, time } from '../config/run-options.ts';
+import { any, readOptions } from './options.ts';
 import { RunResult } from './result.ts';
 import { findSide, isVersion, runVersion, titleOf, type Version } from './sides.ts';
 

@@ -5,7 +5,7 @@ import type { Result } from '../../base/result.ts';
 import { patterns } from '../../catalogue/patterns/index.ts';
 import { flatline } from '../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
-import type { Explanation } from '../../judge/explain/index.ts';
+import type { Explanation } from '../../judge/explain/explain.ts';
 
 const DEFINE = new URL('../../index.ts', import.meta.url).href;
 

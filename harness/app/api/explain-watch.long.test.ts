@@ -5,14 +5,16 @@ import { describe, expect, test } from 'vitest';
 import { DAY } from '../../base/util/units.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { MIDNIGHT, troubledWatch } from '../../dev/testing/troubled-watch.ts';
-import { namedCandidate } from '../../judge/candidates/index.ts';
-import { explainedCandidate, explainPeriods } from '../../judge/explain/index.ts';
+import { namedCandidate } from '../../judge/candidates/resolve.ts';
+import { explainPeriods } from '../../judge/explain/recording.ts';
+import { explainedCandidate } from '../../judge/explain/settings.ts';
 import { prepareReplay } from '../../judge/tuning/replay-input.ts';
 import { silencesIn } from '../../judge/tuning/silences.ts';
 import { EVENTS_FILE, readEvents } from '../../judge/watch/events.ts';
 import { readWeek } from '../../judge/watch/letter/week.ts';
 import type { WatchEvent } from '../../judge/watch/peer.ts';
-import { joinParts, RecordingParts, readParts, withoutPauses } from '../../trace/index.ts';
+import { joinParts, RecordingParts, readParts } from '../../trace/parts.ts';
+import { withoutPauses } from '../../trace/without-pauses.ts';
 import { explainRecording } from './explain.ts';
 
 /** More find rarer faults: `FLATLINE_SEEDS=100 npx vitest run explain-watch`. */

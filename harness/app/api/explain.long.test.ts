@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { explanationLines } from '../../../reports/watch/index.ts';
+import { explanationLines } from '../../../reports/incident/words.ts';
 import type { Result } from '../../base/result.ts';
 import { flatline } from '../../dev/testing/cli.ts';
 import { writeIncident } from '../../dev/testing/incidents.ts';

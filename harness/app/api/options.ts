@@ -3,8 +3,6 @@ import * as z from 'zod';
 import { explain } from '../../base/util/problems.ts';
 import { moduleSource, problemsError } from '../../base/util/source-file.ts';
 
-export { count, time } from '../config/run-options.ts';
-
 /** Functions, signals and objects that other code checks. */
 export const any = z.custom<never>(() => true);
 

@@ -1,6 +1,7 @@
 /** The overhead of a configuration, as `run()` returns it. */
 import type { DetectorOverhead } from '../../base/measured.ts';
-import type { Estimate, Row, Traffic } from '../../base/result.ts';
+import type { Row, Traffic } from '../../base/result.ts';
+import type { Estimate } from '../../base/stats/intervals.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import {
   type ClusterTopology,

@@ -1,6 +1,6 @@
 /** The progress of a run as events, for other programs and for `onProgress`. */
 import { basename } from 'node:path';
-import type { RunEvent } from '../../../reports/index.ts';
+import type { RunEvent } from '../../../reports/jsonl.ts';
 import { type Progress, silent, type TrialName } from '../../base/progress.ts';
 
 export function eventProgress(emit: ((event: RunEvent) => void) | undefined): Progress {

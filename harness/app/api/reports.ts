@@ -1,6 +1,7 @@
 import { isAbsolute } from 'node:path';
-import type { RenderOptions, Report } from '../../../reports/define.ts';
+import type { RenderOptions } from '../../../reports/define.ts';
 import type { UsableReporter } from '../../../reports/index.ts';
+import type { Report } from '../../../reports/model.ts';
 import { OVERHEAD_CSV, OVERHEAD_JSON } from '../../base/measured.ts';
 import { messageWithPlace } from '../../base/util/error-place.ts';
 import { FlatlineError } from '../../base/util/errors.ts';

@@ -1,23 +1,23 @@
 /** `run()` of the public API. */
 import * as z from 'zod';
 import type { Reporter } from '../../../reports/define.ts';
-import { findReporters, type ReporterName, type RunEvent } from '../../../reports/index.ts';
-import { runReport } from '../../../reports/sections/index.ts';
+import { findReporters, type ReporterName } from '../../../reports/index.ts';
+import type { RunEvent } from '../../../reports/jsonl.ts';
+import { runReport } from '../../../reports/sections/run.ts';
 import type { Ms } from '../../base/model.ts';
 import type { Policy, Result } from '../../base/result.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { moduleSource } from '../../base/util/source-file.ts';
-import { type DetectorInput, parseDetectors, wantedSystems } from '../../judge/candidates/index.ts';
-import { thresholdsSchema } from '../../judge/scoring/index.ts';
+import { wantedSystems } from '../../judge/candidates/products.ts';
+import { type DetectorInput, parseDetectors } from '../../judge/candidates/resolve.ts';
+import { thresholdsSchema } from '../../judge/scoring/thresholds.ts';
 import { runPlanned } from '../../run/run.ts';
-import {
-  describeLengthenedCrashes,
-  type ScenarioInput,
-  settingsWarningsOf,
-} from '../../run/scenario/index.ts';
+import { describeLengthenedCrashes } from '../../run/scenario/at-interval.ts';
+import { settingsWarningsOf } from '../../run/scenario/load.ts';
+import type { ScenarioInput } from '../../run/scenario/schema.ts';
 import { checkRunName, finishRun } from '../../trace/run-folder.ts';
-import { planRun } from '../config/index.ts';
 import { policy, runOptions } from '../config/run-options.ts';
+import { planRun } from '../config/select.ts';
 import { any, readOptions } from './options.ts';
 import { eventProgress } from './progress.ts';
 import { saveReports } from './reports.ts';

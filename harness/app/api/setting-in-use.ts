@@ -6,8 +6,8 @@ import { FlatlineError } from '../../base/util/errors.ts';
 import { defaultsOf, type System, type Values } from '../../catalogue/systems/define.ts';
 import { loadSystem } from '../../catalogue/systems/load.ts';
 import { type SystemInUse, systemToday } from '../../catalogue/systems/today.ts';
-import type { AnswerResult } from '../../judge/tuning/index.ts';
-import { settingsAround, settingsOfSystem, type WatchedSettings } from '../../judge/watch/index.ts';
+import type { AnswerResult } from '../../judge/tuning/result.ts';
+import { settingsAround, settingsOfSystem, type WatchedSettings } from '../../judge/watch/settings.ts';
 import type { About } from '../../trace/trace.ts';
 
 export interface SettingFlags extends Reading {

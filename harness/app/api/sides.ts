@@ -9,10 +9,13 @@ import { EXIT, FlatlineError } from '../../base/util/errors.ts';
 import { makeFolder } from '../../base/util/files.ts';
 import { packageRoot } from '../../base/util/host.ts';
 import { shellQuoted } from '../../base/util/text.ts';
-import { namesFile, parseDetector } from '../../judge/candidates/index.ts';
-import { baselineSide, isBaseline, readBaseline, type Side, sideOf } from '../../judge/compare/index.ts';
-import { readResult, rejectOtherOutput } from '../../judge/stored/index.ts';
-import { isScenarioPath } from '../../run/scenario/index.ts';
+import { parseDetector } from '../../judge/candidates/parse.ts';
+import { namesFile } from '../../judge/candidates/resolve.ts';
+import { baselineSide, isBaseline, readBaseline } from '../../judge/compare/baseline.ts';
+import { type Side, sideOf } from '../../judge/compare/result.ts';
+import { rejectOtherOutput } from '../../judge/stored/other-output.ts';
+import { readResult } from '../../judge/stored/result.ts';
+import { isScenarioPath } from '../../run/scenario/find.ts';
 import { findResult } from '../../trace/run-folder.ts';
 
 /** Code that `flatline run` has to run to get a result. */

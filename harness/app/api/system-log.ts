@@ -11,11 +11,16 @@ import type { Values } from '../../catalogue/systems/define.ts';
 import { readSystemLog, type SystemLogEvents, systemsWriting } from '../../catalogue/systems/log.ts';
 import { timeoutInForce } from '../../catalogue/systems/log-bounds.ts';
 import { conversionOf, LogHeartbeats } from '../../catalogue/systems/log-heartbeats.ts';
-import { problemOf, writeValue } from '../../catalogue/systems/settings/index.ts';
+import { problemOf } from '../../catalogue/systems/settings/check.ts';
+import { writeValue } from '../../catalogue/systems/settings/value.ts';
 import { systemsInFile, systemToday } from '../../catalogue/systems/today.ts';
-import { HISTORY_SCHEMA, type HistoryResult, historyOf } from '../../judge/tuning/index.ts';
-import { logFile, nominalInterval, openLog, Rows, ScratchFile, writeRows } from '../../trace/import/index.ts';
-import { SIGNATURE } from '../../trace/index.ts';
+import { HISTORY_SCHEMA, type HistoryResult } from '../../judge/tuning/result.ts';
+import { historyOf } from '../../judge/tuning/system-log.ts';
+import { SIGNATURE } from '../../trace/format.ts';
+import { logFile, openLog } from '../../trace/import/lines.ts';
+import { Rows, writeRows } from '../../trace/import/rows.ts';
+import { nominalInterval } from '../../trace/import/schedule.ts';
+import { ScratchFile } from '../../trace/import/scratch.ts';
 
 export interface LogOptions {
   /** Logs of one node, or of several if they have heartbeats. They can be compressed with gzip. */

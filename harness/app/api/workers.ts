@@ -1,7 +1,8 @@
 /** Workers on other machines, for calls and commands that may use them. */
 import type { PlannedScenario } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { queueAddress, type RemoteWorkers } from '../../base/workers/index.ts';
+import { queueAddress } from '../../base/workers/address.ts';
+import type { RemoteWorkers } from '../../base/workers/work.ts';
 
 interface WorkersRequest {
   /** Of the Redis or Valkey server; undefined: this machine works alone, and loads no client. */

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { flatline } from '../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { parseDetector } from '../../judge/candidates/index.ts';
+import { parseDetector } from '../../judge/candidates/parse.ts';
 
 const run = (line: string) => flatline(line.split(' '), { cwd: temporaryFolder() });
 

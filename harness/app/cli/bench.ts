@@ -1,6 +1,6 @@
 import { Command, InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import { formatDuration, parseDuration } from '../../base/util/units.ts';
-import { SEED } from '../../judge/candidates/bench/index.ts';
+import { SEED } from '../../judge/candidates/bench/measure.ts';
 import { wholeNumber } from './options.ts';
 import type { Terminal } from './terminal.ts';
 
@@ -36,9 +36,9 @@ export function benchCommand(terminal: Terminal) {
     .option('--quiet', 'hide progress')
     .addHelpText('after', HELP)
     .action(async ({ detector, window, time, peers, seed, out, json, quiet }) => {
-      const { benchCandidates, runBenchmark } = await import('../../judge/candidates/bench/index.ts');
-      const { parseDetector } = await import('../../judge/candidates/index.ts');
-      const { benchReport } = await import('../../../reports/sections/index.ts');
+      const { benchCandidates, runBenchmark } = await import('../../judge/candidates/bench/bench.ts');
+      const { parseDetector } = await import('../../judge/candidates/parse.ts');
+      const { benchReport } = await import('../../../reports/sections/bench.ts');
       const { warnOfUnwritten, writeReports } = await import('./output.ts');
       const log = quiet ? () => undefined : terminal.log;
       const found = await benchCandidates(detector?.map(parseDetector), window, process.cwd());

@@ -1,8 +1,9 @@
 /** What the catalogue claims about faults and suites is true. */
 import { expect, test } from 'vitest';
 import { flatline } from '../../dev/testing/cli.ts';
-import { LIVE } from '../../run/cluster/index.ts';
-import { describeScenario, suites } from '../../run/scenario/index.ts';
+import { LIVE } from '../../run/cluster/cluster.ts';
+import { suites } from '../../run/scenario/find.ts';
+import { describeScenario } from '../../run/scenario/load.ts';
 import { catalogue } from './catalogue.ts';
 
 test('marks the faults that need --simulate or --system', async () => {

@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { spawnFlatline } from '../../dev/testing/cli.ts';
 import { writeIncident } from '../../dev/testing/incidents.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
-import type { Explanation } from '../../judge/explain/index.ts';
+import type { Explanation } from '../../judge/explain/explain.ts';
 
 const DEFINE = new URL('../../index.ts', import.meta.url).href;
 const RUN = ['run', './lossy.yaml', '--simulate', '--trials', '10', '--seed', '5', '-d', './mine.ts'];

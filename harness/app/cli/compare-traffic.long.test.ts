@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { packageRoot } from '../../base/util/host.ts';
 import { flatline, spawnFlatline } from '../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
-import type { CompareResult } from '../../judge/compare/index.ts';
+import type { CompareResult } from '../../judge/compare/result.ts';
 
 const CRASH = '{ fault: crash, node: senders, every: 10s, for: 4s }';
 

@@ -8,10 +8,11 @@ import { EXIT, FlatlineError } from '../../base/util/errors.ts';
 import { createFiles } from '../../base/util/files.ts';
 import { commandLine, packageRoot } from '../../base/util/host.ts';
 import { printable } from '../../base/util/text.ts';
-import { type ClauseVerdict, clausesOf, tallyOf, verdictOn } from '../../judge/candidates/contract/index.ts';
-import { namedCandidates } from '../../judge/candidates/index.ts';
-import { loadDetector } from '../../judge/candidates/judging.ts';
+import { clausesOf } from '../../judge/candidates/contract/index.ts';
+import { type ClauseVerdict, tallyOf, verdictOn } from '../../judge/candidates/contract/verdicts.ts';
 import { isProgram } from '../../judge/candidates/kinds.ts';
+import { loadDetector } from '../../judge/candidates/load.ts';
+import { namedCandidates } from '../../judge/candidates/resolve.ts';
 import { detectorFiles, pathIn } from './init.ts';
 import type { Terminal } from './terminal.ts';
 

@@ -2,8 +2,9 @@
 import { EXIT, FlatlineError } from '../../base/util/errors.ts';
 import { guidePath } from '../../base/util/host.ts';
 import { loadSystem } from '../../catalogue/systems/load.ts';
-import { startable } from '../../catalogue/systems/run/index.ts';
-import type { FoundProgram, Installer, WantedProgram } from '../../run/cluster/real/index.ts';
+import { startable } from '../../catalogue/systems/run/startable.ts';
+import type { FoundProgram, WantedProgram } from '../../run/cluster/real/install.ts';
+import type { Installer } from '../../run/cluster/real/installers.ts';
 import { type CheckedItem, checklist } from './checklist.ts';
 import { sandboxField, sandboxItem } from './doctor-sandbox.ts';
 import { interruptible, type Terminal } from './terminal.ts';
@@ -24,7 +25,7 @@ export async function examineSystem(terminal: Terminal, request: SystemRequest):
   const { findProgram, provisionPrograms, requireInstaller, wantedBy } = await import(
     '../../run/cluster/real/install.ts'
   );
-  const { sandboxProblem } = await import('../../run/cluster/real/index.ts');
+  const { sandboxProblem } = await import('../../run/cluster/real/sandbox-problem.ts');
   const written = startable(request.name);
   const { name, system } = await loadSystem(written.system, process.cwd());
   if (!system.run)

@@ -3,7 +3,8 @@ import { EXIT, FlatlineError } from '../../base/util/errors.ts';
 import { machine, version } from '../../base/util/host.ts';
 import { printable } from '../../base/util/text.ts';
 import { round } from '../../base/util/units.ts';
-import type { Examination, Spread, Toxiproxies } from '../../run/cluster/live/index.ts';
+import type { Examination, Spread } from '../../run/cluster/live/self-test.ts';
+import type { Toxiproxies } from '../../run/cluster/live/toxiproxy/install.ts';
 import { type CheckedItem, checklist } from './checklist.ts';
 import { sandboxField, sandboxItem } from './doctor-sandbox.ts';
 import { interruptible, type Terminal } from './terminal.ts';
@@ -30,14 +31,15 @@ export function doctorCommand(terminal: Terminal) {
 }
 
 async function examineMachine(terminal: Terminal, json: true | undefined): Promise<void> {
-  const { examine, TOXIPROXY_VERSION } = await import('../../run/cluster/live/index.ts');
+  const { examine } = await import('../../run/cluster/live/self-test.ts');
+  const { TOXIPROXY_VERSION } = await import('../../run/cluster/live/toxiproxy/install.ts');
   const { found, examination } = await interruptible(terminal, 'stopping', async (stop) => {
     const toxiproxy = await findToxiproxy(terminal.working, stop);
     const usable = toxiproxy instanceof FlatlineError ? undefined : toxiproxy;
     return { found: toxiproxy, examination: await examine(usable, stop) };
   });
   // afterwards, so that it disturbs no measurement
-  const { sandboxProblem } = await import('../../run/cluster/real/index.ts');
+  const { sandboxProblem } = await import('../../run/cluster/real/sandbox-problem.ts');
   const sandbox = await sandboxProblem();
   const trust = trustOf(examination);
   if (json) {
@@ -54,7 +56,7 @@ async function findToxiproxy(
   working: Terminal['working'],
   stop: AbortSignal,
 ): Promise<Toxiproxies | FlatlineError> {
-  const { provisionToxiproxy } = await import('../../run/cluster/live/index.ts');
+  const { provisionToxiproxy } = await import('../../run/cluster/live/toxiproxy/install.ts');
   try {
     return await provisionToxiproxy(working, stop);
   } catch (error) {

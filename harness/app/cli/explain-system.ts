@@ -8,10 +8,10 @@ import { systems } from '../../catalogue/systems/index.ts';
 import { findSystem } from '../../catalogue/systems/load.ts';
 import { toleratedSilence, writtenParams } from '../../catalogue/systems/modelled-detector.ts';
 import { otherValues, recordingInterval } from '../../catalogue/systems/offers.ts';
-import { sourcesOf } from '../../catalogue/systems/run/index.ts';
-import { writeValue } from '../../catalogue/systems/settings/index.ts';
+import { sourcesOf } from '../../catalogue/systems/run/processes.ts';
+import { writeValue } from '../../catalogue/systems/settings/value.ts';
 import { systemAsWritten } from '../../catalogue/systems/written.ts';
-import { SYSTEM } from '../../judge/candidates/index.ts';
+import { SYSTEM } from '../../judge/candidates/lineups.ts';
 
 interface WrittenSystem {
   /** As written, without the prefix and without values. */

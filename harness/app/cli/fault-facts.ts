@@ -6,8 +6,9 @@ import type { Effect } from '../../base/model.ts';
 import { explain, type Problem } from '../../base/util/problems.ts';
 import { problemsError } from '../../base/util/source-file.ts';
 import type { FaultDefinition } from '../../catalogue/faults/define.ts';
-import { type Capabilities, capabilitiesFor, LIVE, SIMULATED } from '../../run/cluster/index.ts';
-import { planTrials, scenarioSchemaWith } from '../../run/scenario/index.ts';
+import { type Capabilities, capabilitiesFor, LIVE, SIMULATED } from '../../run/cluster/cluster.ts';
+import { planTrials } from '../../run/scenario/plan.ts';
+import { scenarioSchemaWith } from '../../run/scenario/schema.ts';
 import type { Truth } from '../../trace/trace.ts';
 
 export interface FaultFacts {

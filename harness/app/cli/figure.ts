@@ -6,7 +6,7 @@ import { type FigureName, type Format, formats, type Size } from '../../../repor
 import type { Result } from '../../base/result.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { writeFiles } from '../../base/util/files.ts';
-import type { CurveResult } from '../../judge/tuning/index.ts';
+import type { CurveResult } from '../../judge/tuning/result.ts';
 
 /** A run, or what `flatline tune` found on recordings. */
 export type Drawable = Result | Pick<CurveResult, 'traces' | 'flatline'>;

@@ -7,7 +7,9 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { flatline, resultIn } from '../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { budgetOf, fastestWithin, groupsOf } from '../../judge/scoring/index.ts';
+import { budgetOf } from '../../judge/scoring/budget.ts';
+import { groupsOf } from '../../judge/scoring/summary.ts';
+import { fastestWithin } from '../../judge/scoring/within-budget.ts';
 
 const PAUSES = `
 topology: { shape: star, senders: 1 }

@@ -7,7 +7,7 @@ import { flatline, latestRun, resultIn, spawnFlatline } from '../../dev/testing/
 import { small, temporaryFolder, write, writeConfig } from '../../dev/testing/projects.ts';
 import { findRedis, PASSWORD, printed, withRedis } from '../../dev/testing/redis.ts';
 import { run } from '../api/run.ts';
-import { planRun } from '../config/index.ts';
+import { planRun } from '../config/select.ts';
 
 const OUT = ['--reporter', 'json', '--out', 'out'];
 const DETECTORS = ['-d', 'fixed:timeout=300ms|1s', 'phi'];

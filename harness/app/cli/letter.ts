@@ -58,10 +58,10 @@ export function letterCommand(terminal: Terminal) {
     .addHelpText('after', HELP)
     .action(async (folder, { json, until = Date.now(), target = [], timeZone: zone, ...setting }) => {
       const { settingInUse, settingOfRecording } = await import('../api/setting-in-use.ts');
-      const { SYSTEM } = await import('../../judge/candidates/index.ts');
-      const { latestAbout, letterOf } = await import('../../judge/watch/index.ts');
-      const { letterText } = await import('../../../reports/watch/index.ts');
-      const { parseTargets } = await import('../../judge/tuning/index.ts');
+      const { SYSTEM } = await import('../../judge/candidates/lineups.ts');
+      const { latestAbout, letterOf } = await import('../../judge/watch/letter/letter.ts');
+      const { letterText } = await import('../../../reports/letter.ts');
+      const { parseTargets } = await import('../../judge/tuning/targets.ts');
       const { exitCodeOf } = await import('./tune/output.ts');
       const { system, settings, detector, ignoreUnread, useDefaults } = setting;
       const own = settingOfRecording<SettingFlags>(setting, latestAbout(folder, setting));

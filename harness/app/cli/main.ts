@@ -208,7 +208,7 @@ export async function main(argv: readonly string[], terminal = processTerminal()
 /** Hides the passwords among the arguments, which errors may quote. After running out of memory, says how to get more. */
 async function explained(error: unknown, argv: readonly string[]): Promise<unknown> {
   const hasLogin = argv[0] === 'outage' || argv.some((arg) => /:.*@/s.test(arg));
-  const secrets = hasLogin ? await import('../../base/secrets/index.ts') : undefined;
+  const secrets = hasLogin ? await import('../../base/secrets/hide.ts') : undefined;
   const hide = secrets?.secretHider(argv) ?? ((text: string): string => text);
   const known = asFlatlineError(error);
   if (known.code !== 'out-of-memory') return secrets?.hideInError(error, hide) ?? error;

@@ -7,7 +7,7 @@ import type { Shard } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { parseDuration } from '../../base/util/units.ts';
 import { DEFAULT_OUT, type Keep } from '../../trace/run-folder.ts';
-import type { Config } from '../config/index.ts';
+import type { Config } from '../config/config.ts';
 import { runOptions } from '../config/run-options.ts';
 import type { Terminal } from './terminal.ts';
 
@@ -116,7 +116,7 @@ export function refuseTogether(flags: Readonly<Record<string, unknown>>, beside:
 /** @param flag the path from `--config`; false with `--no-config` */
 export async function findConfigFor(flag: string | boolean | undefined): Promise<Config | undefined> {
   if (flag === false) return undefined;
-  const { findConfig } = await import('../config/index.ts');
+  const { findConfig } = await import('../config/config.ts');
   return findConfig(typeof flag === 'string' ? flag : undefined, process.cwd());
 }
 

@@ -6,8 +6,8 @@ import { packageRoot } from '../../base/util/host.ts';
 import { flatline } from '../../dev/testing/cli.ts';
 import { outageOf, type RecordingOrder, recordOutage } from '../../dev/testing/outage-recording.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { TRIES_FILE, WRITES_JOURNAL } from '../../trace/index.ts';
 import { RECORD_BYTES } from '../../trace/journal.ts';
+import { TRIES_FILE, WRITES_JOURNAL } from '../../trace/tries.ts';
 
 /** Two outages of 1 s, as flatline 0.3.0 stored them. */
 function released(): string {

@@ -5,8 +5,9 @@ import type { Reporter } from '../../../reports/define.ts';
 import type { Ms } from '../../base/model.ts';
 import type { Policy } from '../../base/result.ts';
 import { EXIT, type Exit, FlatlineError } from '../../base/util/errors.ts';
-import type { OutageResult, TriesComparison } from '../../judge/scoring/index.ts';
-import type { MeasuredOutages } from '../api/index.ts';
+import type { TriesComparison } from '../../judge/scoring/outage-comparison.ts';
+import type { OutageResult } from '../../judge/scoring/stopwatch.ts';
+import type { MeasuredOutages } from '../api/outage.ts';
 import { policy } from '../config/run-options.ts';
 import { duration, IGNORE_UNREAD, OPEN, pattern, USE_DEFAULTS, wholeNumber } from './options.ts';
 import { interruptible, type Terminal } from './terminal.ts';
@@ -162,7 +163,7 @@ export function outageCommand(terminal: Terminal) {
             fix: 'add --system, such as --system redis-sentinel',
           });
         const limit = threshold === undefined ? undefined : await limitOf(threshold);
-        const { measureOutages } = await import('../api/index.ts');
+        const { measureOutages } = await import('../api/outage.ts');
         const earlier = compare === undefined ? undefined : await earlierResult(compare);
         const date = new Date(Date.now());
         const folder =
@@ -215,7 +216,8 @@ async function show(
   { comparison, open, json }: Shown,
   terminal: Terminal,
 ): Promise<void> {
-  const { outageReport, toMarkdown } = await import('../../../reports/sections/index.ts');
+  const { outageReport } = await import('../../../reports/sections/outage.ts');
+  const { toMarkdown } = await import('../../../reports/markdown.ts');
   const { showFiles, writeReports } = await import('./output.ts');
   const whole = comparison ? { ...result, comparisons: [comparison, ...result.comparisons] } : result;
   // the summary of a CI job
@@ -237,12 +239,12 @@ async function show(
 }
 
 async function compareWith(earlier: OutageResult, now: OutageResult): Promise<TriesComparison> {
-  const { compareTries } = await import('../../judge/scoring/index.ts');
+  const { compareTries } = await import('../../judge/scoring/outage-comparison.ts');
   return compareTries(['before', earlier.settings[0]!], ['now', now.settings[0]!]);
 }
 
 async function earlierResult(named: string): Promise<OutageResult> {
-  const { readOutage } = await import('../../judge/stored/index.ts');
+  const { readOutage } = await import('../../judge/stored/outage.ts');
   const found = readOutage(named);
   if (found?.result.settings.some(({ tries }) => tries.length > 0)) return found.result;
   throw new FlatlineError('file-not-found', 'no completed flatline outage trial was found at this path', {
@@ -256,7 +258,8 @@ function collect(value: string, all: readonly string[] = []): string[] {
 }
 
 async function limitOf(text: string) {
-  const { isParseError, parseExpression, thresholdMetrics } = await import('../../judge/scoring/index.ts');
+  const { isParseError, parseExpression } = await import('../../judge/scoring/thresholds.ts');
+  const { thresholdMetrics } = await import('../../judge/scoring/metrics.ts');
   const limit = parseExpression(text, 'write_outage', thresholdMetrics['write_outage']!);
   if (!isParseError(limit)) return { text: `write_outage ${text}`, limit };
   const fix = text.includes('writes_lost')

@@ -1,9 +1,10 @@
 /** What commands do with a result: write and print its reports, save it, and update the baseline. */
 import { existsSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
-import type { RenderOptions, Report, Reporter } from '../../../reports/define.ts';
+import type { RenderOptions, Reporter } from '../../../reports/define.ts';
 import { findReporters, type ReporterName } from '../../../reports/index.ts';
-import { runReport } from '../../../reports/sections/index.ts';
+import type { Report } from '../../../reports/model.ts';
+import { runReport } from '../../../reports/sections/run.ts';
 import type { Shard } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { appendText, sizeOf } from '../../base/util/files.ts';
@@ -14,15 +15,14 @@ import {
   baselineFile,
   defaultBaseline,
   rejectOverwrite,
-  type Side,
-  sideOf,
   updateBaseline,
   withBaseline,
-} from '../../judge/compare/index.ts';
+} from '../../judge/compare/baseline.ts';
+import { type Side, sideOf } from '../../judge/compare/result.ts';
 import type { RunOutcome } from '../../run/run.ts';
 import { DEFAULT_KEEP, finishRun, type Keep, type RunFolder, removeOldRuns } from '../../trace/run-folder.ts';
-import { type SavedReports, saveReports } from '../api/index.ts';
-import type { Config } from '../config/index.ts';
+import { type SavedReports, saveReports } from '../api/reports.ts';
+import type { Config } from '../config/config.ts';
 import { openInBrowser } from './browser.ts';
 import { selectReporters } from './options.ts';
 import type { Terminal } from './terminal.ts';

@@ -1,6 +1,7 @@
 /** Shows on standard error what a run is doing: a live list on a terminal, plain lines elsewhere. */
 import { Listr, ListrLogger, type ListrTask, ProcessOutput } from 'listr2';
-import { duration, statementsOf } from '../../../reports/sections/index.ts';
+import { statementsOf } from '../../../reports/findings.ts';
+import { duration } from '../../../reports/text.ts';
 import {
   clusterFor,
   type EarlyStop,
@@ -14,8 +15,8 @@ import { sum } from '../../base/stats/arrays.ts';
 import { oneLine, wrapText } from '../../base/util/text.ts';
 import { formatDuration } from '../../base/util/units.ts';
 import type { TracedRun } from '../../trace/trace.ts';
-import { eventProgress } from '../api/index.ts';
-import type { Selected } from '../config/index.ts';
+import { eventProgress } from '../api/progress.ts';
+import type { Selected } from '../config/select.ts';
 import { faultNow, faultSummary } from './fault-now.ts';
 import type { Terminal } from './terminal.ts';
 

@@ -3,10 +3,11 @@ import { type Candidate, clusterFor, type PlannedScenario, type Shard } from '..
 import { sum } from '../../base/stats/arrays.ts';
 import { commandLine } from '../../base/util/host.ts';
 import { formatDuration } from '../../base/util/units.ts';
-import { clusters } from '../../run/cluster/index.ts';
+import { clusters } from '../../run/cluster/cluster.ts';
 import type { PlannedRecording } from '../../run/recorded.ts';
-import { describeLengthenedCrashes } from '../../run/scenario/index.ts';
-import { heartbeatsOf, type Selected } from '../config/index.ts';
+import { describeLengthenedCrashes } from '../../run/scenario/at-interval.ts';
+import type { Selected } from '../config/select.ts';
+import { heartbeatsOf } from '../config/shards.ts';
 
 interface ListedScenario {
   readonly project: string | null;

@@ -10,8 +10,8 @@ import type { Result } from '../../base/result.ts';
 import { flatline } from '../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { run } from '../../index.ts';
-import { groupsOf } from '../../judge/scoring/index.ts';
-import { builtInScenarios, suites } from '../../run/scenario/index.ts';
+import { groupsOf } from '../../judge/scoring/summary.ts';
+import { builtInScenarios, suites } from '../../run/scenario/find.ts';
 
 interface PrintedRow {
   readonly name: string;

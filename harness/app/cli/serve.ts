@@ -4,13 +4,14 @@ import type { AddressInfo } from 'node:net';
 import { constants, setPriority } from 'node:os';
 import { extname } from 'node:path';
 import { findReporters } from '../../../reports/index.ts';
-import { runReport } from '../../../reports/sections/index.ts';
+import { runReport } from '../../../reports/sections/run.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { isLocal, isRunning } from '../../base/util/host.ts';
-import { readOverhead, readResult } from '../../judge/stored/index.ts';
+import { readOverhead } from '../../judge/stored/overhead.ts';
+import { readResult } from '../../judge/stored/result.ts';
 import { recoverRun } from '../../run/recover.ts';
-import { recordedSoFar } from '../../trace/index.ts';
 import { findResult, readManifest } from '../../trace/run-folder.ts';
+import { recordedSoFar } from '../../trace/run-traces.ts';
 
 /** The report as a page of its own, because its Content-Security-Policy allows no requests. */
 const PAGE = `<!doctype html>

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { headlineOf } from '../../../reports/sections/index.ts';
+import { headlineOf } from '../../../reports/findings.ts';
 import { flatline } from '../../dev/testing/cli.ts';
 import { apiAnswer, kubeletSeries } from '../../dev/testing/metrics.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';

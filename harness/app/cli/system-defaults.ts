@@ -1,7 +1,7 @@
 /** What a run says of real systems that nobody gave any settings. */
 import type { Candidate } from '../../base/model.ts';
 import { loadSystem } from '../../catalogue/systems/load.ts';
-import { writeValue } from '../../catalogue/systems/settings/index.ts';
+import { writeValue } from '../../catalogue/systems/settings/value.ts';
 
 /** Enough to see whether they are one's own. */
 const MOST_SETTINGS = 3;

@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { Command } from '@commander-js/extra-typings';
-import { queueAddress, type WorkModules } from '../../base/workers/index.ts';
+import { queueAddress } from '../../base/workers/address.ts';
+import type { WorkModules } from '../../base/workers/work.ts';
 import { wholeNumber } from './options.ts';
 import { interruptible, type Terminal } from './terminal.ts';
 
@@ -27,7 +28,8 @@ export function workerCommand(terminal: Terminal, more: WorkModules = {}) {
       const where = 'argument <address>';
       const address = queueAddress(text, terminal.env, where);
       const { serve } = await import('../../base/workers/serve.ts');
-      const { modules, temporaryFolder } = await import('../api/index.ts');
+      const { modules } = await import('../api/work/index.ts');
+      const { temporaryFolder } = await import('../api/temporary.ts');
       const { log } = terminal;
       const computed = await interruptible(
         { env: terminal.env, log },

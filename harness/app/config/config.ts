@@ -10,8 +10,8 @@ import { importDefault } from '../../base/util/modules.ts';
 import { explain, type Problem } from '../../base/util/problems.ts';
 import { isYaml, moduleSource, problemsError, type Source, yamlSource } from '../../base/util/source-file.ts';
 import { didYouMean, oneLine } from '../../base/util/text.ts';
-import { thresholdsSchema } from '../../judge/scoring/index.ts';
-import { type ScenarioSuite, saysHow, suites } from '../../run/scenario/index.ts';
+import { thresholdsSchema } from '../../judge/scoring/thresholds.ts';
+import { type ScenarioSuite, saysHow, suites } from '../../run/scenario/find.ts';
 import { policy, runOptions } from './run-options.ts';
 
 const NAME = /^[A-Za-z][A-Za-z0-9_-]{0,39}$/;

@@ -5,22 +5,25 @@ import type { ClusterKind, Ms, Origin } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { placeOf } from '../../base/util/source-file.ts';
 import { didYouMean, oneLine, someOf } from '../../base/util/text.ts';
-import { parseDetectors, wantedSystems } from '../../judge/candidates/index.ts';
-import type { SharedThresholds } from '../../judge/scoring/index.ts';
+import { wantedSystems } from '../../judge/candidates/products.ts';
+import { parseDetectors } from '../../judge/candidates/resolve.ts';
+import type { SharedThresholds } from '../../judge/scoring/checks.ts';
 import {
   findScenario,
   findSuite,
   isScenarioPath,
-  type Overrides,
-  type ProjectContext,
-  type ScenarioInput,
   type ScenarioSuite,
   saysHow,
-  scenarioInterval,
   scenarioName,
+} from '../../run/scenario/find.ts';
+import {
+  type Overrides,
+  type ProjectContext,
+  scenarioInterval,
   scenarioTitle,
-} from '../../run/scenario/index.ts';
-import { findTraces } from '../../trace/index.ts';
+} from '../../run/scenario/load.ts';
+import type { ScenarioInput } from '../../run/scenario/schema.ts';
+import { findTraces } from '../../trace/find.ts';
 import type { Config, ProjectBody } from './config.ts';
 
 /** A scenario to run or a trace to replay. Its file is not read yet. */

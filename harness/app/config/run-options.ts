@@ -4,7 +4,7 @@
  */
 import * as z from 'zod';
 import { duration, positiveDuration, positiveRate } from '../../base/util/units.ts';
-import type { DetectorInput } from '../../judge/candidates/index.ts';
+import type { DetectorInput } from '../../judge/candidates/resolve.ts';
 import { intervalsInCode, intervalsInFile } from '../../run/scenario/interval-option.ts';
 
 /** A duration such as `'10m'`, or milliseconds. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { parseDetectors } from '../../judge/candidates/index.ts';
+import { parseDetectors } from '../../judge/candidates/resolve.ts';
 import { planRun } from './select.ts';
 
 const suite = { named: [], suite: 'first-minute' };

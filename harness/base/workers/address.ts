@@ -1,5 +1,5 @@
 /** Where the queue is. Its password appears in nothing that flatline prints. */
-import { parseAddress } from '../secrets/index.ts';
+import { parseAddress } from '../secrets/address.ts';
 import { FlatlineError } from '../util/errors.ts';
 
 export interface QueueAddress {

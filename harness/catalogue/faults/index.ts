@@ -50,6 +50,3 @@ export const faults = {
 } as const;
 
 export type FaultName = keyof typeof faults;
-export { longestWait, WAIT_PER_CORE } from './busy.ts';
-export { rejectInvalidEffects } from './effect-schema.ts';
-export { targets, times } from './entry.ts';

@@ -1,5 +1,5 @@
 import type { Impairment } from '../../base/model.ts';
-import { distributionText } from '../../base/stats/index.ts';
+import { distributionText } from '../../base/stats/distributions.ts';
 import { delay as anyDelay, defineFault, positiveDelay, throughout } from './define.ts';
 
 export default defineFault({

@@ -1,4 +1,4 @@
-import { distributionText } from '../../base/stats/index.ts';
+import { distributionText } from '../../base/stats/distributions.ts';
 import { percent } from '../../base/util/units.ts';
 import { defineFault, throughout } from './define.ts';
 

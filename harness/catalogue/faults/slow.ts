@@ -1,4 +1,4 @@
-import { distributionText } from '../../base/stats/index.ts';
+import { distributionText } from '../../base/stats/distributions.ts';
 import { defineFault, throughout } from './define.ts';
 
 export default defineFault({

@@ -29,8 +29,3 @@ export const patterns: Readonly<Record<string, Pattern>> = {
   'redis-cluster': redisCluster,
   rapid,
 };
-export { Beats } from './beats.ts';
-export { APPLICATION } from './define.ts';
-export { savings, uselessSavings } from './savings.ts';
-export { Schedule } from './schedule.ts';
-export { LEADER, nodesOf, type Topology, topologyOf } from './topology.ts';

@@ -5,8 +5,6 @@ import type { AfterCrash } from './crash.ts';
 import type { SystemLog } from './log-events.ts';
 import type { RealSystem } from './run/define.ts';
 
-export type { LogEvent } from './log-events.ts';
-
 /** The model of a system: its settings, their defaults, and the detector that they configure. */
 export interface System {
   /** The system's display name. */

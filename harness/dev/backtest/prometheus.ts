@@ -2,8 +2,11 @@
 import { defaultsOf, type Values } from '../../catalogue/systems/define.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 import { decide, RECORDING } from '../../judge/tuning/decision.ts';
-import { adviseFromSeries, type Decision, parseTargets, SystemRecording } from '../../judge/tuning/index.ts';
 import { judgeAll, limitsOf, meets } from '../../judge/tuning/judge.ts';
+import { adviseFromSeries } from '../../judge/tuning/prometheus/advice.ts';
+import type { Decision } from '../../judge/tuning/result.ts';
+import { SystemRecording } from '../../judge/tuning/system-replay.ts';
+import { parseTargets } from '../../judge/tuning/targets.ts';
 import { isSent, slotFor } from '../../judge/tuning/thinning.ts';
 import type { Trace } from '../../trace/trace.ts';
 import { kubeletSeries } from '../testing/metrics.ts';

@@ -2,8 +2,8 @@
 import { seconds } from '../../../reports/text.ts';
 import type { Ms } from '../../base/model.ts';
 import { greatest, least } from '../../base/stats/arrays.ts';
-import { typicalFailovers, typicalOutage } from '../../judge/scoring/index.ts';
-import { SHORTEST_OUTAGE } from '../../trace/index.ts';
+import { typicalFailovers, typicalOutage } from '../../judge/scoring/failovers.ts';
+import { SHORTEST_OUTAGE } from '../../trace/writes.ts';
 import type { MeasuredFault } from './data.ts';
 
 /** @param faults of one kind, as all others here */

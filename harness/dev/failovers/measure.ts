@@ -8,7 +8,7 @@ import { packageRoot } from '../../base/util/host.ts';
 import { parseDuration } from '../../base/util/units.ts';
 import { defaultsOf, type System } from '../../catalogue/systems/define.ts';
 import { systems } from '../../catalogue/systems/index.ts';
-import { firstProcesses } from '../../catalogue/systems/run/index.ts';
+import { firstProcesses } from '../../catalogue/systems/run/processes.ts';
 import { type RunOptions, run } from '../../index.ts';
 import { provisionPrograms, wantedBy } from '../../run/cluster/real/install.ts';
 import { DEFAULT_SEED } from '../scripts.ts';

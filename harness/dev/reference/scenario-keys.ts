@@ -1,6 +1,6 @@
 /** Generates docs/reference/scenario-keys.md from the schema of scenario files. */
 import * as z from 'zod';
-import { targets, times } from '../../catalogue/faults/index.ts';
+import { targets, times } from '../../catalogue/faults/entry.ts';
 import { scenarioJsonSchema } from '../../run/scenario/json-schema.ts';
 import { splitDefault } from './defaults.ts';
 import { anchorOf, bullets, code, page, prose, table } from './markdown.ts';

@@ -1,8 +1,8 @@
 /** Checks the effect of faults against the recorded heartbeats. These hold however late the processes of a trial were. */
 import { expect } from 'vitest';
 import type { Ms } from '../../base/model.ts';
-import { type Span, touches } from '../../trace/index.ts';
 import { sentOn } from '../../trace/sent.ts';
+import { type Span, touches } from '../../trace/timeline.ts';
 import type { FaultRecord, Observation, RecordedTrial } from '../../trace/trace.ts';
 
 /** Traces store whole microseconds. */

@@ -1,8 +1,10 @@
 /** Evidence written out as plain data, for tests that compute estimates by hand. */
 import type { Ms } from '../../base/model.ts';
 import { sum } from '../../base/stats/arrays.ts';
-import { type CrashOutcome, listOf, type Stretch } from '../../base/stats/index.ts';
+import type { Stretch } from '../../base/stats/blocks.ts';
 import { Rng } from '../../base/stats/random.ts';
+import { listOf } from '../../base/stats/restricted-mean.ts';
+import type { CrashOutcome } from '../../base/stats/survival.ts';
 import { CrashTally, EventTally } from '../../judge/scoring/events.ts';
 import type { Evidence } from '../../judge/scoring/evidence.ts';
 import { Lateness } from '../../judge/scoring/lateness.ts';

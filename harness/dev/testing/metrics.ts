@@ -1,6 +1,6 @@
 /** The metrics that a kubelet would have about a liveness probe, and how Prometheus hands out series. */
 import type { Ms } from '../../base/model.ts';
-import type { Series } from '../../judge/tuning/index.ts';
+import type { Series } from '../../judge/tuning/prometheus/counters.ts';
 
 /** In seconds: the default buckets, which the kubelet uses. */
 const EDGES = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, Infinity];

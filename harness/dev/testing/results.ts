@@ -2,7 +2,6 @@
 import type { Ms } from '../../base/model.ts';
 import {
   type Check,
-  type Estimate,
   type Incident,
   RESULT_SCHEMA,
   type Result,
@@ -10,6 +9,7 @@ import {
   type ScenarioResult,
   type TrialColumns,
 } from '../../base/result.ts';
+import type { Estimate } from '../../base/stats/intervals.ts';
 import { meanOf } from '../../base/stats/restricted-mean.ts';
 import { medianOf } from '../../base/stats/survival.ts';
 import { CrashTally } from '../../judge/scoring/events.ts';

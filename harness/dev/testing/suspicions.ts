@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import type { Ms, NodeId } from '../../base/model.ts';
 import type { Result } from '../../base/result.ts';
 import { opinionTimeline } from '../../judge/candidates/opinions.ts';
-import type { Span } from '../../trace/index.ts';
 import { ScenarioTrace, traceFile } from '../../trace/run-traces.ts';
+import type { Span } from '../../trace/timeline.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 
 interface RecordedSuspicion extends Span {

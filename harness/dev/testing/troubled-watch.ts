@@ -3,7 +3,10 @@ import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import type { Ms } from '../../base/model.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { DAY, wholeMicroseconds } from '../../base/util/units.ts';
-import { earlierWatch, settingsAround, type WatchEvent, WatchSession } from '../../judge/watch/index.ts';
+import type { WatchEvent } from '../../judge/watch/peer.ts';
+import { earlierWatch } from '../../judge/watch/recall.ts';
+import { WatchSession } from '../../judge/watch/session.ts';
+import { settingsAround } from '../../judge/watch/settings.ts';
 
 type Trouble = 'stop' | 'kill' | 'pause' | 'clock' | 'no disk';
 

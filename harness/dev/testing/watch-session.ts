@@ -1,6 +1,9 @@
 /** A watch without clock and sockets: a timeout of 4 s, for a heartbeat a second. */
 import { DAY } from '../../base/util/units.ts';
-import { earlierWatch, settingsAround, type WatchListener, WatchSession } from '../../judge/watch/index.ts';
+import { earlierWatch } from '../../judge/watch/recall.ts';
+import { WatchSession } from '../../judge/watch/session.ts';
+import { settingsAround } from '../../judge/watch/settings.ts';
+import type { WatchListener } from '../../judge/watch/watch.ts';
 
 /** @param date when it begins, in ms since 1970; that is time 0 in an empty folder */
 export async function watchSession(

@@ -1,8 +1,9 @@
 /** How often the 95% intervals of short runs contain what a long run of the same scenario finds. */
 import { run } from '../../app/api/run.ts';
-import type { Estimate, Row } from '../../base/result.ts';
+import type { Row } from '../../base/result.ts';
+import type { Estimate } from '../../base/stats/intervals.ts';
 import { detectorMetrics } from '../../judge/scoring/metrics.ts';
-import type { ScenarioInput } from '../../run/scenario/index.ts';
+import type { ScenarioInput } from '../../run/scenario/schema.ts';
 
 interface Setting {
   readonly title: string;

@@ -1,9 +1,11 @@
 /** How often 95% intervals of the false-positive rate over several scenarios contain the true rate, for three ways to compute them. */
 import type { Candidate } from '../../base/model.ts';
 import { plansOf } from '../../base/model.ts';
-import type { Estimate, Figures } from '../../base/result.ts';
+import type { Figures } from '../../base/result.ts';
 import { median, sum } from '../../base/stats/arrays.ts';
-import { hourlyRate, unseenBound } from '../../base/stats/index.ts';
+import type { Estimate } from '../../base/stats/intervals.ts';
+import { unseenBound } from '../../base/stats/intervals.ts';
+import { hourlyRate } from '../../base/stats/mistakes.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { HOUR, round } from '../../base/util/units.ts';
 import { resolveCandidates } from '../../judge/candidates/resolve.ts';

@@ -5,7 +5,9 @@
 import type { Detector, DetectorDefinition } from '../../base/detector.ts';
 import { blocksEventLoop, nodeStalledBy } from '../../base/effects.ts';
 import type { Candidate, Link, Ms } from '../../base/model.ts';
-import { BLINK, clockOf, lifeIn, lookups, onClocks, type Span, Timeline } from '../../trace/index.ts';
+import { clockOf, onClocks } from '../../trace/clocks.ts';
+import { lifeIn, lookups } from '../../trace/lookups.ts';
+import { BLINK, type Span, Timeline } from '../../trace/timeline.ts';
 import type { Observation, OpinionChange, RecordedTrial } from '../../trace/trace.ts';
 import { type Fresh, suspicionsOf } from './fresh.ts';
 import { isReplayed } from './kinds.ts';

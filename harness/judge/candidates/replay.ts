@@ -4,7 +4,7 @@
  */
 import { type Detector, FamilyDetector } from '../../base/detector.ts';
 import type { Link, Ms } from '../../base/model.ts';
-import { BLINK, type Span } from '../../trace/index.ts';
+import { BLINK, type Span } from '../../trace/timeline.ts';
 import { feedOf, type Overtaken, type OvertakenFeed } from './overtaken.ts';
 
 /** What one observer heard of one life of a sender. A replay takes one after the other. */

@@ -4,7 +4,7 @@ import { type ErrorDetails, messageOf } from '../../base/util/errors.ts';
 import { defaultsOf, type System, settingNamed, type Values } from '../../catalogue/systems/define.ts';
 import { findSystem } from '../../catalogue/systems/load.ts';
 import { scaledParams } from '../../catalogue/systems/modelled-detector.ts';
-import { readValue } from '../../catalogue/systems/settings/index.ts';
+import { readValue } from '../../catalogue/systems/settings/check.ts';
 import { type CandidateSpec, combinations, SYSTEM } from './lineups.ts';
 
 interface SystemCandidate {

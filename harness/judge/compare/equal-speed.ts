@@ -8,8 +8,8 @@
  */
 import type { Cells } from '../../base/result.ts';
 import { sum } from '../../base/stats/arrays.ts';
-import { hourlyRate } from '../../base/stats/index.ts';
-import { crashesOf } from '../scoring/index.ts';
+import { hourlyRate } from '../../base/stats/mistakes.ts';
+import { crashesOf } from '../scoring/paired-crashes.ts';
 import { amounts, type Measured } from './measures.ts';
 import type { ScenarioPair } from './pairs.ts';
 import type { SideRow, SideScenario } from './result.ts';

@@ -1,5 +1,5 @@
 /** Compares the traffic of two sides, and says what a side did not measure. */
-import { detectorMetrics } from '../scoring/index.ts';
+import { detectorMetrics } from '../scoring/metrics.ts';
 import { changesTraffic } from './heartbeat-changes.ts';
 import { type Measured, sameAs } from './measures.ts';
 import { bothSimulated, hasPatterns, type ScenarioPair } from './pairs.ts';

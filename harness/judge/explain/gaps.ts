@@ -1,7 +1,8 @@
 /** Time of which the recording of a watch knows nothing, and what the watch has told about it. */
 import type { Ms } from '../../base/model.ts';
-import { clockTime, gapsIn, type OneRecording, type Span } from '../../trace/index.ts';
-import type { WatchEvent } from '../watch/index.ts';
+import { clockTime, gapsIn, type OneRecording } from '../../trace/one-recording.ts';
+import type { Span } from '../../trace/timeline.ts';
+import type { WatchEvent } from '../watch/peer.ts';
 
 /** Events have whole milliseconds. */
 export const SAME_TIME: Ms = 2;

@@ -2,7 +2,7 @@
 import type { Ms } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { DAY, datesShown, HOUR, MINUTE, parseDuration, shownIn } from '../../base/util/units.ts';
-import type { Span } from '../../trace/index.ts';
+import type { Span } from '../../trace/timeline.ts';
 
 const WHERE = 'flag --at';
 

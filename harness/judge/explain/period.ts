@@ -1,9 +1,10 @@
 /** A recording in periods that fit into memory, each with one setting in use. Most recordings are one period. */
 import { isDeepStrictEqual } from 'node:util';
 import type { Ms } from '../../base/model.ts';
-import { type OneRecording, oneRecording, type Span, total } from '../../trace/index.ts';
+import { type OneRecording, oneRecording } from '../../trace/one-recording.ts';
+import { type Span, total } from '../../trace/timeline.ts';
 import type { Trace } from '../../trace/trace.ts';
-import type { WatchEvent } from '../watch/index.ts';
+import type { WatchEvent } from '../watch/peer.ts';
 import type { Chapter, TracePart } from './explain.ts';
 import { storiesIn } from './stories.ts';
 import { watchedStories } from './watched-stories.ts';

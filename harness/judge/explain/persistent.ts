@@ -4,8 +4,9 @@ import type { PersistentSuspicions } from '../../base/result.ts';
 import { greatest, sum } from '../../base/stats/arrays.ts';
 import { wholeMicroseconds } from '../../base/util/units.ts';
 import { allowanceEnd, detectorAllowance } from '../scoring/allowance.ts';
-import type { JudgedLife, PeerStory } from '../scoring/index.ts';
+import type { JudgedLife } from '../scoring/incident.ts';
 import type { PairScore } from '../scoring/observation.ts';
+import type { PeerStory } from '../scoring/stories.ts';
 
 /** In a run, scoring has found them. */
 export function persistentInPair({ persistent }: PairScore): PersistentSuspicions[] {

@@ -3,7 +3,8 @@ import type { Ms } from '../../base/model.ts';
 import { greatest } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDuration, writtenIn } from '../../base/util/units.ts';
-import { clockTime, oneRecording, type Span } from '../../trace/index.ts';
+import { clockTime, oneRecording } from '../../trace/one-recording.ts';
+import type { Span } from '../../trace/timeline.ts';
 import {
   aboutSetting,
   BasisTally,

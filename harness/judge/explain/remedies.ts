@@ -1,8 +1,8 @@
 /** What other settings would have done with the same silence, and which of them would have been better. */
 import type { Ms } from '../../base/model.ts';
 import type { Met } from '../../base/result.ts';
-import { type JudgedLife, judgeLife } from '../scoring/index.ts';
-import type { WatchedSetting } from '../watch/index.ts';
+import { type JudgedLife, judgeLife } from '../scoring/incident.ts';
+import type { WatchedSetting } from '../watch/settings.ts';
 import { type FoundEvent, SLOW, type Tried } from './search.ts';
 
 /** As in `tune`, a setting must also hold if the silence had lasted longer by this factor. */

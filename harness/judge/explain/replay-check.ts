@@ -5,9 +5,9 @@ import * as z from 'zod';
 import type { Candidate } from '../../base/model.ts';
 import type { Result } from '../../base/result.ts';
 import { FlatlineError, messageOf } from '../../base/util/errors.ts';
-import { loadDetector } from '../candidates/judging.ts';
 import { isObject } from '../candidates/kinds.ts';
-import { readResult } from '../stored/index.ts';
+import { loadDetector } from '../candidates/load.ts';
+import { readResult } from '../stored/result.ts';
 import type { ReplayMismatch, RunCounts } from './explain.ts';
 
 /** The result in the run folder of a trace. undefined if there is none that can be read: a trace can be explained alone. */

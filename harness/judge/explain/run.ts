@@ -1,10 +1,11 @@
 /** Explains an event in a run of flatline, which brings its own settings. */
 import type { Candidate, Ms } from '../../base/model.ts';
 import { sum } from '../../base/stats/arrays.ts';
-import { ScenarioTrace } from '../../trace/index.ts';
+import { ScenarioTrace } from '../../trace/run-traces.ts';
 import type { TracedRun } from '../../trace/trace.ts';
-import { namedCandidates } from '../candidates/index.ts';
-import { loadDetector, partsOfLabel } from '../candidates/judging.ts';
+import { partsOfLabel } from '../candidates/label.ts';
+import { loadDetector } from '../candidates/load.ts';
+import { namedCandidates } from '../candidates/resolve.ts';
 import {
   aboutSetting,
   BasisTally,

@@ -2,11 +2,11 @@
 import type { Ms, NodeId } from '../../base/model.ts';
 import type { Incident, PersistentSuspicions } from '../../base/result.ts';
 import { firstFrom, median } from '../../base/stats/arrays.ts';
-import type { Span } from '../../trace/index.ts';
+import type { Span } from '../../trace/timeline.ts';
 import type { CountedFalsePositive } from '../scoring/counted-false-positives.ts';
-import { rowBefore } from '../scoring/incident.ts';
-import { type JudgedLife, judgeLife, type PeerStory } from '../scoring/index.ts';
-import type { WatchedSetting } from '../watch/index.ts';
+import { type JudgedLife, judgeLife, rowBefore } from '../scoring/incident.ts';
+import type { PeerStory } from '../scoring/stories.ts';
+import type { WatchedSetting } from '../watch/settings.ts';
 import { SAME_TIME } from './gaps.ts';
 import { persistentInLife, totalPersistent } from './persistent.ts';
 import type { ExplainedStory } from './run-stories.ts';

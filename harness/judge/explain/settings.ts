@@ -9,14 +9,16 @@ import { exactDuration, formatDuration } from '../../base/util/units.ts';
 import type { System, Values } from '../../catalogue/systems/define.ts';
 import { loadSystem } from '../../catalogue/systems/load.ts';
 import { scaledParams } from '../../catalogue/systems/modelled-detector.ts';
-import { SYSTEM, valuesOf } from '../candidates/index.ts';
-import { loadDetector, partsOfLabel } from '../candidates/judging.ts';
+import { partsOfLabel } from '../candidates/label.ts';
+import { SYSTEM } from '../candidates/lineups.ts';
+import { loadDetector } from '../candidates/load.ts';
+import { valuesOf } from '../candidates/systems.ts';
 import {
   settingsBeside,
   settingsOfSystem,
   type WatchedSetting,
   type WatchedSettings,
-} from '../watch/index.ts';
+} from '../watch/settings.ts';
 
 export interface ExplainedSetting {
   readonly kind: 'system' | 'detector';

@@ -3,9 +3,12 @@ import type { Ms } from '../../base/model.ts';
 import type { Met } from '../../base/result.ts';
 import { greatest } from '../../base/stats/arrays.ts';
 import type { Observation, Trace, Trial, Truth } from '../../trace/trace.ts';
-import type { SenderLife } from '../candidates/judging.ts';
-import type { LifeStory, PeerStory } from '../scoring/index.ts';
-import { LifeWindow, placedLives, SystemRecording } from '../tuning/index.ts';
+import type { SenderLife } from '../candidates/replay.ts';
+import type { LifeStory } from '../scoring/incident.ts';
+import type { PeerStory } from '../scoring/stories.ts';
+import { LifeWindow } from '../tuning/heartbeats.ts';
+import { placedLives } from '../tuning/lives.ts';
+import { SystemRecording } from '../tuning/system-replay.ts';
 
 /** Detectors still learn. */
 const LEARNING = 10;

@@ -1,10 +1,13 @@
 /** What happened to each peer in the recording of a watch, as the watch itself has judged it. */
 import type { Ms } from '../../base/model.ts';
-import { clockTime, type OneRecording, type Span, withoutBreaks } from '../../trace/index.ts';
+import { clockTime, type OneRecording } from '../../trace/one-recording.ts';
+import type { Span } from '../../trace/timeline.ts';
 import { observationsIn, type Shift } from '../../trace/trace.ts';
-import type { SenderLife } from '../candidates/judging.ts';
-import type { PeerStory } from '../scoring/index.ts';
-import { suspectedAfter, type WatchEvent } from '../watch/index.ts';
+import { withoutBreaks } from '../../trace/without-pauses.ts';
+import type { SenderLife } from '../candidates/replay.ts';
+import type { PeerStory } from '../scoring/stories.ts';
+import type { WatchEvent } from '../watch/peer.ts';
+import { suspectedAfter } from '../watch/recall.ts';
 import { endsSuspicion, gapsByClock, reachesInto, SAME_TIME } from './gaps.ts';
 import { everyIn, GONE, livesOf, scoredIn } from './stories.ts';
 

@@ -1,8 +1,9 @@
 /** Scored time in blocks, which are long enough to be independent of one another. They show how false positives cluster. */
 import { nodeCrashedBy, strikesHost, strikesLinks } from '../../base/effects.ts';
 import { linkName, type Ms, type TrialPlan } from '../../base/model.ts';
-import { oncePer, type Stretch } from '../../base/stats/index.ts';
-import { type Span, union } from '../../trace/index.ts';
+import type { Stretch } from '../../base/stats/blocks.ts';
+import { oncePer } from '../../base/stats/once.ts';
+import { type Span, union } from '../../trace/timeline.ts';
 import type { PairScore, PairView } from './observation.ts';
 import { randomFaultLength } from './random-faults.ts';
 

@@ -1,7 +1,7 @@
 /** The false-positive budget: how many false positives per link-hour a configuration may have and still be chosen. */
 import type { Check, ScenarioResult } from '../../base/result.ts';
 import { least } from '../../base/stats/arrays.ts';
-import { oncePer } from '../../base/stats/index.ts';
+import { oncePer } from '../../base/stats/once.ts';
 
 /** Per link-hour. Three link-hours without a false positive are enough to show it. */
 const DEFAULT_BUDGET = 1;

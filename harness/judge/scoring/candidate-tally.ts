@@ -2,8 +2,8 @@
 import type { DetectorDefinition } from '../../base/detector.ts';
 import type { Candidate, Checks, ClusterKind, PlannedScenario } from '../../base/model.ts';
 import type { Check, Row } from '../../base/result.ts';
-import { Tallies } from '../../base/stats/index.ts';
 import { Rng } from '../../base/stats/random.ts';
+import { Tallies } from '../../base/stats/tally.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import { stateBytes } from '../candidates/bench/memory.ts';
 import { isProgram, isReplayed } from '../candidates/kinds.ts';

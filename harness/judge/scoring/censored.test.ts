@@ -1,6 +1,6 @@
 /** Thresholds on censored times, from evidence that is written out by hand. */
 import { describe, expect, test } from 'vitest';
-import type { CrashOutcome, Outcome } from '../../base/stats/index.ts';
+import type { CrashOutcome, Outcome } from '../../base/stats/survival.ts';
 import { crashEvidence, crashView, literalEvidence } from '../../dev/testing/literal-evidence.ts';
 import { type RunFacts, thresholdChecks } from './checks.ts';
 import { EventTally } from './events.ts';

@@ -6,7 +6,8 @@
  */
 import type { Expression, Ms } from '../../base/model.ts';
 import { greatest, sum } from '../../base/stats/arrays.ts';
-import { detectionQuantile, medianOf, shareBounds } from '../../base/stats/index.ts';
+import { shareBounds } from '../../base/stats/intervals.ts';
+import { detectionQuantile, medianOf } from '../../base/stats/survival.ts';
 import { formatPercent } from '../../base/util/units.ts';
 import { curveIn, type Events, worthOf } from './events.ts';
 import { showDuration } from './prose.ts';

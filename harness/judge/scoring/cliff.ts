@@ -2,11 +2,13 @@
 import { type DetectorDefinition, movingDeadline } from '../../base/detector.ts';
 import type { Candidate, TrialPlan } from '../../base/model.ts';
 import { sum } from '../../base/stats/arrays.ts';
-import { rateEstimate, type Stretch, surelyAtMost } from '../../base/stats/index.ts';
-import { intersection, type Timeline } from '../../trace/index.ts';
+import type { Stretch } from '../../base/stats/blocks.ts';
+import { surelyAtMost } from '../../base/stats/intervals.ts';
+import { rateEstimate } from '../../base/stats/rates.ts';
+import { intersection, type Timeline } from '../../trace/timeline.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
-import { type OpinionSource, opinionTimeline, replayOpinions } from '../candidates/judging.ts';
 import { isProgram } from '../candidates/kinds.ts';
+import { type OpinionSource, opinionTimeline, replayOpinions } from '../candidates/opinions.ts';
 import { scoreObservation } from './observation.ts';
 import type { Pair, PairOpinions } from './pairs.ts';
 import { scopeOf, scoreScope, type TrialScope } from './scope.ts';

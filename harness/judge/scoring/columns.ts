@@ -1,6 +1,7 @@
 /** Results by trial, small enough to keep, so that two results of the same trials can be compared. */
 import type { Cells, ScenarioResult, TrialColumns } from '../../base/result.ts';
-import { amountsOf, type Stretch } from '../../base/stats/index.ts';
+import type { Stretch } from '../../base/stats/blocks.ts';
+import { amountsOf } from '../../base/stats/rates.ts';
 import { wholeMicroseconds } from '../../base/util/units.ts';
 import type { FirstTrials } from './first-trials.ts';
 import { joined, type StretchTally } from './stretches.ts';

@@ -1,6 +1,6 @@
 /** The false positives of a pair that a run counts, as reports and `explain` need them. */
 import type { Ms } from '../../base/model.ts';
-import type { Span } from '../../trace/index.ts';
+import type { Span } from '../../trace/timeline.ts';
 import type { FalsePositive, PairScore } from './observation.ts';
 
 export interface CountedFalsePositive extends Pick<FalsePositive, 'at' | 'until' | 'persisted'> {

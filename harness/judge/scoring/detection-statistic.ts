@@ -1,5 +1,5 @@
 /** The statistic of detection time by which charts and tables compare configurations. */
-import { fewestFor } from '../../base/stats/index.ts';
+import { fewestFor } from '../../base/stats/intervals.ts';
 import type { Group } from './summary.ts';
 
 export type DetectionStatistic = 'p50' | 'p99';

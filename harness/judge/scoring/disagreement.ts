@@ -2,7 +2,8 @@
 import type { DetectorDefinition } from '../../base/detector.ts';
 import type { Candidate, Ms } from '../../base/model.ts';
 import type { OpinionChange, RecordedTrial } from '../../trace/trace.ts';
-import { changesOf, detectorFactory, opinionTimeline, suspicionsOf } from '../candidates/judging.ts';
+import { suspicionsOf } from '../candidates/fresh.ts';
+import { changesOf, detectorFactory, opinionTimeline } from '../candidates/opinions.ts';
 import type { Pair } from './pairs.ts';
 
 /** How many changes of opinion happened only live, and how many only in the replay. */

@@ -4,7 +4,7 @@
  */
 import type { Threshold } from '../../base/model.ts';
 import type { PersistentSuspicions } from '../../base/result.ts';
-import { accuracyOf } from '../../base/stats/index.ts';
+import { accuracyOf } from '../../base/stats/mistakes.ts';
 import { formatPercent } from '../../base/util/units.ts';
 import type { Evidence } from './evidence.ts';
 import type { ReplayedFigures } from './metric.ts';

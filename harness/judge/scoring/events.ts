@@ -1,17 +1,17 @@
 /** Crashes and partitions, which several observers see, in numbers that add up. */
 import { sum } from '../../base/stats/arrays.ts';
+import { oncePer } from '../../base/stats/once.ts';
 import {
   type CrashOutcome,
   curveOf,
   DetectionTally,
   type IncidenceStep,
   type Outcome,
-  oncePer,
   sumOfTimes,
-  Tallies,
   type TimesByOutcome,
   type Views,
-} from '../../base/stats/index.ts';
+} from '../../base/stats/survival.ts';
+import { Tallies } from '../../base/stats/tally.ts';
 
 export interface Events {
   readonly count: number;

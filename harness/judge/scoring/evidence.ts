@@ -1,6 +1,9 @@
 /** All observations of one candidate, pooled over pairs and trials. */
-import { joinedLists, listOf, Most, type Outcome, Tallies, type ViewList } from '../../base/stats/index.ts';
+
 import type { Rng } from '../../base/stats/random.ts';
+import { joinedLists, listOf, type ViewList } from '../../base/stats/restricted-mean.ts';
+import type { Outcome } from '../../base/stats/survival.ts';
+import { Most, Tallies } from '../../base/stats/tally.ts';
 import type { ClusterEvidence } from './cluster.ts';
 import { type Columns, columnsOf } from './columns.ts';
 import { type Crashes, CrashTally, type Events, EventTally, sumOfEvents } from './events.ts';

@@ -2,11 +2,11 @@
 import * as z from 'zod';
 import type { Expectation, Ms, Placed, Scenario } from '../../base/model.ts';
 import type { Check } from '../../base/result.ts';
-import { Tallies } from '../../base/stats/index.ts';
+import { Tallies } from '../../base/stats/tally.ts';
 import type { Problem } from '../../base/util/problems.ts';
 import { exactDuration, positiveDuration } from '../../base/util/units.ts';
-import { nodesOf, topologyOf } from '../../catalogue/patterns/index.ts';
-import { intersection, type Span, type Timeline } from '../../trace/index.ts';
+import { nodesOf, topologyOf } from '../../catalogue/patterns/topology.ts';
+import { intersection, type Span, type Timeline } from '../../trace/timeline.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import type { Pair } from './pairs.ts';
 import { showDuration } from './prose.ts';

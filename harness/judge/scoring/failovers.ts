@@ -9,8 +9,8 @@ import {
 import type { FaultEvent, Ms } from '../../base/model.ts';
 import type { Failover, Figures, TypicalFailover, TypicalOutage } from '../../base/result.ts';
 import { greatest, least } from '../../base/stats/arrays.ts';
-import { detectionTimes, medianOf, type Outcome } from '../../base/stats/index.ts';
-import type { Timeline } from '../../trace/index.ts';
+import { detectionTimes, medianOf, type Outcome } from '../../base/stats/survival.ts';
+import type { Timeline } from '../../trace/timeline.ts';
 import type { FaultRecord, RecordedTrial } from '../../trace/trace.ts';
 import { outagesAfter, type Strike } from './outages.ts';
 import { restartsIn } from './truth.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Figures } from '../../base/result.ts';
-import { detectionTimes } from '../../base/stats/index.ts';
+import { detectionTimes } from '../../base/stats/survival.ts';
 import { literalRow } from '../../dev/testing/literal-rows.ts';
 import { sumOf } from './figures.ts';
 

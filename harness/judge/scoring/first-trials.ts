@@ -1,5 +1,5 @@
 /** The first trials of a scenario in full, so that results can be compared crash by crash. */
-import type { CrashOutcome } from '../../base/stats/index.ts';
+import type { CrashOutcome } from '../../base/stats/survival.ts';
 
 /** So many views of crashes are kept, and the rest of the trial that has the last one. */
 export const MOST_VIEWS = 10_000;

@@ -1,6 +1,6 @@
 /** Scores simulated trials on the threads that ran them. */
 import type { PlannedScenario } from '../../base/model.ts';
-import type { FollowUp, GroupSum, StartFollowUp } from '../../trace/index.ts';
+import type { FollowUp, GroupSum, StartFollowUp } from '../../trace/follow-up.ts';
 import type { JudgedScenario } from './candidate-tally.ts';
 import { ScenarioTally, sumsOnly } from './scenario-tally.ts';
 import { type ScoringPlan, scoringPlan, type TrialScore, TrialScorer } from './trial.ts';

@@ -1,7 +1,7 @@
 /** What a shorter heartbeat interval buys: the fastest configuration within the budget at each interval, and its traffic. */
 import type { Ms } from '../../base/model.ts';
 import type { ScenarioResult } from '../../base/result.ts';
-import { oncePer } from '../../base/stats/index.ts';
+import { oncePer } from '../../base/stats/once.ts';
 import { budgetOf } from './budget.ts';
 import { checksOn, type Group, groupsOf, type Setting } from './summary.ts';
 import { type BudgetChoice, fastestWithin, isTrafficCheck } from './within-budget.ts';

@@ -10,8 +10,8 @@ import {
 } from '../../base/result.ts';
 import { firstFrom } from '../../base/stats/arrays.ts';
 import { wholeMicroseconds } from '../../base/util/units.ts';
-import type { Span } from '../../trace/index.ts';
-import { newTally, Replay, type SenderLife } from '../candidates/judging.ts';
+import type { Span } from '../../trace/timeline.ts';
+import { newTally, Replay, type SenderLife } from '../candidates/replay.ts';
 import type { CountedFalsePositive } from './counted-false-positives.ts';
 
 /** What an observer heard of one life of a peer, and what happened meanwhile. */

@@ -1,5 +1,6 @@
 import type { Ms } from '../../base/model.ts';
-import { type Estimate, NOTHING } from '../../base/result.ts';
+import { NOTHING } from '../../base/result.ts';
+import type { Estimate } from '../../base/stats/intervals.ts';
 
 export interface LatenessParts {
   readonly onTime: number;

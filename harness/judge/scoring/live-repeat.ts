@@ -1,6 +1,8 @@
 /** Compares the live repeats of simulated scenarios with the simulation. Their exposures differ a hundredfold, so only rates compare. */
-import type { Estimate, Finding, LiveAgreement, Repeated, ScenarioResult } from '../../base/result.ts';
+
+import type { Finding, LiveAgreement, Repeated, ScenarioResult } from '../../base/result.ts';
 import { greatest } from '../../base/stats/arrays.ts';
+import type { Estimate } from '../../base/stats/intervals.ts';
 import { winnersOf } from './answer.ts';
 import { budgetOf } from './budget.ts';
 import { type Group, groupsOf, isRepeat, type Setting } from './summary.ts';

@@ -1,7 +1,7 @@
 /** What a row of the table of metrics can say, and what follows from it: figures in results, thresholds and targets. */
 import type { Aggregate, LimitedMetric, Ms, Threshold } from '../../base/model.ts';
-import type { Estimate, MetricInfo, PersistentSuspicions } from '../../base/result.ts';
-import type { Bounds } from '../../base/stats/index.ts';
+import type { MetricInfo, PersistentSuspicions } from '../../base/result.ts';
+import type { Bounds, Estimate } from '../../base/stats/intervals.ts';
 import type { TimedEvents } from './censored.ts';
 import type { Events } from './events.ts';
 import type { Evidence } from './evidence.ts';

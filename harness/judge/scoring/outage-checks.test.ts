@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Expression } from '../../base/model.ts';
 import { outageOf, type RecordingOrder, recordOutage } from '../../dev/testing/outage-recording.ts';
-import { readOutage } from '../stored/index.ts';
+import { readOutage } from '../stored/outage.ts';
 
 /** The first fault strikes at 20 s, and its try ends at 35 s. The second: 40 s and 55 s. */
 function resultOf(order: RecordingOrder) {

@@ -1,7 +1,7 @@
 /** The verdicts of `flatline outage`. */
 import type { Expression, Ms } from '../../base/model.ts';
 import { greatest } from '../../base/stats/arrays.ts';
-import type { RecordedTries } from '../../trace/index.ts';
+import type { RecordedTries } from '../../trace/tries.ts';
 import { REPLICATION_GRACE } from '../../trace/tries.ts';
 import { totalLost } from './lost-writes.ts';
 import type { ProlongedOutage } from './prolonged-outages.ts';

@@ -1,7 +1,7 @@
 /** Compares two measurements of `flatline outage`, or two settings of one. */
 import type { Ms } from '../../base/model.ts';
 import type { TypicalOutage } from '../../base/result.ts';
-import { rankShift, rankTest } from '../../base/stats/index.ts';
+import { rankShift, rankTest } from '../../base/stats/rank-test.ts';
 import { type LostWrites, totalLost } from './lost-writes.ts';
 import type { TriedSetting, TryResult } from './tries.ts';
 

@@ -2,7 +2,8 @@
 import type { Ms } from '../../base/model.ts';
 import type { Outage } from '../../base/result.ts';
 import { greatest } from '../../base/stats/arrays.ts';
-import { intersection, SHORTEST_OUTAGE, type Span, total, type Writes } from '../../trace/index.ts';
+import { intersection, type Span, total } from '../../trace/timeline.ts';
+import { SHORTEST_OUTAGE, type Writes } from '../../trace/writes.ts';
 
 /** When a fault broke a cluster. */
 export interface Strike {

@@ -1,6 +1,8 @@
 /** The same crashes, as two candidates noticed them. */
 import type { Row, ScenarioResult } from '../../base/result.ts';
-import { type Amounts, type CrashOutcome, oncePer, type Views } from '../../base/stats/index.ts';
+import { oncePer } from '../../base/stats/once.ts';
+import type { Amounts } from '../../base/stats/paired-tests.ts';
+import type { CrashOutcome, Views } from '../../base/stats/survival.ts';
 
 /** With so many trials, trials are the units of a test; with fewer, blocks of time or crashes are. */
 export const ENOUGH_TRIALS = 20;

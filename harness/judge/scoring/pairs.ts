@@ -1,8 +1,9 @@
 /** Each observer with each of its peers: what it heard, and what was true. */
 import type { Ms } from '../../base/model.ts';
-import { intersection, lookups, type Span, type Timeline } from '../../trace/index.ts';
+import { lookups } from '../../trace/lookups.ts';
+import { intersection, type Span, type Timeline } from '../../trace/timeline.ts';
 import type { Observation, RecordedTrial } from '../../trace/trace.ts';
-import { dropStale, type Fresh } from '../candidates/judging.ts';
+import { dropStale, type Fresh } from '../candidates/fresh.ts';
 import { observedTimeOf, type PairView } from './observation.ts';
 import { type PairTruth, restartsIn, rewarmOf, truthOf } from './truth.ts';
 import { shouldDetect } from './watchers.ts';

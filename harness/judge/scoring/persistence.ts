@@ -1,8 +1,8 @@
 /** Finds suspicions that outlast their allowance although the peer is up and reachable. */
 import type { Ms } from '../../base/model.ts';
 import { lastFrom } from '../../base/stats/arrays.ts';
-import { difference, intersection, type Span, type Timeline, union } from '../../trace/index.ts';
-import type { Fresh } from '../candidates/judging.ts';
+import { difference, intersection, type Span, type Timeline, union } from '../../trace/timeline.ts';
+import type { Fresh } from '../candidates/fresh.ts';
 import { allowanceEnd } from './allowance.ts';
 import type { PairTruth } from './truth.ts';
 

@@ -1,6 +1,7 @@
 /** Adds up what candidates did in several scenarios. */
 import { isDeepStrictEqual } from 'node:util';
-import type { Estimate, Figures, Pooled, Row, ScenarioResult } from '../../base/result.ts';
+import type { Figures, Pooled, Row, ScenarioResult } from '../../base/result.ts';
+import type { Estimate } from '../../base/stats/intervals.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { checkHeap } from '../../base/util/memory.ts';
 import { type Evidence, poolEvidence } from './evidence.ts';

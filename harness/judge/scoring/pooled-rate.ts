@@ -2,9 +2,11 @@
  * False positives over several scenarios: the one interval that figures, metrics and rankings share. It needs only the rows of the
  * scenarios, so stored results give the same. docs/evidence/pooled-rates.md measures its coverage.
  */
-import { type Estimate, type Figures, finite, NOTHING } from '../../base/result.ts';
+
+import { type Figures, finite, NOTHING } from '../../base/result.ts';
 import { greatest, sum } from '../../base/stats/arrays.ts';
-import { hourlyRate } from '../../base/stats/index.ts';
+import type { Estimate } from '../../base/stats/intervals.ts';
+import { hourlyRate } from '../../base/stats/mistakes.ts';
 import { HOUR } from '../../base/util/units.ts';
 
 export type ScenarioRate = Pick<Figures, 'falsePositives' | 'observedTime' | 'perHour'>;

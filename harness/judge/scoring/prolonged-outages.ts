@@ -1,7 +1,7 @@
 /** Outages that lasted longer than any gap between two acknowledged writes shows. The limits of `flatline outage` apply to them too. */
 import type { Ms } from '../../base/model.ts';
 import { greatest } from '../../base/stats/arrays.ts';
-import { type Span, total } from '../../trace/index.ts';
+import { type Span, total } from '../../trace/timeline.ts';
 import { REPLICATION_GRACE } from '../../trace/tries.ts';
 
 export interface ProlongedOutage {

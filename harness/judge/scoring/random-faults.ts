@@ -1,6 +1,6 @@
 /** What faults that come at random could have done to a trial. A figure without false positives must allow for it. */
 import type { FaultSpec, Ms, NodeId, TrialPlan } from '../../base/model.ts';
-import { oncePer } from '../../base/stats/index.ts';
+import { oncePer } from '../../base/stats/once.ts';
 
 /** Their ends cause no false positives. */
 const CRASHES = ['crash', 'shutdown'];

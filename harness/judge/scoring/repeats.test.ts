@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { runReport } from '../../../reports/sections/index.ts';
+import { runReport } from '../../../reports/sections/run.ts';
 import type { ScenarioResult } from '../../base/result.ts';
 import { rendered } from '../../dev/testing/reports.ts';
 import { result } from '../../dev/testing/results.ts';

@@ -1,12 +1,9 @@
 /** The row of a candidate in a result. */
 import type { Ms } from '../../base/model.ts';
-import { type Estimate, type Figures, NOTHING, type Row } from '../../base/result.ts';
-import {
-  type Frequencies,
-  FrequencyTally,
-  type IncidenceStep,
-  type TimesByOutcome,
-} from '../../base/stats/index.ts';
+import { type Figures, NOTHING, type Row } from '../../base/result.ts';
+import { type Frequencies, FrequencyTally } from '../../base/stats/frequencies.ts';
+import type { Estimate } from '../../base/stats/intervals.ts';
+import type { IncidenceStep, TimesByOutcome } from '../../base/stats/survival.ts';
 import { HOUR, wholeMicroseconds } from '../../base/util/units.ts';
 import type { ClusterEvidence } from './cluster.ts';
 import { type Crashes, curveIn, type Events } from './events.ts';

@@ -9,7 +9,7 @@ import {
   ScenarioRecorder,
   ScenarioTrace,
   traceFile,
-} from '../../trace/index.ts';
+} from '../../trace/run-traces.ts';
 import type { RecordedTrial, TracedRun } from '../../trace/trace.ts';
 import { isObject } from '../candidates/kinds.ts';
 import { shareOf } from './cliff.ts';

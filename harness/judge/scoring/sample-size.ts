@@ -16,7 +16,7 @@ import {
 import { scoredTime } from '../../base/result.ts';
 import { greatest, lastFrom } from '../../base/stats/arrays.ts';
 import { round } from '../../base/util/units.ts';
-import { difference, intersection, type Span, total, union } from '../../trace/index.ts';
+import { difference, intersection, type Span, total, union } from '../../trace/timeline.ts';
 import { blockLength } from './blocks.ts';
 import { appliesTo, hasNothingToJudge, whyUnmeasured } from './checks.ts';
 import type { PlannedSample } from './metric.ts';

@@ -1,7 +1,7 @@
 /** Everything that a scenario adds up over its trials. Parts of it can come from other processes, and the result is the same. */
 import type { DetectorDefinition } from '../../base/detector.ts';
 import type { Candidate } from '../../base/model.ts';
-import { Most, Tallies } from '../../base/stats/index.ts';
+import { Most, Tallies } from '../../base/stats/tally.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import { longestFaultEvent } from './blocks.ts';
 import { CandidateTally, type JudgedScenario } from './candidate-tally.ts';

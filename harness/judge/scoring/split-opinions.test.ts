@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { Rng } from '../../base/stats/random.ts';
-import { Timeline, union } from '../../trace/index.ts';
+import { Timeline, union } from '../../trace/timeline.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import type { Pair } from './pairs.ts';
 import { splitOpinions } from './split-opinions.ts';

@@ -1,6 +1,6 @@
 /** When the nodes of a cluster did not agree about a peer. They can change their minds a million times, so this sorts numbers, not objects. */
 import type { Ms } from '../../base/model.ts';
-import { intersection, type Span, type Timeline } from '../../trace/index.ts';
+import { intersection, type Span, type Timeline } from '../../trace/timeline.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import type { Pair } from './pairs.ts';
 

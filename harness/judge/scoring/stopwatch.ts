@@ -1,6 +1,6 @@
 /** The result of `flatline outage`, which can be computed again from its recording. */
 import type { Ms } from '../../base/model.ts';
-import type { RecordedTries } from '../../trace/index.ts';
+import type { RecordedTries } from '../../trace/tries.ts';
 import { openWritesJournal } from '../../trace/writes-journal.ts';
 import { checksOf, type OutageLimits, type TriesCheck } from './outage-checks.ts';
 import { compareTries, type TriesComparison } from './outage-comparison.ts';

@@ -1,6 +1,7 @@
 /** Scored time by trial. The longer a run, the longer its blocks of time, so that it takes no more memory. */
 import { sum } from '../../base/stats/arrays.ts';
-import { amountsOf, type Stretch } from '../../base/stats/index.ts';
+import type { Stretch } from '../../base/stats/blocks.ts';
+import { amountsOf } from '../../base/stats/rates.ts';
 import { wholeMicroseconds } from '../../base/util/units.ts';
 
 /** With more blocks, neighbours are joined, and then several trials in a row. */

@@ -1,10 +1,12 @@
 /** The one definition of traffic: what nodes sent, divided by the time for which the sending nodes were up. */
-import { type Estimate, NOTHING, type Traffic } from '../../base/result.ts';
+
+import { NOTHING, type Traffic } from '../../base/result.ts';
 import { sum } from '../../base/stats/arrays.ts';
-import { Tallies } from '../../base/stats/index.ts';
+import type { Estimate } from '../../base/stats/intervals.ts';
+import { Tallies } from '../../base/stats/tally.ts';
 import { wireCostOf } from '../../base/wire.ts';
-import { APPLICATION } from '../../catalogue/patterns/index.ts';
-import { total } from '../../trace/index.ts';
+import { APPLICATION } from '../../catalogue/patterns/define.ts';
+import { total } from '../../trace/timeline.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 
 export interface SentTraffic {

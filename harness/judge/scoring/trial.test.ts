@@ -13,7 +13,7 @@ import {
   observation,
 } from '../../dev/testing/literal-trials.ts';
 import type { OpinionChange, RecordedTrial } from '../../trace/trace.ts';
-import type { OpinionSource } from '../candidates/judging.ts';
+import type { OpinionSource } from '../candidates/opinions.ts';
 import { isIn, type ScoringPlan, scoringPlan, TrialScorer } from './trial.ts';
 
 const fixed = (timeout: number): Candidate => ({

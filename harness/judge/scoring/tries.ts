@@ -2,21 +2,13 @@
 import type { Expression, Ms } from '../../base/model.ts';
 import type { TypicalOutage } from '../../base/result.ts';
 import { greatest } from '../../base/stats/arrays.ts';
-import type { Outcome } from '../../base/stats/index.ts';
+import type { Outcome } from '../../base/stats/survival.ts';
 import { formatPercent } from '../../base/util/units.ts';
-import {
-  type Milestone,
-  type RecordedTries,
-  type RecordedTry,
-  type Span,
-  shortestOutage,
-  TOO_LONG,
-  total,
-  type Writes,
-  writesIn,
-} from '../../trace/index.ts';
 import { type JournalReader, KIND } from '../../trace/journal.ts';
+import { type Span, total } from '../../trace/timeline.ts';
 import type { GaveUp } from '../../trace/tries.ts';
+import { type Milestone, type RecordedTries, type RecordedTry, shortestOutage } from '../../trace/tries.ts';
+import { TOO_LONG, type Writes, writesIn } from '../../trace/writes.ts';
 import { quantileForThreshold } from './estimates.ts';
 import { EventTally } from './events.ts';
 import { typicalOutage } from './failovers.ts';

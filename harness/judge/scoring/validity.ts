@@ -2,9 +2,10 @@
 import type { Detector } from '../../base/detector.ts';
 import type { Scenario } from '../../base/model.ts';
 import { formatPercent } from '../../base/util/units.ts';
-import { difference, union } from '../../trace/index.ts';
+import { difference, union } from '../../trace/timeline.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
-import { changesOf, opinionTimeline, suspicionsOf } from '../candidates/judging.ts';
+import { suspicionsOf } from '../candidates/fresh.ts';
+import { changesOf, opinionTimeline } from '../candidates/opinions.ts';
 import type { Lateness } from './lateness.ts';
 import { type PairScore, type PairView, scoreObservation } from './observation.ts';
 import { showDuration } from './prose.ts';

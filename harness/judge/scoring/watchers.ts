@@ -6,8 +6,9 @@
  */
 import { type Link, linkName, type Ms, type NodeId, type TrialPlan } from '../../base/model.ts';
 import { sum } from '../../base/stats/arrays.ts';
-import { oncePer } from '../../base/stats/index.ts';
-import { lookups, type Span, total, union } from '../../trace/index.ts';
+import { oncePer } from '../../base/stats/once.ts';
+import { lookups } from '../../trace/lookups.ts';
+import { type Span, total, union } from '../../trace/timeline.ts';
 import type { Life, Observation, RecordedTrial, RoleChange } from '../../trace/trace.ts';
 
 /** A time in which one member held a role. */

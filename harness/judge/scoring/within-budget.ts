@@ -1,6 +1,6 @@
 /** The fastest configuration within a false-positive budget, which need not be the budget of the run. */
 import type { BudgetVerdict, Check } from '../../base/result.ts';
-import { oncePer } from '../../base/stats/index.ts';
+import { oncePer } from '../../base/stats/once.ts';
 import { eligibleIn } from './answer.ts';
 import { budgetOf, isBudgetCheck } from './budget.ts';
 import { choiceOf, meetsBudget, timeToDecide } from './choice.ts';

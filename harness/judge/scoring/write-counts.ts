@@ -1,6 +1,6 @@
 /** Adds up lost writes so that neither a loss nor a gap in the read-back disappears. */
 import { sum } from '../../base/stats/arrays.ts';
-import type { Writes } from '../../trace/index.ts';
+import type { Writes } from '../../trace/writes.ts';
 
 export type WriteCounts = Pick<Writes, 'confirmed' | 'lost' | 'unread'>;
 

@@ -3,7 +3,8 @@ import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { shellQuoted } from '../../base/util/text.ts';
-import { SIGNATURE, TRIES_FILE } from '../../trace/index.ts';
+import { SIGNATURE } from '../../trace/format.ts';
+import { TRIES_FILE } from '../../trace/tries.ts';
 
 /** Results begin with their schema. */
 const SCHEMA = /^\s*\{\s*"schema":\s*"flatline-([a-z-]+)\/\d+"/;

@@ -3,8 +3,8 @@ import { statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { FlatlineError, messageOf } from '../../base/util/errors.ts';
 import { readText } from '../../base/util/files.ts';
-import { TRIES_FILE } from '../../trace/index.ts';
-import { type OutageResult, outageResult, type StopwatchRecording } from '../scoring/index.ts';
+import { TRIES_FILE } from '../../trace/tries.ts';
+import { type OutageResult, outageResult, type StopwatchRecording } from '../scoring/stopwatch.ts';
 
 interface StoredOutage {
   readonly result: OutageResult;

@@ -6,7 +6,10 @@ import {
   type ScenarioResult,
   type Warning,
 } from '../../base/result.ts';
-import { type Crashes, CrashTally, crashesOf, findingsOf, withFigures } from '../scoring/index.ts';
+import { type Crashes, CrashTally } from '../scoring/events.ts';
+import { findingsOf } from '../scoring/findings.ts';
+import { crashesOf } from '../scoring/paired-crashes.ts';
+import { withFigures } from '../scoring/row.ts';
 import { withSums } from './recounted.ts';
 
 type Row6 = Omit<Row, 'figures' | 'detectionTimes'>;

@@ -1,6 +1,7 @@
 /** Keep or change, after a run: may a setting in use stay, or is one that the run would choose clearly better? */
 import type { Ms } from '../../base/model.ts';
-import { answerOf, type Group, passesChecks, type Setting } from '../scoring/index.ts';
+import { answerOf } from '../scoring/answer.ts';
+import { type Group, passesChecks, type Setting } from '../scoring/summary.ts';
 import { type Advice, decide, type Option, RUN } from './decision.ts';
 
 /** Names no other settings than the headline does. */

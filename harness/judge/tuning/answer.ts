@@ -12,8 +12,8 @@ import {
   outlookOf,
   typically,
 } from '../../catalogue/systems/outlook.ts';
+import { type NetworkModel, networks } from '../../trace/generate/networks.ts';
 import { lastRepeatBefore } from '../../trace/generate/tcp.ts';
-import { type NetworkModel, networks } from '../../trace/index.ts';
 import { ANSWER_SCHEMA, type AnswerOption, type AnswerResult, type OfferedValues } from './result.ts';
 import { yardsticksFor } from './yardsticks.ts';
 

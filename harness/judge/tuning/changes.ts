@@ -1,7 +1,7 @@
 /** Settings that differ from another one in a single value. */
 import type { DetectorDefinition } from '../../base/detector.ts';
 import type { Ms } from '../../base/model.ts';
-import { loadDetector } from '../candidates/judging.ts';
+import { loadDetector } from '../candidates/load.ts';
 import { isWhole, short, writtenParams } from './grid.ts';
 import type { DetectorSetting, ReplayTask } from './replay-input.ts';
 

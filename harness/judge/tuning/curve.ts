@@ -4,8 +4,9 @@
  */
 import type { FamilyState } from '../../base/detector.ts';
 import type { Ms } from '../../base/model.ts';
-import { BLINK } from '../../trace/index.ts';
-import { meanOf, type OvertakenFeed, type SenderLife } from '../candidates/judging.ts';
+import { BLINK } from '../../trace/timeline.ts';
+import type { OvertakenFeed } from '../candidates/overtaken.ts';
+import { meanOf, type SenderLife } from '../candidates/replay.ts';
 import { DetectionTimes, type Part } from './detection-times.ts';
 
 export class Curve {

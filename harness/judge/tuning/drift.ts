@@ -1,6 +1,6 @@
 /** The clocks of two machines drift apart, by seconds in a week. Systems that limit the time of an answer would take that for slow answers. */
 import type { Ms } from '../../base/model.ts';
-import type { SenderLife } from '../candidates/judging.ts';
+import type { SenderLife } from '../candidates/replay.ts';
 
 /** Clocks are hardly ever worse. Delays that change faster are those of the network. */
 const MOST = 200e-6;

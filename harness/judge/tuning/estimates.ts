@@ -1,21 +1,13 @@
 /** Computes the figures of a setting from the counts of its replay, with 95 % intervals. */
 import type { Ms } from '../../base/model.ts';
 import { sum } from '../../base/stats/arrays.ts';
-import {
-  accuracyOf,
-  type Bounds,
-  durationBounds,
-  durationOf,
-  effectiveNumber,
-  errorOfSum,
-  observedBlocks,
-  rateEstimate,
-  type Stretch,
-  suspectedShare,
-  UNBOUNDED,
-} from '../../base/stats/index.ts';
-import type { Tally } from '../candidates/judging.ts';
-import { aggregateId, perHour, type ReplayedDetection } from '../scoring/estimates.ts';
+import { observedBlocks, type Stretch } from '../../base/stats/blocks.ts';
+import { type Bounds, effectiveNumber, UNBOUNDED } from '../../base/stats/intervals.ts';
+import { accuracyOf, durationOf } from '../../base/stats/mistakes.ts';
+import { durationBounds, errorOfSum, rateEstimate, suspectedShare } from '../../base/stats/rates.ts';
+import type { Tally } from '../candidates/replay.ts';
+import { perHour } from '../scoring/estimates.ts';
+import { aggregateId, type ReplayedDetection } from '../scoring/metric.ts';
 import type { Curve } from './curve.ts';
 import { atNextCheck, type DetectionTimes, type Part, quantilesOf, weightWithin } from './detection-times.ts';
 import { chancesIn, type DetectorSetting, type ReplayInput } from './replay-input.ts';

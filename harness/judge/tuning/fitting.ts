@@ -6,7 +6,7 @@ import type { Ms } from '../../base/model.ts';
 import type { System, SystemSetting, Values } from '../../catalogue/systems/define.ts';
 import { isPossible, toleratedBy } from '../../catalogue/systems/modelled-detector.ts';
 import { isSensible, tunable, withValue } from '../../catalogue/systems/offers.ts';
-import type { ReplayedFigures } from '../scoring/index.ts';
+import type { ReplayedFigures } from '../scoring/metric.ts';
 import type { AdviceResult } from './result.ts';
 import { silencesIn } from './silences.ts';
 import type { SystemRecording } from './system-replay.ts';

@@ -3,23 +3,21 @@ import * as z from 'zod';
 import { wrappers } from '../../../detectors/wrappers/index.ts';
 import { asWrapped, type DetectorDefinition } from '../../base/detector.ts';
 import type { Candidate, Ms } from '../../base/model.ts';
-import { oncePer } from '../../base/stats/index.ts';
+import { oncePer } from '../../base/stats/once.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { asWritten } from '../../base/util/params.ts';
 import { type Problem, typedProblem } from '../../base/util/problems.ts';
 import { problemLines } from '../../base/util/text.ts';
 import { exactDuration } from '../../base/util/units.ts';
 import type { SystemInUse } from '../../catalogue/systems/today.ts';
+import { type CandidateSpec, expandLineup, SYSTEM } from '../candidates/lineups.ts';
+import { loadDetector } from '../candidates/load.ts';
 import {
-  type CandidateSpec,
   type DetectorInput,
-  expandLineup,
   parseDetectors,
   rejectBrokenFiles,
   resolveCandidates,
-  SYSTEM,
-} from '../candidates/index.ts';
-import { loadDetector } from '../candidates/judging.ts';
+} from '../candidates/resolve.ts';
 import type { PoolOptions } from './pool.ts';
 import type { DetectorSetting, ReplayOptions, ReplayTask } from './replay-input.ts';
 import type { DetectorCurve, SettingResult } from './result.ts';

@@ -9,9 +9,10 @@ import {
   Packer,
   sharedColumns,
   unpackInto,
-} from '../../trace/index.ts';
+} from '../../trace/store.ts';
 import type { Shift } from '../../trace/trace.ts';
-import type { Overtaken, SenderLife } from '../candidates/judging.ts';
+import type { Overtaken } from '../candidates/overtaken.ts';
+import type { SenderLife } from '../candidates/replay.ts';
 
 /** As columns if there are few. Threads share the memory. */
 interface Heartbeats {

@@ -6,7 +6,7 @@ import { exactDuration } from '../../base/util/units.ts';
 import type { System, Values } from '../../catalogue/systems/define.ts';
 import { isSensible, otherValues, recordingInterval } from '../../catalogue/systems/offers.ts';
 import type { SystemInUse } from '../../catalogue/systems/today.ts';
-import type { ReplayedFigures } from '../scoring/index.ts';
+import type { ReplayedFigures } from '../scoring/metric.ts';
 import { isProven, type Option, type Question } from './decision.ts';
 import { patientValues, slowestInTime } from './fitting.ts';
 import { measuredThere } from './other-recording.ts';

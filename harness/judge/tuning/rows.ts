@@ -1,9 +1,9 @@
 /** Rows of the table of `flatline tune`. */
 import type { Values } from '../../catalogue/systems/define.ts';
-import { writeValue } from '../../catalogue/systems/settings/index.ts';
+import { writeValue } from '../../catalogue/systems/settings/value.ts';
 import type { SystemInUse } from '../../catalogue/systems/today.ts';
-import { SYSTEM } from '../candidates/index.ts';
-import type { ReplayedFigures } from '../scoring/index.ts';
+import { SYSTEM } from '../candidates/lineups.ts';
+import type { ReplayedFigures } from '../scoring/metric.ts';
 import { specWith } from './changes.ts';
 import type { Option } from './decision.ts';
 import type { SettingResult, SystemOption, TunedRow, TuneResult } from './result.ts';

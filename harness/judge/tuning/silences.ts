@@ -1,5 +1,5 @@
 /** The times in a recording without any heartbeat, although the sender was up. */
-import { clockTime } from '../../trace/index.ts';
+import { clockTime } from '../../trace/one-recording.ts';
 import { partsOf } from './heartbeats.ts';
 import type { ReplayInput } from './replay-input.ts';
 import type { Silence } from './result.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { Unit } from '../../base/result.ts';
+import type { Unit } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
 import { targetMetrics } from '../scoring/metrics.ts';

@@ -1,7 +1,7 @@
 /** Finds renewals of leases in what kubectl prints, as JSON or YAML, once or while it watches. */
 import type { NodeId } from '../../base/model.ts';
-import { endsObject, type KubernetesObject, leasesIn, startsObject } from '../../trace/import/index.ts';
-import type { HeartbeatFields } from '../../trace/record/index.ts';
+import { endsObject, type KubernetesObject, leasesIn, startsObject } from '../../trace/import/leases.ts';
+import type { HeartbeatFields } from '../../trace/record/receiver.ts';
 
 export interface LeaseListener {
   heard(heartbeat: HeartbeatFields & { readonly peer: NodeId }): void;

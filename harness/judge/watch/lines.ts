@@ -1,18 +1,13 @@
 /** Finds heartbeats in what other programs print: ping, kubectl, the watched system itself, or anything with a line for each. */
 import { basename } from 'node:path';
 import type { NodeId } from '../../base/model.ts';
-import type { LogEvent, System } from '../../catalogue/systems/define.ts';
+import type { System } from '../../catalogue/systems/define.ts';
 import { messageOf } from '../../catalogue/systems/log.ts';
-import {
-  isPingTalk,
-  isWindowsHeading,
-  isWindowsReply,
-  pingedIn,
-  replyIn,
-  unwrapped,
-  withoutDecoration,
-} from '../../trace/import/index.ts';
-import { type HeartbeatFields, parseHeartbeat } from '../../trace/record/index.ts';
+import type { LogEvent } from '../../catalogue/systems/log-events.ts';
+import { withoutDecoration } from '../../trace/import/lines.ts';
+import { isPingTalk, pingedIn, replyIn, unwrapped } from '../../trace/import/ping.ts';
+import { isWindowsHeading, isWindowsReply } from '../../trace/import/windows-ping.ts';
+import { type HeartbeatFields, parseHeartbeat } from '../../trace/record/receiver.ts';
 import { LeaseLines, type LeaseListener } from './lease-lines.ts';
 import type { What } from './peer.ts';
 

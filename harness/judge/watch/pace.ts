@@ -1,6 +1,6 @@
 /** How often a sender sends, found from its first heartbeats, and which of them the system that is watched would have sent. */
 import type { Ms } from '../../base/model.ts';
-import { isSent, slotFor, thinningFor } from '../tuning/index.ts';
+import { isSent, slotFor, thinningFor } from '../tuning/thinning.ts';
 
 /** So many heartbeats show the interval. */
 const FIRST = 6;

@@ -3,16 +3,11 @@ import { existsSync } from 'node:fs';
 import type { Ms, NodeId } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { DAY } from '../../base/util/units.ts';
-import {
-  breaksIn,
-  clockTime,
-  gapsIn,
-  type OneRecording,
-  oneRecording,
-  readParts,
-} from '../../trace/index.ts';
-import type { LastHeartbeat } from '../../trace/record/index.ts';
+import { clockTime, gapsIn, type OneRecording, oneRecording } from '../../trace/one-recording.ts';
+import { readParts } from '../../trace/parts.ts';
+import type { LastHeartbeat } from '../../trace/record/peer-log.ts';
 import { type Observation, observationsIn, type Trace } from '../../trace/trace.ts';
+import { breaksIn } from '../../trace/without-pauses.ts';
 import { readEvents } from './events.ts';
 import type { WatchEvent, What } from './peer.ts';
 import { replayPeer } from './replay.ts';

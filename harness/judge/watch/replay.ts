@@ -1,7 +1,7 @@
 /** Shows the recorded heartbeats of one peer to a watch, as if they came now. */
 import type { Ms } from '../../base/model.ts';
-import type { Break } from '../../trace/index.ts';
 import type { Observation } from '../../trace/trace.ts';
+import type { Break } from '../../trace/without-pauses.ts';
 import type { Watch } from './watch.ts';
 
 /** The history of a dead peer has each minute too. */

@@ -4,9 +4,12 @@ import { join } from 'node:path';
 import type { Link, Ms } from '../../base/model.ts';
 import { FlatlineError, messageOf } from '../../base/util/errors.ts';
 import { hasRoom, makeFolder } from '../../base/util/files.ts';
-import { dateInName, PART, RecordingParts, type Span, sortedAt, TraceWriter } from '../../trace/index.ts';
-import type { RecorderOutput } from '../../trace/record/index.ts';
+import { PART } from '../../trace/format.ts';
+import { dateInName, RecordingParts, sortedAt } from '../../trace/parts.ts';
+import type { RecorderOutput } from '../../trace/record/recorder.ts';
+import type { Span } from '../../trace/timeline.ts';
 import type { About, Gone } from '../../trace/trace.ts';
+import { TraceWriter } from '../../trace/write.ts';
 
 type Heartbeat = readonly [seq: number, sentAt: Ms, at: Ms, incarnation?: number];
 

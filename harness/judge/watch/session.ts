@@ -2,16 +2,12 @@
 import type { Ms, NodeId } from '../../base/model.ts';
 import { version } from '../../base/util/host.ts';
 import { DAY, formatDuration } from '../../base/util/units.ts';
-import {
-  type AllowedPeers,
-  Gate,
-  type HeartbeatFields,
-  Ignored,
-  type LastHeartbeat,
-  type RecordedHeartbeat,
-  Recorder,
-  type SenderClock,
-} from '../../trace/record/index.ts';
+import type { AllowedPeers } from '../../trace/record/allowed-peers.ts';
+import { Gate } from '../../trace/record/gate.ts';
+import { Ignored } from '../../trace/record/ignored.ts';
+import type { LastHeartbeat, SenderClock } from '../../trace/record/peer-log.ts';
+import type { HeartbeatFields } from '../../trace/record/receiver.ts';
+import { type RecordedHeartbeat, Recorder } from '../../trace/record/recorder.ts';
 import type { About } from '../../trace/trace.ts';
 import { EventLog } from './event-log.ts';
 import { EVENTS_FILE } from './events.ts';

@@ -5,10 +5,10 @@ import { asWritten } from '../../base/util/params.ts';
 import type { System, Values } from '../../catalogue/systems/define.ts';
 import { parsedParams } from '../../catalogue/systems/modelled-detector.ts';
 import { tunable } from '../../catalogue/systems/offers.ts';
-import { writeValue } from '../../catalogue/systems/settings/index.ts';
-import { namedCandidate } from '../candidates/index.ts';
-import { loadDetector } from '../candidates/judging.ts';
-import { valuesBeside } from '../tuning/index.ts';
+import { writeValue } from '../../catalogue/systems/settings/value.ts';
+import { loadDetector } from '../candidates/load.ts';
+import { namedCandidate } from '../candidates/resolve.ts';
+import { valuesBeside } from '../tuning/answer.ts';
 
 export interface WatchedSetting {
   /** Short, for tables and labels: `5s`, or `8` for a threshold. */

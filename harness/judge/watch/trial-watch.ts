@@ -14,10 +14,10 @@ import {
   type NodeId,
   type TrialPlan,
 } from '../../base/model.ts';
-import type { Span } from '../../trace/index.ts';
 import { JournalReader, KIND } from '../../trace/journal.ts';
-import { loadDetector } from '../candidates/judging.ts';
+import type { Span } from '../../trace/timeline.ts';
 import { isReplayed } from '../candidates/kinds.ts';
+import { loadDetector } from '../candidates/load.ts';
 import type { WatchedSettings } from './settings.ts';
 import { Watch, type WatchListener } from './watch.ts';
 

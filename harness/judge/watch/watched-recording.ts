@@ -3,7 +3,7 @@ import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Ms, NodeId } from '../../base/model.ts';
 import { DAY } from '../../base/util/units.ts';
-import { TraceFile } from '../../trace/index.ts';
+import { TraceFile } from '../../trace/read.ts';
 import type { About } from '../../trace/trace.ts';
 import { EVENTS_FILE, readEvents } from './events.ts';
 import { FRESH, LOCK_FILE } from './lock.ts';

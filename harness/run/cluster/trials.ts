@@ -1,8 +1,9 @@
 /** What live and simulated runs of trials share: the request, progress, and rounds that may end early. */
 import type { Candidate, EarlyStopCheck, PlannedTrials } from '../../base/model.ts';
 import type { Progress } from '../../base/progress.ts';
-import type { RemoteWorkers } from '../../base/workers/index.ts';
-import type { FollowUp, RecordedGroup } from '../../trace/index.ts';
+import type { RemoteWorkers } from '../../base/workers/work.ts';
+import type { FollowUp } from '../../trace/follow-up.ts';
+import type { RecordedGroup } from '../../trace/run-traces.ts';
 import type { RecordedTrial, TracedRun } from '../../trace/trace.ts';
 
 export interface TrialRequest {

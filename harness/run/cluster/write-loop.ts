@@ -5,8 +5,8 @@
  * With one, it is a program that waits for each answer: that tells for how long such a program cannot write.
  */
 import type { Clock, Ms } from '../../base/model.ts';
-import { SHORTEST_OUTAGE } from '../../trace/index.ts';
 import { type JournalWriter, KIND } from '../../trace/journal.ts';
+import { SHORTEST_OUTAGE } from '../../trace/writes.ts';
 
 interface WriteLoopOrder {
   readonly clock: Clock;

@@ -3,7 +3,7 @@ import { fc, test as prop } from '@fast-check/vitest';
 import { expect, test } from 'vitest';
 import { leastTimeOf, nodeCrashedBy } from '../../base/effects.ts';
 import { type Ms, type PlannedScenario, plansOf } from '../../base/model.ts';
-import { SIMULATED } from '../cluster/index.ts';
+import { SIMULATED } from '../cluster/cluster.ts';
 import { builtInScenarios } from './find.ts';
 import { loadScenario, scenarioInterval } from './load.ts';
 

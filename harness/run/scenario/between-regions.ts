@@ -2,8 +2,8 @@
 import type { FaultSpec, NodeId, ScenarioBody } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDuration } from '../../base/util/units.ts';
-import { topologyOf } from '../../catalogue/patterns/index.ts';
-import { MEDIANS, type Regions } from '../../trace/generate/index.ts';
+import { topologyOf } from '../../catalogue/patterns/topology.ts';
+import { MEDIANS, type Regions } from '../../trace/generate/regions/regions.ts';
 
 /** Every link gets a delay of its own, and their number grows with the square of this. */
 const MOST_NODES = 200;

@@ -13,8 +13,8 @@ import { Rng } from '../../base/stats/random.ts';
 import type { Problem } from '../../base/util/problems.ts';
 import { formatDuration } from '../../base/util/units.ts';
 import type { TimedEffect } from '../../catalogue/faults/define.ts';
-import type { Topology } from '../../catalogue/patterns/index.ts';
-import { MOST_WAITING } from '../cluster/index.ts';
+import type { Topology } from '../../catalogue/patterns/topology.ts';
+import { MOST_WAITING } from '../cluster/cluster.ts';
 import { levelsOf, problemOf, type ScheduledFault, targetsOf } from './fault-events.ts';
 import { isRandom, possibleTimes, RESTART_MS } from './fault-times.ts';
 

@@ -8,7 +8,7 @@ import {
   type FaultSettings,
   throughout,
 } from '../../catalogue/faults/define.ts';
-import type { Topology } from '../../catalogue/patterns/index.ts';
+import type { Topology } from '../../catalogue/patterns/topology.ts';
 import { levelsOf, named, problemOf, scheduledFaults, targetsOf } from './fault-events.ts';
 
 const PHASES = [

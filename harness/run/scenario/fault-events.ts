@@ -13,8 +13,9 @@ import { Rng } from '../../base/stats/random.ts';
 import { messageWithPlace } from '../../base/util/error-place.ts';
 import { explain, type Problem, pathName } from '../../base/util/problems.ts';
 import type { FaultDefinition, FaultSettings, TimedEffect } from '../../catalogue/faults/define.ts';
-import { rejectInvalidEffects, times as timesSchema } from '../../catalogue/faults/index.ts';
-import { nodesOf, type Topology } from '../../catalogue/patterns/index.ts';
+import { rejectInvalidEffects } from '../../catalogue/faults/effect-schema.ts';
+import { times as timesSchema } from '../../catalogue/faults/entry.ts';
+import { nodesOf, type Topology } from '../../catalogue/patterns/topology.ts';
 import { type FaultSchedule, type Level, NO_MARGINS, nodeSpreadBy, RESTART_MS } from './fault-times.ts';
 
 /** Faults by the name that a scenario uses. */

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Effect } from '../../base/model.ts';
 import { Rng } from '../../base/stats/random.ts';
-import type { Span } from '../../trace/index.ts';
+import type { Span } from '../../trace/timeline.ts';
 import {
   type FaultSchedule,
   isRandom,

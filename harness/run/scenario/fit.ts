@@ -3,8 +3,9 @@ import { nodeCrashedBy } from '../../base/effects.ts';
 import type { FaultSpec, Ms, Scenario, ScenarioBody, ScenarioTimes } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { faults as builtIn } from '../../catalogue/faults/index.ts';
-import type { Products } from '../../judge/candidates/index.ts';
-import { longestDetectionLimit, type SharedThresholds } from '../../judge/scoring/index.ts';
+import type { Products } from '../../judge/candidates/products.ts';
+import type { SharedThresholds } from '../../judge/scoring/checks.ts';
+import { longestDetectionLimit } from '../../judge/scoring/thresholds.ts';
 import { type Faults, scheduledFaults } from './fault-events.ts';
 import { planPhases } from './plan.ts';
 

@@ -1,7 +1,8 @@
 /** Rejects `--interval` for subjects that set their heartbeat interval by themselves. */
 import type { PatternUse } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { SYSTEM, type WantedSystems } from '../../judge/candidates/index.ts';
+import { SYSTEM } from '../../judge/candidates/lineups.ts';
+import type { WantedSystems } from '../../judge/candidates/products.ts';
 
 export function rejectIntervalWithSystems({ written }: WantedSystems): never {
   const [name] = written[0]!.split(':');

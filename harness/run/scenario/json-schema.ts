@@ -1,6 +1,6 @@
 /** The schema of scenario files as editors read it. */
 import * as z from 'zod';
-import { targets, times } from '../../catalogue/faults/index.ts';
+import { targets, times } from '../../catalogue/faults/entry.ts';
 import { patterns } from '../../catalogue/patterns/index.ts';
 import { FILE, patternName, scenarioSchema } from './schema.ts';
 

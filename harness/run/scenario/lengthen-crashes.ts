@@ -2,7 +2,7 @@
 import { nodeCrashedBy } from '../../base/effects.ts';
 import type { FaultSpec, Ms, ScenarioBody } from '../../base/model.ts';
 import { sum } from '../../base/stats/arrays.ts';
-import type { Span } from '../../trace/index.ts';
+import type { Span } from '../../trace/timeline.ts';
 import type { ScheduledFault } from './fault-events.ts';
 import { isRandom, possibleTimes, RESTART_MS } from './fault-times.ts';
 

@@ -5,7 +5,7 @@ import { Rng } from '../../base/stats/random.ts';
 import { defineFault, type FaultContext, type TimedEffect } from '../../catalogue/faults/define.ts';
 import { faults } from '../../catalogue/faults/index.ts';
 import { plan, planned, scenario } from '../../dev/testing/scenarios.ts';
-import type { Refuses } from '../cluster/index.ts';
+import type { Refuses } from '../cluster/cluster.ts';
 import { planPhases, planTrials } from './plan.ts';
 import type { FaultInput, ScenarioInput } from './schema.ts';
 

@@ -3,9 +3,10 @@ import type { FaultSpec, Ms, ScenarioBody } from '../../base/model.ts';
 import { median } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDuration } from '../../base/util/units.ts';
-import { openTraces, withoutPauses } from '../../trace/index.ts';
+import { openTraces } from '../../trace/find.ts';
 import { DEFAULT_OUT } from '../../trace/run-folder.ts';
 import { type Observation, observationsIn } from '../../trace/trace.ts';
+import { withoutPauses } from '../../trace/without-pauses.ts';
 
 /** A recorded heartbeat. */
 interface Sent {

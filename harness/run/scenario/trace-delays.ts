@@ -1,10 +1,11 @@
 /** Replaces `trace:mine.fltrace` in a scenario with the distribution of the delays in that trace. */
 import { resolve } from 'node:path';
 import { linkName, type Ms } from '../../base/model.ts';
-import { empiricalDistribution } from '../../base/stats/index.ts';
+import { empiricalDistribution } from '../../base/stats/distributions.ts';
 import { FlatlineError, messageOf } from '../../base/util/errors.ts';
 import type { Problem } from '../../base/util/problems.ts';
-import { readTrace, SeenSlots } from '../../trace/index.ts';
+import { SeenSlots } from '../../trace/info/link.ts';
+import { readTrace } from '../../trace/read.ts';
 import { type Observation, observationsIn, type Trace } from '../../trace/trace.ts';
 
 const TRACE = /^\s*trace:(.*)$/s;

@@ -106,5 +106,3 @@ function isExport(folder: string): boolean {
     )
   );
 }
-
-export { anonymous } from './anonymous.ts';

@@ -1,7 +1,7 @@
 /** Network models for generated traces. */
 import type { Ms } from '../../base/model.ts';
 import { sum } from '../../base/stats/arrays.ts';
-import { type Distribution, distributionOf } from '../../base/stats/index.ts';
+import { type Distribution, distributionOf } from '../../base/stats/distributions.ts';
 import { deviationsOfPhi, phiOfDeviations } from '../../base/stats/normal.ts';
 import { DAY } from '../../base/util/units.ts';
 import { type NetworkModel, networks } from './networks.ts';

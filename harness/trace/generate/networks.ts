@@ -3,7 +3,7 @@
  * sends every 100 ms. How often they have trouble is mostly assumed.
  */
 import type { Ms } from '../../base/model.ts';
-import { type Distribution, distributionOf } from '../../base/stats/index.ts';
+import { type Distribution, distributionOf } from '../../base/stats/distributions.ts';
 import { HOUR, MINUTE } from '../../base/util/units.ts';
 import type { Recurring } from './recurrence.ts';
 

@@ -1,6 +1,6 @@
 /** Outages and pauses as a function of time: for generated traces, and for whatever else needs the same trouble. */
 import type { Ms } from '../../base/model.ts';
-import type { Distribution } from '../../base/stats/index.ts';
+import type { Distribution } from '../../base/stats/distributions.ts';
 import type { Rng } from '../../base/stats/random.ts';
 import type { Span } from '../timeline.ts';
 

@@ -1,5 +1,5 @@
 /** Finds out which column of a table has the times of heartbeats, which one their senders, and which one their numbers. */
-import { SECRET_NAME } from '../../base/secrets/index.ts';
+import { SECRET_NAME } from '../../base/secrets/find.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { didYouMean } from '../../base/util/text.ts';
 import { EMPTY, numberIn, statusWordIn } from './cell-values.ts';

@@ -216,24 +216,4 @@ function asWriteError(error: unknown, out: string): unknown {
   return writeFailed('cannot write the trace', error, out, 'choose another path with --out');
 }
 
-export type { ImportFormat } from './define.ts';
-export { withRecords } from './json-records.ts';
-export { endsObject, type KubernetesObject, leasesIn, startsObject } from './leases.ts';
-export {
-  eachLine,
-  type Fields,
-  type Log,
-  logFile,
-  openLog,
-  STANDARD_INPUT,
-  withoutDecoration,
-} from './lines.ts';
-
 import { oneLine } from '../../base/util/text.ts';
-
-export { LogClock, SLACK } from './log-clock.ts';
-export { isPingTalk, pingedIn, replyIn, unwrapped } from './ping.ts';
-export { type Conversion, Rows, writeRows } from './rows.ts';
-export { nominalInterval } from './schedule.ts';
-export { ScratchFile } from './scratch.ts';
-export { isWindowsHeading, isWindowsReply } from './windows-ping.ts';

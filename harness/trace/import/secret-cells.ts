@@ -1,5 +1,5 @@
 /** Hides the cells of columns such as `password` or `token` when a row of a table is quoted. */
-import { SECRET_NAME } from '../../base/secrets/index.ts';
+import { SECRET_NAME } from '../../base/secrets/find.ts';
 
 /** @returns a function that joins the cells of a row, without its secrets */
 export function rowQuoter(

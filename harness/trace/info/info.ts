@@ -1,6 +1,6 @@
 /** Statistics of a trace: losses, gaps, delays, and whether the nominal interval is right. */
 import { linkName, type Ms } from '../../base/model.ts';
-import type { Histogram } from '../../base/stats/index.ts';
+import type { Histogram } from '../../base/stats/histogram.ts';
 import { formatDuration, preciseDuration } from '../../base/util/units.ts';
 import { damageNotes } from '../damage.ts';
 import { clockTime, gapsIn, oneRecording } from '../one-recording.ts';

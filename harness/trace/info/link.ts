@@ -1,6 +1,7 @@
 /** Statistics of one link, or of several combined: losses, gaps, delays. */
 import { linkName, type Ms } from '../../base/model.ts';
-import { Histogram, wilsonInterval } from '../../base/stats/index.ts';
+import { Histogram } from '../../base/stats/histogram.ts';
+import { wilsonInterval } from '../../base/stats/intervals.ts';
 import { difference, intersection, type Span, total } from '../timeline.ts';
 import { type About, FreshnessFilter, type Observation } from '../trace.ts';
 import { type Burst, BurstCounter, Rhythm } from './regularity.ts';

@@ -3,7 +3,7 @@ import type { Result, Row } from '../../../harness/base/result.ts';
 import { poissonInterval } from '../../../harness/base/stats/intervals.ts';
 import { result, withCrashes } from '../../../harness/dev/testing/results.ts';
 import { findingsOf } from '../../../harness/judge/scoring/findings.ts';
-import { groupsOf } from '../../../harness/judge/scoring/index.ts';
+import { groupsOf } from '../../../harness/judge/scoring/summary.ts';
 import { headlineOf } from '../../findings.ts';
 import { budgetStatement } from '../../html/run/budget-selector.ts';
 import { tradeoffData } from './data.ts';

@@ -3,23 +3,26 @@ import type { Ms } from '../../../harness/base/model.ts';
 import type { Figures, ScenarioResult } from '../../../harness/base/result.ts';
 import { greatest, least } from '../../../harness/base/stats/arrays.ts';
 import { partsOfLabel } from '../../../harness/judge/candidates/label.ts';
+import { winnersOf } from '../../../harness/judge/scoring/answer.ts';
+import { budgetOf } from '../../../harness/judge/scoring/budget.ts';
+import { isWrongTooOften } from '../../../harness/judge/scoring/choice.ts';
 import {
-  budgetOf,
   type DetectionStatistic,
   detectionStatistic,
+} from '../../../harness/judge/scoring/detection-statistic.ts';
+import {
   type FrontierPoint,
-  fastestWithin,
   frontierOf,
+  recommendedPoint,
+  type Sweep,
+} from '../../../harness/judge/scoring/frontier.ts';
+import {
   type Group,
   groupsOf,
-  isTooShort,
-  isWrongTooOften,
-  recommendedPoint,
+  hasPersistentSuspicion,
   type Setting,
-  type Sweep,
-  winnersOf,
-} from '../../../harness/judge/scoring/index.ts';
-import { hasPersistentSuspicion } from '../../../harness/judge/scoring/summary.ts';
+} from '../../../harness/judge/scoring/summary.ts';
+import { fastestWithin, isTooShort } from '../../../harness/judge/scoring/within-budget.ts';
 import {
   showByteRate,
   showExposure,

@@ -1,5 +1,6 @@
 /** The trade-off charts. The page of a run, `--figure` and the sections of a report all draw the same layers. */
-import { budgetOf, type Group } from '../../../harness/judge/scoring/index.ts';
+import { budgetOf } from '../../../harness/judge/scoring/budget.ts';
+import type { Group } from '../../../harness/judge/scoring/summary.ts';
 import { WIDTH } from '../theme.ts';
 import { hasDetectionTimes, statisticOf, tradeoffData } from './data.ts';
 import { tradeoffSheet } from './sheet.ts';

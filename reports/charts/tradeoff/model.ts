@@ -1,5 +1,5 @@
 /** What the trade-off charts show, independent of where they are drawn. */
-import type { Estimate } from '../../../harness/base/result.ts';
+import type { Estimate } from '../../../harness/base/stats/intervals.ts';
 
 export interface TradeoffPoint {
   /** The label of the configuration: `fixed timeout=650ms`. */

@@ -1,12 +1,8 @@
 /** The radio buttons that switch the budget, and what each budget means for the choice. */
-import {
-  budgetOf,
-  fastestWithin,
-  type Group,
-  isTooShort,
-  reliesOnThresholds,
-  type Setting,
-} from '../../../harness/judge/scoring/index.ts';
+import { budgetOf } from '../../../harness/judge/scoring/budget.ts';
+import { reliesOnThresholds } from '../../../harness/judge/scoring/choice.ts';
+import type { Group, Setting } from '../../../harness/judge/scoring/summary.ts';
+import { fastestWithin, isTooShort } from '../../../harness/judge/scoring/within-budget.ts';
 import { detectionTimeOf, hasDetectionTimes, statisticOf } from '../../charts/tradeoff/data.ts';
 import { showFalsePositiveRate, showNumber } from '../../quantities.ts';
 import { seconds } from '../../text.ts';

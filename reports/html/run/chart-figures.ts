@@ -1,6 +1,8 @@
 /** The large charts at the top of the page: the trade-off, and beside it the frontier or the traffic. */
 import { greatest } from '../../../harness/base/stats/arrays.ts';
-import { budgetOf, frontierOf, type Group, type Sweep } from '../../../harness/judge/scoring/index.ts';
+import { budgetOf } from '../../../harness/judge/scoring/budget.ts';
+import { frontierOf, type Sweep } from '../../../harness/judge/scoring/frontier.ts';
+import type { Group } from '../../../harness/judge/scoring/summary.ts';
 import { curveNamesOf } from '../../charts/tradeoff/curves.ts';
 import {
   flawsIn,

@@ -1,5 +1,6 @@
 /** The top of the page: the budget selector, the trade-off, the frontier, and a panel for each scenario. */
-import { budgetOf, type Sweep, sweepsOf } from '../../../harness/judge/scoring/index.ts';
+import { budgetOf } from '../../../harness/judge/scoring/budget.ts';
+import { type Sweep, sweepsOf } from '../../../harness/judge/scoring/frontier.ts';
 import { hasDetectionTimes, tradeoffData, trafficData } from '../../charts/tradeoff/data.ts';
 import { isNoneSeen } from '../../charts/tradeoff/frame.ts';
 import type { TradeoffData } from '../../charts/tradeoff/model.ts';

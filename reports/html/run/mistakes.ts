@@ -1,7 +1,7 @@
 /** The longest false positives of each setting: what happened, the heartbeats before it, and the command that explains it in full. */
 import type { Ms } from '../../../harness/base/model.ts';
 import type { Incident, Row, ScenarioResult } from '../../../harness/base/result.ts';
-import type { Setting } from '../../../harness/judge/scoring/index.ts';
+import type { Setting } from '../../../harness/judge/scoring/summary.ts';
 import { clockFrom } from '../../incident/clock.ts';
 import { explainCommand } from '../../incident/command.ts';
 import { barsOf, type IncidentBar, lostIn, scaleOf } from '../../incident/picture.ts';

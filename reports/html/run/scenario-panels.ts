@@ -1,7 +1,7 @@
 /** A small trade-off chart for each scenario, all with the same axes. */
 import type { ScenarioResult } from '../../../harness/base/result.ts';
 import { greatest } from '../../../harness/base/stats/arrays.ts';
-import { type Group, groupsOf, observedTimeIn } from '../../../harness/judge/scoring/index.ts';
+import { type Group, groupsOf, observedTimeIn } from '../../../harness/judge/scoring/summary.ts';
 import { curveNamesOf } from '../../charts/tradeoff/curves.ts';
 import {
   flawsIn,

@@ -8,14 +8,11 @@ import { formatDuration, WEEK } from '../../../base/util/units.ts';
 import type { SystemMetrics } from '../../../catalogue/systems/define.ts';
 import { systems } from '../../../catalogue/systems/index.ts';
 import { systemsInFile, systemToday } from '../../../catalogue/systems/today.ts';
-import {
-  adviseFromSeries,
-  checkTargets,
-  type PrometheusResult,
-  parseTargets,
-  type Series,
-  seriesNames,
-} from '../../../judge/tuning/index.ts';
+import { adviseFromSeries, seriesNames } from '../../../judge/tuning/prometheus/advice.ts';
+import type { Series } from '../../../judge/tuning/prometheus/counters.ts';
+import type { PrometheusResult } from '../../../judge/tuning/prometheus/result.ts';
+import { checkTargets } from '../../../judge/tuning/prometheus/verdict.ts';
+import { parseTargets } from '../../../judge/tuning/targets.ts';
 import {
   apartOf,
   choicesIn,
@@ -30,8 +27,6 @@ import {
 } from './query.ts';
 import { MOST_BYTES, readSeries, tooLarge } from './read.ts';
 import { type Access, type PrometheusServer, serverAt } from './server.ts';
-
-export { TOKEN } from './server.ts';
 
 export interface PrometheusRequest extends Access {
   /** An address or a file. */

@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { systems } from '../../../catalogue/systems/index.ts';
 import { temporaryFolder, write } from '../../../dev/testing/projects.ts';
 import { findPrometheus, startPrometheus } from '../../../dev/testing/prometheus.ts';
-import { seriesNames } from '../../../judge/tuning/index.ts';
+import { seriesNames } from '../../../judge/tuning/prometheus/advice.ts';
 import { askPrometheus } from './index.ts';
 import { samplesQuery } from './query.ts';
 

@@ -1,6 +1,6 @@
 /** Reads series: an answer of the API of Prometheus, or the text that a process offers at /metrics. */
 import { FlatlineError } from '../../../base/util/errors.ts';
-import type { Series } from '../../../judge/tuning/index.ts';
+import type { Series } from '../../../judge/tuning/prometheus/counters.ts';
 import { splitDocuments } from './documents.ts';
 
 /** Of an answer or a file, which is read at once. */

@@ -1,9 +1,10 @@
 /** Asks the Prometheus that the user names, and nobody else. */
 import type { Ms } from '../../../base/model.ts';
-import { basicAuthorization, type Login, parseAddress, secretHider } from '../../../base/secrets/index.ts';
+import { basicAuthorization, type Login, parseAddress } from '../../../base/secrets/address.ts';
+import { secretHider } from '../../../base/secrets/hide.ts';
 import { FlatlineError, messageOf } from '../../../base/util/errors.ts';
 import { formatDuration, MINUTE } from '../../../base/util/units.ts';
-import type { Series } from '../../../judge/tuning/index.ts';
+import type { Series } from '../../../judge/tuning/prometheus/counters.ts';
 import { MOST_BYTES, readSeries, refusalIn, tooLarge } from './read.ts';
 
 export const TOKEN = 'FLATLINE_PROMETHEUS_TOKEN';

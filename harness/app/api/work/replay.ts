@@ -1,12 +1,11 @@
 /** Replays settings on the heartbeats of a recording elsewhere. */
-import { type BeginWork, refuseForeign } from '../../../base/workers/index.ts';
-import {
-  loopsFor,
-  type ReplayInput,
-  type ReplayTask,
-  type SettingResult,
-  trySettings,
-} from '../../../judge/tuning/index.ts';
+
+import { refuseForeign } from '../../../base/workers/user-files.ts';
+import type { BeginWork } from '../../../base/workers/work.ts';
+import { loopsFor } from '../../../judge/tuning/loops.ts';
+import type { ReplayInput, ReplayTask } from '../../../judge/tuning/replay-input.ts';
+import type { SettingResult } from '../../../judge/tuning/result.ts';
+import { trySettings } from '../../../judge/tuning/task.ts';
 
 export const begin: BeginWork<ReplayInput, ReplayTask, SettingResult[]> =
   async (input, files) => async (task) => {

@@ -1,11 +1,14 @@
 /** Simulates trials of a run elsewhere, and scores them. */
-import { type BeginWork, refuseForeign } from '../../../base/workers/index.ts';
-import { followUpWith, groupSums, type ScoringPlan, type SummingPlan } from '../../../judge/scoring/index.ts';
+
+import { refuseForeign } from '../../../base/workers/user-files.ts';
+import type { BeginWork } from '../../../base/workers/work.ts';
+import { followUpWith, groupSums, type SummingPlan } from '../../../judge/scoring/follow-up.ts';
+import type { ScoringPlan } from '../../../judge/scoring/trial.ts';
 import {
   type SimulatedPiece,
   type SimulationInput,
   simulatePiece,
-} from '../../../run/cluster/simulated/index.ts';
+} from '../../../run/cluster/simulated/remote.ts';
 
 export const begin: BeginWork<SimulationInput, SimulatedPiece, unknown> = async (input, files) => {
   const plan = input.followUp as ScoringPlan | undefined;

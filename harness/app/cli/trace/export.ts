@@ -2,15 +2,16 @@ import { basename, resolve } from 'node:path';
 import { Command, Option } from '@commander-js/extra-typings';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { oneLine, printable } from '../../../base/util/text.ts';
+import { damageNotes } from '../../../trace/damage.ts';
+import { anonymous } from '../../../trace/export/anonymous.ts';
 import {
-  anonymous,
   type ExportName,
   exportFormats,
   exportTrace,
   onlyLink,
   onlyTrial,
 } from '../../../trace/export/index.ts';
-import { damageNotes, findTraces, openTrace } from '../../../trace/index.ts';
+import { findTraces, openTrace } from '../../../trace/find.ts';
 import { heartbeatsIn } from '../../../trace/trace.ts';
 import { CONFIG, findConfigFor, NO_CONFIG, runsFolder, wholeNumber } from '../options.ts';
 import { interruptible, type Terminal } from '../terminal.ts';

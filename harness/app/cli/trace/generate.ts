@@ -1,23 +1,16 @@
 import { basename, extname } from 'node:path';
 import { Command } from '@commander-js/extra-typings';
-import { type DistributionKind, distributions } from '../../../base/stats/index.ts';
+import { type DistributionKind, distributions } from '../../../base/stats/distributions.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { version } from '../../../base/util/host.ts';
 import { oneLine, printable, shellQuoted } from '../../../base/util/text.ts';
 import { formatDuration, formatPercent } from '../../../base/util/units.ts';
-import {
-  flagsText,
-  generate,
-  MEDIANS,
-  meanInterval,
-  models,
-  type Regions,
-  readModel,
-  readRegions,
-  type TraceModel,
-} from '../../../trace/generate/index.ts';
-import { createTrace, type TraceWriter } from '../../../trace/index.ts';
+import { flagsText, readModel } from '../../../trace/generate/flags.ts';
+import { generate } from '../../../trace/generate/generate.ts';
+import { meanInterval, models, type TraceModel } from '../../../trace/generate/models.ts';
+import { MEDIANS, type Regions, readRegions } from '../../../trace/generate/regions/regions.ts';
 import type { About } from '../../../trace/trace.ts';
+import { createTrace, type TraceWriter } from '../../../trace/write.ts';
 import { wholeNumber } from '../options.ts';
 import { interruptible, type Terminal, turn } from '../terminal.ts';
 

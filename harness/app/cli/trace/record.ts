@@ -8,8 +8,11 @@ import { exactDuration, formatDuration } from '../../../base/util/units.ts';
 import { defaultsOf } from '../../../catalogue/systems/define.ts';
 import { recordingInterval } from '../../../catalogue/systems/offers.ts';
 import { systemAsWritten } from '../../../catalogue/systems/written.ts';
-import { createTrace, PART, refuseOverwrite } from '../../../trace/index.ts';
-import { allowedPeers, type RecordingSummary, recordHeartbeats } from '../../../trace/record/index.ts';
+import { PART } from '../../../trace/format.ts';
+import { allowedPeers } from '../../../trace/record/allowed-peers.ts';
+import { recordHeartbeats } from '../../../trace/record/record.ts';
+import type { RecordingSummary } from '../../../trace/record/recorder.ts';
+import { createTrace, refuseOverwrite } from '../../../trace/write.ts';
 import { duration } from '../options.ts';
 import { interruptible, type Terminal } from '../terminal.ts';
 

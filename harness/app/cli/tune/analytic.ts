@@ -1,7 +1,7 @@
 /** `flatline tune --analytic`: settings from requirements, without a trace. */
 import { InvalidArgumentError } from '@commander-js/extra-typings';
 import type { Ms } from '../../../base/model.ts';
-import { parseDistribution } from '../../../base/stats/index.ts';
+import { parseDistribution } from '../../../base/stats/distributions.ts';
 import { EXIT, type Exit, FlatlineError, messageOf } from '../../../base/util/errors.ts';
 import { printable } from '../../../base/util/text.ts';
 import {
@@ -19,7 +19,7 @@ import {
   type ChenSettings,
   type DelayModel,
   type NamedDelays,
-} from '../../../judge/tuning/index.ts';
+} from '../../../judge/tuning/chen.ts';
 
 export function share(text: string): number {
   const ratio = parsePercent(text);

@@ -1,16 +1,16 @@
 /** Runs `flatline tune`, writes its reports, and says with the exit code what to do. */
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Report } from '../../../../reports/define.ts';
 import type { ReporterName } from '../../../../reports/index.ts';
+import type { Report } from '../../../../reports/model.ts';
 import type { Ms } from '../../../base/model.ts';
 import type { Reading } from '../../../base/unread.ts';
 import { EXIT, type Exit, FlatlineError } from '../../../base/util/errors.ts';
 import { writeFiles } from '../../../base/util/files.ts';
 import { readableJson } from '../../../base/util/text.ts';
 import { formatDuration } from '../../../base/util/units.ts';
-import type { Decision, HistoryResult } from '../../../judge/tuning/index.ts';
-import type { Regions } from '../../../trace/generate/index.ts';
+import type { Decision, HistoryResult } from '../../../judge/tuning/result.ts';
+import type { Regions } from '../../../trace/generate/regions/regions.ts';
 import type { TuneOptions } from '../../api/tune.ts';
 import type { Terminal } from '../terminal.ts';
 
@@ -25,7 +25,7 @@ export interface TuneOutput {
 
 export async function showCurves(options: TuneOptions, output: TuneOutput): Promise<void> {
   const { tune } = await import('../../api/tune.ts');
-  const { curveReport } = await import('../../../../reports/sections/index.ts');
+  const { curveReport } = await import('../../../../reports/sections/curves.ts');
   await publish(curveReport(await tune(options)), ['json', 'csv', 'html'], output);
 }
 
@@ -35,7 +35,7 @@ export async function adviseOn(
   log?: HistoryResult,
 ): Promise<void> {
   const { tune } = await import('../../api/tune.ts');
-  const { adviceReport } = await import('../../../../reports/sections/index.ts');
+  const { adviceReport } = await import('../../../../reports/sections/advice.ts');
   const { systemAsWritten } = await import('../../../catalogue/systems/written.ts');
   const { system } = await systemAsWritten(options.system, process.cwd());
   const result = { ...(await tune(options)), ...(log && { log }) };
@@ -64,7 +64,7 @@ export async function regionsOf(
       where,
       fix: 'add a system, such as --system etcd, or pass its settings file with --settings',
     });
-  return (await import('../../../trace/generate/index.ts')).readRegions(written);
+  return (await import('../../../trace/generate/regions/regions.ts')).readRegions(written);
 }
 
 interface Question {
@@ -80,10 +80,12 @@ export async function showAnswer(
   regions?: Regions,
 ): Promise<void> {
   const { systemToday } = await import('../../../catalogue/systems/today.ts');
-  const { answerBetween, answerFor } = await import('../../../judge/tuning/index.ts');
-  const { answerReport } = await import('../../../../reports/sections/index.ts');
+  const { answerBetween } = await import('../../../judge/tuning/between-regions.ts');
+  const { answerFor } = await import('../../../judge/tuning/answer.ts');
+  const { answerReport } = await import('../../../../reports/sections/first-answer.ts');
   const { name, system, values, today, settingsFile } = await systemToday(written, settings, { reading });
-  const { checkSilence, writeValue } = await import('../../../catalogue/systems/settings/index.ts');
+  const { checkSilence } = await import('../../../catalogue/systems/settings/check.ts');
+  const { writeValue } = await import('../../../catalogue/systems/settings/value.ts');
   const lines = [...new Set(Object.values(settingsFile?.lines ?? {}).flat())];
   const places = lines.map((line) => `${settingsFile!.path}:${line}`).join(', ');
   checkSilence(system, today, places || (settings ?? 'flag --system'));
@@ -101,7 +103,7 @@ export async function showAnswer(
 }
 
 export async function showHistory(result: HistoryResult, written: string, output: TuneOutput): Promise<void> {
-  const { historyReport } = await import('../../../../reports/sections/index.ts');
+  const { historyReport } = await import('../../../../reports/sections/system-log.ts');
   const { systemAsWritten } = await import('../../../catalogue/systems/written.ts');
   const { system } = await systemAsWritten(written, process.cwd());
   await publish(historyReport(result, system), ['json', 'html'], output);
@@ -113,7 +115,7 @@ export async function recommend(
   output: TuneOutput,
 ): Promise<void> {
   const { tune } = await import('../../api/tune.ts');
-  const { recommendationReport } = await import('../../../../reports/sections/index.ts');
+  const { recommendationReport } = await import('../../../../reports/sections/recommendation.ts');
   const result = await tune(options);
   await publish(recommendationReport(result), ['json', 'html'], output);
   const hadSetting = result.rows.some(({ today }) => today);

@@ -1,6 +1,6 @@
 /** `flatline tune --prometheus`. */
 import { FlatlineError } from '../../../base/util/errors.ts';
-import type { PrometheusRequest } from '../../api/tune.ts';
+import type { PrometheusRequest } from '../../api/prometheus/index.ts';
 import { exitCodeOf, publish, type TuneOutput } from './output.ts';
 
 export async function showPrometheus(
@@ -12,8 +12,9 @@ export async function showPrometheus(
       where: 'flag --settings',
       fix: `pass only one, such as --settings ${files[0]}`,
     });
-  const { askPrometheus, TOKEN } = await import('../../api/tune.ts');
-  const { prometheusReport } = await import('../../../../reports/sections/index.ts');
+  const { askPrometheus } = await import('../../api/prometheus/index.ts');
+  const { TOKEN } = await import('../../api/prometheus/server.ts');
+  const { prometheusReport } = await import('../../../../reports/sections/prometheus.ts');
   const { terminal } = output;
   const { result, system } = await askPrometheus({
     ...request,

@@ -197,7 +197,7 @@ async function runLogs(session: Session, system: string): Promise<void> {
   // both modes refuse these flags, so a long log need not be read first
   refuseFlags(TUNE_MODES.advice, given);
   const { readLogs } = await import('../../api/system-log.ts');
-  const { temporaryFolder } = await import('../../api/index.ts');
+  const { temporaryFolder } = await import('../../api/temporary.ts');
   const settings = flags.settings?.[0];
   const out = join(takesFiles(output.folder) ? output.folder : temporaryFolder(), 'log.fltrace');
   const { history, recording } = await readLogs({ logs, system, settings, reading, signal, out });

@@ -1,32 +1,24 @@
 /** `flatline watch`: hears heartbeats in production, says who is about to be thrown out, and records everything. */
 
 import { Command, Option } from '@commander-js/extra-typings';
-import { settingsBasis } from '../../../../reports/sections/index.ts';
-import { eventLine, stillSuspected } from '../../../../reports/watch/index.ts';
+import { settingsBasis } from '../../../../reports/sections/settings-file.ts';
+import { eventLine, stillSuspected } from '../../../../reports/watch/words.ts';
 import { oneLine } from '../../../base/util/text.ts';
 import { DAY } from '../../../base/util/units.ts';
 import { settingsNotices } from '../../../catalogue/systems/settings/notices.ts';
-import {
-  deleteOldEvents,
-  earlierWatch,
-  eventAsJson,
-  FolderLock,
-  isRecording,
-  RENEW_EVERY,
-  WatchedFile,
-  type WatchListener,
-  WatchSession,
-} from '../../../judge/watch/index.ts';
-import { STANDARD_INPUT } from '../../../trace/import/index.ts';
+import { deleteOldEvents, eventAsJson } from '../../../judge/watch/events.ts';
+import { FolderLock, RENEW_EVERY } from '../../../judge/watch/lock.ts';
+import { earlierWatch } from '../../../judge/watch/recall.ts';
+import { WatchSession } from '../../../judge/watch/session.ts';
+import type { WatchListener } from '../../../judge/watch/watch.ts';
+import { WatchedFile } from '../../../judge/watch/watched-file.ts';
+import { isRecording } from '../../../judge/watch/watched-recording.ts';
+import { STANDARD_INPUT } from '../../../trace/import/lines.ts';
+import { allowedPeers } from '../../../trace/record/allowed-peers.ts';
 import { LiveClock } from '../../../trace/record/clock.ts';
-import {
-  allowedPeers,
-  follow,
-  followInput,
-  hearHeartbeats,
-  listen,
-  type OnHeartbeat,
-} from '../../../trace/record/index.ts';
+import { follow, followInput } from '../../../trace/record/follow.ts';
+import { hearHeartbeats } from '../../../trace/record/hear.ts';
+import { listen, type OnHeartbeat } from '../../../trace/record/receiver.ts';
 import { settingInUse } from '../../api/setting-in-use.ts';
 import { duration, IGNORE_UNREAD, refuseTogether, size, USE_DEFAULTS } from '../options.ts';
 import { interruptible, type Terminal } from '../terminal.ts';

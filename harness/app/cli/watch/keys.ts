@@ -1,5 +1,6 @@
 /** What keys do to the screen. */
-import { type Choices, keyOf, ORDERS, type PeerState, START } from '../../../../reports/watch/index.ts';
+import { type Choices, keyOf, ORDERS, START } from '../../../../reports/watch/choices.ts';
+import type { PeerState } from '../../../../reports/watch/snapshot.ts';
 
 /** As Node's readline reports it. */
 export interface Key {

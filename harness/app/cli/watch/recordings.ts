@@ -1,27 +1,17 @@
 /** `flatline watch <folder…>`: what several watches record, such as one beside each node, in one view. */
 
 import { resolve, sep } from 'node:path';
-import { counted } from '../../../../reports/sections/index.ts';
-import {
-  clock,
-  EventHistory,
-  eventLine,
-  type PeerState,
-  peerName,
-  type Snapshot,
-  snapshotOf,
-  span,
-} from '../../../../reports/watch/index.ts';
+import { counted } from '../../../../reports/text.ts';
+import { EventHistory } from '../../../../reports/watch/history.ts';
+import { peerName } from '../../../../reports/watch/peer-name.ts';
+import { type PeerState, type Snapshot, snapshotOf } from '../../../../reports/watch/snapshot.ts';
+import { clock, eventLine, span } from '../../../../reports/watch/words.ts';
 import { oneLine } from '../../../base/util/text.ts';
 import { WEEK } from '../../../base/util/units.ts';
 import { settingsNotices } from '../../../catalogue/systems/settings/notices.ts';
-import {
-  aboutRecording,
-  eventAsJson,
-  readEvents,
-  type WatchEvent,
-  WatchedRecording,
-} from '../../../judge/watch/index.ts';
+import { eventAsJson, readEvents } from '../../../judge/watch/events.ts';
+import type { WatchEvent } from '../../../judge/watch/peer.ts';
+import { aboutRecording, WatchedRecording } from '../../../judge/watch/watched-recording.ts';
 import { type SettingFlags, settingInUse, settingOfRecording } from '../../api/setting-in-use.ts';
 import { interruptible, type Terminal } from '../terminal.ts';
 import { explainPeer } from './explain-peer.ts';

@@ -4,8 +4,9 @@ import type { AddressInfo } from 'node:net';
 import type { Ms } from '../../../base/model.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { isLocal } from '../../../base/util/host.ts';
-import type { WatchListener, WatchSession } from '../../../judge/watch/index.ts';
-import { formatAddress, listenError } from '../../../trace/record/index.ts';
+import type { WatchSession } from '../../../judge/watch/session.ts';
+import type { WatchListener } from '../../../judge/watch/watch.ts';
+import { formatAddress, listenError } from '../../../trace/record/receiver.ts';
 
 /** Undefined unless they are wanted. Loads the library of Prometheus only then. */
 export async function metricsFor(

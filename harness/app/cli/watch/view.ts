@@ -2,16 +2,10 @@
 import { emitKeypressEvents } from 'node:readline';
 import type { ReadStream } from 'node:tty';
 import { styleText } from 'node:util';
-import {
-  chosen,
-  type DrawnScreen,
-  frame,
-  keyOf,
-  type Line,
-  type PeerState,
-  type Snapshot,
-  START,
-} from '../../../../reports/watch/index.ts';
+import { chosen, keyOf, START } from '../../../../reports/watch/choices.ts';
+import type { Line } from '../../../../reports/watch/line.ts';
+import { type DrawnScreen, frame } from '../../../../reports/watch/screen.ts';
+import type { PeerState, Snapshot } from '../../../../reports/watch/snapshot.ts';
 import { messageOf } from '../../../base/util/errors.ts';
 import type { Terminal } from '../terminal.ts';
 import { type Key, press } from './keys.ts';

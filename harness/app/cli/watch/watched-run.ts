@@ -1,11 +1,13 @@
 /** What the screen shows of a live run: all trials that run now, or the last one. */
-import { EventHistory, type Listening, type Snapshot, snapshotOf } from '../../../../reports/watch/index.ts';
+import { EventHistory } from '../../../../reports/watch/history.ts';
+import { type Listening, type Snapshot, snapshotOf } from '../../../../reports/watch/snapshot.ts';
 import type { Ms, NodeId, PlannedScenario, TrialPlan } from '../../../base/model.ts';
 import type { TrialName } from '../../../base/progress.ts';
 import { HOUR } from '../../../base/util/units.ts';
-import { settingsOfRun, TrialWatch, type WatchedSettings } from '../../../judge/watch/index.ts';
-import { liveTrialFolder } from '../../../trace/index.ts';
+import type { WatchedSettings } from '../../../judge/watch/settings.ts';
+import { settingsOfRun, TrialWatch } from '../../../judge/watch/trial-watch.ts';
 import { LiveClock } from '../../../trace/record/clock.ts';
+import { liveTrialFolder } from '../../../trace/run-traces.ts';
 import { faultNow } from '../fault-now.ts';
 
 interface WatchedTrial {

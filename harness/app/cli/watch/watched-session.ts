@@ -1,13 +1,12 @@
 /** `flatline watch` on a terminal. */
-import { EventHistory, type PeerState, snapshotOf } from '../../../../reports/watch/index.ts';
+import { EventHistory } from '../../../../reports/watch/history.ts';
+import { type PeerState, snapshotOf } from '../../../../reports/watch/snapshot.ts';
 import type { Ms } from '../../../base/model.ts';
 import { WEEK } from '../../../base/util/units.ts';
-import {
-  readEvents,
-  type WatchEvent,
-  type WatchListener,
-  type WatchSession,
-} from '../../../judge/watch/index.ts';
+import { readEvents } from '../../../judge/watch/events.ts';
+import type { WatchEvent } from '../../../judge/watch/peer.ts';
+import type { WatchSession } from '../../../judge/watch/session.ts';
+import type { WatchListener } from '../../../judge/watch/watch.ts';
 import type { Terminal } from '../terminal.ts';
 import { explainPeer } from './explain-peer.ts';
 import { View } from './view.ts';

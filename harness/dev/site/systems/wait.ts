@@ -4,7 +4,8 @@ import type { Ms } from '../../../base/model.ts';
 import { HOUR } from '../../../base/util/units.ts';
 import { defaultsOf, type System } from '../../../catalogue/systems/define.ts';
 import { systems } from '../../../catalogue/systems/index.ts';
-import { type AnswerResult, answerFor } from '../../../judge/tuning/index.ts';
+import { answerFor } from '../../../judge/tuning/answer.ts';
+import type { AnswerResult } from '../../../judge/tuning/result.ts';
 
 export interface SystemWait {
   readonly system: System;

@@ -5,7 +5,7 @@ import { type Detector, type DetectorDefinition, FamilyDetector } from '../../..
 import type { DetectorOverhead } from '../../../base/measured.ts';
 import type { Ms } from '../../../base/model.ts';
 import { greatest, least, median } from '../../../base/stats/arrays.ts';
-import type { Estimate } from '../../../base/stats/index.ts';
+import type { Estimate } from '../../../base/stats/intervals.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { messageOf } from '../../../base/util/errors.ts';
 import { importCopy } from '../../../base/util/modules.ts';

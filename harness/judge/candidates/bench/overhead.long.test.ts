@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Candidate } from '../../../base/model.ts';
 import { temporaryFolder } from '../../../dev/testing/projects.ts';
-import { namedCandidate } from '../index.ts';
 import { loadDetector } from '../load.ts';
+import { namedCandidate } from '../resolve.ts';
 import { stateBytes } from './memory.ts';
 import { type MeasuringLimits, measureDetectors } from './overhead.ts';
 

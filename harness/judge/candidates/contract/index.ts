@@ -7,9 +7,6 @@ import { levels } from './levels.ts';
 import { memory } from './memory.ts';
 import { purity } from './purity.ts';
 
-export { BrokenClause } from './clause.ts';
-export { type ClauseVerdict, tallyOf, verdictOn } from './verdicts.ts';
-
 const CLAUSES: readonly Clause[] = [...purity, ...deadlines, ...memory, ...levels];
 
 /** The options of `contractOf()`. */

@@ -2,10 +2,10 @@
 import { longestDelayOf, strikesHost } from '../../../base/effects.ts';
 import type { Impairment, Ms, Transport } from '../../../base/model.ts';
 import { lastFrom } from '../../../base/stats/arrays.ts';
-import { parseDistribution } from '../../../base/stats/index.ts';
+import { parseDistribution } from '../../../base/stats/distributions.ts';
+import { longestWait } from '../../../catalogue/faults/busy.ts';
 import { addImpairments } from '../../../catalogue/faults/define.ts';
-import { longestWait } from '../../../catalogue/faults/index.ts';
-import { type Span, union } from '../../../trace/index.ts';
+import { type Span, union } from '../../../trace/timeline.ts';
 import type { FaultRecord, RecordedTrial } from '../../../trace/trace.ts';
 
 /** This close to a change, a heartbeat may meet either impairment. */

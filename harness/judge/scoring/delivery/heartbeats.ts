@@ -2,15 +2,9 @@
 import { lossOf, slowsNode, strikesLinks } from '../../../base/effects.ts';
 import type { Impairment, Link, Ms, NodeId } from '../../../base/model.ts';
 import { lastFrom } from '../../../base/stats/arrays.ts';
-import {
-  lookups,
-  messagesOn,
-  type SentHeartbeats,
-  type Span,
-  sentOn,
-  touches,
-  union,
-} from '../../../trace/index.ts';
+import { lookups } from '../../../trace/lookups.ts';
+import { messagesOn, type SentHeartbeats, sentOn } from '../../../trace/sent.ts';
+import { type Span, touches, union } from '../../../trace/timeline.ts';
 import type { Life, RecordedTrial } from '../../../trace/trace.ts';
 import {
   type ExpectedDelivery,

@@ -1,6 +1,6 @@
 /** The deliveries that a result lists: those of the first trials, and every missed one. */
 import type { FaultDelivery } from '../../../base/result.ts';
-import { Tallies } from '../../../base/stats/index.ts';
+import { Tallies } from '../../../base/stats/tally.ts';
 
 /** Later trials are listed only if a delivery was missed. */
 const MAX_LISTED_TRIALS = 10;

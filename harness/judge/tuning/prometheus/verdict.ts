@@ -1,5 +1,7 @@
 /** Whether a setting meets targets, whatever the counts of probes hide. */
-import { hourlyRate, poissonBounds } from '../../../base/stats/index.ts';
+
+import { poissonBounds } from '../../../base/stats/intervals.ts';
+import { hourlyRate } from '../../../base/stats/mistakes.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import type { Model } from '../../../catalogue/systems/define.ts';
 import type { TunedRow } from '../result.ts';

@@ -6,9 +6,12 @@ import { FlatlineError } from '../../../base/util/errors.ts';
 import { version } from '../../../base/util/host.ts';
 import { WEEK } from '../../../base/util/units.ts';
 import type { SystemInUse } from '../../../catalogue/systems/today.ts';
-import { RecordingParts, readParts, withoutPauses } from '../../../trace/index.ts';
+import { RecordingParts, readParts } from '../../../trace/parts.ts';
 import type { About } from '../../../trace/trace.ts';
-import { type AdviceResult, advise, type Target } from '../../tuning/index.ts';
+import { withoutPauses } from '../../../trace/without-pauses.ts';
+import { advise } from '../../tuning/advice.ts';
+import type { AdviceResult } from '../../tuning/result.ts';
+import type { Target } from '../../tuning/targets.ts';
 import { type JudgedBy, readWeek, type Week } from './week.ts';
 
 export const LETTER_SCHEMA = 'flatline-letter/1';

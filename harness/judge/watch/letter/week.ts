@@ -3,17 +3,11 @@ import { basename } from 'node:path';
 import type { Ms, NodeId } from '../../../base/model.ts';
 import { firstFrom } from '../../../base/stats/arrays.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
-import {
-  breaksIn,
-  clockTime,
-  intersection,
-  type OneRecording,
-  oneRecording,
-  readParts,
-  type Span,
-  union,
-} from '../../../trace/index.ts';
+import { clockTime, type OneRecording, oneRecording } from '../../../trace/one-recording.ts';
+import { readParts } from '../../../trace/parts.ts';
+import { intersection, type Span, union } from '../../../trace/timeline.ts';
 import { observationsIn, type Trace } from '../../../trace/trace.ts';
+import { breaksIn } from '../../../trace/without-pauses.ts';
 import { readEvents } from '../events.ts';
 import type { WatchEvent } from '../peer.ts';
 import { ENDS } from '../recall.ts';

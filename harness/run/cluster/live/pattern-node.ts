@@ -2,6 +2,7 @@
 import { deserialize, serialize } from 'node:v8';
 import type { Ms, OpinionState } from '../../../base/model.ts';
 import { Rng } from '../../../base/stats/random.ts';
+import { Beats } from '../../../catalogue/patterns/beats.ts';
 import type {
   Beat,
   Handlers,
@@ -10,7 +11,7 @@ import type {
   PatternNode,
   PatternTimer,
 } from '../../../catalogue/patterns/define.ts';
-import { Beats, Schedule } from '../../../catalogue/patterns/index.ts';
+import { Schedule } from '../../../catalogue/patterns/schedule.ts';
 import { JournalWriter, KIND, OPINIONS } from '../../../trace/journal.ts';
 import { LagProbe, type LiveClock } from '../../../trace/record/clock.ts';
 import type { Heartbeat } from '../push.ts';

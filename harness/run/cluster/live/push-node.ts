@@ -11,7 +11,7 @@ import { encodeFrame, type Frame, type Sender, senderTo } from './transport.ts';
 export async function loadDetectors(candidates: readonly Candidate[]): Promise<LoadedCandidate[]> {
   // nodes that only send start in a third of the time without them
   if (candidates.length === 0) return [];
-  const { loadDetector } = await import('../../../judge/candidates/judging.ts');
+  const { loadDetector } = await import('../../../judge/candidates/load.ts');
   return Promise.all(
     candidates.map(async (candidate) => ({
       candidate,

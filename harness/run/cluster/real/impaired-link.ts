@@ -1,6 +1,6 @@
 /** What an impaired link does to single packets. */
 import type { Clock, Impairment, Ms } from '../../../base/model.ts';
-import { type Distribution, parseDistribution } from '../../../base/stats/index.ts';
+import { type Distribution, parseDistribution } from '../../../base/stats/distributions.ts';
 import type { Rng } from '../../../base/stats/random.ts';
 import { protocolOf, TCP } from './packet.ts';
 import { carriesData, refusals, resets } from './refusal.ts';

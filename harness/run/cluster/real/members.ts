@@ -11,12 +11,9 @@ import { FlatlineError, messageOf } from '../../../base/util/errors.ts';
 import { printable } from '../../../base/util/text.ts';
 import { formatDuration } from '../../../base/util/units.ts';
 import type { System, Values } from '../../../catalogue/systems/define.ts';
-import {
-  type Member,
-  MemberOpinions,
-  type MemberProcess,
-  processesOf,
-} from '../../../catalogue/systems/run/index.ts';
+import type { Member, MemberProcess } from '../../../catalogue/systems/run/define.ts';
+import { MemberOpinions } from '../../../catalogue/systems/run/opinions.ts';
+import { processesOf } from '../../../catalogue/systems/run/processes.ts';
 import { type JournalRecord, JournalWriter, KIND, OPINIONS } from '../../../trace/journal.ts';
 import type { RealNetwork } from './network.ts';
 

@@ -8,7 +8,8 @@ import { asFlatlineError, EXIT, FlatlineError, messageOf } from '../../../base/u
 import { makeFolder } from '../../../base/util/files.ts';
 import { entry } from '../../../base/util/host.ts';
 import { formatDuration, HOUR } from '../../../base/util/units.ts';
-import { isLiveTrial, keepLogsOf, liveTrialFolder, readLiveTrial, writePlan } from '../../../trace/index.ts';
+import { isLiveTrial, readLiveTrial, writePlan } from '../../../trace/live-trial.ts';
+import { keepLogsOf, liveTrialFolder } from '../../../trace/run-traces.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import { openLog } from '../live/processes.ts';
 import { startReaper } from '../live/reaper.ts';

@@ -6,7 +6,7 @@ import { Rng } from '../../../base/stats/random.ts';
 import { diskFull, messageOf } from '../../../base/util/errors.ts';
 import { defaultsOf, type Values } from '../../../catalogue/systems/define.ts';
 import { loadSystem } from '../../../catalogue/systems/load.ts';
-import { appendFaultChange, writeEnd } from '../../../trace/index.ts';
+import { appendFaultChange, writeEnd } from '../../../trace/live-trial.ts';
 import { LiveClock } from '../../../trace/record/clock.ts';
 import type { TrialEnd } from '../../../trace/trace.ts';
 import { injectFaults } from '../inject-faults.ts';

@@ -8,7 +8,7 @@ import type { Ms } from '../../../base/model.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { writeFiles } from '../../../base/util/files.ts';
 import { isRunning } from '../../../base/util/host.ts';
-import { WRITES_JOURNAL } from '../../../trace/index.ts';
+import { WRITES_JOURNAL } from '../../../trace/tries.ts';
 
 interface LockOwner {
   readonly pid: number;

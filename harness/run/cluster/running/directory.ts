@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { FlatlineError, writeFailed } from '../../../base/util/errors.ts';
 import { makeFolder } from '../../../base/util/files.ts';
 import { shellQuoted } from '../../../base/util/text.ts';
-import { TRIES_FILE, WRITES_JOURNAL } from '../../../trace/index.ts';
+import { TRIES_FILE, WRITES_JOURNAL } from '../../../trace/tries.ts';
 import { lockDirectory } from './directory-lock.ts';
 
 /** Creates `path`, or `path-2`, `path-3` … if it exists, and returns the one that it created. */

@@ -1,7 +1,8 @@
 /** What the writes so far say about a cluster: whether it is back, and whether it may be broken again. */
 import type { Clock, Ms } from '../../../base/model.ts';
 import { messageOf } from '../../../base/util/errors.ts';
-import { shortestOutage, TOO_LONG } from '../../../trace/index.ts';
+import { shortestOutage } from '../../../trace/tries.ts';
+import { TOO_LONG } from '../../../trace/writes.ts';
 import type { FinishedWrite, WriteLoop } from '../write-loop.ts';
 import { Streaks } from './streaks.ts';
 

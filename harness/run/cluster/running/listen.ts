@@ -2,8 +2,8 @@
 import type { Clock, Ms } from '../../../base/model.ts';
 import type { System } from '../../../catalogue/systems/define.ts';
 import { messageOf } from '../../../catalogue/systems/log.ts';
-import { LogClock } from '../../../trace/import/index.ts';
-import type { Milestone } from '../../../trace/index.ts';
+import { LogClock } from '../../../trace/import/log-clock.ts';
+import type { Milestone } from '../../../trace/tries.ts';
 import type { Commands } from './commands.ts';
 
 interface Heard extends Omit<Milestone, 'at' | 'log'> {

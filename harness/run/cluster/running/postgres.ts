@@ -1,6 +1,6 @@
 import postgres from 'postgres';
 import type { Ms } from '../../../base/model.ts';
-import type { Address } from '../../../base/secrets/index.ts';
+import type { Address } from '../../../base/secrets/address.ts';
 import { inTurn, staying } from '../system-writes.ts';
 import type { RunningWriter } from './writer.ts';
 

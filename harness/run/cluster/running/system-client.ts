@@ -1,16 +1,10 @@
 /** The clients of systems that flatline can start, for clusters that others have started: with ports, passwords and TLS. */
 import type { Ms } from '../../../base/model.ts';
-import type { Address } from '../../../base/secrets/index.ts';
+import type { Address } from '../../../base/secrets/address.ts';
 import { FlatlineError, messageOf } from '../../../base/util/errors.ts';
 import { loadSystem } from '../../../catalogue/systems/load.ts';
-import {
-  type Ask,
-  type Endpoint,
-  type Member,
-  type Say,
-  type SystemClient,
-  sentinelClient,
-} from '../../../catalogue/systems/run/index.ts';
+import type { Ask, Endpoint, Member, Say, SystemClient } from '../../../catalogue/systems/run/define.ts';
+import { sentinelClient } from '../../../catalogue/systems/run/redis-sentinel.ts';
 import { askWithin } from '../real/ask.ts';
 import { readsOf, writesOf } from '../system-writes.ts';
 import { PACE } from '../write-loop.ts';

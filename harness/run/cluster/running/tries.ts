@@ -7,10 +7,15 @@ import type { Rng } from '../../../base/stats/random.ts';
 import { FlatlineError, messageOf } from '../../../base/util/errors.ts';
 import { formatDuration } from '../../../base/util/units.ts';
 import type { System } from '../../../catalogue/systems/define.ts';
-import { type RecordedTries, type RecordedTry, WRITES_JOURNAL } from '../../../trace/index.ts';
 import { type JournalRecord, JournalWriter } from '../../../trace/journal.ts';
 import { LiveClock } from '../../../trace/record/clock.ts';
-import { type GaveUp, REPLICATION_GRACE } from '../../../trace/tries.ts';
+import {
+  type GaveUp,
+  REPLICATION_GRACE,
+  type RecordedTries,
+  type RecordedTry,
+  WRITES_JOURNAL,
+} from '../../../trace/tries.ts';
 import { RunningChecksum } from '../../../trace/writes-journal.ts';
 import { startReaper } from '../live/reaper.ts';
 import { ReadBack } from '../read-back.ts';

@@ -1,7 +1,7 @@
 /** Who writes to a cluster that already runs: a command, a program that stays open, or the client of an address. */
 import type { ChildProcess } from 'node:child_process';
 import type { Ms } from '../../../base/model.ts';
-import { parseAddress } from '../../../base/secrets/index.ts';
+import { parseAddress } from '../../../base/secrets/address.ts';
 import { PACE } from '../write-loop.ts';
 import type { Commands } from './commands.ts';
 import { misleading } from './exit-codes.ts';

@@ -1,8 +1,8 @@
 /** The machine that all simulated nodes share. */
 import type { Ms, NodeId, TrialPlan } from '../../../base/model.ts';
-import { type Distribution, parseDistribution } from '../../../base/stats/index.ts';
+import { type Distribution, parseDistribution } from '../../../base/stats/distributions.ts';
 import type { Rng } from '../../../base/stats/random.ts';
-import { WAIT_PER_CORE } from '../../../catalogue/faults/index.ts';
+import { WAIT_PER_CORE } from '../../../catalogue/faults/busy.ts';
 import { type EventQueue, later } from './event-queue.ts';
 
 export class Host {

@@ -1,7 +1,8 @@
 /** A simulated node that does what a heartbeat pattern says. */
 import type { Ms, NodeId, OpinionState } from '../../../base/model.ts';
-import type { Distribution } from '../../../base/stats/index.ts';
+import type { Distribution } from '../../../base/stats/distributions.ts';
 import type { Rng } from '../../../base/stats/random.ts';
+import { Beats } from '../../../catalogue/patterns/beats.ts';
 import type {
   Beat,
   Handlers,
@@ -9,8 +10,8 @@ import type {
   PatternNode,
   PatternTimer,
 } from '../../../catalogue/patterns/define.ts';
-import { Beats, Schedule } from '../../../catalogue/patterns/index.ts';
-import type { PatternRecorder } from '../../../trace/index.ts';
+import { Schedule } from '../../../catalogue/patterns/schedule.ts';
+import type { PatternRecorder } from '../../../trace/pattern-recorder.ts';
 import type { UndeclaredBytes } from '../undeclared-bytes.ts';
 import { later, type QueuedEvent } from './event-queue.ts';
 import type { WaitingMessage } from './inbox.ts';

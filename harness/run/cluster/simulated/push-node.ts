@@ -1,6 +1,6 @@
 /** A simulated node that sends heartbeats to its observers, and records what it hears. */
 import type { Ms, NodeId } from '../../../base/model.ts';
-import type { TrialRecorder } from '../../../trace/index.ts';
+import type { TrialRecorder } from '../../../trace/trial-recorder.ts';
 import { type Heartbeat, Push, type PushContext } from '../push.ts';
 import { QueuedEvent } from './event-queue.ts';
 import type { HeartbeatSender } from './heartbeat-sender.ts';

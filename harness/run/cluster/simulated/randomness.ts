@@ -1,6 +1,6 @@
 /** Random numbers by slot of a schedule, so that a fault does not change the random numbers of anything else. */
 import type { FaultEvent, Ms, RandomImpairment } from '../../../base/model.ts';
-import { type Distribution, parseDistribution } from '../../../base/stats/index.ts';
+import { type Distribution, parseDistribution } from '../../../base/stats/distributions.ts';
 import type { Rng } from '../../../base/stats/random.ts';
 
 /** An upper bound for random times, longer than any trial. */

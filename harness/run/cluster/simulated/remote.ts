@@ -1,19 +1,11 @@
 /** Simulates trials on workers elsewhere. */
 import type { Candidate, TrialPlan } from '../../../base/model.ts';
 import type { ErrorDetails } from '../../../base/util/errors.ts';
-import {
-  type RemoteWork,
-  type RemoteWorkers,
-  travelling,
-  type UserFiles,
-} from '../../../base/workers/index.ts';
-import {
-  type FollowUp,
-  type GroupSum,
-  packTrials,
-  type RecordedGroup,
-  unpackTrials,
-} from '../../../trace/index.ts';
+import { travelling, type UserFiles } from '../../../base/workers/user-files.ts';
+import type { RemoteWork, RemoteWorkers } from '../../../base/workers/work.ts';
+import type { FollowUp, GroupSum } from '../../../trace/follow-up.ts';
+import { packTrials, unpackTrials } from '../../../trace/packed-trials.ts';
+import type { RecordedGroup } from '../../../trace/run-traces.ts';
 import type { RecordedTrial, TracedRun } from '../../../trace/trace.ts';
 import type { TrialRequest } from '../trials.ts';
 import { runTask, type TaskOutcome } from './task.ts';

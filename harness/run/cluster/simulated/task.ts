@@ -1,7 +1,7 @@
 /** Consecutive trials of a scenario that one thread simulates. */
 import type { TrialPlan } from '../../../base/model.ts';
 import { asFlatlineError, type ErrorDetails } from '../../../base/util/errors.ts';
-import type { FollowUp, StartFollowUp } from '../../../trace/index.ts';
+import type { FollowUp, StartFollowUp } from '../../../trace/follow-up.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import { simulate } from './simulate.ts';
 

@@ -1,7 +1,8 @@
 /** The small tables below the traffic: one heartbeat on the wire, the cost of detectors, and the cost of live processes. */
 import type { DetectorOverhead, MeasuredOverhead } from '../../../../harness/base/measured.ts';
-import type { Estimate, ScenarioResult } from '../../../../harness/base/result.ts';
+import type { ScenarioResult } from '../../../../harness/base/result.ts';
 import { greatest, least } from '../../../../harness/base/stats/arrays.ts';
+import type { Estimate } from '../../../../harness/base/stats/intervals.ts';
 import { type WireTransport, wireCostOf } from '../../../../harness/base/wire.ts';
 import { heartbeatIntervalText } from '../../../heartbeat-setup.ts';
 import { showBytes, showCpuTime, showNumber } from '../../../quantities.ts';

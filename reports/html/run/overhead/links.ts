@@ -10,7 +10,7 @@ import {
   type Sweep,
   sweepsOf,
 } from '../../../../harness/judge/scoring/frontier.ts';
-import type { Group, Setting } from '../../../../harness/judge/scoring/index.ts';
+import type { Group, Setting } from '../../../../harness/judge/scoring/summary.ts';
 import {
   showBudget,
   showByteRate,

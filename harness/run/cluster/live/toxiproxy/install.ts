@@ -4,7 +4,7 @@ import { chmod, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import type { Ms } from '../../../../base/model.ts';
-import { secretHider } from '../../../../base/secrets/index.ts';
+import { secretHider } from '../../../../base/secrets/hide.ts';
 import { FlatlineError, messageOf } from '../../../../base/util/errors.ts';
 import { cacheFolder } from '../../../../base/util/host.ts';
 import { inNewFolder, STAMP } from '../../../../base/util/install-folder.ts';
