@@ -18,7 +18,8 @@ function deadlines(
   phase = 0,
 ): number[] {
   const detector = create(name, params, 100, phase);
-  let [at, seq] = [0, 0];
+  let at = 0;
+  let seq = 0;
   return gaps.map(([gap, skip]) => {
     at += gap;
     seq += skip;
@@ -113,7 +114,8 @@ prop.prop([history])(
 );
 
 prop.prop([history])('missed with a bitmap = a brute-force ring of bits', (gaps) => {
-  const [period, bits] = [100, 3];
+  const period = 100;
+  const bits = 3;
   const [gap] = gaps[0]!;
   // the first check is at the first heartbeat
   const ring = new Array<boolean>(bits).fill(false);
@@ -123,7 +125,8 @@ prop.prop([history])('missed with a bitmap = a brute-force ring of bits', (gaps)
     return at;
   });
   const deadline = deadlines(['missed', { mode: 'bitmap', misses: bits }], gaps).at(-1)!;
-  let [slot, look] = [0, gap];
+  let slot = 0;
+  let look = gap;
   const last = beats.at(-1)!;
   for (;;) {
     for (const beat of beats) if (look <= beat && beat < look + period) ring[slot] = true;

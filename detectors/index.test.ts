@@ -13,7 +13,9 @@ const history = fc.array(fc.tuple(fc.integer({ min: 1, max: 400 }), fc.integer({
 
 function feed(name: string, gaps: readonly (readonly [number, number])[], shift = 0) {
   const detector = create(name);
-  let [at, seq, deadline] = [shift, 0, Number.NaN];
+  let at = shift;
+  let seq = 0;
+  let deadline = Number.NaN;
   for (const [gap, skip] of gaps) {
     at += gap;
     seq += skip;
@@ -53,7 +55,9 @@ describe.each(Object.entries(detectors))('%s', (name, definition) => {
     const alone = feed(name, gaps).deadline;
     const other = create(name);
     const detector = create(name);
-    let [at, seq, deadline] = [0, 0, Number.NaN];
+    let at = 0;
+    let seq = 0;
+    let deadline = Number.NaN;
     for (const [gap, skip] of gaps) {
       at += gap;
       seq += skip;

@@ -83,7 +83,9 @@ function crossing(ramp: Ramp, threshold: number): number {
   }
   bends.sort((a, b) => a - b);
   const after = bends.findIndex((late) => kappaAfter(ramp, late) >= threshold);
-  const [low, high] = [bends[after - 1]!, bends[after]!];
-  const [below, above] = [kappaAfter(ramp, low), kappaAfter(ramp, high)];
+  const low = bends[after - 1]!;
+  const high = bends[after]!;
+  const below = kappaAfter(ramp, low);
+  const above = kappaAfter(ramp, high);
   return low + ((threshold - below) / (above - below)) * (high - low);
 }

@@ -150,7 +150,8 @@ test('quantiles, exact and by the P² algorithm', () => {
   near('P² median', median.value, quantile.p2_jain_chlamtac_median);
   median.markers.forEach((marker, i) => near(`P² marker ${i}`, marker, quantile.p2_markers[i]));
   let state = 12_345n;
-  const [markers, exact] = [new P2Quantile(0.99), new ExactQuantile(0.99, 2000)];
+  const markers = new P2Quantile(0.99);
+  const exact = new ExactQuantile(0.99, 2000);
   for (let k = 0; k < 2000; k++) {
     state = (1_103_515_245n * state + 12_345n) % 2n ** 31n;
     const sample = 100 - 10 * Math.log((Number(state) + 1) / 2 ** 31);

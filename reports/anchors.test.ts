@@ -10,7 +10,9 @@ import { runReport } from './sections/run.ts';
 const [first] = checked.scenarios as [ScenarioResult];
 const scenarios = NAMES.map((name) => ({
   ...first,
-  ...{ id: name, title: name, name },
+  id: name,
+  title: name,
+  name,
   rows: NAMES.map((label) => ({ ...first.rows[0]!, label })),
   checks: first.checks.map((check) => ({ ...check, row: name })),
 }));

@@ -90,7 +90,12 @@ describe('github', () => {
   test('annotates the line that defines each check', async () => {
     const lines = await linesOf(checked);
     expect(lines.map((line) => /^::(\w+) /.exec(line)?.[1])).toEqual([
-      ...['error', 'error', 'error', 'warning', 'warning', 'notice'],
+      'error',
+      'error',
+      'error',
+      'warning',
+      'warning',
+      'notice',
     ]);
     expect(lines[0]).toMatch(
       /^::error file=crash.yaml,title=INVALID stalled::delivery, phase calm, all links: loss: 0 of/,

@@ -28,7 +28,12 @@ test('a single kind needs no table', () => {
 test('a client with a longer request timeout is named only if its downtime was clearly longer', () => {
   const after = (typical) =>
     slowerClients({
-      ...{ kind: 'silent', faults: 1, noticed: null, led: null, unreplaced: 0, forgotten: 0 },
+      kind: 'silent',
+      faults: 1,
+      noticed: null,
+      led: null,
+      unreplaced: 0,
+      forgotten: 0,
       writes: { failed: [1500], unended: [] },
       patient: [{ patience: 5000, typical }],
     });

@@ -4,8 +4,13 @@ import { checked } from '../harness/dev/testing/results.ts';
 import { statementsOf } from './findings.ts';
 
 const failed = (scenario: string, candidates: readonly string[]): Finding => ({
-  ...{ kind: 'failed check', scenario, condition: 'detection_time < 1s', candidates, checked: 3 },
-  ...{ reason: `2 s in ${scenario}`, where: 'flatline.config.ts' },
+  kind: 'failed check',
+  scenario,
+  condition: 'detection_time < 1s',
+  candidates,
+  checked: 3,
+  reason: `2 s in ${scenario}`,
+  where: 'flatline.config.ts',
 });
 
 test('the same check of many scenarios takes one paragraph', () => {

@@ -9,8 +9,13 @@ const FROM = UNTIL - 7 * DAY;
 
 function peer(name: string, given: Partial<PeerWeek> = {}): PeerWeek {
   return {
-    ...{ peer: name, first: FROM, last: UNTIL },
-    ...{ nearMisses: 0, falsePositives: 0, cameBack: 0, restarts: 0 },
+    peer: name,
+    first: FROM,
+    last: UNTIL,
+    nearMisses: 0,
+    falsePositives: 0,
+    cameBack: 0,
+    restarts: 0,
     closest: { at: FROM + DAY, left: 2000 },
     ...given,
   };
@@ -23,8 +28,13 @@ function week(peers: readonly PeerWeek[], from = FROM): Week {
 
 function textOf(now: Week | null, before: Week | null = null): string {
   const result: LetterResult = {
-    ...{ schema: LETTER_SCHEMA, flatline: '1.0.0', folder: 'watch', from: FROM, until: UNTIL },
-    ...{ week: now, before },
+    schema: LETTER_SCHEMA,
+    flatline: '1.0.0',
+    folder: 'watch',
+    from: FROM,
+    until: UNTIL,
+    week: now,
+    before,
   };
   return letterText(result, { timeZone: 'UTC', flags: [] });
 }
@@ -41,7 +51,10 @@ test('names call nobody, and stay text', () => {
 test('fits into a message, however many peers have trouble', () => {
   const many = Array.from({ length: 2000 }, (_, i) =>
     peer(`node-${i}.example.com`, {
-      ...{ nearMisses: 3, falsePositives: 2, restarts: 1, last: i % 2 === 0 ? FROM : UNTIL },
+      nearMisses: 3,
+      falsePositives: 2,
+      restarts: 1,
+      last: i % 2 === 0 ? FROM : UNTIL,
       closest: { at: FROM + i * 60_000, left: -i },
     }),
   );

@@ -121,13 +121,15 @@ function sumOf({ peers }: Week, count: Count): number {
 
 function countLines(week: Week, before: Week | null): string[] {
   const lines = COUNTS.flatMap(([name, count]) => {
-    const [now, earlier] = [sumOf(week, count), before ? sumOf(before, count) : 0];
+    const now = sumOf(week, count);
+    const earlier = before ? sumOf(before, count) : 0;
     if (now + earlier === 0) return [];
     const who =
       count === 'restarts' && now > 0 ? `, ${namesOf(week.peers.filter((peer) => peer[count] > 0))}` : '';
     return [{ text: `${name}: ${now}`, earlier: String(earlier), who }];
   });
-  const [closest, earlier] = [closestIn(week)?.closest, closestIn(before)?.closest];
+  const closest = closestIn(week)?.closest;
+  const earlier = closestIn(before)?.closest;
   // a false positive is closer than any call
   if (closest && closest.left > 0 && earlier)
     lines.push({ text: `Closest call: ${leftText(closest)}`, earlier: shortly(earlier), who: '' });
@@ -245,7 +247,11 @@ function breaksIn({ recorded, from, until }: Week): Span[] {
 /** `Wed 16 Dec 03:12` */
 function clock(at: number, timeZone: string): string {
   const format = new Intl.DateTimeFormat('en-GB', {
-    ...{ weekday: 'short', day: 'numeric', month: 'short', hour: '2-digit', minute: '2-digit' },
+    weekday: 'short',
+    day: 'numeric',
+    month: 'short',
+    hour: '2-digit',
+    minute: '2-digit',
     timeZone,
   });
   return format.format(at).replaceAll(',', '');

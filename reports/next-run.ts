@@ -45,10 +45,12 @@ export function longerRun(
   const isSweep = scenarios.some(({ interval, sweep }) => sweep && interval !== scenarios[0]!.interval);
   const dropped = [LENGTH, ...(specs ? [SETTINGS] : []), ...(isSweep ? [INTERVAL_FILTER] : [])];
   return [
-    ...[program, ...new Set(commands.map(({ name }) => name))],
+    program,
+    ...new Set(commands.map(({ name }) => name)),
     ...(hasSeed ? ['--seed', seed] : []),
     ...withoutFlags(flags, dropped),
-    ...['--simulate', wholeTime(observe)],
+    '--simulate',
+    wholeTime(observe),
     ...(specs ?? []),
   ].join(' ');
 }

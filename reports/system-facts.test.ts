@@ -3,7 +3,12 @@ import { detectionFacts, sampleSizeNote, writeFacts } from './system-facts.ts';
 
 const failed = [2070, 2310, 2500, 3290];
 const crashes = {
-  ...{ kind: 'killed', faults: 4, noticed: 2200, led: 2220, unreplaced: 0, forgotten: 0 },
+  kind: 'killed',
+  faults: 4,
+  noticed: 2200,
+  led: 2220,
+  unreplaced: 0,
+  forgotten: 0,
   writes: { failed, unended: [] },
   patient: [{ patience: 5000, typical: 5030, isLonger: true }],
 };
@@ -44,8 +49,13 @@ test('a missing failover, a split brain and an outage without an end are named',
 
 test('zero false positives come with their upper bound', () => {
   const figures = {
-    ...{ crashes: 3, unnoticed: 0, typical: 2200, slowest: 3150 },
-    ...{ falsePositives: 0, observedTime: 174_000, perHour: { value: 0, high: 62 } },
+    crashes: 3,
+    unnoticed: 0,
+    typical: 2200,
+    slowest: 3150,
+    falsePositives: 0,
+    observedTime: 174_000,
+    perHour: { value: 0, high: 62 },
   };
   expect(detectionFacts(figures as never)).toEqual([
     ['Detection time', 'p50 2.20 s, max 3.15 s (3 of 3 crashes detected)'],

@@ -248,9 +248,11 @@ export class P2Quantile {
 
   /** Moves a marker that is a rank or more off, along a parabola, or along a line if the parabola would pass a neighbour. */
   #adjust(i: number): void {
-    const [q, n] = [this.#heights, this.#places];
+    const q = this.#heights;
+    const n = this.#places;
     const off = this.#wanted[i]! - n[i]!;
-    const [left, right] = [n[i]! - n[i - 1]!, n[i + 1]! - n[i]!];
+    const left = n[i]! - n[i - 1]!;
+    const right = n[i + 1]! - n[i]!;
     const step = off >= 1 && right > 1 ? 1 : off <= -1 && left > 1 ? -1 : 0;
     if (step === 0) return;
     const rising = (q[i + 1]! - q[i]!) / right;

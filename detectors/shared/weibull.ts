@@ -89,7 +89,8 @@ function cubic(points: readonly number[], cell: number): number[] {
 /** The shape with that deviation / mean, by bisection on a log scale. */
 function solve(variation: number): number {
   const wanted = Math.log1p(variation * variation);
-  let [low, high] = [Math.log(0.1), Math.log(1000)];
+  let low = Math.log(0.1);
+  let high = Math.log(1000);
   for (let i = 0; i < 45; i++) {
     const middle = (low + high) / 2;
     const inverse = Math.exp(-middle);

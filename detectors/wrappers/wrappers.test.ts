@@ -16,9 +16,14 @@ test('no detector has a parameter with the name of a wrapper', () => {
 
 test('detector.with() accepts the parameter of every wrapper', () => {
   const all: Required<CommonParams> = {
-    ...{ minTimeout: '1s', maxTimeout: '1s', check: '1s', cutoff: '1s', pauseGuard: '1s' },
+    minTimeout: '1s',
+    maxTimeout: '1s',
+    check: '1s',
+    cutoff: '1s',
+    pauseGuard: '1s',
     answerTimeout: '1s',
-    ...{ samples: 'keep', health: 8 },
+    samples: 'keep',
+    health: 8,
   };
   expect(Object.keys(all).sort()).toEqual(wrappers.map(({ name }) => name).sort());
   for (const { name, value } of wrappers)
@@ -43,7 +48,10 @@ describe('check', () => {
       );
       const first = list[0]!;
       const origin = first - (tenth / 10) * period;
-      let [at, seq, exact, checkedDeadline] = [0, 0, Infinity, Infinity];
+      let at = 0;
+      let seq = 0;
+      let exact = Infinity;
+      let checkedDeadline = Infinity;
       let suspects = false;
       for (const gap of list) {
         // brute force: every check between the last heartbeat and this one
@@ -202,7 +210,8 @@ describe('cutoff', () => {
       const spared = create('chen', { alpha: '30ms', window: 3 });
       let deadline: number | undefined;
       for (const [seq, tens] of late.entries()) {
-        const [sentAt, at] = [100 * seq, 100 * seq + 10 * tens];
+        const sentAt = 100 * seq;
+        const at = 100 * seq + 10 * tens;
         if (tens <= 2) deadline = spared.heartbeat(at, seq, sentAt);
         expect(cut.heartbeat(at, seq, sentAt)).toBe(deadline ?? at);
       }

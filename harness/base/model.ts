@@ -455,7 +455,13 @@ export function identityOf<C extends Origin>({
   budget,
 }: ScenarioId & { readonly cluster: C }): ScenarioId & { readonly cluster: C } {
   return {
-    ...{ id, title, ...(project !== undefined && { project }), name, cluster, seed, again },
+    id,
+    title,
+    ...(project !== undefined && { project }),
+    name,
+    cluster,
+    seed,
+    again,
     ...(repeats !== undefined && { repeats }),
     ...(sweep && { sweep }),
     ...(retimed && { retimed }),

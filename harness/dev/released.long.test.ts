@@ -68,13 +68,16 @@ describe.each(readdirSync(RELEASED))('flatline %s', (version) => {
       cwd: project(),
     });
     expect(JSON.parse(stdout)).toMatchObject({
-      ...{
-        p50: expect.any(Number),
-        p90: expect.any(Number),
-        fp: expect.any(Number),
-        rate: expect.any(Number),
-      },
-      ...{ checks: 2, storm: true, worse: 'number', rows: true, curves: true, code: 'unknown-name' },
+      p50: expect.any(Number),
+      p90: expect.any(Number),
+      fp: expect.any(Number),
+      rate: expect.any(Number),
+      checks: 2,
+      storm: true,
+      worse: 'number',
+      rows: true,
+      curves: true,
+      code: 'unknown-name',
     });
   });
 
@@ -99,12 +102,16 @@ describe.each(readdirSync(RELEASED))('flatline %s', (version) => {
     await verdictOf(cwd, 'run', '--observe', '1m', '--reporter', 'json', '-o', 'configured');
     const configured = resultIn(cwd, 'configured/latest').scenarios;
     expect(configured.map(({ project, name }) => `${project} ${name}`)).toEqual([
-      ...['simulated crash', 'simulated cable', 'simulated gossip', 'wan wan'],
+      'simulated crash',
+      'simulated cable',
+      'simulated gossip',
+      'wan wan',
     ]);
   });
 
   const figuresOf = ({ name, trials, rows }: ScenarioResult) => ({
-    ...{ name, trials },
+    name,
+    trials,
     rows: rows.map(({ label, metrics }) => ({ label, metrics })),
   });
 

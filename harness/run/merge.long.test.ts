@@ -98,7 +98,8 @@ test('is exact for heartbeat patterns, too', async () => {
 test('two runs of the same scenarios differ only in their circumstances', async () => {
   const folder = folderWithProjects();
   const scenarios = await prepared(folder, { wanted: { projects: ['other'], named: ['a'] } });
-  const [one, other] = [await completed(scenarios, folder), await completed(scenarios, folder)];
+  const one = await completed(scenarios, folder);
+  const other = await completed(scenarios, folder);
   const differing = Object.keys(one.result).filter(
     (key) => JSON.stringify(Reflect.get(one.result, key)) !== JSON.stringify(Reflect.get(other.result, key)),
   );

@@ -351,7 +351,8 @@ function requireSame(
   b: RunPart,
   fieldOf: (manifest: RunManifest) => string,
 ): void {
-  const [first, second] = [fieldOf(a.manifest), fieldOf(b.manifest)];
+  const first = fieldOf(a.manifest);
+  const second = fieldOf(b.manifest);
   if (first === second) return;
   const isHash = /^[0-9a-f]{64}$/.test(first);
   const where = isHash ? [a.folder, b.folder] : [`${a.folder}: ${first}`, `${b.folder}: ${second}`];

@@ -59,8 +59,15 @@ describe('a project of traces', () => {
   test('checks thresholds like a scenario', async () => {
     const { office } = await completedOnce();
     expect(office).toMatchObject({
-      ...{ id: 'wan.office', title: 'wan › office', cluster: 'recorded', project: 'wan', state: 'complete' },
-      ...{ topology: '1 sender → 1 observer', interval: 100, seed: 7, invalid: [] },
+      id: 'wan.office',
+      title: 'wan › office',
+      cluster: 'recorded',
+      project: 'wan',
+      state: 'complete',
+      topology: '1 sender → 1 observer',
+      interval: 100,
+      seed: 7,
+      invalid: [],
       again: expect.stringMatching(/ run office --project wan$/),
     });
     expect(office.checks.map(({ condition, row, verdict }) => [condition, row, verdict])).toEqual([
@@ -91,9 +98,15 @@ describe('a project of traces', () => {
   test('has the same figures as a curve, and no others', async () => {
     const { office } = await completedOnce();
     const curves = await computeCurves({
-      ...{ detectors: [], from: [FAST, SLOW].map(asTyped), traces: [{ file: 'x', trace: smallTrace(3000) }] },
+      detectors: [],
+      from: [FAST, SLOW].map(asTyped),
+      traces: [{ file: 'x', trace: smallTrace(3000) }],
       systems: [],
-      ...{ thresholds: 2, folder: '.', jobs: 1, cache: undefined, ...quiet },
+      thresholds: 2,
+      folder: '.',
+      jobs: 1,
+      cache: undefined,
+      ...quiet,
     });
     for (const [
       i,
@@ -182,7 +195,9 @@ test('shards run each trace once, and merge to the whole run', async () => {
   );
   expect(counts).toEqual([1, 1]);
   const merged = await merge({
-    ...{ folders: parts.map(({ run }) => run.folder), out: folder, stop: quiet.stop },
+    folders: parts.map(({ run }) => run.folder),
+    out: folder,
+    stop: quiet.stop,
     say: () => undefined,
   });
   expect(comparable(merged.result)).toEqual(comparable(whole.result));
@@ -195,7 +210,9 @@ test('shards run each trace once, and merge to the whole run', async () => {
   const odd = await completed(scenarios, folder, { index: 2, count: 2 }, others);
   await expect(
     merge({
-      ...{ folders: [parts[0]!, odd].map(({ run }) => run.folder), out: folder, stop: quiet.stop },
+      folders: [parts[0]!, odd].map(({ run }) => run.folder),
+      out: folder,
+      stop: quiet.stop,
       say: () => undefined,
     }),
   ).rejects.toThrow(/differ in the heartbeats, detectors or checks of wan › home/);
@@ -229,7 +246,10 @@ test('a stopped run omits traces without results', async () => {
   const folder = folderWith({});
   const { result, exit } = await runPlanned({
     ...(await selectedIn(folder)),
-    ...{ inconclusive: 'warn', out: folder, stop: AbortSignal.abort(), progress: silent },
+    inconclusive: 'warn',
+    out: folder,
+    stop: AbortSignal.abort(),
+    progress: silent,
   });
   expect([result.state, result.scenarios, exit]).toEqual(['interrupted', [], 130]);
 });

@@ -56,7 +56,8 @@ prop.prop([
   grid(400),
   fc.integer({ min: -100, max: 600 }),
 ])('finds the first true time at which the clock shows a reading', (faultEvents, since, tens) => {
-  const [skewed, reading] = [clock(...faultEvents), 10 * tens + 3];
+  const skewed = clock(...faultEvents);
+  const reading = 10 * tens + 3;
   const at = skewed.reached(reading, since);
   expect(skewed.read(at)).toBeGreaterThanOrEqual(reading);
   for (let earlier = since; earlier < at; earlier += 5) expect(skewed.read(earlier)).toBeLessThan(reading);

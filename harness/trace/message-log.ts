@@ -52,7 +52,8 @@ export class MessageLog {
       const arrivals = lives.flatMap(({ arrival }) => arrival);
       const heard = columns.heard(arrivals.filter((at) => at >= 0).length);
       const lost = columns.lost(arrivals.length - heard.at.length);
-      let [nextHeard, nextLost] = [0, 0];
+      let nextHeard = 0;
+      let nextLost = 0;
       for (const { incarnation, at, arrival } of lives) {
         at.forEach((sentAt, number) => {
           const arrivedAt = arrival[number]!;
@@ -68,7 +69,8 @@ export class MessageLog {
           nextHeard++;
         });
       }
-      const [from, to] = [nodes[Math.floor(pair / this.#size)]!, nodes[pair % this.#size]!];
+      const from = nodes[Math.floor(pair / this.#size)]!;
+      const to = nodes[pair % this.#size]!;
       return { link: { from, to }, heard: dropUnusedIncarnation(heard), lost };
     });
   }

@@ -108,7 +108,12 @@ export function oneRecording(trace: Trace): OneRecording {
     const stays = staysIn(heard().at, own, end);
     return stays.map(
       ({ rows, from, until }, i): Observation => ({
-        ...{ link, life: 0, from, until, stalls: pauses, opinions: [] },
+        link,
+        life: 0,
+        from,
+        until,
+        stalls: pauses,
+        opinions: [],
         get heard() {
           return rowsIn(heard(), rows);
         },
@@ -133,9 +138,12 @@ function joined(pieces: readonly Piece[], gaps: readonly Span[]): Heard {
   );
   const { at, seq, sentAt } = emptyColumns(size);
   const lives = new Uint32Array(size);
-  let [count, life, gap] = [0, 0, 0];
+  let count = 0;
+  let life = 0;
+  let gap = 0;
   /** As they were written: the latest incarnation, and its highest number. */
-  let [written, highest] = [0, -1];
+  let written = 0;
+  let highest = -1;
   for (const { observation, later, from } of pieces) {
     const { heard } = observation;
     let isFirst = count > 0;
@@ -156,7 +164,10 @@ function joined(pieces: readonly Piece[], gaps: readonly Span[]): Heard {
         continue;
       // a watch that did not remember the peer counts its restarts from 0 again
       const isRestart = isFirst ? incarnation > written || number <= highest : incarnation !== written;
-      if (isRestart && count > 0) [life, highest] = [life + 1, -1];
+      if (isRestart && count > 0) {
+        life = life + 1;
+        highest = -1;
+      }
       written = incarnation;
       highest = Math.max(highest, number);
       isFirst = false;
@@ -171,7 +182,9 @@ function joined(pieces: readonly Piece[], gaps: readonly Span[]): Heard {
 
 function rowsIn({ at, seq, sentAt, incarnation }: Heard, rows: readonly [number, number]): Heard {
   return {
-    ...{ at: at.subarray(...rows), seq: seq.subarray(...rows), sentAt: sentAt.subarray(...rows) },
+    at: at.subarray(...rows),
+    seq: seq.subarray(...rows),
+    sentAt: sentAt.subarray(...rows),
     ...(incarnation && { incarnation: incarnation.subarray(...rows) }),
   };
 }

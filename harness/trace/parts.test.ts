@@ -64,7 +64,8 @@ test('the newest parts are read if all are too large, or have another interval',
 });
 
 test('can read a part of the time', () => {
-  const [from, until] = [START + 6 * MINUTE, START + 8 * MINUTE];
+  const from = START + 6 * MINUTE;
+  const until = START + 8 * MINUTE;
   const { trials, parts } = readParts(folderOf(watched), { from, until });
   expect(parts).toEqual({ read: 1, of: 1 });
   const [{ startedAt, observations }] = trials as [Trace['trials'][number]];

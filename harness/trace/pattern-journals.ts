@@ -35,7 +35,8 @@ export function readPatternJournals(
   for (const { node, journal } of journals) {
     const names = journal.names();
     for (let i = 0; i < journal.length; i++) {
-      const [at, peer] = [journal.at(i), journal.peer(i)];
+      const at = journal.at(i);
+      const peer = journal.peer(i);
       if (at > end) continue;
       switch (journal.kind(i)) {
         case KIND.began:
@@ -56,7 +57,8 @@ export function readPatternJournals(
           log.sent(node, peer, journal.incarnation(i), at);
           break;
         case KIND.arrived: {
-          const [incarnation, number] = [journal.incarnation(i), journal.seq(i)];
+          const incarnation = journal.incarnation(i);
+          const number = journal.seq(i);
           // the journal of the sender may follow
           arrivals.push(() => log.arrived(peer, node, incarnation, number, at));
           break;

@@ -566,7 +566,8 @@ function readColumns({ kind, rows, body }: Section): Columns {
     offset = unpack(plain, offset, column);
     return column;
   };
-  const [seq, sent] = [next(0), next(1)];
+  const seq = next(0);
+  const sent = next(1);
   if (kind === SECTION.lost) return { seq, sent, delay: sent, incarnation: undefined };
   const delay = next(2);
   return { seq, sent, delay, incarnation: kind === SECTION.heardRestarted ? next(3) : undefined };

@@ -71,19 +71,25 @@ describe('old runs', () => {
   test('are counted apart for live and simulated ones', () => {
     const { created, left, out } = folderWithRuns();
     const manifest = (cluster: string) => ({
-      ...{
-        id: 'a',
-        flatline: '0.2.0',
-        startedAt: '',
-        machine: {},
-        pid: 1,
-        directory: '/',
-        inconclusive: 'warn',
-      },
+      id: 'a',
+      flatline: '0.2.0',
+      startedAt: '',
+      machine: {},
+      pid: 1,
+      directory: '/',
+      inconclusive: 'warn',
       scenarios: [
         {
-          ...{ id: 'a', title: 'a', name: 'a', cluster, seed: 1, again: '', trialCount: 1, trials: [0] },
-          ...{ checks: { thresholds: [], expectations: [] }, wrote: { scenario: '', detectors: '' } },
+          id: 'a',
+          title: 'a',
+          name: 'a',
+          cluster,
+          seed: 1,
+          again: '',
+          trialCount: 1,
+          trials: [0],
+          checks: { thresholds: [], expectations: [] },
+          wrote: { scenario: '', detectors: '' },
         },
       ],
     });

@@ -128,8 +128,13 @@ test('takes over the trials of another process, and the file is the same', async
   const trials = await Promise.all(plans.map(simulated));
   const { phases, links, end: length, scenario: body } = plans[0]!;
   const run: TracedRun = {
-    ...{ cluster: 'simulated' as const, engine: SIMULATOR, scenario: body, candidates },
-    ...{ phases, links, length },
+    cluster: 'simulated' as const,
+    engine: SIMULATOR,
+    scenario: body,
+    candidates,
+    phases,
+    links,
+    length,
   };
   const groups = [trials.slice(0, 2), trials.slice(2, 4), trials.slice(4)];
   const bytes = (add: (writer: TraceWriter, group: readonly RecordedTrial[], i: number) => void): Buffer => {

@@ -241,7 +241,8 @@ export class ScenarioTrace {
 
 /** The folders of live trials that an unfinished trace does not contain, in order. */
 function liveTrialsBeside(path: string): string[] {
-  const [traces, id] = [join(path, '..'), path.slice(0, -ENDING.length)];
+  const traces = join(path, '..');
+  const id = path.slice(0, -ENDING.length);
   return readdirSync(traces)
     .map((name) => join(traces, name))
     .filter((folder) => folder.startsWith(`${id}.`) && /^\d+$/.test(folder.slice(id.length + 1)))

@@ -121,7 +121,8 @@ class DenseSlots implements Slots {
   }
 
   copyTo({ at, seq, arrival }: Pick<SentHeartbeats, 'at' | 'seq' | 'arrival'>, row: number): void {
-    const [sentAts, arrivals] = [this.#sentAt, this.#arrival];
+    const sentAts = this.#sentAt;
+    const arrivals = this.#arrival;
     for (let slot = 0, next = row; slot < sentAts.length; slot++) {
       const sentAt = sentAts[slot]!;
       if (Number.isNaN(sentAt)) continue;

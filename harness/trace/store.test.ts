@@ -12,7 +12,10 @@ function heartbeats(count: number) {
   const random = new Rng(count);
   const heard = { ...emptyColumns(count), incarnation: new Uint32Array(count) };
   for (let i = 0, slot = 0, life = 0; i < count; i++) {
-    if (random.below(1000) === 0) [slot, life] = [0, life + 1];
+    if (random.below(1000) === 0) {
+      slot = 0;
+      life = life + 1;
+    }
     slot += 1 + random.below(2);
     heard.seq[i] = slot;
     heard.sentAt[i] = (100_000 * i + random.below(1000)) / 1000;

@@ -39,7 +39,8 @@ prop.prop([fc.array(grid).map((flips) => [...flips].sort((a, b) => a - b)), grid
 );
 
 prop.prop([spans, spans])('union, intersection and difference match those of sets of instants', (a, b) => {
-  const [ua, ub] = [union(a), union(b)];
+  const ua = union(a);
+  const ub = union(b);
   for (const t of instants) {
     expect(covers(ua, t)).toBe(covers(a, t));
     expect(covers(intersection(ua, ub), t)).toBe(covers(a, t) && covers(b, t));

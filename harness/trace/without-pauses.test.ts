@@ -15,7 +15,9 @@ function heardWith(pauses: readonly Span[], interval = 100, restartsAt = Number.
     const pause = pauses.find(({ from, until }) => at >= from && at < until);
     const again = slot >= restartsAt;
     return {
-      ...{ seq: again ? slot - restartsAt : slot, sentAt, at: pause?.until ?? at },
+      seq: again ? slot - restartsAt : slot,
+      sentAt,
+      at: pause?.until ?? at,
       incarnation: again ? 1 : 0,
     };
   });

@@ -58,14 +58,16 @@ export class UnpausedPeer {
   skip({ from, until, interval: usual }: Break): void {
     if (usual !== undefined && this.#seq >= 0) {
       this.#gap = { heardUntil: this.time(from), interval: usual };
-      [this.#pausedFor, this.#resumed] = [until - this.#at, Number.NEGATIVE_INFINITY];
+      this.#pausedFor = until - this.#at;
+      this.#resumed = Number.NEGATIVE_INFINITY;
       return;
     }
     this.#before = this.#pausedFor;
     this.#pausedFor += until - from;
     this.#resumed = until;
     if (this.#seq < 0) return;
-    const [first, latest] = [this.#first, this.#latest];
+    const first = this.#first;
+    const latest = this.#latest;
     // rather too long: a heartbeat that is skipped too much would leave a silence
     const interval = (latest.at - first.at + this.#interval / 2) / (latest.seq - first.seq);
     this.#skipped += Math.floor((until - from) / interval);
@@ -104,7 +106,10 @@ export class UnpausedPeer {
       return undefined;
     }
     if (this.#gap) this.#bridge(at, seq, this.#gap.interval);
-    if (freshness === 'restarted') [this.#skipped, this.#seq] = [0, -1];
+    if (freshness === 'restarted') {
+      this.#skipped = 0;
+      this.#seq = -1;
+    }
     if (seq - this.#skipped <= this.#seq) {
       if (hasWaited) return undefined;
       // it sent fewer heartbeats than expected
@@ -122,12 +127,14 @@ export class UnpausedPeer {
 
   /** The first heartbeat after a gap. A peer that was never late keeps its rhythm, so that detectors learn nothing from the gap. */
   #bridge(at: Ms, seq: number, interval: Ms): void {
-    const [first, latest] = [this.#first, this.#latest];
+    const first = this.#first;
+    const latest = this.#latest;
     const usual = (latest.at - first.at) / (latest.seq - first.seq) || interval;
     const silence = Math.max(this.time(at) - this.#at, Math.min(usual, interval));
     const behind = at - (this.#at + silence);
     this.#before += behind - this.#pausedFor;
-    [this.#pausedFor, this.#gap] = [behind, undefined];
+    this.#pausedFor = behind;
+    this.#gap = undefined;
     // rather too many: a detector that counts them would find all later ones late
     const steps = Math.max(1, Math.min(Math.ceil(silence / usual - JITTER), seq - latest.seq));
     this.#skipped = seq - this.#seq - steps;
@@ -136,7 +143,8 @@ export class UnpausedPeer {
 
   /** The way there says nothing about how often it sends. */
   #jumpTo(at: Ms, seq: number): void {
-    const [first, latest] = [this.#first, this.#latest];
+    const first = this.#first;
+    const latest = this.#latest;
     this.#first = { at: first.at + at - latest.at, seq: first.seq + seq - latest.seq };
     this.#latest = { at, seq };
   }
@@ -164,7 +172,10 @@ export function withoutBreaks(recording: OneRecording): Trace {
     const spanOf = (): Span =>
       (span ??= { from: unpaused().heard.at[0]!, until: unpaused().heard.at.at(-1)! });
     return {
-      ...{ link: observation.link, life: 0, opinions: [], stalls: [] },
+      link: observation.link,
+      life: 0,
+      opinions: [],
+      stalls: [],
       get from() {
         return spanOf().from;
       },
@@ -183,7 +194,9 @@ export function withoutBreaks(recording: OneRecording): Trace {
     };
   });
   return {
-    ...{ about, unfinished, trials: [{ ...trials[0], observations }] },
+    about,
+    unfinished,
+    trials: [{ ...trials[0], observations }],
     ...(parts && { parts }),
     ...(damaged && { damaged }),
   };
@@ -205,7 +218,9 @@ function heardWithout(breaks: readonly Break[], { heard }: Observation, recordin
     while (clock.length > 0 && clock.at(-1)!.from >= from) clock.pop();
     clock.push({ from, by: wholeMicroseconds(peer.behind + clockTime(recording.clock, now) - now) });
   };
-  let [count, next, isAfterBreak] = [0, 0, false];
+  let count = 0;
+  let next = 0;
+  let isAfterBreak = false;
   const skipUntil = (time: Ms): void => {
     for (; next < breaks.length && breaks[next]!.until <= time; next++) {
       const from = peer.time(breaks[next]!.from);

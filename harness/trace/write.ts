@@ -81,7 +81,8 @@ export class TraceWriter {
   /** Replaces the description. The file is copied, so that it is complete at any time. */
   describe(about: About): void {
     const part = `${this.#path}${PART}`;
-    const [old, start] = [this.#file, this.#start];
+    const old = this.#file;
+    const start = this.#start;
     this.#file = create(`${part}.new`, this.#path);
     this.#describe(about);
     closeSync(old);
@@ -262,7 +263,8 @@ export class TraceWriter {
   /** Splits the rows where the buffer is full. */
   #addRows(place: Place, heard: Heard, lost: Lost, opinions?: Observation['opinions']): void {
     const link = this.#linkNumber(place.link);
-    let [nextHeard, nextLost] = [0, 0];
+    let nextHeard = 0;
+    let nextLost = 0;
     do {
       if (this.#pieces.rows === MAX_ROWS) this.#writePieces();
       const room = MAX_ROWS - this.#pieces.rows;
@@ -276,7 +278,8 @@ export class TraceWriter {
         { columns: lost, from: nextLost, to: lostEnd },
         isLast ? opinions : undefined,
       );
-      [nextHeard, nextLost] = [heardEnd, lostEnd];
+      nextHeard = heardEnd;
+      nextLost = lostEnd;
     } while (nextHeard < heard.seq.length || nextLost < lost.seq.length);
   }
 
@@ -423,14 +426,25 @@ class PieceBuffer {
     opinions: Observation['opinions'] = [],
   ): void {
     if (this.#seq === NO_ROWS) this.#open();
-    const [firstHeard, firstLost] = [firstOf(heard), firstOf(lost)];
+    const firstHeard = firstOf(heard);
+    const firstLost = firstOf(lost);
     this.#addHeard(heard, firstHeard);
     this.#addLost(lost, firstLost);
     const said = this.#addOpinions(opinions);
     this.#table.push(
-      ...[trial, observation, link, life, micros(from), until === undefined ? -1 : micros(until)],
-      ...[heard.to - heard.from, firstHeard.seq, firstHeard.sent],
-      ...[lost.to - lost.from, firstLost.seq, firstLost.sent, said],
+      trial,
+      observation,
+      link,
+      life,
+      micros(from),
+      until === undefined ? -1 : micros(until),
+      heard.to - heard.from,
+      firstHeard.seq,
+      firstHeard.sent,
+      lost.to - lost.from,
+      firstLost.seq,
+      firstLost.sent,
+      said,
     );
   }
 
@@ -497,7 +511,9 @@ class PieceBuffer {
 
   /** Removes everything. Returns the sections that hold it. */
   take(): { kind: number; rows: number; columns: Float64Array[] }[] {
-    const [heard, lost, opinions] = [this.#heard, this.#lost, this.#opinions.length / OPINION_COLUMNS];
+    const heard = this.#heard;
+    const lost = this.#lost;
+    const opinions = this.#opinions.length / OPINION_COLUMNS;
     const rowsIn = (columns: readonly Float64Array[], rows: number): Float64Array[] =>
       columns.map((column) => column.subarray(0, rows));
     const heardColumns = [this.#seq, this.#sent, this.#delay, ...(this.#restarts ? [this.#incarnation] : [])];
@@ -511,8 +527,11 @@ class PieceBuffer {
       { kind: SECTION.lost, rows: lost, columns: rowsIn([this.#lostSeq, this.#lostSent], lost) },
       { kind: SECTION.opinions, rows: opinions, columns: columnsOf(this.#opinions, OPINION_COLUMNS) },
     ];
-    [this.#heard, this.#lost, this.#restarts] = [0, 0, false];
-    [this.#table, this.#opinions] = [[], []];
+    this.#heard = 0;
+    this.#lost = 0;
+    this.#restarts = false;
+    this.#table = [];
+    this.#opinions = [];
     return sections.filter(({ rows }) => rows > 0);
   }
 }

@@ -57,7 +57,10 @@ export function adviceChart(
     y: height - y.at(count),
   });
   const wanted = [...dots.filter(({ mark }) => mark), ...dots.filter(({ mark }) => !mark)].map((dot) => ({
-    ...{ dot, name: dot.name, at: [pixel(dot)], prefersAbove: true },
+    dot,
+    name: dot.name,
+    at: [pixel(dot)],
+    prefersAbove: true,
   }));
   const inside = { left: 0, right: length, top: 0, bottom: height };
   const labels = placeLabels(wanted, alongLines(dots.map(pixel)), dots.length, inside, LETTER);
@@ -113,7 +116,8 @@ export function adviceChart(
 
 /** At least a factor of ten, so that small differences look small and the axis has enough ticks. */
 function timeRange(times: readonly number[]): [number, number] {
-  const [low, high] = [least(times) / 1.15, greatest(times) * 1.15];
+  const low = least(times) / 1.15;
+  const high = greatest(times) * 1.15;
   const missing = Math.max(1, Math.sqrt((10 * low) / high));
   return [low / missing, high * missing];
 }

@@ -25,7 +25,8 @@ export function comparisonChart(
   const counted = lines.flatMap(({ comparison: { chance, ratio } }) =>
     chance === null && ratio ? [ratio] : [],
   );
-  const [lowest, highest] = [least([1 / FARTHEST, ...counted]), greatest([FARTHEST, ...counted])];
+  const lowest = least([1 / FARTHEST, ...counted]);
+  const highest = greatest([FARTHEST, ...counted]);
   const clamped = (value: number): number => Math.min(highest, Math.max(lowest, value));
   const values = lines.map(({ name, comparison, figures, change }) => {
     const { metric, verdict, ratio, low, high, evidence, chance } = comparison;

@@ -90,12 +90,14 @@ function hasPlace(point: SettingResult, by: Quantile): boolean {
 }
 
 function todaySetting(point: SettingResult, by: Quantile): TodaySetting {
-  const [time, rate] = [timeOf(point, by), point.rate.value!];
+  const time = timeOf(point, by);
+  const rate = point.rate.value!;
   const bounds = point.detection.intervals?.[by];
   const { low, high } = point.rate;
   return {
     setting: point.spec,
-    ...{ time: short(time), rate: short(rate) },
+    time: short(time),
+    rate: short(rate),
     timeLow: short(bounds ? Math.max(bounds.low ?? 0, time / FAR) : time),
     timeHigh: short(bounds?.high ?? time),
     rateLow: short(Math.max(low ?? rate, rate / FAR)),
@@ -110,7 +112,8 @@ function outline(
   { times, rates }: Pick<CurveData, 'times' | 'rates'>,
 ): Omit<Corner, 'detector'>[] {
   const corners = steps.flatMap(({ point }, i) => {
-    const [time, rate] = [timeOf(point, by), point.rate.value ?? 0];
+    const time = timeOf(point, by);
+    const rate = point.rate.value ?? 0;
     const before = steps[i - 1]?.point.rate.value;
     return typeof before === 'number'
       ? [

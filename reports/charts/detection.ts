@@ -19,7 +19,8 @@ export function detectionChart(scenario: ScenarioResult, width: number = WIDTH):
   const times = rows.flatMap(({ detection }) =>
     detection.flatMap(({ time }) => (time > 0 ? [time / 1000] : [])),
   );
-  const [low, high] = [least(times) / 1.1, greatest(times) * 1.1];
+  const low = least(times) / 1.1;
+  const high = greatest(times) * 1.1;
   const x = logScale([Math.max(low, high / 1000), high], length, 0, 'low');
   const curves = rows.map((row) => ({ name: row.label, points: pointsOf(row, x.domain) }));
   const pixel = ({ time, detected }: Step): Point => ({ x: x.at(time), y: height * (1 - detected) });
@@ -30,7 +31,8 @@ export function detectionChart(scenario: ScenarioResult, width: number = WIDTH):
       return curve ? [{ ...curve, label, name, line: cornersOf(curve.points.map(pixel)) }] : [];
     });
   const wanted = first.map(({ name, label, points }) => ({
-    ...{ name, label },
+    name,
+    label,
     at: HEIGHTS.flatMap((share) => points.find(({ detected }) => detected >= share) ?? []).map(pixel),
   }));
   const lines = first.flatMap(({ line }) => alongLines(line));
@@ -54,7 +56,9 @@ export function detectionChart(scenario: ScenarioResult, width: number = WIDTH):
                 .flatMap(({ name, points }) => points.map((point) => ({ name, ...point }))),
             },
             mark: {
-              ...{ type: 'line', interpolate: 'step-after', clip: true },
+              type: 'line',
+              interpolate: 'step-after',
+              clip: true,
               ...(isNamed
                 ? { strokeWidth: 1.8, color: colour('ink') }
                 : { strokeWidth: 1, color: colour('muted') }),
@@ -93,10 +97,8 @@ interface Step {
 
 /** In seconds, from one end of the axis to the other. */
 function pointsOf({ detection: steps }: Row, [first, last]: readonly [number, number]): Step[] {
-  const [early, later] = [
-    steps.filter(({ time }) => time / 1000 <= first),
-    steps.filter(({ time }) => time / 1000 > first),
-  ];
+  const early = steps.filter(({ time }) => time / 1000 <= first);
+  const later = steps.filter(({ time }) => time / 1000 > first);
   return [
     { time: first, detected: early.at(-1)?.detected ?? 0 },
     ...later.map(({ time, detected }) => ({ time: time / 1000, detected })),

@@ -98,7 +98,9 @@ export function timelineChart(
       {
         mark: { type: 'bar', height: { band: 0.72 }, minBandSize: 2 },
         encoding: {
-          ...{ x, x2: { field: 'until' }, y },
+          x,
+          x2: { field: 'until' },
+          y,
           color: {
             field: 'kind',
             type: 'nominal',
@@ -143,7 +145,8 @@ function splitByTruth(
   from: number,
   until: number,
 ) {
-  const [states, observed] = [during(truth, from, until), during(observedTime, from, until)];
+  const states = during(truth, from, until);
+  const observed = during(observedTime, from, until);
   const edges = [...states, ...observed].flatMap((span) => [span.from, span.until]);
   const inside = edges.filter((at) => at > from && at < until);
   const since = states[0]?.state === 'cut' ? 'cut' : 'up';

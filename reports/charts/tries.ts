@@ -55,7 +55,8 @@ export function triesChart(
     data: { values: bars },
     mark: { type: 'bar', height: { band: 0.6 }, minBandSize: 2 },
     encoding: {
-      ...{ x, x2: { field: 'until' } },
+      x,
+      x2: { field: 'until' },
       y: { field: 'row', type: 'nominal', scale: { domain: rows }, axis: { title: null, grid: false } },
       color: {
         field: 'what',

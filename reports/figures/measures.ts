@@ -57,7 +57,10 @@ function titleOf({ metric, aggregate }: DetectorMetric): string {
 
 /** No metric, because it grows with the number of crashes. */
 export const slowest: Measure = {
-  ...{ title: 'Max detection time', unit: 'ms', better: 'lower', isTime: true },
+  title: 'Max detection time',
+  unit: 'ms',
+  better: 'lower',
+  isTime: true,
   of: ({ figures }) => ({ value: figures.unnoticed > 0 ? null : figures.slowest }),
 };
 
@@ -65,6 +68,9 @@ export const falsePositives: Measure = measureNamed('false_positive_rate');
 
 /** Crashes that were never noticed, or not before the node restarted. */
 export const missed: Measure = {
-  ...{ title: 'Missed crashes', unit: 'count', better: 'lower', isTime: false },
+  title: 'Missed crashes',
+  unit: 'count',
+  better: 'lower',
+  isTime: false,
   of: ({ figures }) => ({ value: figures.unnoticed }),
 };

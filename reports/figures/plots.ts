@@ -64,7 +64,9 @@ function plotOf(title: string, group: Group, pooled: readonly Pooled[]): Plot[] 
         const row =
           one.rows.length === 1 ? one.rows[0]!.row : sums?.rows.find((sum) => sum.label === one.label);
         return {
-          ...{ ...nameOf(one), label: one.label, figures: one },
+          ...nameOf(one),
+          label: one.label,
+          figures: one,
           ...(row && { metrics: row.metrics }),
           isChosen: winners.includes(one),
         };
@@ -97,7 +99,10 @@ export function recordingPlots(traces: readonly TraceCurves[], most = Number.POS
         );
         return {
           ...nameOf({ label, detector, title }),
-          ...{ label, figures, metrics, isChosen: today.includes(point) },
+          label,
+          figures,
+          metrics,
+          isChosen: today.includes(point),
         };
       }),
     };

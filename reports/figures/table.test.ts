@@ -6,7 +6,8 @@ import { latexTable } from './table.ts';
 
 const settings: Plot['settings'] = [1, 8].map((threshold) => ({
   label: `phi minStd=10ms threshold=${threshold}`,
-  ...{ detector: 'phi', plain: 'phi' },
+  detector: 'phi',
+  plain: 'phi',
   title: 'φ accrual (normal)',
   isChosen: false,
   figures: {
@@ -52,7 +53,11 @@ test('missed crashes have a column, and metrics can be chosen', () => {
   const [one] = settings;
   const missing = { ...one!, figures: { ...one!.figures, unnoticed: 2 } };
   expect(linesOf(latexTable([{ ...plot, settings: [missing] }], [], [], 'column')).at(-2)).toEqual([
-    ...['φ accrual (normal),'.replace('φ', '$\\varphi$'), '100', '–'.replace('–', '--'), '7', '2'],
+    'φ accrual (normal),'.replace('φ', '$\\varphi$'),
+    '100',
+    '–'.replace('–', '--'),
+    '7',
+    '2',
   ]);
   const chosen = latexTable([plot], [measureNamed('query_accuracy')], [], 'column');
   expect(linesOf(chosen).slice(-2)).toEqual([
@@ -81,7 +86,9 @@ test('whoever is in front comes first, in bold', () => {
 test('names of users are no commands, and letters that LaTeX lacks are named', () => {
   const named = settings.map((one, i) => ({
     ...one,
-    ...{ label: `детектор 检测 [x]=${i}%`, detector: 'детектор 检测', title: 'детектор \u001b检测' },
+    label: `детектор 检测 [x]=${i}%`,
+    detector: 'детектор 检测',
+    title: 'детектор \u001b检测',
   }));
   const text = latexTable([{ ...plot, settings: named }], [], [], 'column');
   expect(text).toContain('детектор \\textbackslash{}u001b检测}');

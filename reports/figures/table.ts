@@ -9,7 +9,8 @@ import { falsePositives, type Measure, measureNamed, missed } from './measures.t
 import { type Plot, type PlottedSetting, parametersOf, slowestIn } from './plots.ts';
 
 /** Points. The text is 8 pt high, that of intervals and heads 7 pt. */
-const [LARGE, SMALL] = [8, 7];
+const LARGE = 8;
+const SMALL = 7;
 const GAP = 6;
 const WIDTHS: Readonly<Record<Size, number>> = { column: 241, page: 482, web: 482 };
 /** Letters. Longer text goes on in the next line. */
@@ -121,7 +122,8 @@ function widthOf(text: string, size: number): number {
 /** Without units, which are in the head. */
 function cellOf({ value, low, high }: Estimate, { unit }: Measure): Cell {
   const show = (one: number | null | undefined): string => showValue(one, unit).replace('%', '');
-  const [hasLow, hasHigh] = [typeof low === 'number' && value !== 0, typeof high === 'number'];
+  const hasLow = typeof low === 'number' && value !== 0;
+  const hasHigh = typeof high === 'number';
   const interval =
     hasLow && hasHigh
       ? `${show(low)}–${show(high)}`

@@ -5,13 +5,11 @@ import type { Plot } from './plots.ts';
 import { highlighted, tradeoffFigure } from './tradeoff.ts';
 
 const settings: Plot['settings'] = ['chen', 'my-detector', 'phi'].map((detector, i) => ({
-  ...{
-    detector,
-    plain: detector,
-    title: `the ${detector}`,
-    label: `${detector} x=1`,
-    isChosen: detector === 'phi',
-  },
+  detector,
+  plain: detector,
+  title: `the ${detector}`,
+  label: `${detector} x=1`,
+  isChosen: detector === 'phi',
   figures: { perHour: { value: 9 - i } } as Figures,
   metrics: {
     detection_time_p99: { value: 1000 * (i + 1) },

@@ -56,7 +56,8 @@ async function blockHtml(block: Block, level: 3 | 4): Promise<Html> {
       )}</pre>`;
     case 'chart': {
       const { title, caption } = block;
-      const [spec, narrow] = [block.spec(), block.narrow?.()];
+      const spec = block.spec();
+      const narrow = block.narrow?.();
       if (!spec) return html`<p class="aside">${title}: no data to plot.</p>`;
       return html`<figure><figcaption>${headingOf(title, level)}${caption && html`<p class="aside">${caption}</p>`}</figcaption>
 ${await drawing(spec, title)}${narrow && html`<div class="narrow">${await drawing(narrow, title)}</div>`}</figure>`;

@@ -181,15 +181,24 @@ test('a pause of the observer', async () => {
 function anyRecording(random: Rng) {
   const interval = [10, 100, 1000, 60_000][Math.floor(4 * random.float())]!;
   const count = Math.floor(120 * random.float() ** 2);
-  const [loss, jitter, restarts] = [random.float() ** 3, random.float() ** 2, random.float() < 0.3];
+  const loss = random.float() ** 3;
+  const jitter = random.float() ** 2;
+  const restarts = random.float() < 0.3;
   const observations = ['a', 'b-with-a-very-long-name.example.internal'].map((from) => {
-    let [incarnation, first, latest] = [0, 0, 0];
+    let incarnation = 0;
+    let first = 0;
+    let latest = 0;
     const beats = Array.from({ length: count }, (_, slot): SentHeartbeat => {
-      if (restarts && random.float() < 0.05) [incarnation, first] = [incarnation + 1, slot];
+      if (restarts && random.float() < 0.05) {
+        incarnation = incarnation + 1;
+        first = slot;
+      }
       const sentAt = slot * interval;
       latest = Math.max(latest, sentAt + Math.round(3 * jitter * interval * random.float()));
       return {
-        ...{ seq: slot - first, sentAt, incarnation },
+        seq: slot - first,
+        sentAt,
+        incarnation,
         ...(random.float() >= loss && { at: latest }),
       };
     });

@@ -57,7 +57,8 @@ function aboutInterval({ today }: AnswerResult, { roundTrip }: Network, system: 
   const { interval } = system.roundTrips ?? {};
   if (!interval || today[interval.name]! >= interval.from * roundTrip) return [];
   const { name } = interval;
-  const [from, to] = [Math.ceil(interval.from * roundTrip), Math.floor(interval.to * roundTrip)];
+  const from = Math.ceil(interval.from * roundTrip);
+  const to = Math.floor(interval.to * roundTrip);
   const written = (ms: Ms): string => valueText(system, name, ms);
   return [
     text(

@@ -91,7 +91,8 @@ const SIMILAR_EXPOSURE = 1.25;
 function exposureNote(steps: readonly FrontierStep[]): string {
   const { observedTime, traffic } = steps.find(({ best }) => best)!.best!;
   const times = steps.flatMap(({ best }) => best?.observedTime ?? []);
-  const [shortest, longest] = [least(times), greatest(times)];
+  const shortest = least(times);
+  const longest = greatest(times);
   const exposure =
     longest <= SIMILAR_EXPOSURE * shortest
       ? `about ${showExposure(observedTime)}`

@@ -19,11 +19,23 @@ test('writes that were only late have not failed', () => {
 });
 
 const failover = {
-  ...{ failed: 3200, error: 20, gaps: [{ from: 0, until: 3200 }], noticed: 2100, tookOver: 4300 },
-  ...{ forgotten: 0, trouble: 0, stuck: 0, began: 0, later: 0, refused: 9, unanswered: 0 },
+  failed: 3200,
+  error: 20,
+  gaps: [{ from: 0, until: 3200 }],
+  noticed: 2100,
+  tookOver: 4300,
+  forgotten: 0,
+  trouble: 0,
+  stuck: 0,
+  began: 0,
+  later: 0,
+  refused: 9,
+  unanswered: 0,
 };
 const system = {
-  ...{ name: 'redis-sentinel', title: 'Redis Sentinel', flags: '--system redis-sentinel --settings s.conf' },
+  name: 'redis-sentinel',
+  title: 'Redis Sentinel',
+  flags: '--system redis-sentinel --settings s.conf',
   setting: {
     name: 'down-after-milliseconds',
     value: 2000,
@@ -54,7 +66,8 @@ test('a log that is later than clients tells no time of a takeover', () => {
 
 test('the charts of two settings have the same axis', () => {
   const settings = [3200, 6000].map((until) => ({
-    ...{ name: String(until), typical: { typical: until } },
+    name: String(until),
+    typical: { typical: until },
     tries: [{ ...failover, gaps: [{ from: 0, until }] }],
   }));
   const ends = reportOn(settings).charts.map(

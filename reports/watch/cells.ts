@@ -31,7 +31,8 @@ export function widthOf(text: string): number {
 }
 
 function start(text: string, width: number): string {
-  let [room, taken] = [width, ''];
+  let room = width;
+  let taken = '';
   for (const { segment } of graphemes.segment(text)) {
     room -= stringWidth(segment);
     if (room < 0) break;

@@ -95,7 +95,9 @@ const WAITS = { '1 s': 1000, '10 s': SOON, '1 min': MINUTE, '10 min': 10 * MINUT
 
 /** A dot for each of the first `count` nights, piled up where they are alike, and their average. */
 export function drawNights(perHour: number, count: number, width: number): string {
-  const [floor, least, most] = [168, 250, 100 * MINUTE];
+  const floor = 168;
+  const least = 250;
+  const most = 100 * MINUTE;
   const x = (ms: number): number =>
     5 + ((width - 10) * Math.log(Math.max(ms, least) / least)) / Math.log(most / least);
   const waits = nights(perHour).slice(0, Math.max(1, count));
@@ -191,7 +193,8 @@ function drawMetronome(kind: string, name: string, foot: Place, interval: number
 export function drawDrift(work: number, at: number, width: number): string {
   const interval = 1000 + work;
   const { x } = momentAxis(width, DRIFT, 0);
-  const [should, does] = [164, 204];
+  const should = 164;
+  const does = 204;
   const apart = Math.min(170, width / 2 - 62);
   const late = `${(lateAt(work, at) / 1000).toFixed(2)} s`;
   const parts = [

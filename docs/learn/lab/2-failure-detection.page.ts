@@ -43,7 +43,8 @@ import { beep } from './sound.ts';
 
 near('you', async () => {
   const stage = $('#you .stage');
-  const [go, press] = [$<HTMLButtonElement>('#you .go'), $<HTMLButtonElement>('#you .press')];
+  const go = $<HTMLButtonElement>('#you .go');
+  const press = $<HTMLButtonElement>('#you .press');
   const sound = $<HTMLInputElement>('#you [type=checkbox]');
   let attempt = 0;
   let watched: Watched = await watch(attempt);
@@ -248,7 +249,8 @@ near('luck', async () => {
   const stage = $('#luck .stage');
   const input = $<HTMLInputElement>('#luck input');
   let width = 0;
-  let [least, most] = [Number.POSITIVE_INFINITY, 0];
+  let least = Number.POSITIVE_INFINITY;
+  let most = 0;
   let picture: ReturnType<typeof pictureOf> | undefined;
   const draw = (): void => {
     if (picture && width)

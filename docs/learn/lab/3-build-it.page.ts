@@ -20,7 +20,8 @@ near('troubles', async () => {
   let tried: Tried | undefined;
   const seen = new Set<TroubleName>();
   const draw = (): void => {
-    const [shown, made] = [name, tried];
+    const shown = name;
+    const made = tried;
     if (shown && made) paint((width) => drawTried(shown, made, width));
   };
   const showCode = (): void => {

@@ -115,7 +115,10 @@ function firstTry({ trial, pairs }: Recording): Span[] {
   const wall = (at: number): number =>
     at + (jumps.find(({ from, until }) => from <= at && at < until)?.ahead ?? 0);
   const lives = heard.incarnation ?? new Uint32Array(heard.at.length);
-  let [highest, last, usual, next] = [-1, wall(0), 1000, 0];
+  let highest = -1;
+  let last = wall(0);
+  let usual = 1000;
+  let next = 0;
   const spans: { from: number; until: number }[] = [];
   let since: number | undefined;
   for (let now = 0; now <= WINDOW.until; now += 100) {

@@ -57,7 +57,8 @@ export async function drawPhi(width: number): Promise<string> {
     });
     parts.push(`<line class="thin" x1="0" x2="${width}" y1="${bottom}" y2="${bottom}"/>`);
     for (const phi of [1, 2, 3]) {
-      const [mark, y] = [x(silenceFor(recording, phi)), top + 22 * (phi - 1)];
+      const mark = x(silenceFor(recording, phi));
+      const y = top + 22 * (phi - 1);
       const share = width > 700 || network === 'calm' ? `: 1 in ${10 ** phi}` : '';
       parts.push(
         `<line class="now" x1="${mark}" x2="${mark}" y1="${y - 10}" y2="${bottom}"/><text class="follows-name" x="${mark + 4}" y="${y}">φ = ${phi}${share}</text>`,

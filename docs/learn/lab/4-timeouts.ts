@@ -49,7 +49,8 @@ export async function dayOfGaps(): Promise<Float64Array> {
 }
 
 export function longerThan(gaps: Float64Array, timeout: Ms): number {
-  let [low, high] = [0, gaps.length];
+  let low = 0;
+  let high = gaps.length;
   while (low < high) {
     const middle = (low + high) >> 1;
     if (gaps[middle]! > timeout) high = middle;
@@ -138,7 +139,8 @@ export interface Tries {
 /** Every three seconds, one observer asks once and waits for 3 s; the other asks three times, and waits for 1 s each time. */
 export function tries(losses: Losses): Tries {
   const lost = network(losses);
-  let [one, three] = [0, 0];
+  let one = 0;
+  let three = 0;
   for (let i = 0; i < lost.length; i += 3) {
     if (lost[i]) one++;
     if (lost[i] && lost[i + 1] && lost[i + 2]) three++;

@@ -113,7 +113,9 @@ export type Shape = keyof typeof SHAPES;
 /** Nodes in a circle, with a line for each pair in which one sends to the other. */
 export function drawShape(shape: Shape, nodes: number, width: number): string {
   const height = 300;
-  const [cx, cy, radius] = [width / 2, height / 2, height / 2 - 14];
+  const cx = width / 2;
+  const cy = height / 2;
+  const radius = height / 2 - 14;
   const place = (i: number): [number, number] => {
     const angle = (2 * Math.PI * i) / nodes - Math.PI / 2;
     return [cx + radius * Math.cos(angle), cy + radius * Math.sin(angle)];
@@ -124,7 +126,8 @@ export function drawShape(shape: Shape, nodes: number, width: number): string {
   for (let i = 0; i < nodes; i++)
     for (let k = i + 1; k < nodes; k++) {
       if (!joined(i, k)) continue;
-      const [[x1, y1], [x2, y2]] = [place(i), place(k)];
+      const [x1, y1] = place(i);
+      const [x2, y2] = place(k);
       lines.push(`M${n(x1)} ${n(y1)}L${n(x2)} ${n(y2)}`);
     }
   const dots = Array.from({ length: nodes }, (_, i) => {
@@ -188,7 +191,8 @@ export const rushOf = (all: readonly Arrival[]): Span => ({
 /** A hundred dots run into a queue. Below it, how many came when. */
 export function drawQueue(all: readonly Arrival[], now: Ms, width: number): string {
   const gap = width > 500 ? 13 : 8;
-  const [top, side] = [24, 10 * gap];
+  const top = 24;
+  const side = 10 * gap;
   const left = width / 2 - (QUEUE * gap) / 2;
   const inGrid = (i: number, x: number): Place => [
     x + gap * ((i % 10) + 0.5),
@@ -199,10 +203,8 @@ export function drawQueue(all: readonly Arrival[], now: Ms, width: number): stri
     left + gap * ((i % QUEUE) + 0.5),
     top + side - gap * (Math.floor(i / QUEUE) + 0.5),
   ];
-  const [kept, dropped] = [
-    all.filter(({ read }) => read !== undefined),
-    all.filter(({ read }) => read === undefined),
-  ];
+  const kept = all.filter(({ read }) => read !== undefined);
+  const dropped = all.filter(({ read }) => read === undefined);
   const since = (moment: Ms): number => Math.max(0, Math.min(1, (now - moment) / FLIGHT));
   const dots = all.map((one) => {
     const { server, at, read } = one;

@@ -50,7 +50,9 @@ near('crash', async () => {
     paint((width) => drawTracks(runners, at, width, chosen));
   };
   const start = async (isOld: () => boolean): Promise<void> => {
-    const [nodes, victim, bet] = [Number(size.value), crashed ?? CRASHED, chosen];
+    const nodes = Number(size.value);
+    const victim = crashed ?? CRASHED;
+    const bet = chosen;
     $('#crash .size-out').textContent = String(nodes);
     const made: Runner[] = [];
     for (const name of NAMES) {

@@ -18,10 +18,13 @@ function drawStep(
 ): string {
   const where = places(10, [75, 75], 64);
   const arrows = messages.map(({ from, to, at }) => {
-    const [start, end] = [where[from]!, where[to]!];
+    const start = where[from]!;
+    const end = where[to]!;
     const length = Math.hypot(end[0] - start[0], end[1] - start[1]);
-    const [tip, base] = [between(end, start, 10 / length), between(end, start, 18 / length)];
-    const [dx, dy] = [(tip[1] - base[1]) / 2, (base[0] - tip[0]) / 2];
+    const tip = between(end, start, 10 / length);
+    const base = between(end, start, 18 / length);
+    const dx = (tip[1] - base[1]) / 2;
+    const dy = (base[0] - tip[0]) / 2;
     const head = `M${point(tip)}L${point([base[0] + dx, base[1] + dy])}L${point([base[0] - dx, base[1] - dy])}z`;
     const arrow = at === undefined ? 'arrow lost' : 'arrow';
     return line(arrow, start, base) + path(arrow, head);

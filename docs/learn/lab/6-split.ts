@@ -148,7 +148,8 @@ export function drawShop({ film, sides, stroke }: Shop, at: number, width: numbe
   const cut = sides[0] && cutLine(sides[0].servers, centre);
   const reach = ({ from, to }: Message): number => {
     if (!cut) return 1;
-    const [before, behind] = [offLine(...cut, where[from]!), offLine(...cut, where[to]!)];
+    const before = offLine(...cut, where[from]!);
+    const behind = offLine(...cut, where[to]!);
     return before / (before - behind);
   };
   const sold = soldAt(sides, at);

@@ -21,7 +21,8 @@ const SWING = 2000;
 near('alarm', async () => {
   const next = $<HTMLButtonElement>('#alarm .onto');
   const buttons = [...document.querySelectorAll<HTMLButtonElement>('#alarm [data-cause]')];
-  const [bell, result] = [$('#alarm .bell'), $('#alarm .result')];
+  const bell = $('#alarm .bell');
+  const result = $('#alarm .result');
   const sound = $<HTMLInputElement>('#alarm [type=checkbox]');
   const paint = pictureIn($('#alarm .stage'));
   const projector = projectorOf('alarm');

@@ -67,11 +67,20 @@ async function run(candidate: Candidate, trials: NonNullable<Question['trials']>
   const { scenario, seed } = trials[0]!.plan;
   const { name } = scenario;
   const source: Source = {
-    ...{ file: `${name}.yaml`, value: scenario, lines: [] },
-    ...{ locate: () => undefined, errorCode: 'invalid-file' },
+    file: `${name}.yaml`,
+    value: scenario,
+    lines: [],
+    locate: () => undefined,
+    errorCode: 'invalid-file',
   };
   const planned: PlannedScenario = {
-    ...{ id: name, title: name, name, cluster: 'simulated', seed, again: '', scenario },
+    id: name,
+    title: name,
+    name,
+    cluster: 'simulated',
+    seed,
+    again: '',
+    scenario,
     ...plannedBy(trials.map(({ plan }) => plan)),
     candidates: [candidate],
     checks: readChecks(scenario, [candidate], source).checks,

@@ -3,7 +3,9 @@ import { adviceFor, drawSilence } from './choose-a-timeout.ts';
 import { $ } from './ui.ts';
 
 const field = (name: string): HTMLInputElement => $(`#calculator [name=${name}]`);
-const [interval, spread, losses] = [field('interval'), field('spread'), field('losses')];
+const interval = field('interval');
+const spread = field('spread');
+const losses = field('losses');
 const fields = [interval, spread, losses];
 
 function calculate(): void {

@@ -30,7 +30,8 @@ export function adviceFor(given: Heartbeats): string {
 /** That longest silence, and the timeout below it. */
 export function drawSilence(given: Heartbeats, width: number): string {
   const { interval, spread, losses } = given;
-  const [due, timeout] = [(losses + 1) * interval, timeoutFor(given)];
+  const due = (losses + 1) * interval;
+  const timeout = timeoutFor(given);
   const x = (ms: number): number => Math.round(6 + (ms / timeout) * (width - 12));
   const bar = (from: number, until: number, kind: string, texts: readonly string[]): string => {
     const wide = x(until) - x(from);

@@ -39,7 +39,8 @@ export function drawTraffic(
   for (const message of messages) {
     const age = at - message.sentAt;
     if (age < 0 || age >= TRACE) continue;
-    const [from, to] = [where[message.from]!, where[message.to]!];
+    const from = where[message.from]!;
+    const to = where[message.to]!;
     const isLost = message.at === undefined;
     if (!isLost) ways.add(`M${[point(from), point(to)].sort().join('L')}`);
     if (age < FLIGHT)

@@ -17,7 +17,8 @@ function prepare(exercise: HTMLElement, key: string): void {
   const field = made(isCode ? 'textarea' : 'input', '');
   Object.assign(field, { value: kept(key) ?? start, spellcheck: false, autocapitalize: 'off' });
   field.setAttribute('autocorrect', 'off');
-  const [run, reset] = [made('button', 'main run-it', 'Run'), made('button', '', 'Start again')];
+  const run = made('button', 'main run-it', 'Run');
+  const reset = made('button', '', 'Start again');
   const hint = made('small', '', isCode ? 'Ctrl+Enter runs it too.' : 'Enter runs it too.');
   const feedback = made('div', 'feedback');
   feedback.setAttribute('role', 'status');
@@ -115,9 +116,13 @@ function taskIn(exercise: HTMLElement): Task {
   command.textContent = line;
   const detector = files.find((file) => nameOf(file).endsWith('.ts'));
   if (detector) {
-    const [file, code] = [nameOf(detector), $('code', detector)];
+    const file = nameOf(detector);
+    const code = $('code', detector);
     return {
-      ...{ scenario, isCode: true, label: file, start: code.textContent },
+      scenario,
+      isCode: true,
+      label: file,
+      start: code.textContent,
       answerOf: () => ({ file }),
       takeHome: (typed) => code.replaceChildren(typed),
     };
@@ -125,7 +130,10 @@ function taskIn(exercise: HTMLElement): Task {
   const [setting, param = '', start = ''] = /-d fixed:(\w+)=(\S+)/.exec(line)!;
   const valueIn = (typed: string): string => typed.replace(/\s/g, '');
   return {
-    ...{ scenario, isCode: false, label: `Your ${param}`, start },
+    scenario,
+    isCode: false,
+    label: `Your ${param}`,
+    start,
     answerOf: (typed) => ({ param, value: valueIn(typed) }),
     takeHome: (typed) =>
       command.replaceChildren(line.replace(setting, () => `-d fixed:${param}=${valueIn(typed)}`)),

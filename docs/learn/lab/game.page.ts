@@ -11,7 +11,8 @@ const GRACE = 700;
 
 async function game(): Promise<void> {
   const section = $('#game');
-  const [button, pause] = [$<HTMLButtonElement>('#game .big'), $<HTMLButtonElement>('#game .pause')];
+  const button = $<HTMLButtonElement>('#game .big');
+  const pause = $<HTMLButtonElement>('#game .pause');
   const words = $('#game .words');
   const rules = words.innerHTML;
   const stage = $('#game .stage');
@@ -90,7 +91,8 @@ async function game(): Promise<void> {
     if (state === 'over') {
       if (performance.now() - endedAt < GRACE) return;
       watched = await watch(++attempt);
-      [presses, now] = [[], BEGIN];
+      presses = [];
+      now = BEGIN;
       say(rules);
     }
     enter('running');

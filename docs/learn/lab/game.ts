@@ -46,7 +46,8 @@ export function monitor(
   height: number,
 ): string {
   const past = width > 700 ? 10_000 : 7000;
-  const [tip, base] = [0.88 * width, 0.7 * height];
+  const tip = 0.88 * width;
+  const base = 0.7 * height;
   const x = (at: number): number => tip * (1 - (now - at) / past);
   const claims = suspicionsFrom(presses, watched)
     .filter(({ from }) => from > now - past)

@@ -2,7 +2,8 @@
 
 import { currentWording } from './reworded-ticks.ts';
 
-const [DONE, PLACE] = ['flatline.done', 'flatline.place.'];
+const DONE = 'flatline.done';
+const PLACE = 'flatline.place.';
 
 function stored(key: string): string {
   try {

@@ -5,7 +5,8 @@ let audio: AudioContext | undefined;
 /** One heartbeat. @param pitch in hertz */
 export function beep(pitch = 880): void {
   audio ??= new AudioContext();
-  const [tone, volume] = [audio.createOscillator(), audio.createGain()];
+  const tone = audio.createOscillator();
+  const volume = audio.createGain();
   const now = audio.currentTime;
   tone.frequency.value = pitch;
   volume.gain.setValueAtTime(0.12, now);

@@ -27,7 +27,8 @@ interface State {
 const state: State = JSON.parse($('#desk').dataset['start']!) as State;
 /** Whose command is shown. */
 let shown: 'own' | 'system' = 'own';
-let [width, stairsWidth] = [0, 0];
+let width = 0;
+let stairsWidth = 0;
 
 // the address has what the reader chose
 const address = new URLSearchParams(location.hash.slice(1));
@@ -60,7 +61,8 @@ function said(): Said | undefined {
     const isSlow = excess(board, network, system) >= 1.15;
     return {
       title: `${about.title} with its defaults, a heartbeat every ${about.interval.replace(/(\d)([a-z])/, '$1 $2')}`,
-      ...{ point, days: about.days },
+      point,
+      days: about.days,
       more: isSlow
         ? `On the same heartbeats, a fixed timeout was as reliable, with a p99 detection time of ${time(result.plain!)}.`
         : 'On the same heartbeats, a fixed timeout is no better.',
@@ -73,7 +75,9 @@ function said(): Said | undefined {
   const written = point.settings.replaceAll(',', ', ').replaceAll('=', ' = ');
   return {
     title: `${titles[own] ?? own}: ${written}`,
-    ...{ point, days, more: '' },
+    point,
+    days,
+    more: '',
     commands: commandsFor(board.data, result, result.points[board.points(network, own).indexOf(point)]!),
   };
 }

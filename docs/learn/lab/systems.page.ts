@@ -3,7 +3,8 @@ const figure = document.querySelector<HTMLElement>('.waits-of')!;
 const [kill, hurry] = figure.querySelectorAll('button') as unknown as [HTMLButtonElement, HTMLButtonElement];
 const clock = figure.querySelector('output')!;
 const rows = [...figure.querySelectorAll<HTMLElement>('[data-after]')];
-const [left, right] = [Number(figure.dataset['left']), Number(figure.dataset['right'])];
+const left = Number(figure.dataset['left']);
+const right = Number(figure.dataset['right']);
 const HURRY = 60;
 const TICK = 50;
 
@@ -30,7 +31,8 @@ function show(elapsed: number): void {
 
 kill.addEventListener('click', () => {
   clearInterval(timer);
-  let [elapsed, last] = [0, performance.now()];
+  let elapsed = 0;
+  let last = performance.now();
   hurry.hidden = false;
   kill.textContent = 'Kill another one';
   timer = window.setInterval(() => {

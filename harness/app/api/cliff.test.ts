@@ -6,7 +6,9 @@ const REQUEST = { simulate: true, step: 100, upTo: 3000, trials: 5 } as const;
 test.each(['pause', 'delay'] as const)('finds the %s that a timeout does not survive', async (what) => {
   const tried: number[] = [];
   const cliffs = await findTippingPoints({
-    ...{ ...REQUEST, what, trying: (length) => tried.push(length) },
+    ...REQUEST,
+    what,
+    trying: (length) => tried.push(length),
     detectors: ['fixed:timeout=1s', 'fixed:timeout=10s'],
   });
   const [short, long] = cliffs;

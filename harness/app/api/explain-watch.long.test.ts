@@ -115,7 +115,9 @@ test('a recording that is too large to be read at once has the same events', asy
         1000,
       );
     },
-    ...{ told, isAsWatched: true, inUse: async () => ({ setting, interval: 1000 }) },
+    told,
+    isAsWatched: true,
+    inUse: async () => ({ setting, interval: 1000 }),
   };
   for (const { peer, at } of told.filter(({ what }) => what === 'suspected').filter((_, i) => i % 4 === 0)) {
     const { incident, startedAt, suspectedAt } = await explainPeriods(recording, {

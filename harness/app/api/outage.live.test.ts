@@ -43,9 +43,20 @@ const get = (url: string): string => `"${process.execPath}" -e "fetch('${url}')"
 
 const measure = async (own: Partial<OutageOptions>) =>
   measureOutages({
-    ...{ break: 'exit 0', before: [], logs: [], times: 1, patience: 500, calm: 300, limit: 10_000 },
-    ...{ spread: 1, seed: 1, env: {}, folder: temporaryFolder(), date: new Date(0) },
-    ...{ stop: new AbortController().signal, say: () => undefined },
+    break: 'exit 0',
+    before: [],
+    logs: [],
+    times: 1,
+    patience: 500,
+    calm: 300,
+    limit: 10_000,
+    spread: 1,
+    seed: 1,
+    env: {},
+    folder: temporaryFolder(),
+    date: new Date(0),
+    stop: new AbortController().signal,
+    say: () => undefined,
     ...own,
   });
 
@@ -53,8 +64,10 @@ test('a server that is silent for 1.5 s', async () => {
   const url = await address();
   const folder = temporaryFolder();
   const { result } = await measure({
-    ...{ write: `${url}/write`, folder },
-    ...{ break: get(`${url}/break`), heal: get(`${url}/heal`) },
+    write: `${url}/write`,
+    folder,
+    break: get(`${url}/break`),
+    heal: get(`${url}/heal`),
   });
   const { failed, error, isLonger } = result.settings[0]!.tries[0]!;
   expect(failed).toBeGreaterThan(SILENT - error - 1);
@@ -69,7 +82,11 @@ test('heals the cluster when it is stopped, and leaves no process', async () => 
   const file = join(temporaryFolder(), 'pid');
   const client = `"${process.execPath}" -e "fs.writeFileSync('${file}', String(process.pid)); process.stdin.pipe(process.stdout)"`;
   const measured = measure({
-    ...{ client, break: get(`${url}/break`), heal: get(`${url}/heal`), calm: 1000, stop: stop.signal },
+    client,
+    break: get(`${url}/break`),
+    heal: get(`${url}/heal`),
+    calm: 1000,
+    stop: stop.signal,
     before: [get(`${url}/before`)],
   });
   const timer = setInterval(() => asked.includes('/break') && stop.abort(), 20);

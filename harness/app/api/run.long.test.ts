@@ -22,7 +22,9 @@ test('leaves no process when it is aborted', async () => {
   const controller = new AbortController();
   const { promise: begun, resolve: begin } = Promise.withResolvers<void>();
   const running = run({
-    ...{ scenario: crash, detectors: ['fixed'], signal: controller.signal },
+    scenario: crash,
+    detectors: ['fixed'],
+    signal: controller.signal,
     onProgress: ({ event }) => event === 'trial-started' && begin(),
   });
   await begun;

@@ -168,7 +168,11 @@ test('reports progress, and stops when the signal is aborted', async () => {
   const events: RunEvent['event'][] = [];
   const controller = new AbortController();
   const running = run({
-    ...{ ...crash, simulate: '10h', jobs: 1, detectors: ['fixed'], signal: controller.signal },
+    ...crash,
+    simulate: '10h',
+    jobs: 1,
+    detectors: ['fixed'],
+    signal: controller.signal,
     onProgress({ event }) {
       if (event === 'trial-ended') controller.abort(new Error('enough'));
       events.push(event);
@@ -276,10 +280,8 @@ test('rejects what it cannot use, with a code and advice', async () => {
 
 test('compares two results, and tunes a detector on the heartbeats of a run', async () => {
   const out = temporaryFolder();
-  const [before, after] = [
-    await run({ ...crash, simulate: '20m', detectors: [maxGap] }),
-    await run({ ...crash, simulate: '20m', detectors: [strict], out }),
-  ];
+  const before = await run({ ...crash, simulate: '20m', detectors: [maxGap] });
+  const after = await run({ ...crash, simulate: '20m', detectors: [strict], out });
   const { verdicts } = await compare(before, after, { pairs: [['max-gap', 'max-gap factor=2']] });
   await expect(compare(before, after, { pairs: [['max-gap', 'factor=2']] })).rejects.toMatchObject({
     code: 'unknown-name',

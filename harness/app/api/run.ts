@@ -173,16 +173,14 @@ export async function run(options: RunOptions): Promise<RunResult> {
       { address: read.workers, where: 'run(), workers', scenarios: selected.scenarios, stop, say },
       (workers) =>
         runPlanned({
-          ...{
-            ...selected,
-            workers,
-            inconclusive,
-            keepLogs: read.keepLogs,
-            out: folder,
-            name,
-            stop,
-            unsaved: out === undefined,
-          },
+          ...selected,
+          workers,
+          inconclusive,
+          keepLogs: read.keepLogs,
+          out: folder,
+          name,
+          stop,
+          unsaved: out === undefined,
           progress: { ...eventProgress(emit), ...(log && { log }) },
         }),
     );

@@ -78,7 +78,8 @@ export async function settingInUse({
   const { settingsFile, ...own } = await systemInUse(written, file, values, { ignoreUnread, useDefaults });
   return {
     ...(await settingsOfSystem(acceptingLateAnswers(own.system), own.today)),
-    ...{ system: own, setting: { system: own.name, values: own.today } },
+    system: own,
+    setting: { system: own.name, values: own.today },
     ...(settingsFile && { settingsFile }),
   };
 }

@@ -125,7 +125,9 @@ async function runFlatline(
     ...args.flags,
     ...args.detectors.flatMap((detector) => ['-d', detector]),
     ...(args.projects ? ['--project', args.projects.join(',')] : ['--no-config']),
-    ...['--simulate', '--reporter', 'json'],
+    '--simulate',
+    '--reporter',
+    'json',
   ];
   const running = execa(process.execPath, [...flatlineIn(checkout, version.root), ...command, '--out', out], {
     cwd,
@@ -205,7 +207,11 @@ async function repositoryRoot(): Promise<string | undefined> {
 async function findCommit(name: string): Promise<string | undefined> {
   const { stdout, failed } = await git(
     '.',
-    ...['rev-parse', '--verify', '--quiet', '--end-of-options', `${name}^{commit}`],
+    'rev-parse',
+    '--verify',
+    '--quiet',
+    '--end-of-options',
+    `${name}^{commit}`,
   );
   return failed ? undefined : stdout;
 }

@@ -9,7 +9,8 @@ import { readLogs } from './system-log.ts';
 
 async function read(system: string, lines: readonly string[], { ignoreUnread = false, settings = '' } = {}) {
   const folder = temporaryFolder();
-  const [path, settingsPath] = [join(folder, 'node.log'), join(folder, 'consumer.properties')];
+  const path = join(folder, 'node.log');
+  const settingsPath = join(folder, 'consumer.properties');
   writeFileSync(path, `${lines.join('\n')}\n`);
   writeFileSync(settingsPath, settings);
   const { history } = await readLogs({

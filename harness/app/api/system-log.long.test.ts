@@ -90,7 +90,9 @@ const LOGS: Readonly<Record<string, Expected>> = {
 
 const read = (path: string, system: string) =>
   readLogs({
-    ...{ logs: [path], system, signal: new AbortController().signal },
+    logs: [path],
+    system,
+    signal: new AbortController().signal,
     out: join(temporaryFolder(), 'log.fltrace'),
   });
 

@@ -105,7 +105,9 @@ describe('explain', () => {
   test('a metric: its unit, its figures in results, and how to limit it', async () => {
     const { stdout } = await flatline(['explain', 'detection_time', '--json']);
     expect(JSON.parse(stdout)).toMatchObject({
-      ...{ name: 'detection_time', unit: 'ms', better: 'lower' },
+      name: 'detection_time',
+      unit: 'ms',
+      better: 'lower',
       figures: ['detection_time_p50', 'detection_time_p90', 'detection_time_p99', 'detection_time_mean'],
       threshold: 'detection_time: "p(99) < 1s"',
     });

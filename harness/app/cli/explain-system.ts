@@ -45,7 +45,15 @@ export function aboutSystem({ written: name, system, values }: WrittenSystem) {
   const written = Object.entries(writtenParams(model)).map((entry) => entry.join('='));
   const [family = ''] = name.split(':');
   return {
-    ...{ name, title, version, source, verified, protocol, note, falsePositive, settings },
+    name,
+    title,
+    version,
+    source,
+    verified,
+    protocol,
+    note,
+    falsePositive,
+    settings,
     interval: model.interval,
     recording: recordingInterval(system, values),
     silence: toleratedSilence(system, values),
@@ -68,7 +76,8 @@ export function systemLines(about: ReturnType<typeof aboutSystem>): string[] {
   const { name, title, settings, note, falsePositive, others } = about;
   const { interval, silence, file, detector, program, protocol } = about;
   const widthOf = (key: 'name' | 'value'): number => Math.max(0, ...settings.map((one) => one[key].length));
-  const [nameWidth, valueWidth] = [widthOf('name'), widthOf('value')];
+  const nameWidth = widthOf('name');
+  const valueWidth = widthOf('value');
   const source = [about.version, about.source].filter(Boolean).join('; ');
   return [
     name === title ? name : `${name}: ${title}`,

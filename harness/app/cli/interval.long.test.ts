@@ -12,8 +12,17 @@ import { planRun } from '../config/select.ts';
 const OUT = ['--reporter', 'json', '--out', 'out'];
 const DETECTORS = ['-d', 'fixed:timeout=300ms|1s', 'phi'];
 const SWEEP = [
-  ...['run', 'lossy-link', 'gc-pause', '--simulate', '--trials', '4', ...DETECTORS],
-  ...['--interval', '100ms|50ms|250ms', '--budget', '1/d'],
+  'run',
+  'lossy-link',
+  'gc-pause',
+  '--simulate',
+  '--trials',
+  '4',
+  ...DETECTORS,
+  '--interval',
+  '100ms|50ms|250ms',
+  '--budget',
+  '1/d',
 ];
 
 async function ran(args: readonly string[], cwd = temporaryFolder(), expectedExit = 0) {
@@ -53,7 +62,8 @@ describe('one interval', () => {
   const plain = ['run', 'crash', 'lossy-link', 'gc-pause', '--simulate', '--trials', '3'];
 
   test('that the scenarios have anyway gives the metrics and traces of a plain run', async () => {
-    const [without, withFlag] = [await ran(plain), await ran([...plain, '--interval', '100ms'])];
+    const without = await ran(plain);
+    const withFlag = await ran([...plain, '--interval', '100ms']);
     expect(withoutAgain(withFlag.result)).toEqual(withoutAgain(without.result));
     expect(tracesIn(withFlag.cwd)).toEqual(tracesIn(without.cwd));
     expect(withFlag.stderr).not.toContain('lengthened');
@@ -251,7 +261,8 @@ describe('a suite that simulates and then repeats live', () => {
 
 test('a budget changes no trial and no hash', async () => {
   const args = ['run', 'gc-pause', '--simulate', ...DETECTORS];
-  const [without, withBudget] = [await ran(args), await ran([...args, '--budget', '10/h'])];
+  const without = await ran(args);
+  const withBudget = await ran([...args, '--budget', '10/h']);
   const { budget, again, content, rows } = withBudget.result.scenarios[0]!;
   expect({ budget, again }).toEqual({ budget: 10, again: expect.stringContaining(' --budget 10/h') });
   expect(without.result.scenarios[0]).toMatchObject({ content, rows });

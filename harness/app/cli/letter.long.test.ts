@@ -6,7 +6,9 @@ import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { type WatchedTime, writeWatched } from '../../dev/testing/watched.ts';
 import type { LetterResult } from '../../judge/watch/letter/letter.ts';
 
-const [SECOND, HOUR, DAY] = [1000, 3_600_000, 86_400_000];
+const SECOND = 1000;
+const HOUR = 3_600_000;
+const DAY = 86_400_000;
 const START = Date.UTC(2026, 11, 7);
 const PEERS = ['a', 'b', 'c'];
 

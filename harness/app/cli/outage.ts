@@ -171,7 +171,13 @@ export function outageCommand(terminal: Terminal) {
         const count = times * Math.max(1, before.length);
         await interruptible(terminal, 'stopping after the cluster is healed', async (stop) => {
           const measured = await measureOutages({
-            ...{ ...given, before, logs, folder, stop, date, env: terminal.env },
+            ...given,
+            before,
+            logs,
+            folder,
+            stop,
+            date,
+            env: terminal.env,
             uniqueFolder: out === undefined,
             // a program that stays open gives up by itself
             patience: given.patience ?? (client === undefined ? 5000 : (given.limit ?? LIMIT)),

@@ -51,9 +51,12 @@ property.prop([passwords, passwords], { seed: 1, numRuns: 6, endOnFailure: true 
     const { host, logins } = await startServer();
     const { exitCode, files, output } = await runAndCollectOutput([
       'outage',
-      ...['--write', `POST http://me:${encodeDelimiters(password)}@${host}/{n}`],
-      ...['--break', `PGPASSWORD=${shellQuoted(other)} true`],
-      ...['--read', `PGPASSWORD=${shellQuoted(other)} sh -c 'printf "%s refused" "$PGPASSWORD"; exit 1'`],
+      '--write',
+      `POST http://me:${encodeDelimiters(password)}@${host}/{n}`,
+      '--break',
+      `PGPASSWORD=${shellQuoted(other)} true`,
+      '--read',
+      `PGPASSWORD=${shellQuoted(other)} sh -c 'printf "%s refused" "$PGPASSWORD"; exit 1'`,
       ...ONCE,
     ]);
     expect(exitCode, output).toBe(0);

@@ -37,8 +37,16 @@ test('--list shows what would run, and starts nothing', async () => {
   const json = await flatline(['run', 'a', '--list', '--json', '-g', 'virtual'], { cwd });
   expect(JSON.parse(json.stdout)).toEqual([
     {
-      ...{ project: 'virtual', scenario: 'a', title: 'virtual › a', cluster: 'simulated', seed: 42 },
-      ...{ trials: 3, trialCount: 3, length: 6000, heartbeats: 360, candidates: 2 },
+      project: 'virtual',
+      scenario: 'a',
+      title: 'virtual › a',
+      cluster: 'simulated',
+      seed: 42,
+      trials: 3,
+      trialCount: 3,
+      length: 6000,
+      heartbeats: 360,
+      candidates: 2,
     },
   ]);
   expect(existsSync(join(cwd, 'kept'))).toBe(false);

@@ -32,7 +32,8 @@ test.each([
   expect(lines).toHaveLength(10 * 3 + 1);
   expect(lines.at(-1)).toContain(` ${more} `);
   for (let i = 0; i < 30; i += 3) {
-    const [quoted, mark] = [lines[i + 1]!, lines[i + 2]!];
+    const quoted = lines[i + 1]!;
+    const mark = lines[i + 2]!;
     expect(quoted.length).toBeLessThanOrEqual('  1 | ……'.length + 100);
     expect(quoted.slice(mark.indexOf('^'))).toMatch(marked);
   }

@@ -36,7 +36,8 @@ test('a run on one machine loads no client of Redis', async () => {
 });
 
 test('keeps compiled code in the cache folder of the user, and leaves nothing in the working directory', async () => {
-  const [cwd, home] = [temporaryFolder(), temporaryFolder()];
+  const cwd = temporaryFolder();
+  const home = temporaryFolder();
   for (const env of [{ XDG_CACHE_HOME: '', NODE_COMPILE_CACHE: '' }, { XDG_CACHE_HOME: join(home, 'xdg') }])
     await spawnFlatline(['--help'], { cwd, env: { HOME: home, NODE_COMPILE_CACHE: '', ...env } });
   expect(readdirSync(cwd)).toEqual([]);

@@ -85,7 +85,11 @@ test.skipIf(process.platform !== 'linux' || !existsSync('/usr/bin/script'))(
     const bin = fileURLToPath(new URL('./bin.ts', import.meta.url));
     const command = `${process.execPath} --conditions=flatline-source ${bin} run long.yaml -o out`;
     const run = execa('script', ['-qec', command, '/dev/null'], {
-      ...{ cwd, reject: false, timeout: 240_000, killSignal: 'SIGKILL', stdin: 'pipe' },
+      cwd,
+      reject: false,
+      timeout: 240_000,
+      killSignal: 'SIGKILL',
+      stdin: 'pipe',
       env: { TERM: 'xterm' },
     });
     await expect.poll(() => existsSync(join(cwd, 'out'))).toBe(true);

@@ -6,7 +6,8 @@ import { flatline, resultIn } from '../../dev/testing/cli.ts';
 import { temporaryFolder, write } from '../../dev/testing/projects.ts';
 import { defineDetector, run } from '../../index.ts';
 
-const [HEALTHY, BLIND] = ['fixed:timeout=600ms', 'fixed:timeout=1h'];
+const HEALTHY = 'fixed:timeout=600ms';
+const BLIND = 'fixed:timeout=1h';
 
 /** Each trial has eight crashes of 3 s. */
 const CRASHES = {
@@ -90,7 +91,8 @@ describe('thresholds on overhead', () => {
   const loose = { bytes_per_node: '< 700B/s', messages_per_node: '<= 11/s', state_bytes: '< 50kB' };
 
   test.each([[[]], [['-p', 'ring']]])('are decided with the flags %j', async (flags) => {
-    const [chatty, frugal] = [project(tight), project(loose)];
+    const chatty = project(tight);
+    const frugal = project(loose);
     expect((await simulate(chatty, ['-d', 'phi', ...flags])).exitCode).toBe(1);
     expect(verdictsIn(chatty)).toEqual(['fail', 'fail', 'fail']);
     expect(checksIn(chatty).filter(({ measured }) => measured?.value === null)).toEqual([]);

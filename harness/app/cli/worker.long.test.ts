@@ -21,8 +21,16 @@ const env = { FLATLINE_REDIS_PASSWORD: PASSWORD };
 /** Only a process that hangs takes so long, however busy the machine is. */
 const timeout = 280_000;
 const runFor = (time: string): string[] => [
-  ...['run', 'crash', '-d', 'fixed:timeout=1s', '--simulate', time],
-  ...['--reporter', 'json', '--out', 'out'],
+  'run',
+  'crash',
+  '-d',
+  'fixed:timeout=1s',
+  '--simulate',
+  time,
+  '--reporter',
+  'json',
+  '--out',
+  'out',
 ];
 /** The shortest run whose trials are added up by the workers, in five groups. */
 const RUN = runFor('12h');

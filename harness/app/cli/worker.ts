@@ -36,8 +36,13 @@ export function workerCommand(terminal: Terminal, more: WorkModules = {}) {
         'finishing the jobs in progress',
         (stop) =>
           serve({
-            ...{ address, threads, folder: trust && temporaryFolder(), modules: { ...modules, ...more } },
-            ...{ where, stop, say: log },
+            address,
+            threads,
+            folder: trust && temporaryFolder(),
+            modules: { ...modules, ...more },
+            where,
+            stop,
+            say: log,
           }),
       );
       log(`processed ${computed} ${computed === 1 ? 'job' : 'jobs'}`);

@@ -40,7 +40,8 @@ export function median(values: readonly number[]): number | undefined {
 
 /** The index of the first of `count` values that is at least `instant`, which is also how many are below it. */
 export function firstFrom(sorted: ArrayLike<number>, instant: number, count = sorted.length): number {
-  let [low, high] = [0, count];
+  let low = 0;
+  let high = count;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (sorted[middle]! < instant) low = middle + 1;
@@ -51,7 +52,8 @@ export function firstFrom(sorted: ArrayLike<number>, instant: number, count = so
 
 /** The index of the last span that begins at this time or before it; −1 if there is none. */
 export function lastFrom(spans: readonly { readonly from: number }[], time: number): number {
-  let [low, high] = [0, spans.length];
+  let low = 0;
+  let high = spans.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (spans[middle]!.from <= time) low = middle + 1;

@@ -66,7 +66,8 @@ test('every distribution is tested', () => {
 function moments({ tail, mean, variance }: Distribution): { mean: number; variance: number } {
   const steps = 200_000;
   const end = mean + 120 * Math.sqrt(variance);
-  let [first, second] = [0, 0];
+  let first = 0;
+  let second = 0;
   for (let i = 0; i <= steps; i++) {
     const x = (i * end) / steps;
     const weight = ((i === 0 || i === steps ? 1 : i % 2 === 1 ? 4 : 2) * end) / steps / 3;

@@ -322,9 +322,12 @@ function quantilesOf(params: Readonly<Record<string, number>>): Quantiles {
   }
   const aboves = Float64Array.from(knots, ({ above }) => above);
   const values = Float64Array.from(knots, ({ value }) => value);
-  let [mean, square] = [0, 0];
+  let mean = 0;
+  let square = 0;
   for (let i = 1; i < values.length; i++) {
-    const [share, low, high] = [aboves[i - 1]! - aboves[i]!, values[i - 1]!, values[i]!];
+    const share = aboves[i - 1]! - aboves[i]!;
+    const low = values[i - 1]!;
+    const high = values[i]!;
     mean += (share * (low + high)) / 2;
     square += (share * (low * low + low * high + high * high)) / 3;
   }
@@ -351,7 +354,8 @@ function quantilesOf(params: Readonly<Record<string, number>>): Quantiles {
 
 /** The last index for which it holds, by bisection. It must hold for the first. */
 function last(count: number, holds: (at: number) => boolean): number {
-  let [low, high] = [0, count];
+  let low = 0;
+  let high = count;
   while (high - low > 1) {
     const middle = (low + high) >>> 1;
     if (holds(middle)) low = middle;

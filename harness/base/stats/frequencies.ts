@@ -57,7 +57,8 @@ export class FrequencyTally {
     const { times, counts } = this.#waiting;
     if (times.length === 0) return;
     const order = Uint32Array.from(times.keys()).sort((a, b) => times[a]! - times[b]!);
-    const [oldTimes, oldCounts] = [this.#times, this.#counts];
+    const oldTimes = this.#times;
+    const oldCounts = this.#counts;
     const allTimes = new Float64Array(oldTimes.length + times.length);
     const allCounts = new Float64Array(allTimes.length);
     let last = -1;
@@ -82,7 +83,8 @@ export class FrequencyTally {
   #round(): void {
     this.#sortIn();
     if (this.#rounded) return;
-    const [times, counts] = [this.#times, this.#counts];
+    const times = this.#times;
+    const counts = this.#counts;
     [this.#times, this.#counts] = [new Float64Array(0), new Float64Array(0)];
     this.#rounded = true;
     times.forEach((time, i) => void this.add(time, counts[i]));

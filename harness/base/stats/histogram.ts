@@ -76,7 +76,8 @@ export class Histogram {
     if (!this.#bins) return this.#inOrder()[rank - 1]!;
     if (rank === 1) return this.min;
     if (rank === this.count) return this.max;
-    let [bin, seen] = [-1, 0];
+    let bin = -1;
+    let seen = 0;
     while (seen < rank) seen += this.#bins[++bin]!;
     return Math.min(this.max, Math.max(this.min, middleOf(bin)));
   }

@@ -79,7 +79,8 @@ test.each([200, 1500, 12_500])(
     const items = Array.from({ length: n }, () => random.exponential(10));
     const groups = resampledGroups(n);
     const mean = (counts: Uint32Array): number => {
-      let [drawn, total] = [0, 0];
+      let drawn = 0;
+      let total = 0;
       for (const [i, item] of items.entries()) {
         const count = counts[i % groups]!;
         drawn += count;

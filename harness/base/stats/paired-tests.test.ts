@@ -9,10 +9,8 @@ const ones = (count: number): number[] => Array.from({ length: count }, () => 1)
 
 test('shared units are tested by Student’s paired t test', () => {
   // Student's own data (1908): hours of sleep gained with two drugs by the same ten patients; t = 4.06, two-sided p = 0.00283
-  const [a, b] = [
-    [0.7, -1.6, -0.2, -1.2, -0.1, 3.4, 3.7, 0.8, 0, 2],
-    [1.9, 0.8, 1.1, 0.1, -0.1, 4.4, 5.5, 1.6, 4.6, 3.4],
-  ];
+  const a = [0.7, -1.6, -0.2, -1.2, -0.1, 3.4, 3.7, 0.8, 0, 2];
+  const b = [1.9, 0.8, 1.1, 0.1, -0.1, 4.4, 5.5, 1.6, 4.6, 3.4];
   expect(2 * (1 - paired(a, b).small(1))).toBeCloseTo(0.00283, 5);
   // all nine patients with a difference slept longer: by signs alone that is as rare as nine heads in a row
   expect(paired(a, b).large(1)).toBeCloseTo(1 / 512, 10);
@@ -129,10 +127,8 @@ test('what most crashes did not come to has no quantile', () => {
 
 test('estimates are compared by their intervals alone', () => {
   // standard errors of 5.10 each: 30 / 7.22 = 4.16 of them, which a normal value exceeds once in 62,700
-  const [a, b] = [
-    { value: 100, low: 90, high: 110 },
-    { value: 130, low: 120, high: 140 },
-  ];
+  const a = { value: 100, low: 90, high: 110 };
+  const b = { value: 130, low: 120, high: 140 };
   expect(1 / estimateTest(a, b).large(1)).toBeCloseTo(62_700, -3);
   expect(estimateTest(b, a).small(1)).toBeCloseTo(estimateTest(a, b).large(1), 12);
   const { low, high } = estimateTest(a, b).within(0.025);

@@ -92,7 +92,8 @@ const HALVINGS = 40;
 function edge(possible: number, far: number, isExcluded: (ratio: number) => boolean): number | null {
   const excluded = (at: number): boolean => isExcluded(Math.exp(at));
   if (Number.isNaN(possible) || !excluded(far)) return null;
-  let [inside, outside] = [possible, far];
+  let inside = possible;
+  let outside = far;
   for (let i = 0; i < HALVINGS; i++) {
     const middle = (inside + outside) / 2;
     if (excluded(middle)) outside = middle;
@@ -118,12 +119,15 @@ export function quantileTest(
   b: readonly Views<Outcome>[],
   share: number,
 ): (RatioTest & { readonly a: number; readonly b: number }) | undefined {
-  const [curveA, curveB] = [detectionCurve(a), detectionCurve(b)];
-  const [valueA, valueB] = [detectionQuantile(curveA, share), detectionQuantile(curveB, share)];
+  const curveA = detectionCurve(a);
+  const curveB = detectionCurve(b);
+  const valueA = detectionQuantile(curveA, share);
+  const valueB = detectionQuantile(curveB, share);
   if (!valueA || !valueB) return undefined;
   const ratio = valueB / valueA;
   const within = (tail: number): Bounds => {
-    const [boundsA, boundsB] = [quantileInterval(curveA, share, tail), quantileInterval(curveB, share, tail)];
+    const boundsA = quantileInterval(curveA, share, tail);
+    const boundsB = quantileInterval(curveB, share, tail);
     const bound = (side: 1 | -1, ofA: number | null, ofB: number | null): number | null =>
       ofA && ofB ? ratio * Math.exp(side * Math.hypot(Math.log(ofA / valueA), Math.log(ofB / valueB))) : null;
     return { low: bound(-1, boundsA.high, boundsB.low), high: bound(1, boundsA.low, boundsB.high) };
@@ -164,7 +168,8 @@ export function estimateTest(a: Known, b: Known): RatioTest {
 function leastTail(excludes: (tail: number) => boolean): number {
   if (!excludes(0.5)) return 1;
   if (excludes(LEAST_TAIL)) return LEAST_TAIL;
-  let [within, outside] = [Math.log(LEAST_TAIL), Math.log(0.5)];
+  let within = Math.log(LEAST_TAIL);
+  let outside = Math.log(0.5);
   for (let i = 0; i < QUANTILE_HALVINGS; i++) {
     const middle = (within + outside) / 2;
     if (excludes(Math.exp(middle))) outside = middle;

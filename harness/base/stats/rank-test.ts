@@ -41,7 +41,8 @@ function exactPValue(ranks: readonly number[], size: number, distance: number): 
   subsets[0]![0] = 1;
   for (const rank of ranks) {
     for (let k = size; k > 0; k--) {
-      const [larger, smaller] = [subsets[k]!, subsets[k - 1]!];
+      const larger = subsets[k]!;
+      const smaller = subsets[k - 1]!;
       for (let s = 2 * rank; s <= maxSum; s++) larger[s]! += smaller[s - 2 * rank]!;
     }
   }

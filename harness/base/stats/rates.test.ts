@@ -104,7 +104,8 @@ test.each([
   'over %d s with bad periods of %d s, 95 % intervals of rate and time cover at least 90 %',
   (seconds, length) => {
     const random = new Rng(11, 'faultEvents', seconds, length);
-    let [rates, shares] = [0, 0];
+    let rates = 0;
+    let shares = 0;
     for (let round = 0; round < ROUNDS; round++) {
       const { stretch, rate } = badFaultEvents(seconds + 10 * length, length, random);
       const estimate = rateEstimate([stretch]);

@@ -46,7 +46,8 @@ interface SumError {
 export function errorOfSum(stretches: readonly (readonly number[])[]): SumError | undefined {
   let worst: SumError | undefined;
   for (let now = stretches; ; now = now.map(joinNeighbours)) {
-    let [blocks, squares] = [0, 0];
+    let blocks = 0;
+    let squares = 0;
     for (const residuals of now) {
       blocks += residuals.length;
       for (const residual of residuals) squares += residual * residual;
@@ -140,8 +141,10 @@ export function suspectedShare(stretches: readonly Stretch[], what: Suspected = 
   const blocks = observedBlocks(stretches);
   if (blocks < FEWEST_BLOCKS) return UNBOUNDED;
   const { count, observedTime, [what]: amount } = totalsOf(stretches);
-  const [share, length] = [amount / observedTime, amount / count];
-  const [rate, duration] = [rateEstimate(stretches), durationBounds(stretches, what)];
+  const share = amount / observedTime;
+  const length = amount / count;
+  const rate = rateEstimate(stretches);
+  const duration = durationBounds(stretches, what);
   const factor = (rateFactor: number, durationFactor: number): number =>
     Math.exp(Math.hypot(Math.log(rateFactor), Math.log(durationFactor)));
   return {
@@ -199,7 +202,9 @@ function residualsOf(stretches: readonly Stretch[], x: Amount, y: Amount): numbe
   const totals = totalsOf(stretches);
   const ratio = totals[x] / totals[y];
   return stretches.map((stretch) => {
-    const [own, other, { observedTime }] = [amountsOf(stretch, x), amountsOf(stretch, y), stretch];
+    const own = amountsOf(stretch, x);
+    const other = amountsOf(stretch, y);
+    const { observedTime } = stretch;
     const residuals: number[] = [];
     for (let i = 0; i < observedTime.length; i++)
       if (observedTime[i]! > 0) residuals.push(own[i]! - ratio * other[i]!);

@@ -65,11 +65,14 @@ export function longestIn(times: TimesByOutcome): Ms | undefined {
 
 /** Restricted mean detection time: the area above the curve up to `limit`, so that an undetected crash counts as `limit`. */
 export function areaAbove(curve: readonly IncidenceStep[], limit: Ms): Ms {
-  let [area, from, undetected] = [0, 0, 1];
+  let area = 0;
+  let from = 0;
+  let undetected = 1;
   for (const { time, detected } of curve) {
     if (time >= limit) break;
     area += undetected * (time - from);
-    [from, undetected] = [time, 1 - detected];
+    from = time;
+    undetected = 1 - detected;
   }
   return area + undetected * (limit - from);
 }
@@ -95,7 +98,9 @@ export function restrictedMean(
   const sequences = detectionSequences({ times, kinds, owners }, limit, groups);
   return (counts) => {
     let atRisk = sumOfProducts(counts, sizes);
-    let [undetected, mean, from] = [1, 0, 0];
+    let undetected = 1;
+    let mean = 0;
+    let from = 0;
     for (let i = 0; i < times.length && times[i]! < limit; ) {
       const sequence = sequences.get(i);
       if (sequence) {
@@ -112,7 +117,8 @@ export function restrictedMean(
         continue;
       }
       const time = times[i]!;
-      let [found, ended] = [0, 0];
+      let found = 0;
+      let ended = 0;
       for (; i < times.length && times[i] === time; i++) {
         const count = counts[owners[i]!]!;
         if (kinds[i] === DETECTED) found += count;
@@ -155,7 +161,8 @@ function detectionSequences(
   for (let start = 0, end = 0; start < times.length; start = end + 1) {
     for (end = start; end < times.length && kinds[end] === DETECTED && times[end]! < limit; ) end++;
     // what happened at the same time as another outcome belongs to that
-    let [first, next] = [start, end];
+    let first = start;
+    let next = end;
     while (first < end && times[first] === times[start - 1]) first++;
     while (next > first && times[next - 1] === times[end]) next--;
     if (next - first < LONG_SEQUENCE) continue;

@@ -25,7 +25,9 @@ test.each([
   '%s spread, %d crashes, %f lost: the interval of the median holds, and is no wider than it must be',
   (spread, count, loss, median, narrower) => {
     const random = new Rng(11, 'spread', spread, count);
-    let [covered, width, plainWidth] = [0, 0, 0];
+    let covered = 0;
+    let width = 0;
+    let plainWidth = 0;
     for (let round = 0; round < ROUNDS; round++) {
       const views = crashes(count, spread === 'evenly', loss, random);
       const curve = curveOf(detectionTimes(views), 1);

@@ -17,7 +17,8 @@ export function gainBySpread(
   time: Ms,
   unseen = 0,
 ): number {
-  const [seen, detected] = [new Float64Array(count), new Float64Array(count)];
+  const seen = new Float64Array(count);
+  const detected = new Float64Array(count);
   events.forEach((event, view) => {
     const isDetected = kinds[view] === DETECTED;
     // nobody knows when the others would have been detected
@@ -29,12 +30,18 @@ export function gainBySpread(
     .filter((event) => seen[event]! > 0)
     .sort((a, b) => shares[a]! - shares[b]!);
   const n = order.length;
-  let [views, found] = [0, 0];
-  for (const event of order) [views, found] = [views + seen[event]!, found + detected[event]!];
+  let views = 0;
+  let found = 0;
+  for (const event of order) {
+    views = views + seen[event]!;
+    found = found + detected[event]!;
+  }
   const share = found / views;
   if (n < 2 || share === 0 || share === 1) return 1;
   // a single change more or less is chance
-  let [squares, unevenness, last] = [1, 0, 0];
+  let squares = 1;
+  let unevenness = 0;
+  let last = 0;
   order.forEach((event, i) => {
     const residual = detected[event]! - share * seen[event]!;
     if (i > 0) squares += (residual - last) ** 2;

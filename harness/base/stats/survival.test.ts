@@ -34,7 +34,8 @@ test('a restart only ends the wait, so crashes that were too short change no det
   expect(detectionQuantile(curve, 0.9)).toBeUndefined();
   const random = new Rng(6, 'restarts');
   const outcomes = Array.from({ length: 20_000 }, () => {
-    const [time, back] = [150 + 100 * random.float(), random.exponential(400)];
+    const time = 150 + 100 * random.float();
+    const back = random.exponential(400);
     return time <= back ? detected(time) : missed(back);
   });
   expect(detectionQuantile(curveOf(outcomes), 0.5)).toBeCloseTo(200, -0.5);
@@ -43,7 +44,8 @@ test('a restart only ends the wait, so crashes that were too short change no det
 test('leaving out or miscounting censored crashes would bias: the estimate does not', () => {
   const random = new Rng(5, 'censoring');
   const outcomes = Array.from({ length: 20_000 }, () => {
-    const [time, looked] = [random.exponential(10), 15 * random.float()];
+    const time = random.exponential(10);
+    const looked = 15 * random.float();
     return time <= looked ? detected(time) : censored(looked);
   });
   // the true median of an exponential law of mean 10
@@ -83,7 +85,8 @@ test('an interval is that of the order statistics where nothing is censored, and
 
 test('crashes that were watched for a moment only neither move the interval off its estimate nor narrow it', () => {
   const times = Array.from({ length: 20 }, (_, i) => 500 + 50 * i);
-  const [few, more] = [times.map(detected), [...times.map(detected), ...times.map(() => censored(0.1))]];
+  const few = times.map(detected);
+  const more = [...times.map(detected), ...times.map(() => censored(0.1))];
   expect(quantileInterval(curveOf(more), 0.5)).toEqual(quantileInterval(curveOf(few), 0.5));
 });
 
@@ -93,7 +96,8 @@ test('the interval covers under censoring too', () => {
   for (let round = 0; round < 500; round++) {
     const curve = curveOf(
       Array.from({ length: 50 }, () => {
-        const [time, looked] = [random.exponential(10), 20 * random.float()];
+        const time = random.exponential(10);
+        const looked = 20 * random.float();
         return time <= looked ? detected(time) : censored(looked);
       }),
     );

@@ -60,8 +60,10 @@ export function curveOf(
 ): IncidenceStep[] {
   const steps: IncidenceStep[] = [];
   let atRisk = sum([found, missed, censored].flatMap(({ counts }) => counts));
-  let [waiting, detected] = [1, 0];
-  let [m, c] = [0, 0];
+  let waiting = 1;
+  let detected = 0;
+  let m = 0;
+  let c = 0;
   found.times.forEach((time, f) => {
     // who ended at this very time waited for so long
     while (missed.times[m]! < time) atRisk -= missed.counts[m++]!;
@@ -148,7 +150,8 @@ export function quantileInterval(
 
 /** The first index from which on it holds, by bisection; `length` if there is none. */
 function firstIndex(length: number, holds: (i: number) => boolean): number {
-  let [from, until] = [0, length];
+  let from = 0;
+  let until = length;
   while (from < until) {
     const middle = (from + until) >>> 1;
     if (holds(middle)) until = middle;

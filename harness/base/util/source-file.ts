@@ -148,7 +148,8 @@ function offsetOf(document: Document, { path, key }: Problem): number {
     const next: unknown = isSeq(node) ? node.items[Number(step)] : pair?.value;
     // the value is missing: point to the key of the map that should have it
     if (!isNode(next) || !next.range) return ownKey ?? node?.range?.[0] ?? 0;
-    [node, ownKey] = [next, pair?.key.range?.[0]];
+    node = next;
+    ownKey = pair?.key.range?.[0];
   }
   return (key === undefined ? undefined : pairOf(node, key)?.key.range?.[0]) ?? node?.range?.[0] ?? 0;
 }

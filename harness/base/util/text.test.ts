@@ -37,7 +37,12 @@ test('GitHub makes no formulas, mentions, links or emoji of text in Markdown', (
   );
   expect(escapeMarkdownHtml('a & <b> #12 $')).toBe('a &#38; &#60;b&#62; <span>#</span>12 <span>$</span>');
   expect(['- a', '1. a', '---', '-5', '12:30:10', 'a & b'].map(escapeMarkdown)).toEqual([
-    ...['\\- a', '1\\. a', '\\---', '-5', '12:30:10', 'a & b'],
+    '\\- a',
+    '1\\. a',
+    '\\---',
+    '-5',
+    '12:30:10',
+    'a & b',
   ]);
 });
 

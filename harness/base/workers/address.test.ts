@@ -21,7 +21,12 @@ test('user and password come from the environment too, and are never shown', () 
 });
 
 test.each([
-  ...['queue:6379', 'http://queue', 'redis://', 'redis://u:secret@', 'redis://queue/name', ''],
+  'queue:6379',
+  'http://queue',
+  'redis://',
+  'redis://u:secret@',
+  'redis://queue/name',
+  '',
   'redis://queue/3#secret',
 ])('refuses %j without repeating it', (text) => {
   const read = () => queueAddress(text, {}, where);

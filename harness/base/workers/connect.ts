@@ -26,7 +26,12 @@ export async function connect(
   const { host, port, db, username, password, tls, shown } = address;
   let isOpen = false;
   const options = {
-    ...{ host, port, db, lazyConnect: true, connectTimeout: CONNECT_TIMEOUT, socketTimeout: MOST_SILENCE },
+    host,
+    port,
+    db,
+    lazyConnect: true,
+    connectTimeout: CONNECT_TIMEOUT,
+    socketTimeout: MOST_SILENCE,
     ...(username !== undefined && { username }),
     ...(password !== undefined && { password }),
     // an IP address is no name of a server

@@ -37,7 +37,9 @@ async function openQueue(server: RedisServer, stop: AbortSignal) {
   await pretendWorker(server, { name: 'nobody:1', ...thisBuild(), threads: 1, trusts: false });
   const where = 'test';
   const queue = await WorkQueue.open({
-    ...{ address: queueAddress(server.address, env, where), where, stop },
+    address: queueAddress(server.address, env, where),
+    where,
+    stop,
     say: () => undefined,
   });
   onTestFinished(() => queue.close());

@@ -99,7 +99,9 @@ class Nodes {
     const options = this.#optionsFor(node);
     const redis = new Redis({
       ...options,
-      ...{ retryStrategy: null, enableReadyCheck: false, socketTimeout: options.connectTimeout },
+      retryStrategy: null,
+      enableReadyCheck: false,
+      socketTimeout: options.connectTimeout,
     });
     let cause: unknown;
     redis.on('error', (error) => {

@@ -70,7 +70,9 @@ export async function serve(options: ServeOptions): Promise<number> {
     const worker = new Worker<QueuedPiece>(keys.queue(me.build, trusted), compute, {
       ...sharedOptions(redis),
       concurrency: threads,
-      ...{ lockDuration: LOCK, stalledInterval: LOOK_FOR_LOST, maxStalledCount: MOST_LOST + 1 },
+      lockDuration: LOCK,
+      stalledInterval: LOOK_FOR_LOST,
+      maxStalledCount: MOST_LOST + 1,
     });
     worker.on('error', (error) => {
       if (isFull(error)) sayFull();

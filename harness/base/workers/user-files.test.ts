@@ -8,7 +8,8 @@ const trusting = { trust: true };
 
 test('a file travels with all that it imports, and paths change both ways', () => {
   const folder = temporaryFolder();
-  const [mine, other] = [join(folder, 'mine.ts'), join(folder, 'other.ts')];
+  const mine = join(folder, 'mine.ts');
+  const other = join(folder, 'other.ts');
   writeFileSync(mine, `import './other.ts'; import { defineDetector } from 'flatline';`);
   writeFileSync(other, 'export {};');
   const files = travelling(trusting, [mine])!;

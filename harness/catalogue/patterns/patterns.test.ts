@@ -86,7 +86,8 @@ describe.each(Object.keys(patterns))('%s', (name) => {
   test('has the same opinions with the same seed', async () => {
     const run = () =>
       tryPattern(name, { nodes: 7, length: 60, faults: [{ fault: 'crash', node: 'n1', at: '15s' }] });
-    const [one, other] = [await run(), await run()];
+    const one = await run();
+    const other = await run();
     expect(one.trial.observations).toEqual(other.trial.observations);
     expect(one.trial.observations).not.toEqual([]);
   });

@@ -78,7 +78,8 @@ export default definePattern({
       enter({ version: view.version + 1, removed: gone.length < size ? gone : [] });
     };
     const broadcast = (): void => {
-      const [news, bytes] = [alerts, alerts.reduce((sum, alert) => sum + 1 + alert.rings.length, 0)];
+      const news = alerts;
+      const bytes = alerts.reduce((sum, alert) => sum + 1 + alert.rings.length, 0);
       const message: Alerts = { view, alerts: news };
       for (let to = 0; to < size; to++) {
         if (to !== self && !removed.has(to))

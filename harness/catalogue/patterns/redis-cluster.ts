@@ -79,7 +79,8 @@ export default definePattern({
       if (oldest !== undefined) ping(oldest);
     };
     const check = (number: NodeNumber): void => {
-      const [peer, now] = [peers[number]!, node.now()];
+      const peer = peers[number]!;
+      const now = node.now();
       const silence = Math.min(now - (peer.pinged ?? now), now - peer.heard);
       if (isPinged(peer) ? now - peer.repeated >= interval : now - peer.answered > timeout / 2) ping(number);
       if (silence > timeout && peer.state === 'trust') become(number, 'suspect');
@@ -136,9 +137,14 @@ interface Peer {
 }
 
 const unknown = (): Peer => ({
-  ...{ state: 'trust', pinged: undefined, repeated: 0, heard: 0, failed: 0 },
+  state: 'trust',
+  pinged: undefined,
+  repeated: 0,
+  heard: 0,
+  failed: 0,
   // so it is pinged at once
-  ...{ answered: Number.NEGATIVE_INFINITY, reports: new Map<NodeNumber, Ms>() },
+  answered: Number.NEGATIVE_INFINITY,
+  reports: new Map<NodeNumber, Ms>(),
 });
 
 /** What a message says about another node. */

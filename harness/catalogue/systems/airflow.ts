@@ -65,9 +65,12 @@ export default {
       const { shortest, longest } = patience(values.max_failed_heartbeats, interval);
       const from = Math.min(shortest, timeout);
       return {
-        ...{ interval, use: 'fixed', with: { timeout, check } },
+        interval,
+        use: 'fixed',
+        with: { timeout, check },
         holder: {
-          ...{ interval, use: 'fixed' },
+          interval,
+          use: 'fixed',
           with: { timeout: from, check: Math.min(longest, timeout + check) - from },
         },
       };

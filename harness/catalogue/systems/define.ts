@@ -324,7 +324,11 @@ function timeSetting(
     throw new TypeError(`a duration needs its unit: write '${String(text)}s' or '${String(text)}ms'`);
   };
   return {
-    ...{ default: ms(usual), unit, description, values: tune.map(ms), path: [path].flat() },
+    default: ms(usual),
+    unit,
+    description,
+    values: tune.map(ms),
+    path: [path].flat(),
     ...(absent !== undefined && { absent: ms(absent) }),
     ...rest,
   };

@@ -35,7 +35,9 @@ function checks(
   { longest, before, ...about }: About & { readonly longest?: number; readonly before: string },
 ): System {
   const check = `cluster.fault_detection.${kind}`;
-  const [timeout, count, interval] = [`${check}.timeout`, `${check}.retry_count`, `${check}.interval`];
+  const timeout = `${check}.timeout`;
+  const count = `${check}.retry_count`;
+  const interval = `${check}.interval`;
   // up to version 6, nodes and masters had the same settings
   const old = (name: string): string[] => (kind === 'follower_check' ? [`"discovery.zen.fd.${name}"`] : []);
   const subject = kind === 'follower_check' ? 'the node is removed' : 'a new master is elected';

@@ -21,10 +21,8 @@ export default {
       'dfs.heartbeat.interval': seconds('3s', 'Heartbeat interval.'),
     },
     model(values) {
-      const [interval, recheck] = [
-        values['dfs.heartbeat.interval'],
-        values['dfs.namenode.heartbeat.recheck-interval'],
-      ];
+      const interval = values['dfs.heartbeat.interval'];
+      const recheck = values['dfs.namenode.heartbeat.recheck-interval'];
       // the loop around the check adds up to five seconds
       const check = recheck + 5000;
       return {

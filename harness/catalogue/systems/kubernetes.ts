@@ -64,11 +64,9 @@ const leaderElection = defineSystem({
     },
   }),
   problem(values) {
-    const [lease, deadline, retry] = [
-      values['lease-duration'],
-      values['renew-deadline'],
-      values['retry-period'],
-    ];
+    const lease = values['lease-duration'];
+    const deadline = values['renew-deadline'];
+    const retry = values['retry-period'];
     if (lease <= deadline) return 'lease-duration must be longer than renew-deadline';
     return deadline <= 1.2 * retry ? 'renew-deadline must be longer than 1.2 × retry-period' : undefined;
   },

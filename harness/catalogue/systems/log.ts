@@ -91,7 +91,8 @@ export async function readSystemLog(
   let failovers = 0;
   const files: string[] = [];
   const heads: string[] = [];
-  let [first, last] = [Number.NaN, Number.NaN];
+  let first = Number.NaN;
+  let last = Number.NaN;
   for (const log of await inOrder(logs)) {
     files.push(log.file);
     heads.push(...log.head);

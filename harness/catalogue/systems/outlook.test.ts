@@ -163,11 +163,15 @@ function takeoversByHand(lease: Ms, retry: Ms): Ms[] {
   return Array.from({ length: 5000 }, () => {
     const crash = 60 * retry + retry * random.float();
     const lastRenewal = Math.floor(crash / retry) * retry;
-    let [now, seen, seenAt] = [retry * random.float(), -1, 0];
+    let now = retry * random.float();
+    let seen = -1;
+    let seenAt = 0;
     for (;;) {
       const renewal = Math.min(lastRenewal, Math.floor(now / retry) * retry);
-      if (renewal !== seen) [seen, seenAt] = [renewal, now];
-      else if (seenAt + lease <= now) return now - crash;
+      if (renewal !== seen) {
+        seen = renewal;
+        seenAt = now;
+      } else if (seenAt + lease <= now) return now - crash;
       now += retry * (1 + 1.2 * random.float());
     }
   }).sort((a, b) => a - b);

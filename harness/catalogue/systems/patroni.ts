@@ -62,7 +62,9 @@ export default defineSystem({
       with: { timeout: ttl },
       // it tries again and again within retry_timeout, from when a renewal is due
       holder: {
-        ...{ interval: 1000, use: 'fixed', with: { timeout: retry, check: wait } },
+        interval: 1000,
+        use: 'fixed',
+        with: { timeout: retry, check: wait },
         renewals: { interval: wait, use: 'fixed', with: { timeout: wait + retry } },
       },
     };

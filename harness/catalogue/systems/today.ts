@@ -53,7 +53,8 @@ export async function systemToday(
   const { ignoreUnread, useDefaults } = reading ?? {};
   const source = settings === undefined ? undefined : fileAsWritten(settings);
   const file = source && {
-    ...{ ...source, beside: besideOf(source.path) },
+    ...source,
+    beside: besideOf(source.path),
     ...readSettingsFile(source.path),
   };
   const found = file && readSettings(usual, file.text, { ...file, given: values, ignoreUnread, useDefaults });
@@ -65,7 +66,9 @@ export async function systemToday(
     found && {
       path: file.path,
       ...(file.choice !== undefined && { choice: file.choice }),
-      ...{ set: found.set, lines: found.lines, notes: [...initialNote(system, file.text), ...found.notes] },
+      set: found.set,
+      lines: found.lines,
+      notes: [...initialNote(system, file.text), ...found.notes],
       ...(Object.keys(values).length > 0 && { given: Object.keys(values) }),
     };
   return { name, system, values, today, file, settingsFile };

@@ -4,8 +4,15 @@ import { tallyOf } from './page.ts';
 
 test('a change for speed alone that costs false positives is counted, although no target forbids it', () => {
   const change: AdviceOutcome = {
-    ...{ network: 'outages', system: 'akka', want: 'speed alone', decision: 'change', met: true },
-    ...{ worse: false, more: true, couldImprove: true, improved: true },
+    network: 'outages',
+    system: 'akka',
+    want: 'speed alone',
+    decision: 'change',
+    met: true,
+    worse: false,
+    more: true,
+    couldImprove: true,
+    improved: true,
   };
   const keep: AdviceOutcome = { ...change, decision: 'keep', more: false, improved: false };
   const { met, worse, more, found } = tallyOf([[change, keep], [{ ...change, more: false }]]);

@@ -75,7 +75,10 @@ export async function backtest({ kind, halves }: RecordedNetwork): Promise<Advic
       const options = await judgeAll(system, today, [first], targets, seen);
       const [inUse, ...changes] = options;
       const { decision, chosen } = decide({
-        ...{ today: [inUse], changes, ...limitsOf(targets), enough: RECORDING },
+        today: [inUse],
+        changes,
+        ...limitsOf(targets),
+        enough: RECORDING,
         length: window.until - window.from,
       });
       const after = await unseen(
@@ -138,7 +141,8 @@ async function fewestInReach(
   const usual = system.settings[main]!.values;
   let fewest = Number.POSITIVE_INFINITY;
   for (const base of bases) {
-    let [fast, slow] = [usual[0]! / 8, 4 * usual.at(-1)!];
+    let fast = usual[0]! / 8;
+    let slow = 4 * usual.at(-1)!;
     for (let i = 0; i < HALVINGS; i++) {
       const middle = Math.sqrt(fast * slow);
       const values = withValue(system, base, main, middle);
@@ -184,7 +188,8 @@ function hasMore(one: SettingResult, other: SettingResult): boolean {
 
 /** The chance that a fair coin shows at least so many heads. */
 function binomialTail(least: number, throws: number): number {
-  let [chance, all] = [0.5 ** throws, 0];
+  let chance = 0.5 ** throws;
+  let all = 0;
   for (let heads = 0; heads <= throws; heads++) {
     if (heads >= least) all += chance;
     chance *= (throws - heads) / (heads + 1);
@@ -202,10 +207,8 @@ function isWorse(
   today: Option<SystemOption>,
   targets: readonly Target[],
 ): boolean {
-  const [more, slower] = [
-    hasMore(taken.setting.figures, today.setting.figures),
-    isSlower(taken.setting.figures, today.setting.figures),
-  ];
+  const more = hasMore(taken.setting.figures, today.setting.figures);
+  const slower = isSlower(taken.setting.figures, today.setting.figures);
   if (targets.length === 0) return more || slower;
   const breaks = (i: number): boolean =>
     taken.setting.verdicts[i]?.verdict === 'fail' && today.setting.verdicts[i]!.verdict !== 'fail';
@@ -233,7 +236,8 @@ function isClearlyBetter(
   all: readonly Option<SystemOption>[],
   targets: readonly Target[],
 ): boolean {
-  const [today, laterToday] = [options[0]!, all[0]!];
+  const today = options[0]!;
+  const laterToday = all[0]!;
   if (option.changed > 1) return false;
   if (targets.length > 0)
     return (

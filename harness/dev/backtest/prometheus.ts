@@ -71,7 +71,9 @@ export async function askBoth(trace: Trace): Promise<BothAnswers[]> {
         1,
       );
       all.push({
-        ...{ want, recording: decision, prometheus: found.decision },
+        want,
+        recording: decision,
+        prometheus: found.decision,
         contradicts:
           found.decision !== 'too little data' &&
           (![found.decision, 'too little data'].includes(decision) || !meets(targets, advised!)),

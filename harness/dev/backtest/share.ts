@@ -32,7 +32,8 @@ export function shareOf(networks: readonly (readonly boolean[])[]): NetworkShare
 export function shareText(share: NetworkShare | undefined): string {
   if (!share) return '–';
   const { value, low, high } = share;
-  const [from, to] = [Math.floor(100 * low), Math.ceil(100 * high)];
+  const from = Math.floor(100 * low);
+  const to = Math.ceil(100 * high);
   if (value === 0) return `0% (below ${to}%)`;
   if (value === 1) return `100% (above ${from}%)`;
   const percent = 100 * value;

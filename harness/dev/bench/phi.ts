@@ -38,7 +38,8 @@ const folder = mkdtempSync(join(tmpdir(), 'flatline-bench-'));
 try {
   const file = join(folder, 'gaps');
   writeFileSync(file, gaps);
-  const [rust, java] = [await built(RUST), await built(JAVA)];
+  const rust = await built(RUST);
+  const java = await built(JAVA);
   await compareInTurns('heartbeats', [
     { name: 'flatline, replay phi', rate: async () => bestOf(replayed) },
     { name: 'phi-detector 0.4.0 (Rust)', rate: rust, args: ['phi', file] },

@@ -94,8 +94,13 @@ function compiled(work: (observation: SenderLife) => void, observation: SenderLi
 function phiByHand(z: number): (observation: SenderLife) => void {
   return ({ at, until }) => {
     const gaps = new Float64Array(WINDOW);
-    let [base, count, next, sum, squares] = [0, 0, 0, 0, 0];
-    let [falsePositives, suspected] = [0, 0];
+    let base = 0;
+    let count = 0;
+    let next = 0;
+    let sum = 0;
+    let squares = 0;
+    let falsePositives = 0;
+    let suspected = 0;
     for (let k = 1; k < at.length; k++) {
       const gap = at[k]! - at[k - 1]!;
       if (count === 0) base = gap;
@@ -136,7 +141,8 @@ function phiByHand(z: number): (observation: SenderLife) => void {
 /** Checks every millisecond whether the peer is suspected. */
 function polled({ at, seq, sentAt, until }: SenderLife, detector: Detector): () => void {
   return () => {
-    let [deadline, k] = [Number.POSITIVE_INFINITY, 0];
+    let deadline = Number.POSITIVE_INFINITY;
+    let k = 0;
     for (let now = at[0]!; now < until; now++) {
       for (; k < at.length && at[k]! <= now; k++) deadline = detector.heartbeat(at[k]!, seq[k]!, sentAt[k]!);
       if (now >= deadline) sink++;
@@ -164,7 +170,8 @@ try {
 
   const fixed = created(detectors['fixed']!, { timeout: '500ms' });
   const bare = ({ at }: SenderLife): void => {
-    let [suspected, deadline] = [0, Number.POSITIVE_INFINITY];
+    let suspected = 0;
+    let deadline = Number.POSITIVE_INFINITY;
     for (let k = 0; k < at.length; k++) {
       if (at[k]! > deadline) suspected += at[k]! - deadline;
       deadline = at[k]! + 500;

@@ -89,9 +89,17 @@ async function measureTrial(
   log: MeasureOptions['log'],
 ): Promise<MeasuredTrial> {
   const { json } = await run({
-    ...{ scenario, system, seed, trials: 1, jobs: 1, signal, log },
+    scenario,
+    system,
+    seed,
+    trials: 1,
+    jobs: 1,
+    signal,
+    log,
     // to see why a product did what it did
-    ...{ out: join(packageRoot(), '.flatline'), keepLogs: true, reporters: ['html'] },
+    out: join(packageRoot(), '.flatline'),
+    keepLogs: true,
+    reporters: ['html'],
   });
   const [{ rows, invalid }] = json.scenarios as [(typeof json.scenarios)[number]];
   if (invalid.length > 0) throw new Error(`the trial is invalid: ${invalid.join('; ')}`);

@@ -40,8 +40,11 @@ test('the jstat of pages gives the figures of the whole one', () => {
   const figuresOf = ({ jStat: { gammapinv, beta, studentt } }: typeof jstat): number[] =>
     [0.025, 0.5, 0.975].flatMap((p) =>
       [0.5, 1, 7, 3000].flatMap((n) => [
-        ...[gammapinv(p, n), beta.cdf(p, n, 4), beta.inv(p, n, 4)],
-        ...[studentt.inv(p, n), studentt.cdf(-p, n)],
+        gammapinv(p, n),
+        beta.cdf(p, n, 4),
+        beta.inv(p, n, 4),
+        studentt.inv(p, n),
+        studentt.cdf(-p, n),
       ]),
     );
   expect(figuresOf(module.exports)).toEqual(figuresOf(jstat));

@@ -77,7 +77,8 @@ describe('the cut cable', () => {
     { apart: [7], mayAct: [true, false] },
   ])('$apart: the ticket is sold twice, unless only a majority may act', async ({ apart, mayAct }) => {
     const made = await film('push', SERVERS, { apart });
-    const [free, ruled] = [sidesOf(made, apart, false), sidesOf(made, apart, true)];
+    const free = sidesOf(made, apart, false);
+    const ruled = sidesOf(made, apart, true);
     expect([soldAt(free, 5000), soldAt(free, STORY.until)]).toEqual([0, 2]);
     expect(ruled.map((side) => side.mayAct)).toEqual(mayAct);
     expect(soldAt(ruled, STORY.until)).toBe(mayAct.filter(Boolean).length);

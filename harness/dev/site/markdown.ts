@@ -53,7 +53,8 @@ export function textOf(markdown: string, link: (target: string) => string | unde
           : `<h${depth} id="${id}">${this.parser.parseInline(tokens)}</h${depth}>\n`;
       },
       link({ href, tokens }: Tokens.Link): string {
-        const [address, words] = [link(href), this.parser.parseInline(tokens)];
+        const address = link(href);
+        const words = this.parser.parseInline(tokens);
         return address === undefined ? words : `<a href="${escaped(address)}">${words}</a>`;
       },
       image({ href, text }: Tokens.Image): string {

@@ -17,7 +17,8 @@ export async function previews(pages: readonly Page[]): Promise<Map<string, Uint
   const font = { fontBuffers: await Promise.all(weights.map(readWholeFont)), defaultFontFamily: 'Inter' };
   const png = (svg: string, value: number): Uint8Array =>
     new Resvg(svg, { font, fitTo: { mode: 'width', value } }).render().asPng();
-  const [flat, style] = [await flatLine(), stillCss()];
+  const flat = await flatLine();
+  const style = stillCss();
   const files = pages
     .filter(({ path, picture }) => picture !== undefined || partPages.includes(path))
     .map(({ path, title, picture = flat }): [string, Uint8Array] => [

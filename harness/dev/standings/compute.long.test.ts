@@ -75,7 +75,12 @@ test('computes again only what has changed', async () => {
   const asked: string[] = [];
   const compute = (known: readonly MeasuredCandidate[]): Promise<Standings> =>
     computeStandings({
-      ...{ date: '2026-01-01', flatline: '1.0.0', days: 1, jobs: 1, known, suite: data.suite },
+      date: '2026-01-01',
+      flatline: '1.0.0',
+      days: 1,
+      jobs: 1,
+      known,
+      suite: data.suite,
       only: (network, candidate) => network === 'datacenter' && ['fixed', 'system:nats'].includes(candidate),
       log: (line) => asked.push(line),
       save: () => undefined,

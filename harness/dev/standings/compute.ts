@@ -68,8 +68,15 @@ export async function computeStandings(options: ComputeOptions): Promise<Standin
   const done = new Map(current.map((one) => [nameOf(one), one]));
   const codeOf = codeHashes();
   const standings = (): Standings => ({
-    ...{ schema: SCHEMA, flatline, date, days, seeds: SEEDS, limits: LIMITS, systems: listed },
-    ...{ results: [...done.values()], suite },
+    schema: SCHEMA,
+    flatline,
+    date,
+    days,
+    seeds: SEEDS,
+    limits: LIMITS,
+    systems: listed,
+    results: [...done.values()],
+    suite,
   });
   /** Those whose results are missing or outdated. */
   const isMissing = (network: string, candidate: string, code: string): boolean =>
@@ -240,7 +247,10 @@ async function curvesOn(
     const { traces } = await tune({
       trace: file,
       detectors: specs,
-      ...{ jobs: options.jobs, workers: options.workers, log: options.log, signal: options.stop },
+      jobs: options.jobs,
+      workers: options.workers,
+      log: options.log,
+      signal: options.stop,
     });
     return traces[0]!.curves;
   } finally {

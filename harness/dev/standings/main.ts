@@ -26,7 +26,8 @@ const { values } = parseArgs({
   },
 });
 const { date, out, network, workers } = values;
-const [days, jobs] = [Number(values.days), Number(values.jobs)];
+const days = Number(values.days);
+const jobs = Number(values.jobs);
 if (!/^\d{4}-\d\d-\d\d$/.test(date ?? ''))
   throw new Error('--date is required, for example: npm run standings -- --date 2026-12-24');
 if (!(days >= 1 && Number.isInteger(days)))
@@ -46,7 +47,15 @@ await interruptible({ env: process.env, log }, 'stopping; what is complete is sa
   const suite =
     network !== undefined && known ? known : await measureSuite({ jobs, workers, known, stop, log: timed });
   const standings = await computeStandings({
-    ...{ date: date!, days, jobs, workers, stop, suite, save, log: timed, flatline: version() },
+    date: date!,
+    days,
+    jobs,
+    workers,
+    stop,
+    suite,
+    save,
+    log: timed,
+    flatline: version(),
     ...(network !== undefined && { only: (one) => one === network }),
     known: before?.schema === SCHEMA && before.days === days ? before.results : [],
   });

@@ -83,7 +83,8 @@ export async function measureSuite({
   const codeOf = codeHashes(SIMULATION);
   const wanted = Object.entries(SETTINGS).flatMap(([within, specs]) =>
     specs.map((spec) => ({
-      ...{ spec, within: Number(within) },
+      spec,
+      within: Number(within),
       code: codeOf(detectorOf(spec), [spec, scenarios, texts, SUITE]),
     })),
   );
@@ -94,7 +95,11 @@ export async function measureSuite({
   if (missing.length > 0) {
     log(`${SUITE.name} suite: ${missing.length} settings`);
     const { json } = await run({
-      ...{ scenario: scenarios, simulate: SUITE.simulate, jobs, workers, signal: stop },
+      scenario: scenarios,
+      simulate: SUITE.simulate,
+      jobs,
+      workers,
+      signal: stop,
       detectors: missing.map(({ spec }) => spec),
     });
     for (const [i, { code, spec }] of missing.entries())

@@ -39,7 +39,11 @@ export function writeIncident(folder: string, name: keyof typeof incidents, watc
   const { peers, beats, lost, pause, down }: Case = incidents[name];
   const path = join(folder, `${name}.fltrace`);
   const writer = new TraceWriter(path, {
-    ...{ name, interval: INTERVAL, sendTimes: 'stamped', clock: 'one', origin: 'an example' },
+    name,
+    interval: INTERVAL,
+    sendTimes: 'stamped',
+    clock: 'one',
+    origin: 'an example',
     startedAt: Date.parse('2026-12-22T02:00:00Z'),
     ...(watched && { watched }),
   });

@@ -74,7 +74,9 @@ export function lostIn({ lost: { seq, sentAt } }: Observation): number[][] {
 
 /** Number of false positives that a fixed timeout would have. Ignores overtaken heartbeats. */
 export function gapsOver(timeout: Ms, { heard: { seq, at } }: Observation): number {
-  let [gaps, newest, last] = [0, -1, Number.NaN];
+  let gaps = 0;
+  let newest = -1;
+  let last = Number.NaN;
   for (let i = 0; i < at.length; i++) {
     if (seq[i]! <= newest) continue;
     newest = seq[i]!;

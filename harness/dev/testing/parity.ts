@@ -55,7 +55,9 @@ export async function figuresOf(
   const candidate = { label: 'fixed', detector: 'fixed', params: { timeout } };
   const definition = await loadDetector(candidate);
   const names = new Set(links);
-  let [falsePositives, crashes, missed] = [0, 0, 0];
+  let falsePositives = 0;
+  let crashes = 0;
+  let missed = 0;
   const detections: Ms[] = [];
   for (const trial of trials) {
     const pairs = pairsOf(trial).filter(({ observation }) => names.has(linkName(observation.link)));

@@ -103,7 +103,8 @@ export async function withRedisCluster(
 const LAST_SLOT = 16383;
 
 async function giveSlots(nodes: readonly RedisServer[]): Promise<void> {
-  const [first, last] = [nodes[0]!, nodes.at(-1)!];
+  const first = nodes[0]!;
+  const last = nodes.at(-1)!;
   const slot = Number(await first.ask('CLUSTER', 'KEYSLOT', keys.prefix));
   await first.ask('CLUSTER', 'ADDSLOTSRANGE', ...[0, slot - 1, slot + 1, LAST_SLOT].map(String));
   await last.ask('CLUSTER', 'ADDSLOTS', String(slot));

@@ -210,7 +210,8 @@ export function withCrashes(row: Row, crashes: readonly (readonly (Ms | null)[])
   };
   const count = [row.metrics['false_positives']?.value ?? 0];
   const trials: TrialColumns = {
-    ...{ falsePositives: [count], suspected: [[0]] },
+    falsePositives: [count],
+    suspected: [[0]],
     detection: [views.flat().map(({ time }) => time)],
     outcomes: [
       views
@@ -292,11 +293,19 @@ export const checked: Result = {
 };
 
 const incident: Incident = {
-  ...{ kind: 'false positive', peer: 'n1', observer: 'observer', at: 2000, allowed: 300, silence: 500 },
+  kind: 'false positive',
+  peer: 'n1',
+  observer: 'observer',
+  at: 2000,
+  allowed: 300,
+  silence: 500,
   interval: 100,
   cause: { what: 'lost', count: 4 },
   heartbeats: Array.from({ length: 20 }, (_, i) => ({
-    ...{ at: 100 + 100 * i, deadline: 300, next: i === 19 ? 500 : 100, lost: i === 19 ? 4 : 0 },
+    at: 100 + 100 * i,
+    deadline: 300,
+    next: i === 19 ? 500 : 100,
+    lost: i === 19 ? 4 : 0,
   })),
 };
 

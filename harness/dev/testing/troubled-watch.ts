@@ -36,7 +36,8 @@ export const MIDNIGHT = Date.UTC(2026, 11, 25);
 function arrivals(random: Rng, peers: number, length: Ms): Arrival[] {
   const all: Arrival[] = [];
   for (let i = 0; i < peers; i++) {
-    let [seq, silent] = [0, 0];
+    let seq = 0;
+    let silent = 0;
     for (let sentAt = SECOND * random.float(); sentAt < length; sentAt += SECOND, seq++) {
       // a watch has its own word for silences of a new peer
       const luck = silent > 0 || sentAt < 30 * SECOND ? 1 : random.float();
@@ -67,7 +68,8 @@ export async function troubledWatch(folder: string, how: TroubledWatch) {
   const told: WatchEvent[] = [];
   /** Time 0 by the clock of the machine. */
   let date = MIDNIGHT - Math.round(length * random.float());
-  let [now, next] = [0, 0];
+  let now = 0;
+  let next = 0;
   const start = () => {
     const earlier = earlierWatch(folder, date + now, forget);
     const ahead = date - earlier.startedAt;

@@ -100,8 +100,11 @@ export async function measureCoverage(seed: number, signal?: AbortSignal): Promi
         contains(metrics[id]!, unit === 'count' ? expectedCount(id, truth, metrics) : truth[id]!.value!),
       );
       all.push({
-        ...{ setting: title, figure: id, runs: seen.length },
-        ...{ bounded: bounded.length, covered: covered.length },
+        setting: title,
+        figure: id,
+        runs: seen.length,
+        bounded: bounded.length,
+        covered: covered.length,
       });
     }
   }

@@ -26,7 +26,8 @@ export function recurrenceOfEstimated({ interval, loss, delays, alpha, window }:
   const rate = (mean: Ms): number =>
     density(mean) / qualityOf({ interval, delta: alpha + mean }, { loss, delays }).recurrence;
   const spread = delays.mean / Math.sqrt(window);
-  const [low, high] = [Math.max(0, delays.mean - FAR * spread), delays.mean + FAR * spread];
+  const low = Math.max(0, delays.mean - FAR * spread);
+  const high = delays.mean + FAR * spread;
   const next = interval * Math.ceil((alpha + low) / interval) - alpha;
   const kinks = Array.from(
     { length: Math.ceil((high - next) / interval) + 1 },
@@ -122,7 +123,8 @@ export function qualityOfTimeout({ interval, loss, mean, timeout, cutoff }: Plai
 } {
   const missing = loss + (1 - loss) * Math.exp(-cutoff / mean);
   const difference = differenceOf(mean, cutoff);
-  let [late, length] = [0, 0];
+  let late = 0;
+  let length = 0;
   let chance = 1 - missing;
   for (let n = 1; chance > NEGLIGIBLE * (1 - missing) || n * interval <= timeout + interval; n++) {
     const room = timeout - n * interval;

@@ -234,7 +234,10 @@ async function runTrials(
   };
   const scenarios = [{ ...identityOf(plans), ...plannedBy(plans), candidates, record }];
   const { failure } = await runSimulatedTrials({
-    ...{ scenarios, jobs, workers, stop },
+    scenarios,
+    jobs,
+    workers,
+    stop,
     progress: silent,
     begin: () => undefined,
   });
@@ -302,8 +305,12 @@ async function replayAll(
   for (const life of lives) {
     const window = { warmup, from: life.at[0]!, until: life.until, blocks: 1 };
     const input = {
-      ...{ lives: [placed(life, 0)], interval, longestSilence: 0 },
-      ...{ window, shares: [0.5], seed: 0 },
+      lives: [placed(life, 0)],
+      interval,
+      longestSilence: 0,
+      window,
+      shares: [0.5],
+      seed: 0,
     };
     const observedTime = observedTimeIn(input);
     for (const { task, cases } of passes) {

@@ -3,7 +3,11 @@ import type { Experiment, ValidatedQuantity } from './agreement.ts';
 import { type CompletedRun, pageOf, wrongIn } from './page.ts';
 
 const experiment: Experiment = {
-  ...{ id: 'a', title: 'An experiment', description: 'On a network.', interval: 1000, cases: [] },
+  id: 'a',
+  title: 'An experiment',
+  description: 'On a network.',
+  interval: 1000,
+  cases: [],
   method: { kind: 'scored', scenario: { description: '', phases: [] } },
 };
 
@@ -45,7 +49,8 @@ test('the first line counts the values that agree, and has the size of known dev
 });
 
 test('a value is wrong if it does not agree with most seeds', () => {
-  const [good, bad] = [runOf(1, 1001), runOf(2, 1100)];
+  const good = runOf(1, 1001);
+  const bad = runOf(2, 1100);
   expect(wrongIn([good, good, bad])).toEqual([]);
   expect(wrongIn([good, bad, bad])).toEqual(['s: recurrence']);
   expect(wrongIn([bad])).toEqual(['s: recurrence']);

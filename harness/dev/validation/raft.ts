@@ -38,7 +38,8 @@ interface Options {
 
 /** Times from the crash of the leader until another node leads. Infinity: more than ten seconds. */
 export async function timesToReplace({ from, to }: Line, { trials, seed, delay }: Options): Promise<Ms[]> {
-  const [spread, write] = [(100 * (to - from)) / from, BROADCAST_TIME - 2 * delay];
+  const spread = (100 * (to - from)) / from;
+  const write = BROADCAST_TIME - 2 * delay;
   const recorded = await patternTrials(
     `raft:timeout=2,spread=${spread}%,write=${write}ms,behind=3`,
     {

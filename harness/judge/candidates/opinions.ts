@@ -110,7 +110,8 @@ export function detectorFactory(
   };
   const { clocks } = lookups(trial);
   if (clocks.length === 0) return () => definition.create(params, context);
-  const [observer, sender] = [clockOf(clocks, link.to), clockOf(clocks, link.from)];
+  const observer = clockOf(clocks, link.to);
+  const sender = clockOf(clocks, link.from);
   return () => onClocks(definition.create(params, context), observer, sender);
 }
 

@@ -13,7 +13,15 @@ test('settings that have no effect on a pattern are refused', async () => {
   };
   expect(await accepting('application=9')).toEqual(['push', 'star', 'ring']);
   const regular = [
-    ...['push', 'push-pull', 'star', 'ring', 'hierarchy', 'gossip', 'swim', 'redis-cluster', 'rapid'],
+    'push',
+    'push-pull',
+    'star',
+    'ring',
+    'hierarchy',
+    'gossip',
+    'swim',
+    'redis-cluster',
+    'rapid',
   ];
   expect(await accepting('jitter=50%')).toEqual(regular);
   expect(await accepting('stretch=2')).toEqual(regular);

@@ -127,7 +127,10 @@ async function productOf(text: string, { folder, settings }: WantedSystems, read
   const heartbeat = { interval, transport: system.transport ?? 'oneshot' } as const;
   const notice = defaultsNotice(settingsFile);
   const pattern: PatternUse = {
-    ...{ label, name, ...(file !== undefined && { file }), params: values },
+    label,
+    name,
+    ...(file !== undefined && { file }),
+    params: values,
     ...({ counts: 'suspect', isProduct: true, heartbeat } as const),
     ...(!(run.log ?? system.log)?.lacksTrust && { allowance: allowanceOfSystem(slowest, interval) }),
     ...(notice !== undefined && { defaultsNotice: notice }),

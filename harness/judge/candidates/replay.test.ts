@@ -52,12 +52,16 @@ function replay(list: readonly Beat[], detector: () => Detector, stalls: readonl
 
 /** Whether a fixed timeout suspects at `at`, straight from its definition and without the code of a replay. */
 function bruteForce(list: readonly Beat[], timeout: number, at: number): boolean {
-  let [incarnation, seq, last] = [-1, -1, Number.NEGATIVE_INFINITY];
+  let incarnation = -1;
+  let seq = -1;
+  let last = Number.NEGATIVE_INFINITY;
   for (const beat of list) {
     if (beat.at > at) break;
     const newer = beat.incarnation > incarnation || (beat.incarnation === incarnation && beat.seq > seq);
     if (!newer) continue;
-    [incarnation, seq, last] = [beat.incarnation, beat.seq, beat.at];
+    incarnation = beat.incarnation;
+    seq = beat.seq;
+    last = beat.at;
   }
   return at - last >= timeout;
 }

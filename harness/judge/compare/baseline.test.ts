@@ -65,7 +65,9 @@ test.each([
   );
   rejectOverwrite(file);
   expect(updateBaseline(file, sideWith(rows))).toEqual({
-    ...{ figures: 2, changed: 2, unread: expect.stringMatching(says.source.split(':')[0]!) },
+    figures: 2,
+    changed: 2,
+    unread: expect.stringMatching(says.source.split(':')[0]!),
   });
   expect(readBaseline(file).scenarios.length).toBe(1);
   expect(updateBaseline(file, sideWith(rows))).toEqual({ figures: 2, changed: 0 });

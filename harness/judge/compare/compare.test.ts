@@ -36,7 +36,8 @@ function family(random: Rng, trials: number, rate = 1, time = 1) {
 test('rarely finds a difference between samples of the same distribution, even without a margin', () => {
   const random = new Rng(1, 'families');
   const families = 150;
-  let [worse, better] = [0, 0];
+  let worse = 0;
+  let better = 0;
   for (let i = 0; i < families; i++) {
     const { verdicts } = compareSides(...family(random, 24), {
       ...usual,
@@ -102,10 +103,8 @@ describe('the four verdicts', () => {
 });
 
 test('counts crashes that only one side missed', () => {
-  const [ddd, missed] = [
-    Array.from({ length: 30 }, () => 'd'),
-    Array.from({ length: 30 }, (_, i) => (i < 10 ? 'm' : 'd')),
-  ];
+  const ddd = Array.from({ length: 30 }, () => 'd');
+  const missed = Array.from({ length: 30 }, (_, i) => (i < 10 ? 'm' : 'd'));
   const found = compareSides(
     sideWith({ 'x y=1': { falsePositives: ddd.map(() => [0]), outcomes: ddd } }),
     sideWith({ 'x y=1': { falsePositives: ddd.map(() => [0]), outcomes: missed } }, {}, 'b'),
@@ -129,7 +128,8 @@ test('faster with more false positives is a trade, and no difference at equal de
         },
       ]),
     );
-  const [a, b] = [sideWith(curve([60, 100, 140])), sideWith(curve([40, 80, 120]), {}, 'b')];
+  const a = sideWith(curve([60, 100, 140]));
+  const b = sideWith(curve([40, 80, 120]), {}, 'b');
   const { scenarios } = compareSides(a, b, { ...usual, margins: { time: 0.05, rate: 0.2 } });
   const [{ rows, matched }] = scenarios as [(typeof scenarios)[0]];
   expect(rows.map(({ trade }) => trade)).toContain(true);

@@ -34,7 +34,8 @@ export function matchedIn(pair: ScenarioPair, paired: boolean): MatchedMeasure[]
   const own = (side: SideScenario, detector: string): SideRow[] =>
     side.rows.filter((row) => row.detector === detector);
   return detectors.flatMap((detector) => {
-    const [a, b] = [own(pair.a, detector), own(pair.b, detector)];
+    const a = own(pair.a, detector);
+    const b = own(pair.b, detector);
     if (a.length === 0 || b.length === 0) return [];
     if (a.length < 2 || b.length < 2)
       return [{ detector, unmatched: 'at least one side ran only one configuration of the detector' }];
@@ -116,7 +117,8 @@ function interpolate(curve: readonly Point[], times: readonly number[]): Cells {
       1,
       curve.findIndex((point) => point.time >= time),
     );
-    const [before, after] = [curve[next - 1]!, curve[next]!];
+    const before = curve[next - 1]!;
+    const after = curve[next]!;
     const gap = after.time - before.time;
     const share = gap === 0 ? 0.5 : (time - before.time) / gap;
     add(before, 1 - share);

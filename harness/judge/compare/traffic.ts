@@ -79,7 +79,8 @@ function configuredTraffic(metric: TrafficMetric, pair: ScenarioPair, side: 'a' 
   if (counted === null) return null;
   const atOwnInterval = (counted * pair[other].interval) / pair[side].interval;
   if (metric === 'messages_sent' || !bytes) return atOwnInterval;
-  const [ownSize, otherSize] = [bytes[side], bytes[other]];
+  const ownSize = bytes[side];
+  const otherSize = bytes[other];
   return ownSize === null || otherSize === null ? null : (atOwnInterval * ownSize) / otherSize;
 }
 

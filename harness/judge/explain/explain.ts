@@ -272,7 +272,8 @@ class SharedSilence {
     const end = after?.until ?? time(until);
     if (trial !== story.trial || link.to !== story.link.to || moment < time(at[0]!) || moment > end) return;
     this.#all.add(link.from);
-    let [next, high] = [0, at.length];
+    let next = 0;
+    let high = at.length;
     while (next < high) {
       const middle = (next + high) >>> 1;
       if (time(at[middle]!) < moment) next = middle + 1;
@@ -314,7 +315,10 @@ export function aboutSetting({ kind, title, settings, repeats, isPast }: Explain
     schema: EXPLANATION_SCHEMA,
     flatline: version(),
     setting: {
-      ...{ kind, title, param: settings.param, today },
+      kind,
+      title,
+      param: settings.param,
+      today,
       ...(repeats && { repeats }),
       ...(isPast && { isPast }),
     },

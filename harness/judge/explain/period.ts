@@ -119,7 +119,8 @@ export function periodsOf(source: RecordingSource): Period[] {
   const most = all > MOST_HEARTBEATS ? MOST_HEARTBEATS - 2 * MARGIN : all;
   const periods: Period[] = [];
   for (let last = parts.length - 1; last >= 0; ) {
-    let [first, heard] = [last, parts[last]!.heard];
+    let first = last;
+    let heard = parts[last]!.heard;
     for (; first > 0 && goesOn(parts, first); first--) {
       heard += parts[first - 1]!.heard;
       const isSame = isDeepStrictEqual(parts[first - 1]!.about.setting, parts[last]!.about.setting);
@@ -133,7 +134,8 @@ export function periodsOf(source: RecordingSource): Period[] {
 
 /** Whether a part and the one before it are one recording. */
 function goesOn(parts: readonly TracePart[], place: number): boolean {
-  const [before, after] = [parts[place - 1]?.about, parts[place]?.about];
+  const before = parts[place - 1]?.about;
+  const after = parts[place]?.about;
   return before?.watched === true && after?.watched === true && before.interval === after.interval;
 }
 

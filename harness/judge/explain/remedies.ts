@@ -46,7 +46,9 @@ function upTo({ story, row }: FoundEvent, factor: number) {
   const next = row + 1 < at.length ? at[row + 1]! : until;
   const rows = Math.min(at.length, row + 2);
   return {
-    ...{ link, seq: seq.subarray(0, rows), sentAt: sentAt.subarray(0, rows) },
+    link,
+    seq: seq.subarray(0, rows),
+    sentAt: sentAt.subarray(0, rows),
     at: at.subarray(0, rows).map(later),
     until: later(next),
     stalls: stalls

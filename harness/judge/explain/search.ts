@@ -162,7 +162,8 @@ export class Search {
   #compare(event: Omit<FoundEvent, 'away'>): void {
     if (!this.#isWithin(event.story, event.from)) return;
     const found = { ...event, away: this.#distanceTo(event) };
-    const [best, own] = [this.found && this.#rank(this.found), this.#rank(found)];
+    const best = this.found && this.#rank(this.found);
+    const own = this.#rank(found);
     const first = best ? own.findIndex((one, i) => one !== best[i]) : 0;
     if (!best || (first >= 0 && own[first]! > best[first]!)) this.found = found;
   }
@@ -206,12 +207,14 @@ export class Search {
     const { at } = story;
     const { deadlines } = judged;
     const isWanted = (row: number): boolean => !this.#wanted!.at || this.#away(story, row, at[row]!) === 0;
-    let [most, row] = [this.closest?.used ?? 0, -1];
+    let most = this.closest?.used ?? 0;
+    let row = -1;
     for (let i = 0; i + 1 < at.length; i++) {
       const used = (at[i + 1]! - at[i]!) / (deadlines[i]! - at[i]!);
       if (used <= most || used > 1 || !story.isScored(at[i]!) || !isWanted(i)) continue;
       if (!this.#isWithin(story, at[i + 1]!)) continue;
-      [most, row] = [used, i];
+      most = used;
+      row = i;
     }
     if (row < 0) return;
     this.closest = { kind: 'close call', story, judged, row, from: at[row + 1]!, away: 0, used: most };

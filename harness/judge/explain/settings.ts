@@ -39,7 +39,9 @@ export interface ExplainedSetting {
 export async function explainedSystem(system: System, today: Values): Promise<ExplainedSetting> {
   const { settings } = await settingsOfSystem(system, today, Number.POSITIVE_INFINITY);
   return {
-    ...{ kind: 'system', title: system.title, settings },
+    kind: 'system',
+    title: system.title,
+    settings,
     ...(system.transport === 'stream' && { repeats: true }),
     against: () => [],
   };

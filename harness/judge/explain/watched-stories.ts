@@ -53,7 +53,8 @@ export function* watchedStories(
   const byPeer = Map.groupBy(events.filter(endsSuspicion), ({ peer }) => peer);
   const gaps = gapsByClock(recording, isNewest ? NEVER : undefined);
   for (const [i, observation] of observationsIn(steady).entries()) {
-    const [{ link, until }, next] = [stays[i]!, stays[i + 1]];
+    const { link, until } = stays[i]!;
+    const next = stays[i + 1];
     const again = next?.link === link ? clockTime(recording.clock, next.from) : undefined;
     const returns = byPeer.get(link.from) ?? [];
     const stay: Stay = {
@@ -67,7 +68,8 @@ export function* watchedStories(
       told: returns
         .filter((one) => one.what === 'false positive' && gaps.some((gap) => reachesInto(one, gap)))
         .map(({ at, silence }) => ({
-          ...{ from: at - silence, until: at },
+          from: at - silence,
+          until: at,
           byToday: watched !== undefined && at >= watched.from && at < watched.until,
         })),
     };
@@ -88,7 +90,10 @@ function storiesOf(stay: Stay, interval: Ms): PeerStory[] {
     const { isScored, isEarly } = scoredIn(life.at, heard);
     heard += life.at.length;
     return {
-      ...{ ...life, met: [], time, isScored },
+      ...life,
+      met: [],
+      time,
+      isScored,
       ...(next
         ? { ending: 'restarted', after: { what: 'heard again', until: time(next.at[0]!) } }
         : endOf(stay, life.at.at(-1)!, interval)),

@@ -23,7 +23,8 @@ test('checks each threshold for the candidates that its tags select', async () =
     },
   });
   const { checks } = result;
-  const [fast, slow] = ['fixed timeout=150ms', 'fixed timeout=300ms'];
+  const fast = 'fixed timeout=150ms';
+  const slow = 'fixed timeout=300ms';
   const akka = 'akka minStd=10ms firstEstimate=100ms pause=0ms';
   // 24 crashes: the median of the slow one is about 250 ms, and its upper bound more than 252 ms
   expect(verdictsOf(checks, 'detection_time{detector:fixed} p(50) < 252ms')).toEqual([
@@ -50,8 +51,13 @@ test('checks each threshold for the candidates that its tags select', async () =
   // metrics that can be compared with a baseline; counts cannot
   const metrics = checks.filter(({ row }) => row === slow).map(({ measured }) => measured?.metric);
   expect(metrics).toEqual([
-    ...['detection_time_p50', 'detection_time_p99', 'detection_time_p50', 'false_positive_rate'],
-    ...['false_positive_rate', undefined, 'query_accuracy'],
+    'detection_time_p50',
+    'detection_time_p99',
+    'detection_time_p50',
+    'false_positive_rate',
+    'false_positive_rate',
+    undefined,
+    'query_accuracy',
   ]);
   const rate = checks.find(({ condition }) => condition === 'false_positive_rate < 1/h')!;
   expect(rate).toMatchObject({
@@ -109,9 +115,9 @@ test('no false positives prove less if one fault affects many pairs at once', as
     const { result } = await scoreTrials(given, { detectors: slow });
     return result.checks.map(({ verdict, why }) => [verdict, why]);
   };
-  const [[alone]] = [await verdicts([])];
+  const [alone] = await verdicts([]);
   expect(alone![0]).toBe('pass');
-  const [[all]] = [await verdicts([{ fault: 'partition', kind: 'hold', at: '5s', for: '1ms' }])];
+  const [all] = await verdicts([{ fault: 'partition', kind: 'hold', at: '5s', for: '1ms' }]);
   expect(all![0]).toBe('inconclusive');
   expect(all![1]).toMatch(/^none in 1 link-minute; .* the check would pass with \d/);
 });

@@ -262,7 +262,12 @@ export function brokenChecks(
       .filter((threshold) => appliesTo(threshold, row))
       .map((threshold) => ({ ...headOf(threshold, row), ...failed })),
     ...expectations.map(({ text, where, level, phase }) => ({
-      ...{ condition: text, kind: 'expectation' as const, where, level, row: row.label, phase },
+      condition: text,
+      kind: 'expectation' as const,
+      where,
+      level,
+      row: row.label,
+      phase,
       ...failed,
     })),
   ];

@@ -194,7 +194,8 @@ function countOf(stretches: readonly Stretch[]): number {
  * @param more stretches with earlier deadlines than `fewer`
  */
 function isCliff(more: readonly Stretch[], fewer: readonly Stretch[]): boolean {
-  const [count, kept] = [countOf(more), countOf(fewer)];
+  const count = countOf(more);
+  const kept = countOf(fewer);
   if (count <= FACTOR * kept) return false;
   const { clustering } = rateEstimate(more);
   return clustering !== null && surelyAtMost(1 / FACTOR, kept / count, count / clustering);

@@ -3,7 +3,8 @@ import type { Figures } from '../../base/result.ts';
 import { noticedSockets } from './closed-sockets.ts';
 
 const row = (label: string, typical: number | null, modelOf?: string) => ({
-  ...{ label, figures: { typical } as Figures },
+  label,
+  figures: { typical } as Figures,
   ...(modelOf !== undefined && { modelOf }),
 });
 

@@ -28,7 +28,8 @@ export function disagreementIn(
   definition: DetectorDefinition,
   { params }: Candidate,
 ): Disagreement {
-  let [liveOnly, replayedOnly] = [0, 0];
+  let liveOnly = 0;
+  let replayedOnly = 0;
   if (trial.cluster === 'simulated' || trial.end.how === 'failed') return { liveOnly, replayedOnly };
   for (const pair of pairs) {
     const { observation, fresh } = pair;
@@ -51,7 +52,9 @@ function exactFlips(changes: readonly OpinionChange[], until: Ms): readonly Ms[]
 
 /** How many instants two sorted lists share. */
 function countMatches(a: readonly Ms[], b: readonly Ms[]): number {
-  let [count, i, k] = [0, 0, 0];
+  let count = 0;
+  let i = 0;
+  let k = 0;
   while (i < a.length && k < b.length) {
     const apart = a[i]! - b[k]!;
     if (Math.abs(apart) <= TOLERANCE) {

@@ -31,7 +31,8 @@ test('the rounded times of long runs change quantiles by less than a fifth of wh
   for (const score of scorer.score(await simulated(long)).candidates) {
     const times = score!.whole.crashes.map(({ time }) => time);
     expect(times.length).toBeGreaterThan(1000);
-    const [exact, rounded] = [curveWith(times, times.length), curveWith(times, 0)];
+    const exact = curveWith(times, times.length);
+    const rounded = curveWith(times, 0);
     for (const share of [0.5, 0.9, 0.99]) {
       const { low, high } = quantileInterval(exact, share);
       const change = Math.abs(detectionQuantile(rounded, share)! - detectionQuantile(exact, share)!);

@@ -52,10 +52,14 @@ export function worthOf({ views, squares }: Events): number {
 }
 
 const noEvents = () => ({
-  ...{ count: 0, views: 0, squares: 0 },
+  count: 0,
+  views: 0,
+  squares: 0,
   /** Most events have one observer, who is the first and the last. */
   alone: new DetectionTally(),
-  ...{ times: new DetectionTally(), first: new DetectionTally(), last: new DetectionTally() },
+  times: new DetectionTally(),
+  first: new DetectionTally(),
+  last: new DetectionTally(),
 });
 
 export class EventTally extends Tallies<ReturnType<typeof noEvents>> {

@@ -20,7 +20,10 @@ function trial(index: number): ScopeScore {
   const observedTime = amounts(1000).map((time) => time + random.float());
   return {
     ...NO_SUMS,
-    ...{ planned: 2, observedTime: 1000 * random.float(), suspected: random.float(), blocks: BLOCKS },
+    planned: 2,
+    observedTime: 1000 * random.float(),
+    suspected: random.float(),
+    blocks: BLOCKS,
     crashes,
     unreachable: [[{ cut: 5, time: random.float(), seen: true }]],
     retrust: [],

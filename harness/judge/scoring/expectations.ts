@@ -109,7 +109,8 @@ export function judgeExpectation(
 }
 
 const noTrials = () => ({
-  ...{ relevant: 0, kept: 0 },
+  relevant: 0,
+  kept: 0,
   first: undefined as { readonly trial: number; readonly violation: string } | undefined,
 });
 

@@ -85,7 +85,8 @@ function strokeOf(events: readonly FaultEvent[], members: number): Pick<Failover
   if (struck.length > 0) return { kind: 'paused', ...node };
   const cut = effects.flatMap((effect) => linksCutBy(effect));
   const isolated = [...new Set(cut.map(({ from }) => from))].filter((one) => {
-    const [out, back] = [cut.filter(({ from }) => from === one), cut.filter(({ to }) => to === one)];
+    const out = cut.filter(({ from }) => from === one);
+    const back = cut.filter(({ to }) => to === one);
     return out.length === members - 1 && back.length === members - 1;
   });
   return isolated.length === 1 ? { kind: 'isolated', node: isolated[0]! } : { kind: 'other' };

@@ -78,10 +78,8 @@ async function scoreSimulated(given: Partial<ScenarioInput>, name: string): Prom
 
 test('a crash that one observer did not notice is unnoticed', () => {
   const [row] = result.scenarios[0]!.rows;
-  const [one, other] = [
-    withCrashes(row!, [[100, 200], [300]]),
-    withCrashes(row!, [[null, 900], [400, 500], [null]]),
-  ];
+  const one = withCrashes(row!, [[100, 200], [300]]);
+  const other = withCrashes(row!, [[null, 900], [400, 500], [null]]);
   expect(one.figures).toMatchObject({ crashes: 2, typical: 200, slowest: 300, unnoticed: 0 });
   expect(other.figures).toMatchObject({ crashes: 3, typical: 900, slowest: 900, unnoticed: 2 });
   expect(sumOf([one, other])).toMatchObject({ crashes: 5, typical: 400, slowest: 900, unnoticed: 2 });

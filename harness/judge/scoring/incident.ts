@@ -85,7 +85,12 @@ export function incidentOf(
   const { next: silence, deadline } = heartbeats.at(-1)!;
   const allowed = suspected === undefined ? deadline : wholeMicroseconds(suspected - at[row]!);
   return {
-    ...{ kind, peer: link.from, observer: link.to, at: wholeMicroseconds(at[row]!), allowed, silence },
+    kind,
+    peer: link.from,
+    observer: link.to,
+    at: wholeMicroseconds(at[row]!),
+    allowed,
+    silence,
     interval,
     cause:
       (kind === 'slow detection' ? learned(life, deadlines, row, memory) : undefined) ??
@@ -140,8 +145,13 @@ function incidentOfOpinion(life: LifeStory, { from, until }: Span, interval: Ms)
   const since = from - REASON * interval;
   const [longest] = meetings(life, since, from).sort((a, b) => b.until - b.from - (a.until - a.from));
   return {
-    ...{ kind: 'false positive', peer: life.link.from, observer: life.link.to, at: wholeMicroseconds(from) },
-    ...{ allowed: null, silence: wholeMicroseconds(until - from), interval },
+    kind: 'false positive',
+    peer: life.link.from,
+    observer: life.link.to,
+    at: wholeMicroseconds(from),
+    allowed: null,
+    silence: wholeMicroseconds(until - from),
+    interval,
     cause: longest ?? { what: 'unknown' },
     heartbeats: [],
   };
@@ -211,7 +221,8 @@ function stoodStill({ at, seq, sentAt, time, ownInterval }: LifeStory, row: numb
   if (first === row || ownInterval !== undefined) return false;
   // arrivals replace missing send times
   if (sentAt[row] === at[row] && sentAt[row + 1] === at[row + 1]) return false;
-  const [from, next] = [at[row]!, at[row + 1]!];
+  const from = at[row]!;
+  const next = at[row + 1]!;
   if (time && time(next) - time(from) > next - from + 1) return false;
   const interval = (sentAt[row]! - sentAt[first]!) / (seq[row]! - seq[first]!);
   const late = (i: number): Ms => sentAt[i + 1]! - sentAt[i]! - interval * (seq[i + 1]! - seq[i]!);
@@ -231,12 +242,17 @@ function learned(
   let length = 0;
   for (let i = Math.max(0, row - memory); i < row; i++) {
     const gap = at[i + 1]! - at[i]!;
-    if (gap > length) [longest, length] = [i, gap];
+    if (gap > length) {
+      longest = i;
+      length = gap;
+    }
   }
   const before = deadlines[longest]! - at[longest]!;
   if (length === 0 || before >= deadlines[row]! - at[row]!) return undefined;
   return {
-    ...{ what: 'learned', at: wholeMicroseconds(at[longest]!), length: wholeMicroseconds(length) },
+    what: 'learned',
+    at: wholeMicroseconds(at[longest]!),
+    length: wholeMicroseconds(length),
     before: wholeMicroseconds(Math.max(0, before)),
     ...(Number.isFinite(memory) && { memory }),
   };

@@ -2,7 +2,8 @@ import { expect, test } from 'vitest';
 import { Lateness, sumOfLateness } from './lateness.ts';
 
 test('what was on time counts as 0 in quantiles, also after adding up', () => {
-  const [a, b] = [new Lateness(), new Lateness()];
+  const a = new Lateness();
+  const b = new Lateness();
   for (const late of [0, 30, 0]) a.add(late);
   for (const late of [10, 0]) b.add(late);
   const sum = sumOfLateness([a, b]);

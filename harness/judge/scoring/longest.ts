@@ -64,7 +64,10 @@ export class LongestTally {
 
   /** @param parts of later trials */
   join({ lasted, longest }: LongestParts): void {
-    if (lasted > this.#lasted) [this.#lasted, this.longest] = [lasted, longest ?? this.longest];
+    if (lasted > this.#lasted) {
+      this.#lasted = lasted;
+      this.longest = longest ?? this.longest;
+    }
   }
 
   #incident(story: PeerStory, mistake: LongestMistake, interval: Ms): Incident {
@@ -84,6 +87,8 @@ function upTo(story: PeerStory, rows: number): PeerStory {
   const { at, seq, sentAt } = story;
   return {
     ...story,
-    ...{ at: at.subarray(0, rows), seq: seq.subarray(0, rows), sentAt: sentAt.subarray(0, rows) },
+    at: at.subarray(0, rows),
+    seq: seq.subarray(0, rows),
+    sentAt: sentAt.subarray(0, rows),
   };
 }

@@ -39,7 +39,10 @@ test('one row adds a metric to results, thresholds, comparisons and targets', as
   const cwd = temporaryFolder();
   const flatline = async (...args: readonly string[]): Promise<string> => {
     const { stdout, stderr } = await execaNode(join(copy, 'harness/app/cli/bin.ts'), args, {
-      ...{ cwd, nodeOptions: ['--conditions=flatline-source'], reject: false, stdin: 'ignore' },
+      cwd,
+      nodeOptions: ['--conditions=flatline-source'],
+      reject: false,
+      stdin: 'ignore',
       timeout: 90_000,
     });
     expect(stdout, stderr).not.toBe('');

@@ -225,13 +225,12 @@ prop.prop([
     .map((f) => [...f].sort((a, b) => a - b)),
 ])('query accuracy = 1 − false positive rate × mean duration', (flips) => {
   const score = scoreObservation(...view(flips));
-  const [observedTime, suspected, count] = [
-    total(score.observedTime),
-    total(score.suspected),
-    score.falsePositives.length,
-  ];
+  const observedTime = total(score.observedTime);
+  const suspected = total(score.suspected);
+  const count = score.falsePositives.length;
   if (count === 0) return;
-  const [rate, duration] = [count / observedTime, suspected / count];
+  const rate = count / observedTime;
+  const duration = suspected / count;
   expect(1 - suspected / observedTime).toBeCloseTo(1 - rate * duration, 12);
 });
 
@@ -242,7 +241,8 @@ prop.prop([
   fc.uniqueArray(fc.integer({ min: 100, max: END }), { minLength: 2, maxLength: 2 }),
   fc.integer({ min: 50, max: END }),
 ])('the score of a phase follows from that of all scored time', (flips, edges, crash) => {
-  const [from, until] = [Math.min(...edges), Math.max(...edges)];
+  const from = Math.min(...edges);
+  const until = Math.max(...edges);
   const truth = { lives: crashAt(crash), blocked: [{ from: 400, until: 450 }] };
   const [part, opinion] = view(flips, truth, { scored: [{ from, until }] });
   const derived = scorePart(part, opinion, scoreObservation(...view(flips, truth)));

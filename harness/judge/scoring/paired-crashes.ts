@@ -55,7 +55,8 @@ export function timePairing(
   const times: [number, number][] = [];
   const byTrial = new Map<number, { a: number; b: number }>();
   for (const [key, crash] of a) {
-    const [timeA, timeB] = [timeOf(crash), timeOf(b.get(key))];
+    const timeA = timeOf(crash);
+    const timeB = timeOf(b.get(key));
     if (timeA === undefined || timeB === undefined) continue;
     times.push([timeA, timeB]);
     const sofar = byTrial.get(crash.trial);

@@ -18,7 +18,10 @@ const noticedBy = (crashed: string, judges: object, opinions: Readonly<Record<st
     observations: names
       .filter((to) => to !== crashed)
       .map((to) => ({
-        ...{ link: { from: crashed, to }, life: 0, from: 0, until: 9000 },
+        link: { from: crashed, to },
+        life: 0,
+        from: 0,
+        until: 9000,
         opinions: [
           [{ state: 'trust', at: 0 }, ...(opinions[to] ? [{ state: 'suspect', at: opinions[to] }] : [])],
         ],

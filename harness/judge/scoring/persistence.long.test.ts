@@ -144,7 +144,10 @@ ${more}`;
   const both = (more?: string) =>
     run(
       { 'test.yaml': scenario(more), 'grudge.ts': GRUDGE },
-      ...['-d', './grudge.ts:forgives=false|true', '--trials', '20'],
+      '-d',
+      './grudge.ts:forgives=false|true',
+      '--trials',
+      '20',
     );
 
   test('has fewer false positives and faster detection, but is never the best', async () => {

@@ -22,7 +22,11 @@ export function plainRow(
 ): PlainRow {
   const { crashes, columns, cluster, persistent, longestPersistent } = evidence;
   return {
-    ...{ label, detector, title, params, phases },
+    label,
+    detector,
+    title,
+    params,
+    phases,
     metrics: metricsOf(evidence, detectorMetrics),
     detection: visibleSteps(curveIn(crashes)),
     crashes: crashes.count,
@@ -44,8 +48,15 @@ export function recordedRow({ label, detector, title, params }: RowName, setting
     metric.replayed?.(setting, aggregate) ?? NOTHING,
   ]);
   return withFigures({
-    ...{ label, detector, title, params, metrics: Object.fromEntries(metrics) },
-    ...{ detection: [], crashes: 0, views: 0, phases: [] },
+    label,
+    detector,
+    title,
+    params,
+    metrics: Object.fromEntries(metrics),
+    detection: [],
+    crashes: 0,
+    views: 0,
+    phases: [],
   });
 }
 
@@ -170,8 +181,15 @@ export function metricsOf(evidence: Evidence, metrics: typeof detectorMetrics): 
 export function brokenRow({ label, detector, title, params }: RowName, error: string): Row {
   const none: Estimate = { ...NOTHING, note: 'the detector threw an error' };
   return withFigures({
-    ...{ label, detector, title, params, error },
+    label,
+    detector,
+    title,
+    params,
+    error,
     metrics: Object.fromEntries(detectorMetrics.map(({ id }) => [id, none])),
-    ...{ detection: [], crashes: 0, views: 0, phases: [] },
+    detection: [],
+    crashes: 0,
+    views: 0,
+    phases: [],
   });
 }

@@ -98,7 +98,8 @@ function faultsTooShort(limit: Threshold, planned: PlannedTrials): string | unde
     scoredFaults(plan, limit.tags.phase)[kind].map(({ from, until }) => until - from),
   );
   if (lengths.length === 0 || greatest(lengths) >= limit.value) return undefined;
-  const [longest, wanted] = [showDuration(greatest(lengths)), showDuration(limit.value)];
+  const longest = showDuration(greatest(lengths));
+  const wanted = showDuration(limit.value);
   return `${limit.text} allows more time than the ${kind} last (at most ${longest}), so a detector that needs more than ${longest} cannot pass. To test the limit itself, ${words.lengthen(wanted)}.`;
 }
 

@@ -85,7 +85,11 @@ async function tallies(trialCount: number, indexes: readonly number[]) {
         checks: all.map((one) => one.checks(checks)),
         evidence: all.map((one) => one.evidence),
         overhead: overhead.overhead(sumOfLateness(all.map(({ lateness }) => lateness))),
-        ...{ description: description.describe(body), deliveries, control, longestFault, trialCount },
+        description: description.describe(body),
+        deliveries,
+        control,
+        longestFault,
+        trialCount,
       };
     },
   };

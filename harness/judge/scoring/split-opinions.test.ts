@@ -13,7 +13,8 @@ function cluster(seed: number) {
   const time = () => random.below(END);
   return ['a', 'b'].flatMap((peer) =>
     ['x', 'y', 'z'].map((observer) => {
-      const [from, until] = [time() % 5, END - (time() % 10)];
+      const from = time() % 5;
+      const until = END - (time() % 10);
       const flips = Array.from({ length: time() % 5 }, time).sort((a, b) => a - b);
       return { peer, observer, from, until, opinion: new Timeline('trust', flips) };
     }),

@@ -19,7 +19,8 @@ export function splitOpinions(
     // those without an observation trust the peer
     const isWatchedByAll = pairs[ofPeer[0]!]!.truth.watched === undefined;
     const quiet = quietPairs !== undefined && isWatchedByAll ? nodes.length - 1 - observers.size : 0;
-    const [suspicions, lives] = [new Edges(), new Edges()];
+    const suspicions = new Edges();
+    const lives = new Edges();
     for (const i of ofPeer) {
       const { truth, observation } = pairs[i]!;
       const { observed, watched } = truth;
@@ -59,7 +60,8 @@ function eachSpan(
   holds: (first: number, second: number) => boolean,
   found: (from: Ms, until: Ms) => void,
 ): void {
-  const [one, other] = [new OpenSpans(first), new OpenSpans(second)];
+  const one = new OpenSpans(first);
+  const other = new OpenSpans(second);
   let since: Ms | undefined;
   while (one.next < Number.POSITIVE_INFINITY) {
     const at = Math.min(one.next, other.next);

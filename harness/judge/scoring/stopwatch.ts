@@ -58,8 +58,15 @@ export function outageResult(recording: StopwatchRecording, folder: string): Out
   const figures = figuresOfTries(recording, journal, names.length > 0 ? names : [undefined]);
   const [first, ...others] = figures.settings;
   return {
-    ...{ schema: OUTAGE_SCHEMA, flatline, date, commands, ...(system && { system }) },
-    ...{ pace, patience, ...figures, reasons },
+    schema: OUTAGE_SCHEMA,
+    flatline,
+    date,
+    commands,
+    ...(system && { system }),
+    pace,
+    patience,
+    ...figures,
+    reasons,
     checks: figures.settings.flatMap((setting) => checksOf(setting, recording)),
     comparisons: others.map((other) => compareTries([first!.name!, first!], [other.name!, other])),
   };

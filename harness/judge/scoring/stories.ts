@@ -62,7 +62,9 @@ export function storiesOf(trial: RecordedTrial, pair: Pair): PeerStory[] {
     const hasCrashed = crashes.some((crash) => crash >= life.at[0]! && crash <= life.until);
     return {
       ...life,
-      ...{ trial: plan.trialIndex, phase: checkPhase(plan, link), met },
+      trial: plan.trialIndex,
+      phase: checkPhase(plan, link),
+      met,
       ...(isImplied && { isImplied }),
       ...(ownInterval !== undefined && { ownInterval }),
       ...(hasCrashed && { ending: 'gone' }),

@@ -110,7 +110,8 @@ function joinedStretch(stretches: readonly Stretch[], most: number): Stretch {
 
 function sumOfStretches(a: Stretch, b: Stretch): Stretch {
   const cells = (what: keyof Stretch): number[] => {
-    const [one, other] = [amountsOf(a, what), amountsOf(b, what)];
+    const one = amountsOf(a, what);
+    const other = amountsOf(b, what);
     const longer = one.length > other.length ? one : other;
     return longer.map((_, i) => wholeMicroseconds((one[i] ?? 0) + (other[i] ?? 0)));
   };

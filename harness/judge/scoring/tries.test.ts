@@ -25,7 +25,11 @@ async function tryWith(
   const path = join(temporaryFolder(), 'writes.journal');
   const journal = new JournalWriter(path);
   const loop = new WriteLoop({
-    ...{ clock, journal, pace: PACE, patience, atOnce: 20 },
+    clock,
+    journal,
+    pace: PACE,
+    patience,
+    atOnce: 20,
     write: async () => {
       const [after, isStored] = server(clock.now());
       await elapsed(clock, after);

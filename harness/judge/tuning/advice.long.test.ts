@@ -21,9 +21,16 @@ function recording(time: number, silence?: { every: number; length: number }, in
 async function advice(trace: Trace, name: string, targets: readonly string[] = [], values: Values = {}) {
   const system = systems[name]!;
   return advise({
-    ...{ trace, file: 'a.fltrace', name, system, today: { ...defaultsOf(system), ...values } },
+    trace,
+    file: 'a.fltrace',
+    name,
+    system,
+    today: { ...defaultsOf(system), ...values },
     targets: parseTargets(targets),
-    ...{ jobs: 2, cache: undefined, stop: new AbortController().signal, progress: () => undefined },
+    jobs: 2,
+    cache: undefined,
+    stop: new AbortController().signal,
+    progress: () => undefined,
   });
 }
 

@@ -33,7 +33,10 @@ function judged(setting: Setting, today: Setting, isJudged: boolean): Option<Set
     more: 2,
     typical: known(setting.typical),
     slowest: unnoticed > 0 ? Number.POSITIVE_INFINITY : known(setting.slowest),
-    ...{ falsePositives, rate: setting.perHour, wrong, wrongIfLonger: wrong },
+    falsePositives,
+    rate: setting.perHour,
+    wrong,
+    wrongIfLonger: wrong,
     changed: setting === today ? 0 : detector === today.detector ? 1 : 2,
     distance: 0,
   };

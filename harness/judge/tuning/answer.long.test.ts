@@ -19,7 +19,8 @@ function replayed(system: System, values: Values, network: string): number {
   // the answer leaves out that TCP can also lose what it sends again
   const flags = { model: network, interval: `${interval}ms`, tcp, ...(tcp && { loss: '0%' }) };
   const { model: heartbeats } = readModel(flags);
-  let [deadline, count] = [Number.POSITIVE_INFINITY, 0];
+  let deadline = Number.POSITIVE_INFINITY;
+  let count = 0;
   const making = generate(heartbeats, (30 * DAY) / interval, { from: 'a', to: 'b' }, new Rng(5), {
     heard(seq, sentAt, at) {
       if (at > deadline) count++;

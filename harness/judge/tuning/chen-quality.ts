@@ -85,9 +85,11 @@ function areaUnder(f: (x: number) => number, from: number, to: number, scale: nu
   if (!(to > from)) return 0;
   const tolerance = PRECISION * scale * f(0);
   const refine = (a: number, b: number, fa: number, fm: number, fb: number, depth: number): number => {
-    const [m, width] = [(a + b) / 2, b - a];
+    const m = (a + b) / 2;
+    const width = b - a;
     if (fa === fb) return width * fa;
-    const [fl, fr] = [f((a + m) / 2), f((m + b) / 2)];
+    const fl = f((a + m) / 2);
+    const fr = f((m + b) / 2);
     const coarse = (width / 6) * (fa + 4 * fm + fb);
     const fine = (width / 12) * (fa + 4 * fl + 2 * fm + 4 * fr + fb);
     if (depth === 0 || Math.abs(fine - coarse) <= tolerance) return fine;

@@ -83,7 +83,8 @@ describe('qualityOf', () => {
     const arrivals = Array.from({ length: sent }, (_, i) =>
       random.float() < loss ? Number.POSITIVE_INFINITY : i * interval + random.exponential(mean),
     );
-    let [falsePositives, suspected] = [0, 0];
+    let falsePositives = 0;
+    let suspected = 0;
     // backwards: the first arrival of this heartbeat or a later one
     let there = Number.POSITIVE_INFINITY;
     for (let i = sent - 1; i >= 100; i--) {

@@ -18,7 +18,8 @@ const observations = fc
     maxLength: 40,
   })
   .map((list): SenderLife => {
-    let [seq, at] = [0, 0];
+    let seq = 0;
+    let at = 0;
     const beats = list.map(({ skip, late }) => {
       seq += skip;
       at = Math.max(at, seq * INTERVAL + late);
@@ -112,7 +113,8 @@ describe.each([
       const sorted = [...seen].sort((a, b) => a - b);
       for (const share of [0.25, 0.5, 0.9]) {
         // between two detection times, any value is a valid quantile
-        const [low, high] = [Math.ceil(share * seen.length) - 1, Math.floor(share * seen.length)];
+        const low = Math.ceil(share * seen.length) - 1;
+        const high = Math.floor(share * seen.length);
         const quantile = quantileOf(mixture, share);
         expect(quantile).toBeGreaterThanOrEqual(sorted[low]! - 1.01);
         expect(quantile).toBeLessThanOrEqual(sorted[Math.min(high, seen.length - 1)]! + 1.01);

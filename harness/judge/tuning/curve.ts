@@ -101,7 +101,9 @@ export class Curve {
   /** A heartbeat that missed the deadline of one margin missed those of all lower ones. */
   #settle(block: number | undefined): void {
     const many = this.margins.length;
-    let [broken, gaps, spreads] = [0, 0, 0];
+    let broken = 0;
+    let gaps = 0;
+    let spreads = 0;
     for (let margin = many - 1; margin >= 0 && block !== undefined; margin--) {
       broken += this.#broken[margin + 1]!;
       gaps += this.#gaps[margin + 1]!;

@@ -162,7 +162,8 @@ class Distribution {
   constructor(mixture: readonly Part[], range: Ms) {
     this.#step = range / STEPS;
     for (const part of mixture) this.#add(part);
-    let [now, slope] = [0, 0];
+    let now = 0;
+    let slope = 0;
     for (let i = 0; i <= STEPS; i++) {
       now += slope + this.#jumps[i]!;
       slope += this.#slopes[i]!;
@@ -195,7 +196,8 @@ class Distribution {
 
   /** The time up to which that weight lies; undefined beyond the range. */
   timeOf(weight: number): Ms | undefined {
-    let [low, high] = [0, STEPS];
+    let low = 0;
+    let high = STEPS;
     if (this.within[STEPS]! < weight) return undefined;
     if (this.within[0]! >= weight) return 0;
     while (high - low > 1) {
@@ -203,7 +205,8 @@ class Distribution {
       if (this.within[middle]! >= weight) high = middle;
       else low = middle;
     }
-    const [below, above] = [this.within[low]!, this.within[high]!];
+    const below = this.within[low]!;
+    const above = this.within[high]!;
     return this.#step * (low + (weight - below) / (above - below));
   }
 }

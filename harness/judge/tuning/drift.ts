@@ -15,7 +15,8 @@ export function withoutDrift(life: SenderLife): SenderLife {
   const { at, sentAt } = life;
   const part = Math.floor(PART * at.length);
   if (part < FEWEST) return life;
-  const [first, last] = [fastest(life, 0, part), fastest(life, at.length - part, at.length)];
+  const first = fastest(life, 0, part);
+  const last = fastest(life, at.length - part, at.length);
   const change = last.delay - first.delay;
   const rate = change / (last.at - first.at);
   if (Math.abs(change) < LEAST || Math.abs(rate) > MOST) return life;

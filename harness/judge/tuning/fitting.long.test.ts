@@ -17,7 +17,8 @@ test.each(adjustable)('%s outlasts a long silence, or refuses what that takes', 
   const perHeartbeat = Math.ceil(own.interval / interval);
   // far longer than it tolerates today
   const lost = Math.ceil((4 * toleratedBy(holder ?? own)) / interval) + 2 * perHeartbeat;
-  const [from, count] = [500 * perHeartbeat, 1000 * perHeartbeat + lost];
+  const from = 500 * perHeartbeat;
+  const count = 1000 * perHeartbeat + lost;
   const beats = steady(count, interval, (seq) => (seq > from && seq <= from + lost ? null : 1));
   const recording = new SystemRecording(traceOf([observationOf(beats)], { about: { interval } }), 'a');
   const found = patientValues(system, today, recording, SPARE);

@@ -52,7 +52,9 @@ function deciderOf(system: System, values: Values, recording: SystemRecording) {
   return recording.holderIn(model) ?? model;
 }
 
-const [LEAST_FACTOR, MOST_FACTOR, HALVINGS] = [1 / 64, 4096, 20];
+const LEAST_FACTOR = 1 / 64;
+const MOST_FACTOR = 4096;
+const HALVINGS = 20;
 
 /** The shortest values that tolerate a silence: with another main setting, with another second one, and with both. */
 function outlasting(system: System, today: Values, recording: SystemRecording, silence: Ms): Values[] {
@@ -74,7 +76,8 @@ function outlasting(system: System, today: Values, recording: SystemRecording, s
     // a short lease can leave its holder less than no time
     const tolerates = (factor: number): boolean =>
       isPossible(deciderAt(factor)) && toleratedBy(deciderAt(factor)) > silence;
-    let [less, enough] = [LEAST_FACTOR, MOST_FACTOR];
+    let less = LEAST_FACTOR;
+    let enough = MOST_FACTOR;
     // detectors have limits of their own
     while (enough > 1 && !isPossible(deciderAt(enough))) enough /= 2;
     // nor does each setting decide
@@ -140,7 +143,8 @@ function valueAt(
     return time === null ? [] : [{ value: values[main]!, time }];
   });
   const next = points.findIndex(({ time }) => time > target.value);
-  const [a, b] = [points[next - 1], points[next]];
+  const a = points[next - 1];
+  const b = points[next];
   if (a && b) return a.value + ((b.value - a.value) * (target.value - a.time)) / (b.time - a.time);
   // beyond those that were tried, times grow with the value
   const nearest = next < 0 ? points.at(-1) : b;

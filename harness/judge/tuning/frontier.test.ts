@@ -75,7 +75,8 @@ describe('frontier', () => {
   );
 
   test('treats times that agree in four digits as equal, and lists a repeated setting once', () => {
-    const [first, second] = [pointOf('a:x=1', 474.1617, 3), pointOf('b:x=1', 474.1618, 3)];
+    const first = pointOf('a:x=1', 474.1617, 3);
+    const second = pointOf('b:x=1', 474.1618, 3);
     expect(frontier([first, second, { ...first }], 'p50')).toEqual([{ point: first, ties: [second] }]);
     expect(beats(pointOf('a', 474.1, 3), first, 'p50')).toBe(true);
   });

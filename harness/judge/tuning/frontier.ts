@@ -43,7 +43,8 @@ export function frontier(points: readonly SettingResult[], by: Quantile): Step[]
 
 /** Whether `a` is nowhere worse than `b`, and better somewhere. */
 export function beats(a: SettingResult, b: SettingResult, by: Quantile): boolean {
-  const [faster, fewer] = [timeOf(b, by) - timeOf(a, by), b.falsePositives - a.falsePositives];
+  const faster = timeOf(b, by) - timeOf(a, by);
+  const fewer = b.falsePositives - a.falsePositives;
   return faster >= 0 && fewer >= 0 && faster + fewer > 0;
 }
 
@@ -186,7 +187,8 @@ export function matched(
 export function thinned(steps: readonly Step[], by: Quantile, most: number): readonly Step[] {
   if (steps.length <= most) return steps;
   const along = places(steps, by);
-  let [many, few] = [0, 1];
+  let many = 0;
+  let few = 1;
   for (let i = 0; i < HALVINGS; i++) {
     const gap = (many + few) / 2;
     if (apart(along, gap).length > most) many = gap;
@@ -216,7 +218,8 @@ function places(steps: readonly Step[], by: Quantile): number[] {
     Math.log(timeOf(point, by)),
     Math.log(point.falsePositives || ZERO_POSITION),
   ]);
-  const [first, last] = [at[0]!, at.at(-1)!];
+  const first = at[0]!;
+  const last = at.at(-1)!;
   const share = (from: number[], to: number[], axis: 0 | 1): number =>
     Math.abs(to[axis]! - from[axis]!) / (Math.abs(last[axis]! - first[axis]!) || 1);
   let along = 0;
@@ -236,7 +239,8 @@ const MIN_LEVELS = 4;
 /** At most `most` round detection times in ms, evenly on a log scale. All settings are fast enough for the last one. */
 export function levels(steps: readonly Step[], by: Quantile, most: number): number[] {
   if (steps.length === 0) return [];
-  const [fastest, slowest] = [timeOf(steps[0]!.point, by), timeOf(steps.at(-1)!.point, by)];
+  const fastest = timeOf(steps[0]!.point, by);
+  const slowest = timeOf(steps.at(-1)!.point, by);
   const scales = SCALES.map((factors) => roundBetween(fastest, slowest, factors));
   const all = scales.find(({ length }) => length >= MIN_LEVELS) ?? scales.at(-1)!;
   const kept = Math.min(most, all.length);

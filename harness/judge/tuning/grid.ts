@@ -236,7 +236,8 @@ function combined(base: Params, axes: readonly [string, readonly unknown[]][]): 
 /** Adds at least `count` values between the lowest and the highest, evenly spaced on a log scale. */
 function dense(grid: readonly number[], count: number, whole: boolean): number[] {
   const positive = grid.filter((value) => value > 0);
-  const [low, high] = [Math.min(...positive), Math.max(...positive)];
+  const low = Math.min(...positive);
+  const high = Math.max(...positive);
   if (!(low < high)) return [...grid];
   const more = Array.from({ length: count }, (_, i) => low * (high / low) ** (i / (count - 1)));
   return [

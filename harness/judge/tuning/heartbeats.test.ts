@@ -9,7 +9,9 @@ const COUNT = 100_000;
 /** With jitter, losses, and now and then a long outage. */
 function life(count: number, round = (ms: number): number => Math.round(1000 * ms) / 1000): SenderLife {
   const random = new Rng(1);
-  const [at, seq, sentAt] = [new Float64Array(count), new Uint32Array(count), new Float64Array(count)];
+  const at = new Float64Array(count);
+  const seq = new Uint32Array(count);
+  const sentAt = new Float64Array(count);
   for (let i = 0, slot = 7; i < count; i++, slot++) {
     if (random.below(100) === 0) slot += random.below(2000) === 0 ? 10_000_000 : random.below(3);
     seq[i] = slot;

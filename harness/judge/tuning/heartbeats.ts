@@ -85,7 +85,8 @@ export class LifeWindow implements SenderLife {
     const end = Math.min(this.#life.heartbeats.count, to + 1);
     if (from < this.#first || end > this.#first + this.#rows.at.length) this.#fetch(from, end);
     this.first = from;
-    const [first, last] = [from - this.#first, end - this.#first];
+    const first = from - this.#first;
+    const last = end - this.#first;
     this.at = this.#rows.at.subarray(first, last);
     this.seq = this.#rows.seq.subarray(first, last);
     this.sentAt = this.#rows.sentAt.subarray(first, last);
@@ -102,7 +103,8 @@ export class LifeWindow implements SenderLife {
     const { heartbeats, longer } = this.#life;
     const { packed, count } = heartbeats;
     if (!packed) return firstFrom(this.show(0, count).at, time);
-    let [low, high] = [0, packed.blocks.length];
+    let low = 0;
+    let high = packed.blocks.length;
     while (high - low > 1) {
       const middle = (low + high) >>> 1;
       if (packed.blocks[middle]!.at / 1000 + (longer?.added[middle] ?? 0) < time) low = middle;
@@ -165,7 +167,8 @@ function lengthenGaps(
   before: Ms,
   into: HeartbeatColumns,
 ): void {
-  let [added, previous] = [before, at[0]!];
+  let added = before;
+  let previous = at[0]!;
   if (into.seq !== seq) into.seq.set(seq);
   for (let i = 0; i < at.length; i++) {
     const arrival = at[i]!;

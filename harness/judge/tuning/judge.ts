@@ -53,7 +53,8 @@ export function judge(
     more: greatest(verdicts.map(moreData)),
     typical: detection.p50 ?? Number.POSITIVE_INFINITY,
     slowest: detection.p99 ?? Number.POSITIVE_INFINITY,
-    ...{ falsePositives, rate },
+    falsePositives,
+    rate,
     wrong: figures.halves!.map((half) => half.falsePositives),
     wrongIfLonger: spare.halves!.map((half) => half.falsePositives),
   };
@@ -181,7 +182,9 @@ export function judgeValues(
     return {
       ...option,
       setting: {
-        ...{ values, changes: Object.fromEntries(changes), figures: figures[i]! },
+        values,
+        changes: Object.fromEntries(changes),
+        figures: figures[i]!,
         ...(verdict && { verdict }),
         verdicts,
         ...(barely && { barely }),

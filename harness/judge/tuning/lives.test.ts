@@ -40,7 +40,9 @@ test('what arrived together after a pause stays together', () => {
 
 test('what nodes tell one another of a crashed node is no heartbeat of it', async () => {
   const { trial } = await tryPattern('gossip', {
-    ...{ nodes: 12, length: 80, delay: '1ms' },
+    nodes: 12,
+    length: 80,
+    delay: '1ms',
     faults: [{ fault: 'crash', node: 'n2', at: '20s', for: '30s' }],
   });
   const { lives } = trial.nodes.find(({ id }) => id === 'n2')!;

@@ -12,7 +12,8 @@ const TOLERANCE = 0.05;
 /** Throws if settings that were chosen on the first recording cannot be measured on the other one. */
 export function otherRecording(request: ReplayRequest, first: ReplayInput, named: NamedTrace): Heartbeats {
   const other = heartbeatsFor(request, named);
-  const [wanted, found] = [first.interval, other.input.interval];
+  const wanted = first.interval;
+  const found = other.input.interval;
   if (Math.abs(found / wanted - 1) > TOLERANCE)
     throw new FlatlineError(
       'not-comparable',

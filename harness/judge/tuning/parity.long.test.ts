@@ -14,9 +14,12 @@ import { recommend } from './recommend.ts';
 import { parseTargets } from './targets.ts';
 
 const TARGETS = [
-  ...['query_accuracy > 99.999%', 'query_accuracy > 99%'],
-  ...['detection_time p(99) < 5s', 'detection_time p(99) < 3s'],
-  ...['false_positive_rate < 1/d', 'false_positive_rate < 10/d'],
+  'query_accuracy > 99.999%',
+  'query_accuracy > 99%',
+  'detection_time p(99) < 5s',
+  'detection_time p(99) < 3s',
+  'false_positive_rate < 1/d',
+  'false_positive_rate < 10/d',
 ];
 
 const shared = { jobs: 1, cache: undefined, stop: new AbortController().signal, progress: () => undefined };
@@ -61,7 +64,11 @@ test.each([
       today: defaultsOf(system),
     });
     const { decision, rows, recommended } = await recommend({
-      ...{ ...shared, ...source, targets, thresholds: 2, folder: '.' },
+      ...shared,
+      ...source,
+      targets,
+      thresholds: 2,
+      folder: '.',
       detectors: typedDetectors(['akka', 'fixed'], '.'),
       ...(await settingsInUse(['system:akka'], '.')),
     });

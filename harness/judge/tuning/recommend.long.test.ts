@@ -45,8 +45,13 @@ test('lists today’s settings, the best change of each, then the best setting o
   );
   const { rows, recommended } = result;
   expect(rows.map(({ today, change }) => (today ? 'today' : change && 'change'))).toEqual([
-    ...['today', 'today', 'change', 'change'],
-    ...[undefined, undefined, undefined],
+    'today',
+    'today',
+    'change',
+    'change',
+    undefined,
+    undefined,
+    undefined,
   ]);
   expect(rows.slice(0, 2).map(({ point }) => point.spec)).toEqual(['fixed:timeout=15s', 'fixed:timeout=25s']);
   expect(new Set(rows.slice(4).map(({ point }) => point.detector))).toEqual(

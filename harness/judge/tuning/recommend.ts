@@ -57,7 +57,9 @@ export async function recommend(request: RecommendRequest): Promise<TuneResult> 
     changes: [...systems.flatMap(({ table }) => table.rows.slice(1)), ...detectors.changes],
     // no system can take the detector of another one
     others: systems.length > 0 && request.from.length === 0 ? [] : detectors.others,
-    ...{ ...limitsOf(targets), length, enough: RECORDING },
+    ...limitsOf(targets),
+    length,
+    enough: RECORDING,
   });
   const ofSystems = systems.flatMap(({ table, closest }) => {
     const named = decision === 'no setting' ? closest : chosen;

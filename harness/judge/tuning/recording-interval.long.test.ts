@@ -20,8 +20,16 @@ test.each(adjustable)('a recording as `explain %s` asks for gets an answer', asy
   const recording = new SystemRecording(trace, 'a.fltrace');
   expect(shownBy([recording], system, otherValues(system, today))).toEqual(otherValues(system, today));
   const answer = await advise({
-    ...{ trace, file: 'a.fltrace', name, system, today, targets: [] },
-    ...{ jobs: 1, cache: undefined, stop: new AbortController().signal, progress: () => undefined },
+    trace,
+    file: 'a.fltrace',
+    name,
+    system,
+    today,
+    targets: [],
+    jobs: 1,
+    cache: undefined,
+    stop: new AbortController().signal,
+    progress: () => undefined,
   });
   expect(answer.options.length).toBeGreaterThan(1);
   expect(answer.options[0]!.figures.falsePositives).toBe(0);

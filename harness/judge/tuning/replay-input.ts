@@ -84,13 +84,11 @@ export function prepareReplay(
   }
   const lives = placedLives(trace, every);
   const longest = lives.reduce((most, { heartbeats }) => Math.max(most, heartbeats.count), 0);
-  const [from, until] = [
-    lives.reduce(
-      (first, life) => Math.min(first, life.start + new LifeWindow(life).arrival(0)),
-      Number.POSITIVE_INFINITY,
-    ),
-    lives.reduce((last, { start, until: end }) => Math.max(last, start + end), 0),
-  ];
+  const from = lives.reduce(
+    (first, life) => Math.min(first, life.start + new LifeWindow(life).arrival(0)),
+    Number.POSITIVE_INFINITY,
+  );
+  const until = lives.reduce((last, { start, until: end }) => Math.max(last, start + end), 0);
   const assumed = interval ?? every * trace.about.interval;
   const silence = longestSilence(lives);
   const input = {
@@ -158,7 +156,8 @@ function observedByBlock({ lives, window }: ReplayInput): Ms[] {
 /** The block with which the second half begins. Halves have about the same observed time. */
 export function middleOf(observedTime: readonly Ms[]): number {
   const half = sum(observedTime) / 2;
-  let [block, before] = [0, 0];
+  let block = 0;
+  let before = 0;
   while (before + observedTime[block]! / 2 < half) before += observedTime[block++]!;
   return Math.min(Math.max(1, block), observedTime.length - 1);
 }

@@ -18,7 +18,13 @@ function suspicion(peer: string, at: number, lasted: number): TimedEvent[] {
 function historyWith(after: number, events: readonly TimedEvent[]) {
   const today = { ...defaultsOf(sentinel), 'down-after-milliseconds': after };
   return historyOf(sentinel, today, {
-    ...{ events, length: 1e9, slow: [], failovers: 0, inForce: {}, hasDates: true, epoch: 0 },
+    events,
+    length: 1e9,
+    slow: [],
+    failovers: 0,
+    inForce: {},
+    hasDates: true,
+    epoch: 0,
   });
 }
 
@@ -91,7 +97,10 @@ test('lines that are repeated while a peer is away are about one suspicion', () 
 test('connections of one host are suspected one by one, and new ones replace them', () => {
   const closed = (instance: string, at: number): TimedEvent => ({ ...again(at), instance });
   const { suspicions } = historyWith(10_000, [
-    ...[closed('1', 0), closed('1', 1), closed('2', 1), closed('3', 5000)],
+    closed('1', 0),
+    closed('1', 1),
+    closed('2', 1),
+    closed('3', 5000),
     { peer: 'a', instance: '4', state: 'trust', at: 7000 },
   ]);
   expect(suspicions).toEqual([

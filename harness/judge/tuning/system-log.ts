@@ -162,7 +162,9 @@ function optionsFor(
       const { [setting]: _, ...together } = own.changes;
       return {
         ...own,
-        ...{ setting, value: values[setting]!, noticed: toleratedSilence(system, values) },
+        setting,
+        value: values[setting]!,
+        noticed: toleratedSilence(system, values),
         // the peer was heard again before it was trusted again, so its silence was shorter than the timeout and the suspicion together
         avoided: suspicions.filter(({ lasted }) => lasted !== null && lasted < more).length,
         ...(Object.keys(together).length > 0 && { together }),

@@ -9,15 +9,24 @@ const DAY = 86_400_000;
 const NOON = Date.UTC(2026, 11, 1, 12);
 
 const nearMiss = (at: number, peer = 'db1'): WatchEvent => ({
-  ...{ what: 'near miss', peer, at },
-  ...{ silence: 3120, left: 880, missing: 2 },
+  what: 'near miss',
+  peer,
+  at,
+  silence: 3120,
+  left: 880,
+  missing: 2,
 });
 
 test('events are read back as they were, from a time on', () => {
   const folder = temporaryFolder();
   const note: WatchEvent = {
-    ...{ what: 'note', peer: 'flatline', at: NOON + 2 },
-    ...{ silence: 0, left: 0, missing: 0, text: 'recording again' },
+    what: 'note',
+    peer: 'flatline',
+    at: NOON + 2,
+    silence: 0,
+    left: 0,
+    missing: 0,
+    text: 'recording again',
   };
   const all = [nearMiss(NOON), nearMiss(NOON + 1), note];
   expect(readEvents(folder)).toEqual([]);

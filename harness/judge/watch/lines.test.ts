@@ -91,9 +91,18 @@ describe('kubectl', () => {
 
   test('YAML is read too', () => {
     const yaml = (time: string) => [
-      ...['apiVersion: coordination.k8s.io/v1', 'kind: Lease', 'metadata:', '  name: node-1'],
-      ...['  ownerReferences:', '  - kind: Node', '    name: owner', 'spec:', '  holderIdentity: node-1'],
-      ...['  leaseDurationSeconds: 40', `  renewTime: "2026-12-01T08:00:${time}.000000Z"`, '---'],
+      'apiVersion: coordination.k8s.io/v1',
+      'kind: Lease',
+      'metadata:',
+      '  name: node-1',
+      '  ownerReferences:',
+      '  - kind: Node',
+      '    name: owner',
+      'spec:',
+      '  holderIdentity: node-1',
+      '  leaseDurationSeconds: 40',
+      `  renewTime: "2026-12-01T08:00:${time}.000000Z"`,
+      '---',
     ];
     expect(found([...yaml('01'), ...yaml('11')])).toEqual(['node-1 since 08:00:01', 'node-1']);
   });

@@ -114,12 +114,16 @@ export class PeerWatch {
     falsePositives.forEach((count, i) => {
       this.falsePositives[i]! += count;
     });
-    [this.nearMisses, this.missing, this.closest] = [nearMisses, missing, closest];
+    this.nearMisses = nearMisses;
+    this.missing = missing;
+    this.closest = closest;
   }
 
   forgetCounts(): void {
     this.falsePositives.fill(0);
-    [this.nearMisses, this.missing, this.closest] = [0, 0, undefined];
+    this.nearMisses = 0;
+    this.missing = 0;
+    this.closest = undefined;
   }
 
   /** All that is known of it is when its last heartbeat came. */

@@ -53,7 +53,8 @@ export function earlierWatch(folder: string, date: number, forget: Ms): EarlierW
   const { about, listened, clock, end } = recording;
   const written = new Map(observationsIn(trace).flatMap(lastOf));
   const ends = new Map(events.filter(({ what }) => ENDS.includes(what)).map((one) => [one.peer, one]));
-  const [known, back] = [new Map<NodeId, LastHeartbeat>(), new Set<NodeId>()];
+  const known = new Map<NodeId, LastHeartbeat>();
+  const back = new Set<NodeId>();
   let since = listened[0]!.from;
   for (const { link, heard, until } of observationsIn(recording)) {
     const last = about.startedAt! + clockTime(clock, heard.at.at(-1)!);

@@ -27,7 +27,9 @@ export function replayPeer(
   const { at, seq, sentAt, incarnation } = heard;
   const lives = incarnation?.at(-1) ?? 0;
   const more = (last ?? lives) - lives;
-  let [next, looked, isBefore] = [0, at[0]!, true];
+  let next = 0;
+  let looked = at[0]!;
+  let isBefore = true;
   const look = (now: Ms): void => {
     for (; looked + LOOK_EVERY < now; looked += LOOK_EVERY) watch.expirePeer(peer, looked + LOOK_EVERY);
   };

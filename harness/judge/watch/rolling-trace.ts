@@ -189,7 +189,8 @@ export class RollingTrace implements RecorderOutput {
     if (!this.#how.listens || (now === this.#noted && this.#gone.length === 0)) return;
     const gone = this.#gone.map((one) => ({ ...one, at: one.at - this.#start }));
     this.#writer!.listened({ from: this.#since! - this.#start, until: now - this.#start }, gone);
-    [this.#noted, this.#gone] = [now, []];
+    this.#noted = now;
+    this.#gone = [];
   }
 
   /** After an error, it goes on without recording. */

@@ -30,7 +30,15 @@ class Simulation {
     this.now = date - earlier.startedAt;
     this.session = new WatchSession(
       {
-        ...{ settings, interval: SECOND, clock: 'own', origin: 0, folder, keep, most, forget, earlier },
+        settings,
+        interval: SECOND,
+        clock: 'own',
+        origin: 0,
+        folder,
+        keep,
+        most,
+        forget,
+        earlier,
         listeners: [{ event: (event) => void this.events.push(event) }],
       },
       this.now,

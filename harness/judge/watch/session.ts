@@ -86,7 +86,12 @@ export class WatchSession {
     };
     this.watch = new Watch({ ...options, startedAt }, [own, ...options.listeners]);
     this.#trace = new RollingTrace({
-      ...{ folder, about: this.#about('unknown'), startedAt, most, keep, every: DAY },
+      folder,
+      about: this.#about('unknown'),
+      startedAt,
+      most,
+      keep,
+      every: DAY,
       listens: { from: now, until: () => this.watch.judgedUntil },
       trouble: (at, problem) => {
         this.#traceProblem = problem?.message;
@@ -99,7 +104,10 @@ export class WatchSession {
     this.#trace.forgot({ silentFor: options.forget ?? DAY, at: now });
     if (earlier.interval === undefined) this.#trace.hold();
     this.#recorder = new Recorder({
-      ...{ interval, clock, origin, known: this.#recall(earlier, now) },
+      interval,
+      clock,
+      origin,
+      known: this.#recall(earlier, now),
       about: (sendTimes) => ({ name: '', ...this.#about(sendTimes) }),
       open: (about) => {
         this.#trace.describe(about);
@@ -206,8 +214,10 @@ export class WatchSession {
 
   #about(sendTimes: 'stamped' | 'unknown'): Rolling['about'] {
     return {
-      ...{ interval: this.#interval, sendTimes },
-      ...{ watched: true, ...(this.#setting && { setting: this.#setting }) },
+      interval: this.#interval,
+      sendTimes,
+      watched: true,
+      ...(this.#setting && { setting: this.#setting }),
       clock: 'arrival times from the monotonic clock of flatline watch',
       origin: `recorded by flatline watch ${version()}`,
     };

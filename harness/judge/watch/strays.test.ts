@@ -4,7 +4,8 @@ import { watchSession } from '../../dev/testing/watch-session.ts';
 import { readEvents } from './events.ts';
 import { Metrics } from './metrics.ts';
 
-const [SECOND, NOON] = [1000, Date.UTC(2026, 11, 1, 12)];
+const SECOND = 1000;
+const NOON = Date.UTC(2026, 11, 1, 12);
 
 test('strays are never suspected and take no place; a node that comes after them is watched', async () => {
   const folder = temporaryFolder();

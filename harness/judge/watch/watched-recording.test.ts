@@ -20,7 +20,14 @@ test('another watch sees whom the first one suspects, before the next heartbeats
   const earlier = earlierWatch(folder, START, 1e9);
   const session = new WatchSession(
     {
-      ...{ ...setup, setting, clock: 'own', origin: 0, folder, keep: 1e9, most: 1e9, earlier },
+      ...setup,
+      setting,
+      clock: 'own',
+      origin: 0,
+      folder,
+      keep: 1e9,
+      most: 1e9,
+      earlier,
       listeners: [],
     },
     0,

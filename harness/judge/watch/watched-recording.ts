@@ -70,7 +70,9 @@ export class WatchedRecording {
     if (files.length === 0) return change;
     let news: WatchEvent[] = [];
     if (savedAt !== this.savedAt || size !== this.#size) {
-      [this.savedAt, this.#size, this.#isNew] = [savedAt, size, true];
+      this.savedAt = savedAt;
+      this.#size = size;
+      this.#isNew = true;
       news = readEvents(this.folder, this.#toldUntil).filter(({ at }) => at > this.#toldUntil);
       this.#toldUntil = news.at(-1)?.at ?? this.#toldUntil;
       this.suspected = suspectedIn(this.folder, date - DAY);

@@ -36,7 +36,9 @@ type Faults = NonNullable<NonNullable<Parameters<typeof plan>[0]>['phases']>[num
 
 /** Starts a trial of eleven seconds, with these faults in the last ten. */
 function inject(faults: Faults) {
-  const [cluster, clock, stop] = [new SlowCluster(), new VirtualClock(), new AbortController()];
+  const cluster = new SlowCluster();
+  const clock = new VirtualClock();
+  const stop = new AbortController();
   const changes: FaultChange[] = [];
   const planned = plan({ phases: [{ name: 'a', for: '10s', faults }] });
   const over = injectFaults(planned, cluster, clock, stop.signal, (change) => changes.push(change));

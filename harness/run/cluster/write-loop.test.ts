@@ -8,7 +8,9 @@ import { writesIn } from '../../trace/writes.ts';
 import { writesOf } from './system-writes.ts';
 import { PACE, WriteLoop } from './write-loop.ts';
 
-const [SILENT, TAKEN_OVER, END] = [1000, 2200, 8000];
+const SILENT = 1000;
+const TAKEN_OVER = 2200;
+const END = 8000;
 const members = [1, 2, 3].map((number) => ({
   number,
   name: `n${number}`,
@@ -21,7 +23,9 @@ async function failover(atOnce: number, patience: number) {
   const clock = new VirtualClock();
   const after = (time: number) => new Promise<void>((resolve) => void clock.at(clock.now() + time, resolve));
   const written: number[] = [];
-  let [waiting, mostWaiting, searches] = [0, 0, 0];
+  let waiting = 0;
+  let mostWaiting = 0;
+  let searches = 0;
   const client = {
     async find() {
       searches++;

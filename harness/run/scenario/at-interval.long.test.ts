@@ -23,7 +23,8 @@ function sweep(name: string, interval: readonly Ms[], seed?: number): Promise<Pl
 const ROUNDING: Ms = 0.002;
 
 function expectSameFaults(planned: PlannedScenario, reference: PlannedScenario): void {
-  const [{ warmup, heartbeat }, other] = [planned.scenario, reference.scenario];
+  const { warmup, heartbeat } = planned.scenario;
+  const other = reference.scenario;
   const expectSameTime = (at: Ms, otherAt: Ms): void => {
     // background faults span the whole trial, whatever its warm-up
     if (at === otherAt && (at === 0 || at === Number.POSITIVE_INFINITY)) return;

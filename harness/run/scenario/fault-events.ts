@@ -254,6 +254,7 @@ function linksBetween(from: ReadonlySet<NodeId>, to: ReadonlySet<NodeId>, both: 
 }
 
 function shortList(nodes: ReadonlySet<NodeId>): string {
-  const [named, more] = [[...nodes].slice(0, 5), nodes.size - 5];
+  const named = [...nodes].slice(0, 5);
+  const more = nodes.size - 5;
   return `${named.join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
 }

@@ -48,7 +48,8 @@ test.each([false, true])('plays the longest silence in the middle, restarts apar
 
 test('lost heartbeats are late', async () => {
   const beats = Array.from({ length: 100 }, (_, seq) => ({
-    ...{ seq, sentAt: 1000 * seq },
+    seq,
+    sentAt: 1000 * seq,
     ...((seq < 50 || seq > 52) && { at: 1000 * seq }),
   }));
   const file = join(temporaryFolder(), 'lossy.fltrace');

@@ -15,7 +15,9 @@ import { anonymous } from './anonymous.ts';
 import { type ExportName, exportFormats, exportTrace, onlyLink } from './index.ts';
 
 /** Everything with "acme" in it may identify somebody. */
-const [DB1, DB2, WATCHER] = ['db1.acme.example', 'db2.acme.example', 'watcher.acme.example'];
+const DB1 = 'db1.acme.example';
+const DB2 = 'db2.acme.example';
+const WATCHER = 'watcher.acme.example';
 const recording = traceOf(
   [
     observationOf(steady(5, 100), { link: { from: DB1, to: WATCHER } }),

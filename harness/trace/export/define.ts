@@ -41,7 +41,8 @@ export function* rowsOf({ heard, lost }: Observation): Generator<RowBlock> {
     at: new Float64Array(BLOCK_ROWS),
     incarnation: new Uint32Array(BLOCK_ROWS),
   };
-  let [count, incarnation] = [0, 0];
+  let count = 0;
+  let incarnation = 0;
   const add = (seq: number, sentAt: Ms, at: Ms): void => {
     block.seq[count] = seq;
     block.sentAt[count] = sentAt;

@@ -89,7 +89,8 @@ describe('every random quantity has its own stream', () => {
     ['stalls', { stall: 'every=10s,for=1s' }],
     ['outages', { outage: 'every=10s,for=1s' }],
   ] as [string, ModelFlags][])('%s: delays stay the same', (_, more) => {
-    const [plain, other] = [delays(make(flags)), delays(make({ ...flags, ...more }))];
+    const plain = delays(make(flags));
+    const other = delays(make({ ...flags, ...more }));
     const both = [...plain.keys()].filter((seq) => other.has(seq));
     expect(both.length).toBeGreaterThan(500);
     for (const seq of both) expect(other.get(seq)).toBe(plain.get(seq));
@@ -126,7 +127,8 @@ test.each([
   const { mean, variance } = parseDistribution(delay);
   const average = (values: readonly number[]): number =>
     values.reduce((sum, x) => sum + x, 0) / values.length;
-  const [found, spread] = [average(delays), average(delays.map((x) => (x - mean) ** 2))];
+  const found = average(delays);
+  const spread = average(delays.map((x) => (x - mean) ** 2));
   expect(found / mean).toBeCloseTo(1, 1);
   expect(spread / variance).toBeCloseTo(1, 1);
   const lag = average(delays.slice(1).map((x, i) => (x - mean) * (delays[i]! - mean))) / variance;

@@ -52,7 +52,9 @@ export function* generate(
     const { seq, sentAt } = sender;
     deliver(sentAt);
     // Draw all three for every heartbeat, so that one quantity does not shift the others.
-    const [lost, lostInBurst, delay] = [isLost(), isLostInBurst(), nextDelay()];
+    const lost = isLost();
+    const lostInBurst = isLostInBurst();
+    const delay = nextDelay();
     const active = outages.flatMap((one, i) => {
       const end = one.activeUntil(sentAt);
       return end === undefined ? [] : [{ end, hold: model.outages![i]!.hold }];
@@ -103,7 +105,8 @@ function repeatsLost(model: TraceModel, count: number, random: Rng): (at: Ms) =>
   const outages = outagesOf(model, random);
   const isLost = independentLosses(model.loss, random.fork('repeats'));
   const isLostInBurst = burstLosses(model.bursts, count, random.fork('bursts'));
-  let [heartbeats, inBurst] = [0, false];
+  let heartbeats = 0;
+  let inBurst = false;
   return (at) => {
     for (; heartbeats <= at / meanInterval(model); heartbeats++) inBurst = isLostInBurst();
     const isCut = outages.some((one, i) => one.activeUntil(at) !== undefined && !model.outages![i]!.hold);
@@ -259,7 +262,11 @@ function listedLosses(
   const lost = sum(lengths);
   // Each burst starts after a different number of delivered heartbeats, so no two bursts touch.
   const deliveredBefore = distinctNumbers(lengths.length, count - lost, random.fork('places'));
-  let [heartbeat, burst, remaining, start, lostSoFar] = [0, 0, 0, deliveredBefore[0], 0];
+  let heartbeat = 0;
+  let burst = 0;
+  let remaining = 0;
+  let start = deliveredBefore[0];
+  let lostSoFar = 0;
   return () => {
     if (heartbeat++ === start) {
       remaining = lengths[burst]!;

@@ -25,10 +25,13 @@ class Moments {
 
 /** The figures that are published for traces. */
 function measure(name: string, count = models[name]!.count) {
-  const [gaps, delays] = [new Moments(), new Moments()];
+  const gaps = new Moments();
+  const delays = new Moments();
   const sentAt = new Float64Array(count);
   const bursts: number[] = [];
-  let [last, lastLost, least] = [Number.NaN, -2, Number.POSITIVE_INFINITY];
+  let last = Number.NaN;
+  let lastLost = -2;
+  let least = Number.POSITIVE_INFINITY;
   const generator = generate(models[name]!.model, count, { from: 'p', to: 'q' }, new Rng(1), {
     heard(seq, sent, at) {
       if (!Number.isNaN(last)) gaps.add(at - last);

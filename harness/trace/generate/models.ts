@@ -144,14 +144,16 @@ function burstLengths(): number[] {
   // Every burst has at least one loss, so the distribution describes the losses beyond the first.
   const total = LOST - sum(LONGEST) - others;
   const max = LONGEST.at(-1)! - 2;
-  let [low, high] = [0, max];
+  let low = 0;
+  let high = max;
   for (let i = 0; i < 50; i++) {
     const median = (low + high) / 2;
     if (sum(quantiles(median, others, max)) > total) high = median;
     else low = median;
   }
   // Round the running total, so that the sum stays exact.
-  let [exact, whole] = [0, 0];
+  let exact = 0;
+  let whole = 0;
   const rounded = quantiles(low, others, max).map((length) => {
     const before = whole;
     exact += length;
@@ -187,7 +189,8 @@ const wan: NamedModel = {
  * round trips.
  */
 function heavyTailedDelay(): Distribution {
-  const [shift, mean] = [ROUND_TRIP.min / 2, (ROUND_TRIP.mean - ROUND_TRIP.min) / 2];
+  const shift = ROUND_TRIP.min / 2;
+  const mean = (ROUND_TRIP.mean - ROUND_TRIP.min) / 2;
   const sigma = Math.sqrt(Math.log1p(ROUND_TRIP.sd ** 2 / 2 / mean ** 2));
   return distributionOf('lognormal', { median: mean / Math.exp(sigma ** 2 / 2), sigma, shift });
 }
@@ -208,7 +211,11 @@ const wanLight: NamedModel = {
 function heartbeatsOn(network: NetworkModel, interval: Ms): TraceModel {
   const { delay, memory = 0, loss, outages, pauses } = network;
   return {
-    ...{ interval, schedule: 'absolute', delay, loss, fifo: false },
+    interval,
+    schedule: 'absolute',
+    delay,
+    loss,
+    fifo: false,
     correlation: interval < 4 * memory ? Math.exp(-interval / memory) : 0,
     ...(outages && { outages }),
     ...(pauses && { stalls: { ...pauses, skip: true } }),
@@ -225,6 +232,9 @@ const typical = Object.entries(networks).map(([name, { description, source, ...n
 });
 
 export const models: Readonly<Record<string, NamedModel>> = {
-  ...{ wan, 'wan-light': wanLight, lan, starlink },
+  wan,
+  'wan-light': wanLight,
+  lan,
+  starlink,
   ...Object.fromEntries(typical),
 };

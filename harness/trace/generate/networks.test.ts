@@ -19,7 +19,8 @@ function troubleOn(model: string, interval: string) {
 }
 
 test.each(Object.keys(networks))('%s is the same network for every interval', (name) => {
-  const [slow, fast] = [troubleOn(name, '10s'), troubleOn(name, '1s')];
+  const slow = troubleOn(name, '10s');
+  const fast = troubleOn(name, '1s');
   expect(Math.abs(slow.times - fast.times)).toBeLessThanOrEqual(0.001 * fast.times);
   expect(Math.abs(slow.lasting - fast.lasting)).toBeLessThanOrEqual(0.001 * fast.lasting);
   expect(fast.times > 0).toBe(name !== 'datacenter');

@@ -94,7 +94,8 @@ async function assumeNoLoss(job: ImportJob, timeOf: TimeOf): Promise<Numbering> 
 async function inferLosses(job: ImportJob, timeOf: TimeOf): Promise<Numbering> {
   const times = new DiskList(job.scratch);
   const gaps = new Sample();
-  let [first, last] = [Number.NaN, Number.NaN];
+  let first = Number.NaN;
+  let last = Number.NaN;
   await eachArrival(job, timeOf, (at) => {
     if (times.length === 0) first = at;
     else gaps.push(at - last);
@@ -105,7 +106,8 @@ async function inferLosses(job: ImportJob, timeOf: TimeOf): Promise<Numbering> {
   if (!(interval > 0)) throw unknownInterval(job.log);
   const nearest = (at: number): number => Math.floor((at - first) / (1000 * interval) + 0.5);
   // The number of the first arrival: later ones may push it below 0.
-  let [start, k] = [0, 0];
+  let start = 0;
+  let k = 0;
   for await (const block of times.forwards())
     for (const at of block) start = Math.min(start, nearest(at) - k++);
   const peer = job.rows.peerIndex(job.peer ?? DEFAULT_PEER);
@@ -129,7 +131,9 @@ async function inferLosses(job: ImportJob, timeOf: TimeOf): Promise<Numbering> {
  * an error of 0.1 % adds up to a whole heartbeat after a thousand.
  */
 async function meanTypicalGap(times: DiskList, median: number): Promise<number> {
-  let [sum, count, last] = [0, 0, Number.NaN];
+  let sum = 0;
+  let count = 0;
+  let last = Number.NaN;
   for await (const block of times.forwards()) {
     for (const at of block) {
       const gap = at - last;

@@ -55,7 +55,9 @@ export class Attempts {
     let repeated = 0;
     for await (const block of this.#sorter.blocks()) {
       for (let i = 0; i < block.length; i += 4) {
-        const [peer, at, seq] = [block[i]!, block[i + 1]!, block[i + 2]!];
+        const peer = block[i]!;
+        const at = block[i + 1]!;
+        const seq = block[i + 2]!;
         // whoever asks a database again and again gets the same heartbeat again
         if (peer === last.peer && at === last.at && seq === last.seq) {
           repeated++;

@@ -21,10 +21,15 @@ const beats = fc
     { minLength: 1, maxLength: 25 },
   )
   .map((list) => {
-    let [slot, incarnation, first] = [0, 0, 0];
+    let slot = 0;
+    let incarnation = 0;
+    let first = 0;
     return list.flatMap(({ skip, late, delays, restarts }): SentHeartbeat[] => {
       slot += skip;
-      if (restarts) [incarnation, first] = [incarnation + 1, slot];
+      if (restarts) {
+        incarnation = incarnation + 1;
+        first = slot;
+      }
       const sent = { seq: slot - first, sentAt: 100 * slot + 10 * late };
       if (delays.length === 0) return [sent];
       return delays.map((delay) => ({ ...sent, at: sent.sentAt + 10 * delay, incarnation }));

@@ -15,7 +15,8 @@ const delivery: ImportFormat = {
     const { log, rows } = job;
     const interval = job.interval ?? DEFAULT_INTERVAL;
     const peer = rows.peerIndex(job.peer ?? DEFAULT_PEER);
-    let [slot, last] = [0, Number.NEGATIVE_INFINITY];
+    let slot = 0;
+    let last = Number.NEGATIVE_INFINITY;
     await eachLine(log, (text, fields) => {
       const at = fields.time(text.trim(), 'ms');
       if (at < last) throw fields.outOfOrder(last, at, 'sort the lines with sort -n');

@@ -180,7 +180,9 @@ class Probes {
     for await (const block of this.#replies.blocks()) {
       for (let i = 0; i < block.length; i += 4) {
         const host = hosts[block[i]!]!;
-        const [seq, rtt, stamp] = [block[i + 1]!, block[i + 2]!, block[i + 3]!];
+        const seq = block[i + 1]!;
+        const rtt = block[i + 2]!;
+        const stamp = block[i + 3]!;
         if (seq === host.last?.seq) continue;
         // fping stamps replies, not requests
         const sent = this.#hasStamps ? stamp - rtt : Math.round(1000 * seq * scheduled);

@@ -127,7 +127,8 @@ export async function importLog(
         `the senders' intervals range from ${formatDuration(shortest)} to ${formatDuration(longest)}, but a trace has a single interval; import the senders separately`,
       );
     } else if (sendTimes !== 'scheduled' && Math.abs(measured / interval - 1) > INTERVAL_TOLERANCE) {
-      const [usual, mean] = [formatDuration(interval), formatDuration(measured)];
+      const usual = formatDuration(interval);
+      const mean = formatDuration(measured);
       warn(
         request.interval === undefined
           ? `heartbeats are irregular: the usual gap is ${usual}, but the mean gap is ${mean}`

@@ -58,7 +58,9 @@ function depthOfRecords(head: string): number | undefined {
   if (!/^(?:[^[{\n]*\n)?\s*(?:\{\s*"|\[\s*(?:\{\s*"|\[\s*["{]))/.test(head)) return undefined;
   /** Those around the current place, with their text, but without lists in it. */
   const open: { readonly isList: boolean; own: string }[] = [];
-  let [from, found, hasEnded] = [0, Number.POSITIVE_INFINITY, false];
+  let from = 0;
+  let found = Number.POSITIVE_INFINITY;
+  let hasEnded = false;
   const take = (bracket: string, at: number): void => {
     if (hasEnded) return;
     const last = open.at(-1);
@@ -69,7 +71,8 @@ function depthOfRecords(head: string): number | undefined {
       return;
     }
     const depth = open.length;
-    const [closed, parent] = [open.pop(), open.at(-1)];
+    const closed = open.pop();
+    const parent = open.at(-1);
     hasEnded = !closed || !parent;
     if (closed && !parent && TIME.test(closed.own)) found = Number.POSITIVE_INFINITY;
     if (!closed || !parent) return;
@@ -96,19 +99,24 @@ async function* recordsAt(depth: number, bytes: Log['bytes']): AsyncGenerator<st
       if (bracket === '{' || bracket === '[') {
         around.push(bracket);
         if (around.length !== depth || around.at(-2) !== '[') return;
-        [isOpen, from] = [true, at];
+        isOpen = true;
+        from = at;
         return;
       }
       if (isOpen && around.length === depth) {
         parts.push(text.slice(from, at + 1));
         records.push(parts.join('').replaceAll(/\s*\n\s*/g, ' '));
-        [isOpen, parts] = [false, []];
+        isOpen = false;
+        parts = [];
       }
       around.pop();
     });
     if (isOpen) parts.push(text.slice(from));
     // the end of a record that was cut off
-    if (parts.length > MOST_BLOCKS) [isOpen, parts] = [false, []];
+    if (parts.length > MOST_BLOCKS) {
+      isOpen = false;
+      parts = [];
+    }
     yield records;
   }
 }

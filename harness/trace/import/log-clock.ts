@@ -133,17 +133,20 @@ export class LogClock {
 
   /** Collectors can put their own time before lines that are much older: it hardly goes on while the other does. */
   #behindCollection(lines: readonly string[]): string[] | undefined {
-    const [collected, written] = [new LogClock(), new LogClock()];
+    const collected = new LogClock();
+    const written = new LogClock();
     collected.#choose(lines.map(placeOfTime));
     const texts = lines.map((line) => behindTime(line, collected.#format));
     written.#choose(texts);
     const times = lines.flatMap((line, i) => {
-      const [late, early] = [collected.read(line), written.#find(texts[i]!)];
+      const late = collected.read(line);
+      const early = written.#find(texts[i]!);
       const before = texts[i]!.slice(0, written.#format.exec(texts[i]!)?.index);
       const isOwn = late !== undefined && early !== undefined && early <= late && BEGINS_LINE.test(before);
       return isOwn ? [[early, late] as const] : [];
     });
-    const [first, last] = [times[0], times.at(-1)];
+    const first = times[0];
+    const last = times.at(-1);
     if (!first || times.length < Math.max(FEWEST, lines.length / 2)) return undefined;
     const isOrdered = times.every(([early], i) => early >= (times[i - 1]?.[0] ?? early));
     if (!isOrdered || last![0] - first[0] <= MUCH * Math.abs(last![1] - first[1])) return undefined;

@@ -79,7 +79,8 @@ export class Rows {
 
   /** Mean time between heartbeats, per sequence number; NaN if there are fewer than two. */
   get meanGap(): number {
-    let [time, slots] = [0, 0];
+    let time = 0;
+    let slots = 0;
     for (const { lowest, highest } of this.peers) {
       if (highest.seq <= lowest.seq) continue;
       time += highest.sent - lowest.sent;
@@ -282,7 +283,8 @@ function alignClocks({ file, rows: { peers }, conversion }: Source): Alignment {
 }
 
 /** Only times in this range count from 1970. Others count from any start, such as that of the computer. */
-const [FIRST_DATE, LAST_DATE] = [Date.UTC(2001), Date.UTC(2100)];
+const FIRST_DATE = Date.UTC(2001);
+const LAST_DATE = Date.UTC(2100);
 
 function startOf(origin: number): Pick<About, 'startedAt'> {
   const startedAt = Math.round(origin);

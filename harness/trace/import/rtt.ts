@@ -44,7 +44,8 @@ async function convertTimeFaithful(job: ImportJob, interval: number): Promise<st
   });
   const floor = sample.quantile(FLOOR);
   const peer = job.rows.peerIndex(job.peer ?? DEFAULT_PEER);
-  let [slot, answered] = [0, 0];
+  let slot = 0;
+  let answered = 0;
   for await (const block of times.forwards()) {
     for (const time of block) {
       answered += time;

@@ -150,7 +150,8 @@ function isBefore(a: RunReader, b: RunReader): boolean {
 
 function compare(a: Float64Array, i: number, b: Float64Array, j: number): number {
   for (let column = 0; column < WIDTH; column++) {
-    const [left, right] = [a[i + column]!, b[j + column]!];
+    const left = a[i + column]!;
+    const right = b[j + column]!;
     if (left !== right) return left < right ? -1 : 1;
   }
   return 0;

@@ -202,7 +202,8 @@ function listReader(
   down: readonly string[] | undefined,
   columns: readonly Candidate[],
 ): CellReader {
-  const [isUp, isDown] = [matcherOf(up ?? []), matcherOf(down ?? [])];
+  const isUp = matcherOf(up ?? []);
+  const isDown = matcherOf(down ?? []);
   if (!up && columns.every((column) => marksOnlyFailures(column, isDown)))
     return (cell) => (isDown(cell) ? 'lost' : EMPTY.test(cell) ? 'heard' : 'unknown');
   return (cell) => {

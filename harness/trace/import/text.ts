@@ -4,7 +4,9 @@ import { TextDecoder } from 'node:util';
 
 type Chunks = AsyncIterable<Uint8Array>;
 
-const [NUL, LINE_FEED, RETURN] = [0, 10, 13];
+const NUL = 0;
+const LINE_FEED = 10;
+const RETURN = 13;
 /** Enough to see in which half of each character the zeros are. */
 const SAMPLE = 1000;
 

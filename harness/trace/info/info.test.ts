@@ -30,7 +30,8 @@ describe('counts', () => {
         })),
       );
       const heard = beats.filter(({ at }) => at !== undefined);
-      const [counts, news] = [{ stale: 0, duplicates: 0, restarts: 0 }, [] as number[]];
+      const counts = { stale: 0, duplicates: 0, restarts: 0 };
+      const news = [] as number[];
       let last: SentHeartbeat | undefined;
       heard.forEach((beat, i) => {
         const same = (other: SentHeartbeat): boolean =>

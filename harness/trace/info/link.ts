@@ -139,12 +139,16 @@ export class LinkTally {
     const rhythm = new Rhythm(this.#interval);
     const stamped = this.#sendTimes === 'stamped';
     const timed = this.#sendTimes !== 'unknown';
-    let [life, slots] = [-1, new SeenSlots()];
+    let life = -1;
+    let slots = new SeenSlots();
     let last: Ms | undefined;
     const gaps = this.#watched?.gaps ?? [];
     let gap = 0;
     for (let i = 0; i < at.length; i++) {
-      const [now, slot, sent, lived] = [at[i]!, seq[i]!, sentAt[i]!, incarnation?.[i] ?? 0];
+      const now = at[i]!;
+      const slot = seq[i]!;
+      const sent = sentAt[i]!;
+      const lived = incarnation?.[i] ?? 0;
       if (lived !== life) {
         life = lived;
         slots = seen.get(life) ?? new SeenSlots();
@@ -291,7 +295,8 @@ export class SeenSlots {
   add(seq: number): boolean {
     const number = seq >>> PAGE_BITS;
     if (number !== this.#pageNumber) this.#openPage(number);
-    const [index, bit] = [(seq & (2 ** PAGE_BITS - 1)) >>> 3, 1 << (seq & 7)];
+    const index = (seq & (2 ** PAGE_BITS - 1)) >>> 3;
+    const bit = 1 << (seq & 7);
     const before = this.#page[index]!;
     this.#page[index] = before | bit;
     return (before & bit) === 0;

@@ -95,7 +95,8 @@ function familyOf(address: string): 'ipv4' | 'ipv6' {
 
 /** @param parts of a pattern, between its stars */
 function fits(name: NodeId, parts: readonly string[]): boolean {
-  const [first, last] = [parts[0]!, parts.at(-1)!];
+  const first = parts[0]!;
+  const last = parts.at(-1)!;
   let from = first.length;
   for (const part of parts.slice(1, -1)) {
     const found = name.indexOf(part, from);

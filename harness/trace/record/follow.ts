@@ -119,8 +119,10 @@ export function follow(path: string, followed: Followed): Source {
       const lines = file.read();
       const at = now();
       for (const line of lines) heard(line, path, at);
-      if (lines.length > 0 || !file.isMissing) [isThere, last] = [true, at];
-      else if (isThere && (isPipe || at - last > REPLACED_WITHIN)) {
+      if (lines.length > 0 || !file.isMissing) {
+        isThere = true;
+        last = at;
+      } else if (isThere && (isPipe || at - last > REPLACED_WITHIN)) {
         isThere = false;
         followed.ended(at);
         if (NAMELESS.test(path)) end();

@@ -7,7 +7,9 @@ import { allowedPeers } from './allowed-peers.ts';
 import { Gate } from './gate.ts';
 import { Ignored } from './ignored.ts';
 
-const [SECOND, MINUTE, HOUR] = [1000, 60_000, 3_600_000];
+const SECOND = 1000;
+const MINUTE = 60_000;
+const HOUR = 3_600_000;
 
 function gateFor(list?: string, interval = SECOND) {
   const file = join(temporaryFolder(), 'peers.txt');
@@ -16,7 +18,9 @@ function gateFor(list?: string, interval = SECOND) {
   const peers = new Map<string, number[]>();
   const ignored = new Ignored((line) => void said.push(line));
   const gate = new Gate({
-    ...{ interval, ignored, allowed: allowedPeers([file]) },
+    interval,
+    ignored,
+    allowed: allowedPeers([file]),
     isPeer: (name) => peers.has(name),
   });
   const send = (text: string, at: number, from = '10.0.0.1:999') => {

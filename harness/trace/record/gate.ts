@@ -10,12 +10,14 @@ const IN_ORDER = { numbered: 3, unnumbered: 10 };
 /** What has no numbers and comes closer together is one message, such as the lines of a request. */
 const APART: Ms = 20;
 /** A newcomer is forgotten after so long a silence, or after so many intervals if that is longer. */
-const [PATIENCE, PATIENT_INTERVALS] = [10 * MINUTE, 10];
+const PATIENCE = 10 * MINUTE;
+const PATIENT_INTERVALS = 10;
 /** A stray is named sooner: after so many intervals of silence. */
 const NAMED_AFTER = 10;
 const LONGEST_QUOTE = 40;
 /** These limit memory. A node gets in unless so many strangers come between two of its heartbeats. */
-const [MOST_NEWCOMERS, MOST_HELD] = [10_000, 64];
+const MOST_NEWCOMERS = 10_000;
+const MOST_HELD = 64;
 
 interface Arrival {
   readonly heartbeat: HeartbeatFields;
@@ -51,7 +53,8 @@ class Newcomer {
   heard(arrival: Arrival, apart: Ms): void {
     this.latest = arrival;
     if (this.sendsHeartbeats) return;
-    const [seq, before] = [arrival.heartbeat.seq, this.#counted.heartbeat.seq];
+    const seq = arrival.heartbeat.seq;
+    const before = this.#counted.heartbeat.seq;
     const isNumbered = seq !== undefined && before !== undefined;
     if (isNumbered ? seq === before : arrival.at - this.#counted.at < apart) return;
     this.#inOrder = isNumbered && seq < before ? 1 : this.#inOrder + 1;

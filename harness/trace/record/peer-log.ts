@@ -8,7 +8,8 @@ export const WINDOW = 1024;
 /** Heartbeats that arrive without numbers start at 0 again after 2^32. */
 const NUMBERS = 2 ** 32;
 /** A number up to `FIRST` may be a restart; if it is up to `LATE` below the newest, it may also be a delayed heartbeat. */
-const [FIRST, LATE] = [1, 8];
+const FIRST = 1;
+const LATE = 8;
 /** Longer delays, or negative ones of this size, mean that a clock was set. */
 const MAX_DELAY: Ms = HOUR;
 const MAX_FIRST_DELAY: Ms = 10_000;

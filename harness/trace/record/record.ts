@@ -47,7 +47,10 @@ export async function recordHeartbeats(options: RecordOptions): Promise<Recordin
   });
   const gate = new Gate({ interval, allowed, ignored, isPeer: (name) => recorder.has(name) });
   await hearHeartbeats({
-    ...{ clock, interval, stop, for: options.for },
+    clock,
+    interval,
+    stop,
+    for: options.for,
     sources: [(now, heard) => listen(ports, now, heard)],
     started: (all) => {
       places = all;

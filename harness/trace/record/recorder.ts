@@ -234,8 +234,14 @@ export class Recorder {
     };
     const log = new PeerLog(rows, interval, clock, known?.get(name));
     const peer: Peer = {
-      ...{ name, observation, from, log, stamped },
-      ...{ numbered: false, silent: false, reported: 0 },
+      name,
+      observation,
+      from,
+      log,
+      stamped,
+      numbered: false,
+      silent: false,
+      reported: 0,
     };
     this.#peers.set(name, peer);
     say(`receiving heartbeats from ${name}`);

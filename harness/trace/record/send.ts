@@ -49,7 +49,10 @@ export async function sendHeartbeats(options: SendOptions): Promise<SendSummary>
   // without an origin, so that a recorder on the same host can use the timestamps as they are
   const clock = new LiveClock(0n);
   const start = clock.now();
-  let [slot, sent, missed, unsent] = [0, 0, 0, 0];
+  let slot = 0;
+  let sent = 0;
+  let missed = 0;
+  let unsent = 0;
   const { promise: ended, resolve: end } = Promise.withResolvers<void>();
   let cancel: () => void = () => undefined;
   const scheduleNext = (): void => {
@@ -109,7 +112,9 @@ function openUdp({ port }: SendOptions, { address, family }: Address): Channel {
 
 /** Resolves after the first attempt to connect. Reconnects with increasing delays. */
 async function openTcp({ port, say }: SendOptions, { address }: Address): Promise<Channel> {
-  let [connected, closed, delay] = [false, false, RECONNECT_DELAY.min];
+  let connected = false;
+  let closed = false;
+  let delay = RECONNECT_DELAY.min;
   let reconnect: NodeJS.Timeout | undefined;
   let lastLine = '';
   const sayOnce = (line: string): void => {
@@ -120,7 +125,8 @@ async function openTcp({ port, say }: SendOptions, { address }: Address): Promis
   const open = (): Socket => {
     const opening = connect({ port, host: address, noDelay: true });
     opening.on('connect', () => {
-      [connected, delay] = [true, RECONNECT_DELAY.min];
+      connected = true;
+      delay = RECONNECT_DELAY.min;
       sayOnce(`connected to ${address}:${port}`);
       setTried();
     });

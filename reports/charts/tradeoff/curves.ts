@@ -61,7 +61,8 @@ function joinedPoints(fastestFirst: readonly PlacedPoint[]): PlacedPoint[] {
 const SAME_PLACE = 2.5;
 
 export function coincide(a: ChartCurve, b: ChartCurve): boolean {
-  const [first, second] = [pathOf(a), pathOf(b)];
+  const first = pathOf(a);
+  const second = pathOf(b);
   return (
     first.length === second.length &&
     first.every(({ at }, index) => distanceBetween(at, second[index]!.at) < SAME_PLACE)

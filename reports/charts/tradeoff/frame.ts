@@ -63,7 +63,8 @@ export function frameOf(
 
   // the margins hold the name of the highest curve and the label of the choice
   const amounts = points.flatMap((point) => plottedAmount(point) ?? []);
-  const [below, above] = [Math.min(38, 0.16 * height), Math.min(26, 0.14 * height)];
+  const below = Math.min(38, 0.16 * height);
+  const above = Math.min(26, 0.14 * height);
   const budgetSpan = budgets.flatMap((budget) => [budget / BUDGET_MARGIN, budget * BUDGET_MARGIN]);
   const amountRange = padded(amounts, MIN_AMOUNT_RATIO, below / height, above / height, budgetSpan);
 

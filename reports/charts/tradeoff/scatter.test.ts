@@ -57,7 +57,8 @@ test('a rate has its 95% CI', () => {
 test('each budget has its own line and ring, and all share the curves', () => {
   const generous = { ...VIEW, budget: 100, choices: [{ id: 'fixed 400ms' }] };
   const layers = layersOf(FIXED, [generous, VIEW]);
-  const [first, second] = [expect.stringMatching(/^b0_\d/), expect.stringMatching(/^b1_\d/)];
+  const first = expect.stringMatching(/^b0_\d/);
+  const second = expect.stringMatching(/^b1_\d/);
   expect(rowsOf(layers, 'budget')).toMatchObject([
     { y: 100, y2: 100, layer: first },
     { y: 1, y2: 1, layer: second },

@@ -21,7 +21,8 @@ interface Axes {
 }
 
 /** Powers of ten of false alarms a day. */
-const [TOP, LOWEST] = [4.5, -1.3];
+const TOP = 4.5;
+const LOWEST = -1.3;
 
 function axesOf(
   w: number,
@@ -31,7 +32,13 @@ function axesOf(
   const zero = h - bottom - 10;
   const end = zero - 16;
   return {
-    ...{ left, right, top, zero, w, h, until },
+    left,
+    right,
+    top,
+    zero,
+    w,
+    h,
+    until,
     x: (ms) =>
       left + ((w - left - right) * Math.log(Math.min(Math.max(ms / 1000, 1), until))) / Math.log(until),
     y: (perDay) => {
@@ -179,7 +186,8 @@ class Names {
     const width = widthOf(text);
     const spots = offsets.flatMap((offset) =>
       (offset > 0 ? [x - 10 - width, x + 10] : [x + 10, x - 10 - width]).map((left) => ({
-        ...{ left, right: left + width },
+        left,
+        right: left + width,
         y: y + offset,
       })),
     );
@@ -208,7 +216,9 @@ export function panel(board: Board, network: string, own: string): string {
 
 /** What a plain timeout costs, step by step. */
 export function stairs(board: Board, w: number, network: string): string {
-  const [left, top, bottom] = [40, 26, 40];
+  const left = 40;
+  const top = 26;
+  const bottom = 40;
   const right = w > 500 ? 150 : 104;
   const h = w > 500 ? 340 : 300;
   const x = (ms: number): number => round(left + ((w - left - right) * (ms - 1000)) / 5000);

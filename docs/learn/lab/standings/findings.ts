@@ -38,7 +38,9 @@ function plainTimeout(board: Board): SiteFinding | undefined {
 function steps(board: Board): SiteFinding | undefined {
   const at = (ms: number): Shown | undefined =>
     board.points('wifi', STEPS).find(({ settings }) => timeoutOf(settings) === ms);
-  const [below, above, later] = [at(1900), at(2100), at(2800)];
+  const below = at(1900);
+  const above = at(2100);
+  const later = at(2800);
   if (!below || !above || !later || later.count === 0) return undefined;
   const factor = below.count / above.count;
   if (factor < 5 || above.count > 2 * later.count) return undefined;
@@ -86,7 +88,8 @@ function systemsChooseAPrice(board: Board): SiteFinding | undefined {
     return point && !givesUp(point) ? [{ system, point, times: excess(board, 'bursts', system) }] : [];
   });
   const priced = all.filter(({ times }) => times < 1.15).sort((a, b) => a.point.p99 - b.point.p99);
-  const [fast, slow] = [priced[0], priced.findLast(({ point }) => point.p99 < 600_000)];
+  const fast = priced[0];
+  const slow = priced.findLast(({ point }) => point.p99 < 600_000);
   if (!fast || !slow || priced.length < all.length / 3) return undefined;
   const said = ({ system, point }: typeof fast): string =>
     `${systemNamed(board.data, system)!.title}, with ${time(point.p99)} and ${amount(point.perDay)} false positives per day`;

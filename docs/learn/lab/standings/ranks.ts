@@ -110,7 +110,11 @@ function shownFrom(result: MeasuredCandidate | undefined): Shown[] {
   if (!result) return [];
   const { candidate, points } = result;
   return points.map(([settings, p50, p99, count, perDay, low, high]) => ({
-    ...{ candidate, settings, count, perDay, low },
+    candidate,
+    settings,
+    count,
+    perDay,
+    low,
     p50: p50 ?? Number.POSITIVE_INFINITY,
     p99: p99 ?? Number.POSITIVE_INFINITY,
     high: high ?? Number.POSITIVE_INFINITY,

@@ -39,7 +39,8 @@ export function matrix(board: Board, seconds: number, network: string, own: stri
 function figure({ fast, best }: Ranking, candidate: string): [kind: string, text: string] {
   const row = fast.find((one) => one.candidate === candidate);
   if (!row) return ['late', 'slower'];
-  const [least, mine] = [best?.perDay ?? 0, row.best.perDay];
+  const least = best?.perDay ?? 0;
+  const mine = row.best.perDay;
   const isGood = row.isEqual || mine < least * 1.1 + 0.05;
   const kind = isGood ? 'good' : mine > least * 10 + 1 ? 'l3' : mine > least * 2 + 0.5 ? 'l2' : '';
   return [kind, `<span>${amount(mine)}</span>`];
@@ -106,7 +107,8 @@ function worstOf(board: Board, network: string, own: string): string {
     (mine.best.perDay + 0.3) / (best.perDay + 0.3);
   const [worst] = all.filter(({ mine }) => !mine.isEqual).sort((a, b) => cost(b) - cost(a));
   if (!worst || cost(worst) < 1.15) return 'As good as any other.';
-  const [mine, least] = [worst.mine.best.perDay, worst.best.perDay];
+  const mine = worst.mine.best.perDay;
+  const least = worst.best.perDay;
   return `Within ${worst.seconds} s, <b${mine > 2 * least + 1 ? ' class="bad"' : ''}>${amount(mine)}</b> false positives per day. The best has ${amount(least)}.`;
 }
 

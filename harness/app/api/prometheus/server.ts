@@ -49,7 +49,8 @@ export function serverAt(
   const failure = (what: string, fix: string): FlatlineError =>
     new FlatlineError('network-unavailable', hide(what), { where: address, fix });
   return {
-    ...{ address, isProcess },
+    address,
+    isProcess,
     async ask(query, time) {
       const parameters = new URLSearchParams(url.search);
       if (!isProcess) parameters.set('query', query);

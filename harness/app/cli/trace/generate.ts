@@ -124,7 +124,8 @@ function roundTripText({ pairs: [farthest], roundTrip, source }: Regions): strin
 
 async function write(writer: TraceWriter, model: TraceModel, count: number, random: Rng, stop: AbortSignal) {
   const observation = writer.startObservation(LINK);
-  let [heard, lost] = [0, 0];
+  let heard = 0;
+  let lost = 0;
   const making = generate(model, count, LINK, random, {
     heard(seq, sentAt, at) {
       heard++;

@@ -48,7 +48,8 @@ describe('two senders, one killed and started again', () => {
     expect(exitCode, said()).toBe(0);
     expect(readdirSync(cwd)).toEqual(['a.fltrace']);
     expect(stdout).toMatch(/^a.fltrace: \d+ heartbeats from 2 peers in .*\n/);
-    const [db1, db2] = [observation('db1'), observation('db2')];
+    const db1 = observation('db1');
+    const db2 = observation('db2');
     // a late sender skips sequence numbers, and only these count as lost
     expect(stdout).toContain(`db2: ${db2.heard.at.length} received, ${skipped(db2)} lost, 1 restarts`);
     expect(inOrder(db1) && inOrder(db2)).toBe(true);

@@ -45,7 +45,11 @@ test('a log with a line for each heartbeat is enough for advice', async () => {
 test('settings with which the log would be another one are not in force', async () => {
   const cwd = temporaryFolder();
   const log = patroniLog({
-    ...{ seed: 1, start: '2026-12-01T00:00:00Z', length: HOUR, late: [], restarts: [] },
+    seed: 1,
+    start: '2026-12-01T00:00:00Z',
+    length: HOUR,
+    late: [],
+    restarts: [],
     failover: { at: 2 * HOUR, lasted: 0 },
   });
   writeFileSync(join(cwd, 'patroni.log'), [...log].join(''));

@@ -22,10 +22,7 @@ test('counts what longer timeouts would have avoided, and gives no advice', asyn
     'akka.cluster.failure-detector.acceptable-heartbeat-pause = 8s\n',
   );
   const { exitCode, stdout } = await flatline(
-    [
-      ...['tune', 'akka.log.1.gz', 'akka.log', '--system', 'akka'],
-      ...['--settings', 'application.conf', '--quiet'],
-    ],
+    ['tune', 'akka.log.1.gz', 'akka.log', '--system', 'akka', '--settings', 'application.conf', '--quiet'],
     { cwd },
   );
   expect(exitCode).toBe(2);

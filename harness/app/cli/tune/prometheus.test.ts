@@ -49,7 +49,10 @@ test.each([
   const args = ['tune', '--prometheus', 'week.json', '--settings', 'pod.yaml', '--json', ...flags];
   const { exitCode, stdout } = await flatline(args, { cwd });
   expect(JSON.parse(stdout)).toMatchObject({
-    ...{ schema: 'flatline-prometheus/1', system, decision, today: { failureThreshold: 4 } },
+    schema: 'flatline-prometheus/1',
+    system,
+    decision,
+    today: { failureThreshold: 4 },
     probes: { failed: { least: 1, most: 1 } },
   });
   expect(exitCode).toBe(code);
@@ -89,7 +92,8 @@ test.each([
 ])('status %i with "%s" is an error', async (status, text, code, message) => {
   const { host } = await serve((_, response) => void response.writeHead(status).end(text));
   await expect(askPrometheus({ prometheus: `me:sesame@${host}`, system })).rejects.toMatchObject({
-    ...{ code, where: `http://${host}` },
+    code,
+    where: `http://${host}`,
     message: expect.stringMatching(message),
   });
 });
@@ -237,7 +241,8 @@ test.each([
   [WEEK.replace('{', '{"warnings":["a store is down"],'), /incomplete/],
 ])('file %# is refused with the command that saves a good one', async (content, message) => {
   await expect(askPrometheus({ prometheus: saved(content), system })).rejects.toMatchObject({
-    ...{ code: 'invalid-file', message: expect.stringMatching(message) },
+    code: 'invalid-file',
+    message: expect.stringMatching(message),
     fix: expect.stringContaining('curl'),
   });
 });

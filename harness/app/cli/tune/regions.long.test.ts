@@ -47,10 +47,8 @@ test('with a settings file alone', async () => {
 });
 
 test('without a rule, a round trip only shortens the outage that a value survives', async () => {
-  const [near, far] = [
-    await answer('--system', 'kafka'),
-    await answer('--system', 'kafka', '--network', FAR),
-  ];
+  const near = await answer('--system', 'kafka');
+  const far = await answer('--system', 'kafka', '--network', FAR);
   expect([near.network, far.network!.rule]).toEqual([undefined, undefined]);
   expect(far.survives!.outage).toBeLessThan(near.survives!.outage);
   expect(far.options.map(({ values }) => values)).toEqual(near.options.map(({ values }) => values));

@@ -19,7 +19,8 @@ async function project(files: Record<string, string>): Promise<string> {
 }
 
 test('--write changes the container that was chosen, and passwords stay in the file', async () => {
-  const [api, jobs] = [CONTAINER('api', '3s'), CONTAINER('jobs', '9s')];
+  const api = CONTAINER('api', '3s');
+  const jobs = CONTAINER('jobs', '9s');
   const cwd = await project({ 'pod.yaml': `spec:\n  containers:\n${api}${jobs}` });
   const tune = (...settings: string[]) =>
     flatline(['tune', 'a.fltrace', '--system', 'akka', ...TARGETS, '--settings', ...settings], { cwd });

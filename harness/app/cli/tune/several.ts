@@ -57,7 +57,10 @@ export async function forEachSystem(
   if (json)
     terminal.print(
       JSON.stringify({
-        ...{ schema: SCHEMA, flatline: version(), settings: files.join(', '), systems: results },
+        schema: SCHEMA,
+        flatline: version(),
+        settings: files.join(', '),
+        systems: results,
       }),
     );
   else if (system === undefined)

@@ -179,8 +179,15 @@ describe('flatline tune --target', () => {
     traceIn(cwd, 30_000);
     const { exitCode, stdout, stderr } = await flatline(
       [
-        ...['tune', 'small.fltrace', '--target', 'detection_time p(99) < 10m', 'false_positive_rate < 1/h'],
-        ...['--from', 'fixed:timeout=45s', '-d', 'fixed'],
+        'tune',
+        'small.fltrace',
+        '--target',
+        'detection_time p(99) < 10m',
+        'false_positive_rate < 1/h',
+        '--from',
+        'fixed:timeout=45s',
+        '-d',
+        'fixed',
       ],
       { cwd },
     );
@@ -195,8 +202,15 @@ describe('flatline tune --target', () => {
     traceIn(cwd, 30_000);
     const { exitCode, stdout } = await flatline(
       [
-        ...['tune', 'small.fltrace', '--target', 'detection_time p(99) < 10m', 'false_positive_rate < 1/h'],
-        ...['--from', 'system:celery', '-d', 'fixed'],
+        'tune',
+        'small.fltrace',
+        '--target',
+        'detection_time p(99) < 10m',
+        'false_positive_rate < 1/h',
+        '--from',
+        'system:celery',
+        '-d',
+        'fixed',
       ],
       { cwd },
     );
@@ -247,8 +261,14 @@ describe('flatline tune --target', () => {
     writeTrace(join(cwd, 'june.fltrace'), smallTrace(3500, 8, { interval: 30_000, name: 'june' }));
     const { exitCode, stdout, stderr } = await flatline(
       [
-        ...['tune', 'small.fltrace', '--test', 'june.fltrace', '-d', 'fixed'],
-        ...['--target', 'detection_time p(99) < 10m'],
+        'tune',
+        'small.fltrace',
+        '--test',
+        'june.fltrace',
+        '-d',
+        'fixed',
+        '--target',
+        'detection_time p(99) < 10m',
       ],
       { cwd },
     );
@@ -309,8 +329,18 @@ describe('flatline tune --target', () => {
 
   test('from requirements alone it needs no trace', async () => {
     const { exitCode, stdout } = await flatline([
-      ...['tune', '--analytic', '--detection', '30s', '--recurrence', '30d', '--duration', '60s'],
-      ...['--loss', '1%', '--law', 'exponential:mean=20ms'],
+      'tune',
+      '--analytic',
+      '--detection',
+      '30s',
+      '--recurrence',
+      '30d',
+      '--duration',
+      '60s',
+      '--loss',
+      '1%',
+      '--law',
+      'exponential:mean=20ms',
     ]);
     expect(exitCode).toBe(0);
     expect(stdout).toMatch(/Send a heartbeat every 9\.976s/);

@@ -137,8 +137,16 @@ export function watchCommand(terminal: Terminal) {
       const now = (): number => clock.now();
       const session = new WatchSession(
         {
-          ...{ ...inUse, forget, clock: senderClock, origin: clock.origin },
-          ...{ folder: out, keep, most, earlier, listeners, allowed },
+          ...inUse,
+          forget,
+          clock: senderClock,
+          origin: clock.origin,
+          folder: out,
+          keep,
+          most,
+          earlier,
+          listeners,
+          allowed,
         },
         now(),
       );
@@ -156,7 +164,10 @@ export function watchCommand(terminal: Terminal) {
         try {
           const served = await metrics?.serve(session, now);
           await hearHeartbeats({
-            ...{ clock, interval, stop, for: Number.POSITIVE_INFINITY },
+            clock,
+            interval,
+            stop,
+            for: Number.POSITIVE_INFINITY,
             sources: [
               ...(hasPorts ? [(time: () => number, heard: OnHeartbeat) => listen(ports, time, heard)] : []),
               ...Array.from(watched, ([name, file]) =>

@@ -5,8 +5,16 @@ import { type Key, press } from './keys.ts';
 
 const peers = ['db1', 'db2', 'db10', 'web1'].map(
   (name): PeerState => ({
-    ...{ where: '', name, state: 'fine', silence: 0, left: 1000, lost: 0, closest: undefined },
-    ...{ nearMisses: 0, falsePositives: 0, past: () => ({ gaps: [0, 0, 0], minutes: [] }) },
+    where: '',
+    name,
+    state: 'fine',
+    silence: 0,
+    left: 1000,
+    lost: 0,
+    closest: undefined,
+    nearMisses: 0,
+    falsePositives: 0,
+    past: () => ({ gaps: [0, 0, 0], minutes: [] }),
   }),
 );
 

@@ -37,7 +37,8 @@ class PatientFile implements Output {
   close(): void {
     this.flush();
     if (this.#written > 0) ftruncateSync(this.#file, Math.max(0, fstatSync(this.#file).size - this.#written));
-    [this.#waiting.length, this.#written] = [0, 0];
+    this.#waiting.length = 0;
+    this.#written = 0;
   }
 }
 

@@ -4,12 +4,14 @@ import { ReadStream } from 'node:tty';
 
 const TTY = '/dev/tty';
 /** At the end, a terminal has so much time to take the rest: 20 times 25 ms. */
-const [MOST_TRIES, NEXT_TRY] = [20, 25];
+const MOST_TRIES = 20;
+const NEXT_TRY = 25;
 /** Another screen, without a cursor. */
 const ENTER = '\x1b[?1049h\x1b[?25l\x1b[2J';
 const LEAVE = '\x1b[?25h\x1b[?1049l';
 /** Terminals that know it show all changes at once. */
-const [BEGIN, END] = ['\x1b[?2026h', '\x1b[?2026l'];
+const BEGIN = '\x1b[?2026h';
+const END = '\x1b[?2026l';
 
 /** Standard input, or the terminal behind a pipe such as `ping … | flatline watch -`. */
 export function openKeyboard(): ReadStream | undefined {

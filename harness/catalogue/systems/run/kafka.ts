@@ -17,10 +17,14 @@ export const kafka: RealSystem = {
   start: ({ number, address }, all) => [
     {
       command: [
-        ...['kafka', '-Xmx512m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'],
+        'kafka',
+        '-Xmx512m',
+        '-XX:+UseSerialGC',
+        '-XX:TieredStopAtLevel=1',
         '-Dorg.slf4j.simpleLogger.showDateTime=true',
         '-Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS',
-        ...['kafka.Kafka', 'server.properties'],
+        'kafka.Kafka',
+        'server.properties',
       ],
       files: {
         'server.properties': [
@@ -97,7 +101,9 @@ async function call(
 
 /** Resolves when all replicas in sync have the record. */
 async function produce(ask: Ask, to: Endpoint, value: string): Promise<void> {
-  const [noTransaction, allReplicas, timeout] = [int(-1, 2), int(-1, 2), int(500)];
+  const noTransaction = int(-1, 2);
+  const allReplicas = int(-1, 2);
+  const timeout = int(500);
   const partition = [...int(1), ...int(0), ...sized(batchOf(value))];
   const options = [...noTransaction, ...allReplicas, ...timeout];
   const answer = await call(ask, to, PRODUCE, [...options, ...int(1), ...text(TOPIC), ...partition]);
@@ -115,9 +121,13 @@ function behindTopic(answer: Uint8Array): number {
 /** One record without a key, a time, headers, and a producer that would send it again. */
 function batchOf(value: string): number[] {
   const record = [0, 0, 0, small(-1), small(value.length), ...new TextEncoder().encode(value), small(0)];
-  const [attributes, times, producer] = [int(0, 6), int(-1, 16), int(-1, 14)];
+  const attributes = int(0, 6);
+  const times = int(-1, 16);
+  const producer = int(-1, 14);
   const content = [...attributes, ...times, ...producer, ...int(1), small(record.length), ...record];
-  const [offset, epoch, format] = [int(0, 8), int(-1), 2];
+  const offset = int(0, 8);
+  const epoch = int(-1);
+  const format = 2;
   return [...offset, ...sized([...epoch, format, ...int(crc32c(content)), ...content])];
 }
 

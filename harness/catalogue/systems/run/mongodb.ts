@@ -10,8 +10,15 @@ export const mongodb: RealSystem = {
   start: () => [
     {
       command: [
-        ...['mongod', '--replSet', 'flatline', '--bind_ip_all', '--dbpath', '.', '--nounixsocket'],
-        ...['--wiredTigerCacheSizeGB', '0.25'],
+        'mongod',
+        '--replSet',
+        'flatline',
+        '--bind_ip_all',
+        '--dbpath',
+        '.',
+        '--nounixsocket',
+        '--wiredTigerCacheSizeGB',
+        '0.25',
       ],
       ready: /Waiting for connections/,
     },

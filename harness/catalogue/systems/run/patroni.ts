@@ -89,7 +89,8 @@ async function viewOf({ address }: Member, ask: Ask): Promise<LeaderView | undef
   return { leader: { address, port: POSTGRES }, epoch: Number(timeline) };
 }
 
-const [QUERY, END] = [81, 88];
+const QUERY = 81;
+const END = 88;
 
 /** Start, query and end in one go: PostgreSQL asks for no password here. */
 async function query(ask: Ask, address: string, sql: string): Promise<string> {

@@ -15,12 +15,12 @@ export const pekko: RealSystem = {
     {
       command: [
         'pekko',
-        ...['-Xmx256m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'],
-        ...[
-          '-Dconfig.file=application.conf',
-          'org.apache.pekko.Main',
-          'org.apache.pekko.actor.Props$EmptyActor',
-        ],
+        '-Xmx256m',
+        '-XX:+UseSerialGC',
+        '-XX:TieredStopAtLevel=1',
+        '-Dconfig.file=application.conf',
+        'org.apache.pekko.Main',
+        'org.apache.pekko.actor.Props$EmptyActor',
       ],
       files: {
         'application.conf': [

@@ -39,7 +39,12 @@ describe.each(products)('%s', (_, system) => {
 test('the name of a product means what can be started of it', () => {
   const names = ['kafka', 'kafka:2.8', 'nats', 'etcd', 'akka', './mine.ts', 'nats:cluster.ping_interval=5s'];
   expect(names.map((name) => startable(name).system)).toEqual([
-    ...['kafka:broker', 'kafka:2.8', 'nats:route', 'etcd', 'akka', './mine.ts'],
+    'kafka:broker',
+    'kafka:2.8',
+    'nats:route',
+    'etcd',
+    'akka',
+    './mine.ts',
     'nats:route:cluster.ping_interval=5s',
   ]);
 });

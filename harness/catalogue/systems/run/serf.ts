@@ -17,8 +17,14 @@ export function serf(profile: 'lan' | 'wan' | 'local'): RealSystem {
         {
           // `-join` ends the agent if the other is not up yet
           command: [
-            ...['serf', 'agent', `-profile=${profile}`, `-node=${me.name}`, `-bind=${me.address}:7946`],
-            ...['-log-level=debug', `-retry-join=${other!.address}`, '-retry-interval=1s'],
+            'serf',
+            'agent',
+            `-profile=${profile}`,
+            `-node=${me.name}`,
+            `-bind=${me.address}:7946`,
+            '-log-level=debug',
+            `-retry-join=${other!.address}`,
+            '-retry-interval=1s',
           ],
           ready: /Serf agent starting/,
         },

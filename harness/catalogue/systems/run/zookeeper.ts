@@ -20,10 +20,15 @@ export const zookeeper: RealSystem = {
   start: ({ number }, all) => [
     {
       command: [
-        ...['zookeeper', '-Xmx256m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'],
-        ...['-Dzookeeper.admin.enableServer=false', '-Dorg.slf4j.simpleLogger.showDateTime=true'],
+        'zookeeper',
+        '-Xmx256m',
+        '-XX:+UseSerialGC',
+        '-XX:TieredStopAtLevel=1',
+        '-Dzookeeper.admin.enableServer=false',
+        '-Dorg.slf4j.simpleLogger.showDateTime=true',
         '-Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS',
-        ...['org.apache.zookeeper.server.quorum.QuorumPeerMain', 'zoo.cfg'],
+        'org.apache.zookeeper.server.quorum.QuorumPeerMain',
+        'zoo.cfg',
       ],
       files: {
         'zoo.cfg': [

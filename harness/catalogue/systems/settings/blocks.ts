@@ -56,7 +56,8 @@ function bracketsIn(text: string): readonly Block[] {
 }
 
 function blockAround(blocks: readonly Block[], at: number): Block | undefined {
-  let [low, high] = [0, blocks.length];
+  let low = 0;
+  let high = blocks.length;
   while (low < high) {
     const middle = (low + high) >> 1;
     if (blocks[middle]!.from < at) low = middle + 1;

@@ -17,8 +17,15 @@ export function settingsOfCalls(system: System, text: string, read: Entries): Fo
     const inside = mentions.filter(({ from }) => one.from < from && from < one.to);
     const place = { from: one.from, to: one.from };
     const itself: FoundEntry = {
-      ...{ path: [call!], around: [], owner, syntax: 'json', value: '' },
-      ...{ ...place, key: place, whole: place, ...read.originOf(one.from) },
+      path: [call!],
+      around: [],
+      owner,
+      syntax: 'json',
+      value: '',
+      ...place,
+      key: place,
+      whole: place,
+      ...read.originOf(one.from),
     };
     // a comma is between them, as in JSON
     return [

@@ -31,7 +31,8 @@ export function amountInCode(text: string): CodeAmount | undefined {
     []) as (string | undefined)[];
   if (before === undefined || number === undefined || after === undefined) return undefined;
   for (const form of FORMS) {
-    const [start, end] = [form[0].exec(before), form[1].exec(after)];
+    const start = form[0].exec(before);
+    const end = form[1].exec(after);
     if (!start || !end) continue;
     const product = number.split('*').reduce((all, part) => all * Number(part.replaceAll('_', '')), 1);
     // 1.1 * 3000 is not exactly 3300

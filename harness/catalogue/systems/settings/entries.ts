@@ -105,7 +105,8 @@ function withoutWrapping(written: string): string {
 function linesOf(file: string): (at: number) => number {
   const starts = Array.from(file.matchAll(/\n/g), ({ index }) => index + 1);
   return (at) => {
-    let [low, high] = [0, starts.length];
+    let low = 0;
+    let high = starts.length;
     while (low < high) {
       const middle = (low + high) >> 1;
       if (starts[middle]! <= at) low = middle + 1;
@@ -135,14 +136,13 @@ function partsOf(text: string): Entry[] {
     const quote = /^(["']).*\1$/.test(value) ? 1 : 0;
     const span = { from: from + quote, to: from + value.length - quote };
     return {
-      ...{
-        path: [...names, name],
-        value: text.slice(span.from, span.to),
-        ...span,
-        owner: [],
-        syntax: 'lines',
-      },
-      ...{ key: { from: start, to: start + name.length }, whole: { from: start, to: start + whole.length } },
+      path: [...names, name],
+      value: text.slice(span.from, span.to),
+      ...span,
+      owner: [],
+      syntax: 'lines',
+      key: { from: start, to: start + name.length },
+      whole: { from: start, to: start + whole.length },
     };
   });
 }

@@ -53,7 +53,8 @@ export function unquoted(text: string, { from, to }: TextRange): TextRange {
   const written = text.slice(from, to);
   const start = from + written.length - written.trimStart().length;
   const end = Math.max(start, from + written.trimEnd().length);
-  const [first, last] = [text[start], text[end - 1]];
+  const first = text[start];
+  const last = text[end - 1];
   const isQuoted = end - start > 1 && first === last && (first === '"' || first === "'");
   const width = end - start > 5 && text.startsWith('"""', start) && text.startsWith('"""', end - 3) ? 3 : 1;
   return isQuoted ? { from: start + width, to: end - width } : { from: start, to: end };

@@ -143,8 +143,15 @@ function ownFormat({ file, settings }: System, text: string): Match[] | undefine
     if (!found) return [];
     const span = { from: found.from, to: found.to };
     const entry: FoundEntry = {
-      ...{ path: [setting], around: [], owner: [], syntax: 'lines', value: found.value, ...span },
-      ...{ key: span, whole: span, line: text.slice(0, found.from).split('\n').length },
+      path: [setting],
+      around: [],
+      owner: [],
+      syntax: 'lines',
+      value: found.value,
+      ...span,
+      key: span,
+      whole: span,
+      line: text.slice(0, found.from).split('\n').length,
     };
     return [{ setting, entry, name: setting, isSure: true, bare: bareOf(definition) ?? 'ms', before: [] }];
   });

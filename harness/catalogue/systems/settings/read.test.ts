@@ -446,7 +446,8 @@ describe('values that cannot be understood stop everything, with their line', ()
 
 test('an optional reference can replace a value only if it comes later', () => {
   const detector = 'akka.cluster.failure-detector';
-  const [value, variable] = [`${detector}.threshold = 9\n`, `${detector}.threshold = \${?T}\n`];
+  const value = `${detector}.threshold = 9\n`;
+  const variable = `${detector}.threshold = \${?T}\n`;
   expect(read('akka', variable + value).notes).toEqual([]);
   expect(read('akka', value + variable)).toMatchObject({
     set: ['threshold'],

@@ -84,6 +84,7 @@ function placesOf(matches: readonly Match[]): ReadonlySet<number> {
 }
 
 function isPartOf(claim: Claim, other: Claim): boolean {
-  const [own, all] = [placesOf(claim.matches), placesOf(other.matches)];
+  const own = placesOf(claim.matches);
+  const all = placesOf(other.matches);
   return own.size > 0 && own.size < all.size && [...own].every((place) => all.has(place));
 }

@@ -37,7 +37,8 @@ export function systemTexts(): Record<string, string> {
 }
 
 function overview(known: readonly SystemWait[], all: readonly SystemWait[]): string {
-  const [quickest, slowest] = [known[0]!, known.at(-1)!];
+  const quickest = known[0]!;
+  const slowest = known.at(-1)!;
   const byName = all.toSorted((a, b) => a.system.title.localeCompare(b.system.title, 'en'));
   return [
     '# Default failover times',

@@ -28,7 +28,8 @@ export function systemWaits(): SystemWait[] {
     .sort((a, b) => a.typical - b.typical);
 }
 
-const [LEFT, RIGHT] = [300, 2.5 * HOUR];
+const LEFT = 300;
+const RIGHT = 2.5 * HOUR;
 const MARKS: readonly Ms[] = [1000, 10_000, 60_000, 600_000, HOUR];
 
 /** On a scale on which each step is ten times the one before. */

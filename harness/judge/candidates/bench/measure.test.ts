@@ -19,7 +19,8 @@ test('continues with later heartbeats after the last one, in any number of calls
     return { calls, detector };
   };
   const heard = beats(new Rng(1, 'a'), 10);
-  const [once, pieces] = [recorder(), recorder()];
+  const once = recorder();
+  const pieces = recorder();
   hear(once.detector, heard, 0, 35);
   for (let from = 0; from < 35; from += 7) hear(pieces.detector, heard, from, 7);
   expect(pieces.calls).toEqual(once.calls);

@@ -24,7 +24,8 @@ export const levels: readonly Clause[] = [
               'suspicion() must not decrease between heartbeats, and must never return NaN.',
             );
           }
-          [before, since] = [level, now];
+          before = level;
+          since = now;
         }
       }
     },

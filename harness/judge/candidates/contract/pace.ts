@@ -47,7 +47,9 @@ export class Pace {
     if (times.length < this.#next) return;
     this.#next = Math.ceil(1.25 * times.length);
     const before = (end: number): number => median(times.slice(end - COMPARED, end))!;
-    const [first, half, last] = [before(COMPARED), before(times.length >> 1), before(times.length)];
+    const first = before(COMPARED);
+    const half = before(times.length >> 1);
+    const last = before(times.length);
     const isSlower = last > SLOWER.sinceStart * first && last > SLOWER.sinceHalf * half;
     this.#slower = isSlower ? this.#slower + 1 : 0;
     if (now - this.#start < PATIENCE || this.#slower < REPEATED) return;

@@ -226,10 +226,15 @@ export const places: readonly Cause<FalsePositives>[] = [
 /** The largest group that begins within the given time, in order. */
 function densest(inTrial: readonly FalsePositiveInContext[], within: Ms): readonly FalsePositiveInContext[] {
   const sorted = inTrial.toSorted((a, b) => a.at - b.at);
-  let [from, until, first] = [0, 0, 0];
+  let from = 0;
+  let until = 0;
+  let first = 0;
   for (let last = 0; last < sorted.length; last++) {
     while (sorted[last]!.at - sorted[first]!.at >= within) first++;
-    if (last + 1 - first > until - from) [from, until] = [first, last + 1];
+    if (last + 1 - first > until - from) {
+      from = first;
+      until = last + 1;
+    }
   }
   return sorted.slice(from, until);
 }

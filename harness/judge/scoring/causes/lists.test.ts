@@ -23,7 +23,13 @@ function falsePositive(given: Partial<FalsePositiveInContext>, i = 0): FalsePosi
   const at = 1000 * i;
   const nothing = { cause: 'clean', byObserver: false, excused: false, lost: 0, lag: 0 } as const;
   return {
-    ...{ ...place, ...nothing, at, until: at + 50, timeout: 250, next: undefined, cut: undefined },
+    ...place,
+    ...nothing,
+    at,
+    until: at + 50,
+    timeout: 250,
+    next: undefined,
+    cut: undefined,
     ...given,
   };
 }
@@ -121,8 +127,19 @@ describe('causes of false positives', () => {
 
 describe('causes of slow detection', () => {
   const crash = (given: Partial<CrashInContext>): CrashInContext => ({
-    ...{ crash: 'n1.0', kind: 'detected', time: 900, already: false, wavered: false, late: 0 },
-    ...{ trial: 0, sender: 'n1', observer: 'o1', at: 5000, phase: 'calm', heard: 1000, timeout: 150 },
+    crash: 'n1.0',
+    kind: 'detected',
+    time: 900,
+    already: false,
+    wavered: false,
+    late: 0,
+    trial: 0,
+    sender: 'n1',
+    observer: 'o1',
+    at: 5000,
+    phase: 'calm',
+    heard: 1000,
+    timeout: 150,
     gap: { length: 120, among: 200, timeoutBefore: 150 },
     ...given,
   });

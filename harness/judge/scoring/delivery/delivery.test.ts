@@ -179,7 +179,8 @@ test('ignores heartbeats close to a change, a crash of the sender or of the obse
     ],
   });
   const down = planned.faultEvents.find(({ fault }) => fault === 'crash')!;
-  const [from, until] = [13_000, 18_000];
+  const from = 13_000;
+  const until = 18_000;
   const network: TestNetwork = (link, at) => {
     if (link.to === 'n1' && at >= down.from - 1 && at <= down.until) return undefined;
     // the proxy starts and ends the fault 10 ms late

@@ -39,7 +39,8 @@ export class ImpairmentHistory {
    */
   at(time: Ms): (Span & { readonly stage: number }) | undefined {
     const place = lastFrom(this.#unsure, time);
-    const [zone, next] = [this.#unsure[place], this.#unsure[place + 1]];
+    const zone = this.#unsure[place];
+    const next = this.#unsure[place + 1];
     if (zone && zone.from < time && time < zone.until) return undefined;
     const stage = lastFrom(this.stages, time);
     const { from, until } = this.stages[stage]!;
@@ -61,7 +62,8 @@ function stagesOf(
   let impairment = UNIMPAIRED;
   const starts = [Number.NEGATIVE_INFINITY, ...new Set(instants.sort((a, b) => a - b))];
   return starts.map((from, i) => {
-    const [on, off] = [begin.get(from) ?? [], end.get(from) ?? []];
+    const on = begin.get(from) ?? [];
+    const off = end.get(from) ?? [];
     for (const faultEvent of on) if (faultEvent.faultRecord.ended[0] > from) active.add(faultEvent);
     for (const faultEvent of off) active.delete(faultEvent);
     if (on.length + off.length > 0)

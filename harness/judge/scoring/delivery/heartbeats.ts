@@ -124,7 +124,8 @@ class LinkHistory {
     const { plan, end } = trial;
     const { node } = lookups(trial);
     const { transport, interval, bytes } = plan.scenario.heartbeat;
-    const [sender, observer] = [node(link.from), node(link.to)];
+    const sender = node(link.from);
+    const observer = node(link.to);
     this.#trial = trial;
     this.#sent = plan.pattern ? messagesOn(trial, link) : sentOn(trial, link);
     this.#impairments = impairmentsOn(trial, link);
@@ -163,7 +164,8 @@ class LinkHistory {
       this.#trial.plan.phases[phase < 0 ? 0 : phase]![phase < 0 ? 'from' : 'until'],
       life?.crashed ? life.until - UNSENT : Number.POSITIVE_INFINITY,
     );
-    let [next, lost] = [index, 0];
+    let next = index;
+    let lost = 0;
     while (next < at.length && at[next]! < end && incarnation[next] === incarnation[index]) {
       if (Number.isNaN(arrival[next]!)) lost++;
       next++;

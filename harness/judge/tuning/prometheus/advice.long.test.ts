@@ -20,7 +20,8 @@ const LEADERS = 'etcd_server_leader_changes_seen_total';
 
 /** A sample each minute, unless it is null. */
 const series = (name: string, labels: Series['labels'], values: (number | null)[]): Series => ({
-  ...{ name, labels },
+  name,
+  labels,
   samples: values.flatMap((value, i) => (value === null ? [] : [[i * 60_000, value] as const])),
 });
 const disk = (buckets: Record<string, (number | null)[]>, instance = 'a'): Series[] =>
@@ -147,10 +148,14 @@ describe('a liveness probe', () => {
         today,
       );
       for (const { values, longer, mostFalsePositives } of found.options) {
-        let [run, alarms] = [0, 0];
+        let run = 0;
+        let alarms = 0;
         for (const answer of answers) {
           run = answer > values['timeoutSeconds']! ? run + 1 : 0;
-          if (run === values['failureThreshold']) [run, alarms] = [0, alarms + 1];
+          if (run === values['failureThreshold']) {
+            run = 0;
+            alarms = alarms + 1;
+          }
         }
         const slow = answers.filter((answer) => answer > values['timeoutSeconds']!).length;
         const { least, most } = longer['prober_probe_duration_seconds']!;

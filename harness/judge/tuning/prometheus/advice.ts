@@ -36,7 +36,8 @@ export function adviseFromSeries(request: SeriesRequest): PrometheusResult {
       .filter((one) => named.has(`${one}_bucket`))
       .map((one) => [one, bucketsOf(named.get(`${one}_bucket`)!, sampling)]),
   );
-  const [members, containers] = [counters(metrics.leaders), counters(metrics.probes?.counter)];
+  const members = counters(metrics.leaders);
+  const containers = counters(metrics.probes?.counter);
   const changes = leaderChangesOf(members);
   const { interval } = system.model(today);
   const probes = containers.length > 0 ? probesOf(containers, interval) : undefined;
@@ -57,7 +58,11 @@ export function adviseFromSeries(request: SeriesRequest): PrometheusResult {
   )!;
   const stretches = processes.flatMap((one) => one.stretches);
   return {
-    ...{ schema: PROMETHEUS_SCHEMA, flatline: version(), system: name, title: system.title, today },
+    schema: PROMETHEUS_SCHEMA,
+    flatline: version(),
+    system: name,
+    title: system.title,
+    today,
     source: request.source,
     ...(sampling.length > 0 && { period: sampling }),
     restarts: stretches.filter(({ isRestart }) => isRestart).length,
@@ -67,14 +72,17 @@ export function adviseFromSeries(request: SeriesRequest): PrometheusResult {
       const { over, stretches: slow } = slowStretches(buckets, today[metrics.timeout]!);
       const near = { count: countOf(changesNear(changes, slow)), over };
       return {
-        ...{ name: own, what: metrics.histograms[own]!, ...summaryOf(buckets) },
+        name: own,
+        what: metrics.histograms[own]!,
+        ...summaryOf(buckets),
         ...(changes.length > 0 && sampling.length > 0 && { nearLeaderChanges: near }),
       };
     }),
     ...(members.length > 0 && { leaderChanges: countOf(changes) }),
     ...(probes && {
       probes: {
-        ...{ failed: probes.failed, observedTime: probes.observedTime },
+        failed: probes.failed,
+        observedTime: probes.observedTime,
         ...(isOtherInterval && { otherInterval: probes.interval }),
       },
     }),

@@ -40,7 +40,10 @@ export function judgeWithin(
         })
       : 'inconclusive';
   return {
-    ...{ values, changed, distance: distanceOf(values, today), longer: Object.fromEntries(longer) },
+    values,
+    changed,
+    distance: distanceOf(values, today),
+    longer: Object.fromEntries(longer),
     ...(most !== undefined && { mostFalsePositives: most }),
     ...(targets.length > 0 && { verdict }),
   };
@@ -60,7 +63,8 @@ function mostRestarts(
   values: Values,
   probes: CountedProbes,
 ): number | undefined {
-  const [timeout, inRow] = [metrics.timeout, metrics.probes!.inRow];
+  const timeout = metrics.timeout;
+  const inRow = metrics.probes!.inRow;
   // the restart ends a run of failures, which might have gone on
   const runs = mostRuns(probes, Math.min(values[inRow]!, today[inRow]!));
   const slow = longerThan([...histograms.values()].flat(), values[timeout]!);

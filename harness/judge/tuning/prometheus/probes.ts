@@ -22,11 +22,14 @@ export interface CountedProbes {
 export function probesOf(containers: readonly Growth<string>[], interval: Ms): CountedProbes {
   const failed: Between[] = [];
   const runs: { failures: number; isAtStart: boolean }[] = [];
-  let [observedTime, seenTime, seen] = [0, 0, 0];
+  let observedTime = 0;
+  let seenTime = 0;
+  let seen = 0;
   for (const { stretches, counts } of containers) {
     let run = { failures: 0, isAtStart: true };
     for (const [i, { from, until, isRestart, isGap }] of stretches.entries()) {
-      const [bad, good] = [counts.get('failed')?.[i] ?? NONE, counts.get('successful')?.[i] ?? NONE];
+      const bad = counts.get('failed')?.[i] ?? NONE;
+      const good = counts.get('successful')?.[i] ?? NONE;
       const isBlind = isRestart || isGap;
       // each probe that nobody counted may have failed
       const unseen = isBlind ? Math.max(0, Math.ceil((until - from) / interval) - good.least - bad.least) : 0;

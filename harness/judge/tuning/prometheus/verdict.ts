@@ -36,7 +36,8 @@ export function verdictWithin(targets: readonly Target[], known: Known): TunedRo
 
 /** A crash comes at any time between two probes. Only after one that failed can it be noticed sooner. */
 function onTime({ aggregate, value }: Target, { model, probes }: Known): TunedRow['verdict'] {
-  const [timeout, answer] = [Number(model.with['timeout']), Number(model.with['answerTimeout'])];
+  const timeout = Number(model.with['timeout']);
+  const answer = Number(model.with['answerTimeout']);
   if (timeout + answer < value) return 'pass';
   const share = typeof aggregate === 'object' ? aggregate.quantile - probes.failed.most / probes.due : 0;
   return share > 0 && timeout - (1 - share) * model.interval > value ? 'fail' : 'inconclusive';

@@ -185,7 +185,9 @@ class PeerTally {
   result(): PeerWeek | undefined {
     if (this.#last === Number.NEGATIVE_INFINITY) return undefined;
     return {
-      ...{ peer: this.#peer, first: this.#first, last: this.#last },
+      peer: this.#peer,
+      first: this.#first,
+      last: this.#last,
       ...(this.#closest && { closest: this.#closest }),
       ...this.#counts,
       ...(this.#isSuspected && { isSuspected: true }),

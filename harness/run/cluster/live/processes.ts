@@ -126,7 +126,8 @@ export class NodeProcesses {
         () => undefined,
         () => undefined,
       );
-    const [began, ended] = [next('stalling'), next('stalled')];
+    const began = next('stalling');
+    const ended = next('stalled');
     await child.send({ kind: 'stall', length }).catch(() => undefined);
     return { began, ended };
   }

@@ -33,7 +33,11 @@ async function writeAlways(client: SystemClient, order: ClientOrder, me: ClientP
   const clock = new LiveClock(await me.origin);
   const journal = new JournalWriter(path);
   const loop = new WriteLoop({
-    ...{ clock, journal, first: first + step, step, pace: PACE },
+    clock,
+    journal,
+    first: first + step,
+    step,
+    pace: PACE,
     // as `SystemClient` promises
     atOnce: 1,
     write: writesOf(client, members, askWithin(patience)),

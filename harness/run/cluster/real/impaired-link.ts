@@ -71,7 +71,8 @@ export class ImpairedLink {
       return;
     }
     if (loss > 0 && this.#random.float() < loss) return;
-    let [inOrder, alone] = [0, 0];
+    let inOrder = 0;
+    let alone = 0;
     for (const { adds, share, law } of draws) {
       if (this.#random.float() >= share) continue;
       const time = this.#law(law).sample(this.#random);

@@ -24,8 +24,15 @@ export function sandboxCommand(command: readonly string[]): [program: string, ..
   return [
     // `unshare --kill-child` alone survives the end of whoever started it
     ...(['setpriv', '--pdeathsig', 'KILL'] as const),
-    ...['unshare', ...namespaces, '--fork', '--kill-child'],
-    ...['sh', '-c', SET_UP, 'sandbox', ...command],
+    'unshare',
+    ...namespaces,
+    '--fork',
+    '--kill-child',
+    'sh',
+    '-c',
+    SET_UP,
+    'sandbox',
+    ...command,
   ];
 }
 

@@ -15,7 +15,8 @@ export interface Changes {
 export async function startChanges(): Promise<Changes> {
   const options = process.execArgv.filter((option) => !option.startsWith('--inspect'));
   const child = fork(entry('changes-process', import.meta.url), {
-    ...{ detached: true, execArgv: options },
+    detached: true,
+    execArgv: options,
     stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
   });
   const ended = new Promise<void>((resolve) => child.once('exit', () => resolve()));

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { Health } from './health.ts';
 
-const [PACE, CALM] = [20, 5000];
+const PACE = 20;
+const CALM = 5000;
 
 /** A cluster that has stored a write every 20 ms for 6 s. */
 function cluster() {

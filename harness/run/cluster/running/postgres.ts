@@ -14,7 +14,10 @@ export function postgresWriter(address: Address, patience: Ms): RunningWriter {
   const { scheme, login, hosts, rest, withoutLogin } = address;
   const ask = async <T>(to: string, limit: Ms, question: (sql: postgres.Sql) => Promise<T>): Promise<T> => {
     const sql = postgres(to, {
-      ...{ max: 1, connect_timeout: limit / 1000, prepare: false, fetch_types: false },
+      max: 1,
+      connect_timeout: limit / 1000,
+      prepare: false,
+      fetch_types: false,
       ...(login?.user && { user: login.user }),
       ...(login?.password && { password: login.password }),
       // with `read-write`, this library takes a standby too
@@ -31,7 +34,8 @@ export function postgresWriter(address: Address, patience: Ms): RunningWriter {
   const stay = staying(async (turn) => `${scheme}://${inTurn(hosts, turn).join(',')}${rest}`);
   return {
     // a login costs both sides some milliseconds
-    ...{ pace: 100, atOnce: 20 },
+    pace: 100,
+    atOnce: 20,
     write: (number, stop) => stay((to) => ask(to, patience, (sql) => insert(sql, number, stop))),
     read: () =>
       ask(withoutLogin, READ_LIMIT, async (sql) =>

@@ -32,7 +32,10 @@ export async function systemWriter(
   const client = await clientOf(scheme, hosts, path);
   const members = hosts.map(
     (host, i): Member => ({
-      ...{ number: i + 1, name: host, address: host, folder: '' },
+      number: i + 1,
+      name: host,
+      address: host,
+      folder: '',
     }),
   );
   const tls = scheme.startsWith('rediss');
@@ -48,7 +51,8 @@ export async function systemWriter(
   const stored = readsOf(client, members);
   const write = writesOf(client, members, ask, quickly);
   return {
-    ...{ pace: PACE, atOnce: 200 },
+    pace: PACE,
+    atOnce: 200,
     write: (number) =>
       write(number).catch((error: unknown) => {
         const why = messageOf(error);

@@ -455,7 +455,11 @@ class Stopwatch {
     const reasons = [...this.#health.reasons].sort(([, a], [, b]) => b - a).slice(0, MOST_REASONS);
     const { patience } = this.#order;
     return {
-      ...{ pace: this.#pace, patience, well: this.#well, tries: [...this.#tries], reasons },
+      pace: this.#pace,
+      patience,
+      well: this.#well,
+      tries: [...this.#tries],
+      reasons,
       milestones: this.#logs.flatMap(({ milestones }) => milestones).sort((a, b) => a.at - b.at),
       end: this.#clock.now(),
       ...(this.#readFailure !== undefined && { readFailure: this.#readFailure }),

@@ -53,7 +53,8 @@ function commandWriter({ write = '', ok }: WriterOrder, commands: Commands): Run
   const failed = ok ? undefined : misleading(write);
   return {
     // each write starts a process
-    ...{ pace: 100, atOnce: 20 },
+    pace: 100,
+    atOnce: 20,
     async write(number, stop) {
       const end = await commands.run(numbered(write, number), stop);
       const isStored = end.code === 0 && (ok ? ok.test(end.output) : !failed?.test(end.output));
@@ -98,7 +99,8 @@ function clientWriter(command: string, commands: Commands, over: AbortSignal): R
   };
   return {
     // only a line waits, and a client that works them off in order answers all of them at last
-    ...{ pace: PACE, atOnce: Number.POSITIVE_INFINITY },
+    pace: PACE,
+    atOnce: Number.POSITIVE_INFINITY,
     write: (number, stop) =>
       new Promise((resolve, reject) => {
         if (!child && performance.now() - opened < AGAIN) throw new Error(last);

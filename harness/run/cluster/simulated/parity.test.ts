@@ -27,7 +27,8 @@ prop.prop([usual, fc.nat()], { numRuns: 40 })('any combination of faults', async
     const use = pattern && { label: pattern, name: pattern, params: {} };
     return simulated({ ...plans[0]!, ...(use && { pattern: use }) });
   };
-  const [plain, push] = [await run(), await run('push')];
+  const plain = await run();
+  const push = await run('push');
   const links = plain.plan.links.map(linkName);
   for (const timeout of [150, 300, 600]) {
     const figures = await Promise.all([plain, push].map((trial) => figuresOf([trial], links, timeout)));

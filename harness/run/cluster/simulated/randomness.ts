@@ -120,7 +120,8 @@ export function randomImpairments(
 function maxOverlap(faultEvents: readonly Pick<FaultEvent, 'from' | 'until'>[]): number {
   const begins = faultEvents.map(({ from }) => from).sort((a, b) => a - b);
   const ends = faultEvents.map(({ until }) => until).sort((a, b) => a - b);
-  let [most, over] = [0, 0];
+  let most = 0;
+  let over = 0;
   begins.forEach((from, i) => {
     while (ends[over]! < from) over++;
     most = Math.max(most, i + 1 - over);

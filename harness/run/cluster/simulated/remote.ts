@@ -111,7 +111,12 @@ export async function simulatePiece(
   const { scenario, links, phases, end: length } = plans[0]!;
   const run: TracedRun = {
     cluster: 'simulated',
-    ...{ engine: SIMULATOR, scenario, candidates: [], links, phases, length },
+    engine: SIMULATOR,
+    scenario,
+    candidates: [],
+    links,
+    phases,
+    length,
   };
   return {
     ...(trials.length > 0 && { packed: packTrials(run, trials) }),

@@ -44,10 +44,8 @@ export function addToFlags(
     }),
   );
   const most = Math.max(...choices.map(({ common }) => common));
-  const [first, last] = [
-    choices.find(({ common }) => common === most),
-    choices.findLast(({ common }) => common === most),
-  ];
+  const first = choices.find(({ common }) => common === most);
+  const last = choices.findLast(({ common }) => common === most);
   if (!first || !last) return undefined;
   const { whole, key } = last.flag;
   const dashes = text.slice(whole.from, key.from);

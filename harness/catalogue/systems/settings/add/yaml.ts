@@ -31,7 +31,8 @@ export function addToYaml(text: string, { paths, value }: First): AddingEdit | u
   }
   if (map?.flow) return inFlow(text, map, entryOf(keys, value));
   const [newline = '\n'] = /\r?\n/.exec(text) ?? [];
-  const [parentAt, firstAt] = [startOf(parent?.key), startOf(map?.items[0]?.key)];
+  const parentAt = startOf(parent?.key);
+  const firstAt = startOf(map?.items[0]?.key);
   const indent =
     firstAt === undefined
       ? parentAt === undefined

@@ -129,7 +129,8 @@ function close(text: string, found: Entry[], block: OpenBlock, to: number): void
   if (block.end !== '}') return;
   const own = found.slice(first).filter((one) => one.path.length === path.length + 1);
   const part = (name: string): Entry | undefined => own.find((one) => one.path.at(-1) === name);
-  const [name, value] = [part('name'), part('value')];
+  const name = part('name');
+  const value = part('value');
   // `env { name = "LEASE_DURATION", value = "10" }`
   if (name && value && own.length <= 3)
     found.push(entryOf(text, [...path, name.value], value, name, { from, to }));

@@ -24,7 +24,8 @@ export function readErlang(text: string): Entry[] {
     } else if (token === '}' || token === ']') {
       const closed = open.pop();
       if (!closed?.name || !closed.value || closed.parts !== 2) continue;
-      const [key, value] = [unquoted(text, closed.name), unquoted(text, closed.value)];
+      const key = unquoted(text, closed.name);
+      const value = unquoted(text, closed.value);
       const names = [...open.flatMap(({ name }) => name ?? []), closed.name].map((name) =>
         unquoted(text, name),
       );
@@ -32,7 +33,10 @@ export function readErlang(text: string): Entry[] {
         path: names.map(({ from, to }) => text.slice(from, to)),
         value: text.slice(value.from, value.to),
         ...value,
-        ...{ key, whole: { from: closed.from, to: span.to }, owner: [], syntax: 'erlang' },
+        key,
+        whole: { from: closed.from, to: span.to },
+        owner: [],
+        syntax: 'erlang',
       });
     } else if (token !== ',' && term) {
       term.parts++;

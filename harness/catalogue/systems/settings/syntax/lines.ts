@@ -62,7 +62,8 @@ function readLine(line: string): Entry[] {
   }
   if (hasFlag(line)) return readFlags(wordsIn(line));
   const words = wordsIn(withoutComment(line));
-  const [first, last] = [words[0], words.at(-1)];
+  const first = words[0];
+  const last = words.at(-1);
   if (!first || !last || words.length < 2) return [];
   const names = words.slice(0, -1).map((word) => word.text);
   const key = { from: first.from, to: words.at(-2)!.to };

@@ -18,8 +18,13 @@ export function readManagement(line: string): Entry[] {
     });
     const labels = found.filter(({ name }) => name === 'name' || name === 'key').map(({ value }) => value);
     const entry = (path: readonly string[], value: string, span: TextRange, key: TextRange): Entry => ({
-      ...{ path: path.map((one) => one.replace(/^properties\.?/, '')).filter(Boolean), value, ...span },
-      ...{ key, whole, owner: [], syntax: 'lines' },
+      path: path.map((one) => one.replace(/^properties\.?/, '')).filter(Boolean),
+      value,
+      ...span,
+      key,
+      whole,
+      owner: [],
+      syntax: 'lines',
     });
     return found
       .filter(({ name }) => name !== 'name' && name !== 'key')

@@ -42,8 +42,13 @@ export function readXml(text: string): Entry[] {
     const label = labelOf(attributes);
     const own = label ? text.slice(label.from, label.to) : name;
     const element: Element = {
-      ...{ name, tag, attributes, path: deeper(parent?.path ?? [], own), children: [] },
-      ...{ text: { from: to, to: -1 }, to },
+      name,
+      tag,
+      attributes,
+      path: deeper(parent?.path ?? [], own),
+      children: [],
+      text: { from: to, to: -1 },
+      to,
     };
     parent?.children.push(element);
     if (markup.endsWith('/>')) found.push(...entriesOf(text, { ...element, text: { from: to, to } }));
@@ -61,7 +66,8 @@ function attributesOf(text: string, { from, to }: TextRange): Map<string, Attrib
   return new Map(
     Array.from(tag.matchAll(/\s([\w:.-]+)\s*=\s*("[^"]*"|'[^']*')/g), (match) => {
       const [all, name, written] = match as unknown as [string, string, string];
-      const [start, end] = [from + match.index + 1, from + match.index + all.length];
+      const start = from + match.index + 1;
+      const end = from + match.index + all.length;
       const value = { from: end - written.length + 1, to: end - 1 };
       return [name, { key: { from: start, to: start + name.length }, value }];
     }),
@@ -95,7 +101,8 @@ function entriesOf(text: string, element: Element): Entry[] {
   };
   // <property><name>dfs.heartbeat.interval</name><value>3</value></property>
   const part = (wanted: string): Element | undefined => children.find((one) => one.name === wanted);
-  const [named, valued] = [part('name'), part('value')];
+  const named = part('name');
+  const valued = part('value');
   if (named && valued) {
     const key = unquoted(text, named.text);
     return [entry([...path.slice(0, -1), text.slice(key.from, key.to)], valued.text, key)];

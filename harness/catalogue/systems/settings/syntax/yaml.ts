@@ -236,13 +236,15 @@ function isFlagItem(item: unknown): boolean {
 function namedValue(map: YAMLMap): { name: Scalar; value: Node } | undefined {
   const part = (wanted: string): unknown =>
     map.items.find(({ key }) => isScalar(key) && key.value === wanted)?.value;
-  const [name, value] = [part('name') ?? part('key'), part('value') ?? part('valueFrom')];
+  const name = part('name') ?? part('key');
+  const value = part('value') ?? part('valueFrom');
   if (!isScalar(name) || map.items.length > 3) return undefined;
   return isScalar(value) || (isMap(value) && part('valueFrom')) ? { name, value: value as Node } : undefined;
 }
 
 /** `Deployment csi-controller`. */
 function objectOf(map: YAMLMap): Owner[] {
-  const [kind, name] = [map.get('kind'), map.getIn(['metadata', 'name'])];
+  const kind = map.get('kind');
+  const name = map.getIn(['metadata', 'name']);
   return typeof kind === 'string' && typeof name === 'string' ? [{ kind: 'object', name }] : [];
 }
