@@ -1,11 +1,12 @@
 /** The best configuration of a run in sentences. */
 import type { Finding } from '../harness/base/result.ts';
+import { pluralize } from '../harness/base/util/text.ts';
 import { budgetOf } from '../harness/judge/scoring/budget.ts';
 import { meetsBudget, reliesOnThresholds } from '../harness/judge/scoring/choice.ts';
 import { detectionStatistic } from '../harness/judge/scoring/detection-statistic.ts';
 import { type Group, passesChecks } from '../harness/judge/scoring/summary.ts';
 import { showBudget, showExposure, showHeartbeatInterval, showNumber } from './quantities.ts';
-import { counted, fewOf, seconds } from './text.ts';
+import { fewOf, seconds } from './text.ts';
 
 export type BestFinding = Extract<
   Finding,
@@ -89,7 +90,7 @@ export function bestEvidence(finding: BestFinding, group: BestGroup): string {
     crashes > 0 ? `detected ${allCrashes(crashes)} ${times}` : `would detect every crash ${times}`;
   const isInHeadline = settings === 1 || isOnlyQuietSoFar(finding, group);
   if (isInHeadline) return detection;
-  const count = falsePositives > 0 ? counted(falsePositives, 'false positive') : 'no false positives';
+  const count = falsePositives > 0 ? pluralize(falsePositives, 'false positive') : 'no false positives';
   return `${detection}, with ${count} in ${showExposure(observedTime)}`;
 }
 

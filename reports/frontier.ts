@@ -1,6 +1,7 @@
 /** The result of an interval sweep in sentences. */
 import type { Finding, FrontierStep, Result } from '../harness/base/result.ts';
 import { greatest } from '../harness/base/stats/arrays.ts';
+import { formatList, pluralize } from '../harness/base/util/text.ts';
 import { type Group, groupsOf } from '../harness/judge/scoring/summary.ts';
 import { allCrashes, OWN_THRESHOLDS } from './best.ts';
 import { longerRun, timeToSimulate } from './next-run.ts';
@@ -12,7 +13,7 @@ import {
   showHeartbeatInterval,
   showRateInterval,
 } from './quantities.ts';
-import { counted, duration, fewOf, list, seconds, wholeTime } from './text.ts';
+import { duration, fewOf, seconds, wholeTime } from './text.ts';
 
 export type FrontierFinding = Extract<Finding, { readonly kind: 'interval frontier' }>;
 
@@ -123,7 +124,7 @@ function evidenceText(step: FrontierStep, { finding, groups }: Context): string 
   if (verdict === 'over budget')
     return `The closest is ${name}, with ${showFalsePositiveRate(best.perHour)} false positives per link-hour (95% CI ${showRateInterval(best.perHour) || 'unknown'}).`;
   if (verdict === 'undecided')
-    return `The fastest so far is ${name}, with ${best.falsePositives === 0 ? 'no false positives' : counted(best.falsePositives, 'false positive')} in ${exposure}.`;
+    return `The fastest so far is ${name}, with ${best.falsePositives === 0 ? 'no false positives' : pluralize(best.falsePositives, 'false positive')} in ${exposure}.`;
   const tail = finding.statistic === 'p99' ? `, p99 ${seconds(best.p99)}` : '';
   const cost = best.traffic ? `, using ${showByteRate(best.traffic.wireBytes)} per ${best.traffic.per}` : '';
   return `It detected ${allCrashes(best.crashes)} (p50 ${seconds(best.p50)}${tail})${cost}.`;
@@ -150,8 +151,8 @@ function otherIntervalsText(featured: FrontierStep, { finding }: Context): strin
 function trafficLimitText({ steps, recommendedInterval }: FrontierFinding): string {
   const limited = steps.filter(({ best }) => (best?.exceededLimits?.length ?? 0) > 0);
   if (limited.length === 0) return '';
-  const conditions = list([...new Set(limited.flatMap(({ best }) => best!.exceededLimits!))]);
-  const intervals = list(limited.map(({ interval }) => showHeartbeatInterval(interval)));
+  const conditions = formatList([...new Set(limited.flatMap(({ best }) => best!.exceededLimits!))]);
+  const intervals = formatList(limited.map(({ interval }) => showHeartbeatInterval(interval)));
   const excluded = `${conditions} per node excludes ${intervals}.`;
   const isOpen = steps.some((step) => step.verdict === 'undecided' && !limited.includes(step));
   return recommendedInterval === undefined && !isOpen

@@ -1,6 +1,7 @@
 /** Who sends heartbeats to whom, and how often. A pattern can override both the interval and the topology of its scenario. */
 import type { Ms } from '../harness/base/model.ts';
 import type { ScenarioResult } from '../harness/base/result.ts';
+import { formatList } from '../harness/base/util/text.ts';
 import { formatDuration } from '../harness/base/util/units.ts';
 import { heartbeatIntervalOf, patternNameOf } from '../harness/judge/scoring/row-pattern.ts';
 import type { ScoredRow } from '../harness/judge/scoring/summary.ts';
@@ -86,7 +87,7 @@ function rowsOf(subject: Subject): readonly ScoredRow[] {
 }
 
 function alternatives(texts: readonly string[]): string {
-  return texts.length > 1 ? `${texts.slice(0, -1).join(', ')} or ${texts.at(-1)}` : texts.join('');
+  return formatList(texts, 'or');
 }
 
 function ascending(values: readonly number[]): number[] {

@@ -3,8 +3,9 @@
  * code, so no name calls people or becomes a link. Where code has no look of its own, its quotes do no harm.
  */
 import type { Ms } from '../harness/base/model.ts';
+import { sumBy } from '../harness/base/stats/arrays.ts';
 import { commandLine } from '../harness/base/util/host.ts';
-import { shellQuoted, withoutControls } from '../harness/base/util/text.ts';
+import { formatList, pluralize, shellQuoted, withoutControls } from '../harness/base/util/text.ts';
 import { DAY } from '../harness/base/util/units.ts';
 import type { System } from '../harness/catalogue/systems/define.ts';
 import type { AdviceResult } from '../harness/judge/tuning/result.ts';
@@ -13,7 +14,7 @@ import type { CloseCall, PeerWeek, Week } from '../harness/judge/watch/letter/we
 import type { Span } from '../harness/trace/timeline.ts';
 import { answerOf, calmerThanToday, comparisons } from './sections/advice-text.ts';
 import { valueText, variedIn } from './sections/options.ts';
-import { counted, duration, list, sentence } from './text.ts';
+import { duration, sentence } from './text.ts';
 import { span } from './watch/words.ts';
 
 export interface LetterStyle {
@@ -69,17 +70,17 @@ function answerFor(advice: AdviceResult, system: System): string {
   const show = (name: string, value: number): string => valueText(system, name, value);
   switch (decision) {
     case 'keep':
-      return `keep ${list(variedIn(options).map((name) => `${code(name)} at ${show(name, today[name]!)}`))}`;
+      return `keep ${formatList(variedIn(options).map((name) => `${code(name)} at ${show(name, today[name]!)}`))}`;
     case 'change': {
       const parts = Object.entries(changes).map(
         ([name, value]) => `${code(name)} from ${show(name, today[name]!)} to ${show(name, value)}`,
       );
-      return `change ${list(parts)}`;
+      return `change ${formatList(parts)}`;
     }
     case 'too little data':
       return `too early for a recommendation, with only ${duration(length)} recorded`;
     case 'no setting':
-      return `no configuration meets ${list(targets.map(code))}`;
+      return `no configuration meets ${formatList(targets.map(code))}`;
   }
 }
 
@@ -116,7 +117,7 @@ const COUNTS: readonly (readonly [name: string, count: Count])[] = [
 ];
 
 function sumOf({ peers }: Week, count: Count): number {
-  return peers.reduce((sum, peer) => sum + peer[count], 0);
+  return sumBy(peers, (peer) => peer[count]);
 }
 
 function countLines(week: Week, before: Week | null): string[] {
@@ -175,7 +176,7 @@ function namesOf(peers: readonly PeerWeek[]): string {
 function named(all: readonly string[]): string {
   const shown = all.slice(0, MOST_NAMES).map(code);
   const more = all.length - shown.length;
-  return list(more > 0 ? [...shown, `${more} more`] : shown);
+  return formatList(more > 0 ? [...shown, `${more} more`] : shown);
 }
 
 /** A peer that is silent for so long at the end is suspected by any setting, and then gone, as for the watch. */
@@ -221,7 +222,7 @@ function otherLines(week: Week, before: Week | null, { timeZone }: LetterStyle):
     ...(isNew ? [`Recorded since ${when(begin!.until)}`] : []),
     ...(missing.length > 0
       ? [
-          `Not recorded: ${list(missing.slice(0, MOST_NAMES).map(({ from, until }) => `${when(from)} to ${when(until)}`))}`,
+          `Not recorded: ${formatList(missing.slice(0, MOST_NAMES).map(({ from, until }) => `${when(from)} to ${when(until)}`))}`,
         ]
       : []),
     ...(damaged.length > 0
@@ -229,7 +230,7 @@ function otherLines(week: Week, before: Week | null, { timeZone }: LetterStyle):
       : []),
     ...(longest
       ? [
-          `flatline itself paused for ${duration(longest.until - longest.from)} on ${when(longest.from)}${pauses.length > 1 ? `, and ${counted(pauses.length - 1, 'more time')}` : ''}`,
+          `flatline itself paused for ${duration(longest.until - longest.from)} on ${when(longest.from)}${pauses.length > 1 ? `, and ${pluralize(pauses.length - 1, 'more time')}` : ''}`,
         ]
       : []),
   ];
@@ -274,12 +275,12 @@ function callLines({ folder }: LetterResult, { peers }: Week, { timeZone, flags 
     // UTC, because a local time can come twice
     const when = timeZone === 'UTC' ? [at] : [`${at}Z`, '--time-zone', timeZone];
     const words = ['explain', folder, ...flags, '--peer', peer, '--at', ...when].map(shellQuoted);
-    const who = `${code(peer)}${others > 0 ? ` and ${counted(others, 'other')} at the same time` : ''}`;
+    const who = `${code(peer)}${others > 0 ? ` and ${pluralize(others, 'other')} at the same time` : ''}`;
     lines.push(
       `- ${who}, ${clock(closest.at, timeZone)}, ${leftText(closest)}${calls > 1 ? `, the closest of ${calls}` : ''}: ${code(`${commandLine()} ${words.join(' ')}`)}`,
     );
   }
   if (lines.length === 0) return [];
-  if (rest.length > 0) lines.push(`- and ${counted(rest.length, 'more peer')}`);
+  if (rest.length > 0) lines.push(`- and ${pluralize(rest.length, 'more peer')}`);
   return [`Closest calls and how to explain them (${timeZone}):`, '', ...lines];
 }

@@ -1,10 +1,11 @@
 /** The headline of a run in which no configuration is within the false-positive budget. */
 import type { Finding } from '../harness/base/result.ts';
+import { nounForCount, pluralize } from '../harness/base/util/text.ts';
 import { budgetOf } from '../harness/judge/scoring/budget.ts';
 import { isWrongTooOften } from '../harness/judge/scoring/choice.ts';
 import { type BestGroup, conditionsOf } from './best.ts';
 import { showBudget, showExposure } from './quantities.ts';
-import { counted, fewOf, seconds } from './text.ts';
+import { fewOf, seconds } from './text.ts';
 
 export type NoWinnerFinding = Extract<Finding, { readonly kind: 'nobody without false positives' }>;
 
@@ -20,7 +21,7 @@ export function noWinnerHeadline(
   const count = falsePositives.toLocaleString('en');
   if (settings === 1) {
     const missed = unnoticed > 0 ? `${missedText(finding)}, and ` : '';
-    const had = `had ${count} false positive${falsePositives === 1 ? '' : 's'} in ${showExposure(observedTime)}`;
+    const had = `had ${count} ${nounForCount(falsePositives, 'false positive')} in ${showExposure(observedTime)}`;
     return `${who}${where} ${missed}${had}${conditionsOf(finding, group)}.`;
   }
   if (falsePositives === 0)
@@ -59,7 +60,7 @@ export function noWinnerEvidence(finding: NoWinnerFinding, name: string): string
 }
 
 function missedText({ unnoticed, crashes }: NoWinnerFinding): string {
-  return `missed ${unnoticed} of ${counted(crashes, 'crash', 'crashes')}`;
+  return `missed ${unnoticed} of ${pluralize(crashes, 'crash', 'crashes')}`;
 }
 
 function detectionText({ typical, slowest, unnoticed, crashes }: NoWinnerFinding, subject: string): string {

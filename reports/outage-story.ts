@@ -1,8 +1,9 @@
 /** Explains a measurement of `flatline outage`: its failed checks, its lost writes, and its longest outage line by line. */
 import type { Ms } from '../harness/base/model.ts';
+import { pluralize } from '../harness/base/util/text.ts';
 import type { OutageResult, StopwatchRecording } from '../harness/judge/scoring/stopwatch.ts';
 import { verdictSentence } from './sections/outage.ts';
-import { counted, seconds } from './text.ts';
+import { seconds } from './text.ts';
 
 const MILESTONES: Readonly<Record<StopwatchRecording['milestones'][number]['what'], string>> = {
   noticed: 'detected',
@@ -25,7 +26,7 @@ function lostWritesLines({ settings }: OutageResult): string[] {
     tries.flatMap(({ lost }, i) => {
       if (!lost?.total) return [];
       const which = `Trial ${i + 1} of ${tries.length}${name === undefined ? '' : ` with ${name}`}`;
-      return `${which} lost ${counted(lost.total, 'acknowledged write')}: ${lost.old} acknowledged over 1 s before the fault, and ${lost.total - lost.old} acknowledged later.`;
+      return `${which} lost ${pluralize(lost.total, 'acknowledged write')}: ${lost.old} acknowledged over 1 s before the fault, and ${lost.total - lost.old} acknowledged later.`;
     }),
   );
 }

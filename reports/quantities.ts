@@ -1,6 +1,7 @@
 /** The quantities of the trade-off as text: false-positive rates, traffic, CPU time and memory. */
 import type { Ms } from '../harness/base/model.ts';
 import type { Estimate } from '../harness/base/stats/intervals.ts';
+import { nounForCount, pluralize } from '../harness/base/util/text.ts';
 import { exactDuration, HOUR, MINUTE } from '../harness/base/util/units.ts';
 import { spaced } from './text.ts';
 
@@ -49,12 +50,12 @@ export function showHeartbeatInterval(interval: Ms): string {
 export function showExposure(observedTime: Ms): string {
   const [size, unit] = observedTime >= HOUR ? [HOUR, 'link-hour'] : [MINUTE, 'link-minute'];
   const amount = showNumber(observedTime / size);
-  return `${amount} ${unit}${amount === '1' ? '' : 's'}`;
+  return pluralize(amount, unit);
 }
 
 /** `1 false positive per link-hour` */
 export function showBudget(perHour: number): string {
-  return `${showNumber(perHour)} false positive${perHour === 1 ? '' : 's'} per link-hour`;
+  return `${showNumber(perHour)} ${nounForCount(perHour, 'false positive')} per link-hour`;
 }
 
 /** False positives per link-hour: `62`. If none were seen, the upper bound: `< 0.25`. */

@@ -3,8 +3,9 @@
 import type { Finding, LiveAgreement, Repeated } from '../harness/base/result.ts';
 import { greatest } from '../harness/base/stats/arrays.ts';
 import type { Estimate } from '../harness/base/stats/intervals.ts';
+import { pluralize } from '../harness/base/util/text.ts';
 import { showExposure, showFalsePositiveRate, showNumber, showRateInterval } from './quantities.ts';
-import { counted, fewOf, seconds } from './text.ts';
+import { fewOf, seconds } from './text.ts';
 
 export type RepeatedLive = Extract<Finding, { readonly kind: 'repeated live' }>;
 export type RepeatedSetting = RepeatedLive['settings'][number];
@@ -129,7 +130,7 @@ function invalidRepeatsText({ scenarios, planned, reason = '' }: RepeatedLive): 
 
 /** Results of flatline 0.3.0 and earlier have counts without exposure, which cannot show agreement. */
 function countsText({ trials }: RepeatedLive, best: RepeatedSetting, nameOf: NameOf): string {
-  const live = `${best.live.falsePositives} in ${counted(trials.live, 'live trial')}`;
-  const simulated = `${best.simulated.falsePositives} in ${counted(trials.simulated, 'simulated trial')}`;
+  const live = `${best.live.falsePositives} in ${pluralize(trials.live, 'live trial')}`;
+  const simulated = `${best.simulated.falsePositives} in ${pluralize(trials.simulated, 'simulated trial')}`;
   return `False positives of ${nameOf(best.candidate)}: ${live} of each scenario, and ${simulated}.`;
 }

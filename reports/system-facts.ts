@@ -1,10 +1,11 @@
 /** What a real system did in one scenario, as labelled values: write downtime, failover, detection and false positives. */
 import type { Figures, Finding, Row, TypicalFailover } from '../harness/base/result.ts';
 import { greatest, least, sum } from '../harness/base/stats/arrays.ts';
+import { pluralize } from '../harness/base/util/text.ts';
 import { formatDuration } from '../harness/base/util/units.ts';
 import { eventText, secondsRange, slowerClients } from './failovers.ts';
 import { showExposure, showNumber } from './quantities.ts';
-import { counted, outageSeconds, seconds, spaced } from './text.ts';
+import { outageSeconds, seconds, spaced } from './text.ts';
 
 export type SystemWrites = Extract<Finding, { readonly kind: 'writes failed' }>['systems'][number];
 export type SystemFact = readonly [label: string, value: string];
@@ -15,17 +16,17 @@ export function writeFacts(writes: SystemWrites): SystemFact[] {
   for (const failover of after) facts.push(...failoverFacts(failover, after.length === 1));
   const unrecovered = unended.length - sum(after.map(({ unreplaced }) => unreplaced));
   if (unrecovered > 0)
-    facts.push(['No recovery', `${counted(unrecovered, 'outage')} lasted until the trial ended`]);
+    facts.push(['No recovery', `${pluralize(unrecovered, 'outage')} lasted until the trial ended`]);
   facts.push([
     'Lost writes',
-    lost === null ? 'not measured (the read-back failed)' : counted(lost, 'acknowledged write'),
+    lost === null ? 'not measured (the read-back failed)' : pluralize(lost, 'acknowledged write'),
   ]);
   return facts;
 }
 
 function downtimeText(writes: SystemWrites): string {
   const { failed, faults } = writes;
-  const share = `${failed.length} of ${counted(faults, 'fault')} interrupted writes`;
+  const share = `${failed.length} of ${pluralize(faults, 'fault')} interrupted writes`;
   if (writes.typical === null) return `none (${share})`;
   if (failed.length === 1) return `${outageSeconds(writes)} (${share})`;
   return `p50 ${outageSeconds(writes)} (range ${secondsRange(least(failed), greatest(failed))}; ${share})`;
@@ -42,7 +43,7 @@ function failoverFacts(failover: TypicalFailover, isOnlyKind: boolean): SystemFa
   if (isOnlyKind && noticed !== null) facts.push(['First suspicion', `p50 ${seconds(noticed)}`]);
   if (isOnlyKind && led !== null) facts.push(['New leader after', `p50 ${seconds(led)}`]);
   if (unreplaced > 0) {
-    const share = `${unreplaced} of ${counted(faults, 'time')}${event}`;
+    const share = `${unreplaced} of ${pluralize(faults, 'time')}${event}`;
     facts.push(['No failover', `${share} (down until the node returned)`]);
   }
   if (kind === 'isolated' && led !== null && forgotten > 0)
@@ -58,7 +59,7 @@ export function detectionFacts(figures: Figures): SystemFact[] {
 }
 
 function detectionText({ crashes, unnoticed, typical, slowest }: Figures): string {
-  const share = `${crashes - unnoticed} of ${counted(crashes, 'crash', 'crashes')} detected`;
+  const share = `${crashes - unnoticed} of ${pluralize(crashes, 'crash', 'crashes')} detected`;
   if (slowest === null) return share;
   const median = typical === null ? '' : `p50 ${seconds(typical)}, `;
   return `${median}max ${seconds(slowest)} (${share})`;
@@ -90,7 +91,7 @@ export function sampleSizeNote({ faults, after = [] }: SystemWrites, row: Row): 
   const parts: string[] = [];
   for (const [count, reason] of reasons) {
     const explained = Math.min(count, unexplained);
-    if (explained > 0) parts.push(`${counted(explained, 'fault')} ${reason}`);
+    if (explained > 0) parts.push(`${pluralize(explained, 'fault')} ${reason}`);
     unexplained -= explained;
   }
   const coverage =

@@ -1,9 +1,10 @@
 /** Findings about real systems in sentences: write downtime, and how soon all nodes detect a crash. */
 import type { Finding } from '../harness/base/result.ts';
 import { commandLine } from '../harness/base/util/host.ts';
+import { pluralize } from '../harness/base/util/text.ts';
 import type { Setting } from '../harness/judge/scoring/summary.ts';
 import { writeFacts } from './system-facts.ts';
-import { counted, fewOf, outageSeconds, seconds, sentence } from './text.ts';
+import { fewOf, outageSeconds, seconds, sentence } from './text.ts';
 
 type WritesFinding = Extract<Finding, { readonly kind: 'writes failed' }>;
 type NameOf = (label: string) => string;
@@ -26,7 +27,9 @@ function downtimeHeadline({ scenario, systems }: WritesFinding, nameOf: NameOf):
   const losses = systems.flatMap(({ candidate, lost }) => {
     if (lost === null) return [`acknowledged writes could not be read back${whose(candidate)}`];
     if (lost === 0) return [];
-    return [`${counted(lost, 'acknowledged write')} ${lost === 1 ? 'was' : 'were'} lost${whose(candidate)}`];
+    return [
+      `${pluralize(lost, 'acknowledged write')} ${lost === 1 ? 'was' : 'were'} lost${whose(candidate)}`,
+    ];
   });
   const loss = losses.join(', and ');
   if (systems.every(({ typical }) => typical === null))
@@ -46,7 +49,7 @@ export function knownToAllText(
   const whose = (candidate: string): string => (systems.length > 1 ? ` with ${nameOf(candidate)}` : '');
   const times = systems.map(({ candidate, typical }) => `p50 ${seconds(typical)}${whose(candidate)}`);
   const samples = systems.map(
-    ({ candidate, crashes }) => `${counted(crashes, 'crash', 'crashes')}${whose(candidate)}`,
+    ({ candidate, crashes }) => `${pluralize(crashes, 'crash', 'crashes')}${whose(candidate)}`,
   );
   const where = scenario === undefined ? '' : ` in ${scenario}`;
   return {

@@ -1,5 +1,6 @@
 import { styleText } from 'node:util';
 import stringWidth from 'string-width';
+import { sumBy } from '../harness/base/stats/arrays.ts';
 import { printable, wrapText } from '../harness/base/util/text.ts';
 import { defineReporter } from './define.ts';
 import {
@@ -128,7 +129,7 @@ function tableLines(whole: Table, style: Style, width: number): string[] {
   if (whole.rows.length === 0) return whole.title === undefined ? [] : [printable(whole.title), ''];
   const table = compact(whole, (tried) => {
     const columns = tried.columns.map((column, i) => printed(column, i, tried.rows));
-    const total = columns.reduce((sum, column) => sum + column.width + 2, -2);
+    const total = sumBy(columns, (column) => column.width + 2) - 2;
     return columns.length <= MAX_COLUMNS && total <= width;
   });
   const columns = table.columns.map((column, i) => printed(column, i, table.rows));

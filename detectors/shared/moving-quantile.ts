@@ -1,5 +1,5 @@
 /** Quantiles of recent samples, in three ways: exact, in logarithmic bins (HDR), and from five markers (P²). */
-import { firstFrom } from '../../harness/base/stats/arrays.ts';
+import { lowerBound } from '../../harness/base/stats/arrays.ts';
 
 export interface QuantileWindow {
   push(sample: number): void;
@@ -69,8 +69,8 @@ export class RankWindow {
   push(sample: number): void {
     const sorted = this.#sorted;
     const isFull = this.#count === sorted.length;
-    const from = isFull ? firstFrom(sorted, this.#values[this.#next]!) : this.#count++;
-    const to = firstFrom(sorted, sample, isFull ? sorted.length : from);
+    const from = isFull ? lowerBound(sorted, this.#values[this.#next]!) : this.#count++;
+    const to = lowerBound(sorted, sample, isFull ? sorted.length : from);
     // what is between both places moves by one
     if (to > from) sorted.copyWithin(from, from + 1, to);
     else sorted.copyWithin(to + 1, to, from);

@@ -3,7 +3,9 @@ import { existsSync, rmSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import type { EarlyStop, PlannedScenario, ScenarioId, TrialPlan } from '../base/model.ts';
 import type { Result, ScenarioResult } from '../base/result.ts';
+import { sumBy } from '../base/stats/arrays.ts';
 import { diskFull, FlatlineError } from '../base/util/errors.ts';
+import { nounForCount } from '../base/util/text.ts';
 import { exactRate } from '../base/util/units.ts';
 import { watchThresholds } from '../judge/scoring/early-stop.ts';
 import type { ScoredScenario } from '../judge/scoring/pool.ts';
@@ -257,7 +259,7 @@ function endingOf(parts: readonly RunPart[]): Pick<Result, 'tookMs' | 'state' | 
   });
   const interrupted = parts.some(({ result }) => result?.state === 'interrupted');
   return {
-    tookMs: parts.reduce((sum, { result }) => sum + (result?.tookMs ?? 0), 0),
+    tookMs: sumBy(parts, ({ result }) => result?.tookMs ?? 0),
     state: failures.length > 0 ? 'failed' : interrupted ? 'interrupted' : 'complete',
     ...(failures.length > 0 && { failure: failures.join('; ') }),
     parts: parts.map(({ manifest: { id, startedAt, machine }, result }) => ({
@@ -386,7 +388,7 @@ function rejectMissing(group: Group): void {
   const missing = all.filter((index) => !group.some((part) => shardIndex(part) === index));
   if (missing.length === 0) return;
   const names = missing.map((index) => `${index}/${count}`).join(', ');
-  throw new FlatlineError('missing-value', `missing ${missing.length === 1 ? 'shard' : 'shards'} ${names}`, {
+  throw new FlatlineError('missing-value', `missing ${nounForCount(missing.length, 'shard')} ${names}`, {
     where: group.map(({ folder }) => folder).join(', '),
     fix: `run with --shard ${missing[0]}/${count}, and pass that run’s directory to flatline merge too`,
   });

@@ -1,5 +1,6 @@
 /** What became of each message of a heartbeat pattern, while a trial is recorded. */
 import type { Ms, NodeId } from '../base/model.ts';
+import { sumBy } from '../base/stats/arrays.ts';
 import { dropUnusedIncarnation, SharedColumns } from './rows.ts';
 import type { LinkMessages } from './trace.ts';
 
@@ -44,8 +45,8 @@ export class MessageLog {
 
   messages(nodes: readonly NodeId[]): LinkMessages[] {
     const all = [...this.#links.values()].flat();
-    const heardRows = all.reduce((sum, { arrival }) => sum + arrival.filter((at) => at >= 0).length, 0);
-    const rows = all.reduce((sum, { at }) => sum + at.length, 0);
+    const heardRows = sumBy(all, ({ arrival }) => arrival.filter((at) => at >= 0).length);
+    const rows = sumBy(all, ({ at }) => at.length);
     const restarts = all.some(({ incarnation }) => incarnation > 0);
     const columns = new SharedColumns(heardRows, rows - heardRows, restarts);
     return [...this.#links].map(([pair, lives]): LinkMessages => {

@@ -3,7 +3,7 @@
  * describes them starts here, also the next watch.
  */
 import { linkName, type Ms } from '../base/model.ts';
-import { firstFrom, lastFrom } from '../base/stats/arrays.ts';
+import { lastStartedIndex, lowerBound, sumBy } from '../base/stats/arrays.ts';
 import { DAY, wholeMicroseconds } from '../base/util/units.ts';
 import { emptyColumns, OneAtATime } from './store.ts';
 import { BLINK, difference, type Span, union } from './timeline.ts';
@@ -23,7 +23,7 @@ export interface OneRecording extends Trace {
 
 /** What a clock showed at a time. */
 export function clockTime(shifts: readonly Shift[], at: Ms): Ms {
-  return at + (shifts[lastFrom(shifts, at)]?.by ?? 0);
+  return at + (shifts[lastStartedIndex(shifts, at)]?.by ?? 0);
 }
 
 /** When nothing was recorded, in order. */
@@ -132,10 +132,7 @@ export function oneRecording(trace: Trace): OneRecording {
 /** The heartbeats of one peer, each once, with its restarts counted from 0. */
 function joined(pieces: readonly Piece[], gaps: readonly Span[]): Heard {
   if (pieces.length === 1 && pieces[0]!.later === 0 && gaps.length === 0) return pieces[0]!.observation.heard;
-  const size = pieces.reduce(
-    (sum, { observation: one }) => sum + (one.rows?.heard ?? one.heard.at.length),
-    0,
-  );
+  const size = sumBy(pieces, ({ observation: one }) => one.rows?.heard ?? one.heard.at.length);
   const { at, seq, sentAt } = emptyColumns(size);
   const lives = new Uint32Array(size);
   let count = 0;
@@ -193,7 +190,7 @@ function rowsIn({ at, seq, sentAt, incarnation }: Heard, rows: readonly [number,
 function staysIn(at: Float64Array, gone: readonly Gone[], end: Ms) {
   const ends = new Map<number, Ms>();
   for (const one of gone) {
-    const rows = firstFrom(at, one.at + BLINK);
+    const rows = lowerBound(at, one.at + BLINK);
     const isGone = rows > 0 && ('peer' in one || one.at - at[rows - 1]! >= one.silentFor);
     if (isGone) ends.set(rows, Math.min(one.at, ends.get(rows) ?? end));
   }

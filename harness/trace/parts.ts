@@ -2,6 +2,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { type Link, linkName, type Ms } from '../base/model.ts';
+import { sumBy } from '../base/stats/arrays.ts';
 import { FlatlineError } from '../base/util/errors.ts';
 import type { DamagedFile } from './damage.ts';
 import { movedSpan, watchLogOf } from './one-recording.ts';
@@ -303,7 +304,7 @@ class Joined {
 }
 
 function countOf(pieces: readonly Piece[]): number {
-  return pieces.reduce((sum, { from, to }) => sum + to - from, 0);
+  return sumBy(pieces, ({ from, to }) => to - from);
 }
 
 function columnsOf(pieces: readonly Piece[], rowsOf: (observation: Observation) => Heard): Heard {

@@ -3,6 +3,7 @@ import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { zstdDecompressSync } from 'node:zlib';
 import type { EarlyStop, Link, NodeId } from '../base/model.ts';
+import { sumBy } from '../base/stats/arrays.ts';
 import { FlatlineError } from '../base/util/errors.ts';
 import {
   checksum,
@@ -336,7 +337,7 @@ function observationsIn(
   }));
   // some are missing if only the newest heartbeats are read
   const all = trials.flatMap(({ observed, others }) => [...Object.values(observed), ...others]);
-  const rows = (of: 'heardRows' | 'lostRows'): number => all.reduce((sum, one) => sum + one[of], 0);
+  const rows = (of: 'heardRows' | 'lostRows'): number => sumBy(all, (one) => one[of]);
   // a single observation is needed as a whole anyway
   const isLarge = rows('heardRows') + rows('lostRows') > MOST_UNPACKED && all.length > 1;
   if ((isPacked ?? isLarge) && trials.every(({ others }) => others.length === 0)) {

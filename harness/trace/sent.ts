@@ -1,5 +1,6 @@
 /** All heartbeats that were sent on a link, whatever happened to them. */
 import { type Link, linkName, type Ms } from '../base/model.ts';
+import { sumBy } from '../base/stats/arrays.ts';
 import { lookups } from './lookups.ts';
 import type { Heard, Lost, NodeHistory, RecordedTrial } from './trace.ts';
 
@@ -60,7 +61,7 @@ function sentBy(sender: NodeHistory, heard: readonly Heard[], lost: readonly Los
   for (const { seq, sentAt } of lost) {
     for (let i = 0; i < seq.length; i++) slots[place.at(sentAt[i]!)]!.put(seq[i]!, sentAt[i]!, Number.NaN);
   }
-  const count = slots.reduce((sum, { size }) => sum + size, 0);
+  const count = sumBy(slots, ({ size }) => size);
   const sent = {
     at: new Float64Array(count),
     seq: new Uint32Array(count),

@@ -2,6 +2,8 @@
  * How large recordings stay small. Heartbeats lie in packed blocks, a quarter of the memory that columns of numbers take. Whoever reads or
  * changes them does so for one observation at a time; a replay unpacks only a window of blocks.
  */
+
+import { sumBy } from '../base/stats/arrays.ts';
 import { pack, unpack } from './format.ts';
 import type { Heard, Observation } from './trace.ts';
 
@@ -107,7 +109,7 @@ let free: Uint8Array = new Uint8Array(0);
 
 /** A copy of these parts in a row, for all threads. Only for what stays: V8 does not count shared memory when it looks for garbage. */
 function shared(parts: readonly ArrayBufferView[]): Uint8Array {
-  const size = parts.reduce((sum, { byteLength }) => sum + byteLength, 0);
+  const size = sumBy(parts, ({ byteLength }) => byteLength);
   if (free.length < size)
     free = new Uint8Array(new SharedArrayBuffer(Math.max(SLAB, 8 * Math.ceil(size / 8))));
   const bytes = free.subarray(0, size);

@@ -1,6 +1,6 @@
 /** Opinions over time, and arithmetic with spans of time. */
 import type { Ms, Opinion } from '../base/model.ts';
-import { lastFrom } from '../base/stats/arrays.ts';
+import { lastStartedIndex, sumBy, upperBound } from '../base/stats/arrays.ts';
 
 export interface Span {
   readonly from: Ms;
@@ -47,14 +47,7 @@ export class Timeline {
 
   /** How many flips there were until then, at that instant included. */
   flipsUntil(time: Ms): number {
-    let low = 0;
-    let high = this.#flips.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.#flips[middle]! <= time) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return upperBound(this.#flips, time);
   }
 
   /** When the opinion is held within [from, until). */
@@ -86,9 +79,7 @@ function other(opinion: Opinion): Opinion {
 
 /** The total length of disjoint spans. */
 export function total(spans: readonly Span[]): Ms {
-  let sum = 0;
-  for (const span of spans) sum += span.until - span.from;
-  return sum;
+  return sumBy(spans, (span) => span.until - span.from);
 }
 
 /** Sorts spans and merges those that overlap or touch. */
@@ -107,7 +98,7 @@ export function union(spans: readonly Span[]): Span[] {
 export function intersection(spans: readonly Span[], within: readonly Span[]): Span[] {
   const parts: Span[] = [];
   for (const a of spans) {
-    for (let i = Math.max(0, lastFrom(within, a.from)); i < within.length; i++) {
+    for (let i = Math.max(0, lastStartedIndex(within, a.from)); i < within.length; i++) {
       const b = within[i]!;
       if (b.from >= a.until) break;
       const from = Math.max(a.from, b.from);
@@ -123,7 +114,7 @@ export function difference(spans: readonly Span[], holes: readonly Span[]): Span
   const parts: Span[] = [];
   for (const span of spans) {
     let from = span.from;
-    for (let i = Math.max(0, lastFrom(holes, from)); i < holes.length; i++) {
+    for (let i = Math.max(0, lastStartedIndex(holes, from)); i < holes.length; i++) {
       const hole = holes[i]!;
       if (hole.from >= span.until) break;
       if (hole.until <= from) continue;

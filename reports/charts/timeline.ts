@@ -1,7 +1,7 @@
 import type { TopLevelSpec } from 'vega-lite';
 import type { PositionFieldDef } from 'vega-lite/types_unstable/channeldef.d.ts';
 import type { LinkPicture, ScenarioResult, TruthSpan } from '../../harness/base/result.ts';
-import { greatest, lastFrom } from '../../harness/base/stats/arrays.ts';
+import { greatest, lastStartedIndex } from '../../harness/base/stats/arrays.ts';
 import { namesIn } from './names.ts';
 import { colour, config, WIDTH } from './theme.ts';
 
@@ -176,5 +176,5 @@ type Stretch = Pick<TruthSpan, 'from' | 'until'>;
 
 /** The spans that overlap a time. A long trial has thousands. */
 function during<T extends Stretch>(spans: readonly T[], from: number, until: number): readonly T[] {
-  return spans.slice(Math.max(0, lastFrom(spans, from)), lastFrom(spans, until) + 1);
+  return spans.slice(Math.max(0, lastStartedIndex(spans, from)), lastStartedIndex(spans, until) + 1);
 }

@@ -1,6 +1,8 @@
 /** The figures of settings as a LaTeX table, for `\input`: a group of columns for each network. It needs the package booktabs. */
+
+import { sumBy } from '../../harness/base/stats/arrays.ts';
 import type { Estimate } from '../../harness/base/stats/intervals.ts';
-import { wrapText } from '../../harness/base/util/text.ts';
+import { nounForCount, wrapText } from '../../harness/base/util/text.ts';
 import { HOUR, round } from '../../harness/base/util/units.ts';
 import { headWithUnit, showValue } from '../text.ts';
 import { escapeLatex, foreignLetter } from './latex.ts';
@@ -141,7 +143,7 @@ function blocksOf(groups: readonly Group[], width: number): Group[][] {
   const blocks: Group[][] = [];
   let left = 0;
   for (const group of groups) {
-    const own = group.columns.reduce((sum, column) => sum + column.width, 0);
+    const own = sumBy(group.columns, (column) => column.width);
     if (own > left || blocks.length === 0) {
       blocks.push([]);
       left = width;
@@ -175,7 +177,7 @@ function evidenceOf({ crashes, observedTime }: Plot): string {
   const time = `${round(observedTime / HOUR)} h`;
   return crashes === undefined
     ? time
-    : `${crashes.toLocaleString('en')} ${crashes === 1 ? 'crash' : 'crashes'}, ${time}`;
+    : `${crashes.toLocaleString('en')} ${nounForCount(crashes, 'crash', 'crashes')}, ${time}`;
 }
 
 function bodyOf(block: readonly Group[], lines: readonly Line[], columns: number): string {

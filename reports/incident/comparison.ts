@@ -2,16 +2,16 @@
 
 import type { Ms } from '../../harness/base/model.ts';
 import type { PersistentSuspicions } from '../../harness/base/result.ts';
-import { wrapText } from '../../harness/base/util/text.ts';
+import { pluralize, wrapText } from '../../harness/base/util/text.ts';
 import type { Explanation } from '../../harness/judge/explain/explain.ts';
 import type { SettingOutcome } from '../../harness/judge/explain/remedies.ts';
-import { counted, duration } from '../text.ts';
+import { duration } from '../text.ts';
 import { span } from '../watch/words.ts';
 
 const WIDTH = 80;
 
 export function basisWords({ length, peers }: Explanation['basis']): string {
-  return `${duration(length)} of heartbeats from ${counted(peers, 'peer')}`;
+  return `${duration(length)} of heartbeats from ${pluralize(peers, 'peer')}`;
 }
 
 /** A table of what each setting would have done, and advice. */
@@ -50,7 +50,7 @@ function persistentLines({ outcomes }: Explanation): string[] {
 function unrecordedLines({ outcomes }: Explanation): string[] {
   const { unrecorded } = outcomes.find(({ isToday }) => isToday)!;
   if (unrecorded === undefined) return [];
-  const text = `The counts include ${counted(unrecorded, 'false positive')} that the watch reported while it was not recording. Shorter timeouts may have caused more in that period.`;
+  const text = `The counts include ${pluralize(unrecorded, 'false positive')} that the watch reported while it was not recording. Shorter timeouts may have caused more in that period.`;
   return [...wrapText(text, WIDTH), ''];
 }
 
@@ -122,7 +122,7 @@ function advice({ incident, outcomes, remedy, setting }: Explanation): string {
 }
 
 function persistentAdvice({ count, endless, longest }: PersistentSuspicions, title: string): string {
-  const finding = `${title} kept a live peer suspected for up to ${span(longest)} (${counted(count, 'persistent suspicion')}, ${endless} never ended).`;
+  const finding = `${title} kept a live peer suspected for up to ${span(longest)} (${pluralize(count, 'persistent suspicion')}, ${endless} never ended).`;
   return `${finding} No alternative is recommended, because suspecting less often would only hide the problem. First find out why the detector does not trust a peer again when its heartbeats arrive.`;
 }
 
@@ -130,6 +130,6 @@ function persistentAdvice({ count, endless, longest }: PersistentSuspicions, tit
 function evidence(count: number, isFalse: boolean): string {
   const what = isFalse ? 'false positive' : 'slow detection';
   return count > 1
-    ? `This advice is based on ${counted(count, what)}.`
+    ? `This advice is based on ${pluralize(count, what)}.`
     : `This advice is based on a single ${what}.`;
 }

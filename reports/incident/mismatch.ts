@@ -1,7 +1,6 @@
 /** Warns that an explanation rests on a replay that differs from the run. */
-import { wrapText } from '../../harness/base/util/text.ts';
+import { pluralize, wrapText } from '../../harness/base/util/text.ts';
 import type { Explanation } from '../../harness/judge/explain/explain.ts';
-import { counted } from '../text.ts';
 
 const WIDTH = 80;
 
@@ -23,7 +22,7 @@ function describeCounts({ scenario, label, stored, replayed }: Mismatch): string
   const [inRun, inReplay] =
     stored.falsePositives === replayed.falsePositives
       ? [`missed ${stored.missedCrashes} of the crashes`, `misses ${replayed.missedCrashes}`]
-      : [`had ${counted(stored.falsePositives, 'false positive')}`, `has ${replayed.falsePositives}`];
+      : [`had ${pluralize(stored.falsePositives, 'false positive')}`, `has ${replayed.falsePositives}`];
   return `In ${scenario}, ${label} ${inRun} in the run, and ${inReplay} in the replay.`;
 }
 

@@ -1,11 +1,11 @@
 /** An event in a recording, explained to somebody who was not there. */
 import type { Ms } from '../../harness/base/model.ts';
 import type { Incident } from '../../harness/base/result.ts';
-import { wrapText } from '../../harness/base/util/text.ts';
+import { pluralize, wrapText } from '../../harness/base/util/text.ts';
 import type { Explanation } from '../../harness/judge/explain/explain.ts';
 import { isOnClock } from '../../harness/judge/explain/instant.ts';
 import { damageNotes } from '../../harness/trace/damage.ts';
-import { counted, duration } from '../text.ts';
+import { duration } from '../text.ts';
 import { span } from '../watch/words.ts';
 import { clockFrom, type IncidentClock } from './clock.ts';
 import { basisWords, comparison } from './comparison.ts';
@@ -72,7 +72,7 @@ function slowHeadline({ peer, allowed, cause }: Incident, setting: Setting): str
 function notTrustedAgainWords(incident: Incident, setting: Setting, clock: IncidentClock): string[] {
   const { peer, observer, persistence } = incident;
   const { from, until, heartbeats } = persistence!;
-  const arrived = heartbeats ? `, although ${counted(heartbeats, 'heartbeat')} arrived` : '';
+  const arrived = heartbeats ? `, although ${pluralize(heartbeats, 'heartbeat')} arrived` : '';
   return [
     `False positive: ${peer} was up and reachable again ${clock.on(from)}, but ${observer} kept suspecting it for ${span(until - from)}${arrived}.`,
     'A suspicion counts as a false positive if it outlasts the time allowed for trusting a peer again.',
@@ -85,7 +85,7 @@ function notTrustedAgainWords(incident: Incident, setting: Setting, clock: Incid
 function stayedSuspectedWords({ persistence }: Incident): string[] {
   if (!persistence) return [];
   const { from, until, heartbeats } = persistence;
-  const arrived = heartbeats ? `, although ${counted(heartbeats, 'heartbeat')} arrived` : '';
+  const arrived = heartbeats ? `, although ${pluralize(heartbeats, 'heartbeat')} arrived` : '';
   return [
     `The peer was not trusted again within the allowance, and stayed suspected for ${span(until - from)}${arrived}.`,
   ];
@@ -227,7 +227,7 @@ function paragraph(text: string): string[] {
 function calmWords({ basis, counts }: Explanation): string {
   const about = basisWords(basis);
   if (counts?.falsePositives)
-    return `This peer was never falsely suspected. The other peers had ${counted(counts.falsePositives, 'false positive')}.`;
+    return `This peer was never falsely suspected. The other peers had ${pluralize(counts.falsePositives, 'false positive')}.`;
   if (counts?.missedCrashes)
     return `No false positives in ${about}. Missed crashes (not detected before the restart): ${counts.missedCrashes}.`;
   return `No false positives and no slow detections in ${about}.`;
@@ -236,7 +236,7 @@ function calmWords({ basis, counts }: Explanation): string {
 /** For protocols, which have no table of other settings. */
 function countLines({ incident, counts }: Explanation): string[] {
   if (incident!.kind !== 'false positive' || !counts) return [];
-  return [`This configuration has ${counted(counts.falsePositives, 'false positive')} in this scenario.`];
+  return [`This configuration has ${pluralize(counts.falsePositives, 'false positive')} in this scenario.`];
 }
 
 function damageLines({ damaged }: Explanation): string[] {
@@ -306,7 +306,7 @@ function beginningWords({ incident, isEarly }: Explanation, { isRun }: IncidentC
   const { kind, heartbeats } = incident!;
   const { length } = heartbeats;
   if (isRun || kind !== 'false positive' || length === 0 || length > LEARNED) return [];
-  const begun = `The detector was still warming up, and had received only ${counted(length, 'heartbeat')}.`;
+  const begun = `The detector was still warming up, and had received only ${pluralize(length, 'heartbeat')}.`;
   return isEarly ? [begun, 'This suspicion therefore does not count as a false positive.'] : [begun];
 }
 

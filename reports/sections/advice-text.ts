@@ -1,10 +1,11 @@
 /** The sentences of the advice on a system: the answer first, then what other values would change. */
 import type { Ms } from '../../harness/base/model.ts';
+import { formatList, pluralize } from '../../harness/base/util/text.ts';
 import type { System } from '../../harness/catalogue/systems/define.ts';
 import { checkPeriodOf } from '../../harness/catalogue/systems/modelled-detector.ts';
 import { leftOut } from '../../harness/catalogue/systems/offers.ts';
 import type { AdviceResult, SystemOption } from '../../harness/judge/tuning/result.ts';
-import { counted, duration, list } from '../text.ts';
+import { duration } from '../text.ts';
 import { costText, speedText } from './difference.ts';
 import { changesText, isSame, isToday, markOf, valueText, variedIn } from './options.ts';
 import { perhapsText, proofText, undecided } from './recording-length.ts';
@@ -25,15 +26,15 @@ export function answerOf(
         const [now, then] = both.map((one) => countText(one.figures.falsePositives));
         const names = variedIn(options).filter((one) => both[0].values[one] !== both[1].values[one]);
         const [name, other] = both.map(({ values }) =>
-          list(names.map((one) => `${names.length > 1 ? `${one} ` : ''}${show(one, values[one]!)}`)),
+          formatList(names.map((one) => `${names.length > 1 ? `${one} ` : ''}${show(one, values[one]!)}`)),
         );
         return `Set a target to decide: ${name} causes ${now} false positives, while ${other} causes only ${then}.`;
       }
       const kept = variedIn(options).map((name) => `${name} at ${show(name, today[name]!)}`);
       const met = `${kept.length > 1 ? 'they meet' : 'it meets'} the targets${needed === undefined ? '' : ' so far'}, with `;
       const count = countText(options.find(isToday)!.figures.falsePositives);
-      const wrong = `${count === '0' ? 'no' : count} false positive${count === '1' ? '' : 's'} in ${duration(length)}`;
-      return `Keep ${list(kept)}: ${targets.length > 0 ? met : ''}${wrong}.`;
+      const wrong = `${pluralize(count === '0' ? 'no' : count, 'false positive')} in ${duration(length)}`;
+      return `Keep ${formatList(kept)}: ${targets.length > 0 ? met : ''}${wrong}.`;
     }
     case 'change': {
       const parts = Object.entries(changes).map(
@@ -47,13 +48,13 @@ export function answerOf(
         after > Math.max(MANY_TIMES * before, before + 1)
           ? `, if you can accept ${after} false positives in ${duration(length)} instead of ${before}`
           : '';
-      return `Change ${list(parts)}${price}.`;
+      return `Change ${formatList(parts)}${price}.`;
     }
     case 'too little data':
       return undecided(length, needed);
     case 'no setting': {
       const spare = options.some(({ barely }) => barely) ? ' with a safety margin' : '';
-      return `No configuration of ${system.title} meets ${list(targets)}${spare}.`;
+      return `No configuration of ${system.title} meets ${formatList(targets)}${spare}.`;
     }
   }
 }
@@ -67,7 +68,7 @@ export function comparisons(result: AdviceResult, system: System): string[] {
     case 'change': {
       const advised = options.find((option) => markOf(option, result) === 'winner')!;
       const missed = missedBy(today);
-      const why = missed.length > 0 ? `The current settings do not meet ${list(missed)}. ` : '';
+      const why = missed.length > 0 ? `The current settings do not meet ${formatList(missed)}. ` : '';
       return [
         `${why}With this change, crashes are detected ${speedText(medianOf(advised), medianOf(today))}, ${costText(falsePositivesOf(advised), falsePositivesOf(today))}.`,
       ];
@@ -104,7 +105,7 @@ function refusedText({ refused: given, silences }: AdviceResult, system: System)
     ([name, value]) => `${name} ${valueText(system, name, value)}`,
   );
   return [
-    `Tolerating the longest gap (${duration(longest.length)}) would require ${list(values)}, but ${given.why}.`,
+    `Tolerating the longest gap (${duration(longest.length)}) would require ${formatList(values)}, but ${given.why}.`,
   ];
 }
 
@@ -139,7 +140,7 @@ function neighbours(result: AdviceResult, system: System): string[] {
     const more = falsePositivesOf(faster) - before;
     const price =
       more > 0
-        ? `, but cause ${counted(more, 'more false positive')}`
+        ? `, but cause ${pluralize(more, 'more false positive')}`
         : tolerated === undefined
           ? ''
           : `, but leave less margin: gaps between heartbeats reached ${duration(tolerated)}`;
@@ -150,7 +151,7 @@ function neighbours(result: AdviceResult, system: System): string[] {
   if (calmer) {
     const { value, avoided, of, later } = calmer;
     const all = of === 1 ? 'the false positive' : `all ${of} false positives`;
-    const which = avoided === of ? all : counted(avoided, 'false positive');
+    const which = avoided === of ? all : pluralize(avoided, 'false positive');
     lines.push(`${value} would avoid ${which}, but detect crashes ${later} later.`);
   }
   if (targets.length === 0 && before > 0)
@@ -215,7 +216,7 @@ function whenText(at: Ms, startedAt: number | undefined): string {
 export function refused({ today }: AdviceResult, system: System): string[] {
   return Array.from(leftOut(system, today), ([why, values]) => {
     const shown = values.map(([name, value]) => valueText(system, name, value));
-    return `Not evaluated: ${values[0]![0]} ${list(shown)}, because ${why}.`;
+    return `Not evaluated: ${values[0]![0]} ${formatList(shown)}, because ${why}.`;
   });
 }
 

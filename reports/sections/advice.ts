@@ -2,7 +2,7 @@
 
 import type { Ms } from '../../harness/base/model.ts';
 import { commandLine } from '../../harness/base/util/host.ts';
-import { shellQuoted } from '../../harness/base/util/text.ts';
+import { formatList, nounForCount, shellQuoted } from '../../harness/base/util/text.ts';
 import { formatDuration, round } from '../../harness/base/util/units.ts';
 import { defaultsOf, type System } from '../../harness/catalogue/systems/define.ts';
 import { recordingInterval } from '../../harness/catalogue/systems/offers.ts';
@@ -15,7 +15,7 @@ import { MOST_HEARTBEATS } from '../../harness/trace/parts.ts';
 import { adviceChart } from '../charts/advice.ts';
 import { PHONE } from '../charts/theme.ts';
 import { type Block, type Fact, figures, filesNamed, type Report, tableOf, text } from '../model.ts';
-import { duration, list, seconds, showMachine } from '../text.ts';
+import { duration, seconds, showMachine } from '../text.ts';
 import { aboutQueues, aboutSilences, answerOf, comparisons, refused } from './advice-text.ts';
 import { isToday, markOf, nameOf, settingColumns, variedIn } from './options.ts';
 import { howToRecord } from './recording-length.ts';
@@ -79,7 +79,9 @@ export function adviceReport(result: AdviceResult, system: System): Report<Advic
 function settingsFact({ settingsFile }: AdviceResult): Fact[] {
   if (!settingsFile) return [];
   const { path, set } = settingsFile;
-  return [['settings', set.length > 0 ? `${list(set)} from ${path}; defaults for the others` : 'defaults']];
+  return [
+    ['settings', set.length > 0 ? `${formatList(set)} from ${path}; defaults for the others` : 'defaults'],
+  ];
 }
 
 function methodOf({ targets }: AdviceResult): string[] {
@@ -241,7 +243,7 @@ function changeBlocks({ settingsFile, changes }: AdviceResult, system: System): 
   }
   const { path, replaced, missing, complete, written } = settingsFile;
   const numbers = [...new Set(replaced.map(({ line }) => String(line)))];
-  const where = `${numbers.length > 1 ? 'lines' : 'line'} ${list(numbers)} of ${path}`;
+  const where = `${nounForCount(numbers.length, 'line')} ${formatList(numbers)} of ${path}`;
   return [
     ...(replaced.length > 0
       ? [

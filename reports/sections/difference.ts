@@ -1,6 +1,7 @@
 /** What a change of a setting brings: `1 second sooner`, `with 2 more false positives`. */
 import type { Ms } from '../../harness/base/model.ts';
-import { counted, duration } from '../text.ts';
+import { pluralize } from '../../harness/base/util/text.ts';
+import { duration } from '../text.ts';
 
 /** Detection times that differ by less are equal. */
 const SAME = 0.02;
@@ -13,7 +14,7 @@ export function speedText(typical: Ms, before: Ms): string {
 
 /** @param count of false positives */
 export function costText(count: number, before: number): string {
-  if (count > before) return `with ${counted(count - before, 'more false positive')}`;
-  if (count < before) return `with ${counted(before - count, 'fewer false positive')}`;
+  if (count > before) return `with ${pluralize(count - before, 'more false positive')}`;
+  if (count < before) return `with ${pluralize(before - count, 'fewer false positive')}`;
   return count === 0 ? 'still with no false positives' : `with the same number of false positives (${count})`;
 }

@@ -1,6 +1,7 @@
 /** The frontier of an interval sweep as a table: one row for each heartbeat interval. */
 import type { FrontierStep } from '../../harness/base/result.ts';
 import { greatest, least } from '../../harness/base/stats/arrays.ts';
+import { formatList } from '../../harness/base/util/text.ts';
 import type { Group } from '../../harness/judge/scoring/summary.ts';
 import {
   bestNameAt,
@@ -17,7 +18,7 @@ import {
   showNumber,
   showRateWithInterval,
 } from '../quantities.ts';
-import { fewOf, list, seconds } from '../text.ts';
+import { fewOf, seconds } from '../text.ts';
 
 type Best = NonNullable<FrontierStep['best']>;
 
@@ -120,5 +121,5 @@ function dominatedNote(steps: readonly FrontierStep[]): string {
 }
 
 function intervalsOf(steps: readonly FrontierStep[]): string {
-  return list(steps.map(({ interval }) => showHeartbeatInterval(interval)));
+  return formatList(steps.map(({ interval }) => showHeartbeatInterval(interval)));
 }

@@ -1,5 +1,6 @@
 /** Live repeats beside the simulation, with a row for each configuration. */
 import type { LiveAgreement, Repeated, Result } from '../../harness/base/result.ts';
+import { pluralize } from '../../harness/base/util/text.ts';
 import { winnersOf } from '../../harness/judge/scoring/answer.ts';
 import { groupsOf } from '../../harness/judge/scoring/summary.ts';
 import { type Cell, figures, type Section, type Table, tableOf, words } from '../model.ts';
@@ -11,7 +12,6 @@ import {
   type RepeatedSetting,
   shortTitle,
 } from '../repeated.ts';
-import { counted } from '../text.ts';
 
 export const LIVE_REPEAT_HEADING = 'Live vs simulated';
 
@@ -64,17 +64,17 @@ function rateCell({ perHour, falsePositives }: Repeated): Cell {
   return {
     text: showFalsePositiveRate(perHour),
     small: perHour.value === 0 ? 'none seen' : showRateInterval(perHour) || 'no CI',
-    tooltip: counted(falsePositives, 'false positive'),
+    tooltip: pluralize(falsePositives, 'false positive'),
   };
 }
 
 function notesOn(finding: RepeatedLive): string[] {
   const { trials, budget, scenarios, settings } = finding;
   const sample = (side: 'live' | 'simulated'): string => {
-    const runs = `${counted(trials[side], 'trial')} of ${counted(scenarios, 'scenario')}`;
+    const runs = `${pluralize(trials[side], 'trial')} of ${pluralize(scenarios, 'scenario')}`;
     const { crashes } = settings[0]![side];
     if (crashes === undefined) return runs;
-    return `${runs}, ${exposureOf(finding, side)}, ${counted(crashes, 'crash', 'crashes')}`;
+    return `${runs}, ${exposureOf(finding, side)}, ${pluralize(crashes, 'crash', 'crashes')}`;
   };
   const samples = `Live: ${sample('live')}. Simulated: ${sample('simulated')}.`;
   if (budget === undefined) return [samples];

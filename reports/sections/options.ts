@@ -1,9 +1,10 @@
 /** How the values of a system's settings are written and told apart. */
+
+import { formatList } from '../../harness/base/util/text.ts';
 import { defaultsOf, type System } from '../../harness/catalogue/systems/define.ts';
 import { writeValue } from '../../harness/catalogue/systems/settings/value.ts';
 import type { AdviceResult, SystemOption } from '../../harness/judge/tuning/result.ts';
 import { type ColumnOf, type RowMark, words } from '../model.ts';
-import { list } from '../text.ts';
 
 export function isToday({ changes }: Pick<SystemOption, 'changes'>): boolean {
   return Object.keys(changes).length === 0;
@@ -48,7 +49,9 @@ export function valueText(system: System, name: string, value: number): string {
 export function changesText(changes: SystemOption['changes'], system: System): string {
   const all = Object.entries(changes);
   const isOnly = all.length === 1;
-  return list(all.map(([name, value]) => `${isOnly ? '' : `${name} = `}${valueText(system, name, value)}`));
+  return formatList(
+    all.map(([name, value]) => `${isOnly ? '' : `${name} = `}${valueText(system, name, value)}`),
+  );
 }
 
 /** The names of settings that differ between options. */

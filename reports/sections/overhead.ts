@@ -1,6 +1,7 @@
 /** The overhead of a group of scenarios in a few lines: traffic, what it comes to in a cluster, and the cost of each detector. */
 import type { MeasuredOverhead } from '../../harness/base/measured.ts';
 import type { Traffic } from '../../harness/base/result.ts';
+import { formatList } from '../../harness/base/util/text.ts';
 import { EXAMPLE_NODES, linksIn } from '../../harness/judge/scoring/cluster-traffic.ts';
 import type { Group, Setting } from '../../harness/judge/scoring/summary.ts';
 import type { Block, Fact } from '../model.ts';
@@ -11,7 +12,6 @@ import {
   showHeartbeatInterval,
   showMessageRate,
 } from '../quantities.ts';
-import { list } from '../text.ts';
 
 export function overheadBlocks(facts: readonly Fact[]): Block[] {
   return facts.length > 0 ? [{ kind: 'facts', facts }] : [];
@@ -25,7 +25,7 @@ export function trafficFacts(group: Group): Fact[] {
 
 function linkFacts({ messages, wireBytes }: Traffic, { scenarios }: Group): Fact[] {
   const used = [...new Set(scenarios.map(({ transport }) => transport))];
-  const transports = used.length > 1 ? `mean of ${list(used)}` : used.join();
+  const transports = used.length > 1 ? `mean of ${formatList(used)}` : used.join();
   const interval = showHeartbeatInterval(scenarios[0]!.interval);
   const star = showByteRate(wireBytes * linksIn('star', EXAMPLE_NODES));
   const allToAll = showByteRate(wireBytes * linksIn('all-to-all', EXAMPLE_NODES));

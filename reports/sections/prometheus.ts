@@ -1,6 +1,7 @@
 /** `flatline tune --prometheus`: what happened for sure, what these metrics hide, and what to do next. */
 
 import type { Ms } from '../../harness/base/model.ts';
+import { formatList, pluralize } from '../../harness/base/util/text.ts';
 import { formatDate, formatDuration } from '../../harness/base/util/units.ts';
 import type { System } from '../../harness/catalogue/systems/define.ts';
 import { tunable } from '../../harness/catalogue/systems/offers.ts';
@@ -12,7 +13,7 @@ import type {
   PrometheusResult,
 } from '../../harness/judge/tuning/prometheus/result.ts';
 import { type Block, type Fact, figures, filesNamed, type Report, tableOf, text, words } from '../model.ts';
-import { counted, duration, list, sentence, spaced } from '../text.ts';
+import { duration, sentence, spaced } from '../text.ts';
 import { isSame, isToday, settingColumns, valueText } from './options.ts';
 import { EXITS_INCONCLUSIVE, stepsToRecord } from './recording-length.ts';
 import { settingsBasis } from './settings-file.ts';
@@ -83,13 +84,13 @@ function adviceText(result: PrometheusResult, system: System): string[] {
   const cost = (): string => `${boundsText({ least: 0, most }, 'false positives')} ${during(result)}`;
   if (decision === 'keep') {
     const kept = tunable(system).map((name) => `${name} at ${show(name, today[name]!)}`);
-    return [`Keep ${list(kept)}: the targets were met, with ${cost()}.`];
+    return [`Keep ${formatList(kept)}: the targets were met, with ${cost()}.`];
   }
   const parts = Object.entries(changes).map(
     ([name, value]) => `${name} from ${show(name, today[name]!)} to ${show(name, value)}`,
   );
   return decision === 'change'
-    ? [`Change ${list(parts)}: this is fast enough and would have caused ${cost()}.`]
+    ? [`Change ${formatList(parts)}: this is fast enough and would have caused ${cost()}.`]
     : [];
 }
 
@@ -111,7 +112,9 @@ function findings(result: PrometheusResult, system: System): string[] {
   return [
     ...(leaderChanges === undefined ? [] : [leader]),
     ...(slow.length > 0
-      ? [`${sentence(list(slow))} took longer than ${limit}${leaderChanges === undefined ? ` ${when}` : ''}.`]
+      ? [
+          `${sentence(formatList(slow))} took longer than ${limit}${leaderChanges === undefined ? ` ${when}` : ''}.`,
+        ]
       : []),
     ...coincidences(result),
   ];
@@ -121,7 +124,7 @@ function coincidences({ histograms, period }: PrometheusResult): string[] {
   return histograms.flatMap(({ what, nearLeaderChanges: near }) =>
     near?.count && near.over > 0
       ? [
-          `${counted(near.count, 'leader change')} occurred within ${duration(2 * period!.step)} of ${wordingOf(what)} that took over ${time(near.over)}.`,
+          `${pluralize(near.count, 'leader change')} occurred within ${duration(2 * period!.step)} of ${wordingOf(what)} that took over ${time(near.over)}.`,
         ]
       : [],
   );

@@ -1,9 +1,10 @@
+import { formatList, pluralize } from '../../harness/base/util/text.ts';
 import { formatDuration } from '../../harness/base/util/units.ts';
 import { SYSTEM } from '../../harness/judge/candidates/lineups.ts';
 import { frontiersOf, prominence } from '../../harness/judge/tuning/frontier.ts';
 import type { TunedRow, TuneResult } from '../../harness/judge/tuning/result.ts';
 import { type Block, figures, filesNamed, type Report, tableOf, text, words } from '../model.ts';
-import { counted, duration, list, showMachine } from '../text.ts';
+import { duration, showMachine } from '../text.ts';
 import { howToRecord, proofText, undecided } from './recording-length.ts';
 import { FEW_FIGURES, MAIN_FIGURES, scalingNotes, TODAY } from './settings.ts';
 import { heartbeatsText, traceDetails, tradeoffCurves } from './trace.ts';
@@ -30,7 +31,7 @@ export function recommendationReport(result: TuneResult): Report<TuneResult> {
       ['targets', targets.join(' and ')],
       [
         'method',
-        `selected on the first ${other ? 'trace' : 'half'} (${first} of observed time after ${counted(chosenOn.warmup, 'heartbeat')} of warm-up), tested on the ${other ? 'other' : 'second'} (${second})`,
+        `selected on the first ${other ? 'trace' : 'half'} (${first} of observed time after ${pluralize(chosenOn.warmup, 'heartbeat')} of warm-up), tested on the ${other ? 'other' : 'second'} (${second})`,
       ],
       ['machine', showMachine(result.machine)],
       ['flatline', result.flatline],
@@ -130,7 +131,7 @@ function answerOf(result: TuneResult): string {
         inUse.length > 0 &&
         inUse.every(({ point: { spec } }) => spec.startsWith(SYSTEM)) &&
         notesOn(result).length === 0;
-      const which = isSystem ? `of ${list(inUse.map(({ title }) => title))}` : 'that was tried';
+      const which = isSystem ? `of ${formatList(inUse.map(({ title }) => title))}` : 'that was tried';
       return `No configuration ${which} meets ${targets.join(' and ')}${spare} on this trace.`;
     }
   }

@@ -2,18 +2,18 @@
 import type { Ms } from '../../harness/base/model.ts';
 import { EXIT } from '../../harness/base/util/errors.ts';
 import { commandLine, OPEN_PORT } from '../../harness/base/util/host.ts';
-import { shellQuoted } from '../../harness/base/util/text.ts';
+import { pluralize, shellQuoted } from '../../harness/base/util/text.ts';
 import { DAY, exactDuration } from '../../harness/base/util/units.ts';
 import type { AnswerResult } from '../../harness/judge/tuning/result.ts';
 import { type Block, type Fact, text } from '../model.ts';
-import { counted, duration } from '../text.ts';
+import { duration } from '../text.ts';
 
 function daysIn(time: Ms): number {
   return Math.ceil(time / DAY - 0.05);
 }
 
 function daysText(time: Ms): string {
-  return counted(daysIn(time), 'day');
+  return pluralize(daysIn(time), 'day');
 }
 
 /** Tells readers why a command that printed an answer did not exit 0. */

@@ -1,9 +1,11 @@
 /** What was read from the settings file of a system. */
+
+import { nounForCount, pluralize } from '../../harness/base/util/text.ts';
 import { defaultsOf, type System, type Values } from '../../harness/catalogue/systems/define.ts';
 import { systems } from '../../harness/catalogue/systems/index.ts';
 import { writeValue } from '../../harness/catalogue/systems/settings/value.ts';
 import type { AnswerResult } from '../../harness/judge/tuning/result.ts';
-import { counted, duration } from '../text.ts';
+import { duration } from '../text.ts';
 
 /** `From application.conf: threshold 8 (line 2). Defaults for 5 other settings.` Empty if it sets none. */
 export function settingsRead(
@@ -13,7 +15,7 @@ export function settingsRead(
 ): string {
   const { settings } = system;
   const read = Object.entries(lines).map(([name, own]) => {
-    const where = own.length > 0 ? `line${own.length > 1 ? 's' : ''} ${own.join(', ')}` : 'included';
+    const where = own.length > 0 ? `${nounForCount(own.length, 'line')} ${own.join(', ')}` : 'included';
     return `${name} ${writeValue(settings[name]!, today[name]!)} (${where})`;
   });
   if (read.length === 0) return '';
@@ -23,7 +25,7 @@ export function settingsRead(
   return [
     `From ${path}${chosen}: ${read.join(', ')}.`,
     ...(instead.length > 0 ? [`From --system: ${instead.join(', ')}.`] : []),
-    ...(others > 0 ? [`Defaults for ${counted(others, 'other setting')}.`] : []),
+    ...(others > 0 ? [`Defaults for ${pluralize(others, 'other setting')}.`] : []),
     ...keptDefaults(system, today),
   ].join(' ');
 }

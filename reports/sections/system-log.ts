@@ -1,13 +1,14 @@
 /** `flatline tune` with the log of a system: how often it suspected peers, and which suspicions a longer timeout would have avoided. */
 
 import { greatest } from '../../harness/base/stats/arrays.ts';
+import { pluralize } from '../../harness/base/util/text.ts';
 import { type System, withDefaults } from '../../harness/catalogue/systems/define.ts';
 import { recordingInterval } from '../../harness/catalogue/systems/offers.ts';
 import { defaultsNotice, withNotice } from '../../harness/catalogue/systems/settings/notices.ts';
 import { writeValue } from '../../harness/catalogue/systems/settings/value.ts';
 import type { HistoryResult, OfferedValues, SlowNode } from '../../harness/judge/tuning/result.ts';
 import { type Block, figures, filesNamed, type Report, tableOf, text } from '../model.ts';
-import { counted, duration, seconds, sentence } from '../text.ts';
+import { duration, seconds, sentence } from '../text.ts';
 import { isToday, settingColumns } from './options.ts';
 import { EXITS_INCONCLUSIVE, stepsToRecord } from './recording-length.ts';
 import { settingsBasis, settingsRead } from './settings-file.ts';
@@ -88,7 +89,8 @@ function aboutSlowness(result: HistoryResult): Block[] {
 
 function slownessText({ what, count, longest, near }: SlowNode): string {
   const time = longest === undefined ? '' : ` (up to ${duration(longest)})`;
-  const then = near === 0 ? '' : ` ${counted(near, 'alarm')} occurred at such a time or shortly afterwards.`;
+  const then =
+    near === 0 ? '' : ` ${pluralize(near, 'alarm')} occurred at such a time or shortly afterwards.`;
   return `The node that wrote this log ${wordingOf(what)} ${timesText(count)}${time}.${then}`;
 }
 
@@ -97,7 +99,7 @@ function suspicionsText(result: HistoryResult, { log, title }: System): string {
   const [once, often] = log?.means ?? [`${title} suspected a peer`, `${title} suspected peers`];
   const time = length < 1000 ? '' : ` in ${undated ? 'at least ' : ''}${duration(length)}`;
   if (suspicions.length === 0 && failovers)
-    return `${title} had ${counted(failovers, 'failover')}${time}, but this log shows no suspicion that caused ${failovers === 1 ? 'it' : 'them'}.`;
+    return `${title} had ${pluralize(failovers, 'failover')}${time}, but this log shows no suspicion that caused ${failovers === 1 ? 'it' : 'them'}.`;
   if (suspicions.length === 0)
     return `${title} suspected no peer${time}${unread === undefined ? '' : ' (in the lines that flatline could read)'}.`;
   const count = suspicions.length;
@@ -118,7 +120,7 @@ function recoveryText({ suspicions, undated }: HistoryResult): string {
   if (isSingle) return `The alarm cleared ${when}.`;
   if (lasted.length === suspicions.length && !undated) return `Every alarm cleared ${when}.`;
   if (lasted.length > 1 && undated) return `${lasted.length} alarms cleared, the longest ${when}.`;
-  return `${counted(lasted.length, 'alarm')} cleared ${when}.`;
+  return `${pluralize(lasted.length, 'alarm')} cleared ${when}.`;
 }
 
 function timesText(count: number): string {
@@ -147,15 +149,15 @@ function aboutSuspicions(result: HistoryResult, system: System): Block[] {
       : []),
     ...(unseen > 0 && ended > 0
       ? [
-          `${counted(unseen, 'alarm')} must have cleared without a log entry, because the same peer was suspected again later.`,
+          `${pluralize(unseen, 'alarm')} must have cleared without a log entry, because the same peer was suspected again later.`,
         ]
       : []),
     ...(open > 0 && ended > 0
-      ? [`${counted(open, 'alarm')} never cleared in this log, which suggests a crash.`]
+      ? [`${pluralize(open, 'alarm')} never cleared in this log, which suggests a crash.`]
       : []),
     ...(late.count > 0
       ? [
-          `${counted(late.count, 'heartbeat')} arrived late without raising an alarm (max gap ${seconds(late.longest)}). A timeout below that gap could have raised more alarms.`,
+          `${pluralize(late.count, 'heartbeat')} arrived late without raising an alarm (max gap ${seconds(late.longest)}). A timeout below that gap could have raised more alarms.`,
         ]
       : []),
   ];
@@ -174,7 +176,7 @@ function aboutSuspicions(result: HistoryResult, system: System): Block[] {
 
 /** One node alone can be wrong, so in some systems others must agree. */
 function failoversText(failovers: number, alarms: number): string {
-  if (failovers > 0) return `${counted(failovers, 'failover')} followed.`;
+  if (failovers > 0) return `${pluralize(failovers, 'failover')} followed.`;
   return alarms === 1
     ? 'The alarm did not cause a failover.'
     : `None of the ${alarms} alarms caused a failover.`;

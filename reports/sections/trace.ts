@@ -1,12 +1,13 @@
 /** What the reports of `flatline tune` say about a trace, and its trade-off chart. */
 import type { TopLevelSpec } from 'vega-lite';
+import { pluralize } from '../../harness/base/util/text.ts';
 import { preciseDuration, round } from '../../harness/base/util/units.ts';
 import type { DetectorFrontier, Quantile, TraceFrontiers } from '../../harness/judge/tuning/frontier.ts';
 import type { TraceCurves } from '../../harness/judge/tuning/result.ts';
 import { curveChart } from '../charts/curve.ts';
 import { curveData, FEWEST_HEARTBEATS } from '../charts/curve-data.ts';
 import type { Block, Fact } from '../model.ts';
-import { counted, showValue } from '../text.ts';
+import { showValue } from '../text.ts';
 
 type About = Omit<TraceCurves, 'curves' | 'today'>;
 
@@ -14,7 +15,7 @@ export function heartbeatsText({ interval, every = 1, heard, lost, senders }: Ab
   const share = lost > 0 ? ` (${showValue(lost / (heard + lost), 'share')})` : '';
   const used =
     every > 1 ? `; 1 in ${round(every)} was used, to match the system's longer heartbeat interval` : '';
-  return `${counted(senders, 'sender')}, heartbeats every ${preciseDuration(interval / every)}: ${heard} received, ${lost} lost${share}${used}`;
+  return `${pluralize(senders, 'sender')}, heartbeats every ${preciseDuration(interval / every)}: ${heard} received, ${lost} lost${share}${used}`;
 }
 
 export function traceDetails({ file, about }: About, summary = 'About the trace'): Block {

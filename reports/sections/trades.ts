@@ -2,6 +2,7 @@
 import type { Ms } from '../../harness/base/model.ts';
 import type { Figures, ScenarioResult } from '../../harness/base/result.ts';
 import { thinned } from '../../harness/base/stats/arrays.ts';
+import { pluralize } from '../../harness/base/util/text.ts';
 import { answerOf, openIn, winnersOf } from '../../harness/judge/scoring/answer.ts';
 import { isWrongTooOften } from '../../harness/judge/scoring/choice.ts';
 import { detectionStatistic } from '../../harness/judge/scoring/detection-statistic.ts';
@@ -17,7 +18,7 @@ import { verdictOf } from '../checks.ts';
 import { describeHeartbeats } from '../heartbeat-setup.ts';
 import { type Cell, figures, type Table, tableOf, type Verdict, words } from '../model.ts';
 import { showByteRate, showExposure, showNumber, showRateWithInterval } from '../quantities.ts';
-import { counted, outageSeconds, seconds, typicalSeconds } from '../text.ts';
+import { outageSeconds, seconds, typicalSeconds } from '../text.ts';
 
 const ALL_OPTIMAL = 'Every row is Pareto-optimal: no other configuration is better in every respect.';
 const KNOWN_TO_ALL = '“Known to all nodes” is the p50 time until every node has detected a crash.';
@@ -109,7 +110,7 @@ export function tradesTables(group: Group, place = 'in the report'): Table[] {
  */
 function aboutTrades(group: Group, place: string): string[] {
   const rest = group.settings.length - tradesOf(group).length;
-  const others = rest === 1 ? 'One more configuration is' : `${counted(rest, 'more configuration')} are`;
+  const others = rest === 1 ? 'One more configuration is' : `${pluralize(rest, 'more configuration')} are`;
   return [
     ...(rest > 0 ? [`${others} ${place}.`] : []),
     ...describeHeartbeats(group),

@@ -1,9 +1,10 @@
 /** The silence that a setting survives, beside silences that others have measured. */
+
+import { pluralize } from '../../harness/base/util/text.ts';
 import { HOUR } from '../../harness/base/util/units.ts';
 import type { AnswerResult } from '../../harness/judge/tuning/result.ts';
 import type { Yardstick } from '../../harness/judge/tuning/yardsticks.ts';
 import { type Block, figures, tableOf, words } from '../model.ts';
-import { counted } from '../text.ts';
 import { short } from './takeover.ts';
 import { wordingOf } from './wording.ts';
 
@@ -12,7 +13,9 @@ export function yardstickTable({ silence, places }: NonNullable<AnswerResult['ya
     places,
     [
       words('environment', ({ where }) => wordingOf(where)),
-      figures('observed', ({ observed }) => (observed ? counted(Math.round(observed / HOUR), 'hour') : '–')),
+      figures('observed', ({ observed }) =>
+        observed ? pluralize(Math.round(observed / HOUR), 'hour') : '–',
+      ),
       words('longer gaps', silencesText),
     ],
     {

@@ -4,8 +4,8 @@ import { withoutControls } from '../../harness/base/util/text.ts';
 
 const graphemes = new Intl.Segmenter('en', { granularity: 'grapheme' });
 
-/** Names come from other programs, and one of them must not move the cursor or start a line. */
-export function oneLine(text: string): string {
+/** Escapes control characters and line breaks (as `\n`), so that a name from another program cannot move the cursor. */
+export function escapeForScreen(text: string): string {
   return withoutControls(text).replaceAll('\n', '\\n');
 }
 

@@ -1,8 +1,9 @@
 /** The last events, and how many there were in a period such as seven days. Uses little memory, however much happens. */
 import type { Ms } from '../../harness/base/model.ts';
+import { sumBy } from '../../harness/base/stats/arrays.ts';
+import { pluralize } from '../../harness/base/util/text.ts';
 import { HOUR } from '../../harness/base/util/units.ts';
 import type { WatchEvent } from '../../harness/judge/watch/peer.ts';
-import { counted } from '../text.ts';
 import { type ShownEvent, shownEvent } from './snapshot.ts';
 
 /** What is counted, in the order in which it is shown. */
@@ -46,8 +47,8 @@ export class EventHistory {
     const first = Math.floor((now - this.#period) / HOUR);
     for (const hour of this.#hours.keys()) if (hour < first) this.#hours.delete(hour);
     const parts = Object.entries(WORDS).flatMap(([what, words]) => {
-      const count = [...this.#hours.values()].reduce((sum, counts) => sum + (counts[what] ?? 0), 0);
-      return count > 0 || what === 'false positive' || what === 'near miss' ? counted(count, ...words) : [];
+      const count = sumBy(this.#hours.values(), (counts) => counts[what] ?? 0);
+      return count > 0 || what === 'false positive' || what === 'near miss' ? pluralize(count, ...words) : [];
     });
     return parts.join(', ');
   }

@@ -1,8 +1,8 @@
 import type { NodeId } from '../../harness/base/model.ts';
-import { oneLine } from './cells.ts';
+import { escapeForScreen } from './cells.ts';
 
 export function peerName({ name, where }: { readonly name: NodeId; readonly where: string }): string {
-  return oneLine(where === '' ? name : `${name} ${where}`);
+  return escapeForScreen(where === '' ? name : `${name} ${where}`);
 }
 
 /** db2 before db10. */

@@ -1,5 +1,5 @@
 /** What shorter and longer timeouts would have done with the same heartbeats, and what they think now. */
-import { left, oneLine, right, widthOf } from './cells.ts';
+import { escapeForScreen, left, right, widthOf } from './cells.ts';
 import type { Line } from './line.ts';
 import type { SettingState, Snapshot } from './snapshot.ts';
 import { clock, span } from './words.ts';
@@ -13,7 +13,7 @@ export function settingTable(snapshot: Snapshot, columns: number, rows: number):
   const first = `${param}, since ${clock(since, now)}`;
   const heads = columns >= 76 ? ['false positives', 'detection time'] : ['false', 'detection'];
   const widths = heads.map((head) => widthOf(head) + GAP);
-  const names = settings.map(({ name, isToday }) => `${oneLine(name)}${isToday ? ` ${inUse}` : ''}`);
+  const names = settings.map(({ name, isToday }) => `${escapeForScreen(name)}${isToday ? ` ${inUse}` : ''}`);
   const room = columns - 2 - widths[0]! - widths[1]!;
   const width = Math.min(room, Math.max(...[first, ...names].map(widthOf)));
   const hasNames = room - width >= LEAST_NAMES + GAP;

@@ -1,5 +1,6 @@
 /** What watches know at one moment, as plain values. So a paused display can still be scrolled, sorted and resized. */
 import type { Ms, NodeId } from '../../harness/base/model.ts';
+import { sumBy } from '../../harness/base/stats/arrays.ts';
 import type { Minute, PeerWatch, WatchEvent } from '../../harness/judge/watch/peer.ts';
 import type { Watch } from '../../harness/judge/watch/watch.ts';
 import { compareNames, peerName } from './peer-name.ts';
@@ -158,7 +159,7 @@ function settingStates(all: readonly Listening[]): SettingState[] {
     return {
       name,
       isToday,
-      falsePositives: peers.reduce((sum, { falsePositives }) => sum + falsePositives[i]!, 0),
+      falsePositives: sumBy(peers, ({ falsePositives }) => falsePositives[i]!),
       wait: waits[waits.length >> 1],
       suspects: peers
         .filter(({ allowed, silence }) => silence >= allowed[i]!)

@@ -1,4 +1,6 @@
 /** The experiments of chapter 1 without their page. */
+
+import { sum } from '../../../harness/base/stats/arrays.ts';
 import {
   firstPhase,
   plan,
@@ -84,8 +86,7 @@ export const nights = (perHour: number): number[] =>
     return (-Math.log(1 - share) * HOUR.until) / perHour;
   });
 
-export const average = (waits: readonly number[]): number =>
-  waits.reduce((sum, one) => sum + one, 0) / waits.length;
+export const average = (waits: readonly number[]): number => sum(waits) / waits.length;
 
 export const inWords = (ms: number): string =>
   ms < MINUTE ? `${Number((ms / 1000).toFixed(1))} seconds` : `${Number((ms / MINUTE).toFixed(1))} minutes`;

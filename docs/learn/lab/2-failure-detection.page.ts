@@ -1,4 +1,6 @@
 /** The experiments of chapter 2. */
+
+import { pluralize } from '../../../harness/base/util/text.ts';
 import {
   ALARMS,
   costCurve,
@@ -240,7 +242,7 @@ near('alarms', async () => {
         ? 'the crash is not detected in time'
         : `the crash goes undetected for ${seconds(took)}`;
     $('#alarms .result').textContent =
-      `${alarms === 0 ? 'No false positive' : alarms === 1 ? '1 false positive' : `${alarms} false positives`}, ${crash}. ${alarms > 0 ? '' : value > least ? 'Can you go lower?' : 'Right: that is the shortest.'}`;
+      `${alarms === 0 ? 'No false positive' : pluralize(alarms, 'false positive')}, ${crash}. ${alarms > 0 ? '' : value > least ? 'Can you go lower?' : 'Right: that is the shortest.'}`;
     if (touched && best <= least) reveal('alarms');
   });
 });

@@ -1,4 +1,6 @@
 /** The experiments of chapter 4. */
+
+import { pluralize } from '../../../harness/base/util/text.ts';
 import {
   dayOfGaps,
   drawChange,
@@ -24,7 +26,7 @@ near('gaps', async () => {
     $('#gaps output').textContent = seconds(timeout);
     input.setAttribute('aria-valuetext', `${timeout / 1000} seconds, ${alarms} false positives`);
     $('#gaps .result').textContent =
-      `${alarms === 1 ? '1 false positive' : `${alarms} false positives`} a day.${alarms > 1 ? '' : timeout > least ? ' Can you go lower?' : ' Right: that is the shortest.'}`;
+      `${pluralize(alarms, 'false positive')} a day.${alarms > 1 ? '' : timeout > least ? ' Can you go lower?' : ' Right: that is the shortest.'}`;
     paint((width) => drawGaps(gaps, timeout, width));
     if (touched && timeout === least) reveal('gaps');
   };

@@ -1,4 +1,6 @@
 /** The experiments of chapter 4 without their page. */
+
+import { upperBound } from '../../../harness/base/stats/arrays.ts';
 import {
   beats,
   type Ms,
@@ -49,14 +51,7 @@ export async function dayOfGaps(): Promise<Float64Array> {
 }
 
 export function longerThan(gaps: Float64Array, timeout: Ms): number {
-  let low = 0;
-  let high = gaps.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (gaps[middle]! > timeout) high = middle;
-    else low = middle + 1;
-  }
-  return gaps.length - low;
+  return gaps.length - upperBound(gaps, timeout);
 }
 
 /** The shortest timeout, to 50 ms, that takes at most one gap of the day for a crash. */

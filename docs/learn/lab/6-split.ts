@@ -2,6 +2,9 @@
  * A shop with one ticket left, whose cluster is cut in two. The simulator says who suspects whom, and when. Leaders and orders
  * follow from that by the rules in this file.
  */
+
+import { sumBy } from '../../../harness/base/stats/arrays.ts';
+import { pluralize } from '../../../harness/base/util/text.ts';
 import { drawServer, drawTraffic, placeOf, places } from './cluster.ts';
 import { seconds } from './draw.ts';
 import type { Film, Message } from './patterns.ts';
@@ -123,7 +126,7 @@ function drawCard(side: Side, i: number, at: number, corner: Place, width: numbe
     at < ordered ? `${customer} orders …` : mayAct ? `Sold to ${customer}` : `${customer} is refused`;
   return moved(corner, [
     box(at < sure ? 'card' : `card side-${i}`, [0, 0], width, CARD.height, 6),
-    text('strong', [12, 22], servers.length === 1 ? '1 server' : `${servers.length} servers`),
+    text('strong', [12, 22], pluralize(servers.length, 'server')),
     text(
       '',
       [12, 42],
@@ -167,9 +170,7 @@ export function drawShop({ film, sides, stroke }: Shop, at: number, width: numbe
       text('halo', [centre[0], TOP + CLUSTER + 8], 'Draw a line through the cluster', 'middle'),
     );
 
-  const middles = sides.map(
-    ({ servers }) => servers.reduce((sum, node) => sum + where[node]![0], 0) / servers.length,
-  );
+  const middles = sides.map(({ servers }) => sumBy(servers, (node) => where[node]![0]) / servers.length);
   const cardWidth = Math.min(CARD.width, width / 2 - 4);
   sides.forEach((side, i) => {
     const isLeft = middles[0]! < middles[1]! === (i === 0);

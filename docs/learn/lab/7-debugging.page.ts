@@ -1,4 +1,6 @@
 /** The experiments of chapter 7. */
+
+import { pluralize } from '../../../harness/base/util/text.ts';
 import {
   ALARM,
   ALARMS,
@@ -102,7 +104,7 @@ near('week', async () => {
   const draw = (): void => {
     const least = Number(input.value);
     const { called, found } = calls(all, least);
-    $('#week output').textContent = least === 1 ? '1 alarm' : `${least} alarms`;
+    $('#week output').textContent = pluralize(least, 'alarm');
     const verdict =
       found < 2
         ? 'Too high: you sleep through a real incident.'
@@ -110,7 +112,7 @@ near('week', async () => {
           ? 'Too low: you are woken for nothing.'
           : 'That works: each page has a reason.';
     $('#week .result').textContent =
-      `You are paged ${called} ${called === 1 ? 'time' : 'times'} this week, and catch ${found} of the 2 real incidents. ${verdict}`;
+      `You are paged ${pluralize(called, 'time')} this week, and catch ${found} of the 2 real incidents. ${verdict}`;
     paint((width) => drawWeek(all, least, width));
     if (called === 2 && found === 2) reveal('week');
   };

@@ -1,4 +1,6 @@
 /** The experiments of chapter 7 without their page. */
+
+import { sum } from '../../../harness/base/stats/arrays.ts';
 import { judge, plan, type Recording, record, type ScenarioInput } from '../../../harness/run/lab.ts';
 import { momentAxis, type Span, type Stills, ticksOf, type Values } from './draw.ts';
 import { box, circle, line, picture, text } from './svg.ts';
@@ -249,7 +251,7 @@ export const stills: Stills = {
 };
 
 export const values: Values = {
-  total: async () => String((await week()).hours.reduce((sum, count) => sum + count, 0)),
+  total: async () => String(sum((await week()).hours)),
   limit: async () => String(bestLimit(await week())),
   'called-1': async () => String(calls(await week(), 1).called),
 };

@@ -1,6 +1,7 @@
 /** Clusters whose nodes watch one another. They are a script that builds on shared.js, and that a page loads when somebody needs it. */
 import fixed from '../../../detectors/fixed.ts';
 import type { Candidate, Ms, PatternUse, Scenario } from '../../../harness/base/model.ts';
+import { sumBy } from '../../../harness/base/stats/arrays.ts';
 import { patterns } from '../../../harness/catalogue/patterns/index.ts';
 import { withSavings } from '../../../harness/catalogue/patterns/savings.ts';
 import { opinionsOf, opinionTimeline } from '../../../harness/judge/candidates/opinions.ts';
@@ -120,6 +121,6 @@ export async function film(
         until: span.until - began,
       }));
   });
-  const sent = Object.values(trial.traffic).reduce((sum, { bytes }) => sum + bytes, 0);
+  const sent = sumBy(Object.values(trial.traffic), ({ bytes }) => bytes);
   return { nodes, messages, suspicions, bytes: sent / nodes / (trial.end.end / 1000) };
 }

@@ -1,4 +1,6 @@
 /** The standings: choose a network, a speed, a detector and a system. */
+
+import { nounForCount, pluralize } from '../../../harness/base/util/text.ts';
 import {
   commandsFor,
   type Standings,
@@ -84,7 +86,7 @@ function said(): Said | undefined {
 
 function sentence({ point, days: length, more }: Said): string {
   const { count, perDay, low, high, p50, p99 } = point;
-  const alarms = `${count.toLocaleString('en')} false positive${count === 1 ? '' : 's'} in ${length} day${length === 1 ? '' : 's'}`;
+  const alarms = `${count.toLocaleString('en')} ${nounForCount(count, 'false positive')} in ${pluralize(length, 'day')}`;
   const range = `95% CI ${amount(low)} to ${Number.isFinite(high) ? amount(high) : '∞'}`;
   return `${alarms}: ${amount(perDay)} per day (${range}). Detection time: p50 ${time(p50)}, p99 ${time(p99)}. ${more}`;
 }

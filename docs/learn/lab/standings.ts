@@ -1,5 +1,6 @@
 /** The page of standings, as it is without JavaScript. */
 import { readFileSync } from 'node:fs';
+import { sumBy } from '../../../harness/base/stats/arrays.ts';
 import {
   generateFlags,
   PUBLISHED,
@@ -72,7 +73,7 @@ const text: Readonly<Record<string, () => string>> = {
   within: () => String(choice.seconds),
   detectors: () => String(board.detectors.length - 1),
   systemCount: () => String(board.systems.length),
-  points: () => standings.results.reduce((sum, { points }) => sum + points.length, 0).toLocaleString('en'),
+  points: () => sumBy(standings.results, ({ points }) => points.length).toLocaleString('en'),
   buttons: () =>
     board.networks
       .map(

@@ -1,6 +1,7 @@
 /** `flatline cliff`: how long a pause or a delay must be until a setting takes a live node for dead. */
 import { Argument, Command, Option } from '@commander-js/extra-typings';
 import type { Ms } from '../../base/model.ts';
+import { pluralize } from '../../base/util/text.ts';
 import { formatDuration, formatPercent } from '../../base/util/units.ts';
 import type { TippingPoint } from '../api/cliff.ts';
 import { runOptions } from '../config/run-options.ts';
@@ -57,7 +58,7 @@ function durationOption<Flags extends string>(flags: Flags, description: string,
 function describeConfidence(what: string, trials: number): string {
   const bound = formatPercent(1 - 0.05 ** (1 / trials));
   return [
-    `Each duration was tested in ${trials} ${trials === 1 ? 'trial' : 'trials'}.`,
+    `Each duration was tested in ${pluralize(trials, 'trial')}.`,
     `Even if a ${what} caused no false positive here, the chance that it causes one in a trial may be up to ${bound} (95% confidence).`,
   ].join('\n');
 }
@@ -65,7 +66,7 @@ function describeConfidence(what: string, trials: number): string {
 function cliffText(what: string, { label, survived, tipped }: TippingPoint): string {
   const safe = `${label} tolerates a ${what} of ${formatDuration(survived)}`;
   if (!tipped) return `${safe}, the longest tested.`;
-  const wrong = `(${tipped.falsePositives} false ${tipped.falsePositives === 1 ? 'positive' : 'positives'})`;
+  const wrong = `(${pluralize(tipped.falsePositives, 'false positive')})`;
   if (tipped.length === 0) return `${label} suspects live nodes even without a ${what} ${wrong}.`;
   const length = formatDuration(tipped.length);
   return survived === 0

@@ -12,7 +12,7 @@ import {
 } from '../../base/model.ts';
 import { type Progress, silent, type TrialName, trialNameOf } from '../../base/progress.ts';
 import { sum } from '../../base/stats/arrays.ts';
-import { oneLine, wrapText } from '../../base/util/text.ts';
+import { oneLine, pluralize, wrapText } from '../../base/util/text.ts';
 import { formatDuration } from '../../base/util/units.ts';
 import type { TracedRun } from '../../trace/trace.ts';
 import { eventProgress } from '../api/progress.ts';
@@ -290,7 +290,7 @@ export function formatEnd(trial: TrialName, how: string, why?: string): string {
 }
 
 function formatEarlyStop(scenario: string, { condition, row, trials }: EarlyStop, again: string): string {
-  const count = `${trials} ${trials === 1 ? 'trial' : 'trials'}`;
+  const count = pluralize(trials, 'trial');
   return `■ ${scenario}: stopped after ${count}: ${row} violated ${condition}; reproduce: ${again}`;
 }
 

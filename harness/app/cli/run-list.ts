@@ -2,6 +2,7 @@
 import { type Candidate, clusterFor, type PlannedScenario, type Shard } from '../../base/model.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import { commandLine } from '../../base/util/host.ts';
+import { pluralize } from '../../base/util/text.ts';
 import { formatDuration } from '../../base/util/units.ts';
 import { clusters } from '../../run/cluster/cluster.ts';
 import type { PlannedRecording } from '../../run/recorded.ts';
@@ -39,7 +40,7 @@ export function listAsText(selected: Selected): string {
   const all = listAll(selected);
   const width = Math.max(0, ...all.map(({ title }) => title.length));
   const lines = all.map(({ title, cluster, seed, trials, trialCount, length, heartbeats, candidates }) => {
-    const settings = plural(candidates, 'configuration');
+    const settings = pluralize(candidates, 'configuration');
     if (cluster === 'recorded') {
       const content =
         trials > 0 ? `${formatDuration(length)} recorded, ${heartbeats} heartbeats` : 'in another shard';
@@ -52,14 +53,14 @@ export function listAsText(selected: Selected): string {
   const totals = Object.keys(clusters).flatMap((cluster) => {
     const own = all.filter((one) => one.cluster === cluster && one.trials > 0);
     if (own.length === 0) return [];
-    const trials = plural(sum(own.map((one) => one.trials)), 'trial');
+    const trials = pluralize(sum(own.map((one) => one.trials)), 'trial');
     const time = formatDuration(sum(own.map((one) => one.trials * one.length)));
     return [`${cluster}: ${trials}, ${time} in total${loadOf(sum(own.map((one) => one.heartbeats)))}`];
   });
   const traces = all.filter(({ cluster, trials }) => cluster === 'recorded' && trials > 0);
   if (traces.length > 0)
     totals.push(
-      `recorded: ${plural(traces.length, 'trace')}, ${sum(traces.map((one) => one.heartbeats))} heartbeats`,
+      `recorded: ${pluralize(traces.length, 'trace')}, ${sum(traces.map((one) => one.heartbeats))} heartbeats`,
     );
   const lengthened = describeLengthenedCrashes(selected.scenarios);
   if (lengthened !== undefined) totals.push(lengthened);
@@ -106,17 +107,13 @@ function nameOf({ project, name, title, cluster, seed }: PlannedScenario | Plann
   return { project: project ?? null, scenario: name, title, cluster, seed };
 }
 
-function plural(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`;
-}
-
 /** What a shard tells when it is over. */
 export function describeShard({ index, count }: Shard, { scenarios, traces }: Selected): string {
   const trials = sum(scenarios.map((one) => one.trials.length));
   const replays = traces.filter(({ mine }) => mine).length;
   const parts = [
-    ...(trials === 0 ? [] : [plural(trials, 'trial')]),
-    ...(replays === 0 ? [] : [plural(replays, 'trace')]),
+    ...(trials === 0 ? [] : [pluralize(trials, 'trial')]),
+    ...(replays === 0 ? [] : [pluralize(replays, 'trace')]),
   ];
   const content = parts.length === 0 ? 'no trials' : parts.join(' and ');
   return `finished shard ${index} of ${count} (${content}); when all shards are done, run: ${commandLine()} merge <directory…>`;

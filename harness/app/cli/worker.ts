@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { Command } from '@commander-js/extra-typings';
+import { pluralize } from '../../base/util/text.ts';
 import { queueAddress } from '../../base/workers/address.ts';
 import type { WorkModules } from '../../base/workers/work.ts';
 import { wholeNumber } from './options.ts';
@@ -45,6 +46,6 @@ export function workerCommand(terminal: Terminal, more: WorkModules = {}) {
             say: log,
           }),
       );
-      log(`processed ${computed} ${computed === 1 ? 'job' : 'jobs'}`);
+      log(`processed ${pluralize(computed, 'job')}`);
     });
 }

@@ -1,4 +1,4 @@
-/** Helpers for arrays: extremes, median, binary search, samples. */
+/** Helpers for arrays: extremes, median, binary search, samples, sums. */
 
 /**
  * The maximum of any number of values; `Math.max(...values)` overflows the stack at some hundred thousand. −Infinity if empty.
@@ -38,20 +38,56 @@ export function median(values: readonly number[]): number | undefined {
   return list[wanted];
 }
 
-/** The index of the first of `count` values that is at least `instant`, which is also how many are below it. */
-export function firstFrom(sorted: ArrayLike<number>, instant: number, count = sorted.length): number {
+/**
+ * Binary search for the index of the first value that is at least `value`, which is also the number of smaller
+ * values. Returns `length` if all values are smaller.
+ *
+ * Replay calls the searches over numbers and spans for each heartbeat, so each has its own loop and does not pass
+ * a closure to {@link partitionPoint}.
+ *
+ * @param sorted numbers in ascending order
+ * @param length how many values to search, from the start
+ * @example
+ * lowerBound([10, 20, 20, 30], 20); // 1
+ */
+export function lowerBound(sorted: ArrayLike<number>, value: number, length = sorted.length): number {
   let low = 0;
-  let high = count;
+  let high = length;
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if (sorted[middle]! < instant) low = middle + 1;
+    if (sorted[middle]! < value) low = middle + 1;
     else high = middle;
   }
   return low;
 }
 
-/** The index of the last span that begins at this time or before it; −1 if there is none. */
-export function lastFrom(spans: readonly { readonly from: number }[], time: number): number {
+/**
+ * Binary search for the index of the first value that is greater than `value`, which is also the number of values
+ * that are at most `value`. Returns the length of the array if no value is greater.
+ *
+ * @param sorted numbers in ascending order
+ * @example
+ * upperBound([10, 20, 20, 30], 20); // 3
+ */
+export function upperBound(sorted: ArrayLike<number>, value: number): number {
+  let low = 0;
+  let high = sorted.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (sorted[middle]! <= value) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+/**
+ * Binary search for the index of the last span that starts at or before `time`. Returns −1 if all start later.
+ *
+ * @param spans in ascending order of `from`
+ * @example
+ * lastStartedIndex([{ from: 0 }, { from: 100 }, { from: 200 }], 150); // 1
+ */
+export function lastStartedIndex(spans: readonly { readonly from: number }[], time: number): number {
   let low = 0;
   let high = spans.length;
   while (low < high) {
@@ -60,6 +96,25 @@ export function lastFrom(spans: readonly { readonly from: number }[], time: numb
     else high = middle;
   }
   return low - 1;
+}
+
+/**
+ * Binary search for the first index below `length` at which `isBefore` is false. Returns `length` if there is none.
+ *
+ * @param isBefore true for all indices before the wanted one, and false from there on
+ * @example
+ * const words = ['a', 'to', 'the', 'node'];
+ * partitionPoint(words.length, (index) => words[index].length < 3); // 2
+ */
+export function partitionPoint(length: number, isBefore: (index: number) => boolean): number {
+  let low = 0;
+  let high = length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (isBefore(middle)) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }
 
 /** Evenly spread, with both ends and one that must stay. */
@@ -74,8 +129,26 @@ export function thinned<T extends object>(all: readonly T[], most: number, kept?
   return all.filter((one) => chosen.has(one));
 }
 
-export function sum(values: readonly number[]): number {
+/**
+ * Adds numbers from first to last. The sum of no numbers is 0.
+ *
+ * @example
+ * sum([1, 2, 3]); // 6
+ */
+export function sum(values: Iterable<number>): number {
   let total = 0;
   for (const value of values) total += value;
+  return total;
+}
+
+/**
+ * Adds one number for each item, from first to last. The sum over no items is 0.
+ *
+ * @example
+ * sumBy(['a', 'node'], (word) => word.length); // 5
+ */
+export function sumBy<T>(items: Iterable<T>, toNumber: (item: T) => number): number {
+  let total = 0;
+  for (const item of items) total += toNumber(item);
   return total;
 }

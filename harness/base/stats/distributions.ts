@@ -7,6 +7,7 @@ import * as z from 'zod';
 import { parseAssignments } from '../util/assignments.ts';
 import { didYouMean, readSettings } from '../util/text.ts';
 import { exactDuration, expectedNot, parseDuration } from '../util/units.ts';
+import { partitionPoint, upperBound } from './arrays.ts';
 import { deviationsOfPhi, logUpperTail, phiOfDeviations } from './normal.ts';
 import type { Rng } from './random.ts';
 
@@ -337,29 +338,15 @@ function quantilesOf(params: Readonly<Record<string, number>>): Quantiles {
     tail(x) {
       if (x < values[0]!) return 1;
       // the last of equal values, because a value equal to x does not exceed it
-      const i = last(values.length, (at) => values[at]! <= x);
+      const i = Math.max(0, upperBound(values, x) - 1);
       if (i === values.length - 1) return 0;
       return aboves[i]! - ((aboves[i]! - aboves[i + 1]!) * (x - values[i]!)) / (values[i + 1]! - values[i]!);
     },
     exceeded(chance) {
-      const i = Math.min(
-        values.length - 2,
-        last(values.length, (at) => aboves[at]! >= chance),
-      );
+      const knotsReached = partitionPoint(aboves.length, (at) => aboves[at]! >= chance);
+      const i = Math.min(values.length - 2, Math.max(0, knotsReached - 1));
       const share = (chance - aboves[i + 1]!) / (aboves[i]! - aboves[i + 1]!);
       return values[i + 1]! - share * (values[i + 1]! - values[i]!);
     },
   };
-}
-
-/** The last index for which it holds, by bisection. It must hold for the first. */
-function last(count: number, holds: (at: number) => boolean): number {
-  let low = 0;
-  let high = count;
-  while (high - low > 1) {
-    const middle = (low + high) >>> 1;
-    if (holds(middle)) low = middle;
-    else high = middle;
-  }
-  return low;
 }

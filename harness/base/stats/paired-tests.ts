@@ -92,14 +92,24 @@ const HALVINGS = 40;
 function edge(possible: number, far: number, isExcluded: (ratio: number) => boolean): number | null {
   const excluded = (at: number): boolean => isExcluded(Math.exp(at));
   if (Number.isNaN(possible) || !excluded(far)) return null;
-  let inside = possible;
-  let outside = far;
-  for (let i = 0; i < HALVINGS; i++) {
+  return Math.exp(bisect(possible, far, HALVINGS, excluded));
+}
+
+/** Halves the range between an included and an excluded number `halvings` times, and returns its excluded end. */
+function bisect(
+  included: number,
+  excluded: number,
+  halvings: number,
+  isExcluded: (value: number) => boolean,
+): number {
+  let inside = included;
+  let outside = excluded;
+  for (let i = 0; i < halvings; i++) {
     const middle = (inside + outside) / 2;
-    if (excluded(middle)) outside = middle;
+    if (isExcluded(middle)) outside = middle;
     else inside = middle;
   }
-  return Math.exp(outside);
+  return outside;
 }
 
 /** Half the width of a 95 % interval, in standard errors. */
@@ -168,14 +178,8 @@ export function estimateTest(a: Known, b: Known): RatioTest {
 function leastTail(excludes: (tail: number) => boolean): number {
   if (!excludes(0.5)) return 1;
   if (excludes(LEAST_TAIL)) return LEAST_TAIL;
-  let within = Math.log(LEAST_TAIL);
-  let outside = Math.log(0.5);
-  for (let i = 0; i < QUANTILE_HALVINGS; i++) {
-    const middle = (within + outside) / 2;
-    if (excludes(Math.exp(middle))) outside = middle;
-    else within = middle;
-  }
-  return Math.exp(outside);
+  const isExcluded = (logTail: number): boolean => excludes(Math.exp(logTail));
+  return Math.exp(bisect(Math.log(LEAST_TAIL), Math.log(0.5), QUANTILE_HALVINGS, isExcluded));
 }
 
 /**

@@ -6,7 +6,7 @@
  * either only ends the wait: it censors the crash. How many crashes were too short is a figure of its own.
  */
 import type { Ms } from '../model.ts';
-import { sum } from './arrays.ts';
+import { partitionPoint, sum } from './arrays.ts';
 import { type Frequencies, FrequencyTally } from './frequencies.ts';
 import { type Bounds, effectiveGroups, surelyAtLeast, surelyAtMost, TAIL } from './intervals.ts';
 import { Tallies } from './tally.ts';
@@ -138,24 +138,12 @@ export function quantileInterval(
   tail: number = TAIL,
   gain = 1,
 ): Bounds {
-  const high = firstIndex(steps.length, (i) =>
-    surelyAtLeast(share, steps[i]!.detected, gain * steps[i]!.worth, tail),
-  );
-  const low = firstIndex(
+  const high = partitionPoint(
     steps.length,
-    (i) => !surelyAtMost(share, i === 0 ? 0 : steps[i - 1]!.detected, gain * steps[i]!.worth, tail),
+    (i) => !surelyAtLeast(share, steps[i]!.detected, gain * steps[i]!.worth, tail),
+  );
+  const low = partitionPoint(steps.length, (i) =>
+    surelyAtMost(share, i === 0 ? 0 : steps[i - 1]!.detected, gain * steps[i]!.worth, tail),
   );
   return { low: steps[low - 1]?.time ?? null, high: steps[high]?.time ?? null };
-}
-
-/** The first index from which on it holds, by bisection; `length` if there is none. */
-function firstIndex(length: number, holds: (i: number) => boolean): number {
-  let from = 0;
-  let until = length;
-  while (from < until) {
-    const middle = (from + until) >>> 1;
-    if (holds(middle)) until = middle;
-    else from = middle + 1;
-  }
-  return from;
 }

@@ -38,10 +38,45 @@ export function someOf(names: readonly string[], most = MOST_CHOICES): string {
   return names.length > most ? `${shown} and ${names.length - most} more` : shown;
 }
 
+/**
+ * Writes a count with its noun, in the singular for 1 and in the plural otherwise.
+ *
+ * @param count a number, or a number that is already formatted
+ * @param plural needed only if the plural is not the singular with an "s"
+ * @example
+ * pluralize(1, 'trial'); // '1 trial'
+ * pluralize('1,200', 'crash', 'crashes'); // '1,200 crashes'
+ */
+export function pluralize(count: number | string, singular: string, plural?: string): string {
+  return `${count} ${nounForCount(count, singular, plural)}`;
+}
+
+/**
+ * Chooses the singular or plural of a noun like {@link pluralize}, but leaves out the count.
+ *
+ * @example
+ * nounForCount(2, 'line'); // 'lines'
+ */
+export function nounForCount(count: number | string, singular: string, plural = `${singular}s`): string {
+  return String(count) === '1' ? singular : plural;
+}
+
+/**
+ * Joins items as in a sentence. Unlike `Intl.ListFormat` for `en`, it puts no comma before the conjunction.
+ *
+ * @example
+ * formatList(['a', 'b', 'c']); // 'a, b and c'
+ * formatList(['a', 'b'], 'or'); // 'a or b'
+ */
+export function formatList(items: readonly string[], conjunction = 'and'): string {
+  if (items.length < 2) return items.join('');
+  return `${items.slice(0, -1).join(', ')} ${conjunction} ${items.at(-1)}`;
+}
+
 /** The line after the first of so many, if there are more. */
 export function moreThanShown(count: number, noun: string): string[] {
   const more = count - MOST_PROBLEMS;
-  return more > 0 ? [`and ${more} more ${noun}${more === 1 ? '' : 's'}`] : [];
+  return more > 0 ? [`and ${more} more ${nounForCount(more, noun)}`] : [];
 }
 
 /** One problem in each line: each once, and only the first ones. */

@@ -7,6 +7,7 @@ import type { Redis } from 'ioredis';
 import { Piscina } from 'piscina';
 import type { Ms } from '../model.ts';
 import { asFlatlineError, FlatlineError, messageOf } from '../util/errors.ts';
+import { pluralize } from '../util/text.ts';
 import type { QueueAddress } from './address.ts';
 import { connect, isFull, sharedOptions, tellBreaks } from './connect.ts';
 import { keepQueues } from './expiry.ts';
@@ -82,9 +83,7 @@ export async function serve(options: ServeOptions): Promise<number> {
   tellBreaks(redis, address, (line) => {
     if (!stop.aborted) say(line);
   });
-  say(
-    `${me.name} is waiting for jobs at ${address.shown}, with ${threads} ${threads === 1 ? 'thread' : 'threads'}`,
-  );
+  say(`${me.name} is waiting for jobs at ${address.shown}, with ${pluralize(threads, 'thread')}`);
   try {
     while (!stop.aborted) {
       // a server that is away would hold up the end

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { strikesHost } from '../../base/effects.ts';
 import type { FaultEvent, Ms } from '../../base/model.ts';
-import { greatest } from '../../base/stats/arrays.ts';
+import { greatest, sumBy } from '../../base/stats/arrays.ts';
 import { defineFault, throughout } from './define.ts';
 
 export default defineFault({
@@ -27,7 +27,7 @@ export function longestWait(faultEvents: readonly FaultEvent[]): Ms {
     strikesHost(effect) ? [{ from, until, cores: effect.cores }] : [],
   );
   const busyCores = busy.map(({ from: at }) =>
-    busy.reduce((sum, { from, until, cores }) => (from <= at && at <= until ? sum + cores : sum), 0),
+    sumBy(busy, ({ from, until, cores }) => (from <= at && at <= until ? cores : 0)),
   );
   return LONGEST * WAIT_PER_CORE * greatest([0, ...busyCores]);
 }

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { sumBy } from '../../base/stats/arrays.ts';
 import { wholeParam } from '../../base/util/params.ts';
 import { defaultAllowance, definePattern, type NodeNumber } from './define.ts';
 import { CutDetector } from './rapid-cut.ts';
@@ -79,7 +80,7 @@ export default definePattern({
     };
     const broadcast = (): void => {
       const news = alerts;
-      const bytes = alerts.reduce((sum, alert) => sum + 1 + alert.rings.length, 0);
+      const bytes = sumBy(alerts, (alert) => 1 + alert.rings.length);
       const message: Alerts = { view, alerts: news };
       for (let to = 0; to < size; to++) {
         if (to !== self && !removed.has(to))

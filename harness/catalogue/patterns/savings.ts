@@ -1,6 +1,7 @@
 /** What makes heartbeats cheaper or dearer. Every pattern takes these parameters, as in `push:batch=50ms`. */
 import * as z from 'zod';
 import type { Ms } from '../../base/model.ts';
+import { sumBy } from '../../base/stats/arrays.ts';
 import type { ParamSchema } from '../../base/util/params.ts';
 import { percent, positiveDuration } from '../../base/util/units.ts';
 import { APPLICATION, type Handlers, type NodeNumber, type Pattern, type PatternNode } from './define.ts';
@@ -68,7 +69,7 @@ const batch: Saving<Ms> = {
           to,
           'batch',
           parts,
-          parts.reduce((sum, { bytes }) => sum + PART_BYTES + bytes, 0),
+          sumBy(parts, ({ bytes }) => PART_BYTES + bytes),
         );
     };
     const handlers = create(

@@ -3,6 +3,7 @@
  * of a heartbeat interval has passed when trouble begins.
  */
 import type { Ms } from '../../base/model.ts';
+import { sumBy } from '../../base/stats/arrays.ts';
 import { surelyRepeatedBefore } from '../../trace/generate/tcp.ts';
 import type { ModelledDetector, System, Values } from './define.ts';
 import { checkPeriodOf, definitionOf, parsedParams, REMEMBERED } from './modelled-detector.ts';
@@ -136,5 +137,5 @@ export function typically(time: (luck: Luck) => Ms): Ms {
 }
 
 export function onAverage(value: (luck: Luck) => number): number {
-  return spread.reduce((sum, one) => sum + value(lucky(one)), 0) / spread.length;
+  return sumBy(spread, (one) => value(lucky(one))) / spread.length;
 }

@@ -1,6 +1,6 @@
 /** Two weeks of heartbeats on networks that misbehave in different ways. */
 import type { Link, Ms } from '../../base/model.ts';
-import { firstFrom } from '../../base/stats/arrays.ts';
+import { lowerBound } from '../../base/stats/arrays.ts';
 import { distributionOf } from '../../base/stats/distributions.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { HOUR } from '../../base/util/units.ts';
@@ -112,7 +112,7 @@ export function generateNetwork(seed: number, days: number): RecordedNetwork {
 
 /** Two recordings, each with half of the time. */
 export function halvesOf(link: Link, { at, seq, sentAt }: Heard, until: Ms, about: About): [Trace, Trace] {
-  const middle = firstFrom(at, until / 2);
+  const middle = lowerBound(at, until / 2);
   const half = (from: number, to: number, end: Ms): Trace => ({
     about,
     trials: [

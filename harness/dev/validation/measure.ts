@@ -13,6 +13,7 @@ import {
   type TrialPlan,
 } from '../../base/model.ts';
 import { silent } from '../../base/progress.ts';
+import { sumBy } from '../../base/stats/arrays.ts';
 import { Rng } from '../../base/stats/random.ts';
 import type { RemoteWorkers } from '../../base/workers/work.ts';
 import { dropStale, livesIn } from '../../judge/candidates/fresh.ts';
@@ -95,7 +96,7 @@ async function simulateAndReplay(
     const batch = plans.slice(first, first + TRIALS_PER_BATCH);
     for (const { observations } of await runTrials(batch, [], options)) {
       const lives = observations.flatMap((one) => livesIn(one.link, dropStale(one), one.until));
-      heartbeats += lives.reduce((sum, { at }) => sum + at.length, 0);
+      heartbeats += sumBy(lives, ({ at }) => at.length);
       await replayAll(passes, lives, experiment, samples);
       await checkStopped(options);
     }

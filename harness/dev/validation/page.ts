@@ -1,5 +1,6 @@
 /** Writes docs/evidence/validation.md. The same seed gives the same bytes on every machine. */
 import { greatest } from '../../base/stats/arrays.ts';
+import { pluralize } from '../../base/util/text.ts';
 import type { Experiment, Quantity, ValidatedQuantity } from './agreement.ts';
 import type { ExperimentResult } from './measure.ts';
 
@@ -29,7 +30,7 @@ export function pageOf(runs: readonly [CompletedRun, ...CompletedRun[]], version
   const known =
     deviating.length === 0
       ? ''
-      : ` This count excludes ${deviating.length} known deviation${deviating.length === 1 ? '' : 's'} of up to ${Math.ceil(100 * largest)}%.`;
+      : ` This count excludes ${pluralize(deviating.length, 'known deviation')} of up to ${Math.ceil(100 * largest)}%.`;
   const outliers = compared.flatMap(({ seed: own, values }) =>
     values
       .filter((value) => !agrees(value))

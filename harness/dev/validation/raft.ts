@@ -1,6 +1,6 @@
 /** Repeats the experiment of the Raft paper on leader elections (USENIX ATC 2014, extended version, §9.3, Figure 16) with the pattern `raft`. */
 import type { Ms } from '../../base/model.ts';
-import { greatest, median } from '../../base/stats/arrays.ts';
+import { greatest, median, sum } from '../../base/stats/arrays.ts';
 import { changesIn, patternTrials } from '../pattern-trials.ts';
 
 /** One line of the figure. Election timeouts are uniform between two values. */
@@ -101,7 +101,7 @@ Five servers have a broadcast time of 15 ms. The leader broadcasts heartbeats at
 }
 
 function summaryOf(times: readonly Ms[]) {
-  const mean = times.reduce((sum, time) => sum + time, 0) / times.length;
+  const mean = sum(times) / times.length;
   return {
     median: format(median(times)!),
     // some trials ended too early to know it

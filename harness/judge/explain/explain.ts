@@ -1,6 +1,7 @@
 /** Why did a setting suspect a live peer, or notice a crash so late? Finds the event in a recording, and says what would have prevented it. */
 import type { Ms, NodeId } from '../../base/model.ts';
 import type { Incident, IncidentCause } from '../../base/result.ts';
+import { partitionPoint } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { version } from '../../base/util/host.ts';
 import { didYouMean } from '../../base/util/text.ts';
@@ -272,13 +273,7 @@ class SharedSilence {
     const end = after?.until ?? time(until);
     if (trial !== story.trial || link.to !== story.link.to || moment < time(at[0]!) || moment > end) return;
     this.#all.add(link.from);
-    let next = 0;
-    let high = at.length;
-    while (next < high) {
-      const middle = (next + high) >>> 1;
-      if (time(at[middle]!) < moment) next = middle + 1;
-      else high = middle;
-    }
+    const next = partitionPoint(at.length, (row) => time(at[row]!) < moment);
     const last = at[Math.max(0, next - 1)]!;
     const silence = next < at.length ? at[next]! - last : end - time(last);
     if (silence > 2 * this.#interval) this.#silent.add(link.from);

@@ -1,6 +1,7 @@
 /** A recording in periods that fit into memory, each with one setting in use. Most recordings are one period. */
 import { isDeepStrictEqual } from 'node:util';
 import type { Ms } from '../../base/model.ts';
+import { sumBy } from '../../base/stats/arrays.ts';
 import { type OneRecording, oneRecording } from '../../trace/one-recording.ts';
 import { type Span, total } from '../../trace/timeline.ts';
 import type { Trace } from '../../trace/trace.ts';
@@ -115,7 +116,7 @@ export function periodsOf(source: RecordingSource): Period[] {
     latest = { range, read: { trace, ...(trace?.about.watched && { recording: oneRecording(trace) }) } };
     return latest.read;
   };
-  const all = parts.reduce((sum, { heard }) => sum + heard, 0);
+  const all = sumBy(parts, ({ heard }) => heard);
   const most = all > MOST_HEARTBEATS ? MOST_HEARTBEATS - 2 * MARGIN : all;
   const periods: Period[] = [];
   for (let last = parts.length - 1; last >= 0; ) {
@@ -142,7 +143,7 @@ function goesOn(parts: readonly TracePart[], place: number): boolean {
 /** A margin after it, and then as much as fits: first before it. */
 function withMargins(parts: readonly TracePart[], own: Range): Range {
   let { first, last } = own;
-  let heard = parts.slice(first, last + 1).reduce((sum, part) => sum + part.heard, 0);
+  let heard = sumBy(parts.slice(first, last + 1), (part) => part.heard);
   const fits = (place: number, most: number): boolean =>
     place === own.first - 1 || place === own.last + 1 || heard + parts[place]!.heard <= most;
   const later = (most: number): void => {

@@ -1,6 +1,6 @@
 /** Explains an event in the recording of a watch, or in any other recording from elsewhere. */
 import type { Ms } from '../../base/model.ts';
-import { greatest } from '../../base/stats/arrays.ts';
+import { greatest, sum } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDuration, writtenIn } from '../../base/util/units.ts';
 import { clockTime, oneRecording } from '../../trace/one-recording.ts';
@@ -181,7 +181,7 @@ function endOf({ recording, trace, offset }: Pick<Period, 'recording' | 'trace' 
   const lengths = (trace?.trials ?? []).map(({ observations }) =>
     greatest([0, ...observations.map(({ until }) => until)]),
   );
-  return lengths.reduce((sum, length) => sum + length, offset);
+  return sum([offset, ...lengths]);
 }
 
 function notRecorded({ at, timeZone = 'UTC' }: NamedEvent, why: string): FlatlineError {

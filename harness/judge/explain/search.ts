@@ -1,7 +1,7 @@
 /** Finds the silence to explain: the last one that a setting handled badly, or the one closest to a given time. */
 import type { Ms, NodeId } from '../../base/model.ts';
 import type { Incident, PersistentSuspicions } from '../../base/result.ts';
-import { firstFrom, median } from '../../base/stats/arrays.ts';
+import { lowerBound, median } from '../../base/stats/arrays.ts';
 import type { Span } from '../../trace/timeline.ts';
 import type { CountedFalsePositive } from '../scoring/counted-false-positives.ts';
 import { type JudgedLife, judgeLife, rowBefore } from '../scoring/incident.ts';
@@ -132,7 +132,7 @@ export class Search {
     const isNamed = peer !== undefined || time !== undefined;
     const usual = median(own) ?? 0;
     const rowAt = (instant: Ms): number => {
-      let next = firstFrom(at, instant);
+      let next = lowerBound(at, instant);
       while (at[next] === instant) next++;
       return next - 1;
     };

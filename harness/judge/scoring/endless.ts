@@ -5,6 +5,7 @@
 import type { Threshold } from '../../base/model.ts';
 import type { PersistentSuspicions } from '../../base/result.ts';
 import { accuracyOf } from '../../base/stats/mistakes.ts';
+import { pluralize } from '../../base/util/text.ts';
 import { formatPercent } from '../../base/util/units.ts';
 import type { Evidence } from './evidence.ts';
 import type { ReplayedFigures } from './metric.ts';
@@ -78,7 +79,7 @@ function settle(
   alreadySuspected: string | undefined,
 ): SettledVerdict | undefined {
   if (endless === 0) return undefined;
-  const suspicions = endless === 1 ? '1 false positive' : `${endless} false positives`;
+  const suspicions = pluralize(endless, 'false positive');
   const finding = `${suspicions} never ended, and a live peer stayed suspected for up to ${showDuration(longest)}`;
   if (FALSE_POSITIVE_LIMITS.test(metric))
     return {

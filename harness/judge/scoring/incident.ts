@@ -8,7 +8,7 @@ import {
   type IncidentHeartbeat,
   type Met,
 } from '../../base/result.ts';
-import { firstFrom } from '../../base/stats/arrays.ts';
+import { lowerBound } from '../../base/stats/arrays.ts';
 import { wholeMicroseconds } from '../../base/util/units.ts';
 import type { Span } from '../../trace/timeline.ts';
 import { newTally, Replay, type SenderLife } from '../candidates/replay.ts';
@@ -105,7 +105,7 @@ export function rowBefore(
   { deadlines }: Pick<JudgedLife, 'deadlines'>,
   suspected: Ms,
 ): number {
-  let row = firstFrom(at, suspected) - 1;
+  let row = lowerBound(at, suspected) - 1;
   // a heartbeat of the same instant ends the silence, as after a stall of the observer, unless it caused the suspicion
   if (row >= 0 && deadlines[row]! <= suspected) return row;
   while (at[row + 1] === suspected) row++;
@@ -125,7 +125,7 @@ export function incidentOfFalsePositive(
       ? incidentOfOpinion(life, { from: at, until }, life.ownInterval ?? interval)
       : incidentOf(life, judged, { kind: 'false positive', row, suspected: at }, interval);
   if (!persistence) return incident;
-  const heard = firstFrom(life.at, persistence.until) - firstFrom(life.at, persistence.from);
+  const heard = lowerBound(life.at, persistence.until) - lowerBound(life.at, persistence.from);
   return {
     ...incident,
     ...(persisted && { cause: { what: 'not trusted again' } }),

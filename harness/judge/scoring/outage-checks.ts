@@ -1,6 +1,7 @@
 /** The verdicts of `flatline outage`. */
 import type { Expression, Ms } from '../../base/model.ts';
 import { greatest } from '../../base/stats/arrays.ts';
+import { pluralize } from '../../base/util/text.ts';
 import type { RecordedTries } from '../../trace/tries.ts';
 import { REPLICATION_GRACE } from '../../trace/tries.ts';
 import { totalLost } from './lost-writes.ts';
@@ -179,5 +180,5 @@ function judgeLosses(
 }
 
 function writes(count: number, adjective: string): string {
-  return `${count} ${adjective} ${count === 1 ? 'write' : 'writes'}`;
+  return pluralize(count, `${adjective} write`);
 }

@@ -1,6 +1,6 @@
 /** Finds suspicions that outlast their allowance although the peer is up and reachable. */
 import type { Ms } from '../../base/model.ts';
-import { lastFrom } from '../../base/stats/arrays.ts';
+import { lastStartedIndex } from '../../base/stats/arrays.ts';
 import { difference, intersection, type Span, type Timeline, union } from '../../trace/timeline.ts';
 import type { Fresh } from '../candidates/fresh.ts';
 import { allowanceEnd } from './allowance.ts';
@@ -53,7 +53,8 @@ export function findPersistentSuspicions(
     if (end >= until) continue;
     pastAllowance.push({ from: end, until });
     const endless =
-      suspicions[lastFrom(suspicions, since)]!.until >= running[lastFrom(running, since)]!.until;
+      suspicions[lastStartedIndex(suspicions, since)]!.until >=
+      running[lastStartedIndex(running, since)]!.until;
     const due =
       allowance.isEstimate && !endless
         ? allowanceEnd({ ...allowance, afterRecovery: Number.POSITIVE_INFINITY }, view.fresh, since)
@@ -77,7 +78,7 @@ export function findAllowedTime(
 ): Span[] {
   if (!view.truth.allowance) return [];
   const carriedOver = time.observedTime.flatMap(({ from, until }): Span[] => {
-    const suspicion = suspicions[lastFrom(suspicions, from)];
+    const suspicion = suspicions[lastStartedIndex(suspicions, from)];
     if (!suspicion || suspicion.until <= from || !spansRecovery(suspicion.from, from, view, time)) return [];
     return [{ from, until: Math.min(until, suspicion.until) }];
   });
@@ -88,12 +89,12 @@ export function findAllowedTime(
 
 /** Whether a suspicion that lasts from `from` to `now` covers a restart of either node, or an unwatched or excused time. */
 function spansRecovery(from: Ms, now: Ms, { truth }: JudgedPair, { running, excused }: PairTimes): boolean {
-  const index = lastFrom(running, now);
+  const index = lastStartedIndex(running, now);
   const hasRestarted = index > 0 || truth.observed.incarnation > 0;
   if (hasRestarted && from <= running[index]!.from) return true;
-  const watchedSince = truth.watched?.[lastFrom(truth.watched, now)]?.from;
+  const watchedSince = truth.watched?.[lastStartedIndex(truth.watched, now)]?.from;
   if (watchedSince !== undefined && from < watchedSince) return true;
-  const lastExcuse = excused[lastFrom(excused, now)];
+  const lastExcuse = excused[lastStartedIndex(excused, now)];
   return lastExcuse !== undefined && from < lastExcuse.until;
 }
 
@@ -120,9 +121,9 @@ export function countReadmissions(
   // the first span starts with the observer, which has no opinion to revise
   for (let i = 1; i < healthy.length; i++) {
     const { from, until } = healthy[i]!;
-    const isScored = from < (scored[lastFrom(scored, from)]?.until ?? 0);
+    const isScored = from < (scored[lastStartedIndex(scored, from)]?.until ?? 0);
     if (!isScored || opinion.at(from) === 'trust') continue;
-    const isFirstOfLife = lastFrom(running, from) > lastFrom(running, healthy[i - 1]!.from);
+    const isFirstOfLife = lastStartedIndex(running, from) > lastStartedIndex(running, healthy[i - 1]!.from);
     const kind = isFirstOfLife ? 'restart' : 'heal';
     const wasSeen = opinion.flipsUntil(until) > opinion.flipsUntil(from);
     const { expected, seen } = counts[kind];

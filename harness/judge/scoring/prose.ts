@@ -1,5 +1,6 @@
 /** Durations as messages write them in a sentence. */
 import type { Ms } from '../../base/model.ts';
+import { pluralize } from '../../base/util/text.ts';
 import { formatDuration, HOUR, MINUTE, round } from '../../base/util/units.ts';
 
 /** `186 ms`, `1.5 min` */
@@ -17,5 +18,5 @@ const LINK_UNITS = [
 export function showLinkTime(observedTime: Ms): string {
   const [size, unit] = LINK_UNITS.find(([least]) => observedTime >= least) ?? LINK_UNITS[2];
   const amount = round(observedTime / size);
-  return `${amount} link-${unit}${amount === '1' ? '' : 's'}`;
+  return pluralize(amount, `link-${unit}`);
 }

@@ -14,7 +14,7 @@ import {
   type TrialPlan,
 } from '../../base/model.ts';
 import { scoredTime } from '../../base/result.ts';
-import { greatest, lastFrom } from '../../base/stats/arrays.ts';
+import { greatest, lastStartedIndex, sumBy } from '../../base/stats/arrays.ts';
 import { round } from '../../base/util/units.ts';
 import { difference, intersection, type Span, total, union } from '../../trace/timeline.ts';
 import { blockLength } from './blocks.ts';
@@ -209,15 +209,15 @@ const GRACE_INTERVALS = 2;
 export function plannedSample(planned: PlannedTrials, phase?: string): PlannedSample {
   const { trials } = planned;
   const parts = sampledPlans(planned).map((plan) => ofTrial(plan, phase));
-  const sum = (of: keyof PlannedSample): number =>
-    (parts.reduce((all, part) => all + part[of], 0) * trials.length) / parts.length;
+  const extrapolate = (of: keyof PlannedSample): number =>
+    (sumBy(parts, (part) => part[of]) * trials.length) / parts.length;
   return {
-    observedTime: sum('observedTime'),
-    crashes: sum('crashes'),
-    restarts: sum('restarts'),
-    partitions: sum('partitions'),
-    stalls: sum('stalls'),
-    blocks: sum('blocks'),
+    observedTime: extrapolate('observedTime'),
+    crashes: extrapolate('crashes'),
+    restarts: extrapolate('restarts'),
+    partitions: extrapolate('partitions'),
+    stalls: extrapolate('stalls'),
+    blocks: extrapolate('blocks'),
   };
 }
 
@@ -261,10 +261,8 @@ function ofTrial(plan: TrialPlan, phase: string | undefined): PlannedSample {
     ({ effect }) => strikesHost(effect) || nodeStalledBy(effect) !== undefined,
   );
   const length = blockLength(plan);
-  const observedOnLinks = plan.links.reduce(
-    (sum, link) =>
-      sum + total(intersection(observedTimeOf(plan, link, downs, cuts.get(linkName(link)) ?? []), scored)),
-    0,
+  const observedOnLinks = sumBy(plan.links, (link) =>
+    total(intersection(observedTimeOf(plan, link, downs, cuts.get(linkName(link)) ?? []), scored)),
   );
   // nobody knows yet which member will lead, so each link counts with the share of those that are watched
   const pairs = watchingPairs(plan);
@@ -272,13 +270,10 @@ function ofTrial(plan: TrialPlan, phase: string | undefined): PlannedSample {
     observedTime: pairs === undefined ? observedOnLinks : (observedOnLinks * pairs) / plan.links.length,
     crashes: crashes.length,
     restarts: crashes.filter(({ until }) => until < plan.end).length,
-    partitions: new Set(scoredCuts.map(({ from }) => lastFrom(partitions, from))).size,
+    partitions: new Set(scoredCuts.map(({ from }) => lastStartedIndex(partitions, from))).size,
     stalls: stalls.filter(({ from, until }) => scored.some((span) => from < span.until && until > span.from))
       .length,
-    blocks: scored.reduce(
-      (sum, { from, until }) => sum + Math.max(1, Math.floor((until - from) / length)),
-      0,
-    ),
+    blocks: sumBy(scored, ({ from, until }) => Math.max(1, Math.floor((until - from) / length))),
   };
 }
 

@@ -1,5 +1,6 @@
 /** What the settings of a system mean, without a recording. */
 import type { Ms } from '../../base/model.ts';
+import { sum } from '../../base/stats/arrays.ts';
 import { version } from '../../base/util/host.ts';
 import { HOUR } from '../../base/util/units.ts';
 import type { System, Values } from '../../catalogue/systems/define.ts';
@@ -111,5 +112,5 @@ function alarmsOn(network: NetworkModel, outlook: Outlook, interval: Ms): number
       (MONTH / every) * onAverage((luck) => length.tail(outlook.survives(kind, luck, roundTrip))),
   );
   const lost = (MONTH / interval) * onAverage((luck) => loss ** outlook.losses(luck));
-  return longer.reduce((sum, count) => sum + count, lost);
+  return sum([lost, ...longer]);
 }

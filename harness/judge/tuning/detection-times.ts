@@ -200,6 +200,7 @@ class Distribution {
     let high = STEPS;
     if (this.within[STEPS]! < weight) return undefined;
     if (this.within[0]! >= weight) return 0;
+    // Rounding can make `within` dip where it should be flat. There, `lowerBound` could find another crossing.
     while (high - low > 1) {
       const middle = (low + high) >>> 1;
       if (this.within[middle]! >= weight) high = middle;

@@ -2,6 +2,8 @@
  * The frontier: settings that no other setting beats. A setting is better if it detects crashes sooner or has fewer false positives.
  * All settings of a trace have the same observed time, so counts of false positives are comparable.
  */
+
+import { sumBy } from '../../base/stats/arrays.ts';
 import type { SettingResult, TraceCurves } from './result.ts';
 
 /** Which quantile of detection time to compare. */
@@ -96,7 +98,7 @@ export function frontiersOf(trace: TraceCurves): TraceFrontiers {
     ([detector, own]): DetectorFrontier => ({
       detector,
       name: nameOf(own[0]!, trace),
-      tried: own.reduce((sum, { points }) => sum + points.length, 0),
+      tried: sumBy(own, ({ points }) => points.length),
       frontier: both(all.filter((point) => point.detector === detector)),
     }),
   );

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { firstFrom } from '../../base/stats/arrays.ts';
+import { lowerBound } from '../../base/stats/arrays.ts';
 import { Rng } from '../../base/stats/random.ts';
 import type { SenderLife } from '../candidates/replay.ts';
 import { LifeWindow, type PlacedLife, partsOf, placed, withLongerGaps } from './heartbeats.ts';
@@ -47,7 +47,7 @@ test('finds heartbeats by time, and shows each part with the row after it', () =
     const { at } = whole(one);
     const window = new LifeWindow(one);
     for (const row of [0, 1, 4095, 4096, 4097, 65_535, 65_536, COUNT - 1]) {
-      expect(window.firstFrom(at[row]!)).toBe(firstFrom(at, at[row]!));
+      expect(window.firstFrom(at[row]!)).toBe(lowerBound(at, at[row]!));
       expect(window.arrival(row)).toBe(at[row]);
       expect([...window.show(row, row + 5).at]).toEqual([...at.subarray(row, row + 6)]);
     }

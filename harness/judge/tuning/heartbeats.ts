@@ -1,6 +1,6 @@
 /** The heartbeats of a life, from the store if they are many, and a window on those that a replay needs at once. */
 import type { Ms } from '../../base/model.ts';
-import { firstFrom } from '../../base/stats/arrays.ts';
+import { lowerBound, partitionPoint } from '../../base/stats/arrays.ts';
 import {
   BLOCK,
   emptyColumns,
@@ -102,17 +102,14 @@ export class LifeWindow implements SenderLife {
   firstFrom(time: Ms): number {
     const { heartbeats, longer } = this.#life;
     const { packed, count } = heartbeats;
-    if (!packed) return firstFrom(this.show(0, count).at, time);
-    let low = 0;
-    let high = packed.blocks.length;
-    while (high - low > 1) {
-      const middle = (low + high) >>> 1;
-      if (packed.blocks[middle]!.at / 1000 + (longer?.added[middle] ?? 0) < time) low = middle;
-      else high = middle;
-    }
-    const from = low * BLOCK;
+    if (!packed) return lowerBound(this.show(0, count).at, time);
+    const blocksBefore = partitionPoint(
+      packed.blocks.length,
+      (block) => packed.blocks[block]!.at / 1000 + (longer?.added[block] ?? 0) < time,
+    );
+    const from = Math.max(0, blocksBefore - 1) * BLOCK;
     const to = Math.min(count, from + BLOCK);
-    return from + firstFrom(this.show(from, to).at.subarray(0, to - from), time);
+    return from + lowerBound(this.show(from, to).at.subarray(0, to - from), time);
   }
 
   #fetch(from: number, end: number): void {

@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { extname, join } from 'node:path';
 import { setImmediate as turn } from 'node:timers/promises';
 import { Piscina } from 'piscina';
+import { sumBy } from '../../base/stats/arrays.ts';
 import { FlatlineError, messageOf } from '../../base/util/errors.ts';
 import { writeFiles } from '../../base/util/files.ts';
 import { codeHash } from '../../base/util/hash.ts';
@@ -113,9 +114,9 @@ export async function tryAll(
 const SMALL = 3_000_000;
 
 function isSmall(tasks: readonly ReplayTask[], { lives }: ReplayInput): boolean {
-  const heartbeats = lives.reduce((sum, life) => sum + life.heartbeats.count, 0);
+  const heartbeats = sumBy(lives, (life) => life.heartbeats.count);
   // a curve costs about as much as three replays
-  const replays = tasks.reduce((sum, { together, settings }) => sum + (together ? 3 : settings.length), 0);
+  const replays = sumBy(tasks, ({ together, settings }) => (together ? 3 : settings.length));
   return heartbeats * replays < SMALL;
 }
 

@@ -2,6 +2,7 @@
 import { resolve } from 'node:path';
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
 import type { Ms } from '../../base/model.ts';
+import { sumBy } from '../../base/stats/arrays.ts';
 import type { PeerWatch, WatchEvent } from './peer.ts';
 import type { WatchSession } from './session.ts';
 import type { Watch, WatchListener } from './watch.ts';
@@ -201,5 +202,5 @@ export class Metrics implements WatchListener {
 /** Of all peers, by setting. */
 function falsePositivesIn({ settings, peers }: Watch): number[] {
   const all = [...peers.values()];
-  return settings.all.map((_, i) => all.reduce((sum, { falsePositives }) => sum + falsePositives[i]!, 0));
+  return settings.all.map((_, i) => sumBy(all, ({ falsePositives }) => falsePositives[i]!));
 }

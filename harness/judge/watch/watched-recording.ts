@@ -2,6 +2,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Ms, NodeId } from '../../base/model.ts';
+import { sumBy } from '../../base/stats/arrays.ts';
 import { DAY } from '../../base/util/units.ts';
 import { TraceFile } from '../../trace/read.ts';
 import type { About } from '../../trace/trace.ts';
@@ -64,7 +65,7 @@ export class WatchedRecording {
       .flatMap((path) => statSync(path, { throwIfNoEntry: false }) ?? []);
     const savedAt = Math.max(this.savedAt, ...files.map(({ mtimeMs }) => mtimeMs));
     // two changes can have the same time
-    const size = files.reduce((sum, one) => sum + one.size, 0);
+    const size = sumBy(files, (one) => one.size);
     const change = this.#signOfLife(date, savedAt);
     // of a folder that is gone, what was read stays
     if (files.length === 0) return change;
@@ -92,7 +93,7 @@ export class WatchedRecording {
     watch.expire(this.heardUntil);
     this.#watch = watch;
     this.#isNew = false;
-    const count = [...watch.peers.values()].reduce((sum, { heard }) => sum + heard, 0);
+    const count = sumBy(watch.peers.values(), ({ heard }) => heard);
     this.#readAgain = date + count / WAIT;
   }
 

@@ -8,7 +8,7 @@ import {
   strikesLinks,
 } from '../../base/effects.ts';
 import type { Effect, Ms, NodeId, ScenarioBody } from '../../base/model.ts';
-import { greatest } from '../../base/stats/arrays.ts';
+import { greatest, sumBy } from '../../base/stats/arrays.ts';
 import { Rng } from '../../base/stats/random.ts';
 import type { Problem } from '../../base/util/problems.ts';
 import { formatDuration } from '../../base/util/units.ts';
@@ -211,9 +211,7 @@ export function clockProblems(
   // a clock can also run fast during the trial
   const most = Math.min(MAX_HEARTBEATS * interval, MAX_TIME) - 2 * end;
   return jumps.flatMap(({ fault, by, nodes }) => {
-    const sums = nodes.map((node) =>
-      jumps.reduce((sum, other) => (other.nodes.includes(node) ? sum + other.by : sum), 0),
-    );
+    const sums = nodes.map((node) => sumBy(jumps, (other) => (other.nodes.includes(node) ? other.by : 0)));
     const sum = Math.max(...sums);
     if (sum <= most) return [];
     const total = sum > by ? `the jumps on this node add up to ${formatDuration(sum)}; ` : '';

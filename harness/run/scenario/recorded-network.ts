@@ -1,6 +1,6 @@
 /** Plays a recording to a scenario: its links delay and lose at each moment what a recorded link did. */
 import type { FaultSpec, Ms, ScenarioBody } from '../../base/model.ts';
-import { median } from '../../base/stats/arrays.ts';
+import { median, sum } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDuration } from '../../base/util/units.ts';
 import { openTraces } from '../../trace/find.ts';
@@ -25,8 +25,9 @@ export function onRecordedNetwork(body: ScenarioBody, file: string): ScenarioBod
   const phase = phases[first];
   // planning says what is wrong with this scenario
   if (!phase) return body;
-  const before = phases.slice(0, first).reduce((sum, one) => sum + one.for, warmup);
-  const end = phases.reduce((sum, one) => sum + one.for, warmup);
+  const lengths = phases.map((phase) => phase.for);
+  const before = sum([warmup, ...lengths.slice(0, first)]);
+  const end = sum([warmup, ...lengths]);
   const { sent, worst } = worstLink(file, phase.for / 2);
   const start = worst.sentAt + worst.silence / 2 - (before + phase.for / 2);
   return {

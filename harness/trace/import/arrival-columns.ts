@@ -1,5 +1,6 @@
 /** Finds out which column of a table has the times of heartbeats, which one their senders, and which one their numbers. */
 import { SECRET_NAME } from '../../base/secrets/find.ts';
+import { sumBy } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { didYouMean } from '../../base/util/text.ts';
 import { EMPTY, numberIn, statusWordIn } from './cell-values.ts';
@@ -270,8 +271,7 @@ function countsRows(rows: readonly (readonly string[])[], seq: number, peer: num
   const byPeer = Map.groupBy(rows, (cells) => (peer === undefined ? '' : cells[peer]));
   const numbers = [...byPeer.values()].map((own) => new Set(own.map((cells) => Number(cells[seq]))));
   const ranges = numbers.map((own) => [Math.min(...own), Math.max(...own)] as const);
-  const isShared =
-    new Set(numbers.flatMap((own) => [...own])).size < numbers.reduce((sum, own) => sum + own.size, 0);
+  const isShared = new Set(numbers.flatMap((own) => [...own])).size < sumBy(numbers, (own) => own.size);
   return (
     !isShared &&
     ranges.some(([low], i) => ranges.some(([from, until], k) => k !== i && from < low && low < until))

@@ -3,6 +3,7 @@
  * The first pass profiles the columns, because the first failure can be in the last row. The second one reads the attempts.
  */
 import type { Ms } from '../../base/model.ts';
+import { sumBy } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { fromCell, someOf } from '../../base/util/text.ts';
 import { type ArrivalColumns, isTime } from './arrival-columns.ts';
@@ -179,7 +180,7 @@ export class ArrivalReader {
     const { peer, isPeerGuessed } = this.#table;
     const { rows, unused } = this.#job;
     if (!isPeerGuessed || rows.peers.length < 2) return;
-    const attempts = rows.peers.reduce((sum, { heard, lost }) => sum + heard + lost, 0);
+    const attempts = sumBy(rows.peers, ({ heard, lost }) => heard + lost);
     const start = rows.peers.reduce((min, { firstSent }) => Math.min(min, firstSent), this.#lastAt);
     if (attempts > ONE_SENDER * ((this.#lastAt - start) / (1000 * interval) + 1)) return;
     for (const source of this.#firstRows.values())

@@ -3,6 +3,7 @@ import { accessSync, constants } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Readable } from 'node:stream';
 import { linkName, type Ms } from '../../base/model.ts';
+import { sumBy } from '../../base/stats/arrays.ts';
 import { FlatlineError, writeFailed } from '../../base/util/errors.ts';
 import { formatDuration } from '../../base/util/units.ts';
 import type { About } from '../trace.ts';
@@ -150,8 +151,8 @@ export async function importLog(
     }
     return {
       path: out,
-      heard: rows.peers.reduce((sum, { heard }) => sum + heard, 0),
-      lost: rows.peers.reduce((sum, { lost }) => sum + lost, 0),
+      heard: sumBy(rows.peers, ({ heard }) => heard),
+      lost: sumBy(rows.peers, ({ lost }) => lost),
       links: new Set(rows.peers.map(({ link }) => linkName(link))).size,
       duration,
       measuredInterval: Number.isNaN(measured) ? null : measured,

@@ -1,5 +1,6 @@
 /** Statistics of a trace: losses, gaps, delays, and whether the nominal interval is right. */
 import { linkName, type Ms } from '../../base/model.ts';
+import { sumBy } from '../../base/stats/arrays.ts';
 import type { Histogram } from '../../base/stats/histogram.ts';
 import { formatDuration, preciseDuration } from '../../base/util/units.ts';
 import { damageNotes } from '../damage.ts';
@@ -87,7 +88,7 @@ export function infoOf(stored: Trace, told?: number): TraceInfo {
         notRecorded: watched.gaps.map((gap) => ({ from: dateOf(gap.from), until: dateOf(gap.until) })),
       }),
     truth: { crash: count('crash'), stall: count('stall'), partition: count('partition') },
-    marks: trials.reduce((sum, trial) => sum + marksIn(trial).length, 0),
+    marks: sumBy(trials, (trial) => marksIn(trial).length),
     opinions: new Set(observations.flatMap(({ opinions }) => [...opinions.keys()])).size,
     all,
     links,

@@ -1,5 +1,6 @@
 /** Direct labels. A label never covers another label or a symbol: it moves away on a leader line, or it is left out. */
 import stringWidth from 'string-width';
+import { sumBy } from '../../../harness/base/stats/arrays.ts';
 import { type Area, alongLines, type Point } from '../labels.ts';
 import { colour } from '../theme.ts';
 import { type Align, type ChartMark, type TextStyle, textMark } from './marks.ts';
@@ -168,7 +169,7 @@ interface Extent {
 function sizeOf(lines: readonly TextLine[]): Extent {
   return {
     width: Math.max(...lines.map(textWidth)),
-    height: lines.reduce((sum, { size }) => sum + LINE_SPACING * size, 0),
+    height: sumBy(lines, ({ size }) => LINE_SPACING * size),
   };
 }
 

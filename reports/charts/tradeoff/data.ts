@@ -2,6 +2,7 @@
 import type { Ms } from '../../../harness/base/model.ts';
 import type { Figures, ScenarioResult } from '../../../harness/base/result.ts';
 import { greatest, least } from '../../../harness/base/stats/arrays.ts';
+import { pluralize } from '../../../harness/base/util/text.ts';
 import { partsOfLabel } from '../../../harness/judge/candidates/label.ts';
 import { winnersOf } from '../../../harness/judge/scoring/answer.ts';
 import { budgetOf } from '../../../harness/judge/scoring/budget.ts';
@@ -30,7 +31,7 @@ import {
   showHeartbeatInterval,
   showRateInterval,
 } from '../../quantities.ts';
-import { counted, seconds } from '../../text.ts';
+import { seconds } from '../../text.ts';
 import type { IntervalPoint } from './frontier.ts';
 import type { BudgetView, TradeoffData, TradeoffPoint } from './model.ts';
 
@@ -137,7 +138,7 @@ function flawOf(setting: Setting): string | undefined {
   const { flaw, unnoticed, isComparable, crashes, observedTime } = setting;
   if (flaw === 'failed a check') return flaw;
   if (hasPersistentSuspicion(setting)) return 'kept a peer suspected';
-  if (unnoticed > 0) return `missed ${counted(unnoticed, 'crash', 'crashes')}`;
+  if (unnoticed > 0) return `missed ${pluralize(unnoticed, 'crash', 'crashes')}`;
   if (!isComparable) return 'not comparable';
   if (crashes > 0 && observedTime === 0) return 'false positives not measured';
   // far above the budget, a cliff is no news

@@ -1,5 +1,6 @@
 /** The large charts at the top of the page: the trade-off, and beside it the frontier or the traffic. */
 import { greatest } from '../../../harness/base/stats/arrays.ts';
+import { nounForCount, pluralize } from '../../../harness/base/util/text.ts';
 import { budgetOf } from '../../../harness/judge/scoring/budget.ts';
 import { frontierOf, type Sweep } from '../../../harness/judge/scoring/frontier.ts';
 import type { Group } from '../../../harness/judge/scoring/summary.ts';
@@ -17,7 +18,7 @@ import { laneLayers } from '../../charts/tradeoff/lanes.ts';
 import type { PlotSize, TradeoffData } from '../../charts/tradeoff/model.ts';
 import { scatterOf } from '../../charts/tradeoff/scatter.ts';
 import { showHeartbeatInterval } from '../../quantities.ts';
-import { counted, fewOf } from '../../text.ts';
+import { fewOf } from '../../text.ts';
 import { type Html, html } from '../markup.ts';
 import { budgetsAround, forEachBudget } from './budget.ts';
 import { grouped } from './page.ts';
@@ -101,7 +102,7 @@ export async function lanesFigure(group: Group, data: TradeoffData, level: 2 | 3
     caption: html`No false positives were seen. Further left is faster.`,
     yTitle: 'one lane per detector',
     xTitle: `detection time, ${statisticOf(group)} →`,
-    alternative: `Detection times of ${counted(data.points.length, 'configuration')}. The tables below have the values.`,
+    alternative: `Detection times of ${pluralize(data.points.length, 'configuration')}. The tables below have the values.`,
     drawings,
     key: html``,
   });
@@ -141,7 +142,7 @@ function conditionsOf({ scenarios, cluster, settings }: Group): string {
   const conditions = [
     scenarios.length === 1
       ? name
-      : `${counted(scenarios.length, cluster === 'recorded' ? 'trace' : 'scenario')} pooled`,
+      : `${pluralize(scenarios.length, cluster === 'recorded' ? 'trace' : 'scenario')} pooled`,
     cluster === 'real' ? 'live' : cluster,
     ...(hasOwnIntervals
       ? []
@@ -152,13 +153,13 @@ function conditionsOf({ scenarios, cluster, settings }: Group): string {
 
 function timeTitle(group: Group): string {
   const crashes = greatest(group.settings.map((setting) => setting.crashes));
-  const sample = crashes > 0 ? ` of ${grouped(crashes)} ${crashes === 1 ? 'crash' : 'crashes'}` : '';
+  const sample = crashes > 0 ? ` of ${grouped(crashes)} ${nounForCount(crashes, 'crash', 'crashes')}` : '';
   return `detection time, ${statisticOf(group)}${sample} →`;
 }
 
 function alternativeText(amount: string, { points }: TradeoffData): string {
   const curves = fewOf(curveNamesOf(points));
-  return `${amount} against detection time for ${counted(points.length, 'configuration')} of ${curves}. The tables below have the values.`;
+  return `${amount} against detection time for ${pluralize(points.length, 'configuration')} of ${curves}. The tables below have the values.`;
 }
 
 function scatterDrawings(

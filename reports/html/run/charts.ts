@@ -1,11 +1,12 @@
 /** The top of the page: the budget selector, the trade-off, the frontier, and a panel for each scenario. */
+
+import { pluralize } from '../../../harness/base/util/text.ts';
 import { budgetOf } from '../../../harness/judge/scoring/budget.ts';
 import { type Sweep, sweepsOf } from '../../../harness/judge/scoring/frontier.ts';
 import { hasDetectionTimes, tradeoffData, trafficData } from '../../charts/tradeoff/data.ts';
 import { isNoneSeen } from '../../charts/tradeoff/frame.ts';
 import type { TradeoffData } from '../../charts/tradeoff/model.ts';
 import { showHeartbeatInterval } from '../../quantities.ts';
-import { counted } from '../../text.ts';
 import { type Html, html } from '../markup.ts';
 import { budgetsAround } from './budget.ts';
 import { budgetSelector, budgetStatement } from './budget-selector.ts';
@@ -54,7 +55,7 @@ async function groupCharts(
   const shownPanels =
     isFirst || panels.text === ''
       ? panels
-      : html`<details><summary>${counted(group.scenarios.length, 'scenario')}</summary>${panels}</details>`;
+      : html`<details><summary>${pluralize(group.scenarios.length, 'scenario')}</summary>${panels}</details>`;
   return html`<div class="chart-row${second === undefined && ' alone'}">${main}${second}</div>
 ${shownPanels}${sweep && (await otherIntervals(sweep))}`;
 }

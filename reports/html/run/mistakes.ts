@@ -1,12 +1,13 @@
 /** The longest false positives of each setting: what happened, the heartbeats before it, and the command that explains it in full. */
 import type { Ms } from '../../../harness/base/model.ts';
 import type { Incident, Row, ScenarioResult } from '../../../harness/base/result.ts';
+import { pluralize } from '../../../harness/base/util/text.ts';
 import type { Setting } from '../../../harness/judge/scoring/summary.ts';
 import { clockFrom } from '../../incident/clock.ts';
 import { explainCommand } from '../../incident/command.ts';
 import { barsOf, type IncidentBar, lostIn, scaleOf } from '../../incident/picture.ts';
 import { incidentWords, pictureTitle } from '../../incident/words.ts';
-import { counted, seconds } from '../../text.ts';
+import { seconds } from '../../text.ts';
 import { type Html, html } from '../markup.ts';
 import type { RunPage } from './page.ts';
 
@@ -31,7 +32,7 @@ export function mistakesSection(page: RunPage): Html {
   const rest = all.length - new Set(shown.map(({ setting }) => setting)).size;
   const command = explainCommand(page.result, all[0]![0]!.setting.label);
   return html`<section class="mistakes" aria-labelledby="mistakes:"><h2 id="mistakes:">Longest false positives</h2>
-<p class="say">Shown for ${rest > 0 ? counted(all.length - rest, 'configuration') : 'each configuration'}.${command && html` To explain another false positive, run this command with a different <code>-d</code>, <code>--peer</code> or <code>--at</code>: <code>${command}</code>`}</p>
+<p class="say">Shown for ${rest > 0 ? pluralize(all.length - rest, 'configuration') : 'each configuration'}.${command && html` To explain another false positive, run this command with a different <code>-d</code>, <code>--peer</code> or <code>--at</code>: <code>${command}</code>`}</p>
 ${shown.map((mistake) => mistakeHtml(mistake, page))}</section>`;
 }
 

@@ -1,6 +1,7 @@
 /** A small trade-off chart for each scenario, all with the same axes. */
 import type { ScenarioResult } from '../../../harness/base/result.ts';
 import { greatest } from '../../../harness/base/stats/arrays.ts';
+import { nounForCount, pluralize } from '../../../harness/base/util/text.ts';
 import { type Group, groupsOf, observedTimeIn } from '../../../harness/judge/scoring/summary.ts';
 import { curveNamesOf } from '../../charts/tradeoff/curves.ts';
 import {
@@ -15,7 +16,6 @@ import { laneLayers } from '../../charts/tradeoff/lanes.ts';
 import type { TradeoffData } from '../../charts/tradeoff/model.ts';
 import { scatterOf } from '../../charts/tradeoff/scatter.ts';
 import { showExposure, showNumber } from '../../quantities.ts';
-import { counted } from '../../text.ts';
 import { type Html, html } from '../markup.ts';
 import { grouped, type RunPage, type ShownGroup } from './page.ts';
 import { innerSize, type PlotMargins, plotSvg } from './plot.ts';
@@ -79,7 +79,7 @@ export async function scenarioPanels(group: ShownGroup, overall: TradeoffData, p
   const omitted = group.scenarios.length - panels.length;
   return html`${grid(figures.slice(0, MAX_OPEN_PANELS))}${
     collapsed.length > 0 &&
-    html`<details><summary>${counted(collapsed.length + omitted, 'more scenario')}</summary>${grid(collapsed)}${omitted > 0 && html`<p class="aside">Panels are omitted for ${omitted} more. Their values are under “All metrics”.</p>`}</details>`
+    html`<details><summary>${pluralize(collapsed.length + omitted, 'more scenario')}</summary>${grid(collapsed)}${omitted > 0 && html`<p class="aside">Panels are omitted for ${omitted} more. Their values are under “All metrics”.</p>`}</details>`
   }`;
 }
 
@@ -101,6 +101,6 @@ function captionsOf({ scenario, alone, data }: Panel, isQuiet: boolean, group: G
       times: hasDetectionTimes(group) ? `no crashes; pooled ${statisticOf(group)}` : 'no crashes',
     };
   const crashes = greatest(alone.settings.map((setting) => setting.crashes));
-  const sample = crashes > 0 ? ` of ${grouped(crashes)} ${crashes === 1 ? 'crash' : 'crashes'}` : '';
+  const sample = crashes > 0 ? ` of ${grouped(crashes)} ${nounForCount(crashes, 'crash', 'crashes')}` : '';
   return { rates, times: `${scenarioStatistic(alone, group)}${sample}` };
 }

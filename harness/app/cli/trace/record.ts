@@ -2,8 +2,10 @@ import { accessSync, constants, existsSync } from 'node:fs';
 import { basename, dirname, extname } from 'node:path';
 import { Command, InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import type { Ms } from '../../../base/model.ts';
+import { sumBy } from '../../../base/stats/arrays.ts';
 import { FlatlineError, messageOf } from '../../../base/util/errors.ts';
 import { version } from '../../../base/util/host.ts';
+import { pluralize } from '../../../base/util/text.ts';
 import { exactDuration, formatDuration } from '../../../base/util/units.ts';
 import { defaultsOf } from '../../../catalogue/systems/define.ts';
 import { recordingInterval } from '../../../catalogue/systems/offers.ts';
@@ -186,9 +188,9 @@ export function port(text: string): number {
 
 function summary(out: string, recorded: RecordingSummary): string {
   const { until, peers, foreign, ignored, strays, notAllowed } = recorded;
-  const heard = peers.reduce((sum, peer) => sum + peer.heard, 0);
+  const heard = sumBy(peers, (peer) => peer.heard);
   return [
-    `${out}: ${heard} heartbeats from ${peers.length} ${peers.length === 1 ? 'peer' : 'peers'} in ${formatDuration(until)}`,
+    `${out}: ${heard} heartbeats from ${pluralize(peers.length, 'peer')} in ${formatDuration(until)}`,
     ...peers.map(({ peer, heard: own, lost, duplicates, restarts, clockJumps }) => {
       const more = [
         restarts > 0 && `${restarts} restarts`,
@@ -201,9 +203,7 @@ function summary(out: string, recorded: RecordingSummary): string {
     ...(ignored > 0 ? [`  ${ignored} heartbeats ignored: too many peers`] : []),
     ...(notAllowed > 0 ? [`  ${notAllowed} heartbeats ignored: sender not allowed by --peers`] : []),
     ...(strays > 0
-      ? [
-          `  ${strays} ${strays === 1 ? 'message' : 'messages'} from unknown senders ignored: too few heartbeats in sequence`,
-        ]
+      ? [`  ${pluralize(strays, 'message')} from unknown senders ignored: too few heartbeats in sequence`]
       : []),
   ].join('\n');
 }

@@ -4,7 +4,7 @@ import type { Ms } from '../../../base/model.ts';
 import type { Reading } from '../../../base/unread.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { takesFiles } from '../../../base/util/files.ts';
-import { oneLine } from '../../../base/util/text.ts';
+import { oneLine, pluralize } from '../../../base/util/text.ts';
 import type { TuneOptions } from '../../api/tune.ts';
 import { refuseFlags, reportUnusedFlags } from '../modes.ts';
 import { findConfigFor, flagNeeds, refuseTogether, runsFolder } from '../options.ts';
@@ -204,9 +204,7 @@ async function runLogs(session: Session, system: string): Promise<void> {
   reportUnusedFlags(recording ? TUNE_MODES.advice : TUNE_MODES.log, given, terminal);
   if (!recording) return showHistory(history, system, output);
   const { path, heard, senders } = recording;
-  output.log(
-    `wrote ${oneLine(path)}: ${heard} heartbeats from ${senders} ${senders === 1 ? 'sender' : 'senders'}`,
-  );
+  output.log(`wrote ${oneLine(path)}: ${heard} heartbeats from ${pluralize(senders, 'sender')}`);
   const request = { ...options, trace: path, system: recording.system, settings, write: flags.write };
   await adviseOn({ ...request, targets: flags.target ?? [] }, output, history);
 }

@@ -1,12 +1,11 @@
 /** `flatline watch <folder…>`: what several watches record, such as one beside each node, in one view. */
 
 import { resolve, sep } from 'node:path';
-import { counted } from '../../../../reports/text.ts';
 import { EventHistory } from '../../../../reports/watch/history.ts';
 import { peerName } from '../../../../reports/watch/peer-name.ts';
 import { type PeerState, type Snapshot, snapshotOf } from '../../../../reports/watch/snapshot.ts';
 import { clock, eventLine, span } from '../../../../reports/watch/words.ts';
-import { oneLine } from '../../../base/util/text.ts';
+import { oneLine, pluralize } from '../../../base/util/text.ts';
 import { WEEK } from '../../../base/util/units.ts';
 import { settingsNotices } from '../../../catalogue/systems/settings/notices.ts';
 import { eventAsJson, readEvents } from '../../../judge/watch/events.ts';
@@ -74,7 +73,7 @@ export async function watchRecordings(
     return snapshotOf(listening, {
       title: 'flatline watch',
       ...(over.length > 0 && { warning: overWords(over, date) }),
-      note: `${counted(folders.length, 'observer')}, saved ${span(1000 * Math.round((date - oldest) / 1000))} ago`,
+      note: `${pluralize(folders.length, 'observer')}, saved ${span(1000 * Math.round((date - oldest) / 1000))} ago`,
       now: date,
       since: Math.max(...listening.map(({ watch }) => watch.since)),
       inUse: 'current',

@@ -1,4 +1,6 @@
 /** A program can set the same thing in two functions, or for two objects. None of them replaces the other. */
+
+import { partitionPoint } from '../../../base/stats/arrays.ts';
 import type { FoundEntry } from './entries.ts';
 import type { Match } from './match.ts';
 
@@ -56,14 +58,8 @@ function bracketsIn(text: string): readonly Block[] {
 }
 
 function blockAround(blocks: readonly Block[], at: number): Block | undefined {
-  let low = 0;
-  let high = blocks.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (blocks[middle]!.from < at) low = middle + 1;
-    else high = middle;
-  }
-  let block = blocks[low - 1];
+  const startedBefore = partitionPoint(blocks.length, (index) => blocks[index]!.from < at);
+  let block = blocks[startedBefore - 1];
   while (block && block.to < at) block = block.outer;
   return block;
 }

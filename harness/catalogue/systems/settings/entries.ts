@@ -1,4 +1,6 @@
 /** Reads any settings file: also texts inside of values, such as JSON in YAML, HOCON in XML, or flags in a unit. */
+
+import { upperBound } from '../../../base/stats/arrays.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { blank, type Entry, moved, type Owner, type TextRange } from './entry.ts';
 import type { LineOrigin } from './include.ts';
@@ -104,16 +106,7 @@ function withoutWrapping(written: string): string {
 
 function linesOf(file: string): (at: number) => number {
   const starts = Array.from(file.matchAll(/\n/g), ({ index }) => index + 1);
-  return (at) => {
-    let low = 0;
-    let high = starts.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (starts[middle]! <= at) low = middle + 1;
-      else high = middle;
-    }
-    return low + 1;
-  };
+  return (at) => upperBound(starts, at) + 1;
 }
 
 function isWholeText(text: string): boolean {

@@ -1,4 +1,6 @@
 /** Settings whose value is a variable of a program: `LeaseDuration: &leaseDuration`. Only a single, plain assignment is followed. */
+
+import { nounForCount } from '../../../base/util/text.ts';
 import { type Binding, bindingsOf, codeOf, expressionAt, occurrencesOf, reaches } from './assignments.ts';
 import type { Entries, FoundEntry } from './entries.ts';
 import { type TextRange, unquoted } from './entry.ts';
@@ -210,7 +212,7 @@ class Program {
   #linesOf(name: string): string {
     const first = this.#bindingsOf(name).slice(0, 5);
     const lines = [...new Set(first.map(({ at }) => this.#originOf(at).line))];
-    return `${lines.length > 1 ? 'lines' : 'line'} ${lines.join(', ')}`;
+    return `${nounForCount(lines.length, 'line')} ${lines.join(', ')}`;
   }
 
   /** Apart from its assignment, and from a key of the same name. */

@@ -1,5 +1,6 @@
 /** Gossip with a fixed timeout as T_fail, against an independent simulation of the paper’s protocol. */
 import type { Ms } from '../../../base/model.ts';
+import { sum } from '../../../base/stats/arrays.ts';
 import { dropStale } from '../../../judge/candidates/fresh.ts';
 import { loadDetector } from '../../../judge/candidates/load.ts';
 import { opinionsOf, opinionTimeline } from '../../../judge/candidates/opinions.ts';
@@ -95,7 +96,7 @@ export async function gossipDetections(options: Options): Promise<PublishedFigur
       const about = trial.observations.filter(({ link }) => link.from === 'n1');
       const crash = trial.faultRecords[0]!.began[0];
       const last = about.map((one) => suspicions(trial, one).at(-1)!.from - crash);
-      times.push(last.reduce((sum, time) => sum + time, 0) / last.length / 1000 - timeout);
+      times.push(sum(last) / last.length / 1000 - timeout);
     }
     rows.push({
       setting: `${nodes} nodes`,

@@ -1,5 +1,6 @@
 /** SWIM against the formulas of its paper, and against the suspicion timeouts of memberlist. */
 
+import { sum } from '../../../base/stats/arrays.ts';
 import { changesTo } from '../../pattern-trials.ts';
 import { meanOf } from '../agreement.ts';
 import { falseDeclaration, firstPing, ownPing } from './formulas.ts';
@@ -46,7 +47,7 @@ export async function ownDetections(options: Options): Promise<PublishedFigure[]
     const setup = { name: `own-${second}`, nodes, pattern: `swim:${ALONE},helpers=0`, trials: 50 };
     for await (const trial of trialsOf({ ...setup, scenario: crash(`${10 + second}s`, '50s') }, options)) {
       const times = changesTo('dead', trial).map(({ after }) => after / 1000 - 1);
-      means.push(times.reduce((sum, time) => sum + time, 0) / times.length);
+      means.push(sum(times) / times.length);
       longest = Math.max(longest, ...times);
     }
   }

@@ -1,6 +1,6 @@
 /** Likely causes of false positives: what triggered them, and where most of them happened. */
 import type { Ms } from '../../../base/model.ts';
-import { greatest, median } from '../../../base/stats/arrays.ts';
+import { greatest, median, sum } from '../../../base/stats/arrays.ts';
 import { showDuration } from '../prose.ts';
 import { type Cause, type FailureContext, type FalsePositiveInContext, MOST } from './context.ts';
 
@@ -180,7 +180,7 @@ export const places: readonly Cause<FalsePositives>[] = [
     sentence: (falsePositives) => {
       const { context } = falsePositives;
       const all = falsePositives.all.filter(({ persisted }) => !persisted);
-      const observedTime = [...context.observedTime.values()].reduce((sum, one) => sum + one, 0);
+      const observedTime = sum(context.observedTime.values());
       const within = Math.max(
         BURST * (observedTime / (context.senders * context.observers)),
         2 * context.interval,
@@ -197,7 +197,7 @@ export const places: readonly Cause<FalsePositives>[] = [
     id: 'phase',
     sentence: (falsePositives) => {
       const { observedTime } = falsePositives.context;
-      const whole = [...observedTime.values()].reduce((sum, one) => sum + one, 0);
+      const whole = sum(observedTime.values());
       for (const [phase, time] of observedTime) {
         const some = falsePositives.most((falsePositive) => falsePositive.phase === phase);
         if (!some || some.length < FEWEST || time > whole / 2) continue;

@@ -1,7 +1,7 @@
 /** What impairments should do to heartbeats, by when they really took effect. */
 import { longestDelayOf, strikesHost } from '../../../base/effects.ts';
 import type { Impairment, Ms, Transport } from '../../../base/model.ts';
-import { lastFrom } from '../../../base/stats/arrays.ts';
+import { lastStartedIndex, sumBy } from '../../../base/stats/arrays.ts';
 import { parseDistribution } from '../../../base/stats/distributions.ts';
 import { longestWait } from '../../../catalogue/faults/busy.ts';
 import { addImpairments } from '../../../catalogue/faults/define.ts';
@@ -38,11 +38,11 @@ export class ImpairmentHistory {
    * meet another stage.
    */
   at(time: Ms): (Span & { readonly stage: number }) | undefined {
-    const place = lastFrom(this.#unsure, time);
+    const place = lastStartedIndex(this.#unsure, time);
     const zone = this.#unsure[place];
     const next = this.#unsure[place + 1];
     if (zone && zone.from < time && time < zone.until) return undefined;
-    const stage = lastFrom(this.stages, time);
+    const stage = lastStartedIndex(this.stages, time);
     const { from, until } = this.stages[stage]!;
     return {
       stage,
@@ -148,7 +148,7 @@ function expectedFrom(impairment: Impairment): ExpectedDelivery {
   return {
     impairment,
     delay: isKnown ? delay + distributions[0]!.ofNormal(0) : undefined,
-    maxRandomDelay: distributions.reduce((sum, one) => sum + one.ofNormal(RARE), 0),
+    maxRandomDelay: sumBy(distributions, (one) => one.ofNormal(RARE)),
   };
 }
 

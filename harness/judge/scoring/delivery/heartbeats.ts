@@ -1,7 +1,7 @@
 /** What faults should have done to each heartbeat, and what really happened to it. */
 import { lossOf, slowsNode, strikesLinks } from '../../../base/effects.ts';
 import type { Impairment, Link, Ms, NodeId } from '../../../base/model.ts';
-import { lastFrom } from '../../../base/stats/arrays.ts';
+import { lastStartedIndex } from '../../../base/stats/arrays.ts';
 import { lookups } from '../../../trace/lookups.ts';
 import { messagesOn, type SentHeartbeats, sentOn } from '../../../trace/sent.ts';
 import { type Span, touches, union } from '../../../trace/timeline.ts';
@@ -289,7 +289,7 @@ class LinkHistory {
  */
 function heardBy(arrivedBy: Ms, sentAt: Ms, stalls: readonly Span[]): Ms {
   let by = arrivedBy;
-  for (let next = Math.max(0, lastFrom(stalls, sentAt)); next < stalls.length; next++) {
+  for (let next = Math.max(0, lastStartedIndex(stalls, sentAt)); next < stalls.length; next++) {
     const { from, until } = stalls[next]!;
     if (from > by) break;
     if (until >= sentAt) by = Math.max(by, until + SETTLE);

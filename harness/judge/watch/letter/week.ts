@@ -1,7 +1,7 @@
 /** What happened to each peer in a week: from the events of a watch, and from its traces. */
 import { basename } from 'node:path';
 import type { Ms, NodeId } from '../../../base/model.ts';
-import { firstFrom } from '../../../base/stats/arrays.ts';
+import { lowerBound } from '../../../base/stats/arrays.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { clockTime, type OneRecording, oneRecording } from '../../../trace/one-recording.ts';
 import { readParts } from '../../../trace/parts.ts';
@@ -133,7 +133,7 @@ function replay(
   for (const observation of observationsIn(recording)) {
     const { link, heard, lost } = observation;
     const { at, seq, incarnation } = heard;
-    const first = firstFrom(at, since);
+    const first = lowerBound(at, since);
     if (first === at.length) continue;
     const tally = tallyOf(link.from);
     const tell = (event: WatchEvent): void => {

@@ -3,10 +3,11 @@ import type { DetectorOverhead, MeasuredOverhead } from '../../../../harness/bas
 import type { ScenarioResult } from '../../../../harness/base/result.ts';
 import { greatest, least } from '../../../../harness/base/stats/arrays.ts';
 import type { Estimate } from '../../../../harness/base/stats/intervals.ts';
+import { formatList } from '../../../../harness/base/util/text.ts';
 import { type WireTransport, wireCostOf } from '../../../../harness/base/wire.ts';
 import { heartbeatIntervalText } from '../../../heartbeat-setup.ts';
 import { showBytes, showCpuTime, showNumber } from '../../../quantities.ts';
-import { fewOf, list } from '../../../text.ts';
+import { fewOf } from '../../../text.ts';
 import { type Html, html } from '../../markup.ts';
 import type { RunPage } from '../page.ts';
 import { nodeCount, timesLinks } from './nodes.ts';
@@ -54,7 +55,7 @@ export function wireCard({ groups }: RunPage): Html | undefined {
       showNumber(bytes / payload),
     ];
   });
-  const transports = list([...new Set(used.map(({ transport }) => transport))]);
+  const transports = formatList([...new Set(used.map(({ transport }) => transport))]);
   const otherSizes = byPayload.length > 1 ? ' Some scenarios use a different heartbeat size.' : '';
   return card(
     `One ${showNumber(payload)}-byte heartbeat on the wire`,
