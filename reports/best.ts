@@ -1,12 +1,13 @@
 /** The best configuration of a run in sentences. */
 import type { Finding } from '../harness/base/result.ts';
+import { formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import { pluralize } from '../harness/base/util/text.ts';
 import { budgetOf } from '../harness/judge/scoring/budget.ts';
 import { meetsBudget, reliesOnThresholds } from '../harness/judge/scoring/choice.ts';
 import { detectionStatistic } from '../harness/judge/scoring/detection-statistic.ts';
 import { type Group, passesChecks } from '../harness/judge/scoring/summary.ts';
 import { showBudget, showExposure, showHeartbeatInterval, showNumber } from './quantities.ts';
-import { fewOf, seconds } from './text.ts';
+import { fewOf } from './text.ts';
 
 export type BestFinding = Extract<
   Finding,
@@ -84,8 +85,11 @@ export function conditionsOf(
 export function bestEvidence(finding: BestFinding, group: BestGroup): string {
   const { candidate, typical, slowest, crashes, falsePositives, observedTime, settings } = finding;
   const { p99 } = group.settings.find(({ label }) => label === candidate) ?? {};
-  const tail = detectionStatistic(group) === 'p99' && p99 ? `p99 ${seconds(p99)}` : `max ${seconds(slowest)}`;
-  const times = `(p50 ${seconds(typical)}, ${tail})`;
+  const tail =
+    detectionStatistic(group) === 'p99' && p99
+      ? `p99 ${formatMeasuredSeconds(p99)}`
+      : `max ${formatMeasuredSeconds(slowest)}`;
+  const times = `(p50 ${formatMeasuredSeconds(typical)}, ${tail})`;
   const detection =
     crashes > 0 ? `detected ${allCrashes(crashes)} ${times}` : `would detect every crash ${times}`;
   const isInHeadline = settings === 1 || isOnlyQuietSoFar(finding, group);

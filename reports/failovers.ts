@@ -2,11 +2,11 @@
 import type { Ms } from '../harness/base/model.ts';
 import type { Failover, Result, TypicalFailover } from '../harness/base/result.ts';
 import { greatest, least } from '../harness/base/stats/arrays.ts';
-import { formatDuration } from '../harness/base/util/units.ts';
+import { formatDurationSpaced, formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import { typicalFailovers, typicalOutage } from '../harness/judge/scoring/failovers.ts';
 import { groupsOf } from '../harness/judge/scoring/summary.ts';
 import { type Cell, figures, type Table, tableOf, words } from './model.ts';
-import { outageSeconds, seconds, spaced } from './text.ts';
+import { outageSeconds } from './text.ts';
 
 interface Words {
   /** After … */
@@ -36,7 +36,7 @@ export function struckText({ node, kind, fault }: Failover): string {
 
 /** `2.53–2.57 s` */
 export function secondsRange(shortest: Ms, longest: Ms): string {
-  return `${seconds(shortest).replace(' s', '')}–${seconds(longest)}`;
+  return `${formatMeasuredSeconds(shortest).replace(' s', '')}–${formatMeasuredSeconds(longest)}`;
 }
 
 /** Smaller differences are noise. */
@@ -85,12 +85,12 @@ export function failoverTables({ scenarios }: Pick<Result, 'scenarios'>): Table[
         figures('faults', ({ faults }) => String(faults)),
         figures(
           'first suspicion p50',
-          ({ noticed }) => (noticed === null ? '–' : seconds(noticed)),
+          ({ noticed }) => (noticed === null ? '–' : formatMeasuredSeconds(noticed)),
           'Median time from the fault until another node first suspected the targeted node.',
         ),
         figures(
           'new leader p50',
-          ({ led }) => (led === null ? '–' : seconds(led)),
+          ({ led }) => (led === null ? '–' : formatMeasuredSeconds(led)),
           'Median time until a new leader was elected, for faults that targeted the leader.',
         ),
         figures(
@@ -100,12 +100,12 @@ export function failoverTables({ scenarios }: Pick<Result, 'scenarios'>): Table[
         ),
         figures(
           'write loss window p50',
-          ({ forgotten }) => (forgotten === 0 ? '–' : seconds(Math.max(10, forgotten))),
+          ({ forgotten }) => (forgotten === 0 ? '–' : formatMeasuredSeconds(Math.max(10, forgotten))),
           'Median length of the period in which every acknowledged write was later lost.',
         ),
         ...patiences.map((patience) =>
           figures<FailoverRow>(
-            `with ${spaced(formatDuration(patience))} timeout`,
+            `with ${formatDurationSpaced(patience)} timeout`,
             ({ patient }) => {
               const own = patient.find((one) => one.patience === patience);
               return !own ? '–' : own.typical === null ? 'none' : outageSeconds(own);
@@ -134,8 +134,8 @@ function outageCell(writes: TypicalFailover['writes']): string | Cell {
 export function storyText(failover: Failover): string {
   const { noticed, leader, outage } = failover;
   const steps = [
-    ...(noticed === undefined ? [] : [`first suspected after ${seconds(noticed)}`]),
-    ...(leader ? [`${leader.node} became leader after ${seconds(leader.after)}`] : []),
+    ...(noticed === undefined ? [] : [`first suspected after ${formatMeasuredSeconds(noticed)}`]),
+    ...(leader ? [`${leader.node} became leader after ${formatMeasuredSeconds(leader.after)}`] : []),
     ...(!outage
       ? []
       : [
@@ -143,7 +143,7 @@ export function storyText(failover: Failover): string {
             ? 'no write downtime'
             : outage.end === 'open'
               ? 'writes did not recover before the trial ended'
-              : `writes recovered after ${seconds(outage.time)}`,
+              : `writes recovered after ${formatMeasuredSeconds(outage.time)}`,
         ]),
   ];
   return `${struckText(failover)}${steps.length > 0 ? `: ${steps.join(', ')}` : ''}.`;

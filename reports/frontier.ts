@@ -1,6 +1,11 @@
 /** The result of an interval sweep in sentences. */
 import type { Finding, FrontierStep, Result } from '../harness/base/result.ts';
 import { greatest } from '../harness/base/stats/arrays.ts';
+import {
+  formatDurationInWords,
+  formatDurationRoundedUp,
+  formatMeasuredSeconds,
+} from '../harness/base/util/format-time.ts';
 import { formatList, pluralize } from '../harness/base/util/text.ts';
 import { type Group, groupsOf } from '../harness/judge/scoring/summary.ts';
 import { allCrashes, OWN_THRESHOLDS } from './best.ts';
@@ -13,7 +18,7 @@ import {
   showHeartbeatInterval,
   showRateInterval,
 } from './quantities.ts';
-import { duration, fewOf, seconds, wholeTime } from './text.ts';
+import { fewOf } from './text.ts';
 
 export type FrontierFinding = Extract<Finding, { readonly kind: 'interval frontier' }>;
 
@@ -125,9 +130,9 @@ function evidenceText(step: FrontierStep, { finding, groups }: Context): string 
     return `The closest is ${name}, with ${showFalsePositiveRate(best.perHour)} false positives per link-hour (95% CI ${showRateInterval(best.perHour) || 'unknown'}).`;
   if (verdict === 'undecided')
     return `The fastest so far is ${name}, with ${best.falsePositives === 0 ? 'no false positives' : pluralize(best.falsePositives, 'false positive')} in ${exposure}.`;
-  const tail = finding.statistic === 'p99' ? `, p99 ${seconds(best.p99)}` : '';
+  const tail = finding.statistic === 'p99' ? `, p99 ${formatMeasuredSeconds(best.p99)}` : '';
   const cost = best.traffic ? `, using ${showByteRate(best.traffic.wireBytes)} per ${best.traffic.per}` : '';
-  return `It detected ${allCrashes(best.crashes)} (p50 ${seconds(best.p50)}${tail})${cost}.`;
+  return `It detected ${allCrashes(best.crashes)} (p50 ${formatMeasuredSeconds(best.p50)}${tail})${cost}.`;
 }
 
 /** Both ends of the frontier: what more traffic buys, and what less traffic costs. */
@@ -138,7 +143,7 @@ function otherIntervalsText(featured: FrontierStep, { finding }: Context): strin
   const clauses = ends.map((step) => {
     const { [statistic]: time, traffic } = step!.best!;
     const cost = traffic ? ` and uses ${showByteRate(traffic.wireBytes)}` : '';
-    return `a ${showHeartbeatInterval(step!.interval)} interval gives a ${statistic} of ${seconds(time)}${cost}`;
+    return `a ${showHeartbeatInterval(step!.interval)} interval gives a ${statistic} of ${formatMeasuredSeconds(time)}${cost}`;
   });
   const limit = finding.byThresholds ? 'thresholds' : 'false-positive budget';
   const sentences = clauses.length > 0 ? [`With the same ${limit}, ${clauses.join(', while ')}.`] : [];
@@ -175,6 +180,9 @@ function longerRunText(
   const took = timeToSimulate(run, scenarios, observe);
   const command = took === undefined ? undefined : longerRun(scenarios, everyLabel, observe);
   if (command === undefined)
-    return { text: `${problem} To decide, rerun with --simulate ${wholeTime(observe)}.` };
-  return { text: `${problem} Run longer to decide (up to ${duration(took!)} on this machine):`, command };
+    return { text: `${problem} To decide, rerun with --simulate ${formatDurationRoundedUp(observe)}.` };
+  return {
+    text: `${problem} Run longer to decide (up to ${formatDurationInWords(took!)} on this machine):`,
+    command,
+  };
 }

@@ -1,11 +1,11 @@
 /** Who sends heartbeats to whom, and how often. A pattern can override both the interval and the topology of its scenario. */
 import type { Ms } from '../harness/base/model.ts';
 import type { ScenarioResult } from '../harness/base/result.ts';
+import { formatDurationSpaced } from '../harness/base/util/format-time.ts';
 import { formatList } from '../harness/base/util/text.ts';
-import { formatDuration } from '../harness/base/util/units.ts';
 import { heartbeatIntervalOf, patternNameOf } from '../harness/judge/scoring/row-pattern.ts';
 import type { ScoredRow } from '../harness/judge/scoring/summary.ts';
-import { fewOf, spaced } from './text.ts';
+import { fewOf } from './text.ts';
 
 /** A configuration, or a group of scenarios. */
 type Subject = { readonly rows: readonly ScoredRow[] } | { readonly scenarios: readonly ScenarioResult[] };
@@ -77,7 +77,7 @@ function sizesText(scenarios: readonly ScenarioResult[]): string {
 const MAX_LISTED_INTERVALS = 4;
 
 function intervalsText(intervals: readonly Ms[]): string {
-  const texts = ascending(intervals).map((interval) => spaced(formatDuration(interval)));
+  const texts = ascending(intervals).map((interval) => formatDurationSpaced(interval));
   return texts.length > MAX_LISTED_INTERVALS ? `${texts[0]} to ${texts.at(-1)}` : alternatives(texts);
 }
 

@@ -4,6 +4,7 @@
  */
 import type { Ms } from '../harness/base/model.ts';
 import { sumBy } from '../harness/base/stats/arrays.ts';
+import { formatDurationInWords, formatDurationTwoUnits } from '../harness/base/util/format-time.ts';
 import { commandLine } from '../harness/base/util/host.ts';
 import { formatList, pluralize, shellQuoted, withoutControls } from '../harness/base/util/text.ts';
 import { DAY } from '../harness/base/util/units.ts';
@@ -14,8 +15,7 @@ import type { CloseCall, PeerWeek, Week } from '../harness/judge/watch/letter/we
 import type { Span } from '../harness/trace/timeline.ts';
 import { answerOf, calmerThanToday, comparisons } from './sections/advice-text.ts';
 import { valueText, variedIn } from './sections/options.ts';
-import { duration, sentence } from './text.ts';
-import { span } from './watch/words.ts';
+import { sentence } from './text.ts';
 
 export interface LetterStyle {
   /** The one in use, if it has advice. */
@@ -78,7 +78,7 @@ function answerFor(advice: AdviceResult, system: System): string {
       return `change ${formatList(parts)}`;
     }
     case 'too little data':
-      return `too early for a recommendation, with only ${duration(length)} recorded`;
+      return `too early for a recommendation, with only ${formatDurationInWords(length)} recorded`;
     case 'no setting':
       return `no configuration meets ${formatList(targets.map(code))}`;
   }
@@ -144,7 +144,7 @@ function countLines(week: Week, before: Week | null): string[] {
 function beforeText({ recorded, from, until }: Week): string {
   const time = recorded.reduce((sum, one) => sum + one.until - one.from, 0);
   const isWhole = recorded.length === 0 || time > until - from - DAY / 2;
-  return `previous week${isWhole ? '' : `, ${duration(time)} recorded`}`;
+  return `previous week${isWhole ? '' : `, ${formatDurationInWords(time)} recorded`}`;
 }
 
 /** The peer with the closest call. */
@@ -159,12 +159,12 @@ function byDanger(peers: readonly PeerWeek[]): (PeerWeek & { readonly closest: C
 }
 
 function leftText({ left }: CloseCall): string {
-  return left > 0 ? `${span(left)} left` : `${span(-left)} too late`;
+  return left > 0 ? `${formatDurationTwoUnits(left)} left` : `${formatDurationTwoUnits(-left)} too late`;
 }
 
 /** Beside another one that is left. */
 function shortly(call: CloseCall): string {
-  return call.left > 0 ? span(call.left) : leftText(call);
+  return call.left > 0 ? formatDurationTwoUnits(call.left) : leftText(call);
 }
 
 const MOST_NAMES = 3;
@@ -230,7 +230,7 @@ function otherLines(week: Week, before: Week | null, { timeZone }: LetterStyle):
       : []),
     ...(longest
       ? [
-          `flatline itself paused for ${duration(longest.until - longest.from)} on ${when(longest.from)}${pauses.length > 1 ? `, and ${pluralize(pauses.length - 1, 'more time')}` : ''}`,
+          `flatline itself paused for ${formatDurationInWords(longest.until - longest.from)} on ${when(longest.from)}${pauses.length > 1 ? `, and ${pluralize(pauses.length - 1, 'more time')}` : ''}`,
         ]
       : []),
   ];

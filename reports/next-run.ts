@@ -3,10 +3,10 @@ import { detectors } from '../detectors/index.ts';
 import { DEFAULT_SEED, type Ms } from '../harness/base/model.ts';
 import { type Result, type Row, type ScenarioResult, scoredTime } from '../harness/base/result.ts';
 import { sum } from '../harness/base/stats/arrays.ts';
+import { formatDurationRoundedUp } from '../harness/base/util/format-time.ts';
 import { shellQuoted } from '../harness/base/util/text.ts';
 import { patterns } from '../harness/catalogue/patterns/index.ts';
 import { partsOfLabel } from '../harness/judge/candidates/label.ts';
-import { wholeTime } from './text.ts';
 
 /** What a command that runs a scenario again begins with. */
 const AGAIN = /^(.*?flatline(?: --)? run) (.+?) --seed (\d+)(.*)$/;
@@ -50,7 +50,7 @@ export function longerRun(
     ...(hasSeed ? ['--seed', seed] : []),
     ...withoutFlags(flags, dropped),
     '--simulate',
-    wholeTime(observe),
+    formatDurationRoundedUp(observe),
     ...(specs ?? []),
   ].join(' ');
 }

@@ -1,11 +1,12 @@
 /** The headline of a run in which no configuration is within the false-positive budget. */
 import type { Finding } from '../harness/base/result.ts';
+import { formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import { nounForCount, pluralize } from '../harness/base/util/text.ts';
 import { budgetOf } from '../harness/judge/scoring/budget.ts';
 import { isWrongTooOften } from '../harness/judge/scoring/choice.ts';
 import { type BestGroup, conditionsOf } from './best.ts';
 import { showBudget, showExposure } from './quantities.ts';
-import { fewOf, seconds } from './text.ts';
+import { fewOf } from './text.ts';
 
 export type NoWinnerFinding = Extract<Finding, { readonly kind: 'nobody without false positives' }>;
 
@@ -65,10 +66,10 @@ function missedText({ unnoticed, crashes }: NoWinnerFinding): string {
 
 function detectionText({ typical, slowest, unnoticed, crashes }: NoWinnerFinding, subject: string): string {
   if (typical === 0 && crashes > 0) return `${subject} already suspected most nodes that crashed.`;
-  if (typical === null) return `The longest detection time was ${seconds(slowest)}.`;
+  if (typical === null) return `The longest detection time was ${formatMeasuredSeconds(slowest)}.`;
   // the replay of a recording has no maximum, and stores its p99 there
   if (crashes === 0)
-    return `${subject} would detect a crash in ${seconds(typical)} (p50), or ${seconds(slowest)} (p99).`;
+    return `${subject} would detect a crash in ${formatMeasuredSeconds(typical)} (p50), or ${formatMeasuredSeconds(slowest)} (p99).`;
   const detected = unnoticed > 0 ? 'the others' : 'every crash';
-  return `${subject} detected ${detected} (p50 ${seconds(typical)}, max ${seconds(slowest)}).`;
+  return `${subject} detected ${detected} (p50 ${formatMeasuredSeconds(typical)}, max ${formatMeasuredSeconds(slowest)}).`;
 }

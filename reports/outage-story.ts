@@ -1,9 +1,9 @@
 /** Explains a measurement of `flatline outage`: its failed checks, its lost writes, and its longest outage line by line. */
 import type { Ms } from '../harness/base/model.ts';
+import { formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import { pluralize } from '../harness/base/util/text.ts';
 import type { OutageResult, StopwatchRecording } from '../harness/judge/scoring/stopwatch.ts';
 import { verdictSentence } from './sections/outage.ts';
-import { seconds } from './text.ts';
 
 const MILESTONES: Readonly<Record<StopwatchRecording['milestones'][number]['what'], string>> = {
   noticed: 'detected',
@@ -57,8 +57,10 @@ function longestOutage(recording: StopwatchRecording, { settings }: OutageResult
     ...(healed === undefined ? [] : [[healed - zero, `--heal: ${recording.commands['heal']![0]}`] as const]),
   ];
   return [
-    `Trial ${tries.indexOf(longest) + 1} of ${tries.length}${name === undefined ? '' : ` with ${name}`} had the longest write downtime: ${longest.isLonger ? 'over ' : ''}${seconds(longest.failed)}.`,
+    `Trial ${tries.indexOf(longest) + 1} of ${tries.length}${name === undefined ? '' : ` with ${name}`} had the longest write downtime: ${longest.isLonger ? 'over ' : ''}${formatMeasuredSeconds(longest.failed)}.`,
     '',
-    ...events.toSorted(([a], [b]) => a - b).map(([at, what]) => `  ${seconds(at).padStart(8)}  ${what}`),
+    ...events
+      .toSorted(([a], [b]) => a - b)
+      .map(([at, what]) => `  ${formatMeasuredSeconds(at).padStart(8)}  ${what}`),
   ].join('\n');
 }

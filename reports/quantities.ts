@@ -1,9 +1,9 @@
 /** The quantities of the trade-off as text: false-positive rates, traffic, CPU time and memory. */
 import type { Ms } from '../harness/base/model.ts';
 import type { Estimate } from '../harness/base/stats/intervals.ts';
+import { formatDurationExact, spaceBeforeUnit } from '../harness/base/util/format-time.ts';
 import { nounForCount, pluralize } from '../harness/base/util/text.ts';
-import { exactDuration, HOUR, MINUTE } from '../harness/base/util/units.ts';
-import { spaced } from './text.ts';
+import { HOUR, MINUTE } from '../harness/base/util/units.ts';
 
 /** Two significant digits, or the whole number from 100 on: `0.25`, `9.9`, `62`, `1,980`. */
 export function showNumber(value: number): string {
@@ -43,7 +43,7 @@ export function showCpuTime(nanoseconds: number): string {
 
 /** A heartbeat interval: `250 ms`, `1 s`. */
 export function showHeartbeatInterval(interval: Ms): string {
-  return spaced(exactDuration(interval));
+  return spaceBeforeUnit(formatDurationExact(interval));
 }
 
 /** Time observed, summed over links: `12 link-hours`, `7.4 link-minutes`. */

@@ -3,9 +3,10 @@
 import type { Finding, LiveAgreement, Repeated } from '../harness/base/result.ts';
 import { greatest } from '../harness/base/stats/arrays.ts';
 import type { Estimate } from '../harness/base/stats/intervals.ts';
+import { formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import { pluralize } from '../harness/base/util/text.ts';
 import { showExposure, showFalsePositiveRate, showNumber, showRateInterval } from './quantities.ts';
-import { fewOf, seconds } from './text.ts';
+import { fewOf } from './text.ts';
 
 export type RepeatedLive = Extract<Finding, { readonly kind: 'repeated live' }>;
 export type RepeatedSetting = RepeatedLive['settings'][number];
@@ -78,7 +79,7 @@ function ratesText(finding: RepeatedLive, nameOf: NameOf): string {
   const rates = ({ candidate, live, simulated }: RepeatedSetting): string =>
     `Per link-hour, ${nameOf(candidate)} had ${rateText(live.perHour!, 'false positives live')} and ${rateText(simulated.perHour!, 'simulated')}.`;
   const median = ({ typical }: Repeated): string =>
-    typical === null ? 'unknown (missed crashes)' : seconds(typical);
+    typical === null ? 'unknown (missed crashes)' : formatMeasuredSeconds(typical);
   const hasCrashes = best.live.crashes !== 0 && best.simulated.crashes !== 0;
   const sentences = [
     rates(best),
@@ -96,7 +97,7 @@ export function exposureOf({ settings }: RepeatedLive, side: 'live' | 'simulated
 }
 
 export function detectionText({ typical, crashes }: Repeated): string {
-  if (typical !== null) return seconds(typical);
+  if (typical !== null) return formatMeasuredSeconds(typical);
   return crashes === 0 ? '–' : 'missed';
 }
 

@@ -1,11 +1,11 @@
 /** What a real system did in one scenario, as labelled values: write downtime, failover, detection and false positives. */
 import type { Figures, Finding, Row, TypicalFailover } from '../harness/base/result.ts';
 import { greatest, least, sum } from '../harness/base/stats/arrays.ts';
+import { formatDurationSpaced, formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import { pluralize } from '../harness/base/util/text.ts';
-import { formatDuration } from '../harness/base/util/units.ts';
 import { eventText, secondsRange, slowerClients } from './failovers.ts';
 import { showExposure, showNumber } from './quantities.ts';
-import { outageSeconds, seconds, spaced } from './text.ts';
+import { outageSeconds } from './text.ts';
 
 export type SystemWrites = Extract<Finding, { readonly kind: 'writes failed' }>['systems'][number];
 export type SystemFact = readonly [label: string, value: string];
@@ -37,17 +37,21 @@ function failoverFacts(failover: TypicalFailover, isOnlyKind: boolean): SystemFa
   const { kind, faults, noticed, led, unreplaced, forgotten } = failover;
   const event = isOnlyKind ? '' : ` after ${eventText(failover)}`;
   const facts = slowerClients(failover).map((client): SystemFact => {
-    const timeout = spaced(formatDuration(client.patience));
+    const timeout = formatDurationSpaced(client.patience);
     return ['Client downtime', `p50 ${outageSeconds(client)} with a ${timeout} request timeout${event}`];
   });
-  if (isOnlyKind && noticed !== null) facts.push(['First suspicion', `p50 ${seconds(noticed)}`]);
-  if (isOnlyKind && led !== null) facts.push(['New leader after', `p50 ${seconds(led)}`]);
+  if (isOnlyKind && noticed !== null)
+    facts.push(['First suspicion', `p50 ${formatMeasuredSeconds(noticed)}`]);
+  if (isOnlyKind && led !== null) facts.push(['New leader after', `p50 ${formatMeasuredSeconds(led)}`]);
   if (unreplaced > 0) {
     const share = `${unreplaced} of ${pluralize(faults, 'time')}${event}`;
     facts.push(['No failover', `${share} (down until the node returned)`]);
   }
   if (kind === 'isolated' && led !== null && forgotten > 0)
-    facts.push(['Split brain', `p50 ${seconds(forgotten)} of acknowledged writes lost per partition`]);
+    facts.push([
+      'Split brain',
+      `p50 ${formatMeasuredSeconds(forgotten)} of acknowledged writes lost per partition`,
+    ]);
   return facts;
 }
 
@@ -61,8 +65,8 @@ export function detectionFacts(figures: Figures): SystemFact[] {
 function detectionText({ crashes, unnoticed, typical, slowest }: Figures): string {
   const share = `${crashes - unnoticed} of ${pluralize(crashes, 'crash', 'crashes')} detected`;
   if (slowest === null) return share;
-  const median = typical === null ? '' : `p50 ${seconds(typical)}, `;
-  return `${median}max ${seconds(slowest)} (${share})`;
+  const median = typical === null ? '' : `p50 ${formatMeasuredSeconds(typical)}, `;
+  return `${median}max ${formatMeasuredSeconds(slowest)} (${share})`;
 }
 
 function falsePositivesText({ falsePositives, observedTime, perHour }: Figures): string {

@@ -1,10 +1,11 @@
 /** Findings about real systems in sentences: write downtime, and how soon all nodes detect a crash. */
 import type { Finding } from '../harness/base/result.ts';
+import { formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import { commandLine } from '../harness/base/util/host.ts';
 import { pluralize } from '../harness/base/util/text.ts';
 import type { Setting } from '../harness/judge/scoring/summary.ts';
 import { writeFacts } from './system-facts.ts';
-import { fewOf, outageSeconds, seconds, sentence } from './text.ts';
+import { fewOf, outageSeconds, sentence } from './text.ts';
 
 type WritesFinding = Extract<Finding, { readonly kind: 'writes failed' }>;
 type NameOf = (label: string) => string;
@@ -47,7 +48,9 @@ export function knownToAllText(
   nameOf: NameOf,
 ): { readonly text: string; readonly more: string } {
   const whose = (candidate: string): string => (systems.length > 1 ? ` with ${nameOf(candidate)}` : '');
-  const times = systems.map(({ candidate, typical }) => `p50 ${seconds(typical)}${whose(candidate)}`);
+  const times = systems.map(
+    ({ candidate, typical }) => `p50 ${formatMeasuredSeconds(typical)}${whose(candidate)}`,
+  );
   const samples = systems.map(
     ({ candidate, crashes }) => `${pluralize(crashes, 'crash', 'crashes')}${whose(candidate)}`,
   );

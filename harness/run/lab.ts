@@ -18,7 +18,6 @@ import { type ScenarioInput, scenarioSchema } from './scenario/schema.ts';
 
 export type { Ms, TrialPlan } from '../base/model.ts';
 export { Rng } from '../base/stats/random.ts';
-export { exactDuration, formatDuration } from '../base/util/units.ts';
 export type { ScenarioInput } from './scenario/schema.ts';
 
 /** A recorded trial, ready for any detector. */

@@ -27,6 +27,7 @@ import {
 import type { Policy } from '../base/result.ts';
 import { FlatlineError, messageOf, writeFailed } from '../base/util/errors.ts';
 import { makeFolder, writeFiles } from '../base/util/files.ts';
+import { formatDateIso } from '../base/util/format-time.ts';
 import { hash } from '../base/util/hash.ts';
 import { commandLine, type Machine, machine, version } from '../base/util/host.ts';
 import { issueMessage, pathName } from '../base/util/problems.ts';
@@ -57,7 +58,7 @@ export function newRunFolder(out: string, now: Date, name: string | undefined): 
 
 /** Ids sort by time. The random end keeps two runs of the same second apart. */
 function automaticId(now: Date): string {
-  const time = now.toISOString().slice(0, 19).replaceAll(':', '').replace('T', '-');
+  const time = formatDateIso(now).replaceAll(':', '').replace('T', '-');
   return `${time}-${randomBytes(2).toString('hex')}`;
 }
 

@@ -1,5 +1,6 @@
 /** Times of an incident. */
 import type { Ms } from '../../harness/base/model.ts';
+import { formatSeconds } from '../../harness/base/util/format-time.ts';
 import { writtenIn } from '../../harness/base/util/units.ts';
 
 /** How people read the times of an incident: by the clock, or since a start. */
@@ -21,7 +22,7 @@ export function clockFrom(
 ): IncidentClock {
   const digits = interval < 1000 ? 2 : 0;
   if (startedAt === undefined) {
-    const since = (at: Ms): string => `${(at / 1000).toFixed(Math.max(1, digits))} s`;
+    const since = (at: Ms): string => formatSeconds(at, Math.max(1, digits));
     const start = trial === undefined ? 'the trace' : `trial ${trial + 1}`;
     return {
       on: (at) => `at ${since(at)} in ${start}`,

@@ -2,16 +2,15 @@
 
 import type { Ms } from '../../harness/base/model.ts';
 import type { PersistentSuspicions } from '../../harness/base/result.ts';
+import { formatDurationInWords, formatDurationTwoUnits } from '../../harness/base/util/format-time.ts';
 import { pluralize, wrapText } from '../../harness/base/util/text.ts';
 import type { Explanation } from '../../harness/judge/explain/explain.ts';
 import type { SettingOutcome } from '../../harness/judge/explain/remedies.ts';
-import { duration } from '../text.ts';
-import { span } from '../watch/words.ts';
 
 const WIDTH = 80;
 
 export function basisWords({ length, peers }: Explanation['basis']): string {
-  return `${duration(length)} of heartbeats from ${pluralize(peers, 'peer')}`;
+  return `${formatDurationInWords(length)} of heartbeats from ${pluralize(peers, 'peer')}`;
 }
 
 /** A table of what each setting would have done, and advice. */
@@ -79,7 +78,7 @@ function table({ incident, setting, outcomes }: Explanation): string[] {
 
 /** The crash of a peer that is already suspected has no detection time. */
 function detectedAfter(allowed: Ms): string {
-  return allowed > 0 ? span(allowed) : 'not measured';
+  return allowed > 0 ? formatDurationTwoUnits(allowed) : 'not measured';
 }
 
 const OUTCOMES = {
@@ -116,13 +115,13 @@ function advice({ incident, outcomes, remedy, setting }: Explanation): string {
   const later = remedy.allowed - today.allowed;
   const price =
     later > today.allowed / 100
-      ? `Detection time would rise from ${span(today.allowed)} to ${span(remedy.allowed)}.`
+      ? `Detection time would rise from ${formatDurationTwoUnits(today.allowed)} to ${formatDurationTwoUnits(remedy.allowed)}.`
       : 'The trace shows no downside.';
   return `Fix: ${name} would ${helped}.${effect} ${price} ${evidence(isFalse ? today.falsePositives : 1, isFalse)}`;
 }
 
 function persistentAdvice({ count, endless, longest }: PersistentSuspicions, title: string): string {
-  const finding = `${title} kept a live peer suspected for up to ${span(longest)} (${pluralize(count, 'persistent suspicion')}, ${endless} never ended).`;
+  const finding = `${title} kept a live peer suspected for up to ${formatDurationTwoUnits(longest)} (${pluralize(count, 'persistent suspicion')}, ${endless} never ended).`;
   return `${finding} No alternative is recommended, because suspecting less often would only hide the problem. First find out why the detector does not trust a peer again when its heartbeats arrive.`;
 }
 

@@ -2,7 +2,7 @@
 import type { Ms } from '../../harness/base/model.ts';
 import type { Incident, IncidentHeartbeat } from '../../harness/base/result.ts';
 import { greatest } from '../../harness/base/stats/arrays.ts';
-import { span } from '../watch/words.ts';
+import { formatDurationTwoUnits, formatSeconds } from '../../harness/base/util/format-time.ts';
 
 const COLUMNS = 45;
 const TICKS = 4;
@@ -71,7 +71,7 @@ export function picture(incident: Incident, clock: (at: Ms) => string): string[]
     Math.max(0, Math.min(COLUMNS - 1, Math.round((time / longest) * (COLUMNS - 1))));
   const digits = interval < 1000 ? 2 : 1;
   const seconds = (time: Ms | null): string =>
-    time === null ? 'never' : `${(time / 1000).toFixed(time < 100_000 ? digits : 0)} s`;
+    time === null ? 'never' : formatSeconds(time, time < 100_000 ? digits : 0);
   const used = new Set<string>();
   const rows = heartbeats.map((heartbeat) => {
     const { at, next, deadline } = heartbeat;
@@ -108,7 +108,7 @@ export function picture(incident: Incident, clock: (at: Ms) => string): string[]
 function axis(ticks: readonly Ms[], place: (time: Ms) => number): string {
   let line = '';
   for (const tick of ticks) {
-    const label = tick === 0 ? '0 s' : span(tick);
+    const label = tick === 0 ? '0 s' : formatDurationTwoUnits(tick);
     const column = place(tick);
     if (column < line.length + (line === '' ? 0 : 2) || column + label.length > COLUMNS) continue;
     line = `${line.padEnd(column)}${label}`;

@@ -1,12 +1,11 @@
 /** An event in a recording, explained to somebody who was not there. */
 import type { Ms } from '../../harness/base/model.ts';
 import type { Incident } from '../../harness/base/result.ts';
+import { formatDurationInWords, formatDurationTwoUnits } from '../../harness/base/util/format-time.ts';
 import { pluralize, wrapText } from '../../harness/base/util/text.ts';
 import type { Explanation } from '../../harness/judge/explain/explain.ts';
 import { isOnClock } from '../../harness/judge/explain/instant.ts';
 import { damageNotes } from '../../harness/trace/damage.ts';
-import { duration } from '../text.ts';
-import { span } from '../watch/words.ts';
 import { clockFrom, type IncidentClock } from './clock.ts';
 import { basisWords, comparison } from './comparison.ts';
 import { gapLines } from './gap.ts';
@@ -40,8 +39,8 @@ export function incidentWords(
   }
   if (kind === 'close call')
     return [
-      `Closest call: ${peer} was silent for ${span(silence!)} after its heartbeat ${clock.on(at)}.`,
-      `The effective timeout of ${nameOf(setting)} was ${span(allowed!)}.`,
+      `Closest call: ${peer} was silent for ${formatDurationTwoUnits(silence!)} after its heartbeat ${clock.on(at)}.`,
+      `The effective timeout of ${nameOf(setting)} was ${formatDurationTwoUnits(allowed!)}.`,
     ];
   const end =
     cause.what === 'restarted'
@@ -50,7 +49,7 @@ export function incidentWords(
   const stopped = `${peer} crashed or was stopped after its heartbeat ${clock.on(at)}`;
   if (kind === 'detection')
     return [
-      `Correct detection: ${stopped}, and was suspected ${span(allowed!)} later.`,
+      `Correct detection: ${stopped}, and was suspected ${formatDurationTwoUnits(allowed!)} later.`,
       `The suspicion was correct because ${end}.`,
     ];
   return [`${slowHeadline(incident, setting)} ${stopped}.`, whySlow(incident, clock)];
@@ -64,8 +63,8 @@ function falsePositiveHeadline({ peer, cause }: Incident, setting: Setting, when
 }
 
 function slowHeadline({ peer, allowed, cause }: Incident, setting: Setting): string {
-  const usual = cause.what === 'learned' ? `, instead of ${span(cause.before)}` : '';
-  return `Slow detection: ${nameOf(setting)} took ${span(allowed!)} to suspect ${peer}${usual}.`;
+  const usual = cause.what === 'learned' ? `, instead of ${formatDurationTwoUnits(cause.before)}` : '';
+  return `Slow detection: ${nameOf(setting)} took ${formatDurationTwoUnits(allowed!)} to suspect ${peer}${usual}.`;
 }
 
 /** A suspicion from the warm-up, a crash or a partition that outlasted its allowance. */
@@ -74,7 +73,7 @@ function notTrustedAgainWords(incident: Incident, setting: Setting, clock: Incid
   const { from, until, heartbeats } = persistence!;
   const arrived = heartbeats ? `, although ${pluralize(heartbeats, 'heartbeat')} arrived` : '';
   return [
-    `False positive: ${peer} was up and reachable again ${clock.on(from)}, but ${observer} kept suspecting it for ${span(until - from)}${arrived}.`,
+    `False positive: ${peer} was up and reachable again ${clock.on(from)}, but ${observer} kept suspecting it for ${formatDurationTwoUnits(until - from)}${arrived}.`,
     'A suspicion counts as a false positive if it outlasts the time allowed for trusting a peer again.',
     heartbeats
       ? `When those heartbeats arrived, the detector did not set a deadline in the future.`
@@ -87,7 +86,7 @@ function stayedSuspectedWords({ persistence }: Incident): string[] {
   const { from, until, heartbeats } = persistence;
   const arrived = heartbeats ? `, although ${pluralize(heartbeats, 'heartbeat')} arrived` : '';
   return [
-    `The peer was not trusted again within the allowance, and stayed suspected for ${span(until - from)}${arrived}.`,
+    `The peer was not trusted again within the allowance, and stayed suspected for ${formatDurationTwoUnits(until - from)}${arrived}.`,
   ];
 }
 
@@ -111,12 +110,14 @@ function lookAt(node: string, { isRun }: IncidentClock): string {
 
 function whyFalse(incident: Incident, setting: Setting, clock: IncidentClock): string {
   const { peer, observer, cause, silence, allowed, interval } = incident;
-  const length = span(silence ?? 0);
+  const length = formatDurationTwoUnits(silence ?? 0);
   if (allowed === null)
     return `The suspicion lasted ${length}. ${duringOpinion(incident, clock)} The heartbeats cannot be shown, because ${setting.title} makes its own decisions and does not report which messages it received.`;
-  const allows = `The effective timeout was ${span(allowed)}.`;
+  const allows = `The effective timeout was ${formatDurationTwoUnits(allowed)}.`;
   const since =
-    'until' in cause ? `for ${span(cause.until - cause.from)}, starting at ${clock.short(cause.from)}` : '';
+    'until' in cause
+      ? `for ${formatDurationTwoUnits(cause.until - cause.from)}, starting at ${clock.short(cause.from)}`
+      : '';
   switch (cause.what) {
     case 'observer paused':
       return `Cause: the observing process (${observer}) paused ${since}, and could not receive heartbeats. Neither ${peer} nor the network was at fault.${lookAt(observer, clock)}`;
@@ -125,13 +126,13 @@ function whyFalse(incident: Incident, setting: Setting, clock: IncidentClock): s
     case 'link cut':
       return `Cause: the link from ${peer} to ${observer} was partitioned ${since}. ${allows}`;
     case 'lost':
-      return `Cause: ${inWords(cause.count)} ${clock.isRun ? 'lost' : 'lost or never sent'}, which left a ${length} gap at a heartbeat interval of ${span(interval)}. ${allows} ${tolerance(allowed, interval)}${repeated(incident, setting)}`;
+      return `Cause: ${inWords(cause.count)} ${clock.isRun ? 'lost' : 'lost or never sent'}, which left a ${length} gap at a heartbeat interval of ${formatDurationTwoUnits(interval)}. ${allows} ${tolerance(allowed, interval)}${repeated(incident, setting)}`;
     case 'sent late':
-      return `Cause: ${peer} stalled and sent its next heartbeat ${span(cause.by)} late, which left a ${length} gap. ${allows}${lookAt(peer, clock)}`;
+      return `Cause: ${peer} stalled and sent its next heartbeat ${formatDurationTwoUnits(cause.by)} late, which left a ${length} gap. ${allows}${lookAt(peer, clock)}`;
     case 'carried late':
-      return `Cause: the next heartbeat was sent on time, but the network took ${span(cause.by)} longer than usual to deliver it. ${allows}`;
+      return `Cause: the next heartbeat was sent on time, but the network took ${formatDurationTwoUnits(cause.by)} longer than usual to deliver it. ${allows}`;
     case 'not due':
-      return `Cause: the next heartbeat was not due yet, because the heartbeat interval is ${span(interval)}. ${allows}`;
+      return `Cause: the next heartbeat was not due yet, because the heartbeat interval is ${formatDurationTwoUnits(interval)}. ${allows}`;
     case 'late':
     case 'learned':
     case 'restarted':
@@ -151,7 +152,7 @@ function repeated({ peer }: Incident, { repeats, title }: Setting): string {
 
 function duringOpinion({ cause, peer, observer }: Incident, clock: IncidentClock): string {
   if (!('until' in cause)) return 'No pause or partition is known at that time.';
-  const since = `for ${span(cause.until - cause.from)}, starting at ${clock.short(cause.from)}`;
+  const since = `for ${formatDurationTwoUnits(cause.until - cause.from)}, starting at ${clock.short(cause.from)}`;
   if (cause.what === 'link cut') return `The link from ${peer} to ${observer} was partitioned ${since}.`;
   return `${cause.what === 'peer paused' ? peer : observer} paused ${since}.`;
 }
@@ -171,8 +172,8 @@ function whySlow({ cause, interval }: Incident, clock: IncidentClock): string {
   const forgets =
     memory === undefined
       ? ''
-      : ` The outage ages out after ${memory} heartbeats (about ${duration(memory * interval)}).`;
-  return `Cause: an earlier outage of ${span(length)}, starting at ${clock.short(at)}, is still in the detector's sample window and inflates its timeout.${forgets}`;
+      : ` The outage ages out after ${memory} heartbeats (about ${formatDurationInWords(memory * interval)}).`;
+  return `Cause: an earlier outage of ${formatDurationTwoUnits(length)}, starting at ${clock.short(at)}, is still in the detector's sample window and inflates its timeout.${forgets}`;
 }
 
 const NUMBERS = ['', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight', 'nine', 'ten'];
@@ -278,7 +279,7 @@ function crashWords(explanation: Explanation, clock: IncidentClock): string[] | 
   const { incident, after, setting, gap, suspectedAt } = explanation;
   const { kind, peer, at, allowed } = incident!;
   if (!after) return undefined;
-  const noticed = `It was suspected ${kind === 'detection' ? 'after' : 'only after'} ${span(allowed!)}.`;
+  const noticed = `It was suspected ${kind === 'detection' ? 'after' : 'only after'} ${formatDurationTwoUnits(allowed!)}.`;
   const slow = kind === 'detection' ? '' : `${slowHeadline(incident!, setting)} `;
   const why = kind === 'detection' ? [] : [whySlow(incident!, clock)];
   if (after.what === 'silent now' && after.unrecorded !== undefined)
@@ -288,7 +289,7 @@ function crashWords(explanation: Explanation, clock: IncidentClock): string[] | 
     ];
   if (gap?.until != null && suspectedAt !== undefined && at <= gap.from && suspectedAt >= gap.until)
     return [
-      `${slow}${peer} went silent between ${clock.short(at)} and ${clock.short(gap.until)}. Any heartbeats that it sent in that period were not recorded. It was suspected ${clock.on(suspectedAt)}, after ${span(allowed!)} of observed silence.${after.what === 'silent now' ? '' : ` It stayed silent until ${clock.short(after.until)}.`}`,
+      `${slow}${peer} went silent between ${clock.short(at)} and ${clock.short(gap.until)}. Any heartbeats that it sent in that period were not recorded. It was suspected ${clock.on(suspectedAt)}, after ${formatDurationTwoUnits(allowed!)} of observed silence.${after.what === 'silent now' ? '' : ` It stayed silent until ${clock.short(after.until)}.`}`,
       ...why,
     ];
   if (after.what === 'silent now')

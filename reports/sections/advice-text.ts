@@ -1,11 +1,11 @@
 /** The sentences of the advice on a system: the answer first, then what other values would change. */
 import type { Ms } from '../../harness/base/model.ts';
+import { formatDurationInWords } from '../../harness/base/util/format-time.ts';
 import { formatList, pluralize } from '../../harness/base/util/text.ts';
 import type { System } from '../../harness/catalogue/systems/define.ts';
 import { checkPeriodOf } from '../../harness/catalogue/systems/modelled-detector.ts';
 import { leftOut } from '../../harness/catalogue/systems/offers.ts';
 import type { AdviceResult, SystemOption } from '../../harness/judge/tuning/result.ts';
-import { duration } from '../text.ts';
 import { costText, speedText } from './difference.ts';
 import { changesText, isSame, isToday, markOf, valueText, variedIn } from './options.ts';
 import { perhapsText, proofText, undecided } from './recording-length.ts';
@@ -33,7 +33,7 @@ export function answerOf(
       const kept = variedIn(options).map((name) => `${name} at ${show(name, today[name]!)}`);
       const met = `${kept.length > 1 ? 'they meet' : 'it meets'} the targets${needed === undefined ? '' : ' so far'}, with `;
       const count = countText(options.find(isToday)!.figures.falsePositives);
-      const wrong = `${pluralize(count === '0' ? 'no' : count, 'false positive')} in ${duration(length)}`;
+      const wrong = `${pluralize(count === '0' ? 'no' : count, 'false positive')} in ${formatDurationInWords(length)}`;
       return `Keep ${formatList(kept)}: ${targets.length > 0 ? met : ''}${wrong}.`;
     }
     case 'change': {
@@ -46,7 +46,7 @@ export function answerOf(
       ].map(falsePositivesOf) as [number, number];
       const price =
         after > Math.max(MANY_TIMES * before, before + 1)
-          ? `, if you can accept ${after} false positives in ${duration(length)} instead of ${before}`
+          ? `, if you can accept ${after} false positives in ${formatDurationInWords(length)} instead of ${before}`
           : '';
       return `Change ${formatList(parts)}${price}.`;
     }
@@ -105,7 +105,7 @@ function refusedText({ refused: given, silences }: AdviceResult, system: System)
     ([name, value]) => `${name} ${valueText(system, name, value)}`,
   );
   return [
-    `Tolerating the longest gap (${duration(longest.length)}) would require ${formatList(values)}, but ${given.why}.`,
+    `Tolerating the longest gap (${formatDurationInWords(longest.length)}) would require ${formatList(values)}, but ${given.why}.`,
   ];
 }
 
@@ -143,8 +143,8 @@ function neighbours(result: AdviceResult, system: System): string[] {
         ? `, but cause ${pluralize(more, 'more false positive')}`
         : tolerated === undefined
           ? ''
-          : `, but leave less margin: gaps between heartbeats reached ${duration(tolerated)}`;
-    const sooner = duration(medianOf(today) - medianOf(faster));
+          : `, but leave less margin: gaps between heartbeats reached ${formatDurationInWords(tolerated)}`;
+    const sooner = formatDurationInWords(medianOf(today) - medianOf(faster));
     lines.push(`${changesText(faster.changes, system)} would detect crashes ${sooner} sooner${price}.`);
   }
   const calmer = calmerThanToday(result, system);
@@ -172,7 +172,7 @@ export function calmerThanToday({ options }: AdviceResult, system: System) {
     value: changesText(calmer.changes, system),
     avoided: before - falsePositivesOf(calmer),
     of: before,
-    later: duration(medianOf(calmer) - medianOf(today)),
+    later: formatDurationInWords(medianOf(calmer) - medianOf(today)),
   };
 }
 
@@ -192,14 +192,14 @@ export function aboutSilences({
   const lines: string[] = [];
   if (unavoidable && unavoidable.count >= 0.2 * total) {
     const { count, over } = unavoidable;
-    const gap = duration(Math.floor(over / 1000) * 1000);
+    const gap = formatDurationInWords(Math.floor(over / 1000) * 1000);
     const which = count >= total ? 'The false positives' : `${count} of the ${total} false positives`;
     lines.push(`${which} came from gaps of over ${gap} between heartbeats. Check the network first.`);
   }
   if (longest && longest.length > 60_000 && share > 0.5) {
     const percent = Math.min(99, Math.round(100 * share));
     lines.push(
-      `A single gap of ${duration(longest.length)} (${whenText(longest.at, about.startedAt)}) accounts for ${percent}% of the time that live peers were suspected. No timeout can prevent this.`,
+      `A single gap of ${formatDurationInWords(longest.length)} (${whenText(longest.at, about.startedAt)}) accounts for ${percent}% of the time that live peers were suspected. No timeout can prevent this.`,
     );
   }
   return lines;
@@ -207,7 +207,7 @@ export function aboutSilences({
 
 /** `on Tue 15 Dec at 03:12 UTC`, or the time since the start if the recording has no date. */
 function whenText(at: Ms, startedAt: number | undefined): string {
-  if (startedAt === undefined) return `${duration(at)} into the trace`;
+  if (startedAt === undefined) return `${formatDurationInWords(at)} into the trace`;
   const [weekday, day, month, , time] = new Date(startedAt + at).toUTCString().replace(',', '').split(' ');
   return `on ${weekday} ${day} ${month} at ${time!.slice(0, 5)} UTC`;
 }
@@ -227,6 +227,6 @@ export function aboutQueues({ options, interval }: AdviceResult, system: System)
   const check = checkPeriodOf(system.model(values));
   if (p50 === null || p99 === null || p99 <= 1.1 * (p50 + (interval + check) / 2)) return [];
   return [
-    `The p99 detection time is ${duration(p99)}, because heartbeats sent before a crash can arrive late.`,
+    `The p99 detection time is ${formatDurationInWords(p99)}, because heartbeats sent before a crash can arrive late.`,
   ];
 }

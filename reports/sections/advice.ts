@@ -1,9 +1,14 @@
 /** `flatline tune --system`: keep the settings of a real system, or change them? */
 
 import type { Ms } from '../../harness/base/model.ts';
+import {
+  formatDuration,
+  formatDurationInWords,
+  formatMeasuredSeconds,
+} from '../../harness/base/util/format-time.ts';
 import { commandLine } from '../../harness/base/util/host.ts';
 import { formatList, nounForCount, shellQuoted } from '../../harness/base/util/text.ts';
-import { formatDuration, round } from '../../harness/base/util/units.ts';
+import { round } from '../../harness/base/util/units.ts';
 import { defaultsOf, type System } from '../../harness/catalogue/systems/define.ts';
 import { recordingInterval } from '../../harness/catalogue/systems/offers.ts';
 import { defaultsNotice, withNotice } from '../../harness/catalogue/systems/settings/notices.ts';
@@ -15,7 +20,7 @@ import { MOST_HEARTBEATS } from '../../harness/trace/parts.ts';
 import { adviceChart } from '../charts/advice.ts';
 import { PHONE } from '../charts/theme.ts';
 import { type Block, type Fact, figures, filesNamed, type Report, tableOf, text } from '../model.ts';
-import { duration, seconds, showMachine } from '../text.ts';
+import { showMachine } from '../text.ts';
 import { aboutQueues, aboutSilences, answerOf, comparisons, refused } from './advice-text.ts';
 import { isToday, markOf, nameOf, settingColumns, variedIn } from './options.ts';
 import { howToRecord } from './recording-length.ts';
@@ -102,13 +107,16 @@ function listOf(lines: readonly string[]): Block[] {
 function basisOf(result: AdviceResult, system: System): Block[] {
   const { decision, length, observedTime, interval, every, about, parts, settingsFile, today, title } =
     result;
-  const peers = observedTime > 1.5 * length ? ` (${duration(observedTime)} summed over all peers)` : '';
+  const peers =
+    observedTime > 1.5 * length ? ` (${formatDurationInWords(observedTime)} summed over all peers)` : '';
   const defaults = defaultsOf(system);
   const isDefault = Object.entries(today).every(([name, value]) => value === defaults[name]);
   const lines = [
     // the title already says how long it is
     ...(decision !== 'too little data' || result.needed === undefined
-      ? [`Based on ${duration(length)} of heartbeats${peers}, one every ${intervalText(about.interval)}.`]
+      ? [
+          `Based on ${formatDurationInWords(length)} of heartbeats${peers}, one every ${intervalText(about.interval)}.`,
+        ]
       : []),
     ...(parts && parts.read < parts.of
       ? [
@@ -118,10 +126,10 @@ function basisOf(result: AdviceResult, system: System): Block[] {
     ...damageNotes(result.damaged),
     ...(every > 1
       ? [
-          `Only 1 in ${round(every)} heartbeats of the trace was used, to match the heartbeat interval of ${title} (${duration(interval)}).`,
+          `Only 1 in ${round(every)} heartbeats of the trace was used, to match the heartbeat interval of ${title} (${formatDurationInWords(interval)}).`,
           ...(Number.isInteger(every)
             ? []
-            : [`Gaps may be up to ${duration(about.interval)} longer or shorter than shown.`]),
+            : [`Gaps may be up to ${formatDurationInWords(about.interval)} longer or shorter than shown.`]),
         ]
       : []),
     ...(result.lost > 0 && system.transport === 'stream'
@@ -137,7 +145,7 @@ function basisOf(result: AdviceResult, system: System): Block[] {
 
 /** After `every`: `second`, `2 seconds`, `100ms`. */
 function intervalText(interval: Ms): string {
-  return interval < 1000 ? formatDuration(interval) : duration(interval).replace(/^1 /, '');
+  return interval < 1000 ? formatDuration(interval) : formatDurationInWords(interval).replace(/^1 /, '');
 }
 
 /** Left out if all it could show is that a short recording has no false positives. */
@@ -162,8 +170,8 @@ function optionChart(result: AdviceResult, system: System): Block[] {
       title: `Detection time and false positives by ${main}`,
       caption: `${start}${hasBoth ? ' Grey points do not meet the targets.' : ''}`,
       file: 'tune',
-      spec: () => adviceChart(choices, duration(length)),
-      narrow: () => adviceChart(choices, duration(length), PHONE),
+      spec: () => adviceChart(choices, formatDurationInWords(length)),
+      narrow: () => adviceChart(choices, formatDurationInWords(length), PHONE),
     },
   ];
 }
@@ -177,12 +185,12 @@ function optionTable(result: AdviceResult, system: System): Block {
       ...settingColumns(result.options, system),
       figures(
         'detection p50',
-        ({ figures: { detection } }) => seconds(detection.p50),
+        ({ figures: { detection } }) => formatMeasuredSeconds(detection.p50),
         'Median detection time: half of the crashes are detected within this time.',
       ),
       figures(
         'detection p99',
-        ({ figures: { detection } }) => seconds(detection.p99),
+        ({ figures: { detection } }) => formatMeasuredSeconds(detection.p99),
         'Detection time, 99th percentile: 99 of 100 crashes are detected within this time.',
       ),
       figures(

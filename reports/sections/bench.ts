@@ -1,4 +1,4 @@
-import { round } from '../../harness/base/util/units.ts';
+import { formatRoundedMilliseconds } from '../../harness/base/util/format-time.ts';
 import type { BenchResult, BenchRow } from '../../harness/judge/candidates/bench/result.ts';
 import { heartbeatCostChart, stateCostChart } from '../charts/cost.ts';
 import { type ColumnOf, figures, filesNamed, type Report, tableOf, text, words } from '../model.ts';
@@ -14,7 +14,7 @@ export function benchReport(result: BenchResult): Report<BenchResult> {
       ['machine', showMachine(machine)],
       [
         'method',
-        `${beats}; seed ${seed}; ${round(time)} ms per measurement, batches of ${batch}; each detector runs alone in a worker thread, with its state in the CPU cache`,
+        `${beats}; seed ${seed}; ${formatRoundedMilliseconds(time)} per measurement, batches of ${batch}; each detector runs alone in a worker thread, with its state in the CPU cache`,
       ],
       ['flatline', flatline],
     ],

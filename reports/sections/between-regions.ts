@@ -1,6 +1,6 @@
 /** What `flatline tune --network` adds to an answer: the round trip, and the rule of the system for it. */
 import type { Ms } from '../../harness/base/model.ts';
-import { round } from '../../harness/base/util/units.ts';
+import { formatRoundedMilliseconds } from '../../harness/base/util/format-time.ts';
 import type { System } from '../../harness/catalogue/systems/define.ts';
 import { parsedParams } from '../../harness/catalogue/systems/modelled-detector.ts';
 import type { AnswerOption, AnswerResult } from '../../harness/judge/tuning/result.ts';
@@ -16,7 +16,7 @@ export function verdictOnRegions({ network, today }: AnswerResult, system: Syste
   const { rule, roundTrip } = network;
   const limit = parsedParams(system.model(today))['answerTimeout'] as Ms | undefined;
   if (limit !== undefined && limit <= roundTrip)
-    return `These regions are too far apart: the response timeout is ${inMs(limit)}, but a round trip takes ${inMs(roundTrip)}.`;
+    return `These regions are too far apart: the response timeout is ${formatRoundedMilliseconds(limit)}, but a round trip takes ${formatRoundedMilliseconds(roundTrip)}.`;
   if (!rule) return undefined;
   const [yours, least] = [today[rule.setting]!, rule.least].map((ms) => valueText(system, rule.setting, ms));
   return rule.kept
@@ -30,7 +30,10 @@ export function aboutRegions(result: AnswerResult, system: System): Block[] {
   const { pairs, roundTrip, source, rule } = network;
   const between = `between ${pairs[0]!.between.join(' and ')}`;
   const which = pairs.length > 1 ? `The longest round trip, ${between},` : `A round trip ${between}`;
-  const sentences = [`${which} takes ${inMs(roundTrip)}.`, ...aboutRule(result, network, system)];
+  const sentences = [
+    `${which} takes ${formatRoundedMilliseconds(roundTrip)}.`,
+    ...aboutRule(result, network, system),
+  ];
   return [
     text(sentences.join(' '), rule && (rule.kept ? 'pass' : 'fail')),
     text(`${MEDIANS} Source: ${source}.`, 'aside'),
@@ -76,9 +79,4 @@ export function ruleColumn(network: Network | undefined, system: System): Column
       values[rule.setting]! < rule.least ? { text: 'too short', verdict: 'fail' } : 'enough',
     ),
   ];
-}
-
-/** Exact, because the rule multiplies it. */
-function inMs(time: Ms): string {
-  return `${round(time)} ms`;
 }

@@ -1,5 +1,6 @@
 /** The tables of a comparison: one for each configuration, with a line for each metric. */
 import type { ComparisonVerdict } from '../../harness/base/result.ts';
+import { formatDurationInSentence } from '../../harness/base/util/format-time.ts';
 import { formatNines, formatPercent, round } from '../../harness/base/util/units.ts';
 import {
   type ComparedRow,
@@ -8,7 +9,6 @@ import {
   isTraffic,
 } from '../../harness/judge/compare/result.ts';
 import { type ColumnOf, figures, type Table, tableOf, type Verdict, words } from '../model.ts';
-import { showTime } from '../text.ts';
 import { showTraffic } from './comparison-traffic.ts';
 import { change } from './ratio.ts';
 
@@ -114,7 +114,7 @@ export function showCompared(
 ): string {
   if (isTraffic(metric)) return value === null ? 'not measured' : showTraffic({ metric }, value);
   if (value === null) return '–';
-  if (unit === 'ms') return showTime(value);
+  if (unit === 'ms') return formatDurationInSentence(value);
   if (unit === '1/h') return `${round(value)}/h`;
   if (unit === 'share') return value < 0.5 ? formatPercent(value) : formatNines(value);
   return unit === 'B' ? `${round(value)} B` : round(value);

@@ -1,4 +1,6 @@
 /** What a comparison says about changed heartbeats, their traffic, and what the traffic bought. */
+
+import { formatDurationInSentence } from '../../harness/base/util/format-time.ts';
 import {
   type ComparedScenario,
   type CompareResult,
@@ -14,7 +16,6 @@ import {
   showMessageRate,
   showNumber,
 } from '../quantities.ts';
-import { showTime } from '../text.ts';
 import { change } from './ratio.ts';
 
 /** The traffic of a scenario or of one pattern, and the comparisons of the rows that it serves. */
@@ -131,9 +132,9 @@ export function describeChanges(changes: HeartbeatChanges): string {
     ...shown('protocol', pattern, String),
   ];
   const derived = [
-    ...shown('warm-up', warmup, showTime),
-    ...shown('rewarm', rewarm, showTime),
-    ...shown('scored time per trial', scoredTime, showTime),
+    ...shown('warm-up', warmup, formatDurationInSentence),
+    ...shown('rewarm', rewarm, formatDurationInSentence),
+    ...shown('scored time per trial', scoredTime, formatDurationInSentence),
   ];
   return [
     ...(tuned.length > 0 ? [`Changed: ${tuned.join(', ')}.`] : []),

@@ -1,7 +1,7 @@
 /** What a change of a setting brings: `1 second sooner`, `with 2 more false positives`. */
 import type { Ms } from '../../harness/base/model.ts';
+import { formatDurationInWords } from '../../harness/base/util/format-time.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
-import { duration } from '../text.ts';
 
 /** Detection times that differ by less are equal. */
 const SAME = 0.02;
@@ -9,7 +9,7 @@ const SAME = 0.02;
 export function speedText(typical: Ms, before: Ms): string {
   const sooner = before - typical;
   if (Math.abs(sooner) < SAME * before) return 'as fast as now';
-  return `${duration(Math.abs(sooner))} ${sooner > 0 ? 'sooner' : 'later'}`;
+  return `${formatDurationInWords(Math.abs(sooner))} ${sooner > 0 ? 'sooner' : 'later'}`;
 }
 
 /** @param count of false positives */

@@ -1,6 +1,7 @@
 /** The frontier of an interval sweep as a table: one row for each heartbeat interval. */
 import type { FrontierStep } from '../../harness/base/result.ts';
 import { greatest, least } from '../../harness/base/stats/arrays.ts';
+import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { formatList } from '../../harness/base/util/text.ts';
 import type { Group } from '../../harness/judge/scoring/summary.ts';
 import {
@@ -18,7 +19,7 @@ import {
   showNumber,
   showRateWithInterval,
 } from '../quantities.ts';
-import { fewOf, seconds } from '../text.ts';
+import { fewOf } from '../text.ts';
 
 type Best = NonNullable<FrontierStep['best']>;
 
@@ -36,11 +37,11 @@ export function frontierTable(finding: FrontierFinding, groups: readonly Group[]
       })),
       figures(
         'detection p50',
-        ofBest(({ p50 }) => seconds(p50)),
+        ofBest(({ p50 }) => formatMeasuredSeconds(p50)),
       ),
       figures(
         'p99',
-        ofBest(({ p99 }) => (statistic === 'p99' ? seconds(p99) : '–')),
+        ofBest(({ p99 }) => (statistic === 'p99' ? formatMeasuredSeconds(p99) : '–')),
       ),
       figures(
         'false positives /link-hour',

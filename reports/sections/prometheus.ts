@@ -1,8 +1,11 @@
 /** `flatline tune --prometheus`: what happened for sure, what these metrics hide, and what to do next. */
 
-import type { Ms } from '../../harness/base/model.ts';
+import {
+  formatDate,
+  formatDurationInWords,
+  formatDurationSpaced,
+} from '../../harness/base/util/format-time.ts';
 import { formatList, pluralize } from '../../harness/base/util/text.ts';
-import { formatDate, formatDuration } from '../../harness/base/util/units.ts';
 import type { System } from '../../harness/catalogue/systems/define.ts';
 import { tunable } from '../../harness/catalogue/systems/offers.ts';
 import { defaultsNotice, withNotice } from '../../harness/catalogue/systems/settings/notices.ts';
@@ -13,7 +16,7 @@ import type {
   PrometheusResult,
 } from '../../harness/judge/tuning/prometheus/result.ts';
 import { type Block, type Fact, figures, filesNamed, type Report, tableOf, text, words } from '../model.ts';
-import { duration, sentence, spaced } from '../text.ts';
+import { sentence } from '../text.ts';
 import { isSame, isToday, settingColumns, valueText } from './options.ts';
 import { EXITS_INCONCLUSIVE, stepsToRecord } from './recording-length.ts';
 import { settingsBasis } from './settings-file.ts';
@@ -56,9 +59,8 @@ export function prometheusReport(result: PrometheusResult, system: System): Repo
 }
 
 const number = (count: number): string => count.toLocaleString('en');
-const time = (ms: Ms): string => spaced(formatDuration(ms));
 const during = ({ period }: PrometheusResult): string =>
-  period ? `in ${duration(period.length)}` : 'since the last start';
+  period ? `in ${formatDurationInWords(period.length)}` : 'since the last start';
 
 /** `at least 12 and at most 40 answers` */
 function boundsText({ least, most }: Between, several: string): string {
@@ -73,8 +75,10 @@ function countsCell({ least, most }: Between): string {
 }
 
 function timesCell({ least, most }: HistogramSummary['longest']): string {
-  if (most === null) return `over ${time(least)}`;
-  return least === 0 ? `up to ${time(most)}` : `${time(least)} to ${time(most)}`;
+  if (most === null) return `over ${formatDurationSpaced(least)}`;
+  return least === 0
+    ? `up to ${formatDurationSpaced(most)}`
+    : `${formatDurationSpaced(least)} to ${formatDurationSpaced(most)}`;
 }
 
 function adviceText(result: PrometheusResult, system: System): string[] {
@@ -103,7 +107,7 @@ function findings(result: PrometheusResult, system: System): string[] {
     const restarts = boundsText({ least: 0, most: mostFalsePositives }, 'restarts');
     return [`${sentence(boundsText(probes.failed, 'probes'))} failed ${when}, which caused ${restarts}.`];
   }
-  const limit = time(today[system.metrics!.timeout]!);
+  const limit = formatDurationSpaced(today[system.metrics!.timeout]!);
   const slow = histograms.map(({ name, what }) => boundsText(longer[name]!, wordingOf(what)));
   const times = leaderChanges === 1 ? 'once' : `${number(leaderChanges ?? 0)} times`;
   const leader = leaderChanges
@@ -124,7 +128,7 @@ function coincidences({ histograms, period }: PrometheusResult): string[] {
   return histograms.flatMap(({ what, nearLeaderChanges: near }) =>
     near?.count && near.over > 0
       ? [
-          `${pluralize(near.count, 'leader change')} occurred within ${duration(2 * period!.step)} of ${wordingOf(what)} that took over ${time(near.over)}.`,
+          `${pluralize(near.count, 'leader change')} occurred within ${formatDurationInWords(2 * period!.step)} of ${wordingOf(what)} that took over ${formatDurationSpaced(near.over)}.`,
         ]
       : [],
   );
@@ -191,7 +195,7 @@ function tooFewRoundTrips({ histograms, today }: PrometheusResult, system: Syste
   if (!rule || rule.atLeast * least < today[rule.timeout]!) return [];
   const needed = valueText(system, rule.timeout, Math.floor(rule.atLeast * least));
   return [
-    `${rule.timeout} is too short: the median round-trip time between two nodes is over ${time(least)}. According to ${rule.source}, it must be at least ${rule.atLeast} round trips, which is more than ${needed}.`,
+    `${rule.timeout} is too short: the median round-trip time between two nodes is over ${formatDurationSpaced(least)}. According to ${rule.source}, it must be at least ${rule.atLeast} round trips, which is more than ${needed}.`,
   ];
 }
 
@@ -201,11 +205,11 @@ function doubts(
 ): string[] {
   const all = [
     probes?.otherInterval !== undefined &&
-      `Probes ran every ${time(probes.otherInterval)} on average, but the settings specify ${time(system.model(today).interval)}. Pass your own settings with --settings. If the settings are correct, the container was often down.`,
+      `Probes ran every ${formatDurationSpaced(probes.otherInterval)} on average, but the settings specify ${formatDurationSpaced(system.model(today).interval)}. Pass your own settings with --settings. If the settings are correct, the container was often down.`,
     restarts > 0 &&
       `Counters were reset ${restarts === 1 ? 'once' : `${number(restarts)} times`}, probably by a restart. Events just before a reset are lost.`,
     longestGap > 0 &&
-      `Samples are missing for up to ${duration(longestGap)}. Events in that time are still counted, unless a counter was reset.`,
+      `Samples are missing for up to ${formatDurationInWords(longestGap)}. Events in that time are still counted, unless a counter was reset.`,
     missing.length > 0 && `Missing metrics: ${missing.join(', ')}.`,
   ];
   return all.filter((one) => one !== false);

@@ -1,9 +1,9 @@
 /** A labelled block for each real system of a scenario. */
 import type { Result, Row } from '../../harness/base/result.ts';
+import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import type { Statement } from '../findings.ts';
 import { type Block, text } from '../model.ts';
 import { detectionFacts, type SystemFact, sampleSizeNote, writeFacts } from '../system-facts.ts';
-import { seconds } from '../text.ts';
 
 /** The evidence for a statement about real systems. Empty for all other statements. */
 export function systemBlocks({ findings, scenarios }: Result, { kind, about }: Statement): Block[] {
@@ -18,7 +18,11 @@ export function systemBlocks({ findings, scenarios }: Result, { kind, about }: S
       });
     if (finding.kind === 'known to all' && finding.scenario === about)
       return finding.systems.map(({ candidate, typical }) =>
-        labelledBlock(candidate, [['Detected by all', `p50 ${seconds(typical)}`]], rowOf(candidate)),
+        labelledBlock(
+          candidate,
+          [['Detected by all', `p50 ${formatMeasuredSeconds(typical)}`]],
+          rowOf(candidate),
+        ),
       );
     return [];
   });

@@ -1,10 +1,10 @@
+import { formatDuration, formatDurationInWords } from '../../harness/base/util/format-time.ts';
 import { formatList, pluralize } from '../../harness/base/util/text.ts';
-import { formatDuration } from '../../harness/base/util/units.ts';
 import { SYSTEM } from '../../harness/judge/candidates/lineups.ts';
 import { frontiersOf, prominence } from '../../harness/judge/tuning/frontier.ts';
 import type { TunedRow, TuneResult } from '../../harness/judge/tuning/result.ts';
 import { type Block, figures, filesNamed, type Report, tableOf, text, words } from '../model.ts';
-import { duration, showMachine } from '../text.ts';
+import { showMachine } from '../text.ts';
 import { howToRecord, proofText, undecided } from './recording-length.ts';
 import { FEW_FIGURES, MAIN_FIGURES, scalingNotes, TODAY } from './settings.ts';
 import { heartbeatsText, traceDetails, tradeoffCurves } from './trace.ts';
@@ -50,7 +50,7 @@ export function recommendationReport(result: TuneResult): Report<TuneResult> {
             ...MAIN_FIGURES,
             figures(
               'observed',
-              ({ point }) => duration(point.observedTime),
+              ({ point }) => formatDurationInWords(point.observedTime),
               'How long live peers were observed.',
             ),
             words('verdict', ({ verdict, barely }) => ({

@@ -1,12 +1,12 @@
 /** What `flatline tune` says if a recording is too short to decide: how long it must be, and how to get there. */
 import type { Ms } from '../../harness/base/model.ts';
 import { EXIT } from '../../harness/base/util/errors.ts';
+import { formatDurationExact, formatDurationInWords } from '../../harness/base/util/format-time.ts';
 import { commandLine, OPEN_PORT } from '../../harness/base/util/host.ts';
 import { pluralize, shellQuoted } from '../../harness/base/util/text.ts';
-import { DAY, exactDuration } from '../../harness/base/util/units.ts';
+import { DAY } from '../../harness/base/util/units.ts';
 import type { AnswerResult } from '../../harness/judge/tuning/result.ts';
 import { type Block, type Fact, text } from '../model.ts';
-import { duration } from '../text.ts';
 
 function daysIn(time: Ms): number {
   return Math.ceil(time / DAY - 0.05);
@@ -23,7 +23,7 @@ export const EXITS_INCONCLUSIVE = `(exit code ${EXIT.inconclusive})`;
 export function undecided(length: Ms, needed: Ms | undefined, recording = 'the trace'): string {
   return needed === undefined
     ? `Inconclusive ${EXITS_INCONCLUSIVE}: the measured values are too close to the targets.`
-    : `Too little data ${EXITS_INCONCLUSIVE}: ${recording} covers ${duration(length)}, and a recommendation needs ${daysText(needed)}.`;
+    : `Too little data ${EXITS_INCONCLUSIVE}: ${recording} covers ${formatDurationInWords(length)}, and a recommendation needs ${daysText(needed)}.`;
 }
 
 /** Labels for the commands that record a trace. */
@@ -39,7 +39,7 @@ function step(label: string, command: string): Fact {
 }
 
 function recordingSteps(interval: Ms, days: number, file: string, hosts: Hosts): Fact[] {
-  const every = exactDuration(interval);
+  const every = formatDurationExact(interval);
   return [
     step(hosts.observer, `trace record --host 0.0.0.0 --interval ${every} --for ${days}d -o ${file}`),
     step(hosts.sender, `trace send <first host>:7700 --interval ${every}`),

@@ -1,11 +1,11 @@
 /** What was read from the settings file of a system. */
 
+import { formatDurationInWords } from '../../harness/base/util/format-time.ts';
 import { nounForCount, pluralize } from '../../harness/base/util/text.ts';
 import { defaultsOf, type System, type Values } from '../../harness/catalogue/systems/define.ts';
 import { systems } from '../../harness/catalogue/systems/index.ts';
 import { writeValue } from '../../harness/catalogue/systems/settings/value.ts';
 import type { AnswerResult } from '../../harness/judge/tuning/result.ts';
-import { duration } from '../text.ts';
 
 /** `From application.conf: threshold 8 (line 2). Defaults for 5 other settings.` Empty if it sets none. */
 export function settingsRead(
@@ -89,5 +89,9 @@ export function besidesText({ besides, settings }: System, today: Values): strin
   if (besides === undefined) return [];
   const names = Object.keys(settings).filter((name) => settings[name]!.unit !== 'number');
   const named = names.find((name) => besides.split(/[\s,]+/).includes(name));
-  return [named === undefined ? besides : besides.replace(named, `${named} (${duration(today[named]!)})`)];
+  return [
+    named === undefined
+      ? besides
+      : besides.replace(named, `${named} (${formatDurationInWords(today[named]!)})`),
+  ];
 }

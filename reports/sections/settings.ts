@@ -1,7 +1,8 @@
 /** The figures of a setting in the reports of `flatline tune`: the columns of their tables. */
 import type { Ms, Unit } from '../../harness/base/model.ts';
 import type { Estimate } from '../../harness/base/stats/intervals.ts';
-import { formatDuration, round } from '../../harness/base/util/units.ts';
+import { formatDuration } from '../../harness/base/util/format-time.ts';
+import { round } from '../../harness/base/util/units.ts';
 import { defaultsOf, settingNamed } from '../../harness/catalogue/systems/define.ts';
 import { systems } from '../../harness/catalogue/systems/index.ts';
 import { SYSTEM } from '../../harness/judge/candidates/lineups.ts';

@@ -1,13 +1,13 @@
 /** How a scenario ran, and what that cost: the same words in every report. */
 import type { Result, ScenarioResult } from '../../harness/base/result.ts';
-import { round } from '../../harness/base/util/units.ts';
+import { formatRoundedSeconds } from '../../harness/base/util/format-time.ts';
 import { summarizeHeartbeats } from '../heartbeat-setup.ts';
 import { withUnit } from '../text.ts';
 
 /** `simulated · 4 senders → 1 observer · push every 100 ms · oneshot · 27 s · seed 1` */
 export function setupOf(scenario: ScenarioResult): string {
   const { cluster, topology, transport, length, trialCount, cutShort, seed } = scenario;
-  const duration = `${round(length / 1000)} s`;
+  const duration = formatRoundedSeconds(length);
   const times = trialCount.planned === 1 ? '' : ` × ${trialCount.completed} of ${trialCount.planned}`;
   const trials = cluster === 'recorded' ? [duration] : [duration + times, `seed ${seed}`];
   // A real system has its own transport.

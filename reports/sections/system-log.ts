@@ -1,6 +1,7 @@
 /** `flatline tune` with the log of a system: how often it suspected peers, and which suspicions a longer timeout would have avoided. */
 
 import { greatest } from '../../harness/base/stats/arrays.ts';
+import { formatDurationInWords, formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
 import { type System, withDefaults } from '../../harness/catalogue/systems/define.ts';
 import { recordingInterval } from '../../harness/catalogue/systems/offers.ts';
@@ -8,7 +9,7 @@ import { defaultsNotice, withNotice } from '../../harness/catalogue/systems/sett
 import { writeValue } from '../../harness/catalogue/systems/settings/value.ts';
 import type { HistoryResult, OfferedValues, SlowNode } from '../../harness/judge/tuning/result.ts';
 import { type Block, figures, filesNamed, type Report, tableOf, text } from '../model.ts';
-import { duration, seconds, sentence } from '../text.ts';
+import { sentence } from '../text.ts';
 import { isToday, settingColumns } from './options.ts';
 import { EXITS_INCONCLUSIVE, stepsToRecord } from './recording-length.ts';
 import { settingsBasis, settingsRead } from './settings-file.ts';
@@ -88,7 +89,7 @@ function aboutSlowness(result: HistoryResult): Block[] {
 }
 
 function slownessText({ what, count, longest, near }: SlowNode): string {
-  const time = longest === undefined ? '' : ` (up to ${duration(longest)})`;
+  const time = longest === undefined ? '' : ` (up to ${formatDurationInWords(longest)})`;
   const then =
     near === 0 ? '' : ` ${pluralize(near, 'alarm')} occurred at such a time or shortly afterwards.`;
   return `The node that wrote this log ${wordingOf(what)} ${timesText(count)}${time}.${then}`;
@@ -97,7 +98,7 @@ function slownessText({ what, count, longest, near }: SlowNode): string {
 function suspicionsText(result: HistoryResult, { log, title }: System): string {
   const { suspicions, length, undated, failovers, unread } = result;
   const [once, often] = log?.means ?? [`${title} suspected a peer`, `${title} suspected peers`];
-  const time = length < 1000 ? '' : ` in ${undated ? 'at least ' : ''}${duration(length)}`;
+  const time = length < 1000 ? '' : ` in ${undated ? 'at least ' : ''}${formatDurationInWords(length)}`;
   if (suspicions.length === 0 && failovers)
     return `${title} had ${pluralize(failovers, 'failover')}${time}, but this log shows no suspicion that caused ${failovers === 1 ? 'it' : 'them'}.`;
   if (suspicions.length === 0)
@@ -116,7 +117,7 @@ function recoveryText({ suspicions, undated }: HistoryResult): string {
     return isSingle ? 'The alarm did not clear in this log.' : 'No alarm cleared in this log.';
   }
   const bound = undated ? 'after at least' : lasted.length > 1 ? 'within' : 'after';
-  const when = `${bound} ${duration(greatest(lasted))}`;
+  const when = `${bound} ${formatDurationInWords(greatest(lasted))}`;
   if (isSingle) return `The alarm cleared ${when}.`;
   if (lasted.length === suspicions.length && !undated) return `Every alarm cleared ${when}.`;
   if (lasted.length > 1 && undated) return `${lasted.length} alarms cleared, the longest ${when}.`;
@@ -157,7 +158,7 @@ function aboutSuspicions(result: HistoryResult, system: System): Block[] {
       : []),
     ...(late.count > 0
       ? [
-          `${pluralize(late.count, 'heartbeat')} arrived late without raising an alarm (max gap ${seconds(late.longest)}). A timeout below that gap could have raised more alarms.`,
+          `${pluralize(late.count, 'heartbeat')} arrived late without raising an alarm (max gap ${formatMeasuredSeconds(late.longest)}). A timeout below that gap could have raised more alarms.`,
         ]
       : []),
   ];

@@ -1,7 +1,8 @@
 /** What the reports of `flatline tune` say about a trace, and its trade-off chart. */
 import type { TopLevelSpec } from 'vega-lite';
+import { formatDurationFiveDigits } from '../../harness/base/util/format-time.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
-import { preciseDuration, round } from '../../harness/base/util/units.ts';
+import { round } from '../../harness/base/util/units.ts';
 import type { DetectorFrontier, Quantile, TraceFrontiers } from '../../harness/judge/tuning/frontier.ts';
 import type { TraceCurves } from '../../harness/judge/tuning/result.ts';
 import { curveChart } from '../charts/curve.ts';
@@ -15,7 +16,7 @@ export function heartbeatsText({ interval, every = 1, heard, lost, senders }: Ab
   const share = lost > 0 ? ` (${showValue(lost / (heard + lost), 'share')})` : '';
   const used =
     every > 1 ? `; 1 in ${round(every)} was used, to match the system's longer heartbeat interval` : '';
-  return `${pluralize(senders, 'sender')}, heartbeats every ${preciseDuration(interval / every)}: ${heard} received, ${lost} lost${share}${used}`;
+  return `${pluralize(senders, 'sender')}, heartbeats every ${formatDurationFiveDigits(interval / every)}: ${heard} received, ${lost} lost${share}${used}`;
 }
 
 export function traceDetails({ file, about }: About, summary = 'About the trace'): Block {

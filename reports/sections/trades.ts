@@ -2,6 +2,7 @@
 import type { Ms } from '../../harness/base/model.ts';
 import type { Figures, ScenarioResult } from '../../harness/base/result.ts';
 import { thinned } from '../../harness/base/stats/arrays.ts';
+import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
 import { answerOf, openIn, winnersOf } from '../../harness/judge/scoring/answer.ts';
 import { isWrongTooOften } from '../../harness/judge/scoring/choice.ts';
@@ -18,7 +19,7 @@ import { verdictOf } from '../checks.ts';
 import { describeHeartbeats } from '../heartbeat-setup.ts';
 import { type Cell, figures, type Table, tableOf, type Verdict, words } from '../model.ts';
 import { showByteRate, showExposure, showNumber, showRateWithInterval } from '../quantities.ts';
-import { outageSeconds, seconds, typicalSeconds } from '../text.ts';
+import { outageSeconds, typicalSeconds } from '../text.ts';
 
 const ALL_OPTIMAL = 'Every row is Pareto-optimal: no other configuration is better in every respect.';
 const KNOWN_TO_ALL = '“Known to all nodes” is the p50 time until every node has detected a crash.';
@@ -33,7 +34,7 @@ export function tradesTables(group: Group, place = 'in the report'): Table[] {
   const shown = tradesOf(group);
   // a run that was stopped may have left one setting no time to notice any
   const timeOf = (time: Ms | null, { crashes }: Setting): string =>
-    time === null && crashes === 0 ? '–' : seconds(time);
+    time === null && crashes === 0 ? '–' : formatMeasuredSeconds(time);
   if (shown.length === 0) return [];
   const areBest = shown.length > 1 && shown.every(({ isBest }) => isBest);
   const hasTail = detectionStatistic(group) === 'p99';
@@ -120,7 +121,7 @@ function aboutTrades(group: Group, place: string): string[] {
 
 /** There is no p99 if more than 1% of crashes ended before they were detected. */
 function p99Text({ p99 = null, crashes }: Setting): string {
-  if (p99 !== null) return seconds(p99);
+  if (p99 !== null) return formatMeasuredSeconds(p99);
   return crashes > 0 ? 'missed' : '–';
 }
 
@@ -147,7 +148,9 @@ function growthTable(settings: readonly Setting[], group: Group): Table[] {
   const columns = sizes.map(({ nodes, id }) =>
     figures(`${nodes.toLocaleString('en')} nodes`, ({ byScenario }: Setting) => {
       const atSize = byScenario.get(id);
-      return atSize?.cluster ? `${seconds(atSize.cluster.knownToAll)}, ${nodeTrafficText(atSize)}` : '–';
+      return atSize?.cluster
+        ? `${formatMeasuredSeconds(atSize.cluster.knownToAll)}, ${nodeTrafficText(atSize)}`
+        : '–';
     }),
   );
   return [

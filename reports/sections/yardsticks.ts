@@ -1,11 +1,11 @@
 /** The silence that a setting survives, beside silences that others have measured. */
 
+import { formatDurationCoarse } from '../../harness/base/util/format-time.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
 import { HOUR } from '../../harness/base/util/units.ts';
 import type { AnswerResult } from '../../harness/judge/tuning/result.ts';
 import type { Yardstick } from '../../harness/judge/tuning/yardsticks.ts';
 import { type Block, figures, tableOf, words } from '../model.ts';
-import { short } from './takeover.ts';
 import { wordingOf } from './wording.ts';
 
 export function yardstickTable({ silence, places }: NonNullable<AnswerResult['yardsticks']>): Block {
@@ -19,7 +19,7 @@ export function yardstickTable({ silence, places }: NonNullable<AnswerResult['ya
       words('longer gaps', silencesText),
     ],
     {
-      title: `Gaps longer than ${short(silence, Math.floor)}:`,
+      title: `Gaps longer than ${formatDurationCoarse(silence, Math.floor)}:`,
       notes: [
         'gaps include TCP retransmission delays',
         ...new Set(
@@ -35,8 +35,8 @@ export function yardstickTable({ silence, places }: NonNullable<AnswerResult['ya
 function silencesText({ atLeast, atMost, longest, stated }: Yardstick): string {
   if (longest === undefined) return 'unknown: no freely licensed data';
   if (stated !== undefined) return `${atMost === 0 ? 'none' : 'possible'}: ${stated}`;
-  if (atMost === 0) return `none (max ${short(longest)})`;
+  if (atMost === 0) return `none (max ${formatDurationCoarse(longest)})`;
   const [least, most] = [atLeast, atMost].map((count) => count?.toLocaleString('en'));
   const count = most === undefined ? `at least ${least}` : least === most ? least : `${least} to ${most}`;
-  return `${count} (max ${short(longest)})`;
+  return `${count} (max ${formatDurationCoarse(longest)})`;
 }

@@ -1,4 +1,6 @@
 /** One peer: how it is now, what happened to it, and why. */
+
+import { formatDurationTwoUnits } from '../../harness/base/util/format-time.ts';
 import { wrapText } from '../../harness/base/util/text.ts';
 import { keyOf, type Reader } from './choices.ts';
 import { listEvents } from './events.ts';
@@ -6,7 +8,7 @@ import type { Line } from './line.ts';
 import { peerName } from './peer-name.ts';
 import { strip } from './peer-table.ts';
 import type { PeerState, Snapshot } from './snapshot.ts';
-import { clock, span } from './words.ts';
+import { clock } from './words.ts';
 
 const MOST_EVENTS = 8;
 
@@ -31,15 +33,15 @@ function description(peer: PeerState, now: number): string {
   const [usual, , longest] = peer.past().gaps;
   const parts = [
     state === 'suspected'
-      ? `${peerName(peer)} is SUSPECTED, silent for ${span(silence)}.`
-      : `${peerName(peer)} is ${state === 'late' ? 'LATE' : 'on time'}: silent for ${span(silence)}, ${span(Math.max(0, left))} left.`,
+      ? `${peerName(peer)} is SUSPECTED, silent for ${formatDurationTwoUnits(silence)}.`
+      : `${peerName(peer)} is ${state === 'late' ? 'LATE' : 'on time'}: silent for ${formatDurationTwoUnits(silence)}, ${formatDurationTwoUnits(Math.max(0, left))} left.`,
     Number.isFinite(usual) &&
-      `The median gap between heartbeats is ${span(usual)}, and the longest was ${span(longest)}.`,
+      `The median gap between heartbeats is ${formatDurationTwoUnits(usual)}, and the longest was ${formatDurationTwoUnits(longest)}.`,
     lost > 0 && `Lost heartbeats: ${lost}.`,
     closest &&
       (closest.left > 0
-        ? `The closest call was at ${clock(closest.at, now)}, with ${span(closest.left)} left.`
-        : `At ${clock(closest.at, now)}, a heartbeat missed the timeout by ${span(-closest.left)}.`),
+        ? `The closest call was at ${clock(closest.at, now)}, with ${formatDurationTwoUnits(closest.left)} left.`
+        : `At ${clock(closest.at, now)}, a heartbeat missed the timeout by ${formatDurationTwoUnits(-closest.left)}.`),
     `Near misses: ${nearMisses}. False positives: ${falsePositives}.`,
   ];
   return parts.filter(Boolean).join(' ');

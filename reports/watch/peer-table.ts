@@ -1,6 +1,6 @@
 /** One row per peer, with as many columns as fit. */
 import type { Ms } from '../../harness/base/model.ts';
-import { formatDuration } from '../../harness/base/util/units.ts';
+import { formatDuration } from '../../harness/base/util/format-time.ts';
 import { left, name, right, widthOf } from './cells.ts';
 import { hadCloseCall, keyOf } from './choices.ts';
 import type { Line } from './line.ts';

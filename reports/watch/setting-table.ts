@@ -1,8 +1,10 @@
 /** What shorter and longer timeouts would have done with the same heartbeats, and what they think now. */
+
+import { formatDurationTwoUnits } from '../../harness/base/util/format-time.ts';
 import { escapeForScreen, left, right, widthOf } from './cells.ts';
 import type { Line } from './line.ts';
 import type { SettingState, Snapshot } from './snapshot.ts';
-import { clock, span } from './words.ts';
+import { clock } from './words.ts';
 
 const GAP = 3;
 const LEAST_NAMES = 8;
@@ -23,7 +25,7 @@ export function settingTable(snapshot: Snapshot, columns: number, rows: number):
     { text: `  ${line(first, heads, 'suspects')}`, tone: 'weak' },
     ...aroundToday(settings, rows - 1).map((setting): Line => {
       const { isToday, falsePositives, wait, suspects } = setting;
-      const cells = [String(falsePositives), wait === undefined ? '-' : span(wait)];
+      const cells = [String(falsePositives), wait === undefined ? '-' : formatDurationTwoUnits(wait)];
       const text = line(names[settings.indexOf(setting)]!, cells, suspects.join(', '));
       return { text: `${isToday ? '>' : ' '} ${text}`, tone: isToday ? 'strong' : undefined };
     }),

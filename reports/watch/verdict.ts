@@ -1,10 +1,11 @@
 /** The answer to «is a node about to be thrown out?», in words. */
 import type { Ms } from '../../harness/base/model.ts';
+import { formatDurationTwoUnits } from '../../harness/base/util/format-time.ts';
 import { widthOf } from './cells.ts';
 import type { Line } from './line.ts';
 import { peerName } from './peer-name.ts';
 import type { PeerState, Snapshot } from './snapshot.ts';
-import { clock, span } from './words.ts';
+import { clock } from './words.ts';
 
 /** Always two lines, so that the lines below never move. */
 export function verdict(snapshot: Snapshot, columns: number): readonly [Line, Line] {
@@ -20,7 +21,8 @@ export function verdict(snapshot: Snapshot, columns: number): readonly [Line, Li
       'LATE: ',
       late,
       columns,
-      ({ silence, left }) => `silent for ${span(silence)}${left > 0 ? `, suspected in ${span(left)}` : ''}`,
+      ({ silence, left }) =>
+        `silent for ${formatDurationTwoUnits(silence)}${left > 0 ? `, suspected in ${formatDurationTwoUnits(left)}` : ''}`,
     );
     lines.push({ text, tone: 'late' });
   }
@@ -38,7 +40,12 @@ function wrong(
   const together = suspected.filter(({ silence }) => Math.abs(silence - middle) < 5 * interval).length;
   if (count > 2 && together > count / 2)
     return `SUSPECTED: ${together} of ${count} at once. Check this host's network.`;
-  return listed('SUSPECTED: ', suspected, columns, ({ silence }) => `silent for ${span(silence)}`);
+  return listed(
+    'SUSPECTED: ',
+    suspected,
+    columns,
+    ({ silence }) => `silent for ${formatDurationTwoUnits(silence)}`,
+  );
 }
 
 /** As many as fit, and how many more there are. */
@@ -68,7 +75,7 @@ function calm({ peers, now }: Snapshot): string {
   const who = peerName(closest.peer);
   const what =
     closest.left > 0
-      ? `Closest call: ${who}, ${span(closest.left)} left`
-      : `Worst: ${who} missed the timeout by ${span(-closest.left)}`;
+      ? `Closest call: ${who}, ${formatDurationTwoUnits(closest.left)} left`
+      : `Worst: ${who} missed the timeout by ${formatDurationTwoUnits(-closest.left)}`;
   return `All peers are on time. ${what}, at ${clock(closest.at, now)}.`;
 }

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { span, stillSuspected } from './words.ts';
+import { formatDurationTwoUnits } from '../../harness/base/util/format-time.ts';
+import { stillSuspected } from './words.ts';
 
 test.each([
   [3140, '3.1 s'],
@@ -14,7 +15,7 @@ test.each([
   [7_199_000, '2 h'],
   [90_000_000, '1 d 1 h'],
 ])('%d ms are %s', (ms, text) => {
-  expect(span(ms)).toBe(text);
+  expect(formatDurationTwoUnits(ms)).toBe(text);
 });
 
 test('a peer that was dead before a restart still is, in one line', () => {

@@ -1,4 +1,6 @@
 /** The experiments of chapter 1. */
+
+import { formatSecondsOrMinutesInWords } from '../../../harness/base/util/format-time.ts';
 import {
   average,
   DRIFT,
@@ -6,7 +8,6 @@ import {
   drawNights,
   drawRequests,
   intervalPicture,
-  inWords,
   NIGHTS,
   nights,
   recordInterval,
@@ -15,7 +16,16 @@ import {
   WANTED,
 } from './1-heartbeats.ts';
 import { projectorOf } from './projector.ts';
-import { $, guess, latest, near, pictureIn, reveal, seconds, timeline } from './shared.ts';
+import {
+  $,
+  formatMeasuredSecondsNoBreak,
+  guess,
+  latest,
+  near,
+  pictureIn,
+  reveal,
+  timeline,
+} from './shared.ts';
 import { beep } from './sound.ts';
 
 near('requests', async () => {
@@ -34,7 +44,7 @@ near('requests', async () => {
     result.textContent = 'One night proves nothing. Here come a hundred typical ones.';
     const done = (): void => {
       if (Number(input.value) !== quiet) return;
-      result.textContent = `${isRight ? 'Right' : 'No'}: ${inWords(average(nights(quiet)))} on average. How many requests does it take for ten seconds? Move the slider.`;
+      result.textContent = `${isRight ? 'Right' : 'No'}: ${formatSecondsOrMinutesInWords(average(nights(quiet)))} on average. How many requests does it take for ten seconds? Move the slider.`;
     };
     projector.play({ from: 1, until: NIGHTS, speed: NIGHTS / 4000, draw, done });
   });
@@ -48,7 +58,7 @@ near('requests', async () => {
         : average(nights(perHour - Number(input.step))) > SOON
           ? `That is it: a customer every ten seconds, all night. And ${waits.filter((wait) => wait > SOON).length} of the ${NIGHTS} nights still take longer.`
           : 'That is enough. Would fewer requests do?';
-    result.textContent = `${perHour} requests an hour: ${inWords(average(waits))} on average. ${verdict}`;
+    result.textContent = `${perHour} requests an hour: ${formatSecondsOrMinutesInWords(average(waits))} on average. ${verdict}`;
   });
   paint((width) => drawRequests(quiet, width, false));
 });
@@ -66,12 +76,12 @@ near('interval', async () => {
     const crash = picture.down[0]!.from;
     const took =
       (picture.suspected.find(({ until }) => until > crash)?.from ?? Number.POSITIVE_INFINITY) - crash;
-    $('#interval output').textContent = seconds(interval);
+    $('#interval output').textContent = formatMeasuredSecondsNoBreak(interval);
     const messages = Math.round(3_600_000 / interval).toLocaleString('en');
     const verdict =
       took > WANTED ? 'Too late.' : interval < longest ? 'Can you send less often?' : 'That is it.';
     $('#interval .result').textContent =
-      `Detected after ${Number.isFinite(took) ? seconds(took) : 'more than 15 s'}, with ${messages} messages an hour. ${verdict}`;
+      `Detected after ${Number.isFinite(took) ? formatMeasuredSecondsNoBreak(took) : 'more than 15 s'}, with ${messages} messages an hour. ${verdict}`;
     input.setAttribute('aria-valuetext', `${interval / 1000} seconds`);
     paint((width) =>
       timeline({

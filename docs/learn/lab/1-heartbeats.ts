@@ -2,6 +2,10 @@
 
 import { sum } from '../../../harness/base/stats/arrays.ts';
 import {
+  formatMeasuredSecondsNoBreak,
+  formatSecondsOrMinutesInWords,
+} from '../../../harness/base/util/format-time.ts';
+import {
   firstPhase,
   plan,
   type Recording,
@@ -17,7 +21,6 @@ import {
   rows,
   type Span,
   type Stills,
-  seconds,
   ticksOf,
   timeline,
   type Values,
@@ -88,9 +91,6 @@ export const nights = (perHour: number): number[] =>
 
 export const average = (waits: readonly number[]): number => sum(waits) / waits.length;
 
-export const inWords = (ms: number): string =>
-  ms < MINUTE ? `${Number((ms / 1000).toFixed(1))} seconds` : `${Number((ms / MINUTE).toFixed(1))} minutes`;
-
 /** Each mark is several times the one before it, so that seconds and an hour both fit. */
 const WAITS = { '1 s': 1000, '10 s': SOON, '1 min': MINUTE, '10 min': 10 * MINUTE, '1 hour': 60 * MINUTE };
 
@@ -110,7 +110,7 @@ export function drawNights(perHour: number, count: number, width: number): strin
     return circle('dot', [pile * size, floor + size / 2 - size * piles.get(pile)!], 0.4 * size);
   });
   const mean = average(waits);
-  const name = `average: ${inWords(mean)}`;
+  const name = `average: ${formatSecondsOrMinutesInWords(mean)}`;
   return picture(width, floor + 20, `${waits.length} nights, ${name}`, [
     text('tick', [0, 12], `Time until detection, one dot per night (${waits.length})`),
     ...Object.entries(WAITS).flatMap(([mark, ms]) => [
@@ -242,8 +242,8 @@ export const values: Values = {
   'soon-rate': async () => String(HOUR.until / SOON),
   'soon-longer': async () => String(nights(HOUR.until / SOON).filter((wait) => wait > SOON).length),
   'longest-ms': async () => String(await longestInterval()),
-  longest: async () => seconds(await longestInterval()),
-  'longest-took': async () => seconds(await noticedAfter(await longestInterval())),
+  longest: async () => formatMeasuredSecondsNoBreak(await longestInterval()),
+  'longest-took': async () => formatMeasuredSecondsNoBreak(await noticedAfter(await longestInterval())),
   'longest-count': async () => count(Math.round((60 * MINUTE) / (await longestInterval()))),
   sent: async () => count(sentInAnHour(40)),
   behind: async () => String(1000 / 40),

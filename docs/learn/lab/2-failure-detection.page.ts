@@ -21,6 +21,7 @@ import {
 import {
   $,
   type Curve,
+  formatMeasuredSecondsNoBreak,
   isCalm,
   LANES,
   later,
@@ -35,7 +36,6 @@ import {
   type Recording,
   reveal,
   rows,
-  seconds,
   settingFor,
   timeAxis,
   timeline,
@@ -240,7 +240,7 @@ near('alarms', async () => {
     const crash =
       took === undefined
         ? 'the crash is not detected in time'
-        : `the crash goes undetected for ${seconds(took)}`;
+        : `the crash goes undetected for ${formatMeasuredSecondsNoBreak(took)}`;
     $('#alarms .result').textContent =
       `${alarms === 0 ? 'No false positive' : pluralize(alarms, 'false positive')}, ${crash}. ${alarms > 0 ? '' : value > least ? 'Can you go lower?' : 'Right: that is the shortest.'}`;
     if (touched && best <= least) reveal('alarms');
@@ -268,7 +268,7 @@ near('luck', async () => {
     most = Math.max(most, took);
     $('#luck output').textContent = `at ${((crash - LUCK.from) / 1000).toFixed(2)} s`;
     $('#luck .result').textContent =
-      `Detected after ${seconds(took)}.${most - least > 10 ? ` So far between ${seconds(least)} and ${seconds(most)}.` : ''}`;
+      `Detected after ${formatMeasuredSecondsNoBreak(took)}.${most - least > 10 ? ` So far between ${formatMeasuredSecondsNoBreak(least)} and ${formatMeasuredSecondsNoBreak(most)}.` : ''}`;
     draw();
     if (least < 2300 && most > 3100) reveal('luck');
   });

@@ -10,7 +10,7 @@ import {
   type TroubleName,
   tryOut,
 } from './3-build-it.ts';
-import { $, choice, guess, latest, near, pictureIn, reveal, seconds } from './shared.ts';
+import { $, choice, formatMeasuredSecondsNoBreak, guess, latest, near, pictureIn, reveal } from './shared.ts';
 
 near('troubles', async () => {
   const stage = $('#troubles .stage');
@@ -72,7 +72,7 @@ near('memory', async () => {
     const { took, alarms } = remembers(recording, gaps);
     const often = alarms >= 10 ? Math.round(alarms) : Number(alarms.toFixed(1));
     $('#memory .result').textContent =
-      `With ${gaps} gaps, the crash is detected after ${Number.isFinite(took) ? seconds(took) : 'more than 20 s'}. On a normal day: ${often} false positives an hour.`;
+      `With ${gaps} gaps, the crash is detected after ${Number.isFinite(took) ? formatMeasuredSecondsNoBreak(took) : 'more than 20 s'}. On a normal day: ${often} false positives an hour.`;
     paint((width) => drawMemory(recording, gaps, width));
   };
   guess('memory', (isRight, said) => {

@@ -1,4 +1,6 @@
 /** The experiments of chapter 3 without their page: a detector as most people write it first, and what breaks it. */
+
+import { formatMeasuredSecondsNoBreak } from '../../../harness/base/util/format-time.ts';
 import {
   firstPhase,
   judge,
@@ -7,7 +9,7 @@ import {
   record,
   type ScenarioInput,
 } from '../../../harness/run/lab.ts';
-import { opinionBlocks, type Row, rows, type Span, type Stills, seconds, type Values } from './draw.ts';
+import { opinionBlocks, type Row, rows, type Span, type Stills, type Values } from './draw.ts';
 
 export const WINDOW: Span = { from: 20_000, until: 60_000 };
 const LIFE = WINDOW.until - WINDOW.from;
@@ -273,7 +275,7 @@ export const stills: Stills = {
 
 const took = async (window: number): Promise<string> => {
   const { took: ms } = remembers(await recordMemory(), window);
-  return Number.isFinite(ms) ? seconds(ms) : 'more than 20\u00a0s';
+  return Number.isFinite(ms) ? formatMeasuredSecondsNoBreak(ms) : 'more than 20\u00a0s';
 };
 const alarms = async (window: number): Promise<string> =>
   String(Math.round(remembers(await recordMemory(), window).alarms));

@@ -1,4 +1,6 @@
 /** The picture that explains φ in chapter 4: the gaps of two networks, and where the detector `phi` reaches 1, 2 and 3. */
+
+import { formatMeasuredSecondsNoBreak } from '../../../harness/base/util/format-time.ts';
 import {
   beats,
   type Ms,
@@ -7,7 +9,6 @@ import {
   record,
   type ScenarioInput,
 } from '../../../harness/run/lab.ts';
-import { seconds } from './draw.ts';
 
 /** How much their delays vary. */
 const NETWORKS = { calm: 0.04, rough: 0.11 } as const;
@@ -30,7 +31,7 @@ function silenceFor(recording: Recording, threshold: number): Ms {
 }
 
 export const phiPatience = async (network: Network): Promise<string> =>
-  seconds(silenceFor(await recordHour(network), 3));
+  formatMeasuredSecondsNoBreak(silenceFor(await recordHour(network), 3));
 
 const FRAME = { until: 2400, step: 40, lane: 124, bars: 64 } as const;
 

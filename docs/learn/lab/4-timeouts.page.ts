@@ -11,7 +11,18 @@ import {
   timeoutAt,
   tries,
 } from './4-timeouts.ts';
-import { $, choice, guess, type Losses, latest, near, onDrag, pictureIn, reveal, seconds } from './shared.ts';
+import {
+  $,
+  choice,
+  formatMeasuredSecondsNoBreak,
+  guess,
+  type Losses,
+  latest,
+  near,
+  onDrag,
+  pictureIn,
+  reveal,
+} from './shared.ts';
 
 near('gaps', async () => {
   const stage = $('#gaps .stage');
@@ -23,7 +34,7 @@ near('gaps', async () => {
   const draw = (): void => {
     const timeout = Number(input.value);
     const alarms = longerThan(gaps, timeout);
-    $('#gaps output').textContent = seconds(timeout);
+    $('#gaps output').textContent = formatMeasuredSecondsNoBreak(timeout);
     input.setAttribute('aria-valuetext', `${timeout / 1000} seconds, ${alarms} false positives`);
     $('#gaps .result').textContent =
       `${pluralize(alarms, 'false positive')} a day.${alarms > 1 ? '' : timeout > least ? ' Can you go lower?' : ' Right: that is the shortest.'}`;

@@ -1,6 +1,7 @@
 /** The experiments of chapter 4 without their page. */
 
 import { upperBound } from '../../../harness/base/stats/arrays.ts';
+import { formatMeasuredSecondsNoBreak } from '../../../harness/base/util/format-time.ts';
 import {
   beats,
   type Ms,
@@ -11,16 +12,7 @@ import {
   type ScenarioInput,
 } from '../../../harness/run/lab.ts';
 import { drawPhi, phiPatience } from './4-phi.ts';
-import {
-  type Losses,
-  type Row,
-  rows,
-  type Span,
-  type Stills,
-  seconds,
-  ticksOf,
-  type Values,
-} from './draw.ts';
+import { type Losses, type Row, rows, type Span, type Stills, ticksOf, type Values } from './draw.ts';
 
 const n = (value: number): string => value.toFixed(1);
 
@@ -288,16 +280,16 @@ export const stills: Stills = {
 const perMille = (value: number): string => (value < 9.5 ? value.toFixed(1) : String(Math.round(value)));
 
 export const values: Values = {
-  shortest: async () => seconds(shortestFor(await dayOfGaps())),
+  shortest: async () => formatMeasuredSecondsNoBreak(shortestFor(await dayOfGaps())),
   'shortest-ms': async () => String(shortestFor(await dayOfGaps())),
-  longest: async () => seconds((await dayOfGaps()).at(-1)!),
+  longest: async () => formatMeasuredSecondsNoBreak((await dayOfGaps()).at(-1)!),
   'alone-one': async () => perMille(tries('alone').one),
   'alone-three': async () => perMille(tries('alone').three),
   'groups-one': async () => perMille(tries('groups').one),
   'groups-three': async () => perMille(tries('groups').three),
   'phi-calm': () => phiPatience('calm'),
   'phi-rough': () => phiPatience('rough'),
-  'after-fixed': async () => seconds(patienceAfter(await recordChange(300), 'fixed')),
-  'after-chen': async () => seconds(patienceAfter(await recordChange(300), 'chen')),
-  'after-phi': async () => seconds(patienceAfter(await recordChange(300), 'phi')),
+  'after-fixed': async () => formatMeasuredSecondsNoBreak(patienceAfter(await recordChange(300), 'fixed')),
+  'after-chen': async () => formatMeasuredSecondsNoBreak(patienceAfter(await recordChange(300), 'chen')),
+  'after-phi': async () => formatMeasuredSecondsNoBreak(patienceAfter(await recordChange(300), 'phi')),
 };

@@ -17,7 +17,17 @@ import {
   type Try,
 } from './5-frequency.ts';
 import { projectorOf } from './projector.ts';
-import { $, choice, guess, type Losses, latest, near, pictureIn, reveal, seconds } from './shared.ts';
+import {
+  $,
+  choice,
+  formatMeasuredSecondsNoBreak,
+  guess,
+  type Losses,
+  latest,
+  near,
+  pictureIn,
+  reveal,
+} from './shared.ts';
 
 function verdictOf({ interval, losses, alarms }: Try): string {
   if (alarms < GOAL) return 'Yes, that is fewer than three. Now let them get lost in bursts.';
@@ -39,7 +49,7 @@ near('speed', async () => {
   const paint = pictureIn(stage);
   const draw = latest(async (isOld) => {
     const interval = Number(input.value);
-    $('#speed output').textContent = seconds(interval);
+    $('#speed output').textContent = formatMeasuredSecondsNoBreak(interval);
     input.setAttribute('aria-valuetext', `${interval / 1000} seconds`);
     const recording = await recordSpeed(interval, losses);
     if (isOld()) return;

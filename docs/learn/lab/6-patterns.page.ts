@@ -1,4 +1,6 @@
 /** The experiments of chapter 6. Their simulator is in patterns.js, which loads with the first of them. */
+
+import { formatMeasuredSecondsNoBreak } from '../../../harness/base/util/format-time.ts';
 import {
   CRASHED,
   drawLane,
@@ -13,7 +15,6 @@ import {
 } from './6-race.ts';
 import { cutBy, drawShop, firstServers, outcomeOf, SERVERS, type Shop, STORY, sidesOf } from './6-split.ts';
 import { QUIET } from './cluster.ts';
-import { seconds } from './draw.ts';
 import type { PatternName } from './patterns.ts';
 import { projectorOf } from './projector.ts';
 import { $, choice, later, latest, loadScript, near, onDrag, pictureIn, reveal } from './ui.ts';
@@ -46,7 +47,7 @@ near('crash', async () => {
       lanes[i]!.classList.toggle('through', at >= runner.finish);
     });
     time.value = String(at);
-    $('#crash .time-out').textContent = at < 0 ? '' : seconds(at);
+    $('#crash .time-out').textContent = at < 0 ? '' : formatMeasuredSecondsNoBreak(at);
     paint((width) => drawTracks(runners, at, width, chosen));
   };
   const start = async (isOld: () => boolean): Promise<void> => {

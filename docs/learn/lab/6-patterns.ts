@@ -1,8 +1,10 @@
 /** Pictures and numbers of chapter 6. */
+
+import { formatMeasuredSecondsNoBreak } from '../../../harness/base/util/format-time.ts';
 import { CRASHED, drawRace, NAMES, type Runner, runnerOf } from './6-race.ts';
 import { drawShop, firstServers, SERVERS, STORY, sidesOf } from './6-split.ts';
 import { drawServer, places } from './cluster.ts';
-import { type Stills, seconds, type Values } from './draw.ts';
+import type { Stills, Values } from './draw.ts';
 import { film, type Message, type PatternName } from './patterns.ts';
 import { between, line, path, picture, point } from './svg.ts';
 
@@ -106,8 +108,9 @@ export const stills: Stills = {
 
 const figures = async (name: PatternName, nodes: number): Promise<string> => {
   const { knew, finish, film: made } = await runner(name, nodes);
-  const first = seconds(Math.min(...knew.values()));
-  const known = knew.size === 1 ? `${first}, by one` : `${first}, by all after ${seconds(finish)}`;
+  const first = formatMeasuredSecondsNoBreak(Math.min(...knew.values()));
+  const known =
+    knew.size === 1 ? `${first}, by one` : `${first}, by all after ${formatMeasuredSecondsNoBreak(finish)}`;
   return `${known}; ${Math.round(made.bytes).toLocaleString('en')} B/s`;
 };
 
@@ -115,6 +118,6 @@ export const values: Values = {
   ...Object.fromEntries(
     NAMES.flatMap((name) => [10, 40].map((nodes) => [`${name}-${nodes}`, () => figures(name, nodes)])),
   ),
-  'rumour-some': async () => seconds((await rumour())[3]!.at),
-  'rumour-all': async () => seconds((await rumour()).at(-1)!.at),
+  'rumour-some': async () => formatMeasuredSecondsNoBreak((await rumour())[3]!.at),
+  'rumour-all': async () => formatMeasuredSecondsNoBreak((await rumour()).at(-1)!.at),
 };

@@ -1,6 +1,7 @@
 /** Five clusters lose the same server at the same moment: who knows when, and what it costs. */
+
+import { formatMeasuredSecondsNoBreak } from '../../../harness/base/util/format-time.ts';
 import { drawServer, drawTraffic, PATTERNS, places } from './cluster.ts';
-import { seconds } from './draw.ts';
 import type { Film, PatternName } from './patterns.ts';
 import { box, line, moved, type Place, path, picture, point, text } from './svg.ts';
 
@@ -32,7 +33,9 @@ export const ranking = (runners: readonly Runner[]): Runner[] =>
 
 /** From 0. Those whose times read the same share a place. */
 const rankOf = ({ finish }: Runner, all: readonly Runner[]): number =>
-  ranking(all).findIndex((one) => seconds(one.finish) === seconds(finish));
+  ranking(all).findIndex(
+    (one) => formatMeasuredSecondsNoBreak(one.finish) === formatMeasuredSecondsNoBreak(finish),
+  );
 
 const STEP = 5000;
 /** The race is over at the first mark of the axis after the last news. */
@@ -61,7 +64,7 @@ export function verdictOf(runners: readonly Runner[], bet: PatternName | undefin
   const times = Math.round(bytes / cheapest.film.bytes);
   return [
     bet && (isWon ? 'You won your bet.' : 'You lost your bet.'),
-    `The winner is “${PATTERNS[winner.name]}”: every server knows after ${seconds(winner.finish)}.`,
+    `The winner is “${PATTERNS[winner.name]}”: every server knows after ${formatMeasuredSecondsNoBreak(winner.finish)}.`,
     times > 1 &&
       `It sends ${times} times as much as “${PATTERNS[cheapest.name]}”, where only ${cheapest.knew.size} of ${nodes - 1} ever finds out.`,
     winner.crashed === 0 &&
@@ -125,7 +128,9 @@ function trackParts(runners: readonly Runner[], at: number, width: number, mine?
     const tip = point([x(now), y(known.length)]);
     const isMine = runner.name === mine;
     const result =
-      at >= runner.finish ? `all after ${seconds(runner.finish)}` : standing(runner, runners, at);
+      at >= runner.finish
+        ? `all after ${formatMeasuredSecondsNoBreak(runner.finish)}`
+        : standing(runner, runners, at);
     parts.push(
       box('course', [0, floor - 22], wide, 22, 0),
       path(isMine ? 'news mine' : 'news', `M0 ${floor}${steps.join('')}L${tip}V${floor}z`),

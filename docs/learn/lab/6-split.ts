@@ -4,9 +4,9 @@
  */
 
 import { sumBy } from '../../../harness/base/stats/arrays.ts';
+import { formatMeasuredSecondsNoBreak } from '../../../harness/base/util/format-time.ts';
 import { pluralize } from '../../../harness/base/util/text.ts';
 import { drawServer, drawTraffic, placeOf, places } from './cluster.ts';
-import { seconds } from './draw.ts';
 import type { Film, Message } from './patterns.ts';
 import { between, box, line, moved, type Place, path, picture, text } from './svg.ts';
 
@@ -159,7 +159,7 @@ export function drawShop({ film, sides, stroke }: Shop, at: number, width: numbe
   const stock = ['1 ticket left', '1 ticket, sold once', '1 ticket, sold twice'][sold]!;
   const parts = [
     text(sold > 1 ? 'large bad' : 'large', [0, 20], stock),
-    cut ? text('soft', [width, 20], `${seconds(at)} after the cut`, 'end') : '',
+    cut ? text('soft', [width, 20], `${formatMeasuredSecondsNoBreak(at)} after the cut`, 'end') : '',
     drawTraffic(film, at, where, reach),
   ];
   if (cut) parts.push(line('cut', ...cut));

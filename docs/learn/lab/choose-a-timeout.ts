@@ -1,4 +1,6 @@
 /** The rule of chapter 2 as a calculator, without its page. */
+
+import { formatDurationExactNoBreak } from '../../../harness/base/util/format-time.ts';
 import type { Stills, Values } from './draw.ts';
 
 export interface Heartbeats {
@@ -18,13 +20,11 @@ const littleOf = (interval: number): number => Math.ceil(interval / 10);
 export const timeoutFor = ({ interval, spread, losses }: Heartbeats): number =>
   (losses + 1) * interval + spread + littleOf(interval);
 
-const long = (ms: number): string => (ms < 1000 ? `${ms}\u00a0ms` : `${ms / 1000}\u00a0s`);
-
 export function adviceFor(given: Heartbeats): string {
   const { interval, spread, losses } = given;
-  const timeout = long(timeoutFor(given));
+  const timeout = formatDurationExactNoBreak(timeoutFor(given));
   const survived = ['Late heartbeats cause', 'One lost heartbeat causes'][losses];
-  return `<strong>Wait ${timeout}</strong> <b>= ${losses + 1} × ${long(interval)} + ${long(spread)} + ${long(littleOf(interval))}</b><br>${survived ?? `${losses} lost heartbeats in a row cause`} no false positive. The worst-case detection time is ${timeout} plus the network delay.`;
+  return `<strong>Wait ${timeout}</strong> <b>= ${losses + 1} × ${formatDurationExactNoBreak(interval)} + ${formatDurationExactNoBreak(spread)} + ${formatDurationExactNoBreak(littleOf(interval))}</b><br>${survived ?? `${losses} lost heartbeats in a row cause`} no false positive. The worst-case detection time is ${timeout} plus the network delay.`;
 }
 
 /** That longest silence, and the timeout below it. */

@@ -1,5 +1,7 @@
 /** Detectors as pages show them: their setting in words, and what they think of a recording. */
-import { beats, exactDuration, type Judgement, judge, type Recording } from '../../../harness/run/lab.ts';
+
+import { formatDurationExact, formatSecondsNoBreak } from '../../../harness/base/util/format-time.ts';
+import { beats, type Judgement, judge, type Recording } from '../../../harness/run/lab.ts';
 import { type Curve, opinionBlocks, type Span, type Story } from './draw.ts';
 
 export type DetectorName = 'fixed' | 'phi' | 'chen';
@@ -35,7 +37,6 @@ const rounded = (value: number): string =>
     maximumSignificantDigits: 2,
     ...(value >= 1e6 && { notation: 'compact', compactDisplay: 'long' }),
   }).format(value);
-const inSeconds = (value: number): string => `${Number((value / 1000).toFixed(2))}\u00a0s`;
 
 export const KINDS: Readonly<Record<DetectorName, DetectorText>> = {
   fixed: {
@@ -47,9 +48,9 @@ export const KINDS: Readonly<Record<DetectorName, DetectorText>> = {
     step: 50,
     usual: 2500,
     grid: lengths,
-    text: inSeconds,
-    written: exactDuration,
-    rule: (value) => `Suspects the server after ${inSeconds(value)} without a heartbeat.`,
+    text: formatSecondsNoBreak,
+    written: formatDurationExact,
+    rule: (value) => `Suspects the server after ${formatSecondsNoBreak(value)} without a heartbeat.`,
   },
   chen: {
     title: 'Chen',
@@ -60,9 +61,10 @@ export const KINDS: Readonly<Record<DetectorName, DetectorText>> = {
     step: 50,
     usual: 1500,
     grid: lengths.map((ms) => ms - 1000),
-    text: inSeconds,
-    written: exactDuration,
-    rule: (value) => `Estimates when the next heartbeat will arrive, and waits ${inSeconds(value)} longer.`,
+    text: formatSecondsNoBreak,
+    written: formatDurationExact,
+    rule: (value) =>
+      `Estimates when the next heartbeat will arrive, and waits ${formatSecondsNoBreak(value)} longer.`,
   },
   phi: {
     title: 'φ accrual',
@@ -86,7 +88,7 @@ export const paramsOf = ({ detector, value }: Setting): Record<string, unknown> 
       ? value
       : detector === 'phi'
         ? Number(value.toFixed(1))
-        : exactDuration(value),
+        : formatDurationExact(value),
 });
 
 export interface Picture extends Omit<Story, 'width' | 'label'> {

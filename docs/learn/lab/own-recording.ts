@@ -1,6 +1,11 @@
 /** A reader's own recording on the playground: what the three detectors would have thought of it. */
+
+import {
+  formatMeasuredSecondsNoBreak,
+  formatMinutesOrHoursInWords,
+} from '../../../harness/base/util/format-time.ts';
 import { type DetectorName, KINDS, type Setting } from './detectors.ts';
-import { opinionBlocks, type Row, rows, type Span, seconds } from './draw.ts';
+import { opinionBlocks, type Row, rows, type Span } from './draw.ts';
 import type { OwnRecording } from './recording.ts';
 import { $, loadScript, pictureIn } from './ui.ts';
 
@@ -16,9 +21,6 @@ function paramsFor({ detector, value }: Setting, interval: number): Record<strin
   const { param } = KINDS[detector];
   return { [param]: detector === 'phi' ? value : `${(value * interval) / 1000}ms` };
 }
-
-const hours = (ms: number): string =>
-  ms < 7_200_000 ? `${Math.round(ms / 60_000)} minutes` : `${Math.round(ms / 3_600_000)} hours`;
 
 /** Shows the recording with the setting of the playground, and the usual ones of the other detectors. */
 export function showOwn(setting: Setting): void {
@@ -37,7 +39,7 @@ export function showOwn(setting: Setting): void {
   const inPicture = ({ from, until }: Span): boolean => until > shown.from && from < shown.until;
   const length = fresh.at.at(-1)! - fresh.at[0]!;
   const many = senders > 1 ? `${link.from}, which had the longest gap of ${senders} senders` : link.from;
-  result.textContent = `${name}: ${fresh.at.length.toLocaleString('en')} heartbeats in ${hours(length)} from ${many}. The picture shows the longest gap, ${seconds(silence.until - silence.from)}.`;
+  result.textContent = `${name}: ${fresh.at.length.toLocaleString('en')} heartbeats in ${formatMinutesOrHoursInWords(length)} from ${many}. The picture shows the longest gap, ${formatMeasuredSecondsNoBreak(silence.until - silence.from)}.`;
   const lines: Row[] = [
     {
       name: link.from.slice(0, 12),
@@ -47,7 +49,7 @@ export function showOwn(setting: Setting): void {
       name: KINDS[one.detector].title,
       strong: one.detector === setting.detector,
       blocks: opinionBlocks(alarms.filter(inPicture), [], shown.until),
-      note: `${alarms.length.toLocaleString('en')} false, ${seconds(noticed)}`,
+      note: `${alarms.length.toLocaleString('en')} false, ${formatMeasuredSecondsNoBreak(noticed)}`,
     })),
   ];
   paint((width) =>

@@ -1,12 +1,7 @@
 /** The playground without its page: what the reader can set, the scenario that it means, and the command that repeats it. */
-import {
-  exactDuration,
-  firstPhase,
-  plan,
-  type Recording,
-  record,
-  type ScenarioInput,
-} from '../../../harness/run/lab.ts';
+
+import { formatDurationExact } from '../../../harness/base/util/format-time.ts';
+import { firstPhase, plan, type Recording, record, type ScenarioInput } from '../../../harness/run/lab.ts';
 import { KINDS, pictureOf, type Setting } from './detectors.ts';
 import { type Span, type Stills, timeline } from './draw.ts';
 
@@ -47,29 +42,43 @@ export function scenarioOf({ jitter, loss, pause, cut, crash }: Settings): Scena
   const alive = Number.isNaN(crash) ? Number.POSITIVE_INFINITY : crash;
   return {
     topology: { shape: 'star', senders: 1 },
-    heartbeat: { interval: exactDuration(INTERVAL) },
-    warmup: exactDuration(WARMUP),
+    heartbeat: { interval: formatDurationExact(INTERVAL) },
+    warmup: formatDurationExact(WARMUP),
     background: [
       {
         fault: 'latency',
-        delay: exactDuration(100 + jitter),
-        ...(jitter > 0 && { jitter: exactDuration(jitter) }),
+        delay: formatDurationExact(100 + jitter),
+        ...(jitter > 0 && { jitter: formatDurationExact(jitter) }),
       },
       ...(loss > 0 ? [{ fault: 'loss' as const, rate: `${loss}%` }] : []),
     ],
     phases: [
       {
         name: 'picture',
-        for: exactDuration(LENGTH),
+        for: formatDurationExact(LENGTH),
         faults: [
           ...(pause > 0 && PAUSED + pause < alive
-            ? [{ fault: 'pause' as const, node, at: exactDuration(PAUSED), for: exactDuration(pause) }]
+            ? [
+                {
+                  fault: 'pause' as const,
+                  node,
+                  at: formatDurationExact(PAUSED),
+                  for: formatDurationExact(pause),
+                },
+              ]
             : []),
           ...(cut > 0
-            ? [{ fault: 'partition' as const, from: node, at: exactDuration(CUT), for: exactDuration(cut) }]
+            ? [
+                {
+                  fault: 'partition' as const,
+                  from: node,
+                  at: formatDurationExact(CUT),
+                  for: formatDurationExact(cut),
+                },
+              ]
             : []),
           ...(alive < Number.POSITIVE_INFINITY
-            ? [{ fault: 'crash' as const, node, at: exactDuration(crash), exact: true }]
+            ? [{ fault: 'crash' as const, node, at: formatDurationExact(crash), exact: true }]
             : []),
         ],
       },
@@ -83,10 +92,17 @@ export function scenarioOf({ jitter, loss, pause, cut, crash }: Settings): Scena
         for: '1h',
         faults: [
           ...(pause > 0
-            ? [{ fault: 'pause' as const, node, every: { mean: '30s' }, for: exactDuration(pause) }]
+            ? [{ fault: 'pause' as const, node, every: { mean: '30s' }, for: formatDurationExact(pause) }]
             : []),
           ...(cut > 0
-            ? [{ fault: 'partition' as const, from: node, every: { mean: '2m' }, for: exactDuration(cut) }]
+            ? [
+                {
+                  fault: 'partition' as const,
+                  from: node,
+                  every: { mean: '2m' },
+                  for: formatDurationExact(cut),
+                },
+              ]
             : []),
         ],
       },

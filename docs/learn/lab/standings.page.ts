@@ -1,5 +1,6 @@
 /** The standings: choose a network, a speed, a detector and a system. */
 
+import { formatDurationCoarseNoBreak } from '../../../harness/base/util/format-time.ts';
 import { nounForCount, pluralize } from '../../../harness/base/util/text.ts';
 import {
   commandsFor,
@@ -12,7 +13,7 @@ import { chart, chartHeight, stairs } from './standings/chart.ts';
 import { networks, titles } from './standings/names.ts';
 import { Board, type Shown } from './standings/ranks.ts';
 import { excess, matrix, panels, stats, systemsTable } from './standings/tables.ts';
-import { amount, time } from './standings/words.ts';
+import { amount } from './standings/words.ts';
 import { $, onWidth } from './ui.ts';
 
 const board = new Board(JSON.parse($('#data').textContent!) as Standings);
@@ -66,7 +67,7 @@ function said(): Said | undefined {
       point,
       days: about.days,
       more: isSlow
-        ? `On the same heartbeats, a fixed timeout was as reliable, with a p99 detection time of ${time(result.plain!)}.`
+        ? `On the same heartbeats, a fixed timeout was as reliable, with a p99 detection time of ${formatDurationCoarseNoBreak(result.plain!)}.`
         : 'On the same heartbeats, a fixed timeout is no better.',
       commands: commandsFor(board.data, result, result.points[0]!),
     };
@@ -88,7 +89,7 @@ function sentence({ point, days: length, more }: Said): string {
   const { count, perDay, low, high, p50, p99 } = point;
   const alarms = `${count.toLocaleString('en')} ${nounForCount(count, 'false positive')} in ${pluralize(length, 'day')}`;
   const range = `95% CI ${amount(low)} to ${Number.isFinite(high) ? amount(high) : '∞'}`;
-  return `${alarms}: ${amount(perDay)} per day (${range}). Detection time: p50 ${time(p50)}, p99 ${time(p99)}. ${more}`;
+  return `${alarms}: ${amount(perDay)} per day (${range}). Detection time: p50 ${formatDurationCoarseNoBreak(p50)}, p99 ${formatDurationCoarseNoBreak(p99)}. ${more}`;
 }
 
 /** Replaces a table, and keeps the focus on the same button. */

@@ -2,7 +2,8 @@
 import * as z from 'zod';
 import type { Ms } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { exactDuration, HOUR } from '../../base/util/units.ts';
+import { formatDurationExact } from '../../base/util/format-time.ts';
+import { HOUR } from '../../base/util/units.ts';
 import { compareSides } from '../../judge/compare/compare.ts';
 import { type CompareResult, type Margins, type Side, sideOf } from '../../judge/compare/result.ts';
 import { plainTitle } from '../../judge/compare/scenario-matching.ts';
@@ -155,7 +156,7 @@ async function measured(
     seed,
     trials,
     interval: interval ? formatIntervals(interval) : baseline && intervalsOf(baseline, chosen),
-    observe: observed && exactDuration(observed),
+    observe: observed && formatDurationExact(observed),
   });
   return runVersion(
     side,

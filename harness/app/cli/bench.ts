@@ -1,5 +1,6 @@
 import { Command, InvalidArgumentError, Option } from '@commander-js/extra-typings';
-import { formatDuration, parseDuration } from '../../base/util/units.ts';
+import { formatDuration } from '../../base/util/format-time.ts';
+import { parseDuration } from '../../base/util/units.ts';
 import { SEED } from '../../judge/candidates/bench/measure.ts';
 import { wholeNumber } from './options.ts';
 import type { Terminal } from './terminal.ts';

@@ -1,8 +1,9 @@
 /** `flatline cliff`: how long a pause or a delay must be until a setting takes a live node for dead. */
 import { Argument, Command, Option } from '@commander-js/extra-typings';
 import type { Ms } from '../../base/model.ts';
+import { formatDuration } from '../../base/util/format-time.ts';
 import { pluralize } from '../../base/util/text.ts';
-import { formatDuration, formatPercent } from '../../base/util/units.ts';
+import { formatPercent } from '../../base/util/units.ts';
 import type { TippingPoint } from '../api/cliff.ts';
 import { runOptions } from '../config/run-options.ts';
 import { duration, wholeNumber } from './options.ts';

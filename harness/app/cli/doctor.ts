@@ -1,8 +1,8 @@
 import { Command } from '@commander-js/extra-typings';
 import { EXIT, FlatlineError } from '../../base/util/errors.ts';
+import { formatRoundedMilliseconds } from '../../base/util/format-time.ts';
 import { machine, version } from '../../base/util/host.ts';
 import { printable } from '../../base/util/text.ts';
-import { round } from '../../base/util/units.ts';
 import type { Examination, Spread } from '../../run/cluster/live/self-test.ts';
 import type { Toxiproxies } from '../../run/cluster/live/toxiproxy/install.ts';
 import { type CheckedItem, checklist } from './checklist.ts';
@@ -123,13 +123,13 @@ function report(
   return [
     checklist(items),
     '',
-    `Detection times are accurate to about ±${round(errorMs)} ms on this machine right now.`,
-    `Use heartbeat intervals of ${round(shortestInterval)} ms or more, so that this error stays below 10% of the interval.`,
+    `Detection times are accurate to about ±${formatRoundedMilliseconds(errorMs)} on this machine right now.`,
+    `Use heartbeat intervals of ${formatRoundedMilliseconds(shortestInterval)} or more, so that this error stays below 10% of the interval.`,
   ].join('\n');
 }
 
 function show({ p50, p99, max }: Spread): string {
-  return `p50 ${round(p50)} ms, p99 ${round(p99)} ms, max ${round(max)} ms`;
+  return `p50 ${formatRoundedMilliseconds(p50)}, p99 ${formatRoundedMilliseconds(p99)}, max ${formatRoundedMilliseconds(max)}`;
 }
 
 /** Timer lateness and transit both enter a measured detection time. */

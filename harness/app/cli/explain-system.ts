@@ -1,8 +1,8 @@
 /** What `flatline explain` says about a real system. */
 import { detectors } from '../../../detectors/index.ts';
+import { formatDuration, formatDurationExact } from '../../base/util/format-time.ts';
 import { OPEN_PORT } from '../../base/util/host.ts';
 import { shellQuoted, wrapText } from '../../base/util/text.ts';
-import { exactDuration, formatDuration } from '../../base/util/units.ts';
 import { defaultsOf, type System, type Values } from '../../catalogue/systems/define.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 import { findSystem } from '../../catalogue/systems/load.ts';
@@ -123,7 +123,7 @@ function examplesOf({ name, example, file, recording, program }: ReturnType<type
   return [
     ...start,
     `  flatline run crash -d ${model} ${shellQuoted(`${SYSTEM}${name}:${example}`)}`,
-    `  flatline trace record --host 0.0.0.0 --interval ${exactDuration(recording)} --for 7d -o week.fltrace`,
+    `  flatline trace record --host 0.0.0.0 --interval ${formatDurationExact(recording)} --for 7d -o week.fltrace`,
     `  flatline tune week.fltrace --system ${system}${file ? ` --settings ${file}` : ''}`,
     '',
     ...wrapText(OPEN_PORT, 80),

@@ -5,6 +5,7 @@ import type { Reporter } from '../../../reports/define.ts';
 import type { Ms } from '../../base/model.ts';
 import type { Policy } from '../../base/result.ts';
 import { EXIT, type Exit, FlatlineError } from '../../base/util/errors.ts';
+import { formatDateIso, formatSeconds } from '../../base/util/format-time.ts';
 import type { TriesComparison } from '../../judge/scoring/outage-comparison.ts';
 import type { OutageResult } from '../../judge/scoring/stopwatch.ts';
 import type { MeasuredOutages } from '../api/outage.ts';
@@ -166,8 +167,7 @@ export function outageCommand(terminal: Terminal) {
         const { measureOutages } = await import('../api/outage.ts');
         const earlier = compare === undefined ? undefined : await earlierResult(compare);
         const date = new Date(Date.now());
-        const folder =
-          out ?? join('.flatline', 'outage', date.toISOString().slice(0, 19).replaceAll(':', ''));
+        const folder = out ?? join('.flatline', 'outage', formatDateIso(date).replaceAll(':', ''));
         const count = times * Math.max(1, before.length);
         await interruptible(terminal, 'stopping after the cluster is healed', async (stop) => {
           const measured = await measureOutages({
@@ -188,7 +188,7 @@ export function outageCommand(terminal: Terminal) {
             tried: ({ settings: tried }) => {
               const done = tried.flatMap(({ tries }) => tries).length;
               const last = tried[(done - 1) % tried.length]!.tries.at(-1)!;
-              const time = `${last.isLonger ? 'over ' : ''}${(last.failed / 1000).toFixed(2)} s`;
+              const time = `${last.isLonger ? 'over ' : ''}${formatSeconds(last.failed, 2)}`;
               terminal.log(
                 `  trial ${done} of ${count}: write downtime ${time}${last.unrecovered ? ', not recovered' : ''}`,
               );

@@ -1,7 +1,6 @@
 /** Shows on standard error what a run is doing: a live list on a terminal, plain lines elsewhere. */
 import { Listr, ListrLogger, type ListrTask, ProcessOutput } from 'listr2';
 import { statementsOf } from '../../../reports/findings.ts';
-import { duration } from '../../../reports/text.ts';
 import {
   clusterFor,
   type EarlyStop,
@@ -12,8 +11,8 @@ import {
 } from '../../base/model.ts';
 import { type Progress, silent, type TrialName, trialNameOf } from '../../base/progress.ts';
 import { sum } from '../../base/stats/arrays.ts';
+import { formatDuration, formatDurationInWords } from '../../base/util/format-time.ts';
 import { oneLine, pluralize, wrapText } from '../../base/util/text.ts';
-import { formatDuration } from '../../base/util/units.ts';
 import type { TracedRun } from '../../trace/trace.ts';
 import { eventProgress } from '../api/progress.ts';
 import type { Selected } from '../config/select.ts';
@@ -69,7 +68,7 @@ const WIDTH = 80;
 /** Whoever has read the answer should know that nothing better follows. */
 function confirmation(repeated: readonly PlannedScenario[]): string {
   const length = sum(repeated.flatMap(({ trials, planOf }) => trials.map((trial) => planOf(trial).end)));
-  return `Now repeating the scenarios live (up to ${duration(length)}, plus up to 4 minutes to install Toxiproxy on first use). Ctrl-C stops here and keeps the results.`;
+  return `Now repeating the scenarios live (up to ${formatDurationInWords(length)}, plus up to 4 minutes to install Toxiproxy on first use). Ctrl-C stops here and keeps the results.`;
 }
 
 function engineLine({ name, origin }: TracedRun['engine'], cluster: Origin): string {

@@ -1,9 +1,9 @@
 /** What `run --list` prints, and a shard at its end. */
 import { type Candidate, clusterFor, type PlannedScenario, type Shard } from '../../base/model.ts';
 import { sum } from '../../base/stats/arrays.ts';
+import { formatDuration } from '../../base/util/format-time.ts';
 import { commandLine } from '../../base/util/host.ts';
 import { pluralize } from '../../base/util/text.ts';
-import { formatDuration } from '../../base/util/units.ts';
 import { clusters } from '../../run/cluster/cluster.ts';
 import type { PlannedRecording } from '../../run/recorded.ts';
 import { describeLengthenedCrashes } from '../../run/scenario/at-interval.ts';

@@ -5,8 +5,9 @@
 
 import * as z from 'zod';
 import { parseAssignments } from '../util/assignments.ts';
+import { formatDurationExact } from '../util/format-time.ts';
 import { didYouMean, readSettings } from '../util/text.ts';
-import { exactDuration, expectedNot, parseDuration } from '../util/units.ts';
+import { expectedNot, parseDuration } from '../util/units.ts';
 import { partitionPoint, upperBound } from './arrays.ts';
 import { deviationsOfPhi, logUpperTail, phiOfDeviations } from './normal.ts';
 import type { Rng } from './random.ts';
@@ -190,7 +191,7 @@ export function distributionOf(
   const params = { ...own, ...(shift > 0 && { shift }) };
   const settings = Object.entries(params).map(([param, value]) => {
     const plain = definition.params[param]?.unit === 'number';
-    return `${param}=${plain ? value : exactDuration(value)}`;
+    return `${param}=${plain ? value : formatDurationExact(value)}`;
   });
   const named = { name, params, text: `${name}:${settings.join(',')}` };
   if (shift === 0) return { ...named, mean, variance, tail, ofNormal, sample };

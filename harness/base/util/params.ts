@@ -1,6 +1,7 @@
 /** Parameters of detectors and faults: how they are defined, and how code and scenarios set them. */
 import * as z from 'zod';
-import { duration, exactDuration, percent } from './units.ts';
+import { formatDurationExact } from './format-time.ts';
+import { duration, percent } from './units.ts';
 
 /** A zod type, or only the default: a number, `true`, a duration such as `'200ms'`, or a percentage such as `'5%'`. */
 type ParamField = z.ZodType | number | boolean | string;
@@ -93,6 +94,6 @@ export function limitsOf(schema: ParamSchema, name: string): number[] {
 function textOf(type: z.core.$ZodType | undefined, value: unknown): unknown {
   const accepts = (written: unknown): boolean => type !== undefined && z.safeParse(type, written).success;
   if (typeof value !== 'number' || accepts(value)) return value;
-  const texts = [exactDuration(value), `${Number((100 * value).toPrecision(12))}%`];
+  const texts = [formatDurationExact(value), `${Number((100 * value).toPrecision(12))}%`];
   return texts.find(accepts) ?? value;
 }

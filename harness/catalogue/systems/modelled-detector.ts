@@ -3,6 +3,7 @@ import { detectors } from '../../../detectors/index.ts';
 import { wrappers } from '../../../detectors/wrappers/index.ts';
 import { type DetectorDefinition, wrappable } from '../../base/detector.ts';
 import type { Ms } from '../../base/model.ts';
+import { formatDurationExactInMs } from '../../base/util/format-time.ts';
 import { asWritten, durationsOf } from '../../base/util/params.ts';
 import { parseDuration } from '../../base/util/units.ts';
 import { defaultsOf, type ModelledDetector, type System, type Values } from './define.ts';
@@ -38,14 +39,14 @@ export function scaledParams(model: ModelledDetector, factor: number): Record<st
     Object.entries(model.with).map(([name, value]) => {
       if (typeof value === 'string') return [name, scaledText(value, factor)];
       // how long answers take has nothing to do with how often they come
-      return [name, durations.has(name) ? inMs(name === 'answerTimeout' ? value : value * factor) : value];
+      return [
+        name,
+        durations.has(name)
+          ? formatDurationExactInMs(name === 'answerTimeout' ? value : value * factor)
+          : value,
+      ];
     }),
   );
-}
-
-/** To the nanosecond. */
-function inMs(value: Ms): string {
-  return `${Number(value.toFixed(6))}ms`;
 }
 
 /** Systems of users may write durations as texts, such as `2s` or `drop-above:2s`. */
@@ -54,7 +55,7 @@ function scaledText(text: string, factor: number): string {
     .split(':')
     .map((part) => {
       const ms = parseDuration(part);
-      return ms === undefined ? part : inMs(ms * factor);
+      return ms === undefined ? part : formatDurationExactInMs(ms * factor);
     })
     .join(':');
 }

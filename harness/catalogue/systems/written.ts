@@ -1,7 +1,7 @@
 /** A system as people write it after `--system`: `akka`, or with values, as in `akka:acceptable-heartbeat-pause=5s,threshold=10`. */
 import { parseAssignments } from '../../base/util/assignments.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { exactDuration } from '../../base/util/units.ts';
+import { formatDurationExact } from '../../base/util/format-time.ts';
 import { type System, settingNamed, type Values } from './define.ts';
 import { loadSystem } from './load.ts';
 import { readValue } from './settings/check.ts';
@@ -38,7 +38,7 @@ export async function systemAsWritten(
 export function writeSystem(name: string, { settings }: System, values: Values): string {
   const given = Object.entries(values).filter(([key, value]) => value !== settings[key]?.default);
   const written = given.map(
-    ([key, value]) => `${key}=${settings[key]!.unit === 'number' ? value : exactDuration(value)}`,
+    ([key, value]) => `${key}=${settings[key]!.unit === 'number' ? value : formatDurationExact(value)}`,
   );
   return [name, ...(written.length > 0 ? [written.join(',')] : [])].join(':');
 }

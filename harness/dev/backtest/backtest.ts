@@ -2,7 +2,8 @@
  * Is the advice of `flatline tune --system` any good? It is given on the first half of a recording, and judged on the second half, which it
  * has not seen.
  */
-import { exactDuration } from '../../base/util/units.ts';
+
+import { formatDurationExact } from '../../base/util/format-time.ts';
 import { defaultsOf, type System, type Values } from '../../catalogue/systems/define.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 import { isSensible, tunable, withValue } from '../../catalogue/systems/offers.ts';
@@ -20,15 +21,15 @@ export const SYSTEMS = ['akka', 'cassandra', 'redis-sentinel', 'consul', 'kubern
 /** What people want, relative to what their settings did so far. */
 export const WANTS: Readonly<Record<string, (today: SettingResult) => string[]>> = {
   'faster detection': ({ detection }) => [
-    `detection_time p(99) < ${exactDuration(Math.round(0.7 * detection.p99!))}`,
+    `detection_time p(99) < ${formatDurationExact(Math.round(0.7 * detection.p99!))}`,
     'false_positive_rate < 1/h',
   ],
   // nothing limits what it costs
   'speed alone': ({ detection }) => [
-    `detection_time p(99) < ${exactDuration(Math.round(0.7 * detection.p99!))}`,
+    `detection_time p(99) < ${formatDurationExact(Math.round(0.7 * detection.p99!))}`,
   ],
   'fewer false positives': ({ detection, rate }) => [
-    `detection_time p(99) < ${exactDuration(Math.round(4 * detection.p99!))}`,
+    `detection_time p(99) < ${formatDurationExact(Math.round(4 * detection.p99!))}`,
     `false_positive_rate < ${Math.max(rate.value! / 3, 1 / 48).toFixed(4)}/h`,
   ],
   'no targets': () => [],

@@ -8,6 +8,7 @@ import { detectors } from '../../../detectors/index.ts';
 import type { Detector, DetectorDefinition } from '../../base/detector.ts';
 import type { Ms } from '../../base/model.ts';
 import { Rng } from '../../base/stats/random.ts';
+import { formatRoundedSeconds } from '../../base/util/format-time.ts';
 import { round } from '../../base/util/units.ts';
 import { INTERVAL, SEED } from '../../judge/candidates/bench/measure.ts';
 import { dropStale, livesIn } from '../../judge/candidates/fresh.ts';
@@ -162,7 +163,7 @@ try {
     `${round(statSync(path).size / 1e6)} MB`,
     `${round((8 * statSync(path).size) / MANY)} bits a heartbeat`,
   );
-  say('loaded in', `${round(load / 1000)} s`);
+  say('loaded in', formatRoundedSeconds(load));
   const [recorded] = observationsIn(readTrace(path)) as [Observation];
   const [observation] = livesIn(recorded.link, dropStale(recorded), recorded.until) as [SenderLife];
   const rate = (name: string, time: Ms, beside = ''): void =>

@@ -1,7 +1,7 @@
 /** What a cell of the tables says: `3.20 s (2.90–3.40, 5)` is the median, the range, and the number of faults. */
-import { seconds } from '../../../reports/text.ts';
 import type { Ms } from '../../base/model.ts';
 import { greatest, least } from '../../base/stats/arrays.ts';
+import { formatMeasuredSeconds } from '../../base/util/format-time.ts';
 import { typicalFailovers, typicalOutage } from '../../judge/scoring/failovers.ts';
 import { SHORTEST_OUTAGE } from '../../trace/writes.ts';
 import type { MeasuredFault } from './data.ts';
@@ -15,11 +15,11 @@ export function outageCell(faults: readonly MeasuredFault[]): string {
   const cell =
     failed.length === 0
       ? `none (${faults.length})`
-      : cellOf(failed, faults.length, `${isLonger ? 'over ' : ''}${seconds(time)}`);
+      : cellOf(failed, faults.length, `${isLonger ? 'over ' : ''}${formatMeasuredSeconds(time)}`);
   // a member that is cut off may confirm writes that nobody keeps
   const lost = faults.map(({ outage }) => outage!.forgotten).filter((length) => length >= SHORTEST_OUTAGE);
   if (lost.length === 0) return cell;
-  const lostText = `${seconds(typicalOf(lost))} of writes lost`;
+  const lostText = `${formatMeasuredSeconds(typicalOf(lost))} of writes lost`;
   return failed.length === 0 ? cellOf(lost, faults.length, lostText) : `${cell}, ${lostText}`;
 }
 
@@ -34,7 +34,9 @@ export function timeCell(
   timeOf: (fault: MeasuredFault) => Ms | undefined,
 ): string {
   const times = faults.flatMap((one) => timeOf(one) ?? []);
-  return faults.length === 0 ? NOTHING : cellOf(times, faults.length, seconds(typicalOf(times)));
+  return faults.length === 0
+    ? NOTHING
+    : cellOf(times, faults.length, formatMeasuredSeconds(typicalOf(times)));
 }
 
 /** The same median as that of outages, so that nobody notices later than writes are back. */
@@ -47,6 +49,8 @@ const NOTHING = 'not measured yet';
 function cellOf(times: readonly Ms[], faults: number, typical: string): string {
   if (times.length === 0) return `never (${faults})`;
   const number = times.length === faults ? String(faults) : `${times.length} of ${faults}`;
-  const [from, to] = [least(times), greatest(times)].map((time) => seconds(time).replace(' s', ''));
+  const [from, to] = [least(times), greatest(times)].map((time) =>
+    formatMeasuredSeconds(time).replace(' s', ''),
+  );
   return `${typical} (${times.length > 1 ? `${from}–${to}, ` : ''}${number})`;
 }

@@ -1,10 +1,9 @@
 /** The tables of docs/failovers.md: what each product did after each fault. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { spaced } from '../../../reports/text.ts';
 import { median } from '../../base/stats/arrays.ts';
+import { formatDurationAbbreviated } from '../../base/util/format-time.ts';
 import { packageRoot } from '../../base/util/host.ts';
-import { formatDuration } from '../../base/util/units.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 import { withPart } from '../generated-part.ts';
 import { outageCell, patientCell, timeCell } from './cells.ts';
@@ -126,7 +125,7 @@ function nameOf({ system, programs: [main = '', ...others] }: MeasuredProduct): 
 
 function usualText(product: MeasuredProduct): string {
   const { name, patience } = clientOf(product)!.usual!;
-  return `${name} (${spaced(formatDuration(patience)).replace(/ m$/, ' min')} timeout)`;
+  return `${name} (${formatDurationAbbreviated(patience)} timeout)`;
 }
 
 const clientText = (product: MeasuredProduct): string => `${nameOf(product)}: ${usualText(product)}`;

@@ -9,7 +9,8 @@ import { main } from '../../app/cli/main.ts';
 import { Terminal } from '../../app/cli/terminal.ts';
 import type { Ms } from '../../base/model.ts';
 import { parseAssignments } from '../../base/util/assignments.ts';
-import { exactDuration, HOUR, parseDuration } from '../../base/util/units.ts';
+import { formatDurationExact } from '../../base/util/format-time.ts';
+import { HOUR, parseDuration } from '../../base/util/units.ts';
 import { defaultsOf, type System } from '../../catalogue/systems/define.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 import type { CurveResult, SettingResult } from '../../judge/tuning/result.ts';
@@ -210,7 +211,7 @@ async function measureSystems(
   const { interval, tcp, days } = about;
   const every = parseDuration(interval)!;
   // a fair rival forgives at least one missing heartbeat
-  const plain = `fixed:timeout=${PLAIN.map((beats) => exactDuration(Math.round(beats * every))).join('|')}`;
+  const plain = `fixed:timeout=${PLAIN.map((beats) => formatDurationExact(Math.round(beats * every))).join('|')}`;
   const specs = [...group.map(({ candidate }) => candidate), plain];
   const recording = { network, interval, tcp, days, seed: SEEDS.measure };
   const curves = await curvesOn(recording, specs, options);
@@ -286,7 +287,7 @@ function listedSystem(system: System, days: number): ListedSystem {
   const needed = Math.ceil((FEWEST * interval) / (24 * HOUR));
   return {
     title: system.title.replace(/ \(.*\)$/, ''),
-    interval: exactDuration(interval),
+    interval: formatDurationExact(interval),
     tcp: system.transport === 'stream',
     days: interval < SECOND ? Math.max(1, Math.round(days / 7)) : Math.min(MOST_DAYS, Math.max(days, needed)),
   };

@@ -1,7 +1,8 @@
 /** The experiments: settings with a published formula, and networks to measure them on. */
 import type { Ms } from '../../base/model.ts';
 import { parseDistribution } from '../../base/stats/distributions.ts';
-import { exactDuration, formatPercent } from '../../base/util/units.ts';
+import { formatDurationExact } from '../../base/util/format-time.ts';
+import { formatPercent } from '../../base/util/units.ts';
 import { qualityOf } from '../../judge/tuning/chen-quality.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
 import type { Experiment, Quantity, ValidationCase } from './agreement.ts';
@@ -38,8 +39,8 @@ function starOf(setting: NetworkSetting, senders: number, hours: number, trials:
   return {
     description: 'Independent senders on a network with known loss and delays.',
     topology: { shape: 'star', senders },
-    heartbeat: { interval: exactDuration(interval) },
-    warmup: exactDuration(20 * interval),
+    heartbeat: { interval: formatDurationExact(interval) },
+    warmup: formatDurationExact(20 * interval),
     background: loss === 0 ? [] : [{ fault: 'loss', rate: formatPercent(loss) }],
     simulated: { delay, lag: '0ms' },
     phases: [{ name: 'all', for: `${hours}h` }],
@@ -49,7 +50,7 @@ function starOf(setting: NetworkSetting, senders: number, hours: number, trials:
 
 /** Each sender crashes every thirty heartbeats. */
 function starWithCrashes(setting: NetworkSetting, senders: number, crashes: number): ScenarioInput {
-  const heartbeats = (count: number): string => exactDuration(count * setting.interval);
+  const heartbeats = (count: number): string => formatDurationExact(count * setting.interval);
   return {
     ...starOf(setting, senders, 1, 1),
     rewarm: heartbeats(6),
@@ -71,7 +72,7 @@ function nfdS(
 ): ValidationCase {
   return {
     id,
-    use: { use: 'nfd-s', with: { delta: exactDuration(delta) } },
+    use: { use: 'nfd-s', with: { delta: formatDurationExact(delta) } },
     expected: () => {
       const { interval, loss, delay } = setting;
       const network = { loss, delays: parseDistribution(delay) };
@@ -131,7 +132,7 @@ const crashes: Experiment = {
 
 const otherNetworks = OTHER_NETWORKS.flatMap((setting): Experiment[] => {
   const { interval, delta, loss, delay } = setting;
-  const name = `η=${exactDuration(interval)} δ=${exactDuration(delta)} p_L=${formatPercent(loss)} D=${delay}`;
+  const name = `η=${formatDurationExact(interval)} δ=${formatDurationExact(delta)} p_L=${formatPercent(loss)} D=${delay}`;
   const id = `nfd-s-${interval}-${delta}-${delay.split(':')[0]}`;
   const hours = interval / 1000;
   return [
@@ -233,7 +234,7 @@ function nfdE(
 ): ValidationCase {
   return {
     id,
-    use: { use: 'chen', with: { alpha: exactDuration(alpha), window } },
+    use: { use: 'chen', with: { alpha: formatDurationExact(alpha), window } },
     expected: () => ({
       recurrence: recurrenceOfEstimated({
         ...setting,
@@ -258,7 +259,10 @@ const timeouts: Experiment = {
       const timeout = bound - cutoff;
       return {
         id: `timeout c=${cutoff / 1000} T_D^U=${(bound / 1000).toFixed(2)}`,
-        use: { use: 'fixed', with: { timeout: exactDuration(timeout), cutoff: exactDuration(cutoff) } },
+        use: {
+          use: 'fixed',
+          with: { timeout: formatDurationExact(timeout), cutoff: formatDurationExact(cutoff) },
+        },
         expected: () => qualityOfTimeout({ ...PAPER, mean: paperDelays.mean, timeout, cutoff }),
       };
     }),

@@ -4,9 +4,9 @@ import { resolve } from 'node:path';
 import type { Candidate, ClusterKind, Ms, PatternUse } from '../../base/model.ts';
 import type { Reading } from '../../base/unread.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
+import { formatDurationExact } from '../../base/util/format-time.ts';
 import { guidePath } from '../../base/util/host.ts';
 import { problemLines, shellQuoted } from '../../base/util/text.ts';
-import { exactDuration } from '../../base/util/units.ts';
 import { loadPattern } from '../../catalogue/patterns/load.ts';
 import type { System } from '../../catalogue/systems/define.ts';
 import { systems } from '../../catalogue/systems/index.ts';
@@ -160,7 +160,7 @@ function allowanceOfSystem(slowestFailover: Ms, interval: Ms): Ms {
 }
 
 function shownValue({ settings }: System, name: string, value: number): string {
-  return settings[name]!.unit === 'number' ? String(value) : exactDuration(value);
+  return settings[name]!.unit === 'number' ? String(value) : formatDurationExact(value);
 }
 
 /** The same as `-d system:…` in a simulation of the same scenario, where each member sends heartbeats to all others. */

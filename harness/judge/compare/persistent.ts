@@ -3,7 +3,7 @@
  * crash is detected in 0 s. So having them is a regression by itself, and a row that has them gets no credit.
  */
 import type { PersistentSuspicions } from '../../base/result.ts';
-import { formatDuration } from '../../base/util/units.ts';
+import { formatDuration } from '../../base/util/format-time.ts';
 import type { Measured } from './measures.ts';
 import type { RowPair } from './pairs.ts';
 import type { SideRow } from './result.ts';

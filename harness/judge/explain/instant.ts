@@ -1,6 +1,7 @@
 /** Reads which event of a recording is meant: `3h12m` after its start, `03:12` by the clock, or an ISO time. */
 import type { Ms } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
+import { formatDateIso } from '../../base/util/format-time.ts';
 import { DAY, datesShown, HOUR, MINUTE, parseDuration, shownIn } from '../../base/util/units.ts';
 import type { Span } from '../../trace/timeline.ts';
 
@@ -59,7 +60,7 @@ function midnight(timeZone: string, shown: number): number {
 function onlyDate(text: string, timeZone: string, shown: number): number {
   const dates = datesShown(timeZone, shown);
   if (dates.length === 1) return dates[0]!;
-  const both = dates.map((date) => `${new Date(date).toISOString().slice(0, 19)}Z`).join(' or ');
+  const both = dates.map((date) => `${formatDateIso(date)}Z`).join(' or ');
   throw new FlatlineError(
     'invalid-value',
     `clocks in ${timeZone} ${both ? `showed ${text} twice` : `skipped ${text}`}`,

@@ -2,7 +2,8 @@
 import type { Ms } from '../../base/model.ts';
 import { greatest, sum } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { formatDuration, writtenIn } from '../../base/util/units.ts';
+import { formatDuration } from '../../base/util/format-time.ts';
+import { writtenIn } from '../../base/util/units.ts';
 import { clockTime, oneRecording } from '../../trace/one-recording.ts';
 import type { Span } from '../../trace/timeline.ts';
 import {

@@ -4,8 +4,8 @@ import type { DetectorDefinition } from '../../base/detector.ts';
 import type { Candidate, Ms } from '../../base/model.ts';
 import type { IncidentCause } from '../../base/result.ts';
 import { parseAssignments } from '../../base/util/assignments.ts';
+import { formatDuration, formatDurationExact } from '../../base/util/format-time.ts';
 import { asWritten } from '../../base/util/params.ts';
-import { exactDuration, formatDuration } from '../../base/util/units.ts';
 import type { System, Values } from '../../catalogue/systems/define.ts';
 import { loadSystem } from '../../catalogue/systems/load.ts';
 import { scaledParams } from '../../catalogue/systems/modelled-detector.ts';
@@ -83,12 +83,12 @@ function remediesIn(
   };
   if (cause.what === 'observer paused') {
     const guard = Math.round(Math.min(interval, (cause.until - cause.from) / 2));
-    return guard > 0 ? changed('pauseGuard', exactDuration(guard), formatDuration(guard)) : [];
+    return guard > 0 ? changed('pauseGuard', formatDurationExact(guard), formatDuration(guard)) : [];
   }
   if (cause.what !== 'learned') return [];
   return [
     ...changed('samples', 'skip-if-suspected'),
-    ...changed('maxTimeout', exactDuration(5 * interval), formatDuration(5 * interval)),
+    ...changed('maxTimeout', formatDurationExact(5 * interval), formatDuration(5 * interval)),
   ];
 }
 

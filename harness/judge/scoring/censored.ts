@@ -8,9 +8,9 @@ import type { Expression, Ms } from '../../base/model.ts';
 import { greatest, sum } from '../../base/stats/arrays.ts';
 import { shareBounds } from '../../base/stats/intervals.ts';
 import { detectionQuantile, medianOf } from '../../base/stats/survival.ts';
+import { formatDurationAbbreviated } from '../../base/util/format-time.ts';
 import { formatPercent } from '../../base/util/units.ts';
 import { curveIn, type Events, worthOf } from './events.ts';
-import { showDuration } from './prose.ts';
 import { keeps, type ThresholdEstimate, verdictOf } from './verdict.ts';
 
 /** A mean has an upper bound only if less than this share of the events outlasts the longest wait. */
@@ -89,7 +89,7 @@ export function settleIfCensored(
   // waits that outlast a lower limit will prove it
   if (!isUpperLimit && !isTooShort) return estimate;
 
-  const shownLimit = showDuration(limit.value);
+  const shownLimit = formatDurationAbbreviated(limit.value);
   const remedy = isTooShort
     ? `the limit is longer than the scenario ever waits, so more trials will not help: ${words.lengthen(shownLimit)}, or lower the limit`
     : words.fix;
@@ -171,5 +171,5 @@ function judgeShare(
 function describe({ times, count, views }: Events, longestWait: Ms, words: TimedEvents): string {
   const open = views - sum(times.detected.counts);
   const counted = views === count ? words.plural : `${words.plural} (counted once per observer)`;
-  return `${open} of ${views} ${counted} ${words.outcome} until ${words.cutoff} (up to ${showDuration(longestWait)})`;
+  return `${open} of ${views} ${counted} ${words.outcome} until ${words.cutoff} (up to ${formatDurationAbbreviated(longestWait)})`;
 }

@@ -1,13 +1,13 @@
 /** Why a real system can be much faster than its model, which describes a machine that falls silent. */
 import type { Row, Warning } from '../../base/result.ts';
-import { showDuration } from './prose.ts';
+import { formatDurationAbbreviated } from '../../base/util/format-time.ts';
 
 /** @param rows of a run that killed real processes, so that their peers saw closed connections */
 export function noticedSockets(rows: readonly Pick<Row, 'label' | 'modelOf' | 'figures'>[]): Warning[] {
   return rows.flatMap(({ label, figures: { typical } }): Warning[] => {
     const silent = rows.find(({ modelOf }) => modelOf === label)?.figures.typical ?? null;
     if (typical === null || silent === null || typical > silent / 2) return [];
-    const time = showDuration(Math.round(silent / 100) * 100);
+    const time = formatDurationAbbreviated(Math.round(silent / 100) * 100);
     return [
       {
         id: 'closed-sockets',

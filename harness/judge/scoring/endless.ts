@@ -5,11 +5,11 @@
 import type { Threshold } from '../../base/model.ts';
 import type { PersistentSuspicions } from '../../base/result.ts';
 import { accuracyOf } from '../../base/stats/mistakes.ts';
+import { formatDurationAbbreviated } from '../../base/util/format-time.ts';
 import { pluralize } from '../../base/util/text.ts';
 import { formatPercent } from '../../base/util/units.ts';
 import type { Evidence } from './evidence.ts';
 import type { ReplayedFigures } from './metric.ts';
-import { showDuration } from './prose.ts';
 import type { SettledVerdict } from './verdict.ts';
 
 const FALSE_POSITIVE_LIMITS = /^false_positive(?:s|_rate)/;
@@ -80,7 +80,7 @@ function settle(
 ): SettledVerdict | undefined {
   if (endless === 0) return undefined;
   const suspicions = pluralize(endless, 'false positive');
-  const finding = `${suspicions} never ended, and a live peer stayed suspected for up to ${showDuration(longest)}`;
+  const finding = `${suspicions} never ended, and a live peer stayed suspected for up to ${formatDurationAbbreviated(longest)}`;
   if (FALSE_POSITIVE_LIMITS.test(metric))
     return {
       verdict: 'fail',

@@ -3,13 +3,13 @@ import * as z from 'zod';
 import type { Expectation, Ms, Placed, Scenario } from '../../base/model.ts';
 import type { Check } from '../../base/result.ts';
 import { Tallies } from '../../base/stats/tally.ts';
+import { formatDurationAbbreviated, formatDurationExact } from '../../base/util/format-time.ts';
 import type { Problem } from '../../base/util/problems.ts';
-import { exactDuration, positiveDuration } from '../../base/util/units.ts';
+import { positiveDuration } from '../../base/util/units.ts';
 import { nodesOf, topologyOf } from '../../catalogue/patterns/topology.ts';
 import { intersection, type Span, type Timeline } from '../../trace/timeline.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import type { Pair } from './pairs.ts';
-import { showDuration } from './prose.ts';
 import { level } from './thresholds.ts';
 import { phaseSpan } from './truth.ts';
 
@@ -78,7 +78,7 @@ export function readExpectations(scenario: Scenario): { expectations: Expectatio
         // just before the end, while the observers of the last phase still run
         from: Math.min(start + within, start + length - MICROSECOND),
         until: start + length,
-        text: `${[names].flat().join(', ')} ${verb} by ${by} ${within < length ? `within ${exactDuration(within)} of` : 'at the end of'} ${phase}`,
+        text: `${[names].flat().join(', ')} ${verb} by ${by} ${within < length ? `within ${formatDurationExact(within)} of` : 'at the end of'} ${phase}`,
         level: onFailure,
         path,
       };
@@ -174,7 +174,7 @@ function violationIn(
     const violation = firstViolation(expectation, watchers);
     if (!violation) continue;
     const { suspect, up, at } = violation;
-    const when = at === expectation.from ? 'at' : `${showDuration(at - expectation.from)} after`;
+    const when = at === expectation.from ? 'at' : `${formatDurationAbbreviated(at - expectation.from)} after`;
     return `${suspect} of ${up} observers suspected ${node} ${when} the deadline`;
   }
   return undefined;

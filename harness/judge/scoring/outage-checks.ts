@@ -1,6 +1,7 @@
 /** The verdicts of `flatline outage`. */
 import type { Expression, Ms } from '../../base/model.ts';
 import { greatest } from '../../base/stats/arrays.ts';
+import { formatSeconds } from '../../base/util/format-time.ts';
 import { pluralize } from '../../base/util/text.ts';
 import type { RecordedTries } from '../../trace/tries.ts';
 import { REPLICATION_GRACE } from '../../trace/tries.ts';
@@ -93,16 +94,12 @@ function withProlongedOutages(one: TryResult, counts: (outage: ProlongedOutage) 
 function explainProlonged(judgement: Judgement, outages: readonly ProlongedOutage[], limit: Ms): Judgement {
   const [longest] = outages.toSorted((a, b) => b.time - a.time);
   if (judgement.verdict === 'pass' || !longest || longest.time <= limit) return judgement;
-  const time = inSeconds(longest.time);
+  const time = formatSeconds(longest.time, 1);
   const cause =
     longest.kind === 'unstored'
       ? `no write was stored for ${time}, although some were acknowledged`
       : `one outage lasted ${time} (a recovery shorter than 1 s does not end an outage)`;
   return { verdict: judgement.verdict, why: `${judgement.why}; ${cause}` };
-}
-
-function inSeconds(time: Ms): string {
-  return `${(time / 1000).toFixed(1)} s`;
 }
 
 const NOT_JUDGED: Judgement = {
@@ -173,7 +170,7 @@ function judgeLosses(
   const droppedUntil = greatest(tries.map((one) => one.droppedUntil ?? 0));
   const remark =
     droppedUntil > REPLICATION_GRACE
-      ? `but some up to ${inSeconds(droppedUntil)} after --break started`
+      ? `but some up to ${formatSeconds(droppedUntil, 1)} after --break started`
       : 'as is usual with asynchronous replication';
   const why = `${wereLost(lost.total)}, none acknowledged over 1 s before the fault, ${remark} (set a limit with --max-lost)`;
   return { verdict: 'pass', why };

@@ -1,12 +1,7 @@
-/** Durations as messages write them in a sentence. */
+/** Observed time as messages write it in a sentence. */
 import type { Ms } from '../../base/model.ts';
 import { pluralize } from '../../base/util/text.ts';
-import { formatDuration, HOUR, MINUTE, round } from '../../base/util/units.ts';
-
-/** `186 ms`, `1.5 min` */
-export function showDuration(duration: Ms): string {
-  return formatDuration(duration).replace(/[a-zµ]+$/, (unit) => ` ${unit === 'm' ? 'min' : unit}`);
-}
+import { HOUR, MINUTE, round } from '../../base/util/units.ts';
 
 const LINK_UNITS = [
   [HOUR, 'hour'],

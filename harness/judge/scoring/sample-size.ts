@@ -15,13 +15,14 @@ import {
 } from '../../base/model.ts';
 import { scoredTime } from '../../base/result.ts';
 import { greatest, lastStartedIndex, sumBy } from '../../base/stats/arrays.ts';
+import { formatDurationAbbreviated } from '../../base/util/format-time.ts';
 import { round } from '../../base/util/units.ts';
 import { difference, intersection, type Span, total, union } from '../../trace/timeline.ts';
 import { blockLength } from './blocks.ts';
 import { appliesTo, hasNothingToJudge, whyUnmeasured } from './checks.ts';
 import type { PlannedSample } from './metric.ts';
 import { metricNamed } from './metrics.ts';
-import { showDuration, showLinkTime } from './prose.ts';
+import { showLinkTime } from './prose.ts';
 import { watchingPairs } from './watchers.ts';
 
 export interface UndecidableCheck {
@@ -98,8 +99,8 @@ function faultsTooShort(limit: Threshold, planned: PlannedTrials): string | unde
     scoredFaults(plan, limit.tags.phase)[kind].map(({ from, until }) => until - from),
   );
   if (lengths.length === 0 || greatest(lengths) >= limit.value) return undefined;
-  const longest = showDuration(greatest(lengths));
-  const wanted = showDuration(limit.value);
+  const longest = formatDurationAbbreviated(greatest(lengths));
+  const wanted = formatDurationAbbreviated(limit.value);
   return `${limit.text} allows more time than the ${kind} last (at most ${longest}), so a detector that needs more than ${longest} cannot pass. To test the limit itself, ${words.lengthen(wanted)}.`;
 }
 

@@ -3,6 +3,7 @@ import type { Expression, Ms } from '../../base/model.ts';
 import type { TypicalOutage } from '../../base/result.ts';
 import { greatest } from '../../base/stats/arrays.ts';
 import type { Outcome } from '../../base/stats/survival.ts';
+import { formatSeconds } from '../../base/util/format-time.ts';
 import { formatPercent } from '../../base/util/units.ts';
 import { type JournalReader, KIND } from '../../trace/journal.ts';
 import { type Span, total } from '../../trace/timeline.ts';
@@ -272,7 +273,7 @@ export function judgeLongest(
   if (later > most)
     return {
       verdict: 'fail',
-      why: `writes failed again for ${(later / 1000).toFixed(1)} s after a trial or its repair`,
+      why: `writes failed again for ${formatSeconds(later, 1)} after a trial or its repair`,
     };
   if (tries.some(({ failed }) => failed > most))
     return {

@@ -1,6 +1,7 @@
 /** Finds out whether a run is invalid: whether scoring is broken, or the machine was too slow. */
 import type { Detector } from '../../base/detector.ts';
 import type { Scenario } from '../../base/model.ts';
+import { formatDurationAbbreviated } from '../../base/util/format-time.ts';
 import { formatPercent } from '../../base/util/units.ts';
 import { difference, union } from '../../trace/timeline.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
@@ -8,7 +9,6 @@ import { suspicionsOf } from '../candidates/fresh.ts';
 import { changesOf, opinionTimeline } from '../candidates/opinions.ts';
 import type { Lateness } from './lateness.ts';
 import { type PairScore, type PairView, scoreObservation } from './observation.ts';
-import { showDuration } from './prose.ts';
 import type { TrialScope } from './scope.ts';
 
 const NEVER: Detector = { heartbeat: () => Number.POSITIVE_INFINITY };
@@ -81,6 +81,6 @@ export function timerProblems(lateness: Lateness, { heartbeat, lateness: limit }
   const late = lateness.at(1 - MAY_BE_LATE).value;
   if (late === null || lateness.count < FEWEST_SUSPICIONS || late <= limit * heartbeat.interval) return [];
   return [
-    `late timers: 25% of suspicions were at least ${showDuration(late)} late (over ${formatPercent(limit)} of the heartbeat interval). Use --jobs 1, an idle host or a longer interval`,
+    `late timers: 25% of suspicions were at least ${formatDurationAbbreviated(late)} late (over ${formatPercent(limit)} of the heartbeat interval). Use --jobs 1, an idle host or a longer interval`,
   ];
 }

@@ -3,7 +3,8 @@
  * On the Quality of Service of Failure Detectors, IEEE ToC 51(5), 2002).
  */
 import type { Ms } from '../../base/model.ts';
-import { exactDuration, HOUR } from '../../base/util/units.ts';
+import { formatDurationExact } from '../../base/util/format-time.ts';
+import { HOUR } from '../../base/util/units.ts';
 import { type Configuration, configure, configureBlind, type Requirements } from './chen-procedure.ts';
 import { type Delays, type Moments, type NfdQuality, qualityOf, worstQuality } from './chen-quality.ts';
 
@@ -63,8 +64,8 @@ export function analyse(required: Requirements, model: DelayModel): Analysis {
     return { given, kept, recurrence, duration, accuracy, ...mean };
   });
   const detectors = {
-    synchronized: `nfd-s:delta=${exactDuration(delta)}`,
-    unsynchronized: alpha === null ? null : `chen:alpha=${exactDuration(alpha)}`,
+    synchronized: `nfd-s:delta=${formatDurationExact(delta)}`,
+    unsynchronized: alpha === null ? null : `chen:alpha=${formatDurationExact(alpha)}`,
   };
   return {
     ...about,

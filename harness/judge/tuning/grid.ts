@@ -5,10 +5,10 @@ import { asWrapped, type DetectorDefinition } from '../../base/detector.ts';
 import type { Candidate, Ms } from '../../base/model.ts';
 import { oncePer } from '../../base/stats/once.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
+import { formatDurationExact } from '../../base/util/format-time.ts';
 import { asWritten } from '../../base/util/params.ts';
 import { type Problem, typedProblem } from '../../base/util/problems.ts';
 import { problemLines } from '../../base/util/text.ts';
-import { exactDuration } from '../../base/util/units.ts';
 import type { SystemInUse } from '../../catalogue/systems/today.ts';
 import { type CandidateSpec, expandLineup, SYSTEM } from '../candidates/lineups.ts';
 import { loadDetector } from '../candidates/load.ts';
@@ -303,11 +303,11 @@ function writtenValue(value: unknown, unit: unknown): Written {
     return {
       all: 'keep',
       unsuspected: 'skip-if-suspected',
-      below: `drop-above:${exactDuration(limit)}`,
-      clamped: `clamp:${exactDuration(limit)}`,
+      below: `drop-above:${formatDurationExact(limit)}`,
+      clamped: `clamp:${formatDurationExact(limit)}`,
     }[keep];
   }
-  if (unit === 'ms') return exactDuration(value as number);
+  if (unit === 'ms') return formatDurationExact(value as number);
   if (unit === '%') return `${Number((100 * (value as number)).toPrecision(12))}%`;
   return value as Written;
 }

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { greatest, sum } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { exactDuration } from '../../base/util/units.ts';
+import { formatDurationExact } from '../../base/util/format-time.ts';
 import type { System, Values } from '../../catalogue/systems/define.ts';
 import { isSensible, otherValues, recordingInterval } from '../../catalogue/systems/offers.ts';
 import type { SystemInUse } from '../../catalogue/systems/today.ts';
@@ -157,7 +157,7 @@ function nothingElse(system: System, today: Values, file: string): FlatlineError
     return new FlatlineError(
       'not-enough-data',
       `the alternative values for ${system.title} need a different heartbeat interval than this trace has`,
-      { where: file, fix: `record with --interval ${exactDuration(recordingInterval(system, today))}` },
+      { where: file, fix: `record with --interval ${formatDurationExact(recordingInterval(system, today))}` },
     );
   const why = system.warning?.(today);
   return new FlatlineError(

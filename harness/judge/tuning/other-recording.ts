@@ -1,6 +1,6 @@
 /** `flatline tune --test`: settings are chosen on one recording and measured on another, instead of on the halves of one. */
 import { FlatlineError } from '../../base/util/errors.ts';
-import { exactDuration } from '../../base/util/units.ts';
+import { formatDurationExact } from '../../base/util/format-time.ts';
 import type { ReplayRequest } from './grid.ts';
 import { type Heartbeats, heartbeatsFor, type NamedTrace } from './in-use.ts';
 import { fingerprint, type ReplayInput } from './replay-input.ts';
@@ -17,7 +17,7 @@ export function otherRecording(request: ReplayRequest, first: ReplayInput, named
   if (Math.abs(found / wanted - 1) > TOLERANCE)
     throw new FlatlineError(
       'not-comparable',
-      `the first trace has a heartbeat interval of ${exactDuration(wanted)}, but the test trace has ${exactDuration(found)}`,
+      `the first trace has a heartbeat interval of ${formatDurationExact(wanted)}, but the test trace has ${formatDurationExact(found)}`,
       { where: named.file, fix: 'use traces with the same heartbeat interval' },
     );
   if (fingerprint(first) === fingerprint(other.input))

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { Link, Ms } from '../../base/model.ts';
 import { FlatlineError, messageOf } from '../../base/util/errors.ts';
 import { hasRoom, makeFolder } from '../../base/util/files.ts';
+import { formatDateIso } from '../../base/util/format-time.ts';
 import { PART } from '../../trace/format.ts';
 import { dateInName, RecordingParts, sortedAt } from '../../trace/parts.ts';
 import type { RecorderOutput } from '../../trace/record/recorder.ts';
@@ -289,7 +290,7 @@ export function tracesOfDays(folder: string): string[] {
 }
 
 function nameOf(date: number): string {
-  return new Date(date).toISOString().replace(/:/g, '-').slice(0, 19);
+  return formatDateIso(date).replaceAll(':', '-');
 }
 
 /** Two can begin in the same second, and clocks can be set back. */

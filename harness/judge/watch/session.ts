@@ -1,7 +1,8 @@
 /** What `flatline watch` does with heartbeats: it judges and records them, and tells what happens. Uses no clock of its own. */
 import type { Ms, NodeId } from '../../base/model.ts';
+import { formatDuration } from '../../base/util/format-time.ts';
 import { version } from '../../base/util/host.ts';
-import { DAY, formatDuration } from '../../base/util/units.ts';
+import { DAY } from '../../base/util/units.ts';
 import type { AllowedPeers } from '../../trace/record/allowed-peers.ts';
 import { Gate } from '../../trace/record/gate.ts';
 import { Ignored } from '../../trace/record/ignored.ts';

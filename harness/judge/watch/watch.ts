@@ -1,6 +1,7 @@
 /** Watches all peers while their heartbeats are recorded. Each has a time of its own, without that in which nobody listened. */
 import type { Ms, NodeId } from '../../base/model.ts';
-import { DAY, formatDuration } from '../../base/util/units.ts';
+import { formatDuration } from '../../base/util/format-time.ts';
+import { DAY } from '../../base/util/units.ts';
 import type { RecordedHeartbeat } from '../../trace/record/recorder.ts';
 import { type Break, UnpausedPeer } from '../../trace/without-pauses.ts';
 import { SenderPace } from './pace.ts';

@@ -1,7 +1,8 @@
 /** Runs a scenario at another heartbeat interval, so that all intervals of a sweep meet the same faults. */
 import type { FaultSpec, Ms, ScenarioBody, ScenarioId } from '../../base/model.ts';
+import { formatDuration } from '../../base/util/format-time.ts';
 import { someOf } from '../../base/util/text.ts';
-import { formatDuration, wholeMicroseconds } from '../../base/util/units.ts';
+import { wholeMicroseconds } from '../../base/util/units.ts';
 import { faults as builtIn } from '../../catalogue/faults/index.ts';
 import { type Faults, type ScheduledFault, scheduledFaults } from './fault-events.ts';
 import { isPlainCrash, lengthenCrashes } from './lengthen-crashes.ts';

@@ -1,7 +1,7 @@
 /** Spreads the nodes of a scenario over regions: each link takes half of the round trip between the regions at its ends. */
 import type { FaultSpec, NodeId, ScenarioBody } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { formatDuration } from '../../base/util/units.ts';
+import { formatDuration } from '../../base/util/format-time.ts';
 import { topologyOf } from '../../catalogue/patterns/topology.ts';
 import { MEDIANS, type Regions } from '../../trace/generate/regions/regions.ts';
 

@@ -10,8 +10,8 @@ import {
 import type { Effect, Ms, NodeId, ScenarioBody } from '../../base/model.ts';
 import { greatest, sumBy } from '../../base/stats/arrays.ts';
 import { Rng } from '../../base/stats/random.ts';
+import { formatDuration } from '../../base/util/format-time.ts';
 import type { Problem } from '../../base/util/problems.ts';
-import { formatDuration } from '../../base/util/units.ts';
 import type { TimedEffect } from '../../catalogue/faults/define.ts';
 import type { Topology } from '../../catalogue/patterns/topology.ts';
 import { MOST_WAITING } from '../cluster/cluster.ts';

@@ -1,7 +1,8 @@
 /** Reads and writes the `interval` option of flags, projects, suites and `run()`. The help of commands imports it, so it loads little. */
 import * as z from 'zod';
 import type { Ms } from '../../base/model.ts';
-import { exactDuration, parseDuration } from '../../base/util/units.ts';
+import { formatDurationExact } from '../../base/util/format-time.ts';
+import { parseDuration } from '../../base/util/units.ts';
 
 /** Each interval repeats every scenario, and adds its default timeouts to all shorter intervals. */
 export const MAX_INTERVALS = 16;
@@ -27,10 +28,10 @@ export function parseIntervals(values: readonly (string | Ms)[]): Ms[] | { probl
   for (const value of listed) {
     const interval = typeof value === 'number' ? value : parseInterval(value);
     if (interval === undefined || !Number.isFinite(interval)) return { problem: unreadable(String(value)) };
-    const text = exactDuration(interval);
+    const text = formatDurationExact(interval);
     if (interval < MIN_INTERVAL)
       return { problem: `an interval must be at least 1ms (the timer resolution), not ${text}` };
-    if (intervals.map(exactDuration).includes(text)) return { problem: `${text} is listed twice` };
+    if (intervals.map(formatDurationExact).includes(text)) return { problem: `${text} is listed twice` };
     // `again` commands must read back the same number
     intervals.push(parseDuration(text) ?? interval);
   }
@@ -51,12 +52,12 @@ function unreadable(written: string): string {
 
 /** The text that `parseIntervals` reads: `50ms|100ms|1s`. */
 export function formatIntervals(intervals: readonly Ms[]): string {
-  return intervals.map(exactDuration).join('|');
+  return intervals.map(formatDurationExact).join('|');
 }
 
 /** As titles name an interval: `every 250 ms`. */
 export function intervalTitle(interval: Ms): string {
-  return `every ${exactDuration(interval).replace(/m?s$/, ' $&')}`;
+  return `every ${formatDurationExact(interval).replace(/m?s$/, ' $&')}`;
 }
 
 function toIntervals(given: string | Ms | readonly (string | Ms)[], context: z.core.$RefinementCtx): Ms[] {

@@ -2,7 +2,7 @@
 import type { FaultSpec, Ms, ScenarioBody } from '../../base/model.ts';
 import { median, sum } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { formatDuration } from '../../base/util/units.ts';
+import { formatDuration } from '../../base/util/format-time.ts';
 import { openTraces } from '../../trace/find.ts';
 import { DEFAULT_OUT } from '../../trace/run-folder.ts';
 import { type Observation, observationsIn } from '../../trace/trace.ts';

@@ -5,7 +5,7 @@ import type { Readable } from 'node:stream';
 import { linkName, type Ms } from '../../base/model.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
 import { FlatlineError, writeFailed } from '../../base/util/errors.ts';
-import { formatDuration } from '../../base/util/units.ts';
+import { formatDuration } from '../../base/util/format-time.ts';
 import type { About } from '../trace.ts';
 import arrivals from './arrivals.ts';
 import csv from './csv.ts';

@@ -5,6 +5,7 @@ import { addAbortSignal, pipeline, Readable } from 'node:stream';
 import { stripVTControlCharacters } from 'node:util';
 import { createGunzip } from 'node:zlib';
 import { FlatlineError, messageOf } from '../../base/util/errors.ts';
+import { formatMilliseconds } from '../../base/util/format-time.ts';
 import { SIGNATURE } from '../format.ts';
 import { NumberStyle } from './numbers.ts';
 import { plainText, utf16In } from './text.ts';
@@ -140,7 +141,7 @@ function quote(text: string): string {
 
 /** Microseconds as milliseconds, with all known digits. */
 export function formatMicros(micros: number): string {
-  return `${Number((micros / 1000).toFixed(3))} ms`;
+  return formatMilliseconds(micros / 1000);
 }
 
 /** The path that messages show for standard input. */

@@ -1,7 +1,7 @@
 /** Outages that are no silence between two heartbeats: at the start or end of a log, or from start to end. */
 import type { Ms, NodeId } from '../../base/model.ts';
+import { formatDuration } from '../../base/util/format-time.ts';
 import { someOf } from '../../base/util/text.ts';
-import { formatDuration } from '../../base/util/units.ts';
 import type { ImportJob } from './define.ts';
 import type { Rows } from './rows.ts';
 

@@ -1,6 +1,6 @@
 /** A saved response of the Prometheus API `query_range`, for a metric that is 1 while a target is up. */
 import { FlatlineError, messageOf } from '../../base/util/errors.ts';
-import { formatDuration } from '../../base/util/units.ts';
+import { formatDuration } from '../../base/util/format-time.ts';
 import type { ImportFormat, ImportJob } from './define.ts';
 import type { Log } from './lines.ts';
 import { warnAboutAbsentSenders } from './outages.ts';

@@ -1,7 +1,7 @@
 /** Collects the heartbeats of a log, and writes them as a trace. */
 import type { Link, Ms } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { formatDuration } from '../../base/util/units.ts';
+import { formatDuration } from '../../base/util/format-time.ts';
 import type { About, Truth } from '../trace.ts';
 import { TraceWriter } from '../write.ts';
 import { Sample } from './sample.ts';

@@ -2,7 +2,7 @@
 import { linkName, type Ms } from '../../base/model.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
 import type { Histogram } from '../../base/stats/histogram.ts';
-import { formatDuration, preciseDuration } from '../../base/util/units.ts';
+import { formatDuration, formatDurationFiveDigits } from '../../base/util/format-time.ts';
 import { damageNotes } from '../damage.ts';
 import { clockTime, gapsIn, oneRecording } from '../one-recording.ts';
 import type { Span } from '../timeline.ts';
@@ -143,5 +143,5 @@ function intervalNote(nominal: Ms, { link, interval }: LinkInfo, off: number, li
   const side = interval! > nominal ? 'early' : 'late';
   const where = links === 1 ? '' : ` on ${link}`;
   const others = off > 1 ? ` (${off - 1} more of the ${links} links also differ)` : '';
-  return `the measured interval is ${preciseDuration(interval!)}${where}, not ${preciseDuration(nominal)}${others}. A detector configured for ${preciseDuration(nominal)} expects each heartbeat ${formatDuration(error)} ${side}, or ${formatDuration((error * COMMON_WINDOW) / 2)} ${side} if it averages over ${COMMON_WINDOW} heartbeats`;
+  return `the measured interval is ${formatDurationFiveDigits(interval!)}${where}, not ${formatDurationFiveDigits(nominal)}${others}. A detector configured for ${formatDurationFiveDigits(nominal)} expects each heartbeat ${formatDuration(error)} ${side}, or ${formatDuration((error * COMMON_WINDOW) / 2)} ${side} if it averages over ${COMMON_WINDOW} heartbeats`;
 }

@@ -1,6 +1,6 @@
 /** Turns heartbeats into a trace, without a clock or a socket of its own. */
 import type { Ms, NodeId } from '../../base/model.ts';
-import { formatDuration } from '../../base/util/units.ts';
+import { formatDuration } from '../../base/util/format-time.ts';
 import type { Span } from '../timeline.ts';
 import type { About, Mark } from '../trace.ts';
 import type { TraceWriter } from '../write.ts';

@@ -2,6 +2,7 @@
 import type { Ms } from '../../../harness/base/model.ts';
 import type { Figures, ScenarioResult } from '../../../harness/base/result.ts';
 import { greatest, least } from '../../../harness/base/stats/arrays.ts';
+import { formatMeasuredSeconds } from '../../../harness/base/util/format-time.ts';
 import { pluralize } from '../../../harness/base/util/text.ts';
 import { partsOfLabel } from '../../../harness/judge/candidates/label.ts';
 import { winnersOf } from '../../../harness/judge/scoring/answer.ts';
@@ -31,7 +32,6 @@ import {
   showHeartbeatInterval,
   showRateInterval,
 } from '../../quantities.ts';
-import { seconds } from '../../text.ts';
 import type { IntervalPoint } from './frontier.ts';
 import type { BudgetView, TradeoffData, TradeoffPoint } from './model.ts';
 
@@ -98,7 +98,7 @@ function pointOf(setting: Setting, curve: string, statistic: DetectionStatistic)
   const interval = showRateInterval(setting.perHour);
   const values = [
     ...(hasDetectionTimes({ settings: [setting] })
-      ? [`${statistic} ${time === null ? 'unknown' : seconds(time)}`]
+      ? [`${statistic} ${time === null ? 'unknown' : formatMeasuredSeconds(time)}`]
       : []),
     `${showFalsePositiveRate(setting.perHour)}/link-hour${interval && ` (${interval})`}`,
     ...(flaw === undefined ? [] : [flaw]),
@@ -158,7 +158,7 @@ function viewOf(group: Group, budget: number): BudgetView {
   const isUndecided = isTooShort(fastest);
   const statistic = statisticOf(group);
   const choices = chosen.map((choice, index) => {
-    const time = `${statistic} ${seconds(detectionTimeOf(choice, statistic))}`;
+    const time = `${statistic} ${formatMeasuredSeconds(detectionTimeOf(choice, statistic))}`;
     const note = flawOf(choice) ?? (isUndecided ? `${time}, undecided` : time);
     return { id: choice.label, ...(index === 0 && { note }) };
   });
@@ -234,7 +234,7 @@ export function intervalPoints(sweep: Sweep, budget: number): IntervalPoint[] {
     return [
       {
         title: `every ${showHeartbeatInterval(interval)}`,
-        details: [`${seconds(time)} for ${showByteRate(traffic)}`, setting.name],
+        details: [`${formatMeasuredSeconds(time)} for ${showByteRate(traffic)}`, setting.name],
         seconds: time / 1000,
         bytesPerSecond: traffic,
         ...(caveat !== undefined && { caveat }),

@@ -1,11 +1,12 @@
 /** The radio buttons that switch the budget, and what each budget means for the choice. */
+
+import { formatMeasuredSeconds } from '../../../harness/base/util/format-time.ts';
 import { budgetOf } from '../../../harness/judge/scoring/budget.ts';
 import { reliesOnThresholds } from '../../../harness/judge/scoring/choice.ts';
 import type { Group, Setting } from '../../../harness/judge/scoring/summary.ts';
 import { fastestWithin, isTooShort } from '../../../harness/judge/scoring/within-budget.ts';
 import { detectionTimeOf, hasDetectionTimes, statisticOf } from '../../charts/tradeoff/data.ts';
 import { showFalsePositiveRate, showNumber } from '../../quantities.ts';
-import { seconds } from '../../text.ts';
 import { type Html, html } from '../markup.ts';
 import { BUDGET_FACTORS, budgetId, budgetsAround, forEachBudget, OWN_BUDGET_INDEX } from './budget.ts';
 
@@ -52,7 +53,7 @@ function statementOf(group: Group, budget: number): Html {
     return html`<b>This run is too short to decide:</b> ${name} ${reason}.`;
   }
   const statistic = statisticOf(group);
-  const time = `${statistic} ${seconds(detectionTimeOf(setting, statistic))}`;
+  const time = `${statistic} ${formatMeasuredSeconds(detectionTimeOf(setting, statistic))}`;
   const names = rivals.length === 1 ? rivals[0]!.name : `${rivals.length} others`;
   const limit = budget === budgetOf(group) && reliesOnThresholds(setting) ? 'the thresholds' : 'budget';
   if (isTooShort(fastest)) {
@@ -75,7 +76,9 @@ function passedOver(group: Group, chosen: Setting, budget: number): string {
     )
     .filter((setting) => (setting.perHour.high ?? Number.POSITIVE_INFINITY) <= budget)
     .filter(
-      (setting) => seconds(timeOf(setting)) !== seconds(timeOf(chosen)) && timeOf(setting) < timeOf(chosen),
+      (setting) =>
+        formatMeasuredSeconds(timeOf(setting)) !== formatMeasuredSeconds(timeOf(chosen)) &&
+        timeOf(setting) < timeOf(chosen),
     )
     .sort((a, b) => timeOf(a) - timeOf(b));
   if (!leftmost) return '';

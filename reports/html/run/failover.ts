@@ -2,8 +2,8 @@
 import type { Ms } from '../../../harness/base/model.ts';
 import type { Failover } from '../../../harness/base/result.ts';
 import { greatest } from '../../../harness/base/stats/arrays.ts';
+import { formatMeasuredSeconds } from '../../../harness/base/util/format-time.ts';
 import { failoversIn, storyText, struckText } from '../../failovers.ts';
-import { seconds } from '../../text.ts';
 import { type Html, html } from '../markup.ts';
 import type { RunPage } from './page.ts';
 
@@ -14,7 +14,7 @@ export function failoverSection({ result }: RunPage): Html | undefined {
   if (!shown) return undefined;
   const others = all.filter((one) => one !== shown);
   const back = writesBack(shown);
-  const end = back === undefined ? '' : ` Writes recovered after ${seconds(back)}.`;
+  const end = back === undefined ? '' : ` Writes recovered after ${formatMeasuredSeconds(back)}.`;
   return html`<section aria-labelledby="failover:"><h2 id="failover:">${struckText(shown)}.${end}</h2>
 ${pictureOf(shown)}
 ${others.length > 0 && html`<details><summary>${others.length} more</summary><ul class="also">${others.map((one) => html`<li>${storyText(one)}</li>`)}</ul></details>`}</section>`;
@@ -42,7 +42,7 @@ function pictureOf(failover: Failover): Html {
       ? undefined
       : html`<i class="state ${kind}" style="left:${place(start)}%;width:${Number((place(end) - place(start)).toFixed(2))}%">${label}</i>`;
   const lane = (name: string, bars: readonly (Html | undefined)[], at?: Ms): Html =>
-    html`<div><b>${name}</b><span class="lane">${bars}</span><em>${at === undefined ? '' : seconds(at)}</em></div>
+    html`<div><b>${name}</b><span class="lane">${bars}</span><em>${at === undefined ? '' : formatMeasuredSeconds(at)}</em></div>
 `;
   const lanes = [
     lane(node, [

@@ -1,13 +1,13 @@
 /** The longest false positives of each setting: what happened, the heartbeats before it, and the command that explains it in full. */
 import type { Ms } from '../../../harness/base/model.ts';
 import type { Incident, Row, ScenarioResult } from '../../../harness/base/result.ts';
+import { formatMeasuredSeconds } from '../../../harness/base/util/format-time.ts';
 import { pluralize } from '../../../harness/base/util/text.ts';
 import type { Setting } from '../../../harness/judge/scoring/summary.ts';
 import { clockFrom } from '../../incident/clock.ts';
 import { explainCommand } from '../../incident/command.ts';
 import { barsOf, type IncidentBar, lostIn, scaleOf } from '../../incident/picture.ts';
 import { incidentWords, pictureTitle } from '../../incident/words.ts';
-import { seconds } from '../../text.ts';
 import { type Html, html } from '../markup.ts';
 import type { RunPage } from './page.ts';
 
@@ -59,7 +59,7 @@ function mistakeHtml({ setting, scenario, longest }: Mistake, { result }: RunPag
   const words = incidentWords(incident, { title: setting.name, param: '', today: '' }, clock).join(' ');
   const where = result.scenarios.length > 1 ? ` in ${scenario.title}` : '';
   const command = explainCommand(result, setting.label, { scenario, longest });
-  return html`<details><summary>${setting.name}: ${seconds(lasted)}${where} <span>${incident.peer}, trial ${trial + 1}</span></summary>
+  return html`<details><summary>${setting.name}: ${formatMeasuredSeconds(lasted)}${where} <span>${incident.peer}, trial ${trial + 1}</span></summary>
 <p>${words}</p>${incident.heartbeats.length > 0 && drawing(incident)}${command && html`<p class="fine">Find a fix: <code>${command}</code></p>`}</details>
 `;
 }

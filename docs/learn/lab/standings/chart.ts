@@ -1,8 +1,10 @@
 /** The charts of the standings, as SVG. */
+
+import { formatDurationCoarseNoBreak } from '../../../../harness/base/util/format-time.ts';
 import { STEPS, systemNamed } from '../../../../harness/dev/standings/data.ts';
 import { networks, titles } from './names.ts';
 import { type Board, givesUp, type Shown, SLACK } from './ranks.ts';
-import { amount, escaped, time } from './words.ts';
+import { amount, escaped } from './words.ts';
 
 const round = (value: number): number => Math.round(value * 10) / 10;
 
@@ -143,7 +145,13 @@ export function chart(board: Board, w: number, { network, seconds, own, system }
     names.keepFree(x, y);
     out.push(`<circle class="was" cx="${x}" cy="${y}" r="6"/>`);
     out.push(
-      names.write(x, y, `${title}${isSeen(marked) ? '' : `, ${time(marked.p99)} →`}`, 'was-name', ABOVE),
+      names.write(
+        x,
+        y,
+        `${title}${isSeen(marked) ? '' : `, ${formatDurationCoarseNoBreak(marked.p99)} →`}`,
+        'was-name',
+        ABOVE,
+      ),
     );
   }
   // a curve falls, so there is room to the right above it

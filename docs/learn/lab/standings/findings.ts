@@ -1,9 +1,11 @@
 /** What the standings show. Each finding is computed, and appears only as long as it holds. */
+
+import { formatDurationCoarseNoBreak } from '../../../../harness/base/util/format-time.ts';
 import { PUBLISHED, STEPS, systemNamed } from '../../../../harness/dev/standings/data.ts';
 import { timeoutOf } from './chart.ts';
 import { type Board, givesUp, type Shown } from './ranks.ts';
 import { excess } from './tables.ts';
-import { amount, time } from './words.ts';
+import { amount } from './words.ts';
 
 export interface SiteFinding {
   readonly title: string;
@@ -69,7 +71,7 @@ function slowAfterOutage(board: Board): SiteFinding | undefined {
   if (!eight || eight.p99 < 5 * eight.p50) return undefined;
   return {
     title: 'One outage slows φ accrual down for a quarter of an hour.',
-    text: `With a threshold of 8, the p50 detection time was ${time(eight.p50)}. But the p99 was ${time(eight.p99)}, because an outage stays in the window of 1,000 gaps and looks normal.`,
+    text: `With a threshold of 8, the p50 detection time was ${formatDurationCoarseNoBreak(eight.p50)}. But the p99 was ${formatDurationCoarseNoBreak(eight.p99)}, because an outage stays in the window of 1,000 gaps and looks normal.`,
   };
 }
 
@@ -78,7 +80,7 @@ function cured(board: Board): SiteFinding | undefined {
   if (!phi || !plain || phi.low > plain.high || plain.low > phi.high) return undefined;
   return {
     title: 'A minimum standard deviation makes φ accrual as good as a fixed timeout.',
-    text: `On the network with outages, φ accrual then has a p99 detection time of ${time(phi.p99)}, with ${number(phi.count)} false positives. An equally fast fixed timeout has ${number(plain.count)}.`,
+    text: `On the network with outages, φ accrual then has a p99 detection time of ${formatDurationCoarseNoBreak(phi.p99)}, with ${number(phi.count)} false positives. An equally fast fixed timeout has ${number(plain.count)}.`,
   };
 }
 
@@ -92,7 +94,7 @@ function systemsChooseAPrice(board: Board): SiteFinding | undefined {
   const slow = priced.findLast(({ point }) => point.p99 < 600_000);
   if (!fast || !slow || priced.length < all.length / 3) return undefined;
   const said = ({ system, point }: typeof fast): string =>
-    `${systemNamed(board.data, system)!.title}, with ${time(point.p99)} and ${amount(point.perDay)} false positives per day`;
+    `${systemNamed(board.data, system)!.title}, with ${formatDurationCoarseNoBreak(point.p99)} and ${amount(point.perDay)} false positives per day`;
   return {
     title: 'Many systems differ in their trade-off, not in the quality of their detector.',
     text: `For ${priced.length} of ${all.length} systems on the WAN, no equally reliable fixed timeout is 15% faster than the defaults. These systems range from ${said(fast)}, to ${said(slow)}.`,

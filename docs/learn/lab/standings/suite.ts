@@ -1,4 +1,6 @@
 /** The table of the standard suite, as HTML. */
+
+import { formatDurationCoarseNoBreak } from '../../../../harness/base/util/format-time.ts';
 import {
   detectorOf,
   type Suite,
@@ -6,7 +8,7 @@ import {
   type SuiteSetting,
 } from '../../../../harness/dev/standings/data.ts';
 import { titles } from './names.ts';
-import { amount, escaped, time } from './words.ts';
+import { amount, escaped } from './words.ts';
 
 /** False alarms an hour. The settings that are equally fast on a quiet network are a group, with a plain timeout first. */
 export function suiteTable({ scenarios, settings }: Suite, chosen: string): string {
@@ -33,7 +35,8 @@ function figures(cells: readonly SuiteCell[]): string[] {
     const [perHour, low, , p99] = cell;
     if (p99 === null) return '<td class="late">misses</td>';
     const number = `<span>${amount(perHour)}</span>`;
-    if (!isFast(cell) || !best) return `<td class="late">${number}<small>${time(p99)}</small></td>`;
+    if (!isFast(cell) || !best)
+      return `<td class="late">${number}<small>${formatDurationCoarseNoBreak(p99)}</small></td>`;
     const [least, , high] = best;
     const isGood = low <= (high ?? Number.POSITIVE_INFINITY) || perHour < least * 1.1;
     const kind = isGood ? 'good' : perHour > least * 10 ? 'l3' : perHour > least * 2 ? 'l2' : '';

@@ -1,9 +1,11 @@
 /** The tables of the standings, as HTML. */
+
+import { formatDurationCoarseNoBreak } from '../../../../harness/base/util/format-time.ts';
 import { systemNamed } from '../../../../harness/dev/standings/data.ts';
 import { panel } from './chart.ts';
 import { kinds, networks, titles } from './names.ts';
 import { type Board, givesUp, type Ranking, type Shown } from './ranks.ts';
-import { amount, escaped, time } from './words.ts';
+import { amount, escaped } from './words.ts';
 
 const heads = (board: Board, network: string): string =>
   board.networks
@@ -71,7 +73,7 @@ export function systemsTable(board: Board, network: string, marked: string | und
     const [here] = board.points(network, system);
     const { title } = systemNamed(board.data, system)!;
     const cells = board.networks.map((name) => cell(name, network, ...systemFigure(board, name, system)));
-    return `<tr${system === marked ? ' class="today"' : ''}><th scope="row"><button data-system="${system}" aria-pressed="${system === marked}">${escaped(title)}</button></th><td class="within">${here && !givesUp(here) ? time(here.p99) : '–'}</td>${cells.join('')}</tr>`;
+    return `<tr${system === marked ? ' class="today"' : ''}><th scope="row"><button data-system="${system}" aria-pressed="${system === marked}">${escaped(title)}</button></th><td class="within">${here && !givesUp(here) ? formatDurationCoarseNoBreak(here.p99) : '–'}</td>${cells.join('')}</tr>`;
   });
   return `<table class="grid-of systems"><thead><tr><th scope="col">system</th><th scope="col">p99 detection</th>${heads(board, network)}</tr></thead><tbody>${rows.join('')}</tbody></table>`;
 }

@@ -11,13 +11,3 @@ export function amount(value: number): string {
   if (value < 9.95) return value.toFixed(1);
   return Number(value.toPrecision(3)).toLocaleString('en');
 }
-
-/** With a space that does not break. */
-export function time(ms: number): string {
-  const seconds = ms / 1000;
-  if (!Number.isFinite(seconds)) return 'never';
-  if (seconds < 9.95) return `${seconds.toFixed(seconds < 0.95 ? 2 : 1)} s`;
-  if (seconds < 119.5) return `${seconds.toFixed(0)} s`;
-  if (seconds < 7170) return `${(seconds / 60).toFixed(0)} min`;
-  return `${(seconds / 3600).toFixed(1)} h`;
-}

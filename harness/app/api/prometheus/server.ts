@@ -3,7 +3,8 @@ import type { Ms } from '../../../base/model.ts';
 import { basicAuthorization, type Login, parseAddress } from '../../../base/secrets/address.ts';
 import { secretHider } from '../../../base/secrets/hide.ts';
 import { FlatlineError, messageOf } from '../../../base/util/errors.ts';
-import { formatDuration, MINUTE } from '../../../base/util/units.ts';
+import { formatDuration } from '../../../base/util/format-time.ts';
+import { MINUTE } from '../../../base/util/units.ts';
 import type { Series } from '../../../judge/tuning/prometheus/counters.ts';
 import { MOST_BYTES, readSeries, refusalIn, tooLarge } from './read.ts';
 

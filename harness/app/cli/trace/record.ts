@@ -4,9 +4,9 @@ import { Command, InvalidArgumentError, Option } from '@commander-js/extra-typin
 import type { Ms } from '../../../base/model.ts';
 import { sumBy } from '../../../base/stats/arrays.ts';
 import { FlatlineError, messageOf } from '../../../base/util/errors.ts';
+import { formatDuration, formatDurationExact } from '../../../base/util/format-time.ts';
 import { version } from '../../../base/util/host.ts';
 import { pluralize } from '../../../base/util/text.ts';
-import { exactDuration, formatDuration } from '../../../base/util/units.ts';
 import { defaultsOf } from '../../../catalogue/systems/define.ts';
 import { recordingInterval } from '../../../catalogue/systems/offers.ts';
 import { systemAsWritten } from '../../../catalogue/systems/written.ts';
@@ -91,7 +91,7 @@ export function recordCommand(terminal: Terminal) {
         const ports = { host, udp: neither ? PORT : udp, tcp: neither ? PORT : tcp };
         const log = quiet ? () => undefined : terminal.log;
         if (system !== undefined) {
-          const every = exactDuration(interval);
+          const every = formatDurationExact(interval);
           log(`send a heartbeat every ${every}, for example with flatline trace send --interval ${every}`);
         }
         const startedAt = Date.now();
@@ -144,7 +144,7 @@ async function intervalFor(written: string | undefined, given: Ms | undefined): 
   throw new FlatlineError(
     'invalid-value',
     `${system.title} sends a heartbeat every ${formatDuration(own)}, which cannot be modelled from a trace with a ${formatDuration(given)} interval`,
-    { where, fix: `use --interval ${exactDuration(needed)}` },
+    { where, fix: `use --interval ${formatDurationExact(needed)}` },
   );
 }
 

@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 import { Command } from '@commander-js/extra-typings';
 import { FlatlineError } from '../../../base/util/errors.ts';
-import { formatDuration } from '../../../base/util/units.ts';
+import { formatDuration } from '../../../base/util/format-time.ts';
 import { isPeerName } from '../../../trace/record/receiver.ts';
 import { sendHeartbeats } from '../../../trace/record/send.ts';
 import { duration, wholeNumber } from '../options.ts';

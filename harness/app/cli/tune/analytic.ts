@@ -3,16 +3,13 @@ import { InvalidArgumentError } from '@commander-js/extra-typings';
 import type { Ms } from '../../../base/model.ts';
 import { parseDistribution } from '../../../base/stats/distributions.ts';
 import { EXIT, type Exit, FlatlineError, messageOf } from '../../../base/util/errors.ts';
-import { printable } from '../../../base/util/text.ts';
 import {
-  DAY,
-  exactDuration,
   formatDuration,
-  formatNines,
-  formatPercent,
-  parsePercent,
-  round,
-} from '../../../base/util/units.ts';
+  formatDurationExact,
+  formatDurationWithDays,
+} from '../../../base/util/format-time.ts';
+import { printable } from '../../../base/util/text.ts';
+import { formatNines, formatPercent, parsePercent, round } from '../../../base/util/units.ts';
 import {
   type Analysis,
   analyse,
@@ -107,10 +104,10 @@ function modelOf({ loss, law, delayMean, delaySd }: AnalyticOptions): DelayModel
 function linesOf({ required, network, found, impossible }: Analysis): string[] {
   const { law, mean, variance, loss } = network;
   const delays =
-    law ?? `mean ${exactDuration(mean)}, standard deviation ${formatDuration(Math.sqrt(variance))}`;
+    law ?? `mean ${formatDurationExact(mean)}, standard deviation ${formatDuration(Math.sqrt(variance))}`;
   const { detection, recurrence, duration } = required;
   return [
-    `Required   detection within ${exactDuration(detection)}; on average, at most one false positive per ${long(recurrence)}, lasting at most ${long(duration)}`,
+    `Required   detection within ${formatDurationExact(detection)}; on average, at most one false positive per ${formatDurationWithDays(recurrence)}, lasting at most ${formatDurationWithDays(duration)}`,
     `Network    ${formatPercent(loss)} heartbeat loss; delay: ${delays}`,
     '',
     ...(found
@@ -127,7 +124,9 @@ function settings(
   const width = Math.max(synchronized.length, unsynchronized?.length ?? 0);
   const rows = quality.map(({ given, kept, recurrence, duration, accuracy, detectionMean }) => [
     given,
-    ...(accuracy > 0 ? [long(recurrence), long(duration)] : ['always suspected', '–']),
+    ...(accuracy > 0
+      ? [formatDurationWithDays(recurrence), formatDurationWithDays(duration)]
+      : ['always suspected', '–']),
     formatNines(accuracy),
     detectionMean === undefined ? '–' : formatDuration(detectionMean),
     kept ? 'yes' : 'no',
@@ -141,11 +140,11 @@ function settings(
     'requirements met',
   ];
   return [
-    `Send a heartbeat every ${exactDuration(interval)} (${round(messagesPerHour)} per peer per hour).`,
-    `  ${synchronized.padEnd(width)}  with synchronized clocks: suspect ${exactDuration(delta)} after the next heartbeat is due`,
+    `Send a heartbeat every ${formatDurationExact(interval)} (${round(messagesPerHour)} per peer per hour).`,
+    `  ${synchronized.padEnd(width)}  with synchronized clocks: suspect ${formatDurationExact(delta)} after the next heartbeat is due`,
     unsynchronized === null
       ? '  Clocks must be synchronized: otherwise, the mean delay is too long to meet the required detection time.'
-      : `  ${unsynchronized.padEnd(width)}  with unsynchronized clocks: suspect ${exactDuration(alpha!)} after the next heartbeat is expected`,
+      : `  ${unsynchronized.padEnd(width)}  with unsynchronized clocks: suspect ${formatDurationExact(alpha!)} after the next heartbeat is expected`,
     '',
     ...aligned([head, ...rows]),
     '',
@@ -159,9 +158,4 @@ function aligned(rows: readonly (readonly string[])[]): string[] {
     (row) =>
       `  ${row.map((cell, i) => (i === 0 ? cell.padEnd(widths[i]!) : cell.padStart(widths[i]!))).join('  ')}`,
   );
-}
-
-/** In days from two of them on. */
-function long(ms: Ms): string {
-  return Number.isFinite(ms) && ms >= 2 * DAY ? `${round(ms / DAY)}d` : formatDuration(ms);
 }

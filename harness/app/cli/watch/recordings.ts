@@ -4,7 +4,8 @@ import { resolve, sep } from 'node:path';
 import { EventHistory } from '../../../../reports/watch/history.ts';
 import { peerName } from '../../../../reports/watch/peer-name.ts';
 import { type PeerState, type Snapshot, snapshotOf } from '../../../../reports/watch/snapshot.ts';
-import { clock, eventLine, span } from '../../../../reports/watch/words.ts';
+import { clock, eventLine } from '../../../../reports/watch/words.ts';
+import { formatDurationTwoUnits } from '../../../base/util/format-time.ts';
 import { oneLine, pluralize } from '../../../base/util/text.ts';
 import { WEEK } from '../../../base/util/units.ts';
 import { settingsNotices } from '../../../catalogue/systems/settings/notices.ts';
@@ -73,7 +74,7 @@ export async function watchRecordings(
     return snapshotOf(listening, {
       title: 'flatline watch',
       ...(over.length > 0 && { warning: overWords(over, date) }),
-      note: `${pluralize(folders.length, 'observer')}, saved ${span(1000 * Math.round((date - oldest) / 1000))} ago`,
+      note: `${pluralize(folders.length, 'observer')}, saved ${formatDurationTwoUnits(1000 * Math.round((date - oldest) / 1000))} ago`,
       now: date,
       since: Math.max(...listening.map(({ watch }) => watch.since)),
       inUse: 'current',

@@ -1,6 +1,6 @@
 /** What a system accepts, whether it is written in a file or on the command line. */
 import { FlatlineError } from '../../../base/util/errors.ts';
-import { exactDuration } from '../../../base/util/units.ts';
+import { formatDurationExact } from '../../../base/util/format-time.ts';
 import { defaultsOf, type System, type Values } from '../define.ts';
 import { modelProblem } from '../load.ts';
 import { bareOf, parseValue, shown } from './value.ts';
@@ -58,7 +58,7 @@ export function checkSilence(system: System, values: Values, where: string): voi
     ({ use, interval, with: { timeout } }) => use === 'fixed' && Number(timeout) <= interval,
   );
   if (!hasty) return;
-  const [every, silence] = [hasty.interval, Number(hasty.with['timeout'])].map(exactDuration);
+  const [every, silence] = [hasty.interval, Number(hasty.with['timeout'])].map(formatDurationExact);
   throw new FlatlineError(
     'invalid-value',
     `${system.title}: ${system.warning?.(values) ?? 'the timeout expires before the next heartbeat, so live peers are suspected'}\n  heartbeat interval ${every}, timeout ${silence}`,

@@ -1,5 +1,6 @@
 /** Values of settings as people write them: `10s`, `10000`, `PT10S`. */
-import { exactDuration } from '../../../base/util/units.ts';
+
+import { formatDurationExact } from '../../../base/util/format-time.ts';
 import type { SystemSetting } from '../define.ts';
 import { amountInCode } from './code.ts';
 
@@ -87,7 +88,7 @@ export function writeValue(
   const size = msOf(unit);
   // `10 seconds` becomes `12 seconds`, and `1m` becomes `90s`
   if (size !== undefined && Number.isInteger(value / size)) return `${value / size}${space}${unit}`;
-  return exactDuration(value).replace(/([a-z]+)$/, `${space}$1`);
+  return formatDurationExact(value).replace(/([a-z]+)$/, `${space}$1`);
 }
 
 /** `00:01:30`, or `1.02:00:00` with days. */

@@ -2,7 +2,7 @@
 import { toMarkdown } from '../../../../reports/markdown.ts';
 import { answerReport } from '../../../../reports/sections/first-answer.ts';
 import { valueText } from '../../../../reports/sections/options.ts';
-import { short } from '../../../../reports/sections/takeover.ts';
+import { formatDurationCoarse } from '../../../base/util/format-time.ts';
 import { escapeMarkdown, shellQuoted } from '../../../base/util/text.ts';
 import { tunable } from '../../../catalogue/systems/offers.ts';
 import { readProducts } from '../../failovers/data.ts';
@@ -42,14 +42,14 @@ function overview(known: readonly SystemWait[], all: readonly SystemWait[]): str
   const byName = all.toSorted((a, b) => a.system.title.localeCompare(b.system.title, 'en'));
   return [
     '# Default failover times',
-    `How long does your system wait after a server crashes? With default settings, failover takes about ${short(quickest.typical)} for ${quickest.system.title}, and about ${short(slowest.typical)} for ${slowest.system.title}. Choose a system to see which pauses and outages it tolerates in return.`,
+    `How long does your system wait after a server crashes? With default settings, failover takes about ${formatDurationCoarse(quickest.typical)} for ${quickest.system.title}, and about ${formatDurationCoarse(slowest.typical)} for ${slowest.system.title}. Choose a system to see which pauses and outages it tolerates in return.`,
     waitsFigure(known),
     `## All ${all.length} systems`,
     [
       '| system | main setting | typical failover | worst case |\n|---|---|--:|--:|',
       ...byName.map(({ system, file, typical, longest }) => {
         const [main] = tunable(system);
-        return `| [${escapeMarkdown(system.title)}](${file}) | ${main ?? 'none'} | ${short(typical)} | ${short(longest, Math.ceil)} |`;
+        return `| [${escapeMarkdown(system.title)}](${file}) | ${main ?? 'none'} | ${formatDurationCoarse(typical)} | ${formatDurationCoarse(longest, Math.ceil)} |`;
       }),
     ].join('\n'),
     'If your system is missing, you can [describe it](../guides/custom-systems.html) in about fifteen lines.',

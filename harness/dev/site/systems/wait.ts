@@ -1,6 +1,6 @@
 /** How long each system waits with its defaults, as `flatline tune` says it, and the bar that shows it. */
-import { short } from '../../../../reports/sections/takeover.ts';
 import type { Ms } from '../../../base/model.ts';
+import { formatDurationCoarse } from '../../../base/util/format-time.ts';
 import { HOUR } from '../../../base/util/units.ts';
 import { defaultsOf, type System } from '../../../catalogue/systems/define.ts';
 import { systems } from '../../../catalogue/systems/index.ts';
@@ -43,14 +43,14 @@ const escaped = (text: string): string =>
 export function waitsFigure(waits: readonly SystemWait[], current?: SystemWait): string {
   const marks = MARKS.map(
     (time) =>
-      `<i style="left:${placeOf(time)}">${time < 60_000 ? short(time) : time < HOUR ? `${time / 60_000} min` : '1 h'}</i>`,
+      `<i style="left:${placeOf(time)}">${time < 60_000 ? formatDurationCoarse(time) : time < HOUR ? `${time / 60_000} min` : '1 h'}</i>`,
   );
   const rows = waits.map((wait) => {
     const { system, typical, longest, file } = wait;
     const title = escaped(system.title);
     const name = wait === current ? `<b>${title}</b>` : `<a href="${file}">${title}</a>`;
     const bar = `<span class="bar" style="--typical:${placeOf(typical)};--longest:${placeOf(longest)}"></span>`;
-    return `<li data-after="${Math.round(typical)}"${wait === current ? ' class="mine"' : ''}>${name}${bar}<span class="time">${short(typical)}</span></li>`;
+    return `<li data-after="${Math.round(typical)}"${wait === current ? ' class="mine"' : ''}>${name}${bar}<span class="time">${formatDurationCoarse(typical)}</span></li>`;
   });
   return [
     `<figure class="waits-of" data-left="${LEFT}" data-right="${RIGHT}">`,

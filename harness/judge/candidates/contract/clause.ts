@@ -1,5 +1,6 @@
 import type { Detector, DetectorContext, DetectorDefinition } from '../../../base/detector.ts';
 import type { Ms } from '../../../base/model.ts';
+import { formatMilliseconds } from '../../../base/util/format-time.ts';
 
 export interface Arrival {
   readonly at: Ms;
@@ -45,5 +46,5 @@ export function formatHeartbeat({ at, seq }: Arrival): string {
 
 /** Exact, to find the place in a debugger. */
 export function formatMs(at: Ms): string {
-  return Number.isFinite(at) ? `${Number(at.toFixed(3))} ms` : String(at);
+  return Number.isFinite(at) ? formatMilliseconds(at) : String(at);
 }

@@ -1,7 +1,7 @@
 /** Likely causes of false positives: what triggered them, and where most of them happened. */
 import type { Ms } from '../../../base/model.ts';
 import { greatest, median, sum } from '../../../base/stats/arrays.ts';
-import { showDuration } from '../prose.ts';
+import { formatDurationAbbreviated } from '../../../base/util/format-time.ts';
 import { type Cause, type FailureContext, type FalsePositiveInContext, MOST } from './context.ts';
 
 /** The false positives that a check is about, weighted by number or by duration. */
@@ -27,7 +27,7 @@ export class FalsePositives {
         ? 'the only false positive'
         : `${some.length} of ${this.all.length} false positives`;
     if (!this.#byDuration) return count;
-    return `${count} (${showDuration(this.#weight(some))} of ${showDuration(this.#weight(this.all))} in total)`;
+    return `${count} (${formatDurationAbbreviated(this.#weight(some))} of ${formatDurationAbbreviated(this.#weight(this.all))} in total)`;
   }
 
   /** The false positives that fit, if they are most of them. One that only persisted has no trigger, so it never fits. */
@@ -50,7 +50,7 @@ export const persistence: Cause<FalsePositives> = {
     const some = falsePositives.all.filter(({ isPersistent }) => isPersistent);
     if (some.length === 0) return undefined;
     const longest = greatest(some.map(({ at, until }) => until - at));
-    return `in ${falsePositives.countOf(some)}, a reachable peer stayed suspected past the allowance (for up to ${showDuration(longest)})`;
+    return `in ${falsePositives.countOf(some)}, a reachable peer stayed suspected past the allowance (for up to ${formatDurationAbbreviated(longest)})`;
   },
 };
 
@@ -84,7 +84,7 @@ export const mechanisms: readonly Cause<FalsePositives>[] = [
       );
       if (!some) return undefined;
       const after = greatest(some.map(({ at, cut }) => at - cut!.until));
-      return `${falsePositives.countOf(some)} occurred within ${showDuration(after)} after a partition healed`;
+      return `${falsePositives.countOf(some)} occurred within ${formatDurationAbbreviated(after)} after a partition healed`;
     },
   },
   {
@@ -103,7 +103,7 @@ export const mechanisms: readonly Cause<FalsePositives>[] = [
       const some = falsePositives.most(({ lag, at, until }) => lag > 0 && lag >= until - at);
       if (!some) return undefined;
       const lag = greatest(some.map((falsePositive) => falsePositive.lag));
-      return `a busy host caused ${falsePositives.countOf(some)}: they were no longer than the observer’s event-loop lag (up to ${showDuration(lag)})`;
+      return `a busy host caused ${falsePositives.countOf(some)}: they were no longer than the observer’s event-loop lag (up to ${formatDurationAbbreviated(lag)})`;
     },
   },
   {
@@ -124,7 +124,7 @@ export const mechanisms: readonly Cause<FalsePositives>[] = [
       const some = falsePositives.most(({ cause, timeout }) => cause === 'clean' && timeout < interval);
       return (
         some &&
-        `${falsePositives.countOf(some)} occurred because the timeout (median ${timeoutOf(some)}) was shorter than the ${showDuration(interval)} heartbeat interval`
+        `${falsePositives.countOf(some)} occurred because the timeout (median ${timeoutOf(some)}) was shorter than the ${formatDurationAbbreviated(interval)} heartbeat interval`
       );
     },
   },
@@ -138,7 +138,7 @@ export const mechanisms: readonly Cause<FalsePositives>[] = [
       if (!some) return undefined;
       const fewest = -greatest(some.map(({ lost }) => -lost));
       const losses = fewest === 1 ? 'a lost heartbeat' : `${fewest} or more consecutive lost heartbeats`;
-      return `${falsePositives.countOf(some)} followed ${losses}. With a heartbeat every ${showDuration(interval)}, the resulting gap outlasts the timeout (median ${timeoutOf(some)})`;
+      return `${falsePositives.countOf(some)} followed ${losses}. With a heartbeat every ${formatDurationAbbreviated(interval)}, the resulting gap outlasts the timeout (median ${timeoutOf(some)})`;
     },
   },
   {
@@ -149,7 +149,7 @@ export const mechanisms: readonly Cause<FalsePositives>[] = [
       );
       if (!some) return undefined;
       const delay = median(some.map(({ next }) => next!.delay))!;
-      return `${falsePositives.countOf(some)} occurred because the next heartbeat was delayed in transit (median ${showDuration(delay)})`;
+      return `${falsePositives.countOf(some)} occurred because the next heartbeat was delayed in transit (median ${formatDurationAbbreviated(delay)})`;
     },
   },
   {
@@ -162,7 +162,7 @@ export const mechanisms: readonly Cause<FalsePositives>[] = [
       );
       return (
         some &&
-        `${falsePositives.countOf(some)} occurred because the peer sent no heartbeat for ${timeoutOf(some)} (median), although the interval is ${showDuration(interval)}`
+        `${falsePositives.countOf(some)} occurred because the peer sent no heartbeat for ${timeoutOf(some)} (median), although the interval is ${formatDurationAbbreviated(interval)}`
       );
     },
   },
@@ -190,7 +190,7 @@ export const places: readonly Cause<FalsePositives>[] = [
         .reduce((best, one) => (one.length > best.length ? one : best), []);
       if (most.length < FEWEST || falsePositives.share(most) < MOST) return undefined;
       const span = most.at(-1)!.at - most[0]!.at;
-      return `${falsePositives.countOf(most)} occurred in a single ${showDuration(span)} burst in trial ${most[0]!.trial + 1}`;
+      return `${falsePositives.countOf(most)} occurred in a single ${formatDurationAbbreviated(span)} burst in trial ${most[0]!.trial + 1}`;
     },
   },
   {
@@ -240,5 +240,5 @@ function densest(inTrial: readonly FalsePositiveInContext[], within: Ms): readon
 }
 
 function timeoutOf(some: readonly FalsePositiveInContext[]): string {
-  return showDuration(median(some.map(({ timeout }) => timeout))!);
+  return formatDurationAbbreviated(median(some.map(({ timeout }) => timeout))!);
 }

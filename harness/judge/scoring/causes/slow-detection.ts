@@ -1,7 +1,7 @@
 /** Likely causes of slow detections, and of crashes that were never detected. */
 import type { Ms } from '../../../base/model.ts';
 import { median } from '../../../base/stats/arrays.ts';
-import { showDuration } from '../prose.ts';
+import { formatDurationAbbreviated } from '../../../base/util/format-time.ts';
 import { type Cause, type CrashInContext, type FailureContext, MOST } from './context.ts';
 
 export interface SlowDetections {
@@ -31,7 +31,7 @@ export const detectionCauses: readonly Cause<SlowDetections>[] = [
       if (!some) return undefined;
       const typical = some.find(({ timeout }) => timeout === timeoutOf(some))!;
       const { length, among, timeoutBefore } = typical.gap!;
-      return `${countOf(detections, some)} followed an outage that was still in the detector’s window. Of the last ${among} gaps between heartbeats, one lasted ${showDuration(length)} and raised the timeout from ${showDuration(timeoutBefore)} to ${showDuration(typical.timeout)}`;
+      return `${countOf(detections, some)} followed an outage that was still in the detector’s window. Of the last ${among} gaps between heartbeats, one lasted ${formatDurationAbbreviated(length)} and raised the timeout from ${formatDurationAbbreviated(timeoutBefore)} to ${formatDurationAbbreviated(typical.timeout)}`;
     },
   },
   {
@@ -40,7 +40,7 @@ export const detectionCauses: readonly Cause<SlowDetections>[] = [
       const some = most(detections, ({ kind, time, timeout }) => kind === 'missed' && time < timeout);
       if (!some) return undefined;
       const down = median(some.map(({ time }) => time))!;
-      return `${countOf(detections, some)} involved a node that restarted before the timeout expired: nodes restarted after ${showDuration(down)}, but the timeout was ${showDuration(timeoutOf(some))} (medians)`;
+      return `${countOf(detections, some)} involved a node that restarted before the timeout expired: nodes restarted after ${formatDurationAbbreviated(down)}, but the timeout was ${formatDurationAbbreviated(timeoutOf(some))} (medians)`;
     },
   },
   {
@@ -51,7 +51,7 @@ export const detectionCauses: readonly Cause<SlowDetections>[] = [
       const some = most(detections, ({ heard }) => heard < memory);
       const others = detections.all.filter(({ heard }) => heard >= memory);
       if (!some || others.length === 0 || timeoutOf(some) <= timeoutOf(others)) return undefined;
-      return `${countOf(detections, some)} occurred before the detector had filled its ${memory}-heartbeat window. The median timeout was ${showDuration(timeoutOf(some))} until then, and ${showDuration(timeoutOf(others))} afterwards`;
+      return `${countOf(detections, some)} occurred before the detector had filled its ${memory}-heartbeat window. The median timeout was ${formatDurationAbbreviated(timeoutOf(some))} until then, and ${formatDurationAbbreviated(timeoutOf(others))} afterwards`;
     },
   },
   {
@@ -64,7 +64,7 @@ export const detectionCauses: readonly Cause<SlowDetections>[] = [
         ({ kind, time, late }) => kind === 'detected' && late > 0 && time - late <= limit,
       );
       if (!some) return undefined;
-      return `a busy host caused ${countOf(detections, some)}: they exceeded the limit only because timers fired late (median ${showDuration(median(some.map(({ late }) => late))!)})`;
+      return `a busy host caused ${countOf(detections, some)}: they exceeded the limit only because timers fired late (median ${formatDurationAbbreviated(median(some.map(({ late }) => late))!)})`;
     },
   },
   {
@@ -85,7 +85,7 @@ export const detectionCauses: readonly Cause<SlowDetections>[] = [
         const within = detections.all.filter((crash) => crash.phase === phase);
         const others = detections.all.filter((crash) => crash.phase !== phase);
         if (!some || others.length < within.length) continue;
-        return `${countOf(detections, some)} occurred in phase "${phase}", where the median timeout was ${showDuration(timeoutOf(within))} (${showDuration(timeoutOf(others))} in other phases)`;
+        return `${countOf(detections, some)} occurred in phase "${phase}", where the median timeout was ${formatDurationAbbreviated(timeoutOf(within))} (${formatDurationAbbreviated(timeoutOf(others))} in other phases)`;
       }
       return undefined;
     },
@@ -97,7 +97,7 @@ export const detectionCauses: readonly Cause<SlowDetections>[] = [
       if (limit === undefined) return undefined;
       const some = most(detections, ({ timeout }) => timeout > limit);
       if (!some) return undefined;
-      return `in ${countOf(detections, some)}, the timeout itself exceeded the limit (median ${showDuration(timeoutOf(some))}; heartbeat interval ${showDuration(context.interval)})`;
+      return `in ${countOf(detections, some)}, the timeout itself exceeded the limit (median ${formatDurationAbbreviated(timeoutOf(some))}; heartbeat interval ${formatDurationAbbreviated(context.interval)})`;
     },
   },
 ];

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { execaNode } from 'execa';
 import type { Ms, NodeId } from '../../../base/model.ts';
 import { diskFull, FlatlineError } from '../../../base/util/errors.ts';
+import { formatDuration } from '../../../base/util/format-time.ts';
 import { entry } from '../../../base/util/host.ts';
-import { formatDuration } from '../../../base/util/units.ts';
 import type { FromNode, NodeConfig, ToNode } from './messages.ts';
 import type { Reaper } from './reaper.ts';
 

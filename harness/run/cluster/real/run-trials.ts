@@ -6,8 +6,8 @@ import { trialNameOf } from '../../../base/progress.ts';
 import { greatest, sum } from '../../../base/stats/arrays.ts';
 import { asFlatlineError, EXIT, FlatlineError, messageOf } from '../../../base/util/errors.ts';
 import { makeFolder } from '../../../base/util/files.ts';
+import { formatDurationMinutesSeconds } from '../../../base/util/format-time.ts';
 import { entry } from '../../../base/util/host.ts';
-import { formatDuration, HOUR } from '../../../base/util/units.ts';
 import { isLiveTrial, readLiveTrial, writePlan } from '../../../trace/live-trial.ts';
 import { keepLogsOf, liveTrialFolder } from '../../../trace/run-traces.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
@@ -105,19 +105,12 @@ function announce({ scenarios, progress }: TrialRequest, atOnce: number): void {
     trials.map(planOf).flatMap(({ pattern, end }) => (pattern?.isProduct ? end + PREPARATION : [])),
   );
   const length = Math.max(greatest(lengths), sum(lengths) / atOnce);
-  progress.log(`estimated time: ${minutesAndSeconds(length)} (real systems run in real time)`);
+  progress.log(`estimated time: ${formatDurationMinutesSeconds(length)} (real systems run in real time)`);
   for (const { title, stretched = 1 } of scenarios)
     if (stretched > 1)
       progress.log(
         `${title}: scenario stretched ${stretched}× so that each fault outlasts the longest timeout and any detection-time threshold`,
       );
-}
-
-/** `45s` or `1m10s`. From an hour on, seconds do not matter. */
-function minutesAndSeconds(length: Ms): string {
-  if (length >= HOUR) return formatDuration(length);
-  const seconds = Math.ceil(length / 1000);
-  return seconds < 60 ? `${seconds}s` : `${Math.floor(seconds / 60)}m${seconds % 60}s`;
 }
 
 const isProduct = ({ pattern }: TrialPlan): boolean => clusterFor('real', pattern) === 'real';

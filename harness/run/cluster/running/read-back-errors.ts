@@ -1,7 +1,7 @@
 /** Why `flatline outage` breaks nothing: the read-back does not work while the cluster is still healthy. */
 import type { Ms } from '../../../base/model.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
-import { formatDuration } from '../../../base/util/units.ts';
+import { formatDuration } from '../../../base/util/format-time.ts';
 
 /** @param read the command of `--read`; undefined if the client of an address reads */
 export function unreadableWritesError(failure: string, read: string | undefined): FlatlineError {

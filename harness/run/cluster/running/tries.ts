@@ -5,7 +5,7 @@ import type { Ms } from '../../../base/model.ts';
 import { greatest } from '../../../base/stats/arrays.ts';
 import type { Rng } from '../../../base/stats/random.ts';
 import { FlatlineError, messageOf } from '../../../base/util/errors.ts';
-import { formatDuration } from '../../../base/util/units.ts';
+import { formatDuration } from '../../../base/util/format-time.ts';
 import type { System } from '../../../catalogue/systems/define.ts';
 import { type JournalRecord, JournalWriter } from '../../../trace/journal.ts';
 import { LiveClock } from '../../../trace/record/clock.ts';

@@ -1,5 +1,6 @@
 /** Traffic without a pattern: a row for each heartbeat interval, with its fastest configuration within the budget. */
 import type { BudgetVerdict, Traffic } from '../../../../harness/base/result.ts';
+import { formatMeasuredSeconds } from '../../../../harness/base/util/format-time.ts';
 import { budgetOf } from '../../../../harness/judge/scoring/budget.ts';
 import type { ClusterTopology } from '../../../../harness/judge/scoring/cluster-traffic.ts';
 import { detectionStatistic } from '../../../../harness/judge/scoring/detection-statistic.ts';
@@ -19,7 +20,7 @@ import {
   showMessageRate,
   showRateInterval,
 } from '../../../quantities.ts';
-import { fewOf, seconds, typicalSeconds } from '../../../text.ts';
+import { fewOf, typicalSeconds } from '../../../text.ts';
 import { unbrokenNames } from '../../blocks.ts';
 import { type Html, html } from '../../markup.ts';
 import { forEachBudget } from '../budget.ts';
@@ -129,9 +130,9 @@ function columnsFor(groups: readonly Group[]): Column[] {
 function detectionCell(setting: Setting, hasP99: boolean): Html {
   const { p99 = null, slowest } = setting;
   if (hasP99) {
-    return html`<b>${p99 === null ? 'missed' : seconds(p99)}</b><small>p50 ${typicalSeconds(setting)}</small>`;
+    return html`<b>${p99 === null ? 'missed' : formatMeasuredSeconds(p99)}</b><small>p50 ${typicalSeconds(setting)}</small>`;
   }
-  return html`<b>${typicalSeconds(setting)}</b><small>max ${seconds(slowest)}</small>`;
+  return html`<b>${typicalSeconds(setting)}</b><small>max ${formatMeasuredSeconds(slowest)}</small>`;
 }
 
 function rateCell({ perHour }: Setting): Html {
