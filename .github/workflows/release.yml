@@ -23,6 +23,9 @@ jobs:
       - name: The tag is the version in package.json
         run: test "$GITHUB_REF_NAME" = "v$(node -p "require('./package.json').version")"
       - run: npm ci
+      # the libraries that the build bundles into the package are devDependencies
+      - name: No library has a known vulnerability
+        run: npm audit --include=dev
       # npm resolves the links of the README there, and the provenance must name it
       - run: npm pkg set repository.type=git repository.url="git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git"
       - run: npm publish --provenance --loglevel=notice

@@ -18,8 +18,10 @@ import subsetFont from 'subset-font';
 import { readWholeFont, weights } from '../../reports/figures/font.ts';
 import { catalogue } from '../app/cli/catalogue.ts';
 import { packageRoot } from '../base/util/host.ts';
-import { bundlePackages, licences } from './packages.ts';
+import { formatLicences, readInstalledLibrary, readLibrary } from './libraries.ts';
+import { bundlePackages } from './packages.ts';
 import { referenceFiles } from './reference/index.ts';
+import { formatSbom } from './sbom.ts';
 
 const root = packageRoot();
 
@@ -60,16 +62,21 @@ if (process.argv[2] === 'docs') {
   };
   say('bundling the packages that it uses');
   const bundled = await bundlePackages(dist, Object.keys({ ...dependencies, ...peerDependencies }));
-  writeFileSync(join(dist, 'packages', 'LICENSES'), licences(bundled));
+  writeFileSync(join(dist, 'packages', 'LICENSES'), formatLicences(bundled));
+  const font = readInstalledLibrary('@expo-google-fonts/inter');
+  const sbom = formatSbom({
+    flatline: readLibrary(root),
+    bundled: [...bundled, font],
+    installed: Object.keys(dependencies).map(readInstalledLibrary),
+    bundler: readInstalledLibrary('rolldown'),
+  });
+  writeFileSync(join(dist, 'sbom.cdx.json'), sbom);
   // fontkit reads it from the folder of its own code
   copyFileSync(
     join(root, 'node_modules', 'unicode-properties', 'data.trie'),
     join(dist, 'packages', 'data.trie'),
   );
-  copyFileSync(
-    join(root, 'node_modules', '@expo-google-fonts', 'inter', 'LICENSE_FONT'),
-    join(dist, 'reports', 'figures', 'LICENSE'),
-  );
+  copyFileSync(join(font.directory, 'LICENSE_FONT'), join(dist, 'reports', 'figures', 'LICENSE'));
   say('copying fonts, scenarios and templates');
   for (const weight of weights)
     writeFileSync(

@@ -5,9 +5,11 @@ import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import type { Result } from '../../base/result.ts';
 import { packageRoot } from '../../base/util/host.ts';
+import type { SbomComponent } from '../../dev/sbom.ts';
 import { flatline, LOG_MODULES, packagesIn } from '../../dev/testing/cli.ts';
 import { guideFiles } from '../../dev/testing/guides.ts';
 import { temporaryFolder, write } from '../../dev/testing/projects.ts';
+import { librariesInSourceMaps } from '../../dev/testing/source-maps.ts';
 import { provisionNode } from './pinned-node/install.ts';
 
 /** The guides have a detector, a fault, a reporter, scenarios and a test, each in a file. */
@@ -136,6 +138,58 @@ void run({ scenario: 'crash' }).then((result) => result.candidate('phi').detecti
     ['7', 'p95'],
   ]);
   // it builds the package, and runs it live
+}, 300_000);
+
+/** Dependencies of bundled libraries that only their command lines, browser builds or type declarations use. */
+const UNUSED_DEPENDENCIES = [
+  '@types/estree',
+  'brotli',
+  'fflate',
+  'iconv-lite',
+  'json-stringify-pretty-compact',
+  'rw',
+  'vega-typings',
+  'yargs',
+];
+
+interface LockedPackage {
+  readonly version: string;
+  readonly dependencies?: Readonly<Record<string, string>>;
+}
+
+test('the SBOM and the licences name exactly the libraries in the package', async () => {
+  const { modules } = await installPackage();
+  const readPacked = (path: string): string => readFileSync(join(modules, 'flatline', path), 'utf8');
+  const { components } = JSON.parse(readPacked('dist/sbom.cdx.json')) as { components: SbomComponent[] };
+  const listed = (isBundled: boolean): string[] =>
+    components
+      .filter(({ properties }) => properties![0]!.value === String(isBundled))
+      .map(({ name, version }) => `${name}@${version}`)
+      .sort();
+  const { packages } = JSON.parse(readFileSync(join(root, 'package-lock.json'), 'utf8')) as {
+    packages: Record<string, LockedPackage>;
+  };
+  const locked = (name: string): string => `${name}@${packages[`node_modules/${name}`]!.version}`;
+
+  const installed = Object.keys(packages['']!.dependencies!);
+  expect(listed(false)).toEqual(installed.map(locked).sort());
+
+  const imported = await librariesInSourceMaps([...installed, '@resvg/resvg-wasm']);
+  const inlined = ['delaunator', 'robust-predicates', '@noble/ciphers'].map(locked);
+  // this library only re-exports commander, so no source map points to it
+  const wrapper = locked('@commander-js/extra-typings');
+  const code = [...imported, ...inlined, wrapper].sort();
+  expect(listed(true)).toEqual([...code, locked('@expo-google-fonts/inter')].sort());
+
+  const licences = readPacked('dist/packages/LICENSES').split(`\n${'-'.repeat(80)}\n\n`);
+  expect(licences.flatMap((licence) => licence.split('\n')[0]!.split(', ')).sort()).toEqual(code);
+
+  // a dependency that the bundler never meets is either unused or inlined, and a person has to find out which
+  const declared = Object.entries(packages)
+    .filter(([path, { version }]) => code.includes(`${path.split('node_modules/').at(-1)}@${version}`))
+    .flatMap(([, { dependencies = {} }]) => Object.keys(dependencies));
+  const unlisted = new Set(declared).difference(new Set(components.map(({ name }) => name)));
+  expect([...unlisted].sort()).toEqual(UNUSED_DEPENDENCIES);
 }, 300_000);
 
 const NODE_20_INTEGRITY = {

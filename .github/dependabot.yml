@@ -1,0 +1,49 @@
+version: 2
+updates:
+  # The libraries that the build bundles into the package are devDependencies, so their updates reach users too.
+  - package-ecosystem: npm
+    directory: /
+    schedule:
+      interval: weekly
+    versioning-strategy: increase
+    ignore:
+      # Update these by hand, together with their checksums in harness/app/cli/pinned-node/install.ts.
+      - dependency-name: node-linux-*
+      # The types follow the major version of the pinned Node.js.
+      - dependency-name: '@types/node'
+        update-types: ['version-update:semver-major']
+    # The packages of a group require matching versions of each other.
+    groups:
+      commander:
+        patterns: [commander, '@commander-js/*']
+      oxlint:
+        patterns: [oxlint, oxlint-tsgolint]
+      parquet:
+        patterns: [hyparquet, hyparquet-writer]
+      # The bundled fontkit imports dfa, which is installed beside the package.
+      pdf:
+        patterns: [pdfkit, '@types/pdfkit', fontkit, dfa]
+      stryker:
+        patterns: ['@stryker-mutator/*']
+      vega:
+        patterns: [vega, vega-lite]
+      vitest:
+        patterns: [vitest, '@fast-check/vitest']
+
+  # Covers .github/workflows and action.yml. Copy an update by hand to harness/app/cli/templates/workflow.yml and the guides.
+  - package-ecosystem: github-actions
+    directory: /
+    schedule:
+      interval: weekly
+    groups:
+      actions:
+        patterns: ['*']
+
+  - package-ecosystem: docker
+    directory: /docker
+    schedule:
+      interval: weekly
+    ignore:
+      # The image follows the major version of the pinned Node.js.
+      - dependency-name: node
+        update-types: ['version-update:semver-major']

@@ -1,0 +1,73 @@
+/** Identifies the npm libraries that bundled files come from, and collects their licences. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { packageRoot } from '../base/util/host.ts';
+
+/** Matches the path of a file in a library. The match is the library's directory, and the group is its name. */
+export const LIBRARY_PATH: RegExp = /^.*[\\/]node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/]+)/;
+
+/**
+ * Libraries that publish their code with copies of other libraries inside, which a bundler cannot see. They do not say which versions
+ * they copied, so the versions in the lockfile stand in.
+ */
+const INLINED_LIBRARIES: Readonly<Record<string, readonly string[]>> = {
+  'd3-delaunay': ['delaunator', 'robust-predicates'],
+  pdfkit: ['@noble/ciphers', '@noble/hashes'],
+};
+
+/** One version of an npm package, as installed in this clone. */
+export interface NpmPackage {
+  readonly name: string;
+  readonly version: string;
+  /** An SPDX identifier or expression, such as `MIT` or `MIT AND OFL-1.1`. */
+  readonly licence: string;
+  readonly directory: string;
+}
+
+interface LibraryManifest {
+  readonly name: string;
+  readonly version: string;
+  readonly license?: string;
+  /** The deprecated form of `license`, which lists alternatives. */
+  readonly licenses?: readonly { readonly type: string }[];
+}
+
+export function readLibrary(directory: string): NpmPackage {
+  const manifest = JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8')) as LibraryManifest;
+  const { name, version } = manifest;
+  const licence = manifest.license ?? manifest.licenses?.map(({ type }) => type).join(' OR ');
+  if (!licence) throw new Error(`${name} declares no licence in its package.json`);
+  return { name, version, licence, directory };
+}
+
+export function readInstalledLibrary(name: string): NpmPackage {
+  return readLibrary(join(packageRoot(), 'node_modules', name));
+}
+
+/** The libraries whose code is in these files, sorted by name. A library that is used in two versions appears twice. */
+export function findLibraries(files: readonly string[]): NpmPackage[] {
+  const directories = new Set(files.flatMap((file) => LIBRARY_PATH.exec(file)?.[0] ?? []));
+  const imported = [...directories].map(readLibrary);
+  const inlined = imported.flatMap(({ name }) => INLINED_LIBRARIES[name] ?? []).map(readInstalledLibrary);
+  const libraries = [...imported, ...inlined];
+  const byRelease = new Map(libraries.map((library) => [formatRelease(library), library]));
+  return [...byRelease.keys()].sort().map((release) => byRelease.get(release)!);
+}
+
+/** The text of dist/packages/LICENSES. Libraries with the same licence text share one copy of it. */
+export function formatLicences(libraries: readonly NpmPackage[]): string {
+  const byLicenceText = Map.groupBy(libraries, readLicenceText);
+  return [...byLicenceText]
+    .map(([text, licensed]) => `${licensed.map(formatRelease).join(', ')}\n\n${text}\n`)
+    .join(`\n${'-'.repeat(80)}\n\n`);
+}
+
+function formatRelease({ name, version }: NpmPackage): string {
+  return `${name}@${version}`;
+}
+
+function readLicenceText({ name, directory }: NpmPackage): string {
+  const file = readdirSync(directory).find((entry) => /^(un)?licen[cs]e/i.test(entry));
+  if (!file) throw new Error(`${name} has no licence file, so leave it in "dependencies"`);
+  return readFileSync(join(directory, file), 'utf8').trim();
+}
