@@ -6,9 +6,9 @@ import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { isRunning } from '../../base/util/host.ts';
 import { spawnFlatline } from '../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { readOutage } from '../../judge/stored/outage.ts';
+import { readOutage } from '../../judge/outage/read.ts';
 import { JournalReader } from '../../trace/journal.ts';
-import { TRIES_FILE, WRITES_JOURNAL } from '../../trace/tries.ts';
+import { TRIES_FILE, WRITES_JOURNAL } from '../../trace/outage/format.ts';
 import { measureOutages, type OutageOptions } from './outage.ts';
 
 /** How long the server is silent after it was asked to be. */

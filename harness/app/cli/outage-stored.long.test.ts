@@ -7,7 +7,7 @@ import { flatline } from '../../dev/testing/cli.ts';
 import { outageOf, type RecordingOrder, recordOutage } from '../../dev/testing/outage-recording.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { RECORD_BYTES } from '../../trace/journal.ts';
-import { TRIES_FILE, WRITES_JOURNAL } from '../../trace/tries.ts';
+import { TRIES_FILE, WRITES_JOURNAL } from '../../trace/outage/format.ts';
 
 /** Two outages of 1 s, as flatline 0.3.0 stored them. */
 function released(): string {

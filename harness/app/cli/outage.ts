@@ -6,8 +6,8 @@ import type { Ms } from '../../base/model.ts';
 import type { Policy } from '../../base/result.ts';
 import { EXIT, type Exit, FlatlineError } from '../../base/util/errors.ts';
 import { formatDateIso, formatSeconds } from '../../base/util/format-time.ts';
-import type { TriesComparison } from '../../judge/scoring/outage-comparison.ts';
-import type { OutageResult } from '../../judge/scoring/stopwatch.ts';
+import type { TriesComparison } from '../../judge/outage/comparison.ts';
+import type { OutageResult } from '../../judge/outage/result.ts';
 import type { MeasuredOutages } from '../api/outage.ts';
 import { policy } from '../config/run-options.ts';
 import { duration, IGNORE_UNREAD, OPEN, pattern, USE_DEFAULTS, wholeNumber } from './options.ts';
@@ -222,7 +222,7 @@ async function show(
   { comparison, open, json }: Shown,
   terminal: Terminal,
 ): Promise<void> {
-  const { outageReport } = await import('../../../reports/sections/outage.ts');
+  const { outageReport } = await import('../../../reports/outage/report.ts');
   const { toMarkdown } = await import('../../../reports/markdown.ts');
   const { showFiles, writeReports } = await import('./output.ts');
   const whole = comparison ? { ...result, comparisons: [comparison, ...result.comparisons] } : result;
@@ -245,12 +245,12 @@ async function show(
 }
 
 async function compareWith(earlier: OutageResult, now: OutageResult): Promise<TriesComparison> {
-  const { compareTries } = await import('../../judge/scoring/outage-comparison.ts');
+  const { compareTries } = await import('../../judge/outage/comparison.ts');
   return compareTries(['before', earlier.settings[0]!], ['now', now.settings[0]!]);
 }
 
 async function earlierResult(named: string): Promise<OutageResult> {
-  const { readOutage } = await import('../../judge/stored/outage.ts');
+  const { readOutage } = await import('../../judge/outage/read.ts');
   const found = readOutage(named);
   if (found?.result.settings.some(({ tries }) => tries.length > 0)) return found.result;
   throw new FlatlineError('file-not-found', 'no completed flatline outage trial was found at this path', {

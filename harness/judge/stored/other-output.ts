@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { shellQuoted } from '../../base/util/text.ts';
 import { SIGNATURE } from '../../trace/format.ts';
-import { TRIES_FILE } from '../../trace/tries.ts';
+import { TRIES_FILE } from '../../trace/outage/format.ts';
 
 /** Results begin with their schema. */
 const SCHEMA = /^\s*\{\s*"schema":\s*"flatline-([a-z-]+)\/\d+"/;

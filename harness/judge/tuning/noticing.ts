@@ -3,7 +3,7 @@ import type { Ms } from '../../base/model.ts';
 import type { System, Values } from '../../catalogue/systems/define.ts';
 import { isSensible, tunable, withValue } from '../../catalogue/systems/offers.ts';
 import { outlookOf, typically } from '../../catalogue/systems/outlook.ts';
-import type { NoticingSetting } from '../scoring/stopwatch.ts';
+import type { NoticingSetting } from '../outage/result.ts';
 
 /** Undefined if no setting matters that `tune` knows how to change. */
 export function noticingSetting(system: System, today: Values): NoticingSetting | undefined {

@@ -1,0 +1,181 @@
+/** The verdicts of `flatline outage`. */
+import type { Expression, Ms } from '../../base/model.ts';
+import { greatest } from '../../base/stats/arrays.ts';
+import { formatSeconds } from '../../base/util/format-time.ts';
+import { pluralize } from '../../base/util/text.ts';
+import type { RecordedTries } from '../../trace/outage/format.ts';
+import { REPLICATION_GRACE } from '../../trace/outage/format.ts';
+import type { ThresholdVerdict } from '../scoring/verdict.ts';
+import { totalLost } from './lost-writes.ts';
+import type { ProlongedOutage } from './prolonged.ts';
+import { judgeLongest, judgeTries, type TriedSetting, type TryResult } from './tries.ts';
+
+export interface OutageLimits {
+  /** No try may take longer. */
+  readonly max?: Ms | undefined;
+  /** For all failovers. */
+  readonly threshold?: { readonly text: string; readonly limit: Expression } | undefined;
+  /** How many acknowledged writes all tries of a setting may lose together. Replaces the default rule on lost writes. */
+  readonly maxLost?: number | undefined;
+}
+
+type Judgement = Pick<ThresholdVerdict, 'verdict' | 'why'>;
+
+export interface TriesCheck extends Judgement {
+  /** Programs identify a check by this text, so its wording never changes. */
+  readonly text: string;
+  /** Absent if there is only one. */
+  readonly setting?: string;
+}
+
+/** The longest outage that a limit on time accepts; 0 without such a limit. */
+export function longestAcceptedOutage({ max = 0, threshold }: OutageLimits): Ms {
+  return Math.max(max, threshold?.limit.value ?? 0);
+}
+
+export function checksOf(
+  { name, tries }: TriedSetting,
+  recording: OutageLimits & Pick<RecordedTries, 'readFailure'>,
+): TriesCheck[] {
+  const { max, threshold, maxLost, readFailure } = recording;
+  const hasTimeLimit = max !== undefined || threshold !== undefined;
+  if (!hasTimeLimit && maxLost === undefined) return [];
+  const recovery = judgeRecovery(tries, longestAcceptedOutage(recording));
+  const losses = judgeLosses(tries, maxLost, readFailure);
+  const checks: TriesCheck[] = [];
+  const add = (text: string, judgements: readonly Judgement[]): void => {
+    checks.push({ ...(name !== undefined && { setting: name }), text, ...combine(judgements) });
+  };
+  // a rule that comes with any limit fails under its own name, so that no limit is blamed for it
+  if (recovery?.verdict === 'fail') add('recovery from each fault', [recovery]);
+  const hasDefaultLossRule = maxLost === undefined;
+  if (hasDefaultLossRule && losses.verdict === 'fail') add('durability of acknowledged writes', [losses]);
+  const notes = hasDefaultLossRule && losses.verdict !== 'fail' ? [losses] : [];
+  // the times of a cluster that did not recover are only lower bounds
+  const unlessUnrecovered = (judgement: Judgement): Judgement => {
+    if (!recovery || judgement.verdict === 'fail') return judgement;
+    return recovery.verdict === 'fail' ? NOT_JUDGED : recovery;
+  };
+  // --max-lost replaces every rule on lost writes, also that they count as downtime
+  const counts = ({ kind }: ProlongedOutage): boolean => kind !== 'unstored' || hasDefaultLossRule;
+  const prolonged = tries.flatMap((one) => one.prolonged ?? []).filter(counts);
+  const judged = tries.map((one) => withProlongedOutages(one, counts));
+  if (max !== undefined) {
+    const judgement = explainProlonged(judgeLongest(judged, max), prolonged, max);
+    add(`the limit of ${max / 1000} s for each try`, [unlessUnrecovered(judgement), ...notes]);
+  }
+  if (threshold) {
+    const ofFaults = prolonged.filter(({ isLater }) => !isLater);
+    const judgement = explainProlonged(judgeTries(judged, threshold.limit), ofFaults, threshold.limit.value);
+    add(threshold.text, [unlessUnrecovered(judgement), ...notes]);
+  }
+  if (maxLost !== undefined) {
+    const interruption = !hasTimeLimit && recovery?.verdict === 'inconclusive' ? [recovery] : [];
+    add(`the limit of ${writes(maxLost, 'lost')}`, [...interruption, losses]);
+  }
+  return checks;
+}
+
+/** The try as the limits on time see it. */
+function withProlongedOutages(one: TryResult, counts: (outage: ProlongedOutage) => boolean): TryResult {
+  let { failed, error, later } = one;
+  for (const outage of one.prolonged?.filter(counts) ?? []) {
+    if (outage.isLater) later = Math.max(later, outage.time);
+    else if (outage.time > failed) {
+      // its longest gap alone is as certain as before
+      error = Math.min(outage.error, outage.time - (failed - error));
+      failed = outage.time;
+    }
+  }
+  return { ...one, failed, error, later };
+}
+
+/** The table of tries shows only single gaps, which may all keep the limit. */
+function explainProlonged(judgement: Judgement, outages: readonly ProlongedOutage[], limit: Ms): Judgement {
+  const [longest] = outages.toSorted((a, b) => b.time - a.time);
+  if (judgement.verdict === 'pass' || !longest || longest.time <= limit) return judgement;
+  const time = formatSeconds(longest.time, 1);
+  const cause =
+    longest.kind === 'unstored'
+      ? `no write was stored for ${time}, although some were acknowledged`
+      : `one outage lasted ${time} (a recovery shorter than 1 s does not end an outage)`;
+  return { verdict: judgement.verdict, why: `${judgement.why}; ${cause}` };
+}
+
+const NOT_JUDGED: Judgement = {
+  verdict: 'inconclusive',
+  why: 'the cluster did not recover, so the measured times are only lower bounds',
+};
+
+const WORST_FIRST = ['fail', 'inconclusive', 'pass'] as const;
+
+/** The worst verdict, with the reasons for it first. */
+function combine(judgements: readonly Judgement[]): Judgement {
+  const sorted = WORST_FIRST.flatMap((verdict) => judgements.filter((one) => one.verdict === verdict));
+  return { verdict: sorted[0]!.verdict, why: sorted.map(({ why }) => why).join('; ') };
+}
+
+const NOT_RECOVERED = {
+  down: 'did not recover',
+  partial: 'recovered only partly: some writes kept failing',
+  discarding: 'did not recover: it kept acknowledging writes without storing them',
+  relapsed: 'failed again and did not recover',
+  stopped: 'had not recovered when flatline stopped waiting',
+} as const;
+
+/** Undefined if every try recovered. A try that was stopped early fails only if it had outlasted the limit by then. */
+function judgeRecovery(tries: readonly TryResult[], accepted: Ms): Judgement | undefined {
+  const unrecovered = tries.flatMap(({ unrecovered: one }, i) => (one ? [{ ...one, number: i + 1 }] : []));
+  if (unrecovered.length === 0 && !tries.some(({ isInterrupted }) => isInterrupted)) return undefined;
+  const failed = unrecovered.find(
+    ({ state, after }) => state !== 'stopped' || (accepted > 0 && after > accepted),
+  );
+  if (!failed)
+    return { verdict: 'inconclusive', why: 'the measurement was stopped before the cluster recovered' };
+  const { healed } = tries[failed.number - 1]!;
+  const when = healed === undefined ? '' : ` ${failed.after <= healed.at ? 'before' : 'after'} --heal`;
+  return {
+    verdict: 'fail',
+    why: `in trial ${failed.number}${when}, the cluster ${NOT_RECOVERED[failed.state]}`,
+  };
+}
+
+function judgeLosses(
+  tries: readonly TryResult[],
+  maxLost: number | undefined,
+  readFailure: string | undefined,
+): Judgement {
+  const lost = totalLost(tries);
+  const wereLost = (count: number): string =>
+    `${writes(count, 'acknowledged')} ${count === 1 ? 'was' : 'were'} lost`;
+  if (lost && maxLost !== undefined && lost.total > maxLost)
+    return { verdict: 'fail', why: wereLost(lost.total) };
+  if (lost && maxLost === undefined && lost.old > 0) {
+    const why = `${wereLost(lost.total)}, ${lost.old} of them acknowledged over 1 s before the fault (set a different limit with --max-lost)`;
+    return { verdict: 'fail', why };
+  }
+  const isComplete = lost !== null && tries.every((one) => one.lost !== null);
+  if (!isComplete && readFailure !== undefined) {
+    const why = `lost writes were not checked, because reading them back failed (${readFailure}): pass a --read command that still works after the fault`;
+    return { verdict: 'fail', why };
+  }
+  if (!isComplete) {
+    const verdict = maxLost === undefined ? 'pass' : 'inconclusive';
+    if (!lost)
+      return { verdict, why: 'lost writes were not checked, because nothing was read back (--read)' };
+    return { verdict, why: `${wereLost(lost.total)}, but the writes of the last trial were not read back` };
+  }
+  if (lost.total === 0) return { verdict: 'pass', why: 'no acknowledged write was lost' };
+  if (maxLost !== undefined) return { verdict: 'pass', why: wereLost(lost.total) };
+  const droppedUntil = greatest(tries.map((one) => one.droppedUntil ?? 0));
+  const remark =
+    droppedUntil > REPLICATION_GRACE
+      ? `but some up to ${formatSeconds(droppedUntil, 1)} after --break started`
+      : 'as is usual with asynchronous replication';
+  const why = `${wereLost(lost.total)}, none acknowledged over 1 s before the fault, ${remark} (set a limit with --max-lost)`;
+  return { verdict: 'pass', why };
+}
+
+function writes(count: number, adjective: string): string {
+  return pluralize(count, `${adjective} write`);
+}

@@ -1,0 +1,42 @@
+import { readdirSync, writeFileSync } from 'node:fs';
+import { hostname } from 'node:os';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { createUniqueDirectory, reserveDirectory } from './directory.ts';
+
+test('measurements of the same second get directories of their own', () => {
+  const path = join(temporaryFolder(), 'outage', '080000');
+  expect([1, 2, 3].map(() => createUniqueDirectory(path))).toEqual([path, `${path}-2`, `${path}-3`]);
+});
+
+test('a directory is reserved until it is released', async () => {
+  const folder = temporaryFolder();
+  const release = await reserveDirectory(folder, Date.now());
+  await expect(reserveDirectory(folder, Date.now())).rejects.toMatchObject({ code: 'file-exists' });
+  release();
+  (await reserveDirectory(folder, Date.now()))();
+  expect(readdirSync(folder)).toEqual([]);
+});
+
+function lockedBy(owner: object | undefined): string {
+  const folder = temporaryFolder();
+  writeFileSync(join(folder, 'outage-0.lock'), JSON.stringify(owner) ?? '');
+  return folder;
+}
+
+test('the lock of another host holds while the directory changes', async () => {
+  const folder = lockedBy({ pid: 1, host: 'elsewhere' });
+  await expect(reserveDirectory(folder, Date.now())).rejects.toMatchObject({ code: 'file-exists' });
+  (await reserveDirectory(folder, Date.now() + 60_000))();
+  expect(readdirSync(folder)).toEqual([]);
+});
+
+test.each([
+  ['whose pid another process has now', { pid: process.pid, host: hostname(), startTime: '-1' }],
+  ['that is empty', undefined],
+])('a lock %s does not block', async (_, owner) => {
+  const folder = lockedBy(owner);
+  (await reserveDirectory(folder, Date.now()))();
+  expect(readdirSync(folder)).toEqual([]);
+});

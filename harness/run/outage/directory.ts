@@ -1,0 +1,46 @@
+/** Reserves the directory of a measurement. */
+import { existsSync, mkdirSync, rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { FlatlineError, writeFailed } from '../../base/util/errors.ts';
+import { makeFolder } from '../../base/util/files.ts';
+import { shellQuoted } from '../../base/util/text.ts';
+import { TRIES_FILE, WRITES_JOURNAL } from '../../trace/outage/format.ts';
+import { lockDirectory } from './directory-lock.ts';
+
+/** Creates `path`, or `path-2`, `path-3` … if it exists, and returns the one that it created. */
+export function createUniqueDirectory(path: string): string {
+  for (let number = 1; ; number++) {
+    const candidate = number === 1 ? path : `${path}-${number}`;
+    try {
+      makeFolder(dirname(candidate));
+      mkdirSync(candidate);
+      return candidate;
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === 'EEXIST') continue;
+      throw writeFailed(
+        'cannot create the directory',
+        error,
+        candidate,
+        'choose a writable directory with --out',
+      );
+    }
+  }
+}
+
+/**
+ * Locks the directory, and removes the journal of an earlier attempt that completed no try.
+ * @param now in ms since 1970
+ * @returns a function that releases the directory
+ */
+export async function reserveDirectory(folder: string, now: number): Promise<() => void> {
+  const release = await lockDirectory(folder, now);
+  if (existsSync(join(folder, TRIES_FILE))) {
+    release();
+    throw new FlatlineError('invalid-value', 'this directory already contains a measurement', {
+      where: `flag --out ${folder}`,
+      fix: `choose another directory. To compare with the existing measurement, add --compare ${shellQuoted(folder)}`,
+    });
+  }
+  rmSync(join(folder, WRITES_JOURNAL), { force: true });
+  return release;
+}

@@ -1,0 +1,66 @@
+/** Explains a measurement of `flatline outage`: its failed checks, its lost writes, and its longest outage line by line. */
+import type { Ms } from '../../harness/base/model.ts';
+import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
+import { pluralize } from '../../harness/base/util/text.ts';
+import type { OutageResult, StopwatchRecording } from '../../harness/judge/outage/result.ts';
+import { verdictSentence } from './report.ts';
+
+const MILESTONES: Readonly<Record<StopwatchRecording['milestones'][number]['what'], string>> = {
+  noticed: 'detected',
+  'took over': 'new leader',
+};
+
+export function outageStory(recording: StopwatchRecording, result: OutageResult): string {
+  const failedChecks = result.checks.filter(({ verdict }) => verdict === 'fail').map(verdictSentence);
+  const paragraphs = [
+    failedChecks.join('\n'),
+    lostWritesLines(result).join('\n'),
+    longestOutage(recording, result),
+  ];
+  return paragraphs.filter((paragraph) => paragraph !== '').join('\n\n');
+}
+
+/** Of every try: the longest outage need not be the one that lost writes. */
+function lostWritesLines({ settings }: OutageResult): string[] {
+  return settings.flatMap(({ name, tries }) =>
+    tries.flatMap(({ lost }, i) => {
+      if (!lost?.total) return [];
+      const which = `Trial ${i + 1} of ${tries.length}${name === undefined ? '' : ` with ${name}`}`;
+      return `${which} lost ${pluralize(lost.total, 'acknowledged write')}: ${lost.old} acknowledged over 1 s before the fault, and ${lost.total - lost.old} acknowledged later.`;
+    }),
+  );
+}
+
+function longestOutage(recording: StopwatchRecording, { settings }: OutageResult): string {
+  const results = settings.flatMap(({ tries }) => tries);
+  const [longest] = results.toSorted((a, b) => b.failed - a.failed);
+  if (!longest) return 'Nothing was measured.';
+  // results stand in the order of their settings
+  const own = settings.flatMap((_, i) => recording.tries.filter(({ setting }) => setting === i));
+  const { struck, broken, healed, end } = own[results.indexOf(longest)]!;
+  const { name, tries } = settings.find((setting) => setting.tries.includes(longest))!;
+  const zero = struck + longest.began;
+  const { unrecovered } = longest;
+  const events: (readonly [at: Ms, what: string])[] = [
+    [-longest.began, `--break: ${recording.commands['break']![0]}`],
+    [broken - zero, '--break finished'],
+    ...longest.gaps.flatMap(({ from, until }, i) => [
+      [from, 'writes started failing'] as const,
+      ...(unrecovered && until >= unrecovered.after && i === longest.gaps.length - 1
+        ? []
+        : [[until, 'writes recovered'] as const]),
+    ]),
+    ...(unrecovered ? [[unrecovered.after, 'the cluster had not recovered'] as const] : []),
+    ...recording.milestones
+      .filter(({ at }) => at >= struck && at < end)
+      .map(({ at, what, line }) => [at - zero, `${MILESTONES[what]}: ${line}`] as const),
+    ...(healed === undefined ? [] : [[healed - zero, `--heal: ${recording.commands['heal']![0]}`] as const]),
+  ];
+  return [
+    `Trial ${tries.indexOf(longest) + 1} of ${tries.length}${name === undefined ? '' : ` with ${name}`} had the longest write downtime: ${longest.isLonger ? 'over ' : ''}${formatMeasuredSeconds(longest.failed)}.`,
+    '',
+    ...events
+      .toSorted(([a], [b]) => a - b)
+      .map(([at, what]) => `  ${formatMeasuredSeconds(at).padStart(8)}  ${what}`),
+  ].join('\n');
+}
