@@ -3,7 +3,7 @@ import type { Ms } from '../harness/base/model.ts';
 import type { Failover, Result, TypicalFailover } from '../harness/base/result.ts';
 import { greatest, least } from '../harness/base/stats/arrays.ts';
 import { formatDurationSpaced, formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
-import { typicalFailovers, typicalOutage } from '../harness/judge/scoring/failovers.ts';
+import { typicalFailovers, typicalOutage } from '../harness/judge/scoring/real-systems/failovers.ts';
 import { groupsOf } from '../harness/judge/scoring/summary.ts';
 import { type Cell, figures, type Table, tableOf, words } from './model.ts';
 import { outageSeconds } from './text.ts';

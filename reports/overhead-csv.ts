@@ -1,8 +1,8 @@
 /** The lines of overhead.csv: traffic, CPU time and memory for each heartbeat interval and configuration. */
 import type { DetectorOverhead, MeasuredOverhead } from '../harness/base/measured.ts';
 import type { Result, Traffic } from '../harness/base/result.ts';
-import { clusterTraffic, EXAMPLE_NODES } from '../harness/judge/scoring/cluster-traffic.ts';
 import { pooledTraffic } from '../harness/judge/scoring/figures.ts';
+import { clusterTraffic, EXAMPLE_NODES } from '../harness/judge/scoring/overhead/cluster-traffic.ts';
 
 type Cells = Readonly<Record<string, string | number | null>>;
 

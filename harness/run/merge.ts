@@ -7,8 +7,8 @@ import { sumBy } from '../base/stats/arrays.ts';
 import { diskFull, FlatlineError } from '../base/util/errors.ts';
 import { nounForCount } from '../base/util/text.ts';
 import { exactRate } from '../base/util/units.ts';
-import { watchThresholds } from '../judge/scoring/early-stop.ts';
-import type { ScoredScenario } from '../judge/scoring/pool.ts';
+import type { ScoredScenario } from '../judge/scoring/aggregation/pool.ts';
+import { watchThresholds } from '../judge/scoring/checks/early-stop.ts';
 import { ScenarioScorer, scoreRun } from '../judge/scoring/score.ts';
 import {
   detectorsHash,

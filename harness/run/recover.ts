@@ -9,7 +9,7 @@ import { FlatlineError } from '../base/util/errors.ts';
 import { isRunning } from '../base/util/host.ts';
 import { checkHeap } from '../base/util/memory.ts';
 import { isObject } from '../judge/candidates/kinds.ts';
-import { pool, type ScoredScenario } from '../judge/scoring/pool.ts';
+import { pool, type ScoredScenario } from '../judge/scoring/aggregation/pool.ts';
 import { savedScore, saveScore } from '../judge/scoring/saved.ts';
 import { ScenarioScorer } from '../judge/scoring/score.ts';
 import { readResult } from '../judge/stored/result.ts';

@@ -2,7 +2,7 @@
 import type { MeasuredOverhead } from '../../harness/base/measured.ts';
 import type { Traffic } from '../../harness/base/result.ts';
 import { formatList } from '../../harness/base/util/text.ts';
-import { EXAMPLE_NODES, linksIn } from '../../harness/judge/scoring/cluster-traffic.ts';
+import { EXAMPLE_NODES, linksIn } from '../../harness/judge/scoring/overhead/cluster-traffic.ts';
 import type { Group, Setting } from '../../harness/judge/scoring/summary.ts';
 import type { Block, Fact } from '../model.ts';
 import {

@@ -7,7 +7,7 @@ import { pluralize } from '../../harness/base/util/text.ts';
 import { answerOf, openIn, winnersOf } from '../../harness/judge/scoring/answer.ts';
 import { isWrongTooOften } from '../../harness/judge/scoring/choice.ts';
 import { detectionStatistic } from '../../harness/judge/scoring/detection-statistic.ts';
-import { typicalOutage } from '../../harness/judge/scoring/failovers.ts';
+import { typicalOutage } from '../../harness/judge/scoring/real-systems/failovers.ts';
 import {
   checksOn,
   type Group,

@@ -11,7 +11,7 @@ import { clausesOf } from '../../../harness/judge/candidates/contract/index.ts';
 import { tallyOf, verdictOn } from '../../../harness/judge/candidates/contract/verdicts.ts';
 import { loadDetector } from '../../../harness/judge/candidates/load.ts';
 import { createCandidate } from '../../../harness/judge/candidates/resolve.ts';
-import { readChecks } from '../../../harness/judge/scoring/checks.ts';
+import { readChecks } from '../../../harness/judge/scoring/checks/checks.ts';
 import { findingsOf } from '../../../harness/judge/scoring/findings.ts';
 import { ScenarioScorer } from '../../../harness/judge/scoring/score.ts';
 import { SIMULATOR } from '../../../harness/run/cluster/simulated/trial.ts';

@@ -7,7 +7,7 @@ import {
   type ClusterTopology,
   type ClusterTraffic,
   clusterTraffic,
-} from '../../judge/scoring/cluster-traffic.ts';
+} from '../../judge/scoring/overhead/cluster-traffic.ts';
 
 const TOPOLOGIES: readonly ClusterTopology[] = ['star', 'all-to-all'];
 

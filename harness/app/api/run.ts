@@ -10,7 +10,7 @@ import { FlatlineError } from '../../base/util/errors.ts';
 import { moduleSource } from '../../base/util/source-file.ts';
 import { wantedSystems } from '../../judge/candidates/products.ts';
 import { type DetectorInput, parseDetectors } from '../../judge/candidates/resolve.ts';
-import { thresholdsSchema } from '../../judge/scoring/thresholds.ts';
+import { thresholdsSchema } from '../../judge/scoring/checks/thresholds.ts';
 import { runPlanned } from '../../run/run.ts';
 import { describeLengthenedCrashes } from '../../run/scenario/at-interval.ts';
 import { settingsWarningsOf } from '../../run/scenario/load.ts';

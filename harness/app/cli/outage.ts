@@ -264,7 +264,7 @@ function collect(value: string, all: readonly string[] = []): string[] {
 }
 
 async function limitOf(text: string) {
-  const { isParseError, parseExpression } = await import('../../judge/scoring/thresholds.ts');
+  const { isParseError, parseExpression } = await import('../../judge/scoring/checks/thresholds.ts');
   const { thresholdMetrics } = await import('../../judge/scoring/metrics.ts');
   const limit = parseExpression(text, 'write_outage', thresholdMetrics['write_outage']!);
   if (!isParseError(limit)) return { text: `write_outage ${text}`, limit };

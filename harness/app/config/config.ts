@@ -10,7 +10,7 @@ import { importDefault } from '../../base/util/modules.ts';
 import { explain, type Problem } from '../../base/util/problems.ts';
 import { isYaml, moduleSource, problemsError, type Source, yamlSource } from '../../base/util/source-file.ts';
 import { didYouMean, oneLine } from '../../base/util/text.ts';
-import { thresholdsSchema } from '../../judge/scoring/thresholds.ts';
+import { thresholdsSchema } from '../../judge/scoring/checks/thresholds.ts';
 import { type ScenarioSuite, saysHow, suites } from '../../run/scenario/find.ts';
 import { policy, runOptions } from './run-options.ts';
 

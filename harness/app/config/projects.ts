@@ -7,7 +7,7 @@ import { placeOf } from '../../base/util/source-file.ts';
 import { didYouMean, oneLine, someOf } from '../../base/util/text.ts';
 import { wantedSystems } from '../../judge/candidates/products.ts';
 import { parseDetectors } from '../../judge/candidates/resolve.ts';
-import type { SharedThresholds } from '../../judge/scoring/checks.ts';
+import type { SharedThresholds } from '../../judge/scoring/checks/checks.ts';
 import {
   findScenario,
   findSuite,

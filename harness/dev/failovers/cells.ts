@@ -2,7 +2,7 @@
 import type { Ms } from '../../base/model.ts';
 import { greatest, least } from '../../base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../base/util/format-time.ts';
-import { typicalFailovers, typicalOutage } from '../../judge/scoring/failovers.ts';
+import { typicalFailovers, typicalOutage } from '../../judge/scoring/real-systems/failovers.ts';
 import { SHORTEST_OUTAGE } from '../../trace/writes.ts';
 import type { MeasuredFault } from './data.ts';
 

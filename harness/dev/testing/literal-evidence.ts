@@ -5,10 +5,10 @@ import type { Stretch } from '../../base/stats/blocks.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { listOf } from '../../base/stats/restricted-mean.ts';
 import type { CrashOutcome } from '../../base/stats/survival.ts';
-import { CrashTally, EventTally } from '../../judge/scoring/events.ts';
-import type { Evidence } from '../../judge/scoring/evidence.ts';
-import { Lateness } from '../../judge/scoring/lateness.ts';
-import { NO_FALSE_POSITIVES, NO_SUMS } from '../../judge/scoring/sums.ts';
+import { CrashTally, EventTally } from '../../judge/scoring/aggregation/events.ts';
+import type { Evidence } from '../../judge/scoring/aggregation/evidence.ts';
+import { NO_FALSE_POSITIVES, NO_SUMS } from '../../judge/scoring/aggregation/sums.ts';
+import { Lateness } from '../../judge/scoring/overhead/lateness.ts';
 
 export function literalEvidence(given: Partial<Evidence> = {}): Evidence {
   const noEvents = new EventTally().events();

@@ -12,9 +12,9 @@ import {
 import type { Estimate } from '../../base/stats/intervals.ts';
 import { meanOf } from '../../base/stats/restricted-mean.ts';
 import { medianOf } from '../../base/stats/survival.ts';
-import { CrashTally } from '../../judge/scoring/events.ts';
+import { CrashTally } from '../../judge/scoring/aggregation/events.ts';
 import { detectorMetrics } from '../../judge/scoring/metrics.ts';
-import { scenarioMetrics } from '../../judge/scoring/overhead.ts';
+import { scenarioMetrics } from '../../judge/scoring/overhead/overhead.ts';
 import { withFigures } from '../../judge/scoring/row.ts';
 
 /** A name that breaks HTML, Markdown and CSV unless it is escaped. */

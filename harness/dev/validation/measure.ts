@@ -20,7 +20,7 @@ import { dropStale, livesIn } from '../../judge/candidates/fresh.ts';
 import { loadDetector } from '../../judge/candidates/load.ts';
 import { Replay, type SenderLife } from '../../judge/candidates/replay.ts';
 import { resolveCandidates } from '../../judge/candidates/resolve.ts';
-import type { Evidence } from '../../judge/scoring/evidence.ts';
+import type { Evidence } from '../../judge/scoring/aggregation/evidence.ts';
 import { scoreObservation } from '../../judge/scoring/observation.ts';
 import { scopeOf } from '../../judge/scoring/scope.ts';
 import { scoreScenario } from '../../judge/scoring/score.ts';

@@ -5,7 +5,7 @@ import { formatSeconds } from '../../base/util/format-time.ts';
 import { pluralize } from '../../base/util/text.ts';
 import type { RecordedTries } from '../../trace/outage/format.ts';
 import { REPLICATION_GRACE } from '../../trace/outage/format.ts';
-import type { ThresholdVerdict } from '../scoring/verdict.ts';
+import type { ThresholdVerdict } from '../scoring/checks/verdict.ts';
 import { totalLost } from './lost-writes.ts';
 import type { ProlongedOutage } from './prolonged.ts';
 import { judgeLongest, judgeTries, type TriedSetting, type TryResult } from './tries.ts';

@@ -15,11 +15,11 @@ import {
 } from '../../trace/outage/format.ts';
 import { type Span, total } from '../../trace/timeline.ts';
 import { TOO_LONG, type Writes, writesIn } from '../../trace/writes.ts';
+import { EventTally } from '../scoring/aggregation/events.ts';
+import { type ThresholdVerdict, verdictOf } from '../scoring/checks/verdict.ts';
 import { quantileForThreshold } from '../scoring/estimates.ts';
-import { EventTally } from '../scoring/events.ts';
-import { typicalOutage } from '../scoring/failovers.ts';
-import { gapsAfter, longestOf, outagesAfter, type Strike } from '../scoring/outages.ts';
-import { type ThresholdVerdict, verdictOf } from '../scoring/verdict.ts';
+import { typicalOutage } from '../scoring/real-systems/failovers.ts';
+import { gapsAfter, longestOf, outagesAfter, type Strike } from '../scoring/real-systems/write-downtime.ts';
 import { type LossesOfTry, type LostWrites, lostWritesByTry, totalLost } from './lost-writes.ts';
 import { type ProlongedOutage, prolongedOutages } from './prolonged.ts';
 

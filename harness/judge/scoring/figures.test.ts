@@ -6,8 +6,8 @@ import { scenarioOf, simulated } from '../../dev/testing/simulated.ts';
 import { scoreTrials, sourceOf } from '../../dev/testing/trials.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
 import { resolveCandidates } from '../candidates/resolve.ts';
+import { pool, type ScoredScenario } from './aggregation/pool.ts';
 import { sumOf } from './figures.ts';
-import { pool, type ScoredScenario } from './pool.ts';
 import { scoreScenario } from './score.ts';
 import { groupsOf } from './summary.ts';
 

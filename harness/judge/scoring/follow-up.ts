@@ -1,8 +1,8 @@
 /** Scores simulated trials on the threads that ran them. */
 import type { PlannedScenario } from '../../base/model.ts';
 import type { FollowUp, GroupSum, StartFollowUp } from '../../trace/follow-up.ts';
-import type { JudgedScenario } from './candidate-tally.ts';
-import { ScenarioTally, sumsOnly } from './scenario-tally.ts';
+import type { JudgedScenario } from './aggregation/candidate-tally.ts';
+import { ScenarioTally, sumsOnly } from './aggregation/scenario-tally.ts';
 import { type ScoringPlan, scoringPlan, type TrialScore, TrialScorer } from './trial.ts';
 
 export function scoringFollowUp(planned: PlannedScenario): FollowUp {

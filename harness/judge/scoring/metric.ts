@@ -2,11 +2,11 @@
 import type { Aggregate, LimitedMetric, Ms, Threshold } from '../../base/model.ts';
 import type { MetricInfo, PersistentSuspicions } from '../../base/result.ts';
 import type { Bounds, Estimate } from '../../base/stats/intervals.ts';
-import type { TimedEvents } from './censored.ts';
-import type { Events } from './events.ts';
-import type { Evidence } from './evidence.ts';
-import type { WhyUnmeasured } from './unmeasured.ts';
-import type { ThresholdEstimate } from './verdict.ts';
+import type { Events } from './aggregation/events.ts';
+import type { Evidence } from './aggregation/evidence.ts';
+import type { TimedEvents } from './checks/censored.ts';
+import type { WhyUnmeasured } from './checks/unmeasured.ts';
+import type { ThresholdEstimate } from './checks/verdict.ts';
 
 /** A row of the table. Everything below `compute` is optional. Metrics of a whole scenario are in `overhead.ts`. */
 export interface Metric extends Omit<MetricInfo, 'scope'> {

@@ -5,12 +5,12 @@ import {
   crashView,
   literalEvidence,
 } from '../../dev/testing/literal-evidence.ts';
+import { EventTally } from './aggregation/events.ts';
+import type { Evidence } from './aggregation/evidence.ts';
 import type { ClusterEvidence } from './cluster.ts';
-import { EventTally } from './events.ts';
-import type { Evidence } from './evidence.ts';
-import { Lateness } from './lateness.ts';
 import type { ReplayedFigures } from './metric.ts';
 import { detectorMetrics, metricNamed, targetMetrics, thresholdMetrics } from './metrics.ts';
+import { Lateness } from './overhead/lateness.ts';
 
 const estimate = (id: string, evidence: Evidence) =>
   detectorMetrics.find((figure) => figure.id === id)!.compute(evidence);

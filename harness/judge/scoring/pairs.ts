@@ -5,8 +5,8 @@ import { intersection, type Span, type Timeline } from '../../trace/timeline.ts'
 import type { Observation, RecordedTrial } from '../../trace/trace.ts';
 import { dropStale, type Fresh } from '../candidates/fresh.ts';
 import { observedTimeOf, type PairView } from './observation.ts';
+import { shouldDetect } from './real-systems/watchers.ts';
 import { type PairTruth, restartsIn, rewarmOf, truthOf } from './truth.ts';
-import { shouldDetect } from './watchers.ts';
 
 /** One observer and one of its peers, in one trial. */
 export interface Pair {

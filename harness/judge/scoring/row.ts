@@ -5,9 +5,9 @@ import { type Frequencies, FrequencyTally } from '../../base/stats/frequencies.t
 import type { Estimate } from '../../base/stats/intervals.ts';
 import type { IncidenceStep, TimesByOutcome } from '../../base/stats/survival.ts';
 import { HOUR, wholeMicroseconds } from '../../base/util/units.ts';
+import { type Crashes, curveIn, type Events } from './aggregation/events.ts';
+import type { Evidence } from './aggregation/evidence.ts';
 import type { ClusterEvidence } from './cluster.ts';
-import { type Crashes, curveIn, type Events } from './events.ts';
-import type { Evidence } from './evidence.ts';
 import type { ReplayedFigures } from './metric.ts';
 import { detectorMetrics } from './metrics.ts';
 

@@ -12,13 +12,13 @@ import {
 } from '../../trace/run-traces.ts';
 import type { RecordedTrial, TracedRun } from '../../trace/trace.ts';
 import { isObject } from '../candidates/kinds.ts';
+import type { ScoredScenario } from './aggregation/pool.ts';
+import type { ScenarioParts } from './aggregation/scenario-tally.ts';
+import { watchThresholds } from './checks/early-stop.ts';
 import { shareOf } from './cliff.ts';
-import { watchThresholds } from './early-stop.ts';
-import { failoversIn, wasNeverReplaced } from './failovers.ts';
 import { scoringFollowUp, summingPlan } from './follow-up.ts';
-import type { ScoredScenario } from './pool.ts';
+import { failoversIn, wasNeverReplaced } from './real-systems/failovers.ts';
 import { saveScore } from './saved.ts';
-import type { ScenarioParts } from './scenario-tally.ts';
 import { ScenarioScorer } from './score.ts';
 import type { TrialScore } from './trial.ts';
 

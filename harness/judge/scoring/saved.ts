@@ -11,9 +11,9 @@ import { portableName, writeFiles } from '../../base/util/files.ts';
 import { version } from '../../base/util/host.ts';
 import { checkHeap } from '../../base/util/memory.ts';
 import { SCORES } from '../../trace/run-folder.ts';
-import type { Evidence } from './evidence.ts';
-import { type LatenessParts, sumOfLateness } from './lateness.ts';
-import type { ScoredScenario } from './pool.ts';
+import type { Evidence } from './aggregation/evidence.ts';
+import type { ScoredScenario } from './aggregation/pool.ts';
+import { type LatenessParts, sumOfLateness } from './overhead/lateness.ts';
 import { withFigures } from './row.ts';
 
 /** As plain data, which keeps every digit. */

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Pooled } from '../../base/result.ts';
 import { crashes, scoreTrials } from '../../dev/testing/trials.ts';
-import { pool } from './pool.ts';
+import { pool } from './aggregation/pool.ts';
 
 test('detection times of a fixed timeout are spread over one heartbeat interval', async () => {
   const { result } = await scoreTrials(crashes);

@@ -13,7 +13,7 @@ import {
   partition,
 } from '../../dev/testing/literal-trials.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
-import { Lateness } from './lateness.ts';
+import { Lateness } from './overhead/lateness.ts';
 import { pairsOf, viewOf } from './pairs.ts';
 import { controlProblem, timerProblems } from './validity.ts';
 

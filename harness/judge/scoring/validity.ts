@@ -7,8 +7,8 @@ import { difference, union } from '../../trace/timeline.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import { suspicionsOf } from '../candidates/fresh.ts';
 import { changesOf, opinionTimeline } from '../candidates/opinions.ts';
-import type { Lateness } from './lateness.ts';
 import { type PairScore, type PairView, scoreObservation } from './observation.ts';
+import type { Lateness } from './overhead/lateness.ts';
 import type { TrialScope } from './scope.ts';
 
 const NEVER: Detector = { heartbeat: () => Number.POSITIVE_INFINITY };

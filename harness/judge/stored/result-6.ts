@@ -6,7 +6,7 @@ import {
   type ScenarioResult,
   type Warning,
 } from '../../base/result.ts';
-import { type Crashes, CrashTally } from '../scoring/events.ts';
+import { type Crashes, CrashTally } from '../scoring/aggregation/events.ts';
 import { findingsOf } from '../scoring/findings.ts';
 import { crashesOf } from '../scoring/paired-crashes.ts';
 import { withFigures } from '../scoring/row.ts';

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { VirtualClock } from '../../dev/testing/heartbeats.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { outagesAfter } from '../../judge/scoring/outages.ts';
+import { outagesAfter } from '../../judge/scoring/real-systems/write-downtime.ts';
 import { JournalReader, JournalWriter } from '../../trace/journal.ts';
 import { writesIn } from '../../trace/writes.ts';
 import { writesOf } from './system-writes.ts';

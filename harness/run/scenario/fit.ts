@@ -4,8 +4,8 @@ import type { FaultSpec, Ms, Scenario, ScenarioBody, ScenarioTimes } from '../..
 import { FlatlineError } from '../../base/util/errors.ts';
 import { faults as builtIn } from '../../catalogue/faults/index.ts';
 import type { Products } from '../../judge/candidates/products.ts';
-import type { SharedThresholds } from '../../judge/scoring/checks.ts';
-import { longestDetectionLimit } from '../../judge/scoring/thresholds.ts';
+import type { SharedThresholds } from '../../judge/scoring/checks/checks.ts';
+import { longestDetectionLimit } from '../../judge/scoring/checks/thresholds.ts';
 import { type Faults, scheduledFaults } from './fault-events.ts';
 import { planPhases } from './plan.ts';
 

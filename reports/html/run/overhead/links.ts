@@ -2,7 +2,6 @@
 import type { BudgetVerdict, Traffic } from '../../../../harness/base/result.ts';
 import { formatMeasuredSeconds } from '../../../../harness/base/util/format-time.ts';
 import { budgetOf } from '../../../../harness/judge/scoring/budget.ts';
-import type { ClusterTopology } from '../../../../harness/judge/scoring/cluster-traffic.ts';
 import { detectionStatistic } from '../../../../harness/judge/scoring/detection-statistic.ts';
 import {
   type FrontierPoint,
@@ -11,6 +10,7 @@ import {
   type Sweep,
   sweepsOf,
 } from '../../../../harness/judge/scoring/frontier.ts';
+import type { ClusterTopology } from '../../../../harness/judge/scoring/overhead/cluster-traffic.ts';
 import type { Group, Setting } from '../../../../harness/judge/scoring/summary.ts';
 import {
   showBudget,

@@ -3,7 +3,7 @@ import {
   type ClusterTopology,
   EXAMPLE_NODES,
   linksIn,
-} from '../../../../harness/judge/scoring/cluster-traffic.ts';
+} from '../../../../harness/judge/scoring/overhead/cluster-traffic.ts';
 import { showByteRate, showBytes, showMessageRate, showNumber } from '../../../quantities.ts';
 import { type Html, html } from '../../markup.ts';
 

@@ -9,7 +9,7 @@ import type { Result } from '../../../../harness/base/result.ts';
 import { inChromium } from '../../../../harness/dev/testing/browser.ts';
 import { flatline, resultIn } from '../../../../harness/dev/testing/cli.ts';
 import { rendered } from '../../../../harness/dev/testing/reports.ts';
-import { linksIn } from '../../../../harness/judge/scoring/cluster-traffic.ts';
+import { linksIn } from '../../../../harness/judge/scoring/overhead/cluster-traffic.ts';
 import { showByteRate, showMessageRate, showNumber } from '../../../quantities.ts';
 import { runReport } from '../../../sections/run.ts';
 

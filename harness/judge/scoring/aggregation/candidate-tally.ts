@@ -1,0 +1,232 @@
+/** Adds up what one candidate did in a scenario. */
+import type { DetectorDefinition } from '../../../base/detector.ts';
+import type { Candidate, Checks, ClusterKind, PlannedScenario } from '../../../base/model.ts';
+import type { Check, Row } from '../../../base/result.ts';
+import { Rng } from '../../../base/stats/random.ts';
+import { Tallies } from '../../../base/stats/tally.ts';
+import type { RecordedTrial } from '../../../trace/trace.ts';
+import { stateBytes } from '../../candidates/bench/memory.ts';
+import { isProgram, isReplayed } from '../../candidates/kinds.ts';
+import { ContextTally } from '../causes/context.ts';
+import { appliesTo, brokenChecks, type RunFacts, thresholdChecks } from '../checks/checks.ts';
+import { ExpectationTally } from '../checks/expectations.ts';
+import { needsDetectorState } from '../checks/unmeasured.ts';
+import { addClusterEvidence, type ClusterEvidence } from '../cluster.ts';
+import { LongestTally } from '../longest.ts';
+import { detectorMetrics } from '../metrics.ts';
+import { Lateness } from '../overhead/lateness.ts';
+import { TrafficTally, trafficRates } from '../overhead/traffic.ts';
+import { brokenRow, metricsOf, plainRow, withFigures } from '../row.ts';
+import type { CandidateScore, Failure } from '../trial.ts';
+import { unsettledAfterWarmup } from '../warnings.ts';
+import { type Evidence, EvidenceTally } from './evidence.ts';
+
+/** What it needs to know of a scenario. Plain data. */
+export type JudgedScenario = Pick<PlannedScenario, 'scenario' | 'seed' | 'cluster' | 'checks'>;
+
+interface Sums {
+  readonly failures: Failure[];
+  readonly whole: EvidenceTally;
+  /** Scored ones, if there are several to compare. */
+  readonly phases: readonly EvidenceTally[];
+  readonly expectations: readonly ExpectationTally[];
+  readonly longest: LongestTally;
+  readonly lateness: Lateness;
+  readonly traffic: TrafficTally;
+}
+
+export class CandidateTally extends Tallies<Sums> {
+  readonly #scenario: PlannedScenario['scenario'];
+  readonly #clusterKind: ClusterKind;
+  readonly #simulated: boolean;
+  readonly #hasStateLimit: boolean;
+  readonly #candidate: Candidate;
+  readonly #definition: DetectorDefinition;
+  readonly #random: Rng;
+  readonly #phases: readonly string[];
+  #cluster: ClusterEvidence | undefined;
+  #liveOnly = 0;
+  #replayedOnly = 0;
+  /** Evidence so far, by phase. */
+  readonly #pooled = new Map<string | undefined, Evidence>();
+  #stateBytes: number | undefined;
+
+  constructor(
+    { scenario, seed, cluster, checks }: JudgedScenario,
+    candidate: Candidate,
+    definition: DetectorDefinition,
+    phases: readonly string[],
+  ) {
+    const { trials } = scenario;
+    super({
+      failures: [],
+      whole: new EvidenceTally(trials),
+      phases: phases.map(() => new EvidenceTally(trials)),
+      expectations: checks.expectations.map((expectation) => new ExpectationTally(expectation)),
+      longest: new LongestTally(candidate, definition),
+      lateness: new Lateness(),
+      traffic: new TrafficTally(),
+    });
+    this.#phases = phases;
+    this.#scenario = scenario;
+    this.#clusterKind = cluster;
+    this.#simulated = cluster === 'simulated';
+    this.#hasStateLimit = checks.thresholds.some(
+      (threshold) => threshold.metric === 'state_bytes' && appliesTo(threshold, candidate),
+    );
+    this.#candidate = candidate;
+    this.#definition = definition;
+    this.#random = new Rng(seed, scenario.name, 'resampling', candidate.label);
+  }
+
+  get lateness(): Lateness {
+    return this.all.lateness;
+  }
+
+  get failures(): readonly Failure[] {
+    return this.all.failures;
+  }
+
+  get failed(): boolean {
+    return this.failures.length > 0;
+  }
+
+  /** The causes of failed checks are found in what a detector received. */
+  get isExplained(): boolean {
+    return !this.failed && this.#candidate.pattern?.counts === undefined;
+  }
+
+  get disagreement() {
+    return {
+      label: this.#candidate.label,
+      liveOnly: this.#liveOnly,
+      replayedOnly: this.#replayedOnly,
+    };
+  }
+
+  add(
+    trial: RecordedTrial,
+    { failures, whole, phases, expected, longest, lateness, disagreement, cluster }: CandidateScore,
+  ): void {
+    const { trialIndex } = trial.plan;
+    const { all } = this;
+    this.#pooled.clear();
+    all.failures.push(...failures);
+    all.whole.add(trialIndex, whole);
+    all.phases.forEach((tally, i) => void tally.add(trialIndex, phases[i]!));
+    all.expectations.forEach((tally, i) => void tally.add(expected[i]));
+    all.lateness.join(lateness);
+    all.traffic.add(trial);
+    if (cluster) this.#cluster = addClusterEvidence(this.#cluster, cluster);
+    if (this.failed) return;
+    all.longest.add(trial, longest);
+    this.#liveOnly += disagreement.liveOnly;
+    this.#replayedOnly += disagreement.replayedOnly;
+  }
+
+  get hasFirst(): boolean {
+    return [this.all.whole, ...this.all.phases].every((tally) => tally.hasFirst);
+  }
+
+  override join(parts: this['parts']): void {
+    this.#pooled.clear();
+    super.join(parts);
+  }
+
+  checks({ thresholds, expectations }: Checks, run: Pick<RunFacts, 'isPartial' | 'plansCrashes'>): Check[] {
+    // a model shows what to expect; the product has to keep the limits
+    if (this.#candidate.modelOf !== undefined) return [];
+    const [failure] = this.failures;
+    if (failure) return brokenChecks({ thresholds, expectations }, this.#candidate, failure.message);
+    const facts: RunFacts = {
+      ...run,
+      candidate: this.#candidate,
+      cluster: this.#clusterKind,
+      // a part of a run may have no trial of this system
+      hasWrites: this.#cluster && this.#cluster.writes !== undefined,
+    };
+    return [
+      ...thresholdChecks(thresholds, this.#candidate, (phase) => this.#evidence(phase), facts),
+      ...(expectations.length === 0
+        ? []
+        : this.all.expectations.map((one) => one.check(this.#candidate.label))),
+    ];
+  }
+
+  /** By label; empty if it failed. */
+  get evidence(): readonly (readonly [label: string, Evidence])[] {
+    return this.failed ? [] : [[this.#candidate.label, this.#evidence()]];
+  }
+
+  /** A heap size is not reproducible and simulated results are, so a simulation measures it only for a threshold. */
+  async measureState(): Promise<void> {
+    const candidate = this.#candidate;
+    const isWanted = this.#hasStateLimit || (!this.#isReplayed && !this.#simulated);
+    const isPossible = needsDetectorState({ candidate, cluster: this.#clusterKind }) === undefined;
+    if (!isWanted || !isPossible || this.#stateBytes !== undefined) return;
+    const { interval } = this.#scenario.heartbeat;
+    // undefined if the detector throws
+    this.#stateBytes = await stateBytes(this.#definition, candidate, interval).catch(() => undefined);
+    this.#pooled.clear();
+  }
+
+  async row(): Promise<Row> {
+    const [failure] = this.failures;
+    if (failure) return brokenRow(this.#name, failure.message);
+    await this.measureState();
+    const phases = this.#phases.map((phase) => ({
+      phase,
+      metrics: metricsOf(
+        this.#evidence(phase),
+        detectorMetrics.filter(({ perPhase }) => perPhase),
+      ),
+    }));
+    const evidence = this.#evidence();
+    const { longest } = this.all.longest;
+    const row = withFigures(plainRow(this.#name, evidence, phases), evidence.crashes, evidence.outages);
+    // a model sends no messages of the product
+    const isModel = this.#candidate.modelOf !== undefined;
+    const traffic = isModel ? undefined : trafficRates(evidence.cluster ?? evidence.heartbeats);
+    return { ...row, figures: { ...row.figures, ...(traffic && { traffic }) }, ...(longest && { longest }) };
+  }
+
+  /** undefined for a program, which would take too long. */
+  unsettled(): ReturnType<typeof unsettledAfterWarmup> | undefined {
+    if (isProgram(this.#candidate.file) || this.#candidate.pattern) return undefined;
+    return unsettledAfterWarmup(this.#definition, this.#candidate, this.#scenario);
+  }
+
+  context(): ContextTally {
+    return new ContextTally(this.#candidate, this.#definition);
+  }
+
+  /** @param phase (default: all scored time) */
+  #evidence(phase?: string): Evidence {
+    const known = this.#pooled.get(phase);
+    if (known) return known;
+    // the only scored phase is all scored time
+    const tally = this.all.phases[this.#phases.indexOf(phase!)] ?? this.all.whole;
+    const random = phase === undefined ? this.#random : this.#random.fork(phase);
+    const isWhole = phase === undefined;
+    const { lateness } = this;
+    const cluster = isWhole ? this.#cluster : undefined;
+    const heartbeats = isWhole ? this.all.traffic.sent() : undefined;
+    const extra = { lateness, stateBytes: this.#stateBytes, random, cluster, heartbeats };
+    const evidence = tally.evidence(extra, isWhole);
+    this.#pooled.set(phase, evidence);
+    return evidence;
+  }
+
+  get #isReplayed(): boolean {
+    return isReplayed(this.#candidate);
+  }
+
+  get #name() {
+    return { ...this.#candidate, title: this.#title };
+  }
+
+  get #title(): string {
+    const { title } = this.#definition;
+    return this.#isReplayed && !this.#simulated && !this.#candidate.pattern ? `${title}, replayed` : title;
+  }
+}

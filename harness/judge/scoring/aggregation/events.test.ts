@@ -1,0 +1,42 @@
+import { expect, test } from 'vitest';
+import { FrequencyTally } from '../../../base/stats/frequencies.ts';
+import { curveOf, detectionQuantile, quantileInterval } from '../../../base/stats/survival.ts';
+import { plan } from '../../../dev/testing/scenarios.ts';
+import { scenarioOf, simulated } from '../../../dev/testing/simulated.ts';
+import { resolveCandidates } from '../../candidates/resolve.ts';
+import { scoringPlan, TrialScorer } from '../trial.ts';
+
+const NONE = { times: [], counts: [] };
+
+/** @param mostExact with more different times, they are rounded */
+function curveWith(times: readonly number[], mostExact: number) {
+  const tally = new FrequencyTally(mostExact);
+  for (const time of times) tally.add(time);
+  return curveOf({ detected: tally.parts, missed: NONE, censored: NONE }, 1);
+}
+
+test('the rounded times of long runs change quantiles by less than a fifth of what chance does', async () => {
+  const long = plan({
+    phases: [
+      {
+        name: 'a',
+        for: '30m',
+        faults: [{ fault: 'crash', node: 'senders', every: '5s', for: '2s' }],
+      },
+    ],
+  });
+  const uses = ['fixed', 'phi', 'chen'].map((use) => ({ use, with: {}, grid: {} }));
+  const { candidates } = await resolveCandidates(uses, 100, '.');
+  const scorer = await TrialScorer.create(scoringPlan(scenarioOf([long], candidates)));
+  for (const score of scorer.score(await simulated(long)).candidates) {
+    const times = score!.whole.crashes.map(({ time }) => time);
+    expect(times.length).toBeGreaterThan(1000);
+    const exact = curveWith(times, times.length);
+    const rounded = curveWith(times, 0);
+    for (const share of [0.5, 0.9, 0.99]) {
+      const { low, high } = quantileInterval(exact, share);
+      const change = Math.abs(detectionQuantile(rounded, share)! - detectionQuantile(exact, share)!);
+      expect(change).toBeLessThan((high! - low!) / 2 / 5);
+    }
+  }
+});

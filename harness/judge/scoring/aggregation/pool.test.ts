@@ -1,0 +1,100 @@
+import { expect, test } from 'vitest';
+import type { Row, ScenarioResult } from '../../../base/result.ts';
+import {
+  blockEvidence,
+  crashEvidence,
+  crashView,
+  literalEvidence,
+} from '../../../dev/testing/literal-evidence.ts';
+import { literalResult, literalRow } from '../../../dev/testing/literal-rows.ts';
+import { forPooling, pool } from './pool.ts';
+
+const scored = (id: string, given: Partial<ScenarioResult> = {}, rows: Row[] = [literalRow('fixed')]) => ({
+  result: literalResult(id, rows, given),
+  evidence: new Map(rows.map(({ label }) => [label, literalEvidence()])),
+});
+const titles = (...scenarios: ReturnType<typeof scored>[]) =>
+  pool(scenarios).map((pooled) => pooled.scenarios);
+
+test('pools the evidence and the figures of each candidate', () => {
+  const scenario = (id: string, times: number[], falsePositives: number) => ({
+    result: literalResult(id, [
+      literalRow('fixed', { falsePositives }),
+      literalRow('phi', { falsePositives: 1 }),
+    ]),
+    evidence: new Map([
+      ['fixed', crashEvidence(times.map((time) => crashView(time)))],
+      ['phi', crashEvidence([crashView(900)])],
+    ]),
+  });
+  const [pooled] = pool([scenario('a', [100, 500], 3), scenario('b', [200], 4)]);
+  const { rows, ...rest } = pooled!;
+  expect(rest).toStrictEqual({ cluster: 'live', interval: 100, scenarios: ['a', 'b'] });
+  expect(rows).toMatchObject([
+    {
+      label: 'fixed',
+      crashes: 3,
+      metrics: { detection_time_p50: { value: 200 } },
+      figures: { falsePositives: 7 },
+    },
+    {
+      label: 'phi',
+      crashes: 2,
+      metrics: { detection_time_p50: { value: 900 } },
+      figures: { falsePositives: 2 },
+    },
+  ]);
+});
+
+test('keeps projects and clusters apart', () => {
+  const kinds = [{}, { project: 'edge' }, { cluster: 'simulated' }] as const;
+  const pooled = pool([1, 2].flatMap((round) => kinds.map((kind, i) => scored(`${i}.${round}`, kind))));
+  expect(pooled).toMatchObject([
+    { cluster: 'live', scenarios: ['0.1', '0.2'] },
+    { cluster: 'live', project: 'edge', scenarios: ['1.1', '1.2'] },
+    { cluster: 'simulated', scenarios: ['2.1', '2.2'] },
+  ]);
+});
+
+test('needs two scenarios that are valid and complete', () => {
+  const others = [
+    scored('invalid', { invalid: ['late timers'] }),
+    scored('stopped', { state: 'interrupted' }),
+  ];
+  expect(titles(...others)).toEqual([]);
+  expect(titles(...others, scored('a'))).toEqual([]);
+  expect(titles(...others, scored('a'), scored('b'))).toEqual([['a', 'b']]);
+});
+
+test('takes the most common interval, and the first of equally common ones', () => {
+  const every = (...intervals: number[]) =>
+    titles(...intervals.map((interval, i) => scored(`s${i}`, { interval })));
+  expect(every(50, 200, 200, 300)).toEqual([['s1', 's2']]);
+  expect(every(200, 50, 50, 200)).toEqual([['s0', 's3']]);
+  expect(every(50, 200)).toEqual([]);
+});
+
+test('leaves out a candidate that threw, is missing or has other parameters in one scenario', () => {
+  const first = scored(
+    'a',
+    {},
+    ['same', 'threw', 'missing', 'changed'].map((label) => literalRow(label)),
+  );
+  const second = scored('b', {}, [
+    literalRow('same'),
+    literalRow('threw'),
+    literalRow('changed', {}, { params: { window: 5 } }),
+  ]);
+  second.evidence.delete('threw');
+  expect(pool([first, second])[0]!.rows.map(({ label }) => label)).toEqual(['same']);
+  second.evidence.delete('same');
+  expect(pool([first, second])).toEqual([]);
+});
+
+test('evidence for pooling is the same without its columns', () => {
+  const evidence = { ...blockEvidence([1, 2]), crashes: crashEvidence([crashView(100)]).crashes };
+  const kept = forPooling({ ...evidence, columns: {} as never });
+  expect(kept).toStrictEqual(evidence);
+  // curves are cached for as long as their events live
+  expect(kept.crashes).not.toBe(evidence.crashes);
+});

@@ -1,0 +1,93 @@
+/** Adds up what candidates did in several scenarios. */
+import { isDeepStrictEqual } from 'node:util';
+import type { Figures, Pooled, Row, ScenarioResult } from '../../../base/result.ts';
+import type { Estimate } from '../../../base/stats/intervals.ts';
+import { Rng } from '../../../base/stats/random.ts';
+import { checkHeap } from '../../../base/util/memory.ts';
+import { sumOf } from '../figures.ts';
+import { plainRow } from '../row.ts';
+import { type Evidence, poolEvidence } from './evidence.ts';
+import { pooledCount } from './pooled-rate.ts';
+import { pooledStretches } from './stretches.ts';
+
+export interface ScoredScenario {
+  readonly result: ScenarioResult;
+  /** For pooling over scenarios, by label. Detectors that threw are missing. */
+  readonly evidence: ReadonlyMap<string, Evidence>;
+}
+
+/** Small enough to keep until all scenarios are over. */
+export function forPooling({ columns: _, ...evidence }: Evidence): Evidence {
+  const { crashes, unreachable, retrust, stretches } = evidence;
+  // the curves of the old events are no longer needed
+  const events = { crashes: { ...crashes }, unreachable: { ...unreachable }, retrust: { ...retrust } };
+  return { ...evidence, ...events, stretches: pooledStretches(stretches) };
+}
+
+/** Pools scenarios of the same project and cluster into one result for each candidate. A sweep has one for each interval. */
+export function pool(scenarios: readonly ScoredScenario[]): Pooled[] {
+  const sweptProjects = new Set(scenarios.flatMap(({ result }) => (result.sweep ? [result.project] : [])));
+  const groups = Map.groupBy(scenarios, ({ result: { project, cluster, interval } }) =>
+    JSON.stringify([project, cluster, sweptProjects.has(project) && interval]),
+  );
+  return [...groups.values()].map(poolGroup).filter((pooled) => pooled !== undefined);
+}
+
+/** Pools the valid scenarios of the most common interval, for candidates that took part in all of them. */
+function poolGroup(scenarios: readonly ScoredScenario[]): Pooled | undefined {
+  const valid = scenarios.filter(({ result }) => result.invalid.length === 0 && result.state === 'complete');
+  const intervals = valid.map(({ result }) => result.interval);
+  const count = (interval: number): number => intervals.filter((other) => other === interval).length;
+  const interval = [...intervals].sort((a, b) => count(b) - count(a))[0];
+  const pooled = valid.filter(({ result }) => result.interval === interval);
+  if (interval === undefined || pooled.length < 2) return undefined;
+  const { project, cluster, seed } = pooled[0]!.result;
+  const random = new Rng(seed, 'pooled');
+  const rows = pooled[0]!.result.rows.flatMap((first): Row[] => {
+    checkHeap();
+    const { label, detector, params } = first;
+    const evidence = pooled.flatMap((one) => one.evidence.get(label) ?? []);
+    const own = pooled.flatMap(({ result }) =>
+      result.rows.filter((row) =>
+        isDeepStrictEqual([row.label, row.detector, row.params], [label, detector, params]),
+      ),
+    );
+    if (evidence.length < pooled.length || own.length < pooled.length) return [];
+    const row = plainRow(first, poolEvidence(evidence, random.fork(label)));
+    return [withPooledFigures(row, own)];
+  });
+  if (rows.length === 0) return undefined;
+  const titles = pooled.map(({ result }) => result.title);
+  return { ...(project !== undefined && { project }), cluster, interval, scenarios: titles, rows };
+}
+
+function rateMetric({ perHour, falsePositives }: Figures): Estimate {
+  const rate = { ...perHour, n: falsePositives };
+  if (perHour.high === null) return { ...rate, note: 'one of the scenarios has no upper bound' };
+  return falsePositives > 0 ? rate : { ...rate, note: 'none observed; one-sided 95% upper bound' };
+}
+
+/** Ids of the metrics that count suspicions of live peers. */
+const SUSPICION_COUNTS = /^(false_positives(_|$)|excused_suspicions$)/;
+
+/**
+ * Completes a pooled row. Its metrics of false positives get the intervals of its figures: those of the pooled evidence
+ * would miss the true rate where one scenario hides rare, large bursts.
+ * @param parts the rows of the same candidate in the pooled scenarios
+ */
+export function withPooledFigures<T extends Pick<Row, 'metrics'>>(
+  row: T,
+  parts: readonly Row[],
+): T & Pick<Row, 'figures'> {
+  const figures = sumOf(parts);
+  const observed = parts.filter((part) => part.figures.observedTime > 0);
+  const pooledMetric = (id: string, estimate: Estimate): Estimate => {
+    if (observed.length === 0) return estimate;
+    if (id === 'false_positive_rate') return rateMetric(figures);
+    if (!SUSPICION_COUNTS.test(id)) return estimate;
+    const { low, high } = pooledCount(observed.flatMap(({ metrics }) => metrics[id] ?? []));
+    return { ...estimate, low, high };
+  };
+  const metrics = Object.entries(row.metrics).map(([id, estimate]) => [id, pooledMetric(id, estimate)]);
+  return { ...row, metrics: Object.fromEntries(metrics), figures };
+}

@@ -1,0 +1,120 @@
+/** Workers add up parts of a run. Its result must not depend on where it was divided. */
+import { deserialize, serialize } from 'node:v8';
+import { beforeAll, expect } from 'vitest';
+import type { Candidate } from '../../../base/model.ts';
+import { moduleSource } from '../../../base/util/source-file.ts';
+import { fc, planned, prop, scenario } from '../../../dev/testing/scenarios.ts';
+import { scenarioOf, simulated } from '../../../dev/testing/simulated.ts';
+import type { ScenarioInput } from '../../../run/scenario/schema.ts';
+import type { RecordedTrial } from '../../../trace/trace.ts';
+import { resolveCandidates } from '../../candidates/resolve.ts';
+import { readChecks } from '../checks/checks.ts';
+import { sumOfLateness } from '../overhead/lateness.ts';
+import { scoringPlan, TrialScorer } from '../trial.ts';
+import { type ScenarioParts, ScenarioTally } from './scenario-tally.ts';
+
+/** Crashes, false positives, and expectations that some trials do not meet. */
+const given: Partial<ScenarioInput> = {
+  topology: { shape: 'all-to-all', nodes: 3 },
+  heartbeat: { interval: '100ms', transport: 'oneshot' },
+  warmup: '2s',
+  rewarm: '500ms',
+  trials: 8,
+  phases: [
+    {
+      name: 'lossy',
+      for: '4s',
+      faults: [{ fault: 'loss', rate: '40%' }],
+      expect: [{ trusted: { nodes: 'n1' } }],
+    },
+    {
+      name: 'crashes',
+      for: '6s',
+      faults: [{ fault: 'crash', node: 'n1', every: '3s', for: '1s' }],
+      expect: [{ suspected: { nodes: 'n1', by: 'any', within: '2500ms' } }],
+    },
+  ],
+  thresholds: { missed: '<= 0', false_positive_rate: '< 1/h' },
+};
+const DETECTORS = [
+  { use: 'fixed', with: {}, grid: { timeout: ['150ms', '400ms'] } },
+  { use: 'phi', with: {}, grid: {} },
+];
+
+const simulatedOnce: RecordedTrial[] = [];
+let candidates: readonly Candidate[];
+beforeAll(async () => {
+  ({ candidates } = await resolveCandidates(DETECTORS, 100, '.'));
+  const { plans, problems } = planned(given);
+  expect(problems).toEqual([]);
+  for (const plan of plans) simulatedOnce.push(await simulated(plan));
+});
+
+/** @param trialCount of the scenario: long ones keep less of each trial */
+async function tallies(trialCount: number, indexes: readonly number[]) {
+  const body = { ...scenario(given), trials: trialCount };
+  const { checks, problems } = readChecks(body, candidates, moduleSource('test.ts', given));
+  expect(problems).toEqual([]);
+  const plans = simulatedOnce.map(({ plan }) => ({ ...plan, scenario: body }));
+  const judged = { ...scenarioOf(plans, candidates), scenario: body, checks };
+  const plan = scoringPlan(judged);
+  const scorer = await TrialScorer.create(plan);
+  const scored = indexes.map((trialIndex, i) => {
+    const place = i % plans.length;
+    const trial = { ...simulatedOnce[place]!, plan: { ...plans[place]!, trialIndex } };
+    return { trial, score: scorer.score(trial) };
+  });
+  return {
+    of(from: number, until: number): ScenarioTally {
+      const tally = new ScenarioTally(judged, candidates, scorer.definitions, plan.phases);
+      for (const { trial, score } of scored.slice(from, until)) tally.add(trial, score);
+      return tally;
+    },
+    async contentOf(tally: ScenarioTally) {
+      const {
+        candidates: all,
+        description,
+        overhead,
+        deliveries,
+        control,
+        longestFault,
+        trialCount,
+      } = tally.all;
+      return {
+        rows: await Promise.all(all.map((one) => one.row())),
+        checks: all.map((one) => one.checks(checks)),
+        evidence: all.map((one) => one.evidence),
+        overhead: overhead.overhead(sumOfLateness(all.map(({ lateness }) => lateness))),
+        description: description.describe(body),
+        deliveries,
+        control,
+        longestFault,
+        trialCount,
+      };
+    },
+  };
+}
+
+const TRIALS = 24;
+const cut = fc.integer({ min: 1, max: TRIALS - 1 });
+
+// single trials are kept up to 2000, and blocks of time up to 20,000
+prop.prop([fc.constantFrom(TRIALS, 2001, 30_000), fc.uniqueArray(cut, { minLength: 1, maxLength: 6 })], {
+  numRuns: 12,
+})('parts of a run, joined in order, are the whole', async (trialCount, cuts) => {
+  const indexes = Array.from({ length: TRIALS }, (_, i) => Math.floor((i * trialCount) / TRIALS));
+  const { of, contentOf } = await tallies(trialCount, indexes);
+  const [first, ...others] = [...cuts.toSorted((a, b) => a - b), TRIALS];
+  const joined = of(0, first!);
+  let from = first!;
+  for (const until of others) {
+    // as they travel
+    joined.join(deserialize(serialize(of(from, until).parts)) as ScenarioParts);
+    from = until;
+  }
+  const whole = await contentOf(of(0, TRIALS));
+  expect(await contentOf(joined)).toEqual(whole);
+  const [{ metrics }] = whole.rows as [(typeof whole.rows)[number]];
+  expect(metrics['false_positives']!.value).toBeGreaterThan(0);
+  expect(whole.checks.flat().some(({ verdict }) => verdict === 'fail')).toBe(true);
+});

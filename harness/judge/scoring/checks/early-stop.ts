@@ -1,0 +1,31 @@
+/** Ends a scenario early if a threshold has failed. */
+import type { EarlyStop, EarlyStopCheck, PlannedScenario } from '../../../base/model.ts';
+import type { ScenarioScorer } from '../score.ts';
+
+/**
+ * Checks thresholds with `abortOnFail` while a scenario runs, and starts no further trial once one has failed; undefined if
+ * there are none.
+ *
+ * Repeated looks inflate false alarms. So the k-th look may spend only α / 2^k of the allowed error α = 1 − confidence (alpha
+ * spending). Since Σ α / 2^k ≤ α, all looks together stop a good run with a probability of at most α, however they depend on
+ * each other (union bound).
+ */
+export function watchThresholds(
+  planned: PlannedScenario,
+  scorer: ScenarioScorer,
+  onStop: (cut: EarlyStop) => void,
+): EarlyStopCheck | undefined {
+  const thresholds = planned.checks.thresholds.filter(({ abortOnFail }) => abortOnFail);
+  if (thresholds.length === 0) return undefined;
+  return async (completed, look) => {
+    const stricter = thresholds.map((threshold) => ({
+      ...threshold,
+      confidence: 1 - (1 - threshold.confidence) / 2 ** look,
+    }));
+    const checks = await scorer.thresholdChecks(stricter);
+    const failed = checks.find(({ verdict }) => verdict === 'fail');
+    if (!failed) return false;
+    onStop({ condition: failed.condition, row: failed.row, trials: completed });
+    return true;
+  };
+}

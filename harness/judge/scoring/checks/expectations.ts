@@ -1,0 +1,202 @@
+/** Checks who must be suspected or trusted in a phase, by whom and how soon. */
+import * as z from 'zod';
+import type { Expectation, Ms, Placed, Scenario } from '../../../base/model.ts';
+import type { Check } from '../../../base/result.ts';
+import { Tallies } from '../../../base/stats/tally.ts';
+import { formatDurationAbbreviated, formatDurationExact } from '../../../base/util/format-time.ts';
+import type { Problem } from '../../../base/util/problems.ts';
+import { positiveDuration } from '../../../base/util/units.ts';
+import { nodesOf, topologyOf } from '../../../catalogue/patterns/topology.ts';
+import { intersection, type Span, type Timeline } from '../../../trace/timeline.ts';
+import type { RecordedTrial } from '../../../trace/trace.ts';
+import type { Pair } from '../pairs.ts';
+import { phaseSpan } from '../truth.ts';
+import { level } from './thresholds.ts';
+
+const opinion = z.strictObject({
+  nodes: z
+    .union([z.string(), z.array(z.string()).min(1)])
+    .describe('A node, a group, `senders`, `observers` or `all`, or a list of these.'),
+  by: z
+    .enum(['any', 'majority', 'all'])
+    .default('all')
+    .describe(
+      'How many observers must agree: at least one, more than half, or all. Crashed observers do not count.',
+    ),
+  within: positiveDuration
+    .optional()
+    .describe(
+      'Deadline, measured from the start of the phase. The expectation must hold from then until the phase ends. (default: the end of the phase)',
+    ),
+});
+
+export const expectSchema = z
+  .array(
+    z
+      .strictObject({
+        suspected: opinion
+          .optional()
+          .describe('Nodes that must be suspected. Set either this key or `trusted`.'),
+        trusted: opinion
+          .optional()
+          .describe('Nodes that must be trusted. Set either this key or `suspected`.'),
+        level,
+      })
+      .refine(({ suspected, trusted }) => (suspected === undefined) !== (trusted === undefined), {
+        error: 'expected either `suspected` or `trusted`',
+      }),
+  )
+  .default([])
+  .describe('Nodes that must be suspected or trusted during this phase, in every trial.');
+
+const MICROSECOND: Ms = 0.001;
+
+export function readExpectations(scenario: Scenario): { expectations: Expectation[]; problems: Problem[] } {
+  const { topology } = topologyOf(scenario);
+  const problems: Problem[] = [];
+  let next = scenario.warmup;
+  const expectations = scenario.phases.flatMap(({ name: phase, for: length, expect }, i) => {
+    const start = next;
+    next += length;
+    return expect.map(({ suspected, trusted, level: onFailure }, k): Expectation => {
+      const verb = suspected ? 'suspected' : 'trusted';
+      const { nodes: names, by, within = length } = (suspected ?? trusted)!;
+      const path = ['phases', i, 'expect', k, verb];
+      const nodes = nodesOf(names, topology, [...path, 'nodes'], problems);
+      for (const node of nodes) {
+        if (topology.links.some(({ from }) => from === node)) continue;
+        problems.push({ path: [...path, 'nodes'], message: `no node observes ${node}` });
+      }
+      if (within > length) {
+        problems.push({ path: [...path, 'within'], message: 'must not be longer than the phase' });
+      }
+      return {
+        phase,
+        opinion: suspected ? 'suspect' : 'trust',
+        nodes,
+        by,
+        // just before the end, while the observers of the last phase still run
+        from: Math.min(start + within, start + length - MICROSECOND),
+        until: start + length,
+        text: `${[names].flat().join(', ')} ${verb} by ${by} ${within < length ? `within ${formatDurationExact(within)} of` : 'at the end of'} ${phase}`,
+        level: onFailure,
+        path,
+      };
+    });
+  });
+  return { expectations, problems };
+}
+
+/** Whether an expectation was met in a trial. */
+export interface Expected {
+  readonly trialIndex: number;
+  /** What was not as expected. */
+  readonly violation: string | undefined;
+}
+
+/**
+ * undefined if the trial ended too early.
+ * @param opinions by pair
+ */
+export function judgeExpectation(
+  expectation: Expectation,
+  trial: RecordedTrial,
+  pairs: readonly Pair[],
+  opinions: readonly Timeline[],
+): Expected | undefined {
+  if (trial.end.end < expectation.until) return undefined;
+  return { trialIndex: trial.plan.trialIndex, violation: violationIn(expectation, trial, pairs, opinions) };
+}
+
+const noTrials = () => ({
+  relevant: 0,
+  kept: 0,
+  first: undefined as { readonly trial: number; readonly violation: string } | undefined,
+});
+
+/** Checks one expectation for one candidate, trial by trial. */
+export class ExpectationTally extends Tallies<ReturnType<typeof noTrials>> {
+  readonly #expectation: Expectation & Placed;
+
+  constructor(expectation: Expectation & Placed) {
+    super(noTrials());
+    this.#expectation = expectation;
+  }
+
+  add(judged: Expected | undefined): void {
+    if (!judged) return;
+    const { trialIndex, violation } = judged;
+    this.all.relevant++;
+    if (violation === undefined) this.all.kept++;
+    else this.all.first ??= { trial: trialIndex + 1, violation };
+  }
+
+  check(row: string): Check {
+    const { text, where, level, phase } = this.#expectation;
+    const { kept, relevant, first } = this.all;
+    const count = `held in ${kept} of ${relevant} trials`;
+    const head = { condition: text, kind: 'expectation' as const, where, level, row, phase };
+    if (relevant === 0)
+      return { ...head, verdict: 'inconclusive', why: 'every trial ended before this phase was over' };
+    if (!first) return { ...head, verdict: 'pass', why: count };
+    const { trial, violation } = first;
+    return { ...head, verdict: 'fail', why: `${count}; in trial ${trial}, ${violation}` };
+  }
+}
+
+/** One observer's opinion of a node, while the observer was up. */
+interface Watcher {
+  readonly opinion: Timeline;
+  readonly observed: Span;
+}
+
+/** What was not as expected in a trial; undefined if everything was. */
+function violationIn(
+  expectation: Expectation,
+  trial: RecordedTrial,
+  pairs: readonly Pair[],
+  opinions: readonly Timeline[],
+): string | undefined {
+  for (const node of expectation.nodes) {
+    const ofNode = [...pairs.keys()].filter((i) => pairs[i]!.observation.link.from === node);
+    const watching = ofNode.filter((i) => {
+      const { watched } = pairs[i]!.truth;
+      return !watched || intersection(watched, phaseSpan(trial, expectation.phase)).length > 0;
+    });
+    // an expectation about a node that nobody watches is not met by default
+    const watchers = (watching.length > 0 ? watching : ofNode).map(
+      (i): Watcher => ({ observed: pairs[i]!.truth.observed, opinion: opinions[i]! }),
+    );
+    const { from, until } = expectation;
+    if (!watchers.some(({ observed }) => observed.from < until && observed.until > from)) {
+      return `all observers of ${node} were down`;
+    }
+    const violation = firstViolation(expectation, watchers);
+    if (!violation) continue;
+    const { suspect, up, at } = violation;
+    const when = at === expectation.from ? 'at' : `${formatDurationAbbreviated(at - expectation.from)} after`;
+    return `${suspect} of ${up} observers suspected ${node} ${when} the deadline`;
+  }
+  return undefined;
+}
+
+/** The first instant at which too few observers had the expected opinion. */
+function firstViolation(
+  { opinion, by, from, until }: Expectation,
+  watchers: readonly Watcher[],
+): { suspect: number; up: number; at: Ms } | undefined {
+  const changes = watchers.flatMap(({ opinion: { flips }, observed }) => [
+    ...flips,
+    observed.from,
+    observed.until,
+  ]);
+  const instants = [from, ...changes.filter((at) => at > from && at < until)].sort((a, b) => a - b);
+  for (const at of instants) {
+    const up = watchers.filter(({ observed }) => observed.from <= at && at < observed.until);
+    const suspect = up.filter((watcher) => watcher.opinion.at(at) === 'suspect').length;
+    const agree = opinion === 'suspect' ? suspect : up.length - suspect;
+    const enough = { any: agree > 0, majority: 2 * agree > up.length, all: agree === up.length }[by];
+    if (up.length > 0 && !enough) return { suspect, up: up.length, at };
+  }
+  return undefined;
+}

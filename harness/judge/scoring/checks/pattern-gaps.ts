@@ -1,0 +1,30 @@
+/** Finds limits that a heartbeat pattern would keep only because a part of the evidence is missing. */
+import type { Threshold } from '../../../base/model.ts';
+import { round } from '../../../base/util/units.ts';
+import type { ClusterEvidence } from '../cluster.ts';
+import { metricNamed } from '../metrics.ts';
+import { keeps } from './verdict.ts';
+
+const OF_ALL_PAIRS = /^(?:false_positive|query_accuracy|disagreement)/;
+const MAX_NAMED_PAIRS = 3;
+
+/** The cause and the remedy; undefined if nothing is missing that could break the limit. */
+export function describeGap(
+  threshold: Threshold,
+  value: number | null,
+  { silentPairs = [], undeclaredBytes = 0, upSeconds }: ClusterEvidence,
+): string | undefined {
+  const { id, ofCrashes, timed } = metricNamed(threshold.metric);
+  if ((id === 'bytes_sent' || id === 'wire_bytes_sent') && value !== null && undeclaredBytes > 0) {
+    const undeclared = undeclaredBytes / upSeconds;
+    if (keeps(threshold, value + undeclared)) return undefined;
+    return `payloads without a declared size add about ${round(undeclared)} B/s; pass their size as the fourth argument of node.send()`;
+  }
+  const coversPairs = OF_ALL_PAIRS.test(id) || ((ofCrashes || timed) && value !== null);
+  if (silentPairs.length === 0 || !coversPairs) return undefined;
+  const pairs = silentPairs
+    .slice(0, MAX_NAMED_PAIRS)
+    .map(({ from, to }) => `${to} received nothing from ${from}`);
+  if (silentPairs.length > MAX_NAMED_PAIRS) pairs.push('and more');
+  return `${pairs.join(', ')}; fix the protocol, or declare \`watches\` if each node monitors only some peers`;
+}

@@ -1,0 +1,74 @@
+/** Thresholds on a real system, with evidence that is written out by hand. */
+import { describe, expect, test } from 'vitest';
+import { literalEvidence } from '../../../dev/testing/literal-evidence.ts';
+import type { ClusterEvidence } from '../cluster.ts';
+import { thresholdChecks } from './checks.ts';
+import { readThresholds } from './thresholds.ts';
+
+const pattern = { label: 'redis', name: 'redis', params: {}, counts: 'suspect', isProduct: true } as const;
+
+function check(metric: string, limit: string, writes: ClusterEvidence['writes']) {
+  const { thresholds } = readThresholds({ [metric]: limit }, { phases: [] });
+  const cluster = { writes, traffic: {}, upSeconds: 60 } as ClusterEvidence;
+  return thresholdChecks(
+    thresholds.map((threshold) => ({ ...threshold, where: 'test' })),
+    { label: 'redis', detector: 'redis' },
+    () => literalEvidence({ cluster }),
+    {
+      candidate: { pattern },
+      cluster: 'real',
+      hasWrites: writes !== undefined,
+      isPartial: false,
+      plansCrashes: () => true,
+    },
+  )[0]!;
+}
+
+test.each([
+  [{ confirmed: 900, lost: 0 }, 'pass', /^0 in this run/],
+  [{ confirmed: 900, lost: 1 }, 'fail', /^1 in this run/],
+  [{ confirmed: 900, lost: null }, 'fail', /^not measured: .*read back/],
+  [{ confirmed: 0, lost: 0 }, 'fail', /^not measured: .*read back/],
+  [undefined, 'fail', /^not measured: no client wrote/],
+])('writes_lost <= 0 with the writes %j: %s', (writes, verdict, why) => {
+  expect(check('writes_lost', '<= 0', writes)).toMatchObject({ verdict, why: expect.stringMatching(why) });
+});
+
+test.each([
+  ['bytes_sent', '< 1MB/s'],
+  ['messages_per_node', '< 1000/s'],
+  ['state_bytes', '< 1MB'],
+  ['peak_messages', '< 1000'],
+])('%s of a real system is not measured, so it fails', (metric, limit) => {
+  expect(check(metric, limit, { confirmed: 900, lost: 0 })).toMatchObject({
+    verdict: 'fail',
+    why: expect.stringMatching(/^not measured/),
+    measured: { value: null },
+  });
+});
+
+describe('a threshold that the subject has no metric for', () => {
+  function verdicts(body: Record<string, string>, subject: object | undefined, shared: boolean) {
+    const { thresholds } = readThresholds(body, { phases: [] });
+    const candidate = { label: 'own', detector: 'own', pattern: subject };
+    return thresholdChecks(
+      thresholds.map((threshold) => ({ ...threshold, where: 'test', ...(shared && { shared }) })),
+      candidate,
+      () => literalEvidence(),
+      { candidate, cluster: 'real', hasWrites: false, isPartial: false, plansCrashes: () => true },
+    ).map(({ verdict }) => verdict);
+  }
+  const WRITES = { writes_lost: '<= 0' };
+  const DISAGREEMENT = { disagreement: '< 1%' };
+
+  test.each([
+    ['writes of a detector', WRITES, undefined, []],
+    ['writes of a system without a client', WRITES, { ...pattern, lacksClient: true }, []],
+    ['writes of a system whose client never wrote', WRITES, pattern, ['fail']],
+    ['disagreement without a pattern', DISAGREEMENT, undefined, ['inconclusive']],
+    ['traffic of a system', { bytes_sent: '< 1MB/s' }, pattern, ['fail']],
+  ])('%s: fails in a scenario file, but not always in a configuration', (_, body, subject, expected) => {
+    expect(verdicts(body, subject, false)).toEqual(['fail']);
+    expect(verdicts(body, subject, true)).toEqual(expected);
+  });
+});

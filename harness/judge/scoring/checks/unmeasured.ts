@@ -1,0 +1,56 @@
+/** Metrics that some kinds of run never measure. A threshold on one of them fails there, because no number of trials would decide it. */
+import type { Candidate, ClusterKind } from '../../../base/model.ts';
+import { isProgram } from '../../candidates/kinds.ts';
+
+/** What a threshold is applied to. */
+export interface JudgedSubject {
+  readonly candidate: Pick<Candidate, 'file' | 'pattern'>;
+  readonly cluster: ClusterKind;
+  /** Whether a client wrote to the system; undefined before the run. */
+  readonly hasWrites?: boolean | undefined;
+}
+
+/** Returns the cause and the remedy, or undefined if the metric is measured. */
+export type WhyUnmeasured = (subject: JudgedSubject) => string | undefined;
+
+const MOVE = 'move the threshold to a project that';
+
+export const needsSystem: WhyUnmeasured = ({ candidate }) =>
+  candidate.pattern?.isProduct
+    ? undefined
+    : `this metric needs a real system; run with --system, or ${MOVE} has one`;
+
+export const needsWrites: WhyUnmeasured = (subject) =>
+  needsSystem(subject) ??
+  (subject.hasWrites === false
+    ? 'no client wrote to this system; check that its client can connect, or remove the threshold'
+    : undefined);
+
+export const needsPattern: WhyUnmeasured = ({ candidate }) =>
+  candidate.pattern ? undefined : `this metric needs a protocol; run with --pattern, or ${MOVE} has one`;
+
+export const needsRefutation: WhyUnmeasured = ({ candidate }) =>
+  candidate.pattern?.counts === 'dead'
+    ? undefined
+    : 'this metric needs a protocol that suspects a node before declaring it dead; select one with a tag, such as {detector:swim}';
+
+export const needsSimulatedPattern: WhyUnmeasured = (subject) =>
+  needsPattern(subject) ??
+  (subject.cluster === 'simulated'
+    ? undefined
+    : `this metric needs a simulated run; run with --simulate, or ${MOVE} is simulated`);
+
+export const needsCountedTraffic: WhyUnmeasured = ({ candidate }) =>
+  candidate.pattern?.isProduct
+    ? `flatline does not measure a real system’s traffic, and the model’s traffic is not a substitute; ${MOVE} has no system`
+    : undefined;
+
+export const needsDetectorState: WhyUnmeasured = ({ candidate }) => {
+  if (candidate.pattern?.isProduct)
+    return `flatline cannot measure the memory of a real system; ${MOVE} has no system`;
+  if (candidate.pattern?.counts !== undefined)
+    return 'this protocol does not use a detector, so there is no per-peer state to measure; select other configurations with a tag, such as {detector:phi}';
+  if (isProgram(candidate.file))
+    return 'flatline cannot measure the memory of a detector that runs as a program; select other configurations with a tag, such as {detector:phi}';
+  return undefined;
+};

@@ -1,0 +1,286 @@
+/** Metrics of a whole scenario: network load, processor time, memory, and how punctual the harness was. */
+import { nodeCrashedBy } from '../../../base/effects.ts';
+import type { Ms, NodeId } from '../../../base/model.ts';
+import { type MetricInfo, NOTHING } from '../../../base/result.ts';
+import type { Estimate } from '../../../base/stats/intervals.ts';
+import { Tallies } from '../../../base/stats/tally.ts';
+import { lookups } from '../../../trace/lookups.ts';
+import { difference, type Span, total, touches, union } from '../../../trace/timeline.ts';
+import type { NodeHistory, OpinionChange, RecordedTrial } from '../../../trace/trace.ts';
+import type { Pair } from '../pairs.ts';
+import { scoredPhases, scoredSpans } from '../truth.ts';
+import { Lateness } from './lateness.ts';
+import { perNode, type SentTraffic, TrafficTally } from './traffic.ts';
+
+export interface ScenarioMetric extends MetricInfo {
+  readonly scope: 'scenario';
+  compute(overhead: Overhead): Estimate;
+}
+
+const scenario = { scope: 'scenario', better: 'lower' } as const;
+
+export const scenarioMetrics: readonly ScenarioMetric[] = [
+  {
+    ...scenario,
+    id: 'messages_per_node',
+    label: 'messages',
+    unit: '1/s',
+    definition: 'The name of `messages_sent` in a scenario without a protocol. Thresholds accept both names.',
+    compute: ({ heartbeats }) => perNode(heartbeats, 'messages'),
+  },
+  {
+    ...scenario,
+    id: 'bytes_per_node',
+    label: 'bytes',
+    unit: 'B/s',
+    definition: 'The name of `bytes_sent` in a scenario without a protocol. Thresholds accept both names.',
+    compute: ({ heartbeats }) => perNode(heartbeats, 'bytes'),
+  },
+  {
+    ...scenario,
+    id: 'sender_cpu',
+    label: 'sender CPU per heartbeat',
+    unit: 'us',
+    definition:
+      'CPU time per heartbeat sent, including trace recording. Measured on processes that only send.',
+    compute: ({ senders }) => cpuPerHeartbeat(senders),
+  },
+  {
+    ...scenario,
+    id: 'observer_cpu',
+    label: 'observer CPU per heartbeat',
+    unit: 'us',
+    definition:
+      'Observer CPU time per heartbeat received, including all detectors, trace recording and the heartbeats that the observer sends.',
+    compute: ({ observers }) => cpuPerHeartbeat(observers),
+  },
+  {
+    ...scenario,
+    id: 'sender_cpu_share',
+    label: 'sender CPU, share of a core',
+    unit: 'share',
+    definition:
+      'Mean CPU utilization of the processes that only send, including Node.js and trace recording.',
+    compute: ({ senders }) => shareOfCore(senders),
+  },
+  {
+    ...scenario,
+    id: 'observer_cpu_share',
+    label: 'observer CPU, share of a core',
+    unit: 'share',
+    definition:
+      'Mean CPU utilization of the observers, including Node.js, all detectors, trace recording and the heartbeats that they send.',
+    compute: ({ observers }) => shareOfCore(observers),
+  },
+  {
+    ...scenario,
+    id: 'sender_memory',
+    label: 'sender memory',
+    unit: 'MB',
+    definition: 'Peak resident memory of a process that only sends.',
+    compute: ({ senders }) => memory(senders),
+  },
+  {
+    ...scenario,
+    id: 'observer_memory',
+    label: 'observer memory',
+    unit: 'MB',
+    definition: 'Peak resident memory of an observer.',
+    compute: ({ observers }) => memory(observers),
+  },
+  {
+    ...scenario,
+    id: 'harness_lateness_p50',
+    label: 'harness lateness, p50',
+    unit: 'ms',
+    definition:
+      'Median delay between the expiry of a timeout and the resulting suspicion, over all detectors. Injected stalls are excluded.',
+    compute: ({ lateness }) => lateness.at(0.5),
+  },
+  {
+    ...scenario,
+    id: 'harness_lateness_p99',
+    label: 'harness lateness, p99',
+    unit: 'ms',
+    definition: '99% of suspicions are raised within this time after the timeout expires.',
+    compute: ({ lateness }) => lateness.at(0.99),
+  },
+  {
+    ...scenario,
+    id: 'fault_lateness_p50',
+    label: 'fault lateness, p50',
+    unit: 'ms',
+    definition: 'Median delay between the planned and the actual start of a fault, in scored phases.',
+    compute: ({ faultLateness }) => faultLateness.at(0.5),
+  },
+  {
+    ...scenario,
+    id: 'fault_lateness_p90',
+    label: 'fault lateness, p90',
+    unit: 'ms',
+    definition: '90% of faults start within this time after their planned start.',
+    compute: ({ faultLateness }) => faultLateness.at(0.9),
+  },
+  {
+    ...scenario,
+    id: 'lagging',
+    label: 'lagging',
+    unit: 'share',
+    definition:
+      'Share of scored time in which an observer lagged by more than 10% of the heartbeat interval. Injected stalls are excluded.',
+    compute: (overhead) => ({ value: laggingShare(overhead) }),
+  },
+];
+
+/** What running a scenario cost, over all trials. */
+export interface Overhead {
+  readonly heartbeats: SentTraffic;
+  /** Processes that only send, and processes that observe. */
+  readonly senders: Usage;
+  readonly observers: Usage;
+  /** How late each suspicion was, of any candidate. */
+  readonly lateness: Lateness;
+  /** How late each fault of the scored phases took effect, and each crash among them. */
+  readonly faultLateness: Lateness;
+  readonly crashLateness: Lateness;
+  /** Scored time of observers, and how much of it their event loops were late without a fault that caused it. */
+  readonly watched: Ms;
+  readonly lagging: Ms;
+}
+
+interface Usage {
+  cpuUs: number;
+  /** The time in which the processes used that CPU time, summed over all of them. */
+  elapsed: Ms;
+  heartbeats: number;
+  /** Peak resident memory of one process. */
+  memoryKb: number;
+}
+
+const nothing = () => ({
+  traffic: new TrafficTally(),
+  /** In microseconds, because whole numbers add up exactly in any order. */
+  watched: 0,
+  lagging: 0,
+  faultLateness: new Lateness(),
+  crashLateness: new Lateness(),
+});
+
+export class OverheadTally extends Tallies<ReturnType<typeof nothing>> {
+  /** Only of real processes, whose trials are all added here. */
+  readonly #usage = {
+    senders: { cpuUs: 0, elapsed: 0, heartbeats: 0, memoryKb: 0 },
+    observers: { cpuUs: 0, elapsed: 0, heartbeats: 0, memoryKb: 0 },
+  };
+
+  constructor() {
+    super(nothing());
+  }
+
+  add(trial: RecordedTrial): void {
+    const { all } = this;
+    const { observers } = lookups(trial);
+    all.traffic.add(trial);
+    const scored = scoredSpans(trial);
+    const microseconds = (spans: readonly Span[]): number => Math.round(1000 * total(spans));
+    for (const node of trial.nodes) {
+      const observes = observers.has(node.id);
+      if (node.usage.length > 0)
+        addUsage(trial, node, this.#usage[observes ? 'observers' : 'senders'], observes);
+      if (!observes) continue;
+      all.watched += microseconds(scored);
+      all.lagging += microseconds(lagSpans(node).filter(({ from }) => touches(scored, from, from)));
+    }
+    const phases = scoredPhases(trial);
+    for (const { faultEvent, faultLateness } of trial.faultRecords) {
+      const { effect, from } = trial.plan.faultEvents[faultEvent]!;
+      if (!touches(phases, from, from)) continue;
+      all.faultLateness.add(faultLateness.began);
+      if (nodeCrashedBy(effect) !== undefined) all.crashLateness.add(faultLateness.began);
+    }
+  }
+
+  overhead(lateness: Lateness): Overhead {
+    const { traffic, watched, lagging, ...rest } = this.all;
+    return {
+      ...rest,
+      ...this.#usage,
+      lateness,
+      heartbeats: traffic.sent(),
+      watched: watched / 1000,
+      lagging: lagging / 1000,
+    };
+  }
+}
+
+/** Adds the processor time between the first and the last reading of each process, and the heartbeats handled between them. */
+function addUsage(
+  trial: RecordedTrial,
+  { id, lives, usage }: NodeHistory,
+  into: Usage,
+  observes: boolean,
+): void {
+  for (const { rssKb } of usage) into.memoryKb = Math.max(into.memoryKb, rssKb);
+  for (const { incarnation } of lives) {
+    const readings = usage.filter((reading) => reading.incarnation === incarnation);
+    const first = readings[0];
+    const last = readings.at(-1);
+    if (!first || !last || first === last) continue;
+    into.cpuUs += last.cpuUs - first.cpuUs;
+    into.elapsed += last.at - first.at;
+    for (const times of observes ? heardBy(trial, id) : sentBy(trial, id))
+      into.heartbeats += times.filter((at) => at > first.at && at <= last.at).length;
+  }
+}
+
+function cpuPerHeartbeat({ cpuUs, heartbeats }: Usage): Estimate {
+  return heartbeats === 0 ? NOTHING : { value: cpuUs / heartbeats, n: heartbeats };
+}
+
+function shareOfCore({ cpuUs, elapsed }: Usage): Estimate {
+  return elapsed === 0 ? NOTHING : { value: cpuUs / 1000 / elapsed };
+}
+
+function memory({ memoryKb }: Usage): Estimate {
+  return memoryKb === 0 ? NOTHING : { value: memoryKb / 1024 };
+}
+
+function sentBy({ observations, unheard }: RecordedTrial, node: NodeId): Float64Array[] {
+  return [
+    ...observations.flatMap(({ link, heard, lost }) => [
+      { link, ...heard },
+      { link, ...lost },
+    ]),
+    ...unheard,
+  ]
+    .filter(({ link }) => link.from === node)
+    .map(({ sentAt }) => sentAt);
+}
+
+function heardBy({ observations }: RecordedTrial, node: NodeId): Float64Array[] {
+  return observations.filter(({ link }) => link.to === node).map(({ heard }) => heard.at);
+}
+
+/** Share of scored time in which the event loop of an observer was late by more than a tenth of the interval. */
+export function laggingShare({ lagging, watched }: Pick<Overhead, 'lagging' | 'watched'>): number {
+  return watched === 0 ? 0 : lagging / watched;
+}
+
+/** When a node's event loop was late without a fault that caused it. */
+function lagSpans({ lags, stalls }: NodeHistory): { from: Ms; until: Ms }[] {
+  if (lags.length === 0) return [];
+  const spans = union(lags.map(({ at, late }) => ({ from: at - late, until: at })));
+  return difference(spans, union(stalls.map(({ from, until }) => ({ from, until: until + 50 }))));
+}
+
+/** How late each suspicion in scored time was. Delays by requested stalls do not count, and trust is never late. */
+export function latenessOf(
+  scored: readonly Span[],
+  { truth: { observerStalls } }: Pair,
+  changes: readonly OpinionChange[],
+): Ms[] {
+  return changes
+    .filter(({ state, at }) => state !== 'trust' && touches(scored, at, at))
+    .filter(({ exact, late }) => !touches(observerStalls, exact, exact + late))
+    .map(({ late }) => late);
+}

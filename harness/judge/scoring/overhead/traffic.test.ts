@@ -1,0 +1,90 @@
+import { describe, expect, test } from 'vitest';
+import type { Link, Transport } from '../../../base/model.ts';
+import { FROM_N1, FROM_N2, literalTrial } from '../../../dev/testing/literal-trials.ts';
+import type { ClusterEvidence } from '../cluster.ts';
+import { pooledTraffic } from '../figures.ts';
+import { perNode, sentIn, TrafficTally, trafficRates } from './traffic.ts';
+
+const cluster = (traffic: ClusterEvidence['traffic'], upSeconds: number) =>
+  ({ traffic, upSeconds }) as ClusterEvidence;
+
+const TRAFFIC = {
+  ping: { messages: 30, bytes: 900 },
+  ack: { messages: 10, bytes: 100 },
+  application: { messages: 500, bytes: 70_000 },
+};
+
+test('traffic per node and second leaves out messages of the application', () => {
+  expect(perNode(cluster(TRAFFIC, 8), 'messages')).toEqual({ value: 40 / 8 });
+  expect(perNode(cluster(TRAFFIC, 8), 'bytes')).toEqual({ value: 1000 / 8 });
+});
+
+test('traffic has no value if it was not counted, or if no node was up', () => {
+  expect(perNode(cluster({}, 8), 'messages')).toEqual({ value: null });
+  expect(perNode(cluster(TRAFFIC, 0), 'messages')).toEqual({ value: null });
+});
+
+describe('without a pattern', () => {
+  const ratesOf = (links: readonly Link[], messages: number, transport: Transport = 'oneshot') => {
+    const trial = literalTrial({}, { traffic: { heartbeat: { messages, bytes: 64 * messages } } });
+    const { scenario } = trial.plan;
+    const heartbeat = { ...scenario.heartbeat, transport };
+    const tally = new TrafficTally();
+    tally.add({ ...trial, plan: { ...trial.plan, links, scenario: { ...scenario, heartbeat } } });
+    return { perLink: trafficRates(tally.sent()), perNode: perNode(tally.sent(), 'wireBytes').value };
+  };
+
+  test('wire bytes depend on the transport', () => {
+    // two links for 3 s
+    expect(ratesOf([FROM_N1, FROM_N2], 60)).toEqual({
+      perLink: { per: 'link', messages: 10, bytes: 640, wireBytes: 4960, seconds: 6 },
+      perNode: 4960,
+    });
+    expect(ratesOf([FROM_N1, FROM_N2], 60, 'stream').perLink?.wireBytes).toBe(1680);
+  });
+
+  test('a node with two observers sends twice the traffic of a link', () => {
+    expect(ratesOf([FROM_N1, { from: 'n1', to: 'n2' }], 60)).toMatchObject({
+      perLink: { messages: 10, wireBytes: 4960 },
+      perNode: 2 * 4960,
+    });
+  });
+});
+
+test('a pattern has traffic per node, and a real system has none', () => {
+  const traffic = {
+    ping: { messages: 8, bytes: 800, wireBytes: 4000 },
+    application: { messages: 500, bytes: 70_000, wireBytes: 286_000 },
+  };
+  expect(trafficRates(cluster(traffic, 8))).toEqual({
+    per: 'node',
+    messages: 1,
+    bytes: 100,
+    wireBytes: 500,
+    seconds: 8,
+  });
+  expect(trafficRates(cluster({}, 8))).toBeUndefined();
+  expect(perNode(cluster({}, 8), 'wireBytes')).toEqual({ value: null });
+});
+
+test('recorded wire bytes count, and a trace without them has those of its mean message', () => {
+  const traffic = { mixed: { messages: 2, bytes: 2960, wireBytes: 3876 }, old: { messages: 2, bytes: 200 } };
+  const sent = sentIn(literalTrial({}, { traffic }));
+  expect(sent['mixed']?.wireBytes).toBe(3876);
+  expect(sent['old']?.wireBytes).toBe(2 * 532);
+});
+
+describe('over several scenarios', () => {
+  const short = { per: 'link', messages: 10, bytes: 640, wireBytes: 4960, seconds: 10 } as const;
+  const long = { per: 'link', messages: 10, bytes: 640, wireBytes: 1680, seconds: 30 } as const;
+
+  test('traffic is weighted by time', () => {
+    expect(pooledTraffic([short, long])).toEqual({ ...short, wireBytes: 2500, seconds: 40 });
+  });
+
+  test('there is none if a scenario has none, or if links and nodes would be mixed', () => {
+    expect(pooledTraffic([short, undefined])).toBeUndefined();
+    expect(pooledTraffic([short, { ...long, per: 'node' }])).toBeUndefined();
+    expect(pooledTraffic([])).toBeUndefined();
+  });
+});

@@ -1,0 +1,217 @@
+import { describe, expect, test } from 'vitest';
+import type { Ms, NodeId, PatternUse } from '../../../base/model.ts';
+import { literalEvidence } from '../../../dev/testing/literal-evidence.ts';
+import {
+  faultEvent,
+  life,
+  literalTrial,
+  nodeHistory,
+  observation,
+} from '../../../dev/testing/literal-trials.ts';
+import type { Life, OpinionChange, ProductRecord } from '../../../trace/trace.ts';
+import { opinionTimeline } from '../../candidates/opinions.ts';
+import { thresholdChecks } from '../checks/checks.ts';
+import { clusterEvidence } from '../cluster.ts';
+import { suspicionsIn, unobserved } from '../estimates.ts';
+import { scoreObservation } from '../observation.ts';
+import { pairsOf } from '../pairs.ts';
+import { scopeOf, scoreScope } from '../scope.ts';
+import { scoredPhases } from '../truth.ts';
+import { watchingPairs } from './watchers.ts';
+
+const MEMBERS = ['n1', 'n2', 'n3', 'n4'];
+const SCORED: Ms = 2000;
+const LEADER = { judgesLeader: true } as const;
+const ONE = { oneJudges: true } as const;
+const BOTH = { ...LEADER, ...ONE };
+
+interface Run {
+  readonly judges?: Partial<PatternUse>;
+  readonly product?: Partial<ProductRecord>;
+  /** It crashes at 2 s, and stays down. */
+  readonly crash?: { readonly node: NodeId } & Partial<Life>;
+  /** The trace has only pairs in which an opinion changed, as flatline 0.3.0 wrote it. */
+  readonly isSparse?: true;
+  /** `'n1 n2': [from, until]` if n1 suspects n2. */
+  readonly suspicions?: Readonly<Record<string, readonly Ms[]>>;
+}
+
+/** Scores four members from 1 s to 3 s. */
+function score({ judges, product, crash, suspicions = {}, isSparse }: Run) {
+  const pattern: PatternUse = {
+    label: 'p',
+    name: 'p',
+    params: {},
+    counts: 'suspect',
+    isProduct: true,
+    allowance: 500,
+    ...judges,
+  };
+  const endOf = (node: NodeId): Ms => (node === crash?.node ? 2000 : 3000);
+  const all = MEMBERS.flatMap((to) =>
+    MEMBERS.filter((from) => from !== to).map((from) => {
+      const changes = [0, ...(suspicions[`${to} ${from}`] ?? [])].map(
+        (at, i): OpinionChange => ({ state: i % 2 === 0 ? 'trust' : 'suspect', at, exact: at, late: 0 }),
+      );
+      return observation({ from, to }, [], { until: endOf(to), opinions: [changes] });
+    }),
+  );
+  const observations = isSparse ? all.filter(({ opinions }) => opinions[0]!.length > 1) : all;
+  const quietPairs = all.length - observations.length;
+  const nodes = MEMBERS.map((id) =>
+    nodeHistory(id, { lives: [life(0, endOf(id), id === crash?.node ? { crashed: true, ...crash } : {})] }),
+  );
+  const faultEvents = crash ? [faultEvent({ kind: 'down', node: crash.node }, 2000, 3000)] : [];
+  const trial = literalTrial(
+    { pattern, faultEvents },
+    { nodes, observations, quietPairs, product: { blind: [], leaders: [], ...product } },
+  );
+  const pairs = pairsOf(trial);
+  const opinions = observations.map(({ opinions: [changes] }) => opinionTimeline(changes!, 3000));
+  const scope = scopeOf(trial, pairs, scoredPhases(trial));
+  const scores = scope.views.map((view, i) => scoreObservation(view, opinions[i]!));
+  const { observedTime, falsePositives, suspected, crashes, planned, unwatched } = scoreScope(scope, scores);
+  const { disagreed, failovers } = clusterEvidence(trial, pattern, pairs, opinions, scope);
+  return {
+    pairs: Math.round((1000 * observedTime) / SCORED) / 1000,
+    falsePositives: suspicionsIn(falsePositives),
+    crashes: crashes.map(({ kind }) => kind),
+    knownToAll: failovers[0]?.knownToAll,
+    suspected,
+    planned,
+    unwatched,
+    disagreed,
+  };
+}
+
+const leads = (node: NodeId, at: Ms = 0) => ({ node, at });
+const reports = (to: NodeId, ...peers: NodeId[]) => peers.map((from) => ({ from, to }));
+
+describe('observed time', () => {
+  test.each<[string, Run, number]>([
+    ['all watch all', {}, 12],
+    ['a server watches its clients', { judges: ONE, product: { server: 'n4' } }, 3],
+    ['both ends watch', { judges: BOTH, product: { server: 'n1' } }, 6],
+    [
+      'followers watch a leader that changes',
+      { judges: LEADER, product: { leaders: [leads('n1'), leads('n2', 1500)] } },
+      3,
+    ],
+    [
+      'a controller that changes',
+      { judges: ONE, product: { controllers: [leads('n3'), leads('n2', 1500)] } },
+      3,
+    ],
+    ['a leader and its followers', { judges: BOTH, product: { leaders: [leads('n2')] } }, 6],
+  ])('%s: as planned', (_, run, pairs) => {
+    expect(score(run).pairs).toBe(pairs);
+    expect(watchingPairs({ pattern: run.judges, nodes: MEMBERS } as never) ?? 12).toBe(pairs);
+  });
+
+  test('a false positive of a server counts in its three pairs, and nobody disagrees', () => {
+    const run = { judges: ONE, suspicions: { 'n2 n3': [1500, 1800] } };
+    expect(score(run)).toMatchObject({ pairs: 3, falsePositives: 1, suspected: 300, disagreed: 0 });
+    expect(score({ ...run, isSparse: true })).toEqual(score(run));
+  });
+
+  test('a suspicion of a leader ends with its term', () => {
+    const product = { leaders: [leads('n1'), leads('n2', 1800)] };
+    const scored = score({ judges: LEADER, product, suspicions: { 'n2 n1': [1500] } });
+    expect(scored).toMatchObject({ pairs: 3, falsePositives: 1, suspected: 300, disagreed: 300 });
+  });
+
+  test('a suspicion from an earlier term is no false positive if it ends when the peer leads again', () => {
+    const product = { leaders: [leads('n1'), leads('n2', 150), leads('n1', 2900)] };
+    const scored = score({ judges: LEADER, product, suspicions: { 'n3 n1': [100, 2910] } });
+    expect(scored).toMatchObject({ falsePositives: 0, suspected: 0 });
+  });
+
+  test('no role hides a false positive', () => {
+    const run = { judges: ONE, product: { server: 'n1' }, suspicions: { 'n2 n3': [1500, 1550] } };
+    expect(score(run).falsePositives).toBe(1);
+  });
+});
+
+describe('crashes', () => {
+  const product = { leaders: [leads('n1'), leads('n2', 2010)] };
+
+  test('nobody has to detect that of a follower, or of a server that no client watches', () => {
+    const nothing = { planned: 1, unwatched: 1, crashes: [] };
+    expect(score({ judges: LEADER, product, crash: { node: 'n3' } })).toMatchObject(nothing);
+    expect(score({ judges: ONE, product: { server: 'n1' }, crash: { node: 'n1' } })).toMatchObject(nothing);
+  });
+
+  test('a limit on crashes fails if only unwatched members crashed, which count as no missed crash', () => {
+    const evidence = literalEvidence({ planned: 2, unwatched: 2 });
+    expect(unobserved(evidence).value).toBe(0);
+    const limit = { metric: 'missed', op: '<=', value: 0, unit: 'count', tags: {} } as never;
+    const facts = { isPartial: false, plansCrashes: () => true } as never;
+    const [check] = thresholdChecks([limit], { label: 'p', detector: 'p' }, () => evidence, facts);
+    expect(check).toMatchObject({ verdict: 'fail', why: expect.stringContaining('no node monitors') });
+  });
+
+  test('the successor of a controller has to detect its crash', () => {
+    const controllers = [leads('n1'), leads('n2', 2500)];
+    const run = { judges: ONE, product: { controllers }, crash: { node: 'n1' } };
+    expect(score(run)).toMatchObject({ planned: 1, crashes: ['censored'] });
+    expect(score({ ...run, suspicions: { 'n2 n1': [2800] } }).crashes).toEqual(['detected']);
+  });
+
+  test.each([LEADER, ONE, BOTH, {}])('a graceful handover is none, but a kill is: %j', (judges) => {
+    expect(score({ judges, product, crash: { node: 'n1', leaving: 30 } })).toMatchObject({
+      planned: 0,
+      crashes: [],
+    });
+    const killed = score({ judges, product, crash: { node: 'n1' } });
+    expect(killed.planned).toBe(1);
+    expect(killed.crashes).toContain('censored');
+  });
+
+  test('a shutdown without a handover has to be detected, unless the system announces it', () => {
+    const crash = { node: 'n3', leaving: 30 };
+    const judges = { announcesShutdown: true } as const;
+    expect(score({ crash }).crashes).toHaveLength(3);
+    expect(score({ judges, crash })).toMatchObject({ planned: 0, crashes: [] });
+    expect(score({ judges, crash: { node: 'n3' } }).crashes).toHaveLength(3);
+  });
+
+  test('all watchers know of one when the server does', () => {
+    const run = { judges: ONE, crash: { node: 'n2' }, suspicions: { 'n1 n2': [2400] } };
+    expect(score(run)).toMatchObject({ crashes: ['detected'], knownToAll: 400 });
+  });
+
+  test.each<Run>([
+    {},
+    { judges: ONE },
+    { judges: BOTH },
+    { judges: LEADER },
+    { product: { server: 'n1' } },
+    { product: { server: 'n2' } },
+    { product: { server: 'n1', reported: reports('n3', 'n1') } },
+  ])('a system that never suspects anybody misses them: %j', (run) => {
+    expect(score({ ...run, crash: { node: 'n2' } }).crashes).toContain('censored');
+  });
+});
+
+describe('without `judges`', () => {
+  const reported = reports('n1', 'n2', 'n3', 'n4');
+  const detected = { crash: { node: 'n2' }, suspicions: { 'n1 n2': [2400] } };
+
+  test('clients of the only server do not watch each other', () => {
+    expect(score({ product: { server: 'n1', reported } }).pairs).toBe(3);
+    expect(score({ product: { server: 'n1', reported: [...reported, ...reports('n2', 'n1')] } }).pairs).toBe(
+      6,
+    );
+    expect(score({ ...detected, product: { server: 'n1', reported } }).crashes).toEqual(['detected']);
+  });
+
+  test.each<Partial<ProductRecord>>([
+    { reported },
+    { server: 'n1', reported: [...reported, ...reports('n3', 'n4')] },
+  ])(
+    'members that can reach each other, or report on each other, all have to detect a crash: %j',
+    (product) => {
+      expect(score({ ...detected, product }).crashes).toEqual(['detected', 'censored', 'censored']);
+    },
+  );
+});

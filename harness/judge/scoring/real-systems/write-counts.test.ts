@@ -1,0 +1,25 @@
+import { expect, test } from 'vitest';
+import { literalEvidence } from '../../../dev/testing/literal-evidence.ts';
+import { lostWritesForThreshold } from '../estimates.ts';
+import { sumOfWrites, type WriteCounts } from './write-counts.ts';
+
+const intact = { confirmed: 100, lost: 0 };
+const lossy = { confirmed: 100, lost: 5 };
+const neverRead = { confirmed: 100, lost: null };
+const partlyRead = { confirmed: 100, lost: 0, unread: 40 };
+
+test.each([
+  [[intact, intact], { confirmed: 200, lost: 0 }],
+  [[intact, lossy], { confirmed: 200, lost: 5 }],
+  [[partlyRead], { confirmed: 100, lost: null, unread: 40 }],
+  [[intact, neverRead], { confirmed: 200, lost: null, unread: 100 }],
+  [[neverRead, lossy, partlyRead], { confirmed: 300, lost: 5, unread: 140 }],
+])('unread writes are not "0 lost", and hide no loss: %j', (parts, total) => {
+  expect(sumOfWrites(parts)).toEqual(total);
+});
+
+test('a count that leaves unread writes out cannot keep a limit', () => {
+  const countOf = (...parts: WriteCounts[]) =>
+    lostWritesForThreshold(literalEvidence({ cluster: { writes: sumOfWrites(parts) } as never })).value;
+  expect([countOf(lossy, intact), countOf(lossy, partlyRead)]).toEqual([5, null]);
+});
