@@ -8,7 +8,7 @@ import { formatDurationInWords, formatDurationTwoUnits } from '../harness/base/u
 import { commandLine } from '../harness/base/util/host.ts';
 import { formatList, pluralize, shellQuoted, withoutControls } from '../harness/base/util/text.ts';
 import { DAY } from '../harness/base/util/units.ts';
-import type { System } from '../harness/catalogue/systems/define.ts';
+import type { System } from '../harness/catalogue/systems/model/define.ts';
 import type { AdviceResult } from '../harness/judge/tuning/result.ts';
 import type { LetterResult } from '../harness/judge/watch/letter/letter.ts';
 import type { CloseCall, PeerWeek, Week } from '../harness/judge/watch/letter/week.ts';

@@ -2,9 +2,9 @@
 import type { Ms } from '../../harness/base/model.ts';
 import { formatDurationInWords } from '../../harness/base/util/format-time.ts';
 import { formatList, pluralize } from '../../harness/base/util/text.ts';
-import type { System } from '../../harness/catalogue/systems/define.ts';
-import { checkPeriodOf } from '../../harness/catalogue/systems/modelled-detector.ts';
-import { leftOut } from '../../harness/catalogue/systems/offers.ts';
+import type { System } from '../../harness/catalogue/systems/model/define.ts';
+import { checkPeriodOf } from '../../harness/catalogue/systems/model/modelled-detector.ts';
+import { leftOut } from '../../harness/catalogue/systems/model/suggested-values.ts';
 import type { AdviceResult, SystemOption } from '../../harness/judge/tuning/result.ts';
 import { costText, speedText } from './difference.ts';
 import { changesText, isSame, isToday, markOf, valueText, variedIn } from './options.ts';

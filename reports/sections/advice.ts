@@ -9,11 +9,11 @@ import {
 import { commandLine } from '../../harness/base/util/host.ts';
 import { formatList, nounForCount, shellQuoted } from '../../harness/base/util/text.ts';
 import { round } from '../../harness/base/util/units.ts';
-import { defaultsOf, type System } from '../../harness/catalogue/systems/define.ts';
-import { recordingInterval } from '../../harness/catalogue/systems/offers.ts';
+import { defaultsOf, type System } from '../../harness/catalogue/systems/model/define.ts';
+import { writeSystem } from '../../harness/catalogue/systems/model/parse-spec.ts';
+import { recordingInterval } from '../../harness/catalogue/systems/model/suggested-values.ts';
 import { defaultsNotice, withNotice } from '../../harness/catalogue/systems/settings/notices.ts';
 import { changeSettings } from '../../harness/catalogue/systems/settings/write.ts';
-import { writeSystem } from '../../harness/catalogue/systems/written.ts';
 import type { AdviceResult, SystemOption } from '../../harness/judge/tuning/result.ts';
 import { damageNotes } from '../../harness/trace/damage.ts';
 import { MOST_HEARTBEATS } from '../../harness/trace/parts.ts';

@@ -1,8 +1,8 @@
 /** What `flatline tune --network` adds to an answer: the round trip, and the rule of the system for it. */
 import type { Ms } from '../../harness/base/model.ts';
 import { formatRoundedMilliseconds } from '../../harness/base/util/format-time.ts';
-import type { System } from '../../harness/catalogue/systems/define.ts';
-import { parsedParams } from '../../harness/catalogue/systems/modelled-detector.ts';
+import type { System } from '../../harness/catalogue/systems/model/define.ts';
+import { parsedParams } from '../../harness/catalogue/systems/model/modelled-detector.ts';
 import type { AnswerOption, AnswerResult } from '../../harness/judge/tuning/result.ts';
 import { MEDIANS } from '../../harness/trace/generate/regions/regions.ts';
 import { type Block, type ColumnOf, text, words } from '../model.ts';

@@ -1,7 +1,7 @@
 /** How the values of a system's settings are written and told apart. */
 
 import { formatList } from '../../harness/base/util/text.ts';
-import { defaultsOf, type System } from '../../harness/catalogue/systems/define.ts';
+import { defaultsOf, type System } from '../../harness/catalogue/systems/model/define.ts';
 import { writeValue } from '../../harness/catalogue/systems/settings/value.ts';
 import type { AdviceResult, SystemOption } from '../../harness/judge/tuning/result.ts';
 import { type ColumnOf, type RowMark, words } from '../model.ts';

@@ -6,8 +6,8 @@ import {
   formatDurationSpaced,
 } from '../../harness/base/util/format-time.ts';
 import { formatList, pluralize } from '../../harness/base/util/text.ts';
-import type { System } from '../../harness/catalogue/systems/define.ts';
-import { tunable } from '../../harness/catalogue/systems/offers.ts';
+import type { System } from '../../harness/catalogue/systems/model/define.ts';
+import { tunable } from '../../harness/catalogue/systems/model/suggested-values.ts';
 import { defaultsNotice, withNotice } from '../../harness/catalogue/systems/settings/notices.ts';
 import type {
   Between,

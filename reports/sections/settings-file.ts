@@ -2,8 +2,8 @@
 
 import { formatDurationInWords } from '../../harness/base/util/format-time.ts';
 import { nounForCount, pluralize } from '../../harness/base/util/text.ts';
-import { defaultsOf, type System, type Values } from '../../harness/catalogue/systems/define.ts';
 import { systems } from '../../harness/catalogue/systems/index.ts';
+import { defaultsOf, type System, type Values } from '../../harness/catalogue/systems/model/define.ts';
 import { writeValue } from '../../harness/catalogue/systems/settings/value.ts';
 import type { AnswerResult } from '../../harness/judge/tuning/result.ts';
 

@@ -3,8 +3,8 @@
 import { greatest } from '../../harness/base/stats/arrays.ts';
 import { formatDurationInWords, formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
-import { type System, withDefaults } from '../../harness/catalogue/systems/define.ts';
-import { recordingInterval } from '../../harness/catalogue/systems/offers.ts';
+import { type System, withDefaults } from '../../harness/catalogue/systems/model/define.ts';
+import { recordingInterval } from '../../harness/catalogue/systems/model/suggested-values.ts';
 import { defaultsNotice, withNotice } from '../../harness/catalogue/systems/settings/notices.ts';
 import { writeValue } from '../../harness/catalogue/systems/settings/value.ts';
 import type { HistoryResult, OfferedValues, SlowNode } from '../../harness/judge/tuning/result.ts';

@@ -1,6 +1,6 @@
 /** When others have taken over after a crash, as all answers of `flatline tune` without recorded heartbeats say it. */
 import { formatDurationCoarse } from '../../harness/base/util/format-time.ts';
-import type { System } from '../../harness/catalogue/systems/define.ts';
+import type { System } from '../../harness/catalogue/systems/model/define.ts';
 import type { OfferedValues } from '../../harness/judge/tuning/result.ts';
 import { type ColumnOf, figures } from '../model.ts';
 

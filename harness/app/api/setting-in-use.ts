@@ -3,9 +3,9 @@
 import type { Ms } from '../../base/model.ts';
 import type { Reading } from '../../base/unread.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { defaultsOf, type System, type Values } from '../../catalogue/systems/define.ts';
-import { loadSystem } from '../../catalogue/systems/load.ts';
-import { type SystemInUse, systemToday } from '../../catalogue/systems/today.ts';
+import { defaultsOf, type System, type Values } from '../../catalogue/systems/model/define.ts';
+import { loadSystem } from '../../catalogue/systems/model/load.ts';
+import { type SystemInUse, systemToday } from '../../catalogue/systems/settings/current.ts';
 import type { AnswerResult } from '../../judge/tuning/result.ts';
 import { settingsAround, settingsOfSystem, type WatchedSettings } from '../../judge/watch/settings.ts';
 import type { About } from '../../trace/trace.ts';

@@ -1,8 +1,8 @@
 /** Says whether this machine can start a real system, and from where its programs come. */
 import { EXIT, FlatlineError } from '../../base/util/errors.ts';
 import { guidePath } from '../../base/util/host.ts';
-import { loadSystem } from '../../catalogue/systems/load.ts';
-import { startable } from '../../catalogue/systems/run/startable.ts';
+import { loadSystem } from '../../catalogue/systems/model/load.ts';
+import { startable } from '../../catalogue/systems/run/shared/startable.ts';
 import type { FoundProgram, WantedProgram } from '../../run/cluster/real/install.ts';
 import type { Installer } from '../../run/cluster/real/installers.ts';
 import { type CheckedItem, checklist } from './checklist.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { defaultsOf } from '../../catalogue/systems/define.ts';
 import { systems } from '../../catalogue/systems/index.ts';
-import { systemAsWritten } from '../../catalogue/systems/written.ts';
+import { defaultsOf } from '../../catalogue/systems/model/define.ts';
+import { systemAsWritten } from '../../catalogue/systems/model/parse-spec.ts';
 import { namedCandidates } from '../../judge/candidates/resolve.ts';
 import { aboutSystem } from './explain-system.ts';
 

@@ -3,14 +3,14 @@ import { detectors } from '../../../detectors/index.ts';
 import { formatDuration, formatDurationExact } from '../../base/util/format-time.ts';
 import { OPEN_PORT } from '../../base/util/host.ts';
 import { shellQuoted, wrapText } from '../../base/util/text.ts';
-import { defaultsOf, type System, type Values } from '../../catalogue/systems/define.ts';
 import { systems } from '../../catalogue/systems/index.ts';
-import { findSystem } from '../../catalogue/systems/load.ts';
-import { toleratedSilence, writtenParams } from '../../catalogue/systems/modelled-detector.ts';
-import { otherValues, recordingInterval } from '../../catalogue/systems/offers.ts';
-import { sourcesOf } from '../../catalogue/systems/run/processes.ts';
+import { defaultsOf, type System, type Values } from '../../catalogue/systems/model/define.ts';
+import { findSystem } from '../../catalogue/systems/model/load.ts';
+import { toleratedSilence, writtenParams } from '../../catalogue/systems/model/modelled-detector.ts';
+import { systemAsWritten } from '../../catalogue/systems/model/parse-spec.ts';
+import { otherValues, recordingInterval } from '../../catalogue/systems/model/suggested-values.ts';
+import { sourcesOf } from '../../catalogue/systems/run/shared/processes.ts';
 import { writeValue } from '../../catalogue/systems/settings/value.ts';
-import { systemAsWritten } from '../../catalogue/systems/written.ts';
 import { SYSTEM } from '../../judge/candidates/lineups.ts';
 
 interface WrittenSystem {

@@ -17,7 +17,7 @@ export function warnOfRepeatedFlag(flag: unknown, argv: readonly string[], termi
 export async function warnOfRepeatedSettings(flag: unknown, terminal: Terminal): Promise<void> {
   for (const written of [flag].flat()) {
     if (typeof written !== 'string' || !written.includes(',')) continue;
-    const { systemAsWritten } = await import('../../catalogue/systems/written.ts');
+    const { systemAsWritten } = await import('../../catalogue/systems/model/parse-spec.ts');
     try {
       const { repeated } = await systemAsWritten(written, process.cwd());
       for (const name of repeated)

@@ -1,6 +1,6 @@
 /** What a run says of real systems that nobody gave any settings. */
 import type { Candidate } from '../../base/model.ts';
-import { loadSystem } from '../../catalogue/systems/load.ts';
+import { loadSystem } from '../../catalogue/systems/model/load.ts';
 import { writeValue } from '../../catalogue/systems/settings/value.ts';
 
 /** Enough to see whether they are one's own. */

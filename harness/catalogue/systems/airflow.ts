@@ -1,6 +1,6 @@
 import type { Ms } from '../../base/model.ts';
-import { defineSystem, number, type System, seconds } from './define.ts';
-import { logLines } from './log-lines.ts';
+import { logLines } from './logs/lines.ts';
+import { defineSystem, number, type System, seconds } from './model/define.ts';
 
 const VERSION = 'apache/airflow 3';
 const file = { name: 'airflow.cfg', format: 'properties', own: /^(?:dags_folder|executor)\s*=/m } as const;

@@ -1,5 +1,5 @@
-import { defineSystem, duration, number, type System } from './define.ts';
-import { logLines } from './log-lines.ts';
+import { logLines } from './logs/lines.ts';
+import { defineSystem, duration, number, type System } from './model/define.ts';
 
 type About = Pick<System, 'title' | 'version' | 'source'>;
 

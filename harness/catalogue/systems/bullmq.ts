@@ -1,4 +1,4 @@
-import { defineSystem, milliseconds, number, type System } from './define.ts';
+import { defineSystem, milliseconds, number, type System } from './model/define.ts';
 
 const settingsWith = (renewals: number) => ({
   lockDuration: milliseconds('30s', 'Time without a renewal before a job’s lock expires.', {

@@ -1,5 +1,5 @@
-import { defineSystem, number } from './define.ts';
-import { logLines } from './log-lines.ts';
+import { logLines } from './logs/lines.ts';
+import { defineSystem, number } from './model/define.ts';
 
 export default defineSystem({
   title: 'Apache Cassandra',

@@ -1,5 +1,5 @@
-import { defineSystem, duration, type System, seconds } from './define.ts';
-import { logLines } from './log-lines.ts';
+import { logLines } from './logs/lines.ts';
+import { defineSystem, duration, type System, seconds } from './model/define.ts';
 
 const file = { name: 'celeryconfig.py', format: 'properties', own: /^broker_url\s*=/m } as const;
 

@@ -1,6 +1,6 @@
-import { election } from './crash.ts';
-import { defineSystem, duration, number, type System } from './define.ts';
-import { logLines } from './log-lines.ts';
+import { logLines } from './logs/lines.ts';
+import { election } from './model/crash-effect.ts';
+import { defineSystem, duration, number, type System } from './model/define.ts';
 
 const about = { version: 'cockroachdb, 2024', source: 'pkg/base/config.go' };
 

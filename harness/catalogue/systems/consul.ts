@@ -1,6 +1,6 @@
-import type { System } from './define.ts';
 import { raftServers } from './hashicorp-raft.ts';
 import { membership } from './memberlist.ts';
+import type { System } from './model/define.ts';
 
 const names = { interval: 'probe_interval', timeout: 'probe_timeout', multiplier: 'suspicion_mult' };
 const file = {

@@ -1,5 +1,5 @@
-import { defineSystem, milliseconds, type System } from './define.ts';
-import { logLines } from './log-lines.ts';
+import { logLines } from './logs/lines.ts';
+import { defineSystem, milliseconds, type System } from './model/define.ts';
 
 /** The token is sent again after this part of its timeout, and not more often than every 30 ms. */
 const RETRANSMITS = 4.2;

@@ -1,4 +1,4 @@
-import { defineSystem, duration } from './define.ts';
+import { defineSystem, duration } from './model/define.ts';
 
 /** With up to ten workers. */
 const HEARTBEAT = 500;

@@ -1,7 +1,7 @@
-import { election } from './crash.ts';
-import { defineSystem, duration, milliseconds, type System } from './define.ts';
 import { slowPings } from './grpc.ts';
-import { logLines } from './log-lines.ts';
+import { logLines } from './logs/lines.ts';
+import { election } from './model/crash-effect.ts';
+import { defineSystem, duration, milliseconds, type System } from './model/define.ts';
 import { etcd } from './run/etcd.ts';
 
 const VERSION = 'etcd-io/etcd@c34dc7e';

@@ -1,5 +1,5 @@
-import { defineSystem, milliseconds } from './define.ts';
-import { logLines } from './log-lines.ts';
+import { logLines } from './logs/lines.ts';
+import { defineSystem, milliseconds } from './model/define.ts';
 
 export default defineSystem({
   title: 'Apache Flink',

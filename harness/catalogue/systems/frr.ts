@@ -1,4 +1,4 @@
-import { defineSystem, milliseconds, number, type System, seconds, withDefaults } from './define.ts';
+import { defineSystem, milliseconds, number, type System, seconds, withDefaults } from './model/define.ts';
 
 const VERSION = 'FRRouting@fbfc822';
 

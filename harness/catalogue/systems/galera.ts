@@ -1,5 +1,5 @@
-import { defineSystem, duration } from './define.ts';
-import { logLines } from './log-lines.ts';
+import { logLines } from './logs/lines.ts';
+import { defineSystem, duration } from './model/define.ts';
 
 export default defineSystem({
   title: 'Galera Cluster (MariaDB, Percona XtraDB Cluster)',

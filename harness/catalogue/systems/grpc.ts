@@ -1,5 +1,5 @@
 import type { Ms } from '../../base/model.ts';
-import { defineSystem, duration } from './define.ts';
+import { defineSystem, duration } from './model/define.ts';
 
 /** Servers written with gRPC-Go do not ping more often than this. */
 export function slowPings(interval: Ms): string | undefined {

@@ -1,4 +1,4 @@
-import { defineSystem, milliseconds, type System, seconds } from './define.ts';
+import { defineSystem, milliseconds, type System, seconds } from './model/define.ts';
 
 export default {
   ...defineSystem({

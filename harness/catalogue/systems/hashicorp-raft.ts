@@ -1,5 +1,5 @@
-import { election } from './crash.ts';
-import { defineSystem, duration, number, type System } from './define.ts';
+import { election } from './model/crash-effect.ts';
+import { defineSystem, duration, number, type System } from './model/define.ts';
 
 const VERSION = 'hashicorp/raft@1837036';
 const SOURCE = 'config.go DefaultConfig, ValidateConfig; raft.go runFollower; util.go l.29';

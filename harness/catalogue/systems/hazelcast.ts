@@ -1,5 +1,5 @@
-import { defineSystem, milliseconds, number, type System, seconds, type Values } from './define.ts';
-import { logLines } from './log-lines.ts';
+import { logLines } from './logs/lines.ts';
+import { defineSystem, milliseconds, number, type System, seconds, type Values } from './model/define.ts';
 
 const PHI = 'hazelcast.heartbeat.phiaccrual.failuredetector';
 

@@ -1,5 +1,5 @@
-import type { System } from './define.ts';
 import { failureDetection, olderFailureDetection } from './jgroups.ts';
+import type { System } from './model/define.ts';
 
 const note =
   'The model covers unresponsive nodes. If the process exits, its TCP connection closes, and its peers detect the crash within about a second.';

@@ -1,6 +1,6 @@
-import type { AfterCrash } from './crash.ts';
-import { defineSystem, milliseconds, type System, withDefaults } from './define.ts';
-import { logLines } from './log-lines.ts';
+import { logLines } from './logs/lines.ts';
+import type { AfterCrash } from './model/crash-effect.ts';
+import { defineSystem, milliseconds, type System, withDefaults } from './model/define.ts';
 
 type About = Pick<System, 'title' | 'version' | 'source' | 'note'>;
 

@@ -1,5 +1,5 @@
 /** Kafka clients that are not the Java client. Each fact is from the source file that is named beside it. */
-import type { ClientFacts, Library, Values } from './define.ts';
+import type { ClientFacts, Library, Values } from './model/define.ts';
 
 const SESSION = 'session.timeout.ms';
 const HEARTBEAT = 'heartbeat.interval.ms';

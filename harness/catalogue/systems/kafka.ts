@@ -1,6 +1,6 @@
-import { defineSystem, milliseconds, type System, withDefaults } from './define.ts';
 import { kafkaClients } from './kafka-clients.ts';
-import { logLines } from './log-lines.ts';
+import { logLines } from './logs/lines.ts';
+import { defineSystem, milliseconds, type System, withDefaults } from './model/define.ts';
 import { kafka } from './run/kafka.ts';
 
 const VERSION = 'apache/kafka@1eb7644, 2024-10';

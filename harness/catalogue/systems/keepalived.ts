@@ -1,4 +1,4 @@
-import { defineSystem, number, seconds } from './define.ts';
+import { defineSystem, number, seconds } from './model/define.ts';
 
 export default defineSystem({
   title: 'keepalived (VRRP)',

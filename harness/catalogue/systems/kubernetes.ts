@@ -1,5 +1,5 @@
-import { defineSystem, duration, number, type System, seconds, withDefaults } from './define.ts';
-import { logLines } from './log-lines.ts';
+import { logLines } from './logs/lines.ts';
+import { defineSystem, duration, number, type System, seconds, withDefaults } from './model/define.ts';
 
 const DEFAULTS = 'kubernetes@0d17311';
 

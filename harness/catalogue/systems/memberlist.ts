@@ -1,8 +1,8 @@
-import { defineSystem, duration, number, type System } from './define.ts';
-import type { SystemLog } from './log-events.ts';
-import { logLines } from './log-lines.ts';
-import type { RealSystem } from './run/define.ts';
+import type { SystemLog } from './logs/events.ts';
+import { logLines } from './logs/lines.ts';
+import { defineSystem, duration, number, type System } from './model/define.ts';
 import { serf } from './run/serf.ts';
+import type { RealSystem } from './run/shared/define.ts';
 
 type Pool = 'lan' | 'wan';
 

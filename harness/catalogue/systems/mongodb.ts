@@ -1,6 +1,6 @@
-import { election } from './crash.ts';
-import { defineSystem, milliseconds } from './define.ts';
-import { logLines } from './log-lines.ts';
+import { logLines } from './logs/lines.ts';
+import { election } from './model/crash-effect.ts';
+import { defineSystem, milliseconds } from './model/define.ts';
 import { mongodb } from './run/mongodb.ts';
 
 export default defineSystem({

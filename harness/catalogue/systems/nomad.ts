@@ -1,6 +1,6 @@
-import { defineSystem, duration, number, type System } from './define.ts';
 import { raftServers } from './hashicorp-raft.ts';
-import { logLines } from './log-lines.ts';
+import { logLines } from './logs/lines.ts';
+import { defineSystem, duration, number, type System } from './model/define.ts';
 
 const VERSION = 'hashicorp/nomad@aa026cc';
 const file = {

@@ -1,5 +1,5 @@
-import { defineSystem, duration, number } from './define.ts';
-import { logLines } from './log-lines.ts';
+import { logLines } from './logs/lines.ts';
+import { defineSystem, duration, number } from './model/define.ts';
 
 export default defineSystem({
   title: 'Microsoft Orleans',

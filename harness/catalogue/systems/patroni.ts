@@ -1,5 +1,5 @@
-import { defineSystem, seconds, type Values } from './define.ts';
-import { logLines } from './log-lines.ts';
+import { logLines } from './logs/lines.ts';
+import { defineSystem, seconds, type Values } from './model/define.ts';
 import { patroni } from './run/patroni.ts';
 
 /** In patroni.yml, in what `patronictl show-config` prints, and in the operator of Crunchy Data. */

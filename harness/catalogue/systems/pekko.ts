@@ -1,5 +1,5 @@
 import { clusterOf, otherDetectors } from './akka.ts';
-import { defineSystem, type System } from './define.ts';
+import { defineSystem, type System } from './model/define.ts';
 import { pekko } from './run/pekko.ts';
 
 const VERSION = 'apache/pekko@9d97713, 2026-08';

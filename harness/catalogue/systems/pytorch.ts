@@ -1,4 +1,4 @@
-import { defineSystem, milliseconds, number, type System, seconds } from './define.ts';
+import { defineSystem, milliseconds, number, type System, seconds } from './model/define.ts';
 
 const falsePositive = 'work is repeated: training restarts from the last checkpoint';
 

@@ -1,3 +1,5 @@
+import erlang from './erlang.ts';
+import { logLines } from './logs/lines.ts';
 import {
   defineSystem,
   type Library,
@@ -6,9 +8,7 @@ import {
   type System,
   seconds,
   type Values,
-} from './define.ts';
-import erlang from './erlang.ts';
-import { logLines } from './log-lines.ts';
+} from './model/define.ts';
 import { rabbitmq } from './run/rabbitmq.ts';
 
 const ATEN = 'raft.adaptive_failure_detector';

@@ -1,4 +1,4 @@
-import { defineSystem, milliseconds } from './define.ts';
+import { defineSystem, milliseconds } from './model/define.ts';
 
 export default defineSystem({
   title: 'Rapid',

@@ -1,5 +1,5 @@
-import { defineSystem, milliseconds, number } from './define.ts';
-import { logLines } from './log-lines.ts';
+import { logLines } from './logs/lines.ts';
+import { defineSystem, milliseconds, number } from './model/define.ts';
 
 export default defineSystem({
   title: 'Ray nodes',

@@ -1,5 +1,5 @@
-import { defineSystem, milliseconds, type System, withDefaults } from './define.ts';
-import { logLines } from './log-lines.ts';
+import { logLines } from './logs/lines.ts';
+import { defineSystem, milliseconds, type System, withDefaults } from './model/define.ts';
 import { redisSentinel } from './run/redis-sentinel.ts';
 
 const redis = defineSystem({

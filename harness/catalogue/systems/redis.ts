@@ -1,5 +1,5 @@
-import { defineSystem, milliseconds, type System, seconds } from './define.ts';
-import { logLines } from './log-lines.ts';
+import { logLines } from './logs/lines.ts';
+import { defineSystem, milliseconds, type System, seconds } from './model/define.ts';
 
 const VERSION = 'redis@4f8cdc2, 2024-10';
 const slow = { 'waited for its disk': [/AOF fsync is taking too long/] };

@@ -1,5 +1,5 @@
-import { defineSystem, milliseconds, type System } from './define.ts';
-import { logLines } from './log-lines.ts';
+import { logLines } from './logs/lines.ts';
+import { defineSystem, milliseconds, type System } from './model/define.ts';
 
 const VERSION = 'scylladb/scylladb@f4a4091, 2026-08';
 const file = { name: 'scylla.yaml', format: 'yaml', own: /^(?:cluster_name|endpoint_snitch):/m } as const;

@@ -1,4 +1,4 @@
-import { defineSystem } from './define.ts';
+import { defineSystem } from './model/define.ts';
 
 export default defineSystem({
   title: 'Sidekiq processes',

@@ -1,4 +1,4 @@
-import { defineSystem, milliseconds } from './define.ts';
+import { defineSystem, milliseconds } from './model/define.ts';
 
 const ABOUT = { version: 'socketio/engine.io@0898a49', source: 'packages/engine.io/lib/server.ts l.184–185' };
 

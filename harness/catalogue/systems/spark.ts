@@ -1,4 +1,4 @@
-import { defineSystem, milliseconds, seconds } from './define.ts';
+import { defineSystem, milliseconds, seconds } from './model/define.ts';
 
 const OWN = 'spark.storage.blockManagerHeartbeatTimeoutMs';
 

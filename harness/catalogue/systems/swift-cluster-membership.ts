@@ -1,4 +1,4 @@
-import { defineSystem, duration, number } from './define.ts';
+import { defineSystem, duration, number } from './model/define.ts';
 
 export default defineSystem({
   title: 'Swift Cluster Membership',

@@ -3,9 +3,9 @@ import * as z from 'zod';
 import { detectors } from '../../../detectors/index.ts';
 import { wrappers } from '../../../detectors/wrappers/index.ts';
 import { parseDuration } from '../../base/util/units.ts';
-import { defaultsOf } from './define.ts';
 import { systems } from './index.ts';
-import { toleratedSilence } from './modelled-detector.ts';
+import { defaultsOf } from './model/define.ts';
+import { toleratedSilence } from './model/modelled-detector.ts';
 
 /** Longest time from the last heartbeat to suspicion, calculated by hand from the source of each system. */
 const SILENCE: Record<string, string> = {

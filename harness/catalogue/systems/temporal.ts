@@ -1,4 +1,4 @@
-import { defineSystem, duration, type System } from './define.ts';
+import { defineSystem, duration, type System } from './model/define.ts';
 
 export default {
   ...defineSystem({

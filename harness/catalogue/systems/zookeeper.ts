@@ -1,5 +1,5 @@
-import { defineSystem, milliseconds, number, type System } from './define.ts';
-import { logLines } from './log-lines.ts';
+import { logLines } from './logs/lines.ts';
+import { defineSystem, milliseconds, number, type System } from './model/define.ts';
 import { zookeeper } from './run/zookeeper.ts';
 
 const VERSION = 'apache/zookeeper@53a78e3';

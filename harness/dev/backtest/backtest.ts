@@ -4,9 +4,9 @@
  */
 
 import { formatDurationExact } from '../../base/util/format-time.ts';
-import { defaultsOf, type System, type Values } from '../../catalogue/systems/define.ts';
 import { systems } from '../../catalogue/systems/index.ts';
-import { isSensible, tunable, withValue } from '../../catalogue/systems/offers.ts';
+import { defaultsOf, type System, type Values } from '../../catalogue/systems/model/define.ts';
+import { isSensible, tunable, withValue } from '../../catalogue/systems/model/suggested-values.ts';
 import { decide, type Option, RECORDING } from '../../judge/tuning/decision.ts';
 import { judgeAll, judgeValues, limitsOf, meets } from '../../judge/tuning/judge.ts';
 import { loopsFor } from '../../judge/tuning/loops.ts';

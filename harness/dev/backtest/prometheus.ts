@@ -1,6 +1,7 @@
 /** Does `flatline tune --prometheus` ever contradict the recording? The same probes are judged as heartbeats, and as metrics of a kubelet. */
-import { defaultsOf, type Values } from '../../catalogue/systems/define.ts';
+
 import { systems } from '../../catalogue/systems/index.ts';
+import { defaultsOf, type Values } from '../../catalogue/systems/model/define.ts';
 import { decide, RECORDING } from '../../judge/tuning/decision.ts';
 import { judgeAll, limitsOf, meets } from '../../judge/tuning/judge.ts';
 import { adviseFromSeries } from '../../judge/tuning/prometheus/advice.ts';

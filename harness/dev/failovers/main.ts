@@ -5,7 +5,7 @@
 import { writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { EXIT, messageOf } from '../../base/util/errors.ts';
-import { startable } from '../../catalogue/systems/run/startable.ts';
+import { startable } from '../../catalogue/systems/run/shared/startable.ts';
 import { log, measured } from '../scripts.ts';
 import { type MeasuredProduct, readProducts, writeProducts } from './data.ts';
 import { measureProduct } from './measure.ts';

@@ -8,13 +8,13 @@ import { formatDurationExact } from '../../base/util/format-time.ts';
 import { guidePath } from '../../base/util/host.ts';
 import { problemLines, shellQuoted } from '../../base/util/text.ts';
 import { loadPattern } from '../../catalogue/patterns/load.ts';
-import type { System } from '../../catalogue/systems/define.ts';
 import { systems } from '../../catalogue/systems/index.ts';
-import { atWorst, outlookOf } from '../../catalogue/systems/outlook.ts';
-import { firstProcesses } from '../../catalogue/systems/run/processes.ts';
-import { startable } from '../../catalogue/systems/run/startable.ts';
+import type { System } from '../../catalogue/systems/model/define.ts';
+import { atWorst, outlookOf } from '../../catalogue/systems/model/tolerance.ts';
+import { firstProcesses } from '../../catalogue/systems/run/shared/processes.ts';
+import { startable } from '../../catalogue/systems/run/shared/startable.ts';
+import { systemToday } from '../../catalogue/systems/settings/current.ts';
 import { defaultsNotice, settingsNotices } from '../../catalogue/systems/settings/notices.ts';
-import { systemToday } from '../../catalogue/systems/today.ts';
 import { SYSTEM } from './lineups.ts';
 import { resolveCandidates } from './resolve.ts';
 

@@ -1,9 +1,9 @@
 /** Turns real systems, such as `system:akka`, into the detectors that model them. */
 import type { Ms } from '../../base/model.ts';
 import { type ErrorDetails, messageOf } from '../../base/util/errors.ts';
-import { defaultsOf, type System, settingNamed, type Values } from '../../catalogue/systems/define.ts';
-import { findSystem } from '../../catalogue/systems/load.ts';
-import { scaledParams } from '../../catalogue/systems/modelled-detector.ts';
+import { defaultsOf, type System, settingNamed, type Values } from '../../catalogue/systems/model/define.ts';
+import { findSystem } from '../../catalogue/systems/model/load.ts';
+import { scaledParams } from '../../catalogue/systems/model/modelled-detector.ts';
 import { readValue } from '../../catalogue/systems/settings/check.ts';
 import { type CandidateSpec, combinations, SYSTEM } from './lineups.ts';
 

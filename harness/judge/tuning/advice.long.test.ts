@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { HOUR } from '../../base/util/units.ts';
-import { defaultsOf, type Values } from '../../catalogue/systems/define.ts';
 import { systems } from '../../catalogue/systems/index.ts';
+import { defaultsOf, type Values } from '../../catalogue/systems/model/define.ts';
 import { observationOf, type SentHeartbeat, steady, traceOf } from '../../dev/testing/traces.ts';
 import type { Trace } from '../../trace/trace.ts';
 import { advise } from './advice.ts';

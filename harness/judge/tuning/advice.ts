@@ -4,9 +4,9 @@
  */
 import type { Ms } from '../../base/model.ts';
 import { machine, version } from '../../base/util/host.ts';
-import type { System } from '../../catalogue/systems/define.ts';
-import { tunable } from '../../catalogue/systems/offers.ts';
-import type { SystemInUse } from '../../catalogue/systems/today.ts';
+import type { System } from '../../catalogue/systems/model/define.ts';
+import { tunable } from '../../catalogue/systems/model/suggested-values.ts';
+import type { SystemInUse } from '../../catalogue/systems/settings/current.ts';
 import { heartbeatsIn } from '../../trace/trace.ts';
 import { decide, type Option, RECORDING } from './decision.ts';
 import { refusedPatience } from './fitting.ts';

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import type { Ms } from '../../base/model.ts';
 import { Rng } from '../../base/stats/random.ts';
-import { defaultsOf, type System, type Values } from '../../catalogue/systems/define.ts';
 import { systems } from '../../catalogue/systems/index.ts';
-import { definitionOf, parsedParams } from '../../catalogue/systems/modelled-detector.ts';
+import { defaultsOf, type System, type Values } from '../../catalogue/systems/model/define.ts';
+import { definitionOf, parsedParams } from '../../catalogue/systems/model/modelled-detector.ts';
 import { readModel } from '../../trace/generate/flags.ts';
 import { generate } from '../../trace/generate/generate.ts';
 import { answerFor } from './answer.ts';

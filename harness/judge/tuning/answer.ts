@@ -3,8 +3,8 @@ import type { Ms } from '../../base/model.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import { version } from '../../base/util/host.ts';
 import { HOUR } from '../../base/util/units.ts';
-import type { System, Values } from '../../catalogue/systems/define.ts';
-import { otherValues, recordingInterval, tunable } from '../../catalogue/systems/offers.ts';
+import type { System, Values } from '../../catalogue/systems/model/define.ts';
+import { otherValues, recordingInterval, tunable } from '../../catalogue/systems/model/suggested-values.ts';
 import {
   always,
   atWorst,
@@ -12,7 +12,7 @@ import {
   onAverage,
   outlookOf,
   typically,
-} from '../../catalogue/systems/outlook.ts';
+} from '../../catalogue/systems/model/tolerance.ts';
 import { type NetworkModel, networks } from '../../trace/generate/networks.ts';
 import { lastRepeatBefore } from '../../trace/generate/tcp.ts';
 import { ANSWER_SCHEMA, type AnswerOption, type AnswerResult, type OfferedValues } from './result.ts';

@@ -1,6 +1,6 @@
 /** What the settings of a system mean between regions, and whether they keep the rule of its makers for long round trips. */
 import type { Ms } from '../../base/model.ts';
-import type { RoundTripRule, System, Values } from '../../catalogue/systems/define.ts';
+import type { RoundTripRule, System, Values } from '../../catalogue/systems/model/define.ts';
 import type { Regions } from '../../trace/generate/regions/regions.ts';
 import { answerFor } from './answer.ts';
 import type { AnswerResult } from './result.ts';

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { defaultsOf } from '../../catalogue/systems/define.ts';
 import { systems } from '../../catalogue/systems/index.ts';
-import { toleratedBy } from '../../catalogue/systems/modelled-detector.ts';
-import { isSensible, tunable } from '../../catalogue/systems/offers.ts';
+import { defaultsOf } from '../../catalogue/systems/model/define.ts';
+import { toleratedBy } from '../../catalogue/systems/model/modelled-detector.ts';
+import { isSensible, tunable } from '../../catalogue/systems/model/suggested-values.ts';
 import { observationOf, steady, traceOf } from '../../dev/testing/traces.ts';
 import { patientValues, refusedPatience } from './fitting.ts';
 import { SystemRecording } from './system-replay.ts';

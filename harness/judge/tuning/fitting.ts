@@ -3,9 +3,9 @@
  * silences, or just fast enough for a limit on detection times. Without them, "no setting" would only mean that none was in a list.
  */
 import type { Ms } from '../../base/model.ts';
-import type { System, SystemSetting, Values } from '../../catalogue/systems/define.ts';
-import { isPossible, toleratedBy } from '../../catalogue/systems/modelled-detector.ts';
-import { isSensible, tunable, withValue } from '../../catalogue/systems/offers.ts';
+import type { System, SystemSetting, Values } from '../../catalogue/systems/model/define.ts';
+import { isPossible, toleratedBy } from '../../catalogue/systems/model/modelled-detector.ts';
+import { isSensible, tunable, withValue } from '../../catalogue/systems/model/suggested-values.ts';
 import type { ReplayedFigures } from '../scoring/metric.ts';
 import type { AdviceResult } from './result.ts';
 import { silencesIn } from './silences.ts';

@@ -9,7 +9,7 @@ import { formatDurationExact } from '../../base/util/format-time.ts';
 import { asWritten } from '../../base/util/params.ts';
 import { type Problem, typedProblem } from '../../base/util/problems.ts';
 import { problemLines } from '../../base/util/text.ts';
-import type { SystemInUse } from '../../catalogue/systems/today.ts';
+import type { SystemInUse } from '../../catalogue/systems/settings/current.ts';
 import { type CandidateSpec, expandLineup, SYSTEM } from '../candidates/lineups.ts';
 import { loadDetector } from '../candidates/load.ts';
 import {

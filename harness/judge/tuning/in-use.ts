@@ -1,10 +1,10 @@
 /** The settings in use today, and the heartbeats on which they are judged and compared with others. */
 import type { Ms } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { type System, settingNamed } from '../../catalogue/systems/define.ts';
-import { findSystem } from '../../catalogue/systems/load.ts';
-import { tunable } from '../../catalogue/systems/offers.ts';
-import { type SystemInUse, systemToday } from '../../catalogue/systems/today.ts';
+import { type System, settingNamed } from '../../catalogue/systems/model/define.ts';
+import { findSystem } from '../../catalogue/systems/model/load.ts';
+import { tunable } from '../../catalogue/systems/model/suggested-values.ts';
+import { type SystemInUse, systemToday } from '../../catalogue/systems/settings/current.ts';
 import { overTcp } from '../../trace/over-tcp.ts';
 import type { Trace } from '../../trace/trace.ts';
 import { combinations, SYSTEM } from '../candidates/lineups.ts';

@@ -3,9 +3,13 @@ import { isDeepStrictEqual } from 'node:util';
 import { greatest, sum } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
-import type { System, Values } from '../../catalogue/systems/define.ts';
-import { isSensible, otherValues, recordingInterval } from '../../catalogue/systems/offers.ts';
-import type { SystemInUse } from '../../catalogue/systems/today.ts';
+import type { System, Values } from '../../catalogue/systems/model/define.ts';
+import {
+  isSensible,
+  otherValues,
+  recordingInterval,
+} from '../../catalogue/systems/model/suggested-values.ts';
+import type { SystemInUse } from '../../catalogue/systems/settings/current.ts';
 import type { ReplayedFigures } from '../scoring/metric.ts';
 import { isProven, type Option, type Question } from './decision.ts';
 import { patientValues, slowestInTime } from './fitting.ts';

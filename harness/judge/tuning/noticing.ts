@@ -1,8 +1,8 @@
 /** The setting that decides how soon a system notices a crash. */
 import type { Ms } from '../../base/model.ts';
-import type { System, Values } from '../../catalogue/systems/define.ts';
-import { isSensible, tunable, withValue } from '../../catalogue/systems/offers.ts';
-import { outlookOf, typically } from '../../catalogue/systems/outlook.ts';
+import type { System, Values } from '../../catalogue/systems/model/define.ts';
+import { isSensible, tunable, withValue } from '../../catalogue/systems/model/suggested-values.ts';
+import { outlookOf, typically } from '../../catalogue/systems/model/tolerance.ts';
 import type { NoticingSetting } from '../outage/result.ts';
 
 /** Undefined if no setting matters that `tune` knows how to change. */

@@ -1,8 +1,8 @@
 /** Two ways to ask whether to keep the settings of a system must give one answer. */
 import { expect, test } from 'vitest';
 import { Rng } from '../../base/stats/random.ts';
-import { defaultsOf } from '../../catalogue/systems/define.ts';
 import { systems } from '../../catalogue/systems/index.ts';
+import { defaultsOf } from '../../catalogue/systems/model/define.ts';
 import { observationOf, traceOf } from '../../dev/testing/traces.ts';
 import { readModel } from '../../trace/generate/flags.ts';
 import { generate } from '../../trace/generate/generate.ts';

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { aboutSystem, systemLines } from '../../app/cli/explain-system.ts';
 import { parseDuration } from '../../base/util/units.ts';
-import { defaultsOf } from '../../catalogue/systems/define.ts';
 import { systems } from '../../catalogue/systems/index.ts';
-import { otherValues, tunable } from '../../catalogue/systems/offers.ts';
+import { defaultsOf } from '../../catalogue/systems/model/define.ts';
+import { otherValues, tunable } from '../../catalogue/systems/model/suggested-values.ts';
 import { observationOf, steady, traceOf } from '../../dev/testing/traces.ts';
 import { advise } from './advice.ts';
 import { SystemRecording, shownBy } from './system-replay.ts';

@@ -1,7 +1,7 @@
 /** Rows of the table of `flatline tune`. */
-import type { Values } from '../../catalogue/systems/define.ts';
+import type { Values } from '../../catalogue/systems/model/define.ts';
+import type { SystemInUse } from '../../catalogue/systems/settings/current.ts';
 import { writeValue } from '../../catalogue/systems/settings/value.ts';
-import type { SystemInUse } from '../../catalogue/systems/today.ts';
 import { SYSTEM } from '../candidates/lineups.ts';
 import type { ReplayedFigures } from '../scoring/metric.ts';
 import { specWith } from './changes.ts';

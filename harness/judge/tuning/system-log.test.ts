@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { defaultsOf } from '../../catalogue/systems/define.ts';
 import { systems } from '../../catalogue/systems/index.ts';
-import type { TimedEvent } from '../../catalogue/systems/log.ts';
+import type { TimedEvent } from '../../catalogue/systems/logs/read.ts';
+import { defaultsOf } from '../../catalogue/systems/model/define.ts';
 import { answerFor } from './answer.ts';
 import type { OfferedValues } from './result.ts';
 import { historyOf } from './system-log.ts';

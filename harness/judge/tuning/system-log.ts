@@ -1,10 +1,10 @@
 /** What the log of a system says about its settings: which suspicions a longer timeout would have avoided. */
 import type { Ms } from '../../base/model.ts';
 import { greatest } from '../../base/stats/arrays.ts';
-import type { Model, System, Values } from '../../catalogue/systems/define.ts';
-import type { SlowTime, SystemLogEvents, TimedEvent } from '../../catalogue/systems/log.ts';
-import { checkPeriodOf, toleratedSilence } from '../../catalogue/systems/modelled-detector.ts';
-import { tunable } from '../../catalogue/systems/offers.ts';
+import type { SlowTime, SystemLogEvents, TimedEvent } from '../../catalogue/systems/logs/read.ts';
+import type { Model, System, Values } from '../../catalogue/systems/model/define.ts';
+import { checkPeriodOf, toleratedSilence } from '../../catalogue/systems/model/modelled-detector.ts';
+import { tunable } from '../../catalogue/systems/model/suggested-values.ts';
 import { offered, valuesBeside } from './answer.ts';
 import type { HistoryResult, SlowNode, Suspicion } from './result.ts';
 

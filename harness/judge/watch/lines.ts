@@ -1,9 +1,9 @@
 /** Finds heartbeats in what other programs print: ping, kubectl, the watched system itself, or anything with a line for each. */
 import { basename } from 'node:path';
 import type { NodeId } from '../../base/model.ts';
-import type { System } from '../../catalogue/systems/define.ts';
-import { messageOf } from '../../catalogue/systems/log.ts';
-import type { LogEvent } from '../../catalogue/systems/log-events.ts';
+import type { LogEvent } from '../../catalogue/systems/logs/events.ts';
+import { messageOf } from '../../catalogue/systems/logs/read.ts';
+import type { System } from '../../catalogue/systems/model/define.ts';
 import { withoutDecoration } from '../../trace/import/lines.ts';
 import { isPingTalk, pingedIn, replyIn, unwrapped } from '../../trace/import/ping.ts';
 import { isWindowsHeading, isWindowsReply } from '../../trace/import/windows-ping.ts';

@@ -2,9 +2,9 @@
 import type { Detector } from '../../base/detector.ts';
 import type { Candidate, Ms } from '../../base/model.ts';
 import { asWritten } from '../../base/util/params.ts';
-import type { System, Values } from '../../catalogue/systems/define.ts';
-import { parsedParams } from '../../catalogue/systems/modelled-detector.ts';
-import { tunable } from '../../catalogue/systems/offers.ts';
+import type { System, Values } from '../../catalogue/systems/model/define.ts';
+import { parsedParams } from '../../catalogue/systems/model/modelled-detector.ts';
+import { tunable } from '../../catalogue/systems/model/suggested-values.ts';
 import { writeValue } from '../../catalogue/systems/settings/value.ts';
 import { loadDetector } from '../candidates/load.ts';
 import { namedCandidate } from '../candidates/resolve.ts';

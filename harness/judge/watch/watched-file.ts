@@ -1,6 +1,6 @@
 /** The peers of which a file or a pipe tells. When nobody writes to it any more, it says nothing about them, so nobody is suspected. */
 import type { Ms, NodeId } from '../../base/model.ts';
-import type { System } from '../../catalogue/systems/define.ts';
+import type { System } from '../../catalogue/systems/model/define.ts';
 import type { HeartbeatFields } from '../../trace/record/receiver.ts';
 import { type LineListener, LineReader } from './lines.ts';
 import type { What } from './peer.ts';

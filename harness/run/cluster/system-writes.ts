@@ -1,5 +1,5 @@
 /** How a product's client writes and reads, whether flatline has started the cluster or somebody else. */
-import type { Ask, Member, SystemClient } from '../../catalogue/systems/run/define.ts';
+import type { Ask, Member, SystemClient } from '../../catalogue/systems/run/shared/define.ts';
 
 /**
  * A client stays with its member until a write fails. A write that begins while another one waits is that of a new client, which finds its own

@@ -1,7 +1,7 @@
 /** Hears from the logs of a cluster when somebody was suspected, and when another one took over. */
 import type { Clock, Ms } from '../../base/model.ts';
-import type { System } from '../../catalogue/systems/define.ts';
-import { messageOf } from '../../catalogue/systems/log.ts';
+import { messageOf } from '../../catalogue/systems/logs/read.ts';
+import type { System } from '../../catalogue/systems/model/define.ts';
 import { LogClock } from '../../trace/import/log-clock.ts';
 import type { Milestone } from '../../trace/outage/format.ts';
 import type { Commands } from './commands.ts';

@@ -6,7 +6,7 @@ import { greatest } from '../../base/stats/arrays.ts';
 import type { Rng } from '../../base/stats/random.ts';
 import { FlatlineError, messageOf } from '../../base/util/errors.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
-import type { System } from '../../catalogue/systems/define.ts';
+import type { System } from '../../catalogue/systems/model/define.ts';
 import { type JournalRecord, JournalWriter } from '../../trace/journal.ts';
 import {
   type GaveUp,

@@ -2,9 +2,9 @@
 import type { Ms } from '../../base/model.ts';
 import type { Address } from '../../base/secrets/address.ts';
 import { FlatlineError, messageOf } from '../../base/util/errors.ts';
-import { loadSystem } from '../../catalogue/systems/load.ts';
-import type { Ask, Endpoint, Member, Say, SystemClient } from '../../catalogue/systems/run/define.ts';
+import { loadSystem } from '../../catalogue/systems/model/load.ts';
 import { sentinelClient } from '../../catalogue/systems/run/redis-sentinel.ts';
+import type { Ask, Endpoint, Member, Say, SystemClient } from '../../catalogue/systems/run/shared/define.ts';
 import { askWithin } from '../cluster/real/ask.ts';
 import { readsOf, writesOf } from '../cluster/system-writes.ts';
 import { PACE } from '../cluster/write-loop.ts';

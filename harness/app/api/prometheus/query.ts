@@ -2,7 +2,7 @@
 import type { Ms } from '../../../base/model.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { shellQuoted } from '../../../base/util/text.ts';
-import type { SystemMetrics } from '../../../catalogue/systems/define.ts';
+import type { SystemMetrics } from '../../../catalogue/systems/model/define.ts';
 import type { Series } from '../../../judge/tuning/prometheus/counters.ts';
 
 export interface Matcher {

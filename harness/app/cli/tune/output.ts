@@ -36,7 +36,7 @@ export async function adviseOn(
 ): Promise<void> {
   const { tune } = await import('../../api/tune.ts');
   const { adviceReport } = await import('../../../../reports/sections/advice.ts');
-  const { systemAsWritten } = await import('../../../catalogue/systems/written.ts');
+  const { systemAsWritten } = await import('../../../catalogue/systems/model/parse-spec.ts');
   const { system } = await systemAsWritten(options.system, process.cwd());
   const result = { ...(await tune(options)), ...(log && { log }) };
   await publish(adviceReport(result, system), ['json', 'html'], output);
@@ -79,7 +79,7 @@ export async function showAnswer(
   output: TuneOutput,
   regions?: Regions,
 ): Promise<void> {
-  const { systemToday } = await import('../../../catalogue/systems/today.ts');
+  const { systemToday } = await import('../../../catalogue/systems/settings/current.ts');
   const { answerBetween } = await import('../../../judge/tuning/between-regions.ts');
   const { answerFor } = await import('../../../judge/tuning/answer.ts');
   const { answerReport } = await import('../../../../reports/sections/first-answer.ts');
@@ -104,7 +104,7 @@ export async function showAnswer(
 
 export async function showHistory(result: HistoryResult, written: string, output: TuneOutput): Promise<void> {
   const { historyReport } = await import('../../../../reports/sections/system-log.ts');
-  const { systemAsWritten } = await import('../../../catalogue/systems/written.ts');
+  const { systemAsWritten } = await import('../../../catalogue/systems/model/parse-spec.ts');
   const { system } = await systemAsWritten(written, process.cwd());
   await publish(historyReport(result, system), ['json', 'html'], output);
   output.terminal.exitCode = EXIT.inconclusive;

@@ -19,7 +19,7 @@ export async function forEachSystem(
   output: TuneOutput,
   answer: (asked: { system: string; settings: string }, output: TuneOutput) => Promise<void>,
 ): Promise<void> {
-  const { systemsInFile } = await import('../../../catalogue/systems/today.ts');
+  const { systemsInFile } = await import('../../../catalogue/systems/settings/current.ts');
   const { systems } = await import('../../../catalogue/systems/index.ts');
   const found = files.flatMap((settings) =>
     (system === undefined ? systemsInFile(settings) : [[system]]).map((names) => ({ settings, names })),

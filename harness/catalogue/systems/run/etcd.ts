@@ -1,4 +1,4 @@
-import type { Ask, Endpoint, Member, ProgramSource, RealSystem } from './define.ts';
+import type { Ask, Endpoint, Member, ProgramSource, RealSystem } from './shared/define.ts';
 
 const CLIENTS = 2379;
 

@@ -1,5 +1,5 @@
-import { int, intAt, sized } from './big-endian.ts';
-import type { Ask, Endpoint, RealSystem } from './define.ts';
+import { int, intAt, sized } from './shared/big-endian.ts';
+import type { Ask, Endpoint, RealSystem } from './shared/define.ts';
 
 const CLIENTS = 9092;
 const CONTROLLERS = 9093;

@@ -1,6 +1,6 @@
-import { intAt } from './big-endian.ts';
-import type { Ask, Endpoint, Member, RealSystem } from './define.ts';
-import { findNewestLeader, type LeaderView } from './newest-leader.ts';
+import { intAt } from './shared/big-endian.ts';
+import type { Ask, Endpoint, Member, RealSystem } from './shared/define.ts';
+import { findNewestLeader, type LeaderView } from './shared/newest-leader.ts';
 
 const PORT = 27_017;
 

@@ -1,4 +1,4 @@
-import type { Ask, Endpoint, RealSystem } from './define.ts';
+import type { Ask, Endpoint, RealSystem } from './shared/define.ts';
 
 const CLIENTS = 4222;
 const ROUTES = 6222;

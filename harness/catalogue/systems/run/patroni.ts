@@ -1,9 +1,9 @@
 /** Patroni with PostgreSQL, and an etcd beside each, as many people deploy them. */
-import { logLines } from '../log-lines.ts';
-import { int } from './big-endian.ts';
-import type { Ask, Endpoint, Member, RealSystem } from './define.ts';
+import { logLines } from '../logs/lines.ts';
 import { ETCD, etcdFile } from './etcd.ts';
-import { findNewestLeader, type LeaderView } from './newest-leader.ts';
+import { int } from './shared/big-endian.ts';
+import type { Ask, Endpoint, Member, RealSystem } from './shared/define.ts';
+import { findNewestLeader, type LeaderView } from './shared/newest-leader.ts';
 
 const POSTGRES = 5432;
 const API = 8008;

@@ -1,4 +1,4 @@
-import type { Member, RealSystem } from './define.ts';
+import type { Member, RealSystem } from './shared/define.ts';
 
 const nodeOf = ({ address }: Member): string => `pekko://Main@${address}:25520`;
 

@@ -1,6 +1,6 @@
 /** Each member runs a data node and a Sentinel, as people deploy them. */
-import type { Ask, Endpoint, Member, ProgramSource, RealSystem, SystemClient } from './define.ts';
-import { findNewestLeader, type LeaderView } from './newest-leader.ts';
+import type { Ask, Endpoint, Member, ProgramSource, RealSystem, SystemClient } from './shared/define.ts';
+import { findNewestLeader, type LeaderView } from './shared/newest-leader.ts';
 
 const DATA = 6379;
 const SENTINEL = 26_379;

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import { defaultsOf, type System } from '../define.ts';
 import { systems } from '../index.ts';
+import { defaultsOf, type System } from '../model/define.ts';
 import { readSettings } from '../settings/read.ts';
-import type { Member } from './define.ts';
-import { MemberOpinions } from './opinions.ts';
-import { processesOf, programsOf } from './processes.ts';
-import { startable } from './startable.ts';
+import type { Member } from './shared/define.ts';
+import { MemberOpinions } from './shared/opinions.ts';
+import { processesOf, programsOf } from './shared/processes.ts';
+import { startable } from './shared/startable.ts';
 
 const members: Member[] = [1, 2, 3, 4, 5].map((number) => ({
   number,

@@ -1,4 +1,4 @@
-import type { RealSystem } from './define.ts';
+import type { RealSystem } from './shared/define.ts';
 
 export function serf(profile: 'lan' | 'wan' | 'local'): RealSystem {
   return {

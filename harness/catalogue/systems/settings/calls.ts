@@ -1,5 +1,5 @@
 /** In programs, settings are options of a call, such as `new Worker('mail', send, { lockDuration: 60_000 })`. */
-import type { System } from '../define.ts';
+import type { System } from '../model/define.ts';
 import type { Entries, FoundEntry } from './entries.ts';
 import type { Owner, TextRange } from './entry.ts';
 import { wordsOfNames } from './match.ts';

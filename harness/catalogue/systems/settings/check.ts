@@ -1,8 +1,8 @@
 /** What a system accepts, whether it is written in a file or on the command line. */
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { formatDurationExact } from '../../../base/util/format-time.ts';
-import { defaultsOf, type System, type Values } from '../define.ts';
-import { modelProblem } from '../load.ts';
+import { defaultsOf, type System, type Values } from '../model/define.ts';
+import { modelProblem } from '../model/load.ts';
 import { bareOf, parseValue, shown } from './value.ts';
 
 /** Where a value was written, and the code of errors about it. */

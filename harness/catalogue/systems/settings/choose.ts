@@ -1,7 +1,7 @@
 /** Which of several values is meant: those of one container, service, profile or master, or of one part of the file. */
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { didYouMean, shellQuoted } from '../../../base/util/text.ts';
-import type { System } from '../define.ts';
+import type { System } from '../model/define.ts';
 import type { FoundEntry } from './entries.ts';
 import type { Owner } from './entry.ts';
 import { type Match, startsName } from './match.ts';

@@ -1,6 +1,6 @@
 /** The settings of a system that are in force in a file. */
 import type { Reading } from '../../../base/unread.ts';
-import type { System, Values } from '../define.ts';
+import type { System, Values } from '../model/define.ts';
 import { chosenIn } from './choose.ts';
 import { type Entries, type FoundEntry, readEntries } from './entries.ts';
 import type { Owner, TextRange } from './entry.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { Reading } from '../../../base/unread.ts';
 import type { FlatlineError } from '../../../base/util/errors.ts';
-import type { Values } from '../define.ts';
 import { systems } from '../index.ts';
+import type { Values } from '../model/define.ts';
 import { readSettings } from './read.ts';
 
 const LIVENESS = 'kubernetes:liveness';

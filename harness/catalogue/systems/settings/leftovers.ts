@@ -1,6 +1,6 @@
 /** Inspects what the settings reader did not use: numbers next to timing words, in any format. */
 import type { Leftover } from '../../../base/unread.ts';
-import type { System } from '../define.ts';
+import type { System } from '../model/define.ts';
 import { withoutComments } from './comments.ts';
 import type { TextRange } from './entry.ts';
 import type { Found, SettingsSource } from './find.ts';

@@ -1,5 +1,5 @@
 /** Programs and client libraries have settings under names of their own, or count in other units. */
-import { type Library, type System, type SystemSetting, type Values, withDefaults } from '../define.ts';
+import { type Library, type System, type SystemSetting, type Values, withDefaults } from '../model/define.ts';
 import { withoutComments } from './comments.ts';
 
 const found = new WeakMap<System, Map<Library, System>>();

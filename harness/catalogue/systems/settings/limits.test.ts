@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { systemsInFile, systemToday } from '../today.ts';
+import { systemsInFile, systemToday } from './current.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'flatline-settings-'));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -1,6 +1,7 @@
 /** Finds the settings of a system among the values of a file, however their names are written there. */
-import type { System, SystemSetting } from '../define.ts';
+
 import { systems } from '../index.ts';
+import type { System, SystemSetting } from '../model/define.ts';
 import type { FoundEntry } from './entries.ts';
 import { type Bare, bareOf } from './value.ts';
 

@@ -1,5 +1,5 @@
 /** All values of a system in a text, before anybody has chosen among them. */
-import type { System } from '../define.ts';
+import type { System } from '../model/define.ts';
 import { type BlockOf, blocksIn, inOwnBlocks } from './blocks.ts';
 import { settingsOfCalls } from './calls.ts';
 import type { Entries, FoundEntry } from './entries.ts';

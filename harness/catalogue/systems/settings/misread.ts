@@ -1,5 +1,5 @@
 /** Values that a system refuses, or reads otherwise than people mean them. */
-import type { System } from '../define.ts';
+import type { System } from '../model/define.ts';
 import { type Match, UNIT_WORDS, wordsOf } from './match.ts';
 import { parseValue, writeValue } from './value.ts';
 

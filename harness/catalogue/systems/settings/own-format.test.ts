@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { defineSystem, type SettingsFormat, setting } from '../define.ts';
+import { defineSystem, type SettingsFormat, setting } from '../model/define.ts';
 import { readSettings } from './read.ts';
 import { changeSettings } from './write.ts';
 

@@ -1,7 +1,7 @@
 /** What a patch of a probe leaves out keeps the value that it has in the cluster, which need not be the default. */
 import { basename } from 'node:path';
 import { FlatlineError } from '../../../base/util/errors.ts';
-import type { System } from '../define.ts';
+import type { System } from '../model/define.ts';
 import type { FoundEntry } from './entries.ts';
 import { type Found, howToAdd, type SettingsSource } from './find.ts';
 

@@ -1,5 +1,5 @@
 /** Programs that share settings but not their defaults, such as controllers of Kubernetes: whose defaults are in force? */
-import { absentFrom, type System, type Values } from '../define.ts';
+import { absentFrom, type System, type Values } from '../model/define.ts';
 import type { Found } from './find.ts';
 import { writeValue } from './value.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import type { Values } from '../define.ts';
 import { systems } from '../index.ts';
-import { systemAsWritten } from '../written.ts';
+import type { Values } from '../model/define.ts';
+import { systemAsWritten } from '../model/parse-spec.ts';
 import { readSettings } from './read.ts';
 
 const read = (name: string, text: string, choice?: string, given?: Values) =>

@@ -1,9 +1,9 @@
 /** Reads the heartbeat settings of a system from any file that has them. */
 import { accountForLeftovers } from '../../../base/unread.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
-import type { Library, System, Values } from '../define.ts';
 import { systems } from '../index.ts';
-import { tunable } from '../offers.ts';
+import type { Library, System, Values } from '../model/define.ts';
+import { tunable } from '../model/suggested-values.ts';
 import { problemOf, readValue } from './check.ts';
 import { type Found, findSettings, howToAdd, type SettingsSource } from './find.ts';
 import type { LineOrigin } from './include.ts';

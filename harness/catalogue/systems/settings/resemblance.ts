@@ -1,6 +1,7 @@
 /** Which settings of a system a name resembles: by its words, in any spelling, order or nesting. */
-import type { System } from '../define.ts';
+
 import { systems } from '../index.ts';
+import type { System } from '../model/define.ts';
 import { FILLERS, nameOfSystem, namesOf, UNIT_WORDS, wordsOf } from './match.ts';
 import { familyOf } from './systems-in.ts';
 

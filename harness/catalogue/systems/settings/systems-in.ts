@@ -1,7 +1,7 @@
 /** The systems that a settings file is about, for people who have not named one. */
 import { basename } from 'node:path';
-import type { System } from '../define.ts';
 import { systems } from '../index.ts';
+import type { System } from '../model/define.ts';
 import { type Entries, readEntries } from './entries.ts';
 import { asWrittenIn, libraryIn } from './libraries.ts';
 import { endsWith, type Match, nameOf, wordsOf, wordsOfNames } from './match.ts';

@@ -1,7 +1,7 @@
 /** Values of settings as people write them: `10s`, `10000`, `PT10S`. */
 
 import { formatDurationExact } from '../../../base/util/format-time.ts';
-import type { SystemSetting } from '../define.ts';
+import type { SystemSetting } from '../model/define.ts';
 import { amountInCode } from './code.ts';
 
 /** What a number without a unit means. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Values } from '../define.ts';
 import { systems } from '../index.ts';
+import type { Values } from '../model/define.ts';
 import { readSettings } from './read.ts';
 import { changeSettings } from './write.ts';
 

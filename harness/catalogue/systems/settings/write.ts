@@ -1,5 +1,5 @@
 /** Changes exactly the values that were read, or adds a setting beside them. Everything else in the file stays as it is. */
-import type { System, Values } from '../define.ts';
+import type { System, Values } from '../model/define.ts';
 import { addSetting } from './add/index.ts';
 import { homeOf } from './choose.ts';
 import { type AddingEdit, type Edit, edited, hasOnlySetting } from './entry.ts';

@@ -4,7 +4,7 @@ import { answerReport } from '../../../../reports/sections/first-answer.ts';
 import { valueText } from '../../../../reports/sections/options.ts';
 import { formatDurationCoarse } from '../../../base/util/format-time.ts';
 import { escapeMarkdown, shellQuoted } from '../../../base/util/text.ts';
-import { tunable } from '../../../catalogue/systems/offers.ts';
+import { tunable } from '../../../catalogue/systems/model/suggested-values.ts';
 import { readProducts } from '../../failovers/data.ts';
 import { DATA, tableOfOne } from '../../failovers/page.ts';
 import { type SystemWait, systemWaits, waitsFigure } from './wait.ts';

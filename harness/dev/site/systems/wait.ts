@@ -2,8 +2,8 @@
 import type { Ms } from '../../../base/model.ts';
 import { formatDurationCoarse } from '../../../base/util/format-time.ts';
 import { HOUR } from '../../../base/util/units.ts';
-import { defaultsOf, type System } from '../../../catalogue/systems/define.ts';
 import { systems } from '../../../catalogue/systems/index.ts';
+import { defaultsOf, type System } from '../../../catalogue/systems/model/define.ts';
 import { answerFor } from '../../../judge/tuning/answer.ts';
 import type { AnswerResult } from '../../../judge/tuning/result.ts';
 

@@ -2,7 +2,7 @@
  * Redis Sentinel without split votes. The Sentinel of n3 has a quorum of 3, which it cannot reach while a member is down. So it never
  * starts a failover itself, but votes for that of n2.
  */
-import type { System } from '../../../catalogue/systems/define.ts';
+import type { System } from '../../../catalogue/systems/model/define.ts';
 import redisSentinel from '../../../catalogue/systems/redis-sentinel.ts';
 
 const run = redisSentinel.run!;

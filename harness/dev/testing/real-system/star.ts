@@ -1,7 +1,7 @@
 /** A server with three clients. It leaves out `judges`, as most first attempts do. */
 import { fileURLToPath } from 'node:url';
-import { defineSystem, milliseconds } from '../../../catalogue/systems/define.ts';
-import { logLines } from '../../../catalogue/systems/log-lines.ts';
+import { logLines } from '../../../catalogue/systems/logs/lines.ts';
+import { defineSystem, milliseconds } from '../../../catalogue/systems/model/define.ts';
 
 const program = fileURLToPath(new URL('./star-member.ts', import.meta.url));
 

@@ -1,7 +1,7 @@
 /** Starts in moments, so that tests of real clusters need no product. */
 import { fileURLToPath } from 'node:url';
-import { defineSystem, milliseconds } from '../../../catalogue/systems/define.ts';
-import { logLines } from '../../../catalogue/systems/log-lines.ts';
+import { logLines } from '../../../catalogue/systems/logs/lines.ts';
+import { defineSystem, milliseconds } from '../../../catalogue/systems/model/define.ts';
 
 const program = fileURLToPath(new URL('./member.ts', import.meta.url));
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { Rng } from '../../../base/stats/random.ts';
-import { defaultsOf, type Values } from '../../../catalogue/systems/define.ts';
 import { systems } from '../../../catalogue/systems/index.ts';
+import { defaultsOf, type Values } from '../../../catalogue/systems/model/define.ts';
 import { kubeletSeries } from '../../../dev/testing/metrics.ts';
 import { parseTargets } from '../targets.ts';
 import { adviseFromSeries } from './advice.ts';

@@ -1,9 +1,13 @@
 /** `flatline tune --prometheus`: what the metrics of a system say about its settings. */
 import { greatest } from '../../../base/stats/arrays.ts';
 import { version } from '../../../base/util/host.ts';
-import type { SystemMetrics } from '../../../catalogue/systems/define.ts';
-import { otherValues, recordingInterval, tunable } from '../../../catalogue/systems/offers.ts';
-import type { SystemInUse } from '../../../catalogue/systems/today.ts';
+import type { SystemMetrics } from '../../../catalogue/systems/model/define.ts';
+import {
+  otherValues,
+  recordingInterval,
+  tunable,
+} from '../../../catalogue/systems/model/suggested-values.ts';
+import type { SystemInUse } from '../../../catalogue/systems/settings/current.ts';
 import { offered } from '../answer.ts';
 import { decideWithinBounds } from '../decision.ts';
 import type { Target } from '../targets.ts';

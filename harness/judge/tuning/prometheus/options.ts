@@ -1,6 +1,6 @@
 /** What the counts say about one set of values. */
-import type { SystemMetrics, Values } from '../../../catalogue/systems/define.ts';
-import type { SystemInUse } from '../../../catalogue/systems/today.ts';
+import type { SystemMetrics, Values } from '../../../catalogue/systems/model/define.ts';
+import type { SystemInUse } from '../../../catalogue/systems/settings/current.ts';
 import type { BoundedOption } from '../decision.ts';
 import { distanceOf, spareFactor } from '../judge.ts';
 import type { Target } from '../targets.ts';

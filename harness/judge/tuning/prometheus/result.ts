@@ -1,6 +1,6 @@
 /** What `flatline tune --prometheus` found. docs/json.md describes it for programs. */
 import type { Ms } from '../../../base/model.ts';
-import type { Values } from '../../../catalogue/systems/define.ts';
+import type { Values } from '../../../catalogue/systems/model/define.ts';
 import type { AnswerResult, Decision, OfferedValues, TunedRow } from '../result.ts';
 
 export const PROMETHEUS_SCHEMA = 'flatline-prometheus/1';

@@ -3,7 +3,7 @@
 import { poissonBounds } from '../../../base/stats/intervals.ts';
 import { hourlyRate } from '../../../base/stats/mistakes.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
-import type { Model } from '../../../catalogue/systems/define.ts';
+import type { Model } from '../../../catalogue/systems/model/define.ts';
 import type { TunedRow } from '../result.ts';
 import { isOnTime, type Target } from '../targets.ts';
 import type { CountedProbes } from './probes.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { version } from '../../../base/util/host.ts';
 import { WEEK } from '../../../base/util/units.ts';
-import type { SystemInUse } from '../../../catalogue/systems/today.ts';
+import type { SystemInUse } from '../../../catalogue/systems/settings/current.ts';
 import { RecordingParts, readParts } from '../../../trace/parts.ts';
 import type { About } from '../../../trace/trace.ts';
 import { withoutPauses } from '../../../trace/without-pauses.ts';

@@ -1,7 +1,7 @@
 import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectWithTls } from 'node:tls';
 import type { Ms } from '../../../base/model.ts';
-import type { Ask, Endpoint, Say } from '../../../catalogue/systems/run/define.ts';
+import type { Ask, Endpoint, Say } from '../../../catalogue/systems/run/shared/define.ts';
 
 /** @param limit how long an answer may take, or a whole conversation */
 export function askWithin(limit: Ms): Ask {

@@ -1,6 +1,6 @@
 /** How the processes of a product's clients get their orders, and when they end. */
-import { loadSystem } from '../../../catalogue/systems/load.ts';
-import type { SystemClient } from '../../../catalogue/systems/run/define.ts';
+import { loadSystem } from '../../../catalogue/systems/model/load.ts';
+import type { SystemClient } from '../../../catalogue/systems/run/shared/define.ts';
 
 export interface ClientProcess {
   /** When time 0 is. */

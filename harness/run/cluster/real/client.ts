@@ -1,7 +1,7 @@
 /** A client of the product, on a machine that no fault strikes. It writes all the time, and journals what became of it. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Ms } from '../../../base/model.ts';
-import type { Member, SystemClient } from '../../../catalogue/systems/run/define.ts';
+import type { Member, SystemClient } from '../../../catalogue/systems/run/shared/define.ts';
 import { JournalWriter } from '../../../trace/journal.ts';
 import { LiveClock } from '../../../trace/record/clock.ts';
 import { writesOf } from '../system-writes.ts';

@@ -1,7 +1,7 @@
 /** Ways to get a program without root: conda-forge, Go, PyPI and Maven. */
 import { chmod, mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { ProgramSource } from '../../../catalogue/systems/run/define.ts';
+import type { ProgramSource } from '../../../catalogue/systems/run/shared/define.ts';
 import { goInstall, runInstaller } from '../installing.ts';
 import { which } from '../programs.ts';
 

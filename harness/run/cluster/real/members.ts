@@ -10,10 +10,10 @@ import type { Clock, Ms, NodeId, OpinionState } from '../../../base/model.ts';
 import { FlatlineError, messageOf } from '../../../base/util/errors.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
 import { printable } from '../../../base/util/text.ts';
-import type { System, Values } from '../../../catalogue/systems/define.ts';
-import type { Member, MemberProcess } from '../../../catalogue/systems/run/define.ts';
-import { MemberOpinions } from '../../../catalogue/systems/run/opinions.ts';
-import { processesOf } from '../../../catalogue/systems/run/processes.ts';
+import type { System, Values } from '../../../catalogue/systems/model/define.ts';
+import type { Member, MemberProcess } from '../../../catalogue/systems/run/shared/define.ts';
+import { MemberOpinions } from '../../../catalogue/systems/run/shared/opinions.ts';
+import { processesOf } from '../../../catalogue/systems/run/shared/processes.ts';
 import { type JournalRecord, JournalWriter, KIND, OPINIONS } from '../../../trace/journal.ts';
 import type { RealNetwork } from './network.ts';
 

@@ -2,11 +2,11 @@
 import { createInterface } from 'node:readline';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
-import { defaultsOf } from '../../../catalogue/systems/define.ts';
-import { loadSystem } from '../../../catalogue/systems/load.ts';
-import type { Member } from '../../../catalogue/systems/run/define.ts';
-import { MemberOpinions } from '../../../catalogue/systems/run/opinions.ts';
-import { processesOf } from '../../../catalogue/systems/run/processes.ts';
+import { defaultsOf } from '../../../catalogue/systems/model/define.ts';
+import { loadSystem } from '../../../catalogue/systems/model/load.ts';
+import type { Member } from '../../../catalogue/systems/run/shared/define.ts';
+import { MemberOpinions } from '../../../catalogue/systems/run/shared/opinions.ts';
+import { processesOf } from '../../../catalogue/systems/run/shared/processes.ts';
 import { guideFolder } from '../../../dev/testing/guides.ts';
 import { which } from '../programs.ts';
 

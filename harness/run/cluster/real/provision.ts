@@ -1,6 +1,6 @@
 /** Everything that a run with real systems needs of this machine. It is found or installed before anything starts. */
 import type { PatternUse, PlannedScenario } from '../../../base/model.ts';
-import { loadSystem } from '../../../catalogue/systems/load.ts';
+import { loadSystem } from '../../../catalogue/systems/model/load.ts';
 import type { TracedRun } from '../../../trace/trace.ts';
 import type { InstallLog } from '../installing.ts';
 import { isInterrupted } from '../terminal-signals.ts';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { Ms } from '../../../base/model.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { entry } from '../../../base/util/host.ts';
-import type { SystemClient } from '../../../catalogue/systems/run/define.ts';
+import type { SystemClient } from '../../../catalogue/systems/run/shared/define.ts';
 import { CLIENT_JOURNAL, patientJournal, READER_JOURNAL } from '../../../trace/live-trial.ts';
 import { askWithin } from './ask.ts';
 import type { ClientOrder } from './client.ts';

@@ -1,5 +1,5 @@
 /** Adds a setting beside a similar one, in the same language and spelling. */
-import type { System } from '../../define.ts';
+import type { System } from '../../model/define.ts';
 import { type AddingEdit, type Entry, hasOnlySetting, type TextRange } from '../entry.ts';
 import { type Match, namesOf, wordsOf } from '../match.ts';
 import { type Bare, bareOf, writeValue } from '../value.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { Values } from '../../define.ts';
 import { systems } from '../../index.ts';
+import type { Values } from '../../model/define.ts';
 import { changeSettings } from '../write.ts';
 
 const change = (name: string, text: string, changes: Values, choice?: string) =>

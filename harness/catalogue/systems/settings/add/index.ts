@@ -1,5 +1,5 @@
 /** Adds a setting: as in the entry of a similar one, or else where the system looks for it, in the language of the file. */
-import type { SettingsFormat, System } from '../../define.ts';
+import type { SettingsFormat, System } from '../../model/define.ts';
 import { homeOf } from '../choose.ts';
 import type { AddingEdit, Entry } from '../entry.ts';
 import type { Found } from '../find.ts';

@@ -1,6 +1,6 @@
 /** Whether a file is one of the system's own. Others look similar: Dockerfiles, units, environment files, programs, Terraform. */
 import { basename } from 'node:path';
-import type { FormatName, SettingsFile } from '../../define.ts';
+import type { FormatName, SettingsFile } from '../../model/define.ts';
 import { kindOf } from '../syntax/index.ts';
 
 const KEY = String.raw`(?:[\w.$/-]|"[^"\n]*")+`;

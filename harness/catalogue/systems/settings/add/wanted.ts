@@ -1,5 +1,5 @@
 /** What is to be added. */
-import type { FormatName } from '../../define.ts';
+import type { FormatName } from '../../model/define.ts';
 
 /** A setting with its new value. */
 export interface WantedSetting {

@@ -1,18 +1,18 @@
 /** Reads what a system wrote into its log: about its peers, about itself, and perhaps each heartbeat. */
-import type { Ms } from '../../base/model.ts';
-import { sum } from '../../base/stats/arrays.ts';
-import { accountForLeftovers } from '../../base/unread.ts';
-import { FlatlineError } from '../../base/util/errors.ts';
-import { shellQuoted } from '../../base/util/text.ts';
-import { withRecords } from '../../trace/import/json-records.ts';
-import { eachLine, type Fields, type Log } from '../../trace/import/lines.ts';
-import { LogClock, SLACK } from '../../trace/import/log-clock.ts';
-import type { System, Values } from './define.ts';
-import { systems } from './index.ts';
-import { type TimeoutBound, tightenBound } from './log-bounds.ts';
-import type { LogEvent, LoggedPeer, SystemLog } from './log-events.ts';
-import { LogLeftovers, type Recognized } from './log-leftovers.ts';
-import { familyOf, systemsIn } from './settings/systems-in.ts';
+import type { Ms } from '../../../base/model.ts';
+import { sum } from '../../../base/stats/arrays.ts';
+import { accountForLeftovers } from '../../../base/unread.ts';
+import { FlatlineError } from '../../../base/util/errors.ts';
+import { shellQuoted } from '../../../base/util/text.ts';
+import { withRecords } from '../../../trace/import/json-records.ts';
+import { eachLine, type Fields, type Log } from '../../../trace/import/lines.ts';
+import { LogClock, SLACK } from '../../../trace/import/log-clock.ts';
+import { systems } from '../index.ts';
+import type { System, Values } from '../model/define.ts';
+import { familyOf, systemsIn } from '../settings/systems-in.ts';
+import { type TimeoutBound, tightenBound } from './bounds.ts';
+import type { LogEvent, LoggedPeer, SystemLog } from './events.ts';
+import { LogLeftovers, type Recognized } from './leftovers.ts';
 
 export interface SystemLogEvents {
   /** In order, with the time since the first line. */

@@ -2,9 +2,9 @@
  * What a system survives, and what follows a crash: found by replaying its model, so without a recording. Much depends on luck, such as how much
  * of a heartbeat interval has passed when trouble begins.
  */
-import type { Ms } from '../../base/model.ts';
-import { sumBy } from '../../base/stats/arrays.ts';
-import { surelyRepeatedBefore } from '../../trace/generate/tcp.ts';
+import type { Ms } from '../../../base/model.ts';
+import { sumBy } from '../../../base/stats/arrays.ts';
+import { surelyRepeatedBefore } from '../../../trace/generate/tcp.ts';
 import type { ModelledDetector, System, Values } from './define.ts';
 import { checkPeriodOf, definitionOf, parsedParams, REMEMBERED } from './modelled-detector.ts';
 

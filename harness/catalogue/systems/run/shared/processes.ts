@@ -1,7 +1,7 @@
 /** The processes of a member, with the settings under test in the product's own file. */
-import { FlatlineError } from '../../../base/util/errors.ts';
-import { defaultsOf, type System, type Values } from '../define.ts';
-import { changeSettings } from '../settings/write.ts';
+import { FlatlineError } from '../../../../base/util/errors.ts';
+import { defaultsOf, type System, type Values } from '../../model/define.ts';
+import { changeSettings } from '../../settings/write.ts';
 import type { Member, MemberProcess, ProgramSource } from './define.ts';
 
 /** Rejects values with which the product cannot be started. */

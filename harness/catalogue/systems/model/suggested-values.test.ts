@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import { systems } from '../index.ts';
 import { defaultsOf, type System, type Values } from './define.ts';
-import { systems } from './index.ts';
-import { leftOut, otherValues, tunable, withValue } from './offers.ts';
+import { leftOut, otherValues, tunable, withValue } from './suggested-values.ts';
 
 /** Where a system says which values it refuses or ignores, and the same as a rule. */
 type Limit = readonly [source: string, holds: (values: Values) => boolean];

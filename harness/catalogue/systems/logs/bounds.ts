@@ -1,5 +1,5 @@
 /** Infers a timeout from lines that say after how long it fired, which is at the timeout or later. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../../base/model.ts';
 
 export interface TimeoutBound {
   /** The shortest of those times, rounded down to a whole second: the timeout is no longer than that. */

@@ -1,9 +1,9 @@
 /** What flatline knows of a real system: its heartbeat settings, the detector that models them, and its settings file. */
-import type { Ms, Transport } from '../../base/model.ts';
-import { parseDuration } from '../../base/util/units.ts';
-import type { AfterCrash } from './crash.ts';
-import type { SystemLog } from './log-events.ts';
-import type { RealSystem } from './run/define.ts';
+import type { Ms, Transport } from '../../../base/model.ts';
+import { parseDuration } from '../../../base/util/units.ts';
+import type { SystemLog } from '../logs/events.ts';
+import type { RealSystem } from '../run/shared/define.ts';
+import type { AfterCrash } from './crash-effect.ts';
 
 /** The model of a system: its settings, their defaults, and the detector that they configure. */
 export interface System {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { systems } from './index.ts';
+import { systems } from '../index.ts';
 import { rejectOtherSystem } from './recognize.ts';
 
 function otherThan(name: string, text: string, hasSettings: boolean): string | undefined {

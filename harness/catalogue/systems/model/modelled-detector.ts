@@ -1,11 +1,11 @@
 /** The detector that models a system: its parameters as texts, as numbers, and for other heartbeat intervals, and the silence that it allows. */
-import { detectors } from '../../../detectors/index.ts';
-import { wrappers } from '../../../detectors/wrappers/index.ts';
-import { type DetectorDefinition, wrappable } from '../../base/detector.ts';
-import type { Ms } from '../../base/model.ts';
-import { formatDurationExactInMs } from '../../base/util/format-time.ts';
-import { asWritten, durationsOf } from '../../base/util/params.ts';
-import { parseDuration } from '../../base/util/units.ts';
+import { detectors } from '../../../../detectors/index.ts';
+import { wrappers } from '../../../../detectors/wrappers/index.ts';
+import { type DetectorDefinition, wrappable } from '../../../base/detector.ts';
+import type { Ms } from '../../../base/model.ts';
+import { formatDurationExactInMs } from '../../../base/util/format-time.ts';
+import { asWritten, durationsOf } from '../../../base/util/params.ts';
+import { parseDuration } from '../../../base/util/units.ts';
 import { defaultsOf, type ModelledDetector, type System, type Values } from './define.ts';
 
 export function definitionOf({ use }: ModelledDetector): DetectorDefinition {

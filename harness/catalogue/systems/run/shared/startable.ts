@@ -1,4 +1,4 @@
-import { systems } from '../index.ts';
+import { systems } from '../../index.ts';
 
 /** A product as people write it, such as `redis-sentinel@7.2:down-after-milliseconds=5s`. */
 export interface WrittenProduct {

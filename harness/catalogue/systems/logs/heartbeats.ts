@@ -1,14 +1,14 @@
 /** Some systems write a line about each heartbeat. Their logs are recordings, as long as they go back. */
-import type { Ms } from '../../base/model.ts';
-import { FlatlineError } from '../../base/util/errors.ts';
-import { shellQuoted } from '../../base/util/text.ts';
-import { HOUR, MINUTE } from '../../base/util/units.ts';
-import type { ImportFormat } from '../../trace/import/define.ts';
-import type { Conversion, Rows } from '../../trace/import/rows.ts';
-import { nominalInterval } from '../../trace/import/schedule.ts';
-import type { System } from './define.ts';
-import { systems } from './index.ts';
-import { readSystemLog } from './log.ts';
+import type { Ms } from '../../../base/model.ts';
+import { FlatlineError } from '../../../base/util/errors.ts';
+import { shellQuoted } from '../../../base/util/text.ts';
+import { HOUR, MINUTE } from '../../../base/util/units.ts';
+import type { ImportFormat } from '../../../trace/import/define.ts';
+import type { Conversion, Rows } from '../../../trace/import/rows.ts';
+import { nominalInterval } from '../../../trace/import/schedule.ts';
+import { systems } from '../index.ts';
+import type { System } from '../model/define.ts';
+import { readSystemLog } from './read.ts';
 
 interface Sender {
   readonly row: number;

@@ -1,8 +1,8 @@
 /** Finds out that a settings file is about another system than the one that was named, although it may have some of its settings. */
-import { FlatlineError } from '../../base/util/errors.ts';
-import type { System } from './define.ts';
-import { systems } from './index.ts';
-import { familyOf } from './settings/systems-in.ts';
+import { FlatlineError } from '../../../base/util/errors.ts';
+import { systems } from '../index.ts';
+import type { System } from '../model/define.ts';
+import { familyOf } from './systems-in.ts';
 
 interface GivenFile {
   readonly path: string;

@@ -1,14 +1,14 @@
 /** Finds a system: a built-in one by its name, or your own by the path of its file. */
 import { basename, extname, resolve } from 'node:path';
-import { detectors } from '../../../detectors/index.ts';
-import { FlatlineError, messageOf } from '../../base/util/errors.ts';
-import { importModule, importNamed, type UnusableFile } from '../../base/util/modules.ts';
-import { explain, type Problem, pathName } from '../../base/util/problems.ts';
-import { didYouMean } from '../../base/util/text.ts';
+import { detectors } from '../../../../detectors/index.ts';
+import { FlatlineError, messageOf } from '../../../base/util/errors.ts';
+import { importModule, importNamed, type UnusableFile } from '../../../base/util/modules.ts';
+import { explain, type Problem, pathName } from '../../../base/util/problems.ts';
+import { didYouMean } from '../../../base/util/text.ts';
+import { systems } from '../index.ts';
+import { firstProcesses, sourcesOf } from '../run/shared/processes.ts';
 import { defaultsOf, type FormatName, formatNames, type Model, type System } from './define.ts';
-import { systems } from './index.ts';
 import { definitionOf, writtenParams } from './modelled-detector.ts';
-import { firstProcesses, sourcesOf } from './run/processes.ts';
 
 /** Short names that have no letters in common with the right one. */
 const ALIASES: Readonly<Record<string, string>> = {

@@ -1,7 +1,7 @@
 /** Describes the log of a system with patterns, which name what they find. */
-import type { Ms } from '../../base/model.ts';
-import { parseDuration } from '../../base/util/units.ts';
-import type { LogEvent, LoggedPeer, SystemLog } from './log-events.ts';
+import type { Ms } from '../../../base/model.ts';
+import { parseDuration } from '../../../base/util/units.ts';
+import type { LogEvent, LoggedPeer, SystemLog } from './events.ts';
 
 type Patterns = readonly RegExp[];
 

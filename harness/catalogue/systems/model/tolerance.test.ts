@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import type { Ms } from '../../base/model.ts';
-import { Rng } from '../../base/stats/random.ts';
-import { parseDuration } from '../../base/util/units.ts';
-import { lastRepeatBefore } from '../../trace/generate/tcp.ts';
+import type { Ms } from '../../../base/model.ts';
+import { Rng } from '../../../base/stats/random.ts';
+import { parseDuration } from '../../../base/util/units.ts';
+import { lastRepeatBefore } from '../../../trace/generate/tcp.ts';
+import { systems } from '../index.ts';
 import { defaultsOf, type Values } from './define.ts';
-import { systems } from './index.ts';
-import { always, atWorst, outlookOf, typically } from './outlook.ts';
+import { always, atWorst, outlookOf, typically } from './tolerance.ts';
 
 /**
  * For the defaults, by hand: the longest harmless pause and outage, and the time until others have taken over, typically and at the latest. A

@@ -1,5 +1,5 @@
 /** What the log of a system says of its peers. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../../base/model.ts';
 
 /** Most systems describe it with `logLines()`. */
 export interface SystemLog {

@@ -1,9 +1,9 @@
 /** Inspects the log lines that a reader did not use, and decides which of them could change the answer. One pass, in constant memory. */
-import type { Ms } from '../../base/model.ts';
-import { hideSecretsInLine, type Leftover, type Leftovers } from '../../base/unread.ts';
-import { MINUTE } from '../../base/util/units.ts';
-import type { SystemLog } from './log-events.ts';
-import { rateWording, type WordingLevel } from './log-wording.ts';
+import type { Ms } from '../../../base/model.ts';
+import { hideSecretsInLine, type Leftover, type Leftovers } from '../../../base/unread.ts';
+import { MINUTE } from '../../../base/util/units.ts';
+import type { SystemLog } from './events.ts';
+import { rateWording, type WordingLevel } from './wording.ts';
 
 export interface UnusedLine {
   readonly file: string;

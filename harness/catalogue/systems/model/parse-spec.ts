@@ -1,10 +1,10 @@
 /** A system as people write it after `--system`: `akka`, or with values, as in `akka:acceptable-heartbeat-pause=5s,threshold=10`. */
-import { parseAssignments } from '../../base/util/assignments.ts';
-import { FlatlineError } from '../../base/util/errors.ts';
-import { formatDurationExact } from '../../base/util/format-time.ts';
+import { parseAssignments } from '../../../base/util/assignments.ts';
+import { FlatlineError } from '../../../base/util/errors.ts';
+import { formatDurationExact } from '../../../base/util/format-time.ts';
+import { readValue } from '../settings/check.ts';
 import { type System, settingNamed, type Values } from './define.ts';
 import { loadSystem } from './load.ts';
-import { readValue } from './settings/check.ts';
 
 /** A setting that is given more than once, also under a former name, has its last value and is listed in `repeated`. */
 export async function systemAsWritten(

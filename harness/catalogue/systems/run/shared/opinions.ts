@@ -1,5 +1,5 @@
 /** What the members of a real cluster think of one another, from the lines that they write. */
-import type { SystemLog } from '../log-events.ts';
+import type { SystemLog } from '../../logs/events.ts';
 import type { Member, RealSystem } from './define.ts';
 
 interface MemberOpinion {

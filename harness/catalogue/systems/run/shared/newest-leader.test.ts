@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { readsOf } from '../../../run/cluster/system-writes.ts';
+import { readsOf } from '../../../../run/cluster/system-writes.ts';
+import { mongodb } from '../mongodb.ts';
+import { patroni } from '../patroni.ts';
+import { sentinelClient } from '../redis-sentinel.ts';
 import { int } from './big-endian.ts';
 import type { Ask, Endpoint, Member, SystemClient } from './define.ts';
-import { mongodb } from './mongodb.ts';
-import { patroni } from './patroni.ts';
-import { sentinelClient } from './redis-sentinel.ts';
 
 const members: Member[] = ['n1', 'n2', 'n3'].map((name, i) => ({
   number: i + 1,

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { importText } from '../../dev/testing/logs.ts';
-import { patroniLog } from '../../dev/testing/patroni-log.ts';
-import { heartbeatLogs } from './log-heartbeats.ts';
+import { importText } from '../../../dev/testing/logs.ts';
+import { patroniLog } from '../../../dev/testing/patroni-log.ts';
+import { heartbeatLogs } from './heartbeats.ts';
 
 const importLines = (text: string) => importText(text, { formats: heartbeatLogs });
 

@@ -2,8 +2,8 @@
  * How a real product is started, and how its own clients write. Files in systems/ say what to do; the lab in cluster/real/ starts the processes and
  * opens the connections.
  */
-import type { Ms } from '../../../base/model.ts';
-import type { SystemLog } from '../log-events.ts';
+import type { Ms } from '../../../../base/model.ts';
+import type { SystemLog } from '../../logs/events.ts';
 
 /** One node of a real system. */
 export interface Member {

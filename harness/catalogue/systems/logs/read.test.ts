@@ -1,9 +1,9 @@
 import { Readable } from 'node:stream';
 import { describe, expect, test } from 'vitest';
-import { openLog } from '../../trace/import/lines.ts';
-import type { System } from './define.ts';
-import { systems } from './index.ts';
-import { messageOf, readSystemLog } from './log.ts';
+import { openLog } from '../../../trace/import/lines.ts';
+import { systems } from '../index.ts';
+import type { System } from '../model/define.ts';
+import { messageOf, readSystemLog } from './read.ts';
 
 function read(system: System, ...texts: string[]) {
   const open = async function* () {

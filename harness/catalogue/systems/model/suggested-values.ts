@@ -1,5 +1,5 @@
 /** Which values flatline offers to operators. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../../base/model.ts';
 import type { System, Values } from './define.ts';
 
 /** Whether the system starts with these values, and does what they say. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { rateWording } from './log-wording.ts';
+import { rateWording } from './wording.ts';
 
 test.each([
   ['Heartbeat session expired - marking coordinator dead', 'verdict'],

@@ -1,5 +1,5 @@
 /** What a crash leads to in a system. `tune` without a recording says when. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../../base/model.ts';
 
 export interface AfterCrash {
   /** As in "a consumer". */

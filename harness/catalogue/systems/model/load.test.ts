@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { temporaryFolder, write } from '../../dev/testing/projects.ts';
+import { temporaryFolder, write } from '../../../dev/testing/projects.ts';
+import { readSettings } from '../settings/read.ts';
 import { loadSystem } from './load.ts';
-import { readSettings } from './settings/read.ts';
 
 const helpers = new URL('./define.ts', import.meta.url).href;
 

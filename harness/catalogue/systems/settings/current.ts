@@ -1,14 +1,14 @@
 /** A system as people write it, with the settings file that they have. */
-import type { Reading } from '../../base/unread.ts';
-import { FlatlineError } from '../../base/util/errors.ts';
-import { defaultsOf, type System, type Values } from './define.ts';
+import type { Reading } from '../../../base/unread.ts';
+import { FlatlineError } from '../../../base/util/errors.ts';
+import { defaultsOf, type System, type Values } from '../model/define.ts';
+import { systemAsWritten } from '../model/parse-spec.ts';
+import { checkTogether } from './check.ts';
+import { besideOf, fileAsWritten, readSettingsFile } from './file.ts';
+import { asImplementedIn } from './libraries.ts';
+import { readSettings } from './read.ts';
 import { rejectOtherSystem } from './recognize.ts';
-import { checkTogether } from './settings/check.ts';
-import { besideOf, fileAsWritten, readSettingsFile } from './settings/file.ts';
-import { asImplementedIn } from './settings/libraries.ts';
-import { readSettings } from './settings/read.ts';
-import { systemsIn } from './settings/systems-in.ts';
-import { systemAsWritten } from './written.ts';
+import { systemsIn } from './systems-in.ts';
 
 export interface SystemInUse {
   /** As for `--system`. */
