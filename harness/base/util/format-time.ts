@@ -5,6 +5,7 @@
  * Each style is a function of its own, so that a page of the site bundles only the styles that it calls.
  */
 import type { Ms } from '../model.ts';
+import { pluralize } from './text.ts';
 import { DAY, HOUR, MINUTE, round } from './units.ts';
 
 // Styles in the syntax of flags and scenario files, which `parseDuration` reads.
@@ -122,7 +123,7 @@ export function formatDurationInWords(ms: Ms): string {
 
 function spellAmount(amount: number, unit: string): string {
   const text = amount < 10 ? String(Number(amount.toFixed(1))) : Math.round(amount).toLocaleString('en');
-  return `${text} ${unit}${text === '1' ? '' : 's'}`;
+  return pluralize(text, unit);
 }
 
 /**
