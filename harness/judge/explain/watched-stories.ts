@@ -8,6 +8,7 @@ import type { SenderLife } from '../candidates/replay.ts';
 import type { PeerStory } from '../scoring/stories.ts';
 import type { WatchEvent } from '../watch/peer.ts';
 import { suspectedAfter } from '../watch/recall.ts';
+import { diedAfterRecordedHeartbeats } from '../watch/unrecorded-death.ts';
 import { endsSuspicion, gapsByClock, reachesInto, SAME_TIME } from './gaps.ts';
 import { everyIn, GONE, livesOf, scoredIn } from './stories.ts';
 
@@ -112,10 +113,8 @@ function endOf(
 ): Pick<PeerStory, 'ending' | 'after' | 'forgotten'> {
   // nobody tells that a peer was forgotten while the watch was off
   if (suspected && (!isForgotten || suspected.at > until)) {
-    // the recording would have it suspected at another time: earlier, or after the gap in which the watch told it
-    const differs = Math.abs(suspected.at - clockTime(clock, last + suspected.silence)) > interval;
-    const told = suspected.at - suspected.silence;
-    const unrecorded = differs && told > clockTime(clock, last) + interval ? told : undefined;
+    const diedUnrecorded = diedAfterRecordedHeartbeats({ clock, lastHeartbeat: last, interval }, suspected);
+    const unrecorded = diedUnrecorded ? suspected.at - suspected.silence : undefined;
     return { ending: 'gone', after: { what: 'silent now', until: NEVER, unrecorded } };
   }
   if (again !== undefined)

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import type { Ms, NodeId } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { DAY } from '../../base/util/units.ts';
-import { clockTime, gapsIn, type OneRecording, oneRecording } from '../../trace/one-recording.ts';
+import { clockTime, type OneRecording, oneRecording } from '../../trace/one-recording.ts';
 import { readParts } from '../../trace/parts.ts';
 import type { LastHeartbeat } from '../../trace/record/peer-log.ts';
 import { type Observation, observationsIn, type Trace } from '../../trace/trace.ts';
@@ -11,6 +11,7 @@ import { breaksIn } from '../../trace/without-pauses.ts';
 import { readEvents } from './events.ts';
 import type { WatchEvent, What } from './peer.ts';
 import { replayPeer } from './replay.ts';
+import { diedInRecordingGap } from './unrecorded-death.ts';
 import type { Watch } from './watch.ts';
 
 /** Of each peer: detectors remember a thousand. A system that sends less often than its senders needs more, and few peers get them. */
@@ -115,8 +116,7 @@ export function recall(watch: Watch, earlier: EarlierWatch): Map<NodeId, LastHea
     const told = suspected.get(link.from);
     if (told !== undefined) {
       peer?.wasSuspected();
-      // it fell silent while the disk was full
-      if (peer && isUnrecorded(recording, told)) peer.lastDate = Math.max(peer.lastDate, told);
+      if (peer && diedInRecordingGap(recording, told)) peer.lastDate = Math.max(peer.lastDate, told);
     } else if (peer?.isSuspected && back.has(link.from)) {
       // it stands for those that were not recorded, or the end of this suspicion would be told twice
       const next = { seq: last.seq + 1, incarnation: last.incarnation };
@@ -126,15 +126,6 @@ export function recall(watch: Watch, earlier: EarlierWatch): Map<NodeId, LastHea
     }
   }
   return known;
-}
-
-/** Not the last interval of a gap: from there, a restarted watch counts the silence of a peer that it never hears. */
-function isUnrecorded(recording: OneRecording, date: number): boolean {
-  const { about, clock, end } = recording;
-  const at = date - about.startedAt!;
-  return [...gapsIn(recording), { from: end, until: Number.POSITIVE_INFINITY }].some(
-    ({ from, until }) => at > clockTime(clock, from) && at < clockTime(clock, until) - about.interval,
-  );
 }
 
 /** Whom the watch of a folder takes for dead, with the dates of their last heartbeats. @param since in ms since 1970 */

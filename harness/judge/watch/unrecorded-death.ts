@@ -1,0 +1,55 @@
+/**
+ * Decides whether a peer died while `flatline watch` was listening but not recording, as on a full disk. The
+ * event log then dates the peer's last heartbeat later than the trace does.
+ *
+ * A restarted watch decides by the gaps of the recording, and `explain` by the peer's own heartbeats. The two
+ * rules differ near the edges of a gap: see the tests.
+ */
+import type { Ms } from '../../base/model.ts';
+import { clockTime, gapsIn, type OneRecording } from '../../trace/one-recording.ts';
+import type { Shift } from '../../trace/trace.ts';
+import type { WatchEvent } from './peer.ts';
+
+/**
+ * Whether a peer's last heartbeat lies in a gap of the recording or after its end. The last interval of a gap
+ * is excluded, because a restarted watch counts the silence of a peer that it never hears from there.
+ * @param lastHeartbeatDate according to the event log, in ms since 1970
+ */
+export function diedInRecordingGap(
+  recording: Pick<OneRecording, 'listened' | 'clock' | 'end'> & {
+    readonly about: Pick<OneRecording['about'], 'startedAt' | 'interval'>;
+  },
+  lastHeartbeatDate: number,
+): boolean {
+  const { about, clock, end } = recording;
+  const at = lastHeartbeatDate - about.startedAt!;
+  return [...gapsIn(recording), { from: end, until: Number.POSITIVE_INFINITY }].some(
+    ({ from, until }) => at > clockTime(clock, from) && at < clockTime(clock, until) - about.interval,
+  );
+}
+
+/** The end of what a recording holds of one peer. */
+interface RecordedPeer {
+  /** Converts the peer's time, which stands still in pauses and gaps, to the time that the clock showed. */
+  readonly clock: readonly Shift[];
+  /** The last recorded heartbeat, in the peer's time. */
+  readonly lastHeartbeat: Ms;
+  readonly interval: Ms;
+}
+
+/**
+ * Whether a peer outlived its last recorded heartbeat by more than an interval, and the recording therefore
+ * does not reproduce the time at which the watch suspected it.
+ * @param suspicion the event in the log, with `at` counted from the start of the recording
+ */
+export function diedAfterRecordedHeartbeats(
+  { clock, lastHeartbeat, interval }: RecordedPeer,
+  suspicion: Pick<WatchEvent, 'at' | 'silence'>,
+): boolean {
+  const replayedSuspicion = clockTime(clock, lastHeartbeat + suspicion.silence);
+  const loggedHeartbeat = suspicion.at - suspicion.silence;
+  return (
+    Math.abs(suspicion.at - replayedSuspicion) > interval &&
+    loggedHeartbeat > clockTime(clock, lastHeartbeat) + interval
+  );
+}
