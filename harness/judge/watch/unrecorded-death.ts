@@ -3,7 +3,7 @@
  * event log then dates the peer's last heartbeat later than the trace does.
  *
  * A restarted watch decides by the gaps of the recording, and `explain` by the peer's own heartbeats. The two
- * rules differ near the edges of a gap: see the tests.
+ * rules differ near the edges of a gap, and if the trace lacks heartbeats outside a gap: see the tests.
  */
 import type { Ms } from '../../base/model.ts';
 import { clockTime, gapsIn, type OneRecording } from '../../trace/one-recording.ts';
