@@ -4,9 +4,10 @@
  *
  * Each style is a function of its own, so that a page of the site bundles only the styles that it calls.
  */
-import type { Ms } from '../model.ts';
 import { pluralize } from './text.ts';
 import { DAY, HOUR, MINUTE, round } from './units.ts';
+
+type Ms = number;
 
 // Styles in the syntax of flags and scenario files, which `parseDuration` reads.
 

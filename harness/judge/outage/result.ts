@@ -1,22 +1,13 @@
 /** The result of `flatline outage`, which can be computed again from its recording. */
-import type { Ms } from '../../base/model.ts';
+
 import type { RecordedTries } from '../../trace/outage/format.ts';
 import { openWritesJournal } from '../../trace/outage/writes-journal.ts';
+import type { NoticingSetting } from '../tuning/noticing.ts';
 import { checksOf, type OutageLimits, type TriesCheck } from './checks.ts';
 import { compareTries, type TriesComparison } from './comparison.ts';
 import { figuresOfTries, type TriesFigures } from './tries.ts';
 
 const OUTAGE_SCHEMA = 'flatline-outage/1';
-
-/** The setting that decides how soon a system notices a crash. */
-export interface NoticingSetting {
-  readonly name: string;
-  readonly value: number;
-  /** When others typically notice a crash, by the model. */
-  readonly noticed: Ms;
-  /** The next shorter value that the system accepts, and how much sooner a crash is noticed with it. */
-  readonly shorter?: { readonly value: number; readonly saves: Ms };
-}
 
 /** What was asked, as plain JSON. */
 export interface StopwatchPlan extends OutageLimits {

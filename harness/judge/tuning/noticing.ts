@@ -3,7 +3,16 @@ import type { Ms } from '../../base/model.ts';
 import type { System, Values } from '../../catalogue/systems/model/define.ts';
 import { isSensible, tunable, withValue } from '../../catalogue/systems/model/suggested-values.ts';
 import { outlookOf, typically } from '../../catalogue/systems/model/tolerance.ts';
-import type { NoticingSetting } from '../outage/result.ts';
+
+/** The setting that decides how soon a system notices a crash. */
+export interface NoticingSetting {
+  readonly name: string;
+  readonly value: number;
+  /** When others typically notice a crash, by the model. */
+  readonly noticed: Ms;
+  /** The next shorter value that the system accepts, and how much sooner a crash is noticed with it. */
+  readonly shorter?: { readonly value: number; readonly saves: Ms };
+}
 
 /** Undefined if no setting matters that `tune` knows how to change. */
 export function noticingSetting(system: System, today: Values): NoticingSetting | undefined {
