@@ -2,7 +2,7 @@
 import { relative, resolve } from 'node:path';
 import { FlatlineError } from '../harness/base/util/errors.ts';
 import { importDefault } from '../harness/base/util/modules.ts';
-import { didYouMean } from '../harness/base/util/text.ts';
+import { didYouMean } from '../harness/base/util/suggest.ts';
 import type { Reporter } from './define.ts';
 
 export const reporters = {

@@ -1,6 +1,6 @@
 import { OVERHEAD_JSON, OVERHEAD_SCHEMA } from '../harness/base/measured.ts';
 import type { Result } from '../harness/base/result.ts';
-import { readableJson } from '../harness/base/util/text.ts';
+import { readableJson } from '../harness/base/util/readable-json.ts';
 import { defineReporter } from './define.ts';
 
 /** The result itself. `flatline report` makes every other report from it. */

@@ -1,5 +1,5 @@
 import { outcomeOf, type Result, type ScenarioResult } from '../harness/base/result.ts';
-import { escapeXml } from '../harness/base/util/text.ts';
+import { escapeXml } from '../harness/base/util/escape.ts';
 import { isSpare } from '../harness/judge/scoring/summary.ts';
 import { checksOf, evidenceText, type ReportedCheck, showVerdict } from './checks.ts';
 import { defineReporter } from './define.ts';

@@ -4,9 +4,10 @@
  */
 import type { Ms } from '../harness/base/model.ts';
 import { sumBy } from '../harness/base/stats/arrays.ts';
+import { shellQuoted, withoutControls } from '../harness/base/util/escape.ts';
 import { formatDurationInWords, formatDurationTwoUnits } from '../harness/base/util/format-time.ts';
 import { commandLine } from '../harness/base/util/host.ts';
-import { formatList, pluralize, shellQuoted, withoutControls } from '../harness/base/util/text.ts';
+import { formatList, pluralize } from '../harness/base/util/text.ts';
 import { DAY } from '../harness/base/util/units.ts';
 import type { System } from '../harness/catalogue/systems/model/define.ts';
 import type { AdviceResult } from '../harness/judge/tuning/result.ts';

@@ -1,4 +1,4 @@
-import { escapeMarkdown, escapeMarkdownHtml, withoutControls } from '../harness/base/util/text.ts';
+import { escapeMarkdown, escapeMarkdownHtml, withoutControls } from '../harness/base/util/escape.ts';
 import { defineReporter } from './define.ts';
 import {
   type Block,

@@ -3,8 +3,8 @@ import { detectors } from '../detectors/index.ts';
 import { DEFAULT_SEED, type Ms } from '../harness/base/model.ts';
 import { type Result, type Row, type ScenarioResult, scoredTime } from '../harness/base/result.ts';
 import { sum } from '../harness/base/stats/arrays.ts';
+import { shellQuoted } from '../harness/base/util/escape.ts';
 import { formatDurationRoundedUp } from '../harness/base/util/format-time.ts';
-import { shellQuoted } from '../harness/base/util/text.ts';
 import { patterns } from '../harness/catalogue/patterns/index.ts';
 import { partsOfLabel } from '../harness/judge/candidates/label.ts';
 

@@ -1,7 +1,8 @@
 import { styleText } from 'node:util';
 import stringWidth from 'string-width';
 import { sumBy } from '../harness/base/stats/arrays.ts';
-import { printable, wrapText } from '../harness/base/util/text.ts';
+import { printable } from '../harness/base/util/escape.ts';
+import { wrapText } from '../harness/base/util/text.ts';
 import { defineReporter } from './define.ts';
 import {
   type Block,

@@ -4,7 +4,7 @@
  */
 import { secretHider } from './secrets/hide.ts';
 import { FlatlineError } from './util/errors.ts';
-import { oneLine } from './util/text.ts';
+import { oneLine } from './util/escape.ts';
 
 /** What the user accepts instead of a refusal. */
 export interface Reading {

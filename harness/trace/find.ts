@@ -1,7 +1,7 @@
 /** Finds traces by file or run. */
 import { existsSync, statSync } from 'node:fs';
 import { FlatlineError } from '../base/util/errors.ts';
-import { oneLine } from '../base/util/text.ts';
+import { oneLine } from '../base/util/escape.ts';
 import { PART } from './format.ts';
 import { RecordingParts, readParts } from './parts.ts';
 import { readTrace } from './read.ts';

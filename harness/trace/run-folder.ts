@@ -26,12 +26,12 @@ import {
 } from '../base/model.ts';
 import type { Policy } from '../base/result.ts';
 import { FlatlineError, messageOf, writeFailed } from '../base/util/errors.ts';
+import { shellQuoted } from '../base/util/escape.ts';
 import { makeFolder, writeFiles } from '../base/util/files.ts';
 import { formatDateIso } from '../base/util/format-time.ts';
 import { hash } from '../base/util/hash.ts';
 import { commandLine, type Machine, machine, version } from '../base/util/host.ts';
 import { issueMessage, pathName } from '../base/util/problems.ts';
-import { shellQuoted } from '../base/util/text.ts';
 
 export interface RunFolder {
   readonly id: string;

@@ -1,5 +1,5 @@
 /** Text of users, for LaTeX. */
-import { withoutControls } from '../../harness/base/util/text.ts';
+import { withoutControls } from '../../harness/base/util/escape.ts';
 
 /** Without further packages, LaTeX has no letters for some of these. */
 const LETTERS: Readonly<Record<string, string>> = {

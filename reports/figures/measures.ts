@@ -4,7 +4,7 @@ import type { Unit } from '../../harness/base/model.ts';
 import type { Row } from '../../harness/base/result.ts';
 import type { Estimate } from '../../harness/base/stats/intervals.ts';
 import { FlatlineError } from '../../harness/base/util/errors.ts';
-import { didYouMean } from '../../harness/base/util/text.ts';
+import { didYouMean } from '../../harness/base/util/suggest.ts';
 import type { DetectorMetric } from '../../harness/judge/scoring/metric.ts';
 import { detectorMetrics } from '../../harness/judge/scoring/metrics.ts';
 import { sentence } from '../text.ts';

@@ -1,5 +1,5 @@
 /** Replaces the text of a chart by outlines, since no font is installed everywhere. */
-import { withoutControls } from '../../harness/base/util/text.ts';
+import { withoutControls } from '../../harness/base/util/escape.ts';
 import { partsFromLeft } from './direction.ts';
 import { type Face, facesFor, readFont, type Weight, weights } from './font.ts';
 

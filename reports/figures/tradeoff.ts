@@ -2,7 +2,7 @@
 import { basename, extname } from 'node:path';
 import type { Estimate } from '../../harness/base/stats/intervals.ts';
 import { FlatlineError } from '../../harness/base/util/errors.ts';
-import { didYouMean } from '../../harness/base/util/text.ts';
+import { didYouMean } from '../../harness/base/util/suggest.ts';
 import { budgetOf } from '../../harness/judge/scoring/budget.ts';
 import { statisticOf, tradeoffData } from '../charts/tradeoff/data.ts';
 import { RATE_TITLE } from '../charts/tradeoff/index.ts';

@@ -1,5 +1,5 @@
 /** Writes HTML. Texts are escaped, so only templates can add tags. */
-import { escapeHtml } from '../../harness/base/util/text.ts';
+import { escapeHtml } from '../../harness/base/util/escape.ts';
 
 export class Html {
   readonly text: string;

@@ -1,13 +1,14 @@
 /** `flatline tune --system`: keep the settings of a real system, or change them? */
 
 import type { Ms } from '../../harness/base/model.ts';
+import { shellQuoted } from '../../harness/base/util/escape.ts';
 import {
   formatDuration,
   formatDurationInWords,
   formatMeasuredSeconds,
 } from '../../harness/base/util/format-time.ts';
 import { commandLine } from '../../harness/base/util/host.ts';
-import { formatList, nounForCount, shellQuoted } from '../../harness/base/util/text.ts';
+import { formatList, nounForCount } from '../../harness/base/util/text.ts';
 import { round } from '../../harness/base/util/units.ts';
 import { defaultsOf, type System } from '../../harness/catalogue/systems/model/define.ts';
 import { writeSystem } from '../../harness/catalogue/systems/model/parse-spec.ts';

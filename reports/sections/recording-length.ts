@@ -1,9 +1,10 @@
 /** What `flatline tune` says if a recording is too short to decide: how long it must be, and how to get there. */
 import type { Ms } from '../../harness/base/model.ts';
 import { EXIT } from '../../harness/base/util/errors.ts';
+import { shellQuoted } from '../../harness/base/util/escape.ts';
 import { formatDurationExact, formatDurationInWords } from '../../harness/base/util/format-time.ts';
 import { commandLine, OPEN_PORT } from '../../harness/base/util/host.ts';
-import { pluralize, shellQuoted } from '../../harness/base/util/text.ts';
+import { pluralize } from '../../harness/base/util/text.ts';
 import { DAY } from '../../harness/base/util/units.ts';
 import type { AnswerResult } from '../../harness/judge/tuning/result.ts';
 import { type Block, type Fact, text } from '../model.ts';

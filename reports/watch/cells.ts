@@ -1,6 +1,6 @@
 /** Text that fills a number of columns on a terminal: some characters take two of them, others none. */
 import stringWidth from 'string-width';
-import { withoutControls } from '../../harness/base/util/text.ts';
+import { withoutControls } from '../../harness/base/util/escape.ts';
 
 const graphemes = new Intl.Segmenter('en', { granularity: 'grapheme' });
 

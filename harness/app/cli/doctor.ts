@@ -1,8 +1,8 @@
 import { Command } from '@commander-js/extra-typings';
 import { EXIT, FlatlineError } from '../../base/util/errors.ts';
+import { printable } from '../../base/util/escape.ts';
 import { formatRoundedMilliseconds } from '../../base/util/format-time.ts';
 import { machine, version } from '../../base/util/host.ts';
-import { printable } from '../../base/util/text.ts';
 import type { Examination, Spread } from '../../run/cluster/live/self-test.ts';
 import type { Toxiproxies } from '../../run/cluster/live/toxiproxy/install.ts';
 import { type CheckedItem, checklist } from './checklist.ts';

@@ -1,8 +1,9 @@
 /** What `flatline explain` says about a real system. */
 import { detectors } from '../../../detectors/index.ts';
+import { shellQuoted } from '../../base/util/escape.ts';
 import { formatDuration, formatDurationExact } from '../../base/util/format-time.ts';
 import { OPEN_PORT } from '../../base/util/host.ts';
-import { shellQuoted, wrapText } from '../../base/util/text.ts';
+import { wrapText } from '../../base/util/text.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 import { defaultsOf, type System, type Values } from '../../catalogue/systems/model/define.ts';
 import { findSystem } from '../../catalogue/systems/model/load.ts';

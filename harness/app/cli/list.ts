@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { Argument, Command } from '@commander-js/extra-typings';
-import { printable } from '../../base/util/text.ts';
+import { printable } from '../../base/util/escape.ts';
 import type { Kind } from './catalogue.ts';
 import type { Terminal } from './terminal.ts';
 

@@ -7,9 +7,10 @@ import type { Report } from '../../../reports/model.ts';
 import { runReport } from '../../../reports/sections/run.ts';
 import type { Shard } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
+import { oneLine } from '../../base/util/escape.ts';
 import { appendText, sizeOf } from '../../base/util/files.ts';
 import { commandLine } from '../../base/util/host.ts';
-import { MOST_PROBLEMS, moreThanShown, oneLine, someOf } from '../../base/util/text.ts';
+import { MOST_PROBLEMS, moreThanShown, someOf } from '../../base/util/text.ts';
 import {
   type Baseline,
   baselineFile,

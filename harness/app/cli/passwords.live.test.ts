@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { test as property } from '@fast-check/vitest';
 import { expect, onTestFinished, test } from 'vitest';
-import { shellQuoted } from '../../base/util/text.ts';
+import { shellQuoted } from '../../base/util/escape.ts';
 import { flatline } from '../../dev/testing/cli.ts';
 import { leakedParts, passwords } from '../../dev/testing/passwords.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';

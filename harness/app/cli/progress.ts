@@ -11,8 +11,9 @@ import {
 } from '../../base/model.ts';
 import { type Progress, silent, type TrialName, trialNameOf } from '../../base/progress.ts';
 import { sum } from '../../base/stats/arrays.ts';
+import { oneLine } from '../../base/util/escape.ts';
 import { formatDuration, formatDurationInWords } from '../../base/util/format-time.ts';
-import { oneLine, pluralize, wrapText } from '../../base/util/text.ts';
+import { pluralize, wrapText } from '../../base/util/text.ts';
 import type { TracedRun } from '../../trace/trace.ts';
 import { eventProgress } from '../api/progress.ts';
 import type { Selected } from '../config/select.ts';

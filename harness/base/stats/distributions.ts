@@ -4,9 +4,9 @@
  */
 
 import * as z from 'zod';
-import { parseAssignments } from '../util/assignments.ts';
+import { parseAssignments, readSettings } from '../util/assignments.ts';
 import { formatDurationExact } from '../util/format-time.ts';
-import { didYouMean, readSettings } from '../util/text.ts';
+import { didYouMean } from '../util/suggest.ts';
 import { expectedNot, parseDuration } from '../util/units.ts';
 import { partitionPoint, upperBound } from './arrays.ts';
 import { deviationsOfPhi, logUpperTail, phiOfDeviations } from './normal.ts';

@@ -1,4 +1,5 @@
 /** The one parser of `name=value,name=value`. */
+import { didYouMean } from './suggest.ts';
 
 export interface Assignment {
   readonly name: string;
@@ -21,4 +22,26 @@ export function parseAssignments(list: string | readonly string[]): Assignment[]
     seen.add(name);
     return { name, value, text, isRepeated };
   });
+}
+
+/**
+ * Reads `a=1,b=2,flag`. The value of a flag is an empty text.
+ * @param known all valid names; a trailing `?` marks optional ones
+ * @param what the subject of error messages
+ * @throws RangeError without a place, which only the caller knows
+ */
+export function readSettings(text: string, known: readonly string[], what: string): Map<string, string> {
+  const names = known.map((name) => name.replace('?', ''));
+  const settings = new Map<string, string>();
+  for (const { name, value = '', isRepeated } of text === '' ? [] : parseAssignments(text)) {
+    if (!names.includes(name)) {
+      const takes = names.length > 0 ? `it takes ${names.join(', ')}` : 'it takes nothing';
+      throw new RangeError(`${what} has no "${name}"${didYouMean(name, names) || `; ${takes}`}`);
+    }
+    if (isRepeated) throw new RangeError(`${what}: ${name} is set twice`);
+    settings.set(name, value.trim());
+  }
+  const missing = known.filter((name) => !name.endsWith('?') && !settings.has(name));
+  if (missing.length > 0) throw new RangeError(`${what} lacks ${missing.join(' and ')}`);
+  return settings;
 }

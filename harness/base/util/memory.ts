@@ -6,8 +6,8 @@ import { totalmem } from 'node:os';
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { DO_LESS, FlatlineError } from './errors.ts';
+import { shellQuoted } from './escape.ts';
 import { commandLine } from './host.ts';
-import { shellQuoted } from './text.ts';
 
 /** What is left must be enough to end in order. */
 const FULL = 0.8;

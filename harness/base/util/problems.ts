@@ -1,7 +1,7 @@
 /** Problems in scenarios, configurations and detector settings: turns schema errors into messages for people. */
 import * as z from 'zod';
 import type { ErrorDetails } from './errors.ts';
-import { didYouMean, nearest } from './text.ts';
+import { didYouMean, nearest } from './suggest.ts';
 
 export interface Problem {
   /** The place of the value. */

@@ -14,8 +14,9 @@ import {
   type YAMLMap,
 } from 'yaml';
 import { type ErrorCode, FlatlineError } from './errors.ts';
+import { oneLine, printable } from './escape.ts';
 import { type Problem, pathName } from './problems.ts';
-import { MOST_PROBLEMS, moreThanShown, oneLine, printable } from './text.ts';
+import { MOST_PROBLEMS, moreThanShown } from './text.ts';
 
 export interface Source {
   /** Its path, as shown to the user. */

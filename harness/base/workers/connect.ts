@@ -2,7 +2,7 @@
 import { isIP } from 'node:net';
 import { Redis } from 'ioredis';
 import { FlatlineError, messageOf } from '../util/errors.ts';
-import { printable } from '../util/text.ts';
+import { printable } from '../util/escape.ts';
 import type { QueueAddress } from './address.ts';
 import { clusterOptions, type ServerOptions, sendsElsewhere } from './redis-cluster.ts';
 import { askServer, isTooOld, OLDEST_REDIS } from './server-info.ts';

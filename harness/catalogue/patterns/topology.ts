@@ -1,7 +1,8 @@
 /** Who sends to whom, and what the names in a scenario mean. */
 import type { Link, NodeId, ScenarioBody } from '../../base/model.ts';
 import type { Problem } from '../../base/util/problems.ts';
-import { didYouMean, someOf } from '../../base/util/text.ts';
+import { didYouMean } from '../../base/util/suggest.ts';
+import { someOf } from '../../base/util/text.ts';
 
 export interface Topology {
   readonly nodes: readonly NodeId[];

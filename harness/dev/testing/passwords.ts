@@ -1,6 +1,6 @@
 /** Generated passwords, and the places where people write them. */
 import { fc } from '@fast-check/vitest';
-import { shellQuoted } from '../../base/util/text.ts';
+import { shellQuoted } from '../../base/util/escape.ts';
 
 const PUNCTUATION = [...'!"#$%&\'()*+,-./:;<=>?@[\\]^_`{|}~ €é😀', '%40', '%zz', '://', '@@', '$$'];
 const PART = /Zq[a-f]\d{3}Jx/g;

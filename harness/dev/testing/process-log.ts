@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { shellQuoted } from '../../base/util/text.ts';
+import { shellQuoted } from '../../base/util/escape.ts';
 import { toxiproxyBinary } from './cli.ts';
 import { temporaryFolder } from './projects.ts';
 

@@ -1,7 +1,7 @@
 /** Parses detectors as users write them, such as `phi:threshold=8`. */
 import { parseAssignments } from '../../base/util/assignments.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { shellQuoted } from '../../base/util/text.ts';
+import { shellQuoted } from '../../base/util/escape.ts';
 import { type CandidateSpec, SYSTEM } from './lineups.ts';
 
 export const FLAG = 'flag --detector';

@@ -4,7 +4,7 @@ import type { Candidate, Ms, PatternUse } from '../../base/model.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import { importNamed } from '../../base/util/modules.ts';
 import { explain, type Problem } from '../../base/util/problems.ts';
-import { didYouMean } from '../../base/util/text.ts';
+import { didYouMean } from '../../base/util/suggest.ts';
 import { patternAllowance } from '../../catalogue/patterns/allowance.ts';
 import { isPattern, type Pattern, type PatternCluster } from '../../catalogue/patterns/define.ts';
 import { patterns } from '../../catalogue/patterns/index.ts';

@@ -4,7 +4,7 @@ import type { Incident, IncidentCause } from '../../base/result.ts';
 import { partitionPoint } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { version } from '../../base/util/host.ts';
-import { didYouMean } from '../../base/util/text.ts';
+import { didYouMean } from '../../base/util/suggest.ts';
 import type { DamagedFile } from '../../trace/damage.ts';
 import type { Span } from '../../trace/timeline.ts';
 import type { About, TracedRun } from '../../trace/trace.ts';

@@ -2,7 +2,7 @@
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { shellQuoted } from '../../base/util/text.ts';
+import { shellQuoted } from '../../base/util/escape.ts';
 import { SIGNATURE } from '../../trace/format.ts';
 import { TRIES_FILE } from '../../trace/outage/format.ts';
 

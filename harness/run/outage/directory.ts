@@ -2,8 +2,8 @@
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { FlatlineError, writeFailed } from '../../base/util/errors.ts';
+import { shellQuoted } from '../../base/util/escape.ts';
 import { makeFolder } from '../../base/util/files.ts';
-import { shellQuoted } from '../../base/util/text.ts';
 import { TRIES_FILE, WRITES_JOURNAL } from '../../trace/outage/format.ts';
 import { lockDirectory } from './directory-lock.ts';
 

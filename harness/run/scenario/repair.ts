@@ -1,7 +1,7 @@
 /** Makes a scenario with errors readable, so that all other errors are found in the same pass. It never runs. */
 import type * as z from 'zod';
 import type { Path } from '../../base/util/problems.ts';
-import { nearest } from '../../base/util/text.ts';
+import { nearest } from '../../base/util/suggest.ts';
 
 /** Stands where a fault cannot be read, so that the others keep their place. */
 const READABLE_FAULT = { fault: 'loss', rate: '1%' };

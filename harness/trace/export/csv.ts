@@ -2,7 +2,7 @@ import { createWriteStream } from 'node:fs';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { stringify } from 'csv-stringify/sync';
-import { toCell } from '../../base/util/text.ts';
+import { toCell } from '../../base/util/escape.ts';
 import { observationsIn, type Trace } from '../trace.ts';
 import { type ExportFormat, hasRestarts, rowsOf, trialNumber } from './define.ts';
 

@@ -5,7 +5,7 @@ import { dirname, join, resolve } from 'node:path';
 import { type Link, linkName } from '../../base/model.ts';
 import { FlatlineError, writeFailed } from '../../base/util/errors.ts';
 import { makeFolder } from '../../base/util/files.ts';
-import { didYouMean } from '../../base/util/text.ts';
+import { didYouMean } from '../../base/util/suggest.ts';
 import { observationsIn, type Trace } from '../trace.ts';
 import { isRecorded } from '../trial.ts';
 import csv from './csv.ts';

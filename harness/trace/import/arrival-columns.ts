@@ -2,7 +2,7 @@
 import { SECRET_NAME } from '../../base/secrets/find.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { didYouMean } from '../../base/util/text.ts';
+import { didYouMean } from '../../base/util/suggest.ts';
 import { EMPTY, numberIn, statusWordIn } from './cell-values.ts';
 import { plainName, topicOf } from './column-names.ts';
 import type { TimeUnit } from './lines.ts';

@@ -5,7 +5,8 @@
 import type { Ms } from '../../base/model.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { fromCell, someOf } from '../../base/util/text.ts';
+import { fromCell } from '../../base/util/escape.ts';
+import { someOf } from '../../base/util/text.ts';
 import { type ArrivalColumns, isTime } from './arrival-columns.ts';
 import { Attempts, NO_SEQ } from './attempts.ts';
 import { EMPTY, mentionsFailure } from './cell-values.ts';

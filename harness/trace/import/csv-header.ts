@@ -1,6 +1,6 @@
 /** Finds the header of a table, however a spreadsheet saved it: below a title, in other letters, with any separator. */
 import { FlatlineError } from '../../base/util/errors.ts';
-import { didYouMean, nearest } from '../../base/util/text.ts';
+import { didYouMean, nearest } from '../../base/util/suggest.ts';
 import { arrivalsIn, isSeqName, withoutUnit } from './arrival-columns.ts';
 import { plainName } from './column-names.ts';
 import type { ImportJob } from './define.ts';

@@ -3,7 +3,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { CsvError, parse } from 'csv-parse';
 import type { Ms } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { fromCell } from '../../base/util/text.ts';
+import { fromCell } from '../../base/util/escape.ts';
 import { arrivalsIn, withoutUnit } from './arrival-columns.ts';
 import { ArrivalReader, TOTAL } from './arrival-table.ts';
 import { mentionsFailure } from './cell-values.ts';

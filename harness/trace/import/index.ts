@@ -218,4 +218,4 @@ function asWriteError(error: unknown, out: string): unknown {
   return writeFailed('cannot write the trace', error, out, 'choose another path with --out');
 }
 
-import { oneLine } from '../../base/util/text.ts';
+import { oneLine } from '../../base/util/escape.ts';

@@ -1,5 +1,5 @@
 import { FlatlineError } from '../../base/util/errors.ts';
-import { didYouMean } from '../../base/util/text.ts';
+import { didYouMean } from '../../base/util/suggest.ts';
 import type { ImportFormat, ImportJob } from './define.ts';
 import { eachLine } from './lines.ts';
 import { DEFAULT_PEER, SHIFTED_CLOCK } from './rows.ts';

@@ -1,7 +1,7 @@
 /** What flatline asks Prometheus, and which series it means. */
 import type { Ms } from '../../../base/model.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
-import { shellQuoted } from '../../../base/util/text.ts';
+import { shellQuoted } from '../../../base/util/escape.ts';
 import type { SystemMetrics } from '../../../catalogue/systems/model/define.ts';
 import type { Series } from '../../../judge/tuning/prometheus/counters.ts';
 

@@ -1,7 +1,7 @@
 import { basename, resolve } from 'node:path';
 import { Command, Option } from '@commander-js/extra-typings';
 import { FlatlineError } from '../../../base/util/errors.ts';
-import { oneLine, printable } from '../../../base/util/text.ts';
+import { oneLine, printable } from '../../../base/util/escape.ts';
 import { damageNotes } from '../../../trace/damage.ts';
 import { anonymous } from '../../../trace/export/anonymous.ts';
 import {

@@ -3,12 +3,12 @@ import { InvalidArgumentError } from '@commander-js/extra-typings';
 import type { Ms } from '../../../base/model.ts';
 import { parseDistribution } from '../../../base/stats/distributions.ts';
 import { EXIT, type Exit, FlatlineError, messageOf } from '../../../base/util/errors.ts';
+import { printable } from '../../../base/util/escape.ts';
 import {
   formatDuration,
   formatDurationExact,
   formatDurationWithDays,
 } from '../../../base/util/format-time.ts';
-import { printable } from '../../../base/util/text.ts';
 import { formatNines, formatPercent, parsePercent, round } from '../../../base/util/units.ts';
 import {
   type Analysis,

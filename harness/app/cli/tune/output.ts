@@ -8,7 +8,7 @@ import type { Reading } from '../../../base/unread.ts';
 import { EXIT, type Exit, FlatlineError } from '../../../base/util/errors.ts';
 import { writeFiles } from '../../../base/util/files.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
-import { readableJson } from '../../../base/util/text.ts';
+import { readableJson } from '../../../base/util/readable-json.ts';
 import type { Decision, HistoryResult } from '../../../judge/tuning/result.ts';
 import type { Regions } from '../../../trace/generate/regions/regions.ts';
 import type { TuneOptions } from '../../api/tune.ts';

@@ -2,7 +2,7 @@
 import { setPriority } from 'node:os';
 import { execa } from 'execa';
 import type { NodeId } from '../../../base/model.ts';
-import { shellQuoted } from '../../../base/util/text.ts';
+import { shellQuoted } from '../../../base/util/escape.ts';
 
 /** Below everything else on this machine. */
 const LOWEST = 19;

@@ -3,7 +3,7 @@
 import { Command, Option } from '@commander-js/extra-typings';
 import { settingsBasis } from '../../../../reports/sections/settings-file.ts';
 import { eventLine, stillSuspected } from '../../../../reports/watch/words.ts';
-import { oneLine } from '../../../base/util/text.ts';
+import { oneLine } from '../../../base/util/escape.ts';
 import { DAY } from '../../../base/util/units.ts';
 import { settingsNotices } from '../../../catalogue/systems/settings/notices.ts';
 import { deleteOldEvents, eventAsJson } from '../../../judge/watch/events.ts';

@@ -1,7 +1,7 @@
 /** `flatline run --watch`: live trials in the view of `flatline watch`. What a run prints waits until the view is closed. */
 import type { PeerState } from '../../../../reports/watch/snapshot.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
-import { shellQuoted } from '../../../base/util/text.ts';
+import { shellQuoted } from '../../../base/util/escape.ts';
 import type { Selected } from '../../config/select.ts';
 import { type ProgressDisplay, showProgress } from '../progress.ts';
 import { Terminal } from '../terminal.ts';

@@ -1,7 +1,7 @@
 /** Some systems write a line about each heartbeat. Their logs are recordings, as long as they go back. */
 import type { Ms } from '../../../base/model.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
-import { shellQuoted } from '../../../base/util/text.ts';
+import { shellQuoted } from '../../../base/util/escape.ts';
 import { HOUR, MINUTE } from '../../../base/util/units.ts';
 import type { ImportFormat } from '../../../trace/import/define.ts';
 import type { Conversion, Rows } from '../../../trace/import/rows.ts';

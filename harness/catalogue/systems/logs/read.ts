@@ -3,7 +3,7 @@ import type { Ms } from '../../../base/model.ts';
 import { sum } from '../../../base/stats/arrays.ts';
 import { accountForLeftovers } from '../../../base/unread.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
-import { shellQuoted } from '../../../base/util/text.ts';
+import { shellQuoted } from '../../../base/util/escape.ts';
 import { withRecords } from '../../../trace/import/json-records.ts';
 import { eachLine, type Fields, type Log } from '../../../trace/import/lines.ts';
 import { LogClock, SLACK } from '../../../trace/import/log-clock.ts';

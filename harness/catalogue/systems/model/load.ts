@@ -4,7 +4,7 @@ import { detectors } from '../../../../detectors/index.ts';
 import { FlatlineError, messageOf } from '../../../base/util/errors.ts';
 import { importModule, importNamed, type UnusableFile } from '../../../base/util/modules.ts';
 import { explain, type Problem, pathName } from '../../../base/util/problems.ts';
-import { didYouMean } from '../../../base/util/text.ts';
+import { didYouMean } from '../../../base/util/suggest.ts';
 import { systems } from '../index.ts';
 import { firstProcesses, sourcesOf } from '../run/shared/processes.ts';
 import { defaultsOf, type FormatName, formatNames, type Model, type System } from './define.ts';

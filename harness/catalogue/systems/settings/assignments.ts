@@ -1,5 +1,5 @@
 /** Where a program binds its variables, in Go, Java, JavaScript, TypeScript, Python and C#. */
-import { escapePattern } from '../../../base/util/text.ts';
+import { escapePattern } from '../../../base/util/escape.ts';
 import { blank, type TextRange } from './entry.ts';
 
 export interface Binding {

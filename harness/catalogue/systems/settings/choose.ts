@@ -1,6 +1,7 @@
 /** Which of several values is meant: those of one container, service, profile or master, or of one part of the file. */
 import { FlatlineError } from '../../../base/util/errors.ts';
-import { didYouMean, shellQuoted } from '../../../base/util/text.ts';
+import { shellQuoted } from '../../../base/util/escape.ts';
+import { didYouMean } from '../../../base/util/suggest.ts';
 import type { System } from '../model/define.ts';
 import type { FoundEntry } from './entries.ts';
 import type { Owner } from './entry.ts';

@@ -1,5 +1,5 @@
 /** The last resort: names of settings anywhere in a text, such as a program, with what is behind each. */
-import { escapePattern } from '../../../base/util/text.ts';
+import { escapePattern } from '../../../base/util/escape.ts';
 import { withoutComments } from './comments.ts';
 import type { Entries, FoundEntry } from './entries.ts';
 import { unquoted } from './entry.ts';

@@ -1,6 +1,6 @@
 /** Files that say nothing about a system: people named the wrong one, and must not read an answer about defaults. */
 import { basename } from 'node:path';
-import { shellQuoted } from '../../../base/util/text.ts';
+import { shellQuoted } from '../../../base/util/escape.ts';
 import type { System } from '../model/define.ts';
 import type { FoundEntry } from './entries.ts';
 import { nameOfSystem, wordsOf } from './match.ts';

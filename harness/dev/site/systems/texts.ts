@@ -2,8 +2,8 @@
 import { toMarkdown } from '../../../../reports/markdown.ts';
 import { answerReport } from '../../../../reports/sections/first-answer.ts';
 import { valueText } from '../../../../reports/sections/options.ts';
+import { escapeMarkdown, shellQuoted } from '../../../base/util/escape.ts';
 import { formatDurationCoarse } from '../../../base/util/format-time.ts';
-import { escapeMarkdown, shellQuoted } from '../../../base/util/text.ts';
 import { tunable } from '../../../catalogue/systems/model/suggested-values.ts';
 import { readProducts } from '../../failovers/data.ts';
 import { DATA, tableOfOne } from '../../failovers/page.ts';

@@ -11,7 +11,8 @@ import type {
   Unit,
 } from '../../../base/model.ts';
 import type { Problem } from '../../../base/util/problems.ts';
-import { didYouMean, formatList, nearest, someOf } from '../../../base/util/text.ts';
+import { didYouMean, nearest } from '../../../base/util/suggest.ts';
+import { formatList, someOf } from '../../../base/util/text.ts';
 import { HOUR, parseDuration, parsePercent, parseRate } from '../../../base/util/units.ts';
 import { metricAliases, metricNamed, thresholdMetrics } from '../metrics.ts';
 

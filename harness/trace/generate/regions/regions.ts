@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { Ms } from '../../../base/model.ts';
 import { type ErrorCode, FlatlineError } from '../../../base/util/errors.ts';
-import { didYouMean } from '../../../base/util/text.ts';
+import { didYouMean } from '../../../base/util/suggest.ts';
 import { AZURE_SOURCE, azureRoundTrips } from './azure.ts';
 import { type RoundTrips, regionId } from './round-trips.ts';
 import { readRoundTrips } from './table.ts';

@@ -1,5 +1,5 @@
 /** Adds a line, or a flag to a command. */
-import { escapePattern } from '../../../../base/util/text.ts';
+import { escapePattern } from '../../../../base/util/escape.ts';
 import type { AddingEdit, Entry } from '../entry.ts';
 import { wordsOf } from '../match.ts';
 import { insertBeside, isToml } from './beside.ts';

@@ -1,0 +1,18 @@
+import { expect, test } from 'vitest';
+import { didYouMean, nearest } from './suggest.ts';
+
+test.each([
+  ['crsh', 'crash'],
+  ['intervall', 'interval'],
+  ['Crash', 'crash'],
+  ['partiton', 'partition'],
+])('suggests for %s: %s', (wrong, right) => {
+  expect(nearest(wrong, ['crash', 'interval', 'partition', 'pause'])).toBe(right);
+});
+
+test('suggests nothing if no name is similar', () => {
+  expect(nearest('zzzz', ['crash', 'pause'])).toBeUndefined();
+  expect(nearest('fi', ['sfd', 'fixed'])).toBe('fixed');
+  expect(didYouMean('zzzz', ['crash'])).toBe('');
+  expect(didYouMean('crsh', ['crash'])).toBe('; did you mean "crash"?');
+});
