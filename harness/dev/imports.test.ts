@@ -1,0 +1,210 @@
+/**
+ * Biome enforces the layers on direct imports (biome.json). These tests plant forbidden imports between real
+ * paths, so that a rule which stops matching after a move fails. They also check the indirect imports, which
+ * Biome cannot see.
+ */
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join, posix } from 'node:path';
+import { execa } from 'execa';
+import { describe, expect, test } from 'vitest';
+import { packageRoot } from '../base/util/host.ts';
+import { temporaryFolder } from './testing/projects.ts';
+import { listImports, readSourceFiles } from './testing/source-files.ts';
+
+/** From top to bottom. A layer imports only the layers below it. */
+const LAYERS = [
+  'scenarios/',
+  'harness/dev/',
+  'harness/app/cli/',
+  'harness/index.ts',
+  'harness/app/api/',
+  'harness/app/config/',
+  'reports/',
+  'harness/run/',
+  'harness/run/scenario/',
+  'harness/run/cluster/',
+  'harness/judge/outage/',
+  'harness/judge/compare/',
+  'harness/judge/explain/',
+  'harness/judge/watch/',
+  'harness/judge/tuning/',
+  'harness/judge/stored/',
+  'harness/judge/scoring/',
+  'harness/judge/candidates/',
+  'harness/catalogue/systems/',
+  'detectors/',
+  'harness/catalogue/patterns/',
+  'harness/catalogue/faults/',
+  'harness/trace/',
+  'harness/base/workers/',
+  'harness/base/',
+  'harness/base/util/',
+];
+
+const CORE = /^harness\/(run\/scenario|run\/cluster|judge\/scoring)\//;
+
+/** Features that `CORE` does not import. */
+const FEATURES = {
+  outage: /\/outage(\/|\.ts)/,
+  prometheus: /\/prometheus(\/|\.ts)/,
+  logs: /\/systems\/logs\/|\/system-log\.ts/,
+  letter: /\/letter(\/|\.ts)/,
+  compare: /\/compare(\/|\.ts)/,
+};
+
+/** A system declares its log messages with these two files, so whatever loads a system reaches them. */
+const LOG_DECLARATIONS = /\/systems\/logs\/(events|lines)\.ts$/;
+
+const imports = new Map(readSourceFiles().map((source) => [source.path, listImports(source)]));
+const paths = [...imports.keys()];
+
+/** Returns the position in `LAYERS` of the innermost layer that contains the file, or -1. */
+function findLayer(path) {
+  const enclosing = LAYERS.filter((layer) => path.startsWith(layer));
+  return LAYERS.indexOf(enclosing.toSorted((a, b) => b.length - a.length)[0]);
+}
+
+/** Keeps the first file of each group. */
+function firstOfEach(files, groupKey) {
+  return [...Map.groupBy(files, groupKey).values()].map(([first]) => first);
+}
+
+/** Imports are relative, so a rule must hold at every depth of its layer. */
+const importers = firstOfEach(paths, (path) => `${findLayer(path)} ${path.split('/').length}`);
+
+/** Lints a temporary project with our biome.json and these files. Returns `path:line` of each violation. */
+async function lint(rule, files) {
+  const project = temporaryFolder();
+  const config = JSON.parse(readFileSync(join(packageRoot(), 'biome.json'), 'utf8'));
+  const withConfig = { ...files, 'biome.json': JSON.stringify({ ...config, vcs: { enabled: false } }) };
+  for (const [path, text] of Object.entries(withConfig)) {
+    mkdirSync(dirname(join(project, path)), { recursive: true });
+    writeFileSync(join(project, path), text);
+  }
+  const { stdout } = await execa('biome', ['lint', '--reporter=github', '--max-diagnostics=none'], {
+    cwd: project,
+    preferLocal: true,
+    localDir: packageRoot(),
+    reject: false,
+  });
+  return [...stdout.matchAll(/^::error title=lint\/\w+\/(\w+),file=([^,]+),line=(\d+)/gm)]
+    .filter(([, name]) => name === rule)
+    .map(
+      ([, , file, line]) => `${file.replaceAll('\\', '/').replace(/^.*\/flatline-test-[^/]+\//, '')}:${line}`,
+    );
+}
+
+/** Plants each `{ from, to }` import, and returns those that Biome accepts. */
+async function findAccepted(planted) {
+  const byImporter = [...Map.groupBy(planted, ({ from }) => from)];
+  const files = byImporter.map(([from, edges]) => {
+    const specifiers = edges.map(({ to }) =>
+      posix.relative(posix.dirname(from), to).replace(/^(?!\.)/, './'),
+    );
+    return [from, specifiers.map((specifier, i) => `import { name${i} } from '${specifier}';\n`).join('')];
+  });
+  const rejected = new Set(await lint('noRestrictedImports', Object.fromEntries(files)));
+  return byImporter.flatMap(([from, edges]) => edges.filter((_, i) => !rejected.has(`${from}:${i + 1}`)));
+}
+
+function pairUp(fromFiles, toFiles) {
+  return fromFiles.flatMap((from) => toFiles.map((to) => ({ from, to })));
+}
+
+test('every source file is in a layer, and every layer has a source file', () => {
+  expect(paths.filter((path) => findLayer(path) < 0)).toEqual([]);
+  expect(LAYERS.filter((_, layer) => !paths.some((path) => findLayer(path) === layer))).toEqual([]);
+});
+
+describe('Biome', () => {
+  test('rejects an import of each higher layer, from each layer', async () => {
+    const upwards = pairUp(importers, importers).filter(({ from, to }) => findLayer(to) < findLayer(from));
+    expect(upwards.length).toBeGreaterThanOrEqual((LAYERS.length * (LAYERS.length - 1)) / 2);
+    expect(await findAccepted(upwards)).toEqual([]);
+  });
+
+  test('accepts an import of the base layer', async () => {
+    const downwards = pairUp(
+      ['harness/judge/scoring/score.ts', 'reports/define.ts'],
+      ['harness/base/model.ts'],
+    );
+    expect(await findAccepted(downwards)).toEqual(downwards);
+  });
+
+  test('rejects an import of each file of a feature, from scenarios, clusters and scoring', async () => {
+    const featureFiles = Object.entries(FEATURES).flatMap(([feature, pattern]) => {
+      const files = paths.filter((path) => pattern.test(path));
+      expect(files, feature).not.toEqual([]);
+      return files;
+    });
+    const core = importers.filter((path) => CORE.test(path));
+    expect(new Set(core.map(findLayer)).size).toBe(3);
+    expect(await findAccepted(pairUp(core, featureFiles))).toEqual([]);
+  });
+
+  test('rejects dynamic imports and type imports too', async () => {
+    const text = "import type { A } from '../run/run.ts';\nawait import('../run/run.ts');\n";
+    const violations = await lint('noRestrictedImports', { 'harness/base/model.ts': text });
+    expect(violations).toEqual(['harness/base/model.ts:1', 'harness/base/model.ts:2']);
+  });
+
+  test('rejects an import cycle, even one of types', async () => {
+    const violations = await lint('noImportCycles', {
+      'reports/a.ts': "import type { B } from './b.ts';\nexport type A = B[];\n",
+      'reports/b.ts': "import type { A } from './a.ts';\nexport type B = A[];\n",
+    });
+    expect(violations.toSorted()).toEqual(['reports/a.ts:1', 'reports/b.ts:1']);
+  });
+
+  test('rejects a barrel file, except for an entry point', async () => {
+    const barrel = "export { a } from './a.ts';\n";
+    const violations = await lint('noBarrelFile', {
+      'harness/trace/index.ts': barrel,
+      'harness/index.ts': barrel,
+    });
+    expect(violations).toEqual(['harness/trace/index.ts:1']);
+  });
+});
+
+/** No file that matches `from` may reach a module that matches `to`, directly or through other files. */
+const INDIRECT_RULES = [
+  // Detectors are pure functions of arrival times, and also run in browsers.
+  { from: /^detectors\//, to: /^node:/, example: 'node:fs' },
+  { from: /^detectors\//, to: /^pure-rand/, example: 'pure-rand' },
+  { from: /^detectors\//, to: /^harness\/trace\// },
+  // A simulation uses no real clock, process or socket.
+  { from: /^harness\/run\/cluster\/simulated\//, to: /^harness\/run\/cluster\/live\// },
+  { from: /^harness\/run\/cluster\/simulated\//, to: /^harness\/run\/cluster\/real\// },
+  { from: /^harness\/run\/cluster\/simulated\//, to: /^harness\/trace\/record\// },
+  { from: /^harness\/run\/cluster\/simulated\//, to: /^execa$/, example: 'execa' },
+  // An old Node.js loads these files, and packages may need a newer one.
+  { from: /^harness\/app\/cli\/pinned-node\//, to: /^(?!node:|harness\/)/, example: 'zod' },
+  // A cluster records what happens, without knowing how it will be scored.
+  { from: /^harness\/run\/cluster\//, to: /^harness\/judge\/scoring\// },
+  ...Object.values(FEATURES).map((feature) => ({ from: CORE, to: feature })),
+];
+
+/** Returns the forbidden modules that a rule's files reach in an import graph. */
+function findViolations({ from, to }, graph) {
+  const reached = new Set(paths.filter((path) => from.test(path)).flatMap((path) => graph.get(path)));
+  for (const module of reached) {
+    for (const next of graph.get(module) ?? []) reached.add(next);
+  }
+  return [...reached].filter((module) => to.test(module) && !LOG_DECLARATIONS.test(module));
+}
+
+describe.each(INDIRECT_RULES)('$from never reaches $to', (rule) => {
+  test('holds', () => {
+    expect(findViolations(rule, imports)).toEqual([]);
+  });
+
+  test('fails on a planted indirect import', () => {
+    const importer = paths.find((path) => rule.from.test(path));
+    const forbidden =
+      rule.example ?? paths.find((path) => rule.to.test(path) && !LOG_DECLARATIONS.test(path));
+    const planted = new Map(imports)
+      .set(importer, ['harness/between.ts'])
+      .set('harness/between.ts', [forbidden]);
+    expect(findViolations(rule, planted)).toContain(forbidden);
+  });
+});
