@@ -2,7 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { validateXML } from 'xmllint-wasm';
-import { type Check, outcomeOf, type Policy, type Result } from '../harness/base/result.ts';
+import { outcomeOf } from '../harness/base/result/outcome.ts';
+import type { Check, Policy, Result } from '../harness/base/result.ts';
 import { rendered } from '../harness/dev/testing/reports.ts';
 import { checked, EVIL, result } from '../harness/dev/testing/results.ts';
 import { checksOf, evidenceOf } from './checks.ts';

@@ -1,4 +1,5 @@
-import { outcomeOf, type Result, type ScenarioResult } from '../harness/base/result.ts';
+import { outcomeOf } from '../harness/base/result/outcome.ts';
+import type { Result, ScenarioResult } from '../harness/base/result.ts';
 import { isSpare } from '../harness/judge/scoring/summary.ts';
 import { checksOf, evidenceText, type ReportedCheck, showTally, showVerdict } from './checks.ts';
 import { defineReporter } from './define.ts';

@@ -1,5 +1,6 @@
 import * as z from 'zod';
-import { outcomeOf, type Result } from '../harness/base/result.ts';
+import { outcomeOf } from '../harness/base/result/outcome.ts';
+import type { Result } from '../harness/base/result.ts';
 import { checksOf, type ReportedCheck, verdictOf } from './checks.ts';
 import { defineReporter } from './define.ts';
 import type { Verdict } from './model.ts';

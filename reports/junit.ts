@@ -1,4 +1,5 @@
-import { outcomeOf, type Result, type ScenarioResult } from '../harness/base/result.ts';
+import { outcomeOf } from '../harness/base/result/outcome.ts';
+import type { Result, ScenarioResult } from '../harness/base/result.ts';
 import { escapeXml } from '../harness/base/util/escape.ts';
 import { isSpare } from '../harness/judge/scoring/summary.ts';
 import { checksOf, evidenceText, type ReportedCheck, showVerdict } from './checks.ts';

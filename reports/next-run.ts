@@ -1,7 +1,8 @@
 /** The run that decides between settings: its command, and how long this machine needs for it. */
 import { detectors } from '../detectors/index.ts';
 import { DEFAULT_SEED, type Ms } from '../harness/base/model.ts';
-import { type Result, type Row, type ScenarioResult, scoredTime } from '../harness/base/result.ts';
+import { scoredTime } from '../harness/base/result/values.ts';
+import type { Result, Row, ScenarioResult } from '../harness/base/result.ts';
 import { sum } from '../harness/base/stats/arrays.ts';
 import { shellQuoted } from '../harness/base/util/escape.ts';
 import { formatDurationRoundedUp } from '../harness/base/util/format-time.ts';

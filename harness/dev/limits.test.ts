@@ -8,8 +8,8 @@ import { MOST_MEMBERS, MOST_PAIRS } from '../catalogue/patterns/define.ts';
 import { MAX_CANDIDATES } from '../judge/candidates/resolve.ts';
 import { MAX_TRIALS } from '../judge/scoring/checks/sample-size.ts';
 import { MOST_STRUCK } from '../run/scenario/fault-events.ts';
-import { MOST_ALL_TO_ALL } from '../run/scenario/load.ts';
 import { LONGEST_TRIAL } from '../run/scenario/plan.ts';
+import { MOST_ALL_TO_ALL } from '../run/scenario/trials.ts';
 
 test('docs/limits.md names the limits that hold', () => {
   const guide = readFileSync(join(packageRoot(), 'docs', 'limits.md'), 'utf8');

@@ -2,14 +2,14 @@ import { createHash } from 'node:crypto';
 import { cpSync, existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { CIRCUMSTANCES, comparable } from '../base/result.ts';
+import { CIRCUMSTANCES, comparable } from '../base/result/reproducible.ts';
 import { packageRoot } from '../base/util/host.ts';
 import { completed, prepared, small, temporaryFolder, write, writeConfig } from '../dev/testing/projects.ts';
 import type { RunManifest } from '../trace/run-folder.ts';
 import { ScenarioTrace, traceFile } from '../trace/run-traces.ts';
 import { TraceWriter } from '../trace/write.ts';
 import { merge } from './merge.ts';
-import type { RunOutcome } from './run.ts';
+import type { RunOutcome } from './request.ts';
 
 const detector = `
 import { defineDetector, z } from '${join(packageRoot(), 'harness', 'index.ts')}';

@@ -19,10 +19,12 @@ import {
 } from '../trace/run-folder.ts';
 import { ScenarioRecorder, ScenarioTrace, traceFile } from '../trace/run-traces.ts';
 import type { RecordedTrial } from '../trace/trace.ts';
+import { resultOf } from './build-result.ts';
 import { inRounds } from './cluster/trials.ts';
+import { detectorFailure, exitOf } from './exit-code.ts';
 import { measureOverhead } from './measure-overhead.ts';
 import { NO_RESULT, partsIn, type RunPart, recordedIn } from './recover.ts';
-import { detectorFailure, exitOf, type RunOutcome, resultOf } from './run.ts';
+import type { RunOutcome } from './request.ts';
 import { formatIntervals } from './scenario/interval-option.ts';
 
 interface MergeRequest {

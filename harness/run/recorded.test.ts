@@ -5,7 +5,8 @@ import { reporters } from '../../reports/index.ts';
 import { runReport } from '../../reports/sections/run.ts';
 import { listAsText } from '../app/cli/run-list.ts';
 import { silent } from '../base/progress.ts';
-import { comparable, type ScenarioResult } from '../base/result.ts';
+import { comparable } from '../base/result/reproducible.ts';
+import type { ScenarioResult } from '../base/result.ts';
 import { flatline } from '../dev/testing/cli.ts';
 import {
   completed,
@@ -18,8 +19,10 @@ import {
 import { observationOf, smallTrace, steady, traceOf, writeTrace } from '../dev/testing/traces.ts';
 import { parseDetector } from '../judge/candidates/parse.ts';
 import { computeCurves } from '../judge/tuning/curves.ts';
+import { exitOf } from './exit-code.ts';
 import { merge } from './merge.ts';
-import { exitOf, type RunOutcome, runPlanned } from './run.ts';
+import type { RunOutcome } from './request.ts';
+import { runPlanned } from './run.ts';
 
 const FAST = 'fixed timeout=500ms';
 const SLOW = 'fixed timeout=2s';

@@ -1,7 +1,7 @@
 import { existsSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { comparable } from '../base/result.ts';
+import { comparable } from '../base/result/reproducible.ts';
 import { completed, prepared, small, temporaryFolder, write, writeConfig } from '../dev/testing/projects.ts';
 import { finishRun, type RunFolder, SCORES } from '../trace/run-folder.ts';
 import { traceFile } from '../trace/run-traces.ts';

@@ -22,7 +22,7 @@ import {
   type ScenarioManifest,
 } from '../trace/run-folder.ts';
 import { isTraced, ScenarioTrace, traceFile } from '../trace/run-traces.ts';
-import { resultOf } from './run.ts';
+import { resultOf } from './build-result.ts';
 
 /** Why a run without a result is incomplete. */
 export const NO_RESULT = 'the run was killed or is still running; only the trials recorded so far are scored';

@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { flatline } from '../../dev/testing/cli.ts';
 import { LIVE } from '../../run/cluster/cluster.ts';
+import { describeScenario } from '../../run/scenario/describe.ts';
 import { suites } from '../../run/scenario/find.ts';
-import { describeScenario } from '../../run/scenario/load.ts';
 import { catalogue } from './catalogue.ts';
 
 test('marks the faults that need --simulate or --system', async () => {

@@ -2,7 +2,8 @@
 import { readdirSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { comparable, type Result } from '../../base/result.ts';
+import { comparable } from '../../base/result/reproducible.ts';
+import type { Result } from '../../base/result.ts';
 import { flatline, latestRun, resultIn, spawnFlatline } from '../../dev/testing/cli.ts';
 import { small, temporaryFolder, write, writeConfig } from '../../dev/testing/projects.ts';
 import { findRedis, PASSWORD, printed, withRedis } from '../../dev/testing/redis.ts';

@@ -20,7 +20,7 @@ import {
   withBaseline,
 } from '../../judge/compare/baseline.ts';
 import { type Side, sideOf } from '../../judge/compare/result.ts';
-import type { RunOutcome } from '../../run/run.ts';
+import type { RunOutcome } from '../../run/request.ts';
 import { DEFAULT_KEEP, finishRun, type Keep, type RunFolder, removeOldRuns } from '../../trace/run-folder.ts';
 import { type SavedReports, saveReports } from '../api/reports.ts';
 import type { Config } from '../config/config.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { parse } from 'csv-parse/sync';
 import { describe, expect, test } from 'vitest';
 import type { MeasuredOverhead } from '../../base/measured.ts';
-import { comparable } from '../../base/result.ts';
+import { comparable } from '../../base/result/reproducible.ts';
 import { flatline, resultIn, spawnFlatline } from '../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 

@@ -1,7 +1,8 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { comparable, type Result } from '../../base/result.ts';
+import { comparable } from '../../base/result/reproducible.ts';
+import type { Result } from '../../base/result.ts';
 import { flatline, spawnFlatline } from '../../dev/testing/cli.ts';
 import { small, temporaryFolder, write, writeConfig } from '../../dev/testing/projects.ts';
 import { names, pattern, shard } from './options.ts';

@@ -10,6 +10,7 @@ import { someOf } from '../../base/util/text.ts';
 import { wantedSystems } from '../../judge/candidates/products.ts';
 import { parseDetectors } from '../../judge/candidates/resolve.ts';
 import type { SharedThresholds } from '../../judge/scoring/checks/checks.ts';
+import { scenarioInterval } from '../../run/scenario/describe.ts';
 import {
   findScenario,
   findSuite,
@@ -18,12 +19,8 @@ import {
   saysHow,
   scenarioName,
 } from '../../run/scenario/find.ts';
-import {
-  type Overrides,
-  type ProjectContext,
-  scenarioInterval,
-  scenarioTitle,
-} from '../../run/scenario/load.ts';
+import { scenarioTitle } from '../../run/scenario/identity.ts';
+import type { Overrides, ProjectContext } from '../../run/scenario/overrides.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
 import { findTraces } from '../../trace/find.ts';
 import type { Config, ProjectBody } from './config.ts';

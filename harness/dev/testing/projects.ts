@@ -10,8 +10,9 @@ import { shardOf } from '../../app/config/shards.ts';
 import type { PlannedScenario, Shard } from '../../base/model.ts';
 import { silent } from '../../base/progress.ts';
 import { writeFiles } from '../../base/util/files.ts';
-import { type RunOutcome, runPlanned } from '../../run/run.ts';
-import type { Overrides } from '../../run/scenario/load.ts';
+import type { RunOutcome } from '../../run/request.ts';
+import { runPlanned } from '../../run/run.ts';
+import type { Overrides } from '../../run/scenario/overrides.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
 
 /** Two senders for six seconds, four of them scored, with a crash and some loss. */

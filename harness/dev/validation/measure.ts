@@ -33,7 +33,7 @@ import { trySettings } from '../../judge/tuning/task.ts';
 import { SIMULATED } from '../../run/cluster/cluster.ts';
 import { runSimulatedTrials } from '../../run/cluster/simulated/run-trials.ts';
 import { SIMULATOR } from '../../run/cluster/simulated/trial.ts';
-import { trialCount } from '../../run/scenario/load.ts';
+import { trialCount } from '../../run/scenario/adapt.ts';
 import { planTrials } from '../../run/scenario/plan.ts';
 import { type ScenarioInput, scenarioSchema } from '../../run/scenario/schema.ts';
 import { readModel } from '../../trace/generate/flags.ts';

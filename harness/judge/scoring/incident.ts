@@ -1,13 +1,8 @@
 /** One silence of a peer: what each heartbeat before it allowed, what came, and why. Uses nothing but what an observer heard and what is known of its surroundings. */
 import type { Detector } from '../../base/detector.ts';
 import type { Ms } from '../../base/model.ts';
-import {
-  finite,
-  type Incident,
-  type IncidentCause,
-  type IncidentHeartbeat,
-  type Met,
-} from '../../base/result.ts';
+import { finite } from '../../base/result/values.ts';
+import type { Incident, IncidentCause, IncidentHeartbeat, Met } from '../../base/result.ts';
 import { lowerBound } from '../../base/stats/arrays.ts';
 import { wholeMicroseconds } from '../../base/util/units.ts';
 import type { Span } from '../../trace/timeline.ts';

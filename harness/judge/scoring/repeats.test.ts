@@ -3,7 +3,7 @@ import { runReport } from '../../../reports/sections/run.ts';
 import type { ScenarioResult } from '../../base/result.ts';
 import { rendered } from '../../dev/testing/reports.ts';
 import { result } from '../../dev/testing/results.ts';
-import { exitOf } from '../../run/run.ts';
+import { exitOf } from '../../run/exit-code.ts';
 import { findingsOf } from './findings.ts';
 import { groupsOf } from './summary.ts';
 

@@ -1,6 +1,7 @@
 /** The row of a candidate in a result. */
 import type { Ms } from '../../base/model.ts';
-import { type Figures, NOTHING, type Row } from '../../base/result.ts';
+import { NOTHING } from '../../base/result/values.ts';
+import type { Figures, Row } from '../../base/result.ts';
 import { type Frequencies, FrequencyTally } from '../../base/stats/frequencies.ts';
 import type { Estimate } from '../../base/stats/intervals.ts';
 import type { IncidenceStep, TimesByOutcome } from '../../base/stats/survival.ts';

@@ -4,8 +4,9 @@ import { expect, test } from 'vitest';
 import { leastTimeOf, nodeCrashedBy } from '../../base/effects.ts';
 import { type Ms, type PlannedScenario, plansOf } from '../../base/model.ts';
 import { SIMULATED } from '../cluster/cluster.ts';
+import { scenarioInterval } from './describe.ts';
 import { builtInScenarios } from './find.ts';
-import { loadScenario, scenarioInterval } from './load.ts';
+import { loadScenario } from './load.ts';
 
 /** Its patterns set their own intervals. */
 const REFUSED = 'equal-traffic';

@@ -2,7 +2,8 @@ import { expect, test } from 'vitest';
 import { run } from '../../app/api/run.ts';
 import { strikesLinks } from '../../base/effects.ts';
 import { LIVE, SIMULATED } from '../cluster/cluster.ts';
-import { loadScenario, type Overrides } from './load.ts';
+import { loadScenario } from './load.ts';
+import type { Overrides } from './overrides.ts';
 
 const STAR = {
   description: 'calm',

@@ -2,7 +2,8 @@ import { expect, test } from 'vitest';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { head, said, scenario } from '../../dev/testing/scenarios.ts';
 import { SIMULATED } from '../cluster/cluster.ts';
-import { loadScenario, trialCount } from './load.ts';
+import { trialCount } from './adapt.ts';
+import { loadScenario } from './load.ts';
 import { type ScenarioInput, scenarioSchema } from './schema.ts';
 
 const tenSeconds = {

@@ -3,7 +3,8 @@
  * scenarios, so stored results give the same. docs/evidence/pooled-rates.md measures its coverage.
  */
 
-import { type Figures, finite, NOTHING } from '../../../base/result.ts';
+import { finite, NOTHING } from '../../../base/result/values.ts';
+import type { Figures } from '../../../base/result.ts';
 import { greatest, sum } from '../../../base/stats/arrays.ts';
 import type { Estimate } from '../../../base/stats/intervals.ts';
 import { hourlyRate } from '../../../base/stats/mistakes.ts';

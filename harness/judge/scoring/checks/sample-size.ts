@@ -19,7 +19,7 @@ import {
   type Threshold,
   type TrialPlan,
 } from '../../../base/model.ts';
-import { scoredTime } from '../../../base/result.ts';
+import { scoredTime } from '../../../base/result/values.ts';
 import { greatest, lastStartedIndex, sumBy } from '../../../base/stats/arrays.ts';
 import { formatDurationAbbreviated } from '../../../base/util/format-time.ts';
 import { round } from '../../../base/util/units.ts';

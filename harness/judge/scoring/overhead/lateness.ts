@@ -1,5 +1,5 @@
 import type { Ms } from '../../../base/model.ts';
-import { NOTHING } from '../../../base/result.ts';
+import { NOTHING } from '../../../base/result/values.ts';
 import type { Estimate } from '../../../base/stats/intervals.ts';
 
 export interface LatenessParts {

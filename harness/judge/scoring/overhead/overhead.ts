@@ -1,7 +1,8 @@
 /** Metrics of a whole scenario: network load, processor time, memory, and how punctual the harness was. */
 import { nodeCrashedBy } from '../../../base/effects.ts';
 import type { Ms, NodeId } from '../../../base/model.ts';
-import { type MetricInfo, NOTHING } from '../../../base/result.ts';
+import { NOTHING } from '../../../base/result/values.ts';
+import type { MetricInfo } from '../../../base/result.ts';
 import type { Estimate } from '../../../base/stats/intervals.ts';
 import { Tallies } from '../../../base/stats/tally.ts';
 import { lookups } from '../../../trace/lookups.ts';

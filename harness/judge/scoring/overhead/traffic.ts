@@ -1,6 +1,7 @@
 /** The one definition of traffic: what nodes sent, divided by the time for which the sending nodes were up. */
 
-import { NOTHING, type Traffic } from '../../../base/result.ts';
+import { NOTHING } from '../../../base/result/values.ts';
+import type { Traffic } from '../../../base/result.ts';
 import { sum } from '../../../base/stats/arrays.ts';
 import type { Estimate } from '../../../base/stats/intervals.ts';
 import { Tallies } from '../../../base/stats/tally.ts';

@@ -1,0 +1,33 @@
+/** Decides whether checks and scenarios pass, given the run's policy on inconclusive checks. */
+import type { Check, Policy, Result, ScenarioResult } from '../result.ts';
+
+/** The effect of a check on the run as a whole. */
+type Outcome = 'passed' | 'warned' | 'failed' | 'invalid';
+
+/**
+ * Returns the effect of a check on the run. A check of level `warn` never fails the run, and the run's
+ * `inconclusive` policy decides whether an inconclusive check does.
+ */
+export function outcomeOf(
+  { verdict, level }: Pick<Check, 'verdict' | 'level'>,
+  { inconclusive, shard }: { readonly inconclusive: Policy; readonly shard?: unknown },
+): Outcome {
+  if (verdict === 'pass') return 'passed';
+  if (verdict === 'invalid') return 'invalid';
+  if (level === 'warn') return 'warned';
+  if (verdict === 'fail') return 'failed';
+  // A shard has only part of the observed time, so an inconclusive check can fail only the merged run.
+  const policy = shard && inconclusive === 'fail' ? 'warn' : inconclusive;
+  return ({ pass: 'passed', warn: 'warned', fail: 'failed' } as const)[policy];
+}
+
+/** Returns the scenarios that are invalid or incomplete, failed a check, or had a detector that threw. */
+export function notPassed(result: Result): ScenarioResult[] {
+  return result.scenarios.filter(
+    ({ invalid: reasons, state, checks, rows }) =>
+      reasons.length > 0 ||
+      state !== 'complete' ||
+      checks.some((check) => ['failed', 'invalid'].includes(outcomeOf(check, result))) ||
+      rows.some(({ error }) => error !== undefined),
+  );
+}

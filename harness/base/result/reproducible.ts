@@ -1,0 +1,20 @@
+/** Separates the reproducible part of a result from the fields that describe a particular execution. */
+import type { Result } from '../result.ts';
+
+/** The keys of a result that record when, where and how the run was executed, and so differ between runs. */
+export const CIRCUMSTANCES = [
+  'id',
+  'startedAt',
+  'tookMs',
+  'machine',
+  'harnessMemory',
+  'simulationSpeed',
+  'parts',
+  'report',
+] as const;
+
+/** Returns the result without `CIRCUMSTANCES`. Simulated runs with the same input agree on the rest. */
+export function comparable(result: Result): Omit<Result, (typeof CIRCUMSTANCES)[number]> {
+  const kept = Object.entries(result).filter(([key]) => !(CIRCUMSTANCES as readonly string[]).includes(key));
+  return Object.fromEntries(kept) as ReturnType<typeof comparable>;
+}

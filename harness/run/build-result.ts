@@ -1,0 +1,81 @@
+/** Assembles the contents of `result.json` from the manifest of a run, its scores and the way it ended. */
+
+import type { Ms } from '../base/model.ts';
+import { type Finding, type MetricInfo, RESULT_SCHEMA, type Result } from '../base/result.ts';
+import type { FlatlineError } from '../base/util/errors.ts';
+import { findingsOf } from '../judge/scoring/findings.ts';
+import { detectorMetrics } from '../judge/scoring/metrics.ts';
+import { scenarioMetrics } from '../judge/scoring/overhead/overhead.ts';
+import { commandFor, type RunManifest } from '../trace/run-folder.ts';
+import { filterScenariosByCluster, type RunRequest } from './request.ts';
+import { simulationSpeed } from './simulation-speed.ts';
+
+/** The fields of a result that say how the run ended. */
+type Ending = Pick<Result, 'tookMs' | 'state' | 'answered' | 'failure' | 'parts'>;
+
+/** Returns the duration and final state of a run. A failure takes precedence over an interrupt. */
+export function describeEnding(run: {
+  readonly tookMs: Ms;
+  readonly trialFailure: FlatlineError | undefined;
+  readonly wasInterrupted: boolean;
+  /** True if the run got as far as its live repeats, so that all primary scenarios are complete. */
+  readonly hasRepeats: boolean;
+}): Ending {
+  const { trialFailure, wasInterrupted, hasRepeats } = run;
+  const tookMs = Math.round(run.tookMs);
+  if (trialFailure) return { tookMs, state: 'failed', failure: trialFailure.message };
+  if (!wasInterrupted) return { tookMs, state: 'complete' };
+  return { tookMs, state: 'interrupted', ...(hasRepeats && { answered: true }) };
+}
+
+/** Builds the result of a run, including its findings. */
+export function resultOf(
+  manifest: Omit<RunManifest, 'directory' | 'scenarios'>,
+  scores: Pick<Result, 'scenarios' | 'pooled'>,
+  ending: Ending,
+  folder: string,
+): Result {
+  const { id, flatline, startedAt, machine, shard, inconclusive } = manifest;
+  const findings = findingsOf({ ...scores, ...ending, inconclusive, ...(shard && { shard }) });
+  return {
+    schema: RESULT_SCHEMA,
+    id,
+    flatline,
+    startedAt,
+    inconclusive,
+    ...ending,
+    ...(shard && { shard }),
+    findings,
+    report: commandFor(folder),
+    machine,
+    harnessMemory: Math.round(process.resourceUsage().maxRSS / 1024),
+    metrics: [...detectorMetrics, ...scenarioMetrics].map(pickMetricInfo),
+    ...scores,
+  };
+}
+
+/** Keeps only the fields of a metric that a result stores. */
+function pickMetricInfo({ id, label, unit, better, scope, definition }: MetricInfo): MetricInfo {
+  return { id, label, unit, better, scope, definition };
+}
+
+/**
+ * Adds this machine's simulation speed to the result of a live run whose findings recommend a longer
+ * simulation. Reports use the speed to estimate how long that simulation would take.
+ */
+export async function withSimulationSpeed(
+  result: Result,
+  request: RunRequest,
+  now: () => Ms,
+): Promise<Result> {
+  const live = filterScenariosByCluster(request, 'live');
+  if (live.length === 0 || !result.findings.some(recommendsSimulation) || request.stop.aborted) return result;
+  // Some scenarios can only run live, so simulating them may fail.
+  const speed = await simulationSpeed(live, now).catch(() => undefined);
+  return { ...result, ...(speed !== undefined && { simulationSpeed: speed }) };
+}
+
+function recommendsSimulation(finding: Finding): boolean {
+  const isUndecided = finding.kind === 'too short to choose' || finding.kind === 'inconclusive check';
+  return isUndecided && finding.next === 'simulate';
+}

@@ -1,0 +1,47 @@
+/**
+ * A live repeat reruns a simulated scenario on real processes. It cross-checks the simulation, and has no say
+ * in which configuration is the best.
+ */
+
+import type { Ms } from '../base/model.ts';
+import { asFlatlineError } from '../base/util/errors.ts';
+import { findingsOf } from '../judge/scoring/findings.ts';
+import { scoreRun } from '../judge/scoring/score.ts';
+import { prepareToxiproxy } from './prepare.ts';
+import type { RunRequest } from './request.ts';
+import { runScenarios, type ScoreCache } from './run-scenarios.ts';
+
+/** Splits a request into the scenarios that decide the result (`primary`) and their live repeats. */
+export function splitLiveRepeats(request: RunRequest): { primary: RunRequest; liveRepeats: RunRequest } {
+  const { scenarios } = request;
+  return {
+    primary: { ...request, scenarios: scenarios.filter((scenario) => scenario.repeats === undefined) },
+    liveRepeats: { ...request, scenarios: scenarios.filter((scenario) => scenario.repeats !== undefined) },
+  };
+}
+
+/** Reports the results of the primary scenarios, so that the user need not wait for the slow live repeats. */
+export async function reportPrimaryResults(
+  primary: RunRequest,
+  folder: string,
+  scoreCache: ScoreCache,
+  elapsedMs: () => Ms,
+): Promise<void> {
+  const scores = await scoreRun(primary.scenarios, folder, scoreCache);
+  const tookMs = elapsedMs();
+  const findings = findingsOf({ ...scores, state: 'complete', inconclusive: primary.inconclusive });
+  primary.progress.answered?.({ ...scores, findings, tookMs });
+}
+
+/** Runs the live repeats. A failure is only logged, because the simulated results remain valid. */
+export async function runLiveRepeats(request: RunRequest, folder: string): Promise<void> {
+  try {
+    const toxiproxy = await prepareToxiproxy(request);
+    const failure = await runScenarios(request, { toxiproxy, programs: undefined }, folder, new Map());
+    if (failure) throw failure;
+  } catch (error) {
+    if (request.stop.aborted) return;
+    const [reason] = asFlatlineError(error, folder).message.split('\n');
+    request.progress.log(`could not repeat the scenarios live: ${reason}`);
+  }
+}

@@ -1,0 +1,135 @@
+/** The step of a run that executes the trials on their clusters, and records each scenario in a trace. */
+
+import type { ClusterKind, EarlyStop, PlannedScenario } from '../base/model.ts';
+import { asFlatlineError, FlatlineError } from '../base/util/errors.ts';
+import type { ScoredScenario } from '../judge/scoring/aggregation/pool.ts';
+import { RunningScenario } from '../judge/scoring/running-scenario.ts';
+import { commandFor } from '../trace/run-folder.ts';
+import { runSimulatedTrials } from './cluster/simulated/run-trials.ts';
+import { isInterrupted } from './cluster/terminal-signals.ts';
+import type { TrialRequest } from './cluster/trials.ts';
+import type { InstalledPrograms } from './prepare.ts';
+import { filterScenariosByCluster, type RunRequest } from './request.ts';
+
+/** The scores of scenarios that were scored while they ran, by scenario ID. Saves reading their traces again. */
+export type ScoreCache = Map<string, ScoredScenario>;
+
+/** Simulated scenarios run first, because they reveal problems soonest. */
+const CLUSTER_ORDER: readonly ClusterKind[] = ['simulated', 'live', 'real'];
+
+/**
+ * Runs the trials of all scenarios, batch by batch, until one batch fails or the user stops the run.
+ * @param scoreCache receives the scores of simulated scenarios
+ * @returns the error that ended the run, if any
+ */
+export async function runScenarios(
+  request: RunRequest,
+  installed: InstalledPrograms,
+  folder: string,
+  scoreCache: ScoreCache,
+): Promise<FlatlineError | undefined> {
+  const { unsaved, stop } = request;
+  for (const batch of groupIntoBatches(request)) {
+    if (stop.aborted) return undefined;
+    const running = await openScenarios(batch, request, folder);
+    const failure = await runBatch(batch, running, request, installed, folder);
+    const [finishError] = running.flatMap((scenario) => scenario.finish() ?? []);
+    if (unsaved) stop.throwIfAborted();
+    // Scoring would need even more memory. `flatline report` can score the scenarios later, one at a time.
+    if (failure?.code === 'out-of-memory') throw unsaved ? failure : withReportHint(failure, folder);
+    if (!finishError) await cacheScores(running, scoreCache);
+    if (failure || finishError || stop.aborted) return failure ?? finishError;
+  }
+  return undefined;
+}
+
+/** Groups the scenarios that can run side by side, because they share a kind of cluster and a `jobs` limit. */
+function groupIntoBatches(request: RunRequest): PlannedScenario[][] {
+  return CLUSTER_ORDER.flatMap((kind) => {
+    const scenarios = filterScenariosByCluster(request, kind);
+    return [...Map.groupBy(scenarios, ({ jobs }) => jobs).values()];
+  });
+}
+
+async function openScenarios(
+  batch: readonly PlannedScenario[],
+  { shard, progress }: RunRequest,
+  folder: string,
+): Promise<RunningScenario[]> {
+  const running: RunningScenario[] = [];
+  for (const planned of batch) {
+    const onEarlyStop = (earlyStop: EarlyStop): void =>
+      progress.cutShort?.(planned.title, earlyStop, planned.again);
+    // A shard sees only part of the trials, so it cannot decide to stop a scenario early.
+    running.push(await RunningScenario.create(planned, folder, shard ? undefined : onEarlyStop));
+  }
+  return running;
+}
+
+/** Runs one batch. An error, such as a full disk, is returned so that the recorded trials can still be scored. */
+async function runBatch(
+  batch: readonly PlannedScenario[],
+  running: readonly RunningScenario[],
+  { workers, keepLogs, stop, progress }: RunRequest,
+  installed: InstalledPrograms,
+  folder: string,
+): Promise<FlatlineError | undefined> {
+  const { cluster, jobs } = batch[0]!;
+  let hasBegun = false;
+  const trials: TrialRequest = {
+    scenarios: running.map((scenario) => scenario.request()),
+    jobs,
+    workers,
+    stop,
+    progress,
+    begin(engine) {
+      hasBegun = true;
+      progress.recording(folder, engine, cluster);
+      for (const scenario of running) scenario.begin(engine);
+    },
+  };
+  try {
+    const { failure } = await runOnCluster(cluster, trials, installed, keepLogs, folder);
+    return failure;
+  } catch (error) {
+    const wasInterruptedAtStartup = !hasBegun && (await isInterrupted(stop));
+    return wasInterruptedAtStartup ? undefined : asFlatlineError(error, folder);
+  }
+}
+
+/** Hands trials to their cluster. The code that starts processes is loaded only by the runs that need it. */
+async function runOnCluster(
+  cluster: ClusterKind,
+  trials: TrialRequest,
+  { toxiproxy, programs }: InstalledPrograms,
+  keepLogs: boolean | undefined,
+  folder: string,
+): Promise<{ readonly failure?: FlatlineError | undefined }> {
+  switch (cluster) {
+    case 'simulated':
+      return runSimulatedTrials(trials);
+    case 'live': {
+      const { runLiveTrials } = await import('./cluster/live/run-trials.ts');
+      return runLiveTrials({ ...trials, toxiproxy: toxiproxy! }, folder);
+    }
+    case 'real': {
+      const { runRealTrials } = await import('./cluster/real/run-trials.ts');
+      return runRealTrials({ ...trials, programs: programs!, keepLogs }, folder);
+    }
+  }
+}
+
+async function cacheScores(running: readonly RunningScenario[], scoreCache: ScoreCache): Promise<void> {
+  for (const scenario of running) {
+    const scored = await scenario.score();
+    if (scored) scoreCache.set(scored.result.id, scored);
+  }
+}
+
+/** Returns a copy of the error that also tells the user how to view the results saved so far. */
+function withReportHint({ code, message, fix }: FlatlineError, folder: string): FlatlineError {
+  return new FlatlineError(code, `${message}; the results so far are saved`, {
+    where: folder,
+    fix: `view the results with ${commandFor(folder)}, or ${fix}`,
+  });
+}

@@ -1,0 +1,88 @@
+/** Applies the overrides of a run to a parsed scenario. */
+import type { Ms, Scenario, ScenarioBody } from '../../base/model.ts';
+import { sumBy } from '../../base/stats/arrays.ts';
+import type { Products } from '../../judge/candidates/products.ts';
+import { MAX_TRIALS } from '../../judge/scoring/checks/sample-size.ts';
+import { namesRegions, readRegions } from '../../trace/generate/regions/regions.ts';
+import { atInterval, type RetimedScenario } from './at-interval.ts';
+import { betweenRegions } from './between-regions.ts';
+import { fitted } from './fit.ts';
+import type { Overrides, ScenarioLoadRequest } from './overrides.ts';
+import { onRecordedNetwork } from './recorded-network.ts';
+
+/** A scenario with the overrides of a run applied. */
+export interface AdaptedScenario {
+  readonly scenario: Scenario;
+  readonly seed: number;
+  /** The scenario with every override but `--interval` applied. */
+  readonly atOwnInterval: ScenarioBody;
+  /** The changes that `--interval` made. Undefined without that override. */
+  readonly retimed: RetimedScenario | undefined;
+  /** The factor by which the scenario's times were stretched for a real system; 1 if they were not. */
+  readonly stretched: number;
+}
+
+/** Fits a scenario to the real systems, then applies the protocols, interval, network and trial count. */
+export function adaptScenario(
+  { parsed, overrides }: ScenarioLoadRequest,
+  systems: Products | undefined,
+): AdaptedScenario {
+  const { source, ownFaults } = parsed;
+  const { network, interval: intervals, currentInterval = intervals?.[0] } = overrides;
+  const { body: fittedBody, stretched } = systems
+    ? fitted(parsed.body, systems, ownFaults, overrides.imposed)
+    : { body: parsed.body, stretched: 1 };
+  const pattern = overrides.patterns ?? fittedBody.heartbeat.pattern;
+  const withProtocols = { ...fittedBody, heartbeat: { ...fittedBody.heartbeat, pattern } };
+  const atOwnInterval = applyNetwork(withProtocols, network);
+
+  // A recorded network is trimmed to the length of a trial, so it is applied after that length is known.
+  const replaysNetwork = network !== undefined && !namesRegions(network);
+  const retimed =
+    intervals && atInterval(withProtocols, currentInterval!, intervals, ownFaults, replaysNetwork);
+  const body = retimed ? applyNetwork(retimed.body, network) : atOwnInterval;
+
+  const scenario: Scenario = {
+    ...body,
+    ...(overrides.patience && { patience: overrides.patience }),
+    ...trialCount(body, overrides),
+    name: source.name,
+    file: source.file,
+  };
+  const seed = (overrides.seed ?? scenario.seed) + (overrides.seedStep ?? 0);
+  return { scenario, seed, atOwnInterval, retimed, stretched };
+}
+
+function applyNetwork(body: ScenarioBody, network: string | undefined): ScenarioBody {
+  if (network === undefined) return body;
+  return namesRegions(network)
+    ? betweenRegions(body, readRegions(network))
+    : onRecordedNetwork(body, network);
+}
+
+/**
+ * Returns the number of trials to run. An override of `trials` or `observe` replaces both of the scenario's
+ * values. Where both keys are set, the key that needs more trials wins.
+ */
+export function trialCount(
+  scenario: ScenarioBody,
+  { trials, observe }: Pick<Overrides, 'trials' | 'observe'>,
+): { trials: number } {
+  if (observe !== undefined)
+    return { trials: Math.max(trials ?? 1, countTrialsToObserve(scenario, observe)) };
+  if (trials !== undefined) return { trials };
+  return { trials: Math.max(scenario.trials, countTrialsToObserve(scenario, scenario.observe ?? 0)) };
+}
+
+function countTrialsToObserve(scenario: ScenarioBody, time: Ms): number {
+  const scoredPerTrial = sumScoredPhases(scenario);
+  // `planTrials` rejects a scenario without scored time, so any count will do.
+  if (scoredPerTrial === 0) return 1;
+  // The epsilon keeps a rounding error in the division from adding a trial.
+  return Math.min(MAX_TRIALS + 1, Math.ceil(time / scoredPerTrial - 1e-9));
+}
+
+/** Returns the total duration of a scenario's scored phases, which is the scored time of one trial. */
+export function sumScoredPhases({ phases }: ScenarioBody): Ms {
+  return sumBy(phases, (phase) => (phase.score ? phase.for : 0));
+}

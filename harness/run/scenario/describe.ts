@@ -1,0 +1,28 @@
+/** Answers questions about a scenario without loading its detectors and checks. */
+
+import type { Ms } from '../../base/model.ts';
+import type { Capabilities } from '../cluster/cluster.ts';
+import { parseScenario } from './parse.ts';
+import { planTrials } from './plan.ts';
+import type { ScenarioInput } from './schema.ts';
+import { countScenarioNodes } from './subjects.ts';
+
+/** Returns the heartbeat interval that a scenario has without overrides. */
+export async function scenarioInterval(given: string | ScenarioInput): Promise<Ms> {
+  const { body } = await parseScenario(given);
+  return body.heartbeat.interval;
+}
+
+/** Returns the description of a built-in scenario, and the given clusters that are able to run it. */
+export async function describeScenario(
+  name: string,
+  clusters: readonly Capabilities[],
+): Promise<{ name: string; description: string; clusters: Capabilities[] }> {
+  const { body } = await parseScenario(name);
+  const scenario = { ...body, name, file: name };
+  const { transport } = scenario.heartbeat;
+  const canRun = ({ refuses, mostNodes }: Capabilities): boolean =>
+    countScenarioNodes(scenario) <= mostNodes &&
+    planTrials(scenario, scenario.seed, (capability) => refuses(capability, transport)).problems.length === 0;
+  return { name, description: scenario.description, clusters: clusters.filter(canRun) };
+}

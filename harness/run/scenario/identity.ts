@@ -1,0 +1,152 @@
+/** Identifies a loaded scenario: its ID and title, the command that reruns it, and the faults it stands for. */
+
+import type { Ms, PlannedScenario, Scenario, ScenarioId } from '../../base/model.ts';
+import { readingFlags } from '../../base/unread.ts';
+import { shellQuoted } from '../../base/util/escape.ts';
+import { formatDurationAsTyped, formatDurationExact } from '../../base/util/format-time.ts';
+import { hash } from '../../base/util/hash.ts';
+import { commandLine } from '../../base/util/host.ts';
+import { exactRate } from '../../base/util/units.ts';
+import type { AdaptedScenario } from './adapt.ts';
+import type { Faults } from './fault-events.ts';
+import { formatIntervals, intervalTitle } from './interval-option.ts';
+import type { Overrides, ScenarioLoadRequest } from './overrides.ts';
+import type { TrialPlanningResult } from './trials.ts';
+
+/** Returns the fields that tell a scenario apart from the others of its run, and say how to run it again. */
+export function identifyScenario(
+  request: ScenarioLoadRequest,
+  { scenario, seed, retimed }: AdaptedScenario,
+): ScenarioId & Pick<PlannedScenario, 'cluster' | 'jobs'> {
+  const { capabilities, context, overrides, parsed } = request;
+  const { cluster } = capabilities;
+  const { interval: intervals, seedStep, jobs, budget } = overrides;
+  const isSweep = intervals !== undefined && intervals.length > 1;
+  const sweptInterval = isSweep ? scenario.heartbeat.interval : undefined;
+  const names = namesOf(
+    scenario.name,
+    context.project,
+    seedStep === undefined ? undefined : seed,
+    sweptInterval,
+  );
+  const minCrashLength = retimed?.minCrashLength;
+  return {
+    ...names,
+    ...(context.repeatsSimulated && {
+      id: `${names.id}.${cluster}`,
+      title: `${names.title}, ${cluster}`,
+      repeats: names.id,
+    }),
+    cluster,
+    ...(jobs !== undefined && { jobs }),
+    seed,
+    ...(isSweep && { sweep: { intervals, written: parsed.body.heartbeat.interval } }),
+    ...(retimed && { retimed: minCrashLength === undefined ? {} : { minCrashLength } }),
+    ...(budget !== undefined && { budget }),
+    again: describeRerun(request, scenario, seed, sweptInterval),
+  };
+}
+
+/**
+ * Returns the ID, title and name of a scenario.
+ * @param seed set only if the scenario runs with several seeds
+ * @param interval set only if the scenario runs at several heartbeat intervals
+ */
+export function namesOf(
+  name: string,
+  project: string | undefined,
+  seed: number | undefined,
+  interval?: Ms,
+): Pick<PlannedScenario, 'id' | 'title' | 'project' | 'name'> {
+  const parts = [
+    project,
+    name,
+    interval !== undefined && formatDurationExact(interval),
+    seed !== undefined && `s${seed}`,
+  ];
+  const id = parts.filter(Boolean).join('.');
+  const title = scenarioTitle(name, project, interval) + (seed === undefined ? '' : `, seed ${seed}`);
+  return { id, title, ...(project !== undefined && { project }), name };
+}
+
+/** Returns the display name of a scenario: its name, with its project and swept interval if it has them. */
+export function scenarioTitle(name: string, project: string | undefined, interval?: Ms): string {
+  const title = project === undefined ? name : `${project} › ${name}`;
+  return interval === undefined ? title : `${title}, ${intervalTitle(interval)}`;
+}
+
+/** Returns the command that reruns the scenario, or an API call if code passed objects that no flag can name. */
+function describeRerun(
+  { given, capabilities, flags, context, overrides }: ScenarioLoadRequest,
+  scenario: Scenario,
+  seed: number,
+  sweptInterval: Ms | undefined,
+): string {
+  const hasDetectorObjects = overrides.detectors?.uses.some(({ definition }) => definition);
+  if (typeof given !== 'string' || hasDetectorObjects) return `run({ …, seed: ${seed} })`;
+  const name = context.project === undefined ? given : scenario.name;
+  // The faults depend on all intervals of a sweep, so the command plans them all and selects this one.
+  const selection =
+    sweptInterval === undefined ? [] : ['--grep', `${intervalTitle(sweptInterval).replace('.', '\\.')}$`];
+  return againOf(name, ['--seed', String(seed), ...context.flags, ...selection], {
+    ...flags,
+    simulate: capabilities.cluster === 'simulated',
+  });
+}
+
+/** Formats the `flatline run` command that runs a scenario with these overrides, quoted for a shell. */
+export function againOf(
+  name: string,
+  flags: readonly string[],
+  {
+    simulate,
+    trials,
+    observe,
+    detectors,
+    patterns,
+    interval,
+    budget,
+    systems,
+    patience,
+    network,
+    ignoreUnread,
+    useDefaults,
+  }: Overrides & { readonly simulate: boolean },
+): string {
+  const time = observe === undefined ? [] : [formatDurationAsTyped(observe)];
+  return [
+    `${commandLine()} run ${shellQuoted(name)}`,
+    ...flags.map(shellQuoted),
+    ...(simulate ? ['--simulate', ...time] : time.map((text) => `--observe ${text}`)),
+    ...(trials === undefined ? [] : [`--trials ${trials}`]),
+    ...(interval ? [`--interval ${shellQuoted(formatIntervals(interval))}`] : []),
+    ...(budget === undefined ? [] : [`--budget ${exactRate(budget)}`]),
+    ...(detectors?.written ?? []).map((text) => `-d ${shellQuoted(text)}`),
+    ...(patterns ?? []).map((text) => `-p ${shellQuoted(text)}`),
+    ...(systems?.written ?? []).map((text) => `--system ${shellQuoted(text)}`),
+    ...(systems?.settings === undefined ? [] : [`--settings ${shellQuoted(systems.settings)}`]),
+    ...readingFlags({ ignoreUnread, useDefaults }),
+    ...(patience ? [`--patience ${patience.map(formatDurationExact).join(' ')}`] : []),
+    ...(network === undefined ? [] : [`--network ${shellQuoted(network)}`]),
+  ].join(' ');
+}
+
+/** Returns the scenario as it is stored: with its total number of trials, and fields that identify its faults. */
+export function withFaultIdentity(
+  { scenario, atOwnInterval }: AdaptedScenario,
+  { planned, totalTrials }: TrialPlanningResult,
+  ownFaults: Faults,
+): Scenario {
+  const { background, phases } = atOwnInterval;
+  // Unchanged faults add no field, so that `--interval` at the scenario's own interval gives identical traces.
+  const wereFaultsRetimed = hash([background, phases]) !== hash([scenario.background, scenario.phases]);
+  const hasOwnFaults = Object.keys(ownFaults).length > 0;
+  return {
+    ...scenario,
+    trials: totalTrials,
+    ...(wereFaultsRetimed && { writtenFaults: { background, phases } }),
+    ...(hasOwnFaults && {
+      faultEvents: hash(planned.trials.map((index) => hash(planned.planOf(index).faultEvents))),
+    }),
+  };
+}

@@ -1,0 +1,74 @@
+/** Reads a scenario and validates it against the schema. */
+
+import type { ScenarioBody } from '../../base/model.ts';
+import { explain, knownKeys, type Problem, pathName } from '../../base/util/problems.ts';
+import { problemsError } from '../../base/util/source-file.ts';
+import type { Faults } from './fault-events.ts';
+import { readScenario } from './find.ts';
+import { withOwnFaults } from './own-faults.ts';
+import { repaired, withoutFaults } from './repair.ts';
+import { type ScenarioInput, scenarioSchemaWith } from './schema.ts';
+import { withTraceDelays } from './trace-delays.ts';
+
+type ScenarioFile = Awaited<ReturnType<typeof readScenario>>;
+
+/** A scenario as its author wrote it, before any override applies. */
+export interface ParsedScenario {
+  /** The content, with all defaults filled in. If there are problems, it is a repaired version. */
+  readonly body: ScenarioBody;
+  /** The file, and a function that maps the path of a problem to the key that the author wrote. */
+  readonly source: ScenarioFile & { readonly written: (path: Problem['path']) => Problem['path'] };
+  /** The faults that the user defined, by the name that the scenario uses. */
+  readonly ownFaults: Faults;
+  /** The violations of the schema. */
+  readonly problems: readonly Problem[];
+}
+
+/** Reads and validates a scenario. Throws only if its problems prevent any further validation. */
+export async function parseScenario(given: string | ScenarioInput): Promise<ParsedScenario> {
+  const file = await readScenario(given);
+  const faults = await withOwnFaults(file.value, file.folder);
+  const { value, problems: delayProblems } = withTraceDelays(faults.value, file.folder);
+  const fileProblems = [...faults.problems, ...delayProblems];
+  if (fileProblems.length > 0) throw problemsError(file, fileProblems);
+
+  const ownFaults = faults.own;
+  const source = { ...file, written: (path: Problem['path']) => toWrittenPath(path, value) };
+  const schema = scenarioSchemaWith(ownFaults);
+  const parsed = schema.safeParse(value);
+  if (parsed.success) return { body: parsed.data, source, ownFaults, problems: [] };
+
+  // Continue with what the author probably meant, so that later steps can report their problems too.
+  const problems = explain(parsed.error.issues, schema, value);
+  const guess = repaired(value, parsed.error.issues, (path) => knownKeys(schema, path, value));
+  const retry = schema.safeParse(guess);
+  const body = retry.success ? retry.data : schema.safeParse(withoutFaults(guess, retry.error.issues)).data;
+  if (body === undefined) throw problemsError(file, problems);
+  return { body, source, ownFaults, problems };
+}
+
+/**
+ * Maps a path into `phases` back to the short form of a scenario, whose top-level `duration`, `faults` and
+ * `expect` the schema turns into a single phase.
+ */
+function toWrittenPath(path: Problem['path'], scenario: unknown): Problem['path'] {
+  const [first, , key, ...rest] = path;
+  if (first !== 'phases' || 'phases' in Object(scenario)) return path;
+  return key === 'faults' || key === 'expect' ? [key, ...rest] : ['duration'];
+}
+
+/**
+ * Throws one error with the schema violations and the problems of later steps, if there are any. A later
+ * problem inside an entry that violates the schema is a consequence of that violation, and is left out.
+ */
+export function rejectScenarioProblems(parsed: ParsedScenario, laterProblems: readonly Problem[]): void {
+  const { source } = parsed;
+  const invalidEntries = new Set(
+    parsed.problems.map(({ path, key }) => pathName(key === undefined ? path.slice(0, -1) : path)),
+  );
+  const isInInvalidEntry = (path: Problem['path']): boolean =>
+    path.some((_, i) => invalidEntries.has(pathName(path.slice(0, i + 1))));
+  const independent = laterProblems.filter(({ path }) => !isInInvalidEntry(source.written(path)));
+  const problems = [...parsed.problems, ...independent];
+  if (problems.length > 0) throw problemsError(source, problems);
+}

@@ -1,0 +1,135 @@
+/** Resolves what a scenario tests (its protocols, detectors or real systems) and the checks that apply to them. */
+
+import type { Candidate, Checks, Ms, PatternUse, Scenario, ScenarioBody } from '../../base/model.ts';
+import { FlatlineError } from '../../base/util/errors.ts';
+import type { Problem } from '../../base/util/problems.ts';
+import { problemLines } from '../../base/util/text.ts';
+import { DEFAULT_DETECTORS } from '../../judge/candidates/lineups.ts';
+import { candidatesOn, detectorsFor, resolvePatterns } from '../../judge/candidates/patterns.ts';
+import type { Products } from '../../judge/candidates/products.ts';
+import {
+  type ParsedDetectors,
+  requireCandidates,
+  resolveCandidates,
+} from '../../judge/candidates/resolve.ts';
+import { readChecks } from '../../judge/scoring/checks/checks.ts';
+import { rejectPatternIntervals } from './interval-conflicts.ts';
+import type { Overrides, ScenarioLoadRequest } from './overrides.ts';
+
+type ResolvedProtocols = Awaited<ReturnType<typeof resolvePatterns>>;
+
+interface ResolvedCandidates {
+  readonly candidates: readonly Candidate[];
+  readonly problems: readonly Problem[];
+}
+
+/** Resolves the protocols of a scenario. Real systems and their models each count as a protocol. */
+export async function loadProtocols(
+  { overrides, parsed: { source } }: ScenarioLoadRequest,
+  scenario: Scenario,
+  systems: Products | undefined,
+): Promise<ResolvedProtocols> {
+  const { pattern, interval } = scenario.heartbeat;
+  const folder = overrides.patterns ? '.' : source.folder;
+  const protocols = systems
+    ? { patterns: [...systems.patterns], leftOut: [], problems: [] }
+    : await resolvePatterns(pattern, folder, { size: countScenarioNodes(scenario), interval });
+  if (overrides.interval)
+    rejectPatternIntervals(protocols.patterns, overrides.patterns ? 'flag --pattern' : source.file);
+  return protocols;
+}
+
+export function countScenarioNodes({ topology }: ScenarioBody): number {
+  return topology.shape === 'star' ? topology.senders + 1 : topology.nodes;
+}
+
+/** Throws the problems of protocols that came from `--pattern`, since they have no place in the scenario file. */
+export function rejectInvalidPatternFlag(overrides: Overrides, problems: readonly Problem[]): void {
+  if (!overrides.patterns || problems.length === 0) return;
+  throw new FlatlineError('invalid-value', problemLines(problems.map(({ message }) => message)), {
+    where: 'flag --pattern',
+    fix: 'see `flatline list patterns`',
+  });
+}
+
+/** Resolves the configurations under test: the real systems and their models, or the detectors on each protocol. */
+export async function loadCandidates(
+  request: ScenarioLoadRequest,
+  scenario: Scenario,
+  patterns: readonly PatternUse[],
+  systems: Products | undefined,
+): Promise<ResolvedCandidates> {
+  if (systems) return { candidates: [...systems.candidates], problems: [] };
+  const { candidates: detectors, problems } = await resolveDetectors(request, scenario);
+  return { candidates: patterns.length > 0 ? candidatesOn(patterns, detectors) : [...detectors], problems };
+}
+
+/** Resolves the detectors of the overrides, or else those of the scenario, or else the default ones. */
+async function resolveDetectors(
+  { overrides, parsed }: ScenarioLoadRequest,
+  scenario: Scenario,
+): Promise<{ candidates: Candidate[]; problems: Problem[] }> {
+  const { detectors, interval: intervals } = overrides;
+  const { interval, pattern } = scenario.heartbeat;
+  if (detectors) return { candidates: await requireCandidates(detectors, interval, intervals), problems: [] };
+  const defaults = pattern.length === 0 ? DEFAULT_DETECTORS : detectorsFor(interval);
+  return resolveCandidates(scenario.detectors ?? defaults, interval, parsed.source.folder, intervals);
+}
+
+/**
+ * Objects to detectors that would have no effect, because every protocol detects failures by itself. Returns
+ * a problem if the scenario names the detectors, and throws if a flag does.
+ */
+export function checkDetectorsAreUsed(
+  { flags, overrides }: ScenarioLoadRequest,
+  scenario: Scenario,
+  patterns: readonly PatternUse[],
+): Problem[] {
+  if (patterns.length === 0 || !patterns.every(({ counts }) => counts)) return [];
+  const names = [...new Set(patterns.map(({ name }) => name))];
+  const message = `detectors have no effect here: ${names.join(' and ')} ${names.length > 1 ? 'have' : 'has'} built-in failure detection`;
+  if (flags.detectors)
+    throw new FlatlineError('invalid-value', message, {
+      where: 'flag --detector',
+      fix: 'remove the flag, or add a protocol that uses detectors, such as push or ring',
+    });
+  return scenario.detectors && !overrides.patterns ? [{ path: ['detectors'], message }] : [];
+}
+
+/** Reads the thresholds and expectations of a scenario, and the thresholds that the overrides add. */
+export async function loadChecks(
+  request: ScenarioLoadRequest,
+  scenario: Scenario,
+  candidates: readonly Candidate[],
+): Promise<{ checks: Checks; problems: readonly Problem[] }> {
+  const { imposed = [] } = request.overrides;
+  const inactive = await resolveInactiveCandidates(request, scenario);
+  return readChecks(scenario, [...candidates, ...inactive], request.parsed.source, imposed);
+}
+
+/** Returns the configurations that do not run here, but that a threshold may still name without an error. */
+async function resolveInactiveCandidates(
+  { overrides, context, parsed }: ScenarioLoadRequest,
+  scenario: Scenario,
+): Promise<Candidate[]> {
+  const { interval } = scenario.heartbeat;
+  const resolve = async (detectors: ParsedDetectors | undefined, at: Ms): Promise<Candidate[]> => {
+    const uses = detectors?.uses ?? scenario.detectors ?? DEFAULT_DETECTORS;
+    // These detectors do not run, so their problems are ignored.
+    const { candidates } = await resolveCandidates(uses, at, detectors?.folder ?? parsed.source.folder);
+    return candidates;
+  };
+  const inactive: Candidate[][] = [];
+  if (overrides.detectors) {
+    // An override may have replaced the detectors of the project and of the scenario.
+    const ofProject = resolve(context.own?.detectors, interval);
+    const ofScenario = resolve(undefined, interval);
+    inactive.push(...(await Promise.all([ofProject, ofScenario])));
+  }
+  if (overrides.interval) {
+    // A label can depend on the heartbeat interval, and so exist only at another interval.
+    for (const other of [...overrides.interval, parsed.body.heartbeat.interval])
+      if (other !== interval) inactive.push(await resolve(overrides.detectors, other));
+  }
+  return inactive.flat();
+}

@@ -1,0 +1,90 @@
+/** Plans the trials of a scenario that is being loaded, and checks that the cluster can run them. */
+import type { Ms, PatternUse, PlannedTrials, Scenario, ScenarioBody } from '../../base/model.ts';
+import { FlatlineError } from '../../base/util/errors.ts';
+import { shellQuoted } from '../../base/util/escape.ts';
+import { formatDuration } from '../../base/util/format-time.ts';
+import type { Problem } from '../../base/util/problems.ts';
+import { HOUR } from '../../base/util/units.ts';
+import { MAX_TRIALS } from '../../judge/scoring/checks/sample-size.ts';
+import type { Capabilities, Refuses } from '../cluster/cluster.ts';
+import { type AdaptedScenario, sumScoredPhases } from './adapt.ts';
+import { formatIntervals } from './interval-option.ts';
+import type { ScenarioLoadRequest } from './overrides.ts';
+import { planTrials } from './plan.ts';
+
+/** The most nodes that may send heartbeats all-to-all without a protocol. The links grow with its square. */
+export const MOST_ALL_TO_ALL = 60;
+
+/** The planned trials of a scenario, and the problems that planning found. */
+export interface TrialPlanningResult {
+  readonly planned: PlannedTrials;
+  /** The number of trials over all protocols. */
+  readonly totalTrials: number;
+  readonly problems: readonly Problem[];
+}
+
+/** Plans the trials of every protocol. Throws if the time that a flag asks to observe needs too many trials. */
+export function planScenarioTrials(
+  { capabilities, flags, overrides, parsed }: ScenarioLoadRequest,
+  { scenario, seed, atOwnInterval, retimed }: AdaptedScenario,
+  patterns: readonly PatternUse[],
+): TrialPlanningResult {
+  if (flags.observe !== undefined && scenario.trials > MAX_TRIALS)
+    throw observedTimeTooLongError(scenario, flags.observe);
+  const { ownFaults, source } = parsed;
+  const refuses: Refuses = (capability) => capabilities.refuses(capability, scenario.heartbeat.transport);
+  const totalTrials = scenario.trials * Math.max(1, patterns.length);
+  // `findSizeProblems` rejects too many trials, and planning them all first would be slow.
+  const plannable = totalTrials > MAX_TRIALS ? { ...scenario, trials: 1 } : scenario;
+  const { problems, ...planned } = planTrials(plannable, seed, refuses, ownFaults, patterns, retimed?.pacing);
+  const intervals = overrides.interval;
+  if (!intervals || problems.length === 0) return { planned, totalTrials, problems };
+
+  // `--interval` is to blame only if the scenario is valid at its own interval.
+  const original = { ...plannable, ...atOwnInterval, name: source.name };
+  const originalProblems = planTrials(original, seed, refuses, ownFaults, patterns).problems;
+  if (originalProblems.length > 0) return { planned, totalTrials, problems: originalProblems };
+  return { planned, totalTrials, problems: problems.map((problem) => blameIntervals(problem, intervals)) };
+}
+
+function blameIntervals(problem: Problem, intervals: readonly Ms[]): Problem {
+  const cause = `with --interval ${shellQuoted(formatIntervals(intervals))}`;
+  return { ...problem, message: `${cause}: ${problem.message}; or use other intervals` };
+}
+
+function observedTimeTooLongError(scenario: Scenario, observe: Ms): FlatlineError {
+  const maxHours = Math.floor((MAX_TRIALS * sumScoredPhases(scenario)) / HOUR);
+  const message = `observing ${scenario.name} for ${formatDuration(observe)} would take more than ${MAX_TRIALS} trials`;
+  const fix = `run at most ${formatDuration(maxHours * HOUR)}`;
+  return new FlatlineError('too-large', message, { where: 'the observed time', fix });
+}
+
+/** Returns the problems of a scenario that has too many nodes for its cluster, or would take too long. */
+export function findSizeProblems(
+  scenario: ScenarioBody,
+  { planned, totalTrials }: TrialPlanningResult,
+  { cluster, mostNodes, mostTime }: Capabilities,
+): Problem[] {
+  const plan = planned.planOf(0);
+  const problems: Problem[] = [];
+  const { shape } = scenario.topology;
+  if (shape === 'all-to-all' && !plan.pattern && plan.nodes.length > MOST_ALL_TO_ALL) {
+    const message = `all-to-all heartbeats support at most ${MOST_ALL_TO_ALL} nodes, not ${plan.nodes.length}; use fewer nodes, or set \`heartbeat.pattern\` to a protocol that scales, such as swim`;
+    problems.push({ path: ['topology', 'nodes'], message });
+  }
+  if (plan.nodes.length > mostNodes) {
+    const message = `a ${cluster} cluster supports at most ${mostNodes} nodes, not ${plan.nodes.length}; use fewer nodes, or --simulate`;
+    problems.push({ path: ['topology', shape === 'star' ? 'senders' : 'nodes'], message });
+  }
+  const path = [scenario.observe === undefined ? 'trials' : 'observe'];
+  if (totalTrials > MAX_TRIALS) {
+    const message = `needs more than ${MAX_TRIALS} trials: use longer phases`;
+    problems.push({ path, message });
+  }
+  const duration = totalTrials * plan.end;
+  if (duration > mostTime) {
+    const message = `${totalTrials} live trials would take ${formatDuration(duration)} in total; use --simulate, or fewer trials`;
+    problems.push({ path, message });
+  }
+  return problems;
+}
