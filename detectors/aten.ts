@@ -3,8 +3,8 @@ import { GapSpread } from './shared/arrivals.ts';
 import { RankWindow } from './shared/moving-quantile.ts';
 import { gapWindow, scale, theta } from './shared/params.ts';
 
-/** Makes a silence that equals a gap exceed it despite rounding. */
-const NANOSECOND = 1e-6;
+/** One nanosecond, added to a silence so that rounding cannot make it shorter than an equally long gap. */
+const ROUNDING_TOLERANCE_MS = 1e-6;
 
 /**
  * Satzger's rule on exact gaps, as in the library aten, which RabbitMQ's quorum queues use. It assumes no distribution,
@@ -41,16 +41,17 @@ class RankedGap extends GapSpread {
   readonly #gaps: RankWindow;
 
   constructor(scale: number, theta: number, window: number, interval: number) {
-    // rounding must not turn 0.9 · 10 into 10
+    // The epsilon keeps floating-point error from rounding a whole rank, such as 0.9 · 10, up to the next
+    // rank.
     const gaps = new RankWindow(window, (count) => Math.max(1, Math.ceil(theta * count - 1e-9)));
     super(gaps, interval);
     this.#scale = scale;
     this.#gaps = gaps;
   }
 
-  /** Share of past gaps that the silence exceeds. Reads every gap. */
+  /** Returns the fraction of past gaps that the silence exceeds. Takes time linear in the window size. */
   suspicion(now: number): number {
-    const silence = (now - this.centre) / this.#scale + NANOSECOND;
+    const silence = (now - this.centre) / this.#scale + ROUNDING_TOLERANCE_MS;
     if (this.#gaps.count === 0) return silence < this.spread ? 0 : 1;
     return this.#gaps.countUpTo(silence) / this.#gaps.count;
   }

@@ -64,7 +64,8 @@ class PredictionError implements FamilyState {
 
   heartbeat(at: number, seq: number): void {
     if (this.#hasHeartbeat) {
-      // the error of the expected arrival, not of the deadline: that would give shorter margins
+      // The error is measured against the expected arrival. Measuring it against the deadline would give
+      // shorter margins.
       const error = at - this.#expected.of(seq) - this.#delay;
       this.#delay += this.#gamma * error;
       this.spread += this.#gamma * (Math.abs(error) - this.spread);

@@ -50,7 +50,8 @@ export default defineDetector({
         'Minimum measured deviation. Longer: fewer false positives with little jitter, slower detection.',
       ),
   },
-  // the weighted mean forgets an outage (to e⁻¹⁰); the normal values, if measured, never do
+  // The weighted mean forgets an outage (to e⁻¹⁰), but a measured baseline mean or deviation is never
+  // forgotten.
   memory: ({ lambda, mean, deviation }) =>
     mean === undefined || deviation === undefined ? Number.POSITIVE_INFINITY : Math.ceil(10 / lambda),
   grid: () => ({ l: [2.7, 3, 4, 6, 8, 10], lambda: [0.05, 0.1, 0.2, 0.3] }),
@@ -69,7 +70,10 @@ interface ChartParams {
   readonly minStd: number;
 }
 
-/** While it learns, the mean is the nominal interval and the deviation a quarter of it. */
+/**
+ * The chart's state for one peer. During the learning period, the mean defaults to the nominal interval and
+ * the deviation to a quarter of the interval.
+ */
 class Chart implements FamilyState {
   readonly #params: ChartParams;
   #last = Number.NaN;
@@ -104,10 +108,10 @@ class Chart implements FamilyState {
     const { lambda, learn, mean, deviation, minStd } = this.#params;
     if (this.#learned < learn && (mean === undefined || deviation === undefined)) {
       this.#learned++;
-      const off = gap - (this.#sum / Math.max(1, this.#learned - 1) || 0);
+      const delta = gap - (this.#sum / Math.max(1, this.#learned - 1) || 0);
       this.#sum += gap;
-      // Welford's algorithm avoids cancellation
-      this.#squares += off * (gap - this.#sum / this.#learned);
+      // Welford's algorithm avoids catastrophic cancellation.
+      this.#squares += delta * (gap - this.#sum / this.#learned);
       if (this.#learned === learn) {
         this.#mean = mean ?? this.#sum / learn;
         this.#deviation = deviation ?? Math.max(minStd, Math.sqrt(this.#squares / learn));
@@ -117,7 +121,8 @@ class Chart implements FamilyState {
     }
     this.#weighted += lambda * (gap - this.#weighted);
     this.#startUp *= (1 - lambda) ** 2;
-    // 1 minus this is 1 from here on, and denormal numbers are slow
+    // Below this value, 1 − #startUp rounds to 1. Flushing to zero avoids slow arithmetic on denormal
+    // numbers.
     if (this.#startUp < Number.EPSILON / 4) this.#startUp = 0;
   }
 }

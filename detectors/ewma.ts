@@ -31,7 +31,7 @@ export default defineDetector({
         'Lower bound on the estimated deviation (jitter). Longer: fewer false positives with little jitter, slower detection.',
       ),
   },
-  // the effect of an outage on the variance has fallen to e⁻²⁰ by then
+  // After this many heartbeats, the effect of an outage on the variance has decayed to e⁻²⁰.
   memory: ({ lambda }) => Math.ceil(20 / lambda),
   grid: ({ interval }) => ({
     l: [2.7, 3, 4, 6, 8, 10],
@@ -45,7 +45,10 @@ export default defineDetector({
   },
 });
 
-/** Until there are two gaps, the mean is the nominal interval and the deviation a quarter of it. */
+/**
+ * Tracks the weighted mean and variance of the gaps. Until there are two gaps, the mean is the nominal
+ * interval and the deviation is a quarter of the interval.
+ */
 class WeightedGap implements FamilyState {
   readonly #lambda: number;
   readonly #minStd: number;
@@ -66,9 +69,9 @@ class WeightedGap implements FamilyState {
   heartbeat(at: number): void {
     if (!Number.isNaN(this.#last)) this.#learn(at - this.#last);
     this.#last = at;
-    const known = this.#gaps >= 2;
-    this.centre = at + (known ? this.#mean : this.#interval);
-    this.spread = Math.max(this.#minStd, known ? Math.sqrt(this.#variance) : this.#interval / 4);
+    const hasEstimate = this.#gaps >= 2;
+    this.centre = at + (hasEstimate ? this.#mean : this.#interval);
+    this.spread = Math.max(this.#minStd, hasEstimate ? Math.sqrt(this.#variance) : this.#interval / 4);
   }
 
   #learn(gap: number): void {
@@ -76,8 +79,8 @@ class WeightedGap implements FamilyState {
       this.#mean = gap;
       return;
     }
-    const off = gap - this.#mean;
-    this.#mean += this.#lambda * off;
-    this.#variance = (1 - this.#lambda) * (this.#variance + this.#lambda * off * off);
+    const delta = gap - this.#mean;
+    this.#mean += this.#lambda * delta;
+    this.#variance = (1 - this.#lambda) * (this.#variance + this.#lambda * delta * delta);
   }
 }

@@ -24,7 +24,7 @@ export default defineDetector({
   },
 });
 
-/** Until there is a gap, the mean is the nominal interval. */
+/** Tracks the mean gap. The nominal interval stands in for the mean until the first gap is measured. */
 class MeanGap implements FamilyState {
   readonly #gaps: RunningWindow;
   readonly #interval: number;

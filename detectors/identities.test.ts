@@ -28,13 +28,13 @@ function deadlines(
 }
 
 function expectEqual(
-  one: Setting,
-  other: Setting,
+  first: Setting,
+  second: Setting,
   gaps: readonly (readonly [number, number])[],
   from = 0,
 ): void {
-  const expected = deadlines(other, gaps).slice(from);
-  deadlines(one, gaps)
+  const expected = deadlines(second, gaps).slice(from);
+  deadlines(first, gaps)
     .slice(from)
     .forEach((deadline, i) => expect(deadline).toBeCloseTo(expected[i]!, 6));
 }
@@ -95,8 +95,8 @@ const equalPairs: [string, Setting, Setting][] = [
   ],
 ];
 
-for (const [name, one, other] of equalPairs)
-  prop.prop([history])(name, (gaps) => expectEqual(one, other, gaps));
+for (const [name, first, second] of equalPairs)
+  prop.prop([history])(name, (gaps) => expectEqual(first, second, gaps));
 
 prop.prop([history])(
   'cassandra = exponential that drops long gaps, once the first sample is forgotten',

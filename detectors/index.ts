@@ -50,5 +50,5 @@ export const detectors: Readonly<Record<string, DetectorDefinition>> = {
   'pull-score': pullScore,
 };
 
-/** Pages take these by name, so that their scripts lack the others. */
+/** Browser pages import these detectors by name, so that the bundler can leave out all others. */
 export { chen, fixed, phi };

@@ -5,8 +5,8 @@ import { NextArrival } from './shared/arrivals.ts';
 import { arrivalWindow } from './shared/params.ts';
 
 /**
- * κ accrual counts overdue heartbeats. Each contributes 0 to 1, depending on how late it is: 1 as soon as it is `from`
- * late (step), or a share that rises between `from` and `to` (ramp).
+ * κ accrual counts overdue heartbeats. Each contributes 0 to 1, depending on how late it is: 1 as soon as it
+ * is `from` late (step), or a fraction that rises between `from` and `to` (ramp).
  */
 export default defineDetector({
   name: 'kappa',
@@ -43,8 +43,8 @@ export default defineDetector({
   grid: () => ({ threshold: [0.5, 1, 1.5, 2, 3, 5, 10, 20], shape: ['step', 'ramp'] as const }),
   family: {
     param: 'threshold',
-    margin: (params, { interval }) => crossing(rampOf(params, interval), params.threshold),
-    level: (late, params, { interval }) => kappaAfter(rampOf(params, interval), late),
+    margin: (params, { interval }) => findThresholdCrossing(buildRamp(params, interval), params.threshold),
+    level: (late, params, { interval }) => kappaAfter(buildRamp(params, interval), late),
     create: ({ window }, { interval }) => new NextArrival(window, interval),
   },
 });
@@ -52,17 +52,20 @@ export default defineDetector({
 /** How much a late heartbeat contributes, and how often heartbeats are due. */
 interface Ramp {
   readonly from: number;
-  /** 0 for a step. */
+  /** The time over which a heartbeat's contribution rises from 0 to 1, in milliseconds. 0 for a step. */
   readonly width: number;
   readonly interval: number;
 }
 
-function rampOf(params: { shape: string; from: number; to?: number | undefined }, interval: number): Ramp {
+function buildRamp(params: { shape: string; from: number; to?: number | undefined }, interval: number): Ramp {
   const { shape, from, to = from + interval } = params;
   return { from, width: shape === 'step' ? 0 : to - from, interval };
 }
 
-/** κ when the first missing heartbeat is `late`: heartbeats that count in full, plus those that count partly. */
+/**
+ * Returns κ when the first missing heartbeat is `late` milliseconds overdue: the number of heartbeats that
+ * count in full, plus the partial contributions of later heartbeats.
+ */
 function kappaAfter({ from, width, interval }: Ramp, late: number): number {
   if (late < from) return 0;
   const due = Math.floor((late - from) / interval) + 1;
@@ -72,19 +75,22 @@ function kappaAfter({ from, width, interval }: Ramp, late: number): number {
   return level;
 }
 
-/** The lateness at which κ reaches `threshold`. κ is linear between the points where a heartbeat starts to count or counts in full. */
-function crossing(ramp: Ramp, threshold: number): number {
+/**
+ * Returns the lateness at which κ reaches `threshold`. κ is linear between the points where a heartbeat
+ * starts to count or counts in full.
+ */
+function findThresholdCrossing(ramp: Ramp, threshold: number): number {
   const { from, width, interval } = ramp;
   const whole = Math.ceil(threshold) - 1;
   if (width === 0) return from + whole * interval;
-  const bends: number[] = [];
+  const breakpoints: number[] = [];
   for (let j = 0; j <= whole + Math.ceil(width / interval) + 1; j++) {
-    bends.push(from + j * interval, from + width + j * interval);
+    breakpoints.push(from + j * interval, from + width + j * interval);
   }
-  bends.sort((a, b) => a - b);
-  const after = bends.findIndex((late) => kappaAfter(ramp, late) >= threshold);
-  const low = bends[after - 1]!;
-  const high = bends[after]!;
+  breakpoints.sort((a, b) => a - b);
+  const after = breakpoints.findIndex((late) => kappaAfter(ramp, late) >= threshold);
+  const low = breakpoints[after - 1]!;
+  const high = breakpoints[after]!;
   const below = kappaAfter(ramp, low);
   const above = kappaAfter(ramp, high);
   return low + ((threshold - below) / (above - below)) * (high - low);

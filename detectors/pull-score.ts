@@ -4,8 +4,9 @@ import type { Ms } from '../harness/base/model.ts';
 import { positiveDuration } from '../harness/base/util/units.ts';
 
 /**
- * The pull score of Mu, which reads a counter in the memory of its peer again and again. Here, a read sees whether a heartbeat arrived since
- * the last one. A peer is trusted again when the heartbeat arrives, not only when it is read.
+ * The pull score of Mu, which polls a counter in its peer's memory. In this model, a read checks whether a
+ * heartbeat has arrived since the previous read. A peer is trusted again as soon as the heartbeat arrives,
+ * without waiting for the next read.
  */
 export default defineDetector({
   name: 'pull-score',
@@ -40,7 +41,7 @@ export default defineDetector({
     new PullScore({ alive, gain, most, period: period ?? interval }, phase),
 });
 
-interface Score {
+interface ScoreRules {
   readonly alive: number;
   readonly gain: number;
   readonly most: number;
@@ -48,16 +49,16 @@ interface Score {
 }
 
 class PullScore implements Detector {
-  readonly #rules: Score;
+  readonly #rules: ScoreRules;
   readonly #phase: number;
-  /** The time of one read; all others are whole periods before or after it. */
+  /** The time of a reference read. All other reads are whole periods before or after it. */
   #origin = Number.NaN;
-  /** The number of the first read that sees the last heartbeat. */
+  /** The index of the first read that sees the latest heartbeat. */
   #read = 0;
-  /** After that read. */
+  /** The peer's score after the read that sees the latest heartbeat. */
   #score = 0;
 
-  constructor(rules: Score, phase: number) {
+  constructor(rules: ScoreRules, phase: number) {
     this.#rules = rules;
     this.#phase = phase;
   }

@@ -40,7 +40,7 @@ export default defineDetector({
         'Lower bound on the estimated deviation (jitter). Longer: fewer false positives with little jitter, slower detection.',
       ),
   },
-  // the effect of an outage has fallen to e⁻¹⁰ by then
+  // After this many heartbeats, the effect of an outage has decayed to e⁻¹⁰.
   memory: ({ a, b }) => Math.ceil(10 / Math.min(a, b)),
   grid: () => ({ k: [1, 2, 3, 4, 6, 8, 12], a: [1 / 16, 1 / 8, 1 / 4] }),
   family: {

@@ -32,7 +32,7 @@ export default defineDetector({
     max / bin > MAX_BINS
       ? { param: 'bin', message: `too short for this max: needs more than ${MAX_BINS} bins` }
       : undefined,
-  // halving removes gaps that were counted once
+  // An outage's gap is counted only once, so the next halving of the counts removes it.
   memory: ({ window }) => window,
   grid: () => ({ scale: [1, 1.1, 1.25, 1.5, 2, 3], theta: [0.5, 0.9, 0.95, 0.99, 1], window: [100, 1000] }),
   family: {
@@ -51,7 +51,7 @@ interface HistogramParams {
   readonly window: number;
 }
 
-/** Until there is a gap, the spread is the nominal interval. */
+/** Keeps a histogram of the gaps. The spread is the nominal interval until the first gap is measured. */
 class BinnedGap implements FamilyState {
   readonly #gaps: BinnedRanks;
   readonly #scale: number;
@@ -69,7 +69,7 @@ class BinnedGap implements FamilyState {
 
   heartbeat(at: number): void {
     if (!Number.isNaN(this.#last)) {
-      // rounding must not move a gap of exactly three bins into the fourth
+      // The epsilon keeps floating-point error from moving a gap of exactly three bins into the fourth.
       this.#gaps.push(Math.max(0, Math.ceil((at - this.#last) / this.#bin - 1e-9)));
       this.spread = this.#gaps.bin * this.#bin;
     }
@@ -77,7 +77,7 @@ class BinnedGap implements FamilyState {
     this.centre = at;
   }
 
-  /** Share of past gaps that the silence exceeds. */
+  /** Returns the fraction of past gaps that the silence exceeds. */
   suspicion(now: number): number {
     const silence = (now - this.centre) / this.#scale;
     if (this.#gaps.total === 0) return silence < this.spread ? 0 : 1;

@@ -47,7 +47,8 @@ export default defineDetector({
       .describe('Target for the fraction of time for which a live peer is trusted. Higher: a longer margin.'),
     window: arrivalWindow,
   },
-  // each outage increases the margin, which shrinks only if detection is too slow
+  // The detector never forgets an outage: each increases the margin, which shrinks only if detection is too
+  // slow.
   memory: () => Number.POSITIVE_INFINITY,
   grid: ({ interval }) => ({
     detectWithin: [1.5, 2, 3, 5].map((beats) => beats * interval),
@@ -120,19 +121,22 @@ class SelfTuning implements Detector {
 
 /** Quality of service, measured or required. */
 interface Quality {
-  /** Mean silence until suspicion, ms. */
+  /** The mean silence until a suspicion, in milliseconds. */
   readonly detection: number;
   /** False positives per second. */
   readonly falsePositiveRate: number;
-  /** Share of the time in which a live peer is trusted. */
+  /** The fraction of time during which a live peer is trusted. */
   readonly accuracy: number;
 }
 
-/** Direction in which to move the margin: 1, −1 or 0. If detection is too slow and also too inaccurate, no margin helps. */
+/**
+ * Returns the direction in which to move the margin: 1 (longer), −1 (shorter) or 0. If detection is both too
+ * slow and too inaccurate, no margin helps, so the result is 0.
+ */
 export function correction(measured: Quality, target: Quality): -1 | 0 | 1 {
-  const slow = measured.detection > target.detection;
-  const inaccurate =
+  const isTooSlow = measured.detection > target.detection;
+  const isInaccurate =
     measured.falsePositiveRate > target.falsePositiveRate || measured.accuracy < target.accuracy;
-  if (slow === inaccurate) return 0;
-  return inaccurate ? 1 : -1;
+  if (isTooSlow === isInaccurate) return 0;
+  return isInaccurate ? 1 : -1;
 }

@@ -21,7 +21,10 @@ export default defineDetector({
   create: ({ threshold, window }, { interval }) => new WeibullGaps(threshold, window, interval),
 });
 
-/** Until there are two gaps, the mean is the nominal interval and the deviation a quarter of it. */
+/**
+ * Fits a Weibull distribution to the recent gaps. Until there are two gaps, the mean is the nominal interval
+ * and the deviation is a quarter of the interval.
+ */
 class WeibullGaps implements Detector {
   readonly #lnLevel: number;
   readonly #gaps: RunningWindow;
@@ -39,7 +42,7 @@ class WeibullGaps implements Detector {
     if (!Number.isNaN(this.#last)) this.#gaps.push(at - this.#last);
     this.#last = at;
     const { mean } = this.#gaps;
-    // no distribution fits gaps that are all 0, as in a burst after an outage
+    // No Weibull distribution fits gaps that are all 0, as in a burst after an outage.
     if (this.#gaps.count >= 2 && mean > 0) this.#distribution.fit(mean, this.#gaps.deviation);
     else this.#distribution.fit(this.#interval, this.#interval / 4);
     return at + this.#distribution.silenceOf(this.#lnLevel);

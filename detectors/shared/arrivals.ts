@@ -1,4 +1,4 @@
-/** Expected arrival times and gaps between heartbeats, which several detectors estimate alike. */
+/** Estimators of arrival times and heartbeat gaps that several detectors share. */
 import type { FamilyState } from '../../harness/base/detector.ts';
 import { RunningWindow } from '../../harness/base/stats/moving-window.ts';
 import type { QuantileWindow } from './moving-quantile.ts';
@@ -27,13 +27,13 @@ export class ExpectedArrival {
     this.#shifted.push(at - this.#firstAt - this.#interval * (seq - this.#firstSeq));
   }
 
-  /** The expected arrival of heartbeat `seq`; NaN before the first heartbeat. */
+  /** Returns the expected arrival time of heartbeat `seq`, or NaN before the first heartbeat. */
   of(seq: number): number {
     return this.#firstAt + this.#shifted.mean + this.#interval * (seq - this.#firstSeq);
   }
 }
 
-/** A family centred on the next expected arrival, by Chen's estimate. */
+/** Detector state whose deadline is based on the next expected arrival, by Chen's estimate. */
 export class NextArrival implements FamilyState {
   protected readonly expected: ExpectedArrival;
   centre = 0;
@@ -49,7 +49,10 @@ export class NextArrival implements FamilyState {
   }
 }
 
-/** A family centred on the time `ahead` after the last heartbeat was sent, for synchronized clocks. */
+/**
+ * Detector state whose deadline is based on the last heartbeat's send time plus `ahead`. Requires
+ * synchronized clocks.
+ */
 export class AfterSending implements FamilyState {
   readonly #ahead: number;
   centre = 0;
@@ -64,7 +67,7 @@ export class AfterSending implements FamilyState {
   }
 }
 
-/** A family whose spread is a quantile of past gaps, or the interval until there is a gap. */
+/** Detector state whose spread is a quantile of past gaps, or the nominal interval until the first gap. */
 export class GapSpread implements FamilyState {
   readonly #gaps: QuantileWindow;
   readonly #extra: number;
@@ -72,7 +75,7 @@ export class GapSpread implements FamilyState {
   centre = 0;
   spread: number;
 
-  /** @param extra added to every timeout */
+  /** @param extra a constant added to every timeout, in milliseconds */
   constructor(gaps: QuantileWindow, interval: number, extra = 0) {
     this.#gaps = gaps;
     this.#extra = extra;

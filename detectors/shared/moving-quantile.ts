@@ -3,25 +3,27 @@ import { lowerBound } from '../../harness/base/stats/arrays.ts';
 
 export interface QuantileWindow {
   push(sample: number): void;
-  /** NaN before the first sample. */
+  /** The current estimate of the quantile, or NaN before the first sample. */
   readonly value: number;
 }
 
-export function quantileWindow(mode: 'exact' | 'hdr' | 'p2', share: number, window: number): QuantileWindow {
-  if (mode === 'exact') return new ExactQuantile(share, window);
-  return mode === 'hdr' ? new HdrQuantile(share, window) : new P2Quantile(share);
+export function quantileWindow(
+  mode: 'exact' | 'hdr' | 'p2',
+  fraction: number,
+  window: number,
+): QuantileWindow {
+  if (mode === 'exact') return new ExactQuantile(fraction, window);
+  return mode === 'hdr' ? new HdrQuantile(fraction, window) : new P2Quantile(fraction);
 }
-
-// Exact
 
 /** A quantile of the last `size` samples, interpolated between two ranks (Hyndman and Fan's type 7). */
 export class ExactQuantile implements QuantileWindow {
   readonly #samples: RankWindow;
-  readonly #share: number;
+  readonly #fraction: number;
 
-  constructor(share: number, size: number) {
-    this.#share = share;
-    this.#samples = new RankWindow(size, (count) => Math.floor((count - 1) * share) + 1);
+  constructor(fraction: number, size: number) {
+    this.#fraction = fraction;
+    this.#samples = new RankWindow(size, (count) => Math.floor((count - 1) * fraction) + 1);
   }
 
   push(sample: number): void {
@@ -29,7 +31,7 @@ export class ExactQuantile implements QuantileWindow {
   }
 
   get value(): number {
-    const place = (this.#samples.count - 1) * this.#share;
+    const place = (this.#samples.count - 1) * this.#fraction;
     const { value, following } = this.#samples;
     return value + (place - Math.floor(place)) * (following - value);
   }
@@ -37,14 +39,16 @@ export class ExactQuantile implements QuantileWindow {
 
 /** The r-th smallest of the last `size` samples. r can grow with the number of samples, while the window fills. */
 export class RankWindow {
-  /** In order of arrival, and by size. */
+  /**
+   * The samples in order of arrival, as a ring buffer. `#sorted` holds the same samples in ascending order.
+   */
   readonly #values: Float64Array;
   readonly #sorted: Float64Array;
   readonly #rankOf: (count: number) => number;
   #count = 0;
   #next = 0;
 
-  /** @param rankOf the rank r for a number of samples, 1 to `count` */
+  /** @param rankOf returns the rank r, from 1 to `count`, for a given number of samples */
   constructor(size: number, rankOf: (count: number) => number) {
     this.#values = new Float64Array(size);
     this.#sorted = new Float64Array(size);
@@ -55,12 +59,12 @@ export class RankWindow {
     return this.#count;
   }
 
-  /** The r-th smallest sample; NaN before the first. */
+  /** The r-th smallest sample, or NaN before the first sample. */
   get value(): number {
     return this.#count === 0 ? Number.NaN : this.#sorted[this.#rankOf(this.#count) - 1]!;
   }
 
-  /** The next larger sample, or the same if it is the last. */
+  /** The sample at rank r + 1, or the sample at rank r if that is the largest. */
   get following(): number {
     const rank = this.#rankOf(this.#count);
     return rank < this.#count ? this.#sorted[rank]! : this.value;
@@ -71,7 +75,7 @@ export class RankWindow {
     const isFull = this.#count === sorted.length;
     const from = isFull ? lowerBound(sorted, this.#values[this.#next]!) : this.#count++;
     const to = lowerBound(sorted, sample, isFull ? sorted.length : from);
-    // what is between both places moves by one
+    // Shift the samples between the freed slot and the insertion point by one position.
     if (to > from) sorted.copyWithin(from, from + 1, to);
     else sorted.copyWithin(to + 1, to, from);
     sorted[to > from ? to - 1 : to] = sample;
@@ -79,46 +83,44 @@ export class RankWindow {
     this.#next = this.#next + 1 === sorted.length ? 0 : this.#next + 1;
   }
 
-  /** How many samples are at most `limit`, in linear time. */
+  /** Counts the samples that are at most `limit`, in linear time. */
   countUpTo(limit: number): number {
-    let found = 0;
-    for (let i = 0; i < this.#count; i++) if (this.#values[i]! <= limit) found++;
-    return found;
+    let count = 0;
+    for (let i = 0; i < this.#count; i++) if (this.#values[i]! <= limit) count++;
+    return count;
   }
 }
 
-// In bins
-
 /**
- * A bin is the exponent and the first six bits of the mantissa: 64 bins between 2^i and 2^(i+1), each within 0.8 % of its
- * middle.
+ * The number of mantissa bits in a bin index. A bin is identified by a double's exponent and these bits,
+ * which gives 64 bins between 2^i and 2^(i+1). Every value is within 0.8% of the middle of its bin.
  */
-const BITS = 6;
-/** From a microsecond to twelve days, in milliseconds. */
-const OCTAVES = [-10, 30] as const;
-/** The first bin, as the upper half of a double. */
-const FIRST = (1023 + OCTAVES[0]) << BITS;
-/** Bits of that half to the right of the bin. */
-const REST = 20 - BITS;
+const MANTISSA_BITS = 6;
+/** The range of the bins, as powers of two in milliseconds: from a microsecond to twelve days. */
+const EXPONENT_RANGE = [-10, 30] as const;
+/** The biased exponent and mantissa bits of the lowest bin. Bin indexes are relative to this value. */
+const FIRST_BIN = (1023 + EXPONENT_RANGE[0]) << MANTISSA_BITS;
+/** The number of mantissa bits in a double's upper 32 bits that are not part of the bin index. */
+const DISCARDED_BITS = 20 - MANTISSA_BITS;
 const double = new DataView(new ArrayBuffer(8));
 
 /** A quantile from logarithmic bins, like an HDR histogram. Old samples fade. O(1) per sample. */
 export class HdrQuantile implements QuantileWindow {
   readonly #ranks: BinnedRanks;
 
-  constructor(share: number, window: number) {
-    this.#ranks = new BinnedRanks((OCTAVES[1] - OCTAVES[0]) << BITS, share, window);
+  constructor(fraction: number, window: number) {
+    this.#ranks = new BinnedRanks((EXPONENT_RANGE[1] - EXPONENT_RANGE[0]) << MANTISSA_BITS, fraction, window);
   }
 
   push(sample: number): void {
     double.setFloat64(0, Math.max(0, sample));
-    this.#ranks.push(Math.max(0, (double.getUint32(0) >>> REST) - FIRST));
+    this.#ranks.push(Math.max(0, (double.getUint32(0) >>> DISCARDED_BITS) - FIRST_BIN));
   }
 
-  /** The middle of the bin. */
+  /** The midpoint of the bin that contains the quantile, or NaN before the first sample. */
   get value(): number {
     if (this.#ranks.total === 0) return Number.NaN;
-    double.setUint32(0, ((this.#ranks.bin + FIRST) << REST) | (1 << (REST - 1)));
+    double.setUint32(0, ((this.#ranks.bin + FIRST_BIN) << DISCARDED_BITS) | (1 << (DISCARDED_BITS - 1)));
     double.setUint32(4, 0);
     return double.getFloat64(0);
   }
@@ -132,19 +134,19 @@ export class HdrQuantile implements QuantileWindow {
  */
 export class BinnedRanks {
   readonly #counts: Uint32Array;
-  /** Bins with a count above 0, in no order. */
+  /** The indexes of all non-empty bins, unordered. */
   #filled: number[] = [];
-  readonly #share: number;
+  readonly #fraction: number;
   readonly #window: number;
   #total = 0;
   #sinceHalving = 0;
-  /** The bin of the quantile, and how many samples are in lower bins. */
+  /** The index of the bin that contains the quantile. `#below` counts the samples in lower bins. */
   #cursor = 0;
   #below = 0;
 
-  constructor(bins: number, share: number, window: number) {
+  constructor(bins: number, fraction: number, window: number) {
     this.#counts = new Uint32Array(bins);
-    this.#share = share;
+    this.#fraction = fraction;
     this.#window = window;
   }
 
@@ -152,7 +154,9 @@ export class BinnedRanks {
     return this.#total;
   }
 
-  /** The bin of the quantile: the lowest one up to which at least that share of all samples lies. */
+  /**
+   * The bin that contains the quantile: the lowest bin whose cumulative count reaches the requested fraction.
+   */
   get bin(): number {
     return this.#cursor;
   }
@@ -163,24 +167,24 @@ export class BinnedRanks {
     this.#total++;
     if (place < this.#cursor) this.#below++;
     if (++this.#sinceHalving === this.#window) this.#halve();
-    this.#settle();
+    this.#moveCursor();
   }
 
-  /** Share of the samples in this bin and lower ones. */
+  /** Returns the fraction of samples that fall into `bin` or a lower bin. */
   shareUpTo(bin: number): number {
     let count = 0;
     for (let i = 0; i <= Math.min(bin, this.#counts.length - 1); i++) count += this.#counts[i]!;
     return this.#total === 0 ? 0 : count / this.#total;
   }
 
-  #settle(): void {
-    // 0.9 of 10 is 9, however the product is rounded
-    const rank = Math.max(1, Math.ceil(this.#share * this.#total - 1e-9));
+  #moveCursor(): void {
+    // The epsilon makes 0.9 of 10 samples rank 9, however the product is rounded.
+    const rank = Math.max(1, Math.ceil(this.#fraction * this.#total - 1e-9));
     while (this.#below >= rank) this.#below -= this.#counts[--this.#cursor]!;
     while (this.#below + this.#counts[this.#cursor]! < rank) this.#below += this.#counts[this.#cursor++]!;
   }
 
-  /** If all counts are 1, halving would leave nothing, so they stay. */
+  /** Halves all counts, unless every count is 1 and halving would empty the histogram. */
   #halve(): void {
     this.#sinceHalving = 0;
     const counts = this.#counts;
@@ -197,38 +201,39 @@ export class BinnedRanks {
   }
 }
 
-// From five markers
-
 /**
  * P² estimates a quantile without storing samples (Jain and Chlamtac, CACM 28(10), 1985). It never forgets old samples, and a
  * high quantile takes about a thousand of them.
  */
 export class P2Quantile {
-  readonly #share: number;
+  readonly #fraction: number;
   readonly #heights: number[] = [];
-  readonly #places = [1, 2, 3, 4, 5];
-  readonly #wanted: number[];
+  readonly #positions = [1, 2, 3, 4, 5];
+  readonly #desiredPositions: number[];
   readonly #steps: readonly number[];
 
-  constructor(share: number) {
-    this.#share = share;
-    this.#steps = [0, share / 2, share, (1 + share) / 2, 1];
-    this.#wanted = this.#steps.map((step) => 1 + 4 * step);
+  constructor(fraction: number) {
+    this.#fraction = fraction;
+    this.#steps = [0, fraction / 2, fraction, (1 + fraction) / 2, 1];
+    this.#desiredPositions = this.#steps.map((step) => 1 + 4 * step);
   }
 
   get count(): number {
-    return this.#heights.length < 5 ? this.#heights.length : this.#places[4]!;
+    return this.#heights.length < 5 ? this.#heights.length : this.#positions[4]!;
   }
 
-  /** The five markers, lowest to highest. */
+  /** The heights of the five P² markers, from lowest to highest. */
   get markers(): readonly number[] {
     return this.#heights;
   }
 
-  /** The middle marker; before five samples, the sample of that rank; NaN before the first. */
+  /**
+   * The estimated quantile, which is the middle marker. With fewer than five samples, this is the sample at
+   * the quantile's rank, or NaN if there is none.
+   */
   get value(): number {
     if (this.#heights.length === 5) return this.#heights[2]!;
-    return this.#heights[Math.max(0, Math.ceil(this.#share * this.#heights.length) - 1)] ?? Number.NaN;
+    return this.#heights[Math.max(0, Math.ceil(this.#fraction * this.#heights.length) - 1)] ?? Number.NaN;
   }
 
   push(sample: number): void {
@@ -241,16 +246,16 @@ export class P2Quantile {
     if (sample < q[0]!) q[0] = sample;
     if (sample > q[4]!) q[4] = sample;
     const cell = sample < q[1]! ? 0 : sample < q[2]! ? 1 : sample < q[3]! ? 2 : 3;
-    for (let i = cell + 1; i < 5; i++) this.#places[i]!++;
-    for (let i = 0; i < 5; i++) this.#wanted[i]! += this.#steps[i]!;
+    for (let i = cell + 1; i < 5; i++) this.#positions[i]!++;
+    for (let i = 0; i < 5; i++) this.#desiredPositions[i]! += this.#steps[i]!;
     for (let i = 1; i < 4; i++) this.#adjust(i);
   }
 
   /** Moves a marker that is a rank or more off, along a parabola, or along a line if the parabola would pass a neighbour. */
   #adjust(i: number): void {
     const q = this.#heights;
-    const n = this.#places;
-    const off = this.#wanted[i]! - n[i]!;
+    const n = this.#positions;
+    const off = this.#desiredPositions[i]! - n[i]!;
     const left = n[i]! - n[i - 1]!;
     const right = n[i + 1]! - n[i]!;
     const step = off >= 1 && right > 1 ? 1 : off <= -1 && left > 1 ? -1 : 0;
@@ -258,8 +263,8 @@ export class P2Quantile {
     const rising = (q[i + 1]! - q[i]!) / right;
     const falling = (q[i]! - q[i - 1]!) / left;
     const parabola = q[i]! + (step / (left + right)) * ((left + step) * rising + (right - step) * falling);
-    const between = q[i - 1]! < parabola && parabola < q[i + 1]!;
-    q[i] = between ? parabola : q[i]! + step * (step > 0 ? rising : falling);
+    const isBetweenNeighbours = q[i - 1]! < parabola && parabola < q[i + 1]!;
+    q[i] = isBetweenNeighbours ? parabola : q[i]! + step * (step > 0 ? rising : falling);
     n[i]! += step;
   }
 }

@@ -12,13 +12,13 @@ export const phiThreshold = z
     'Suspicion level φ at which a peer is suspected. Higher: fewer false positives, slower detection.',
   );
 
-/** How many gaps between heartbeats a detector remembers. */
-export function gapWindow(least = 2, byDefault = 1000): z.ZodDefault<z.ZodInt> {
+/** Returns the schema of a `window` parameter: the number of heartbeat gaps that a detector remembers. */
+export function gapWindow(min = 2, defaultSize = 1000): z.ZodDefault<z.ZodInt> {
   return z
     .int()
-    .min(least)
+    .min(min)
     .max(1_000_000)
-    .default(byDefault)
+    .default(defaultSize)
     .describe(
       'Number of recent gaps in the window. More: a steadier timeout, but an outage slows detection for longer.',
     );
@@ -32,7 +32,7 @@ export const scale = z
   .default(1.5)
   .describe('Factor by which past gaps are lengthened. Higher: fewer false positives, slower detection.');
 
-/** Satzger's threshold: the share of past gaps that a silence exceeds. */
+/** Satzger's threshold: the fraction of past gaps that a silence must exceed. */
 export const theta = z
   .number()
   .positive()
@@ -42,6 +42,7 @@ export const theta = z
     'Fraction of past gaps that a silence must exceed. With 1, a silence must exceed the longest gap.',
   );
 
+/** The number of past arrivals that Chen's estimate averages. */
 export const arrivalWindow = z
   .int()
   .min(1)
@@ -51,11 +52,12 @@ export const arrivalWindow = z
     'Number of heartbeats to average. More: a steadier timeout, but slower to adapt to a changed network.',
   );
 
+/** Chen's safety margin: how long after the expected arrival a peer is suspected. */
 export const alpha = duration
   .prefault('500ms')
   .describe(
     'Safety margin after the expected arrival. Longer: fewer false positives, but detection is slower by the same amount.',
   );
 
-/** Safety margins worth trying, as multiples of the interval. */
+/** The safety margins in the detectors' tuning grids, as multiples of the heartbeat interval. */
 export const MARGINS: readonly number[] = [0, 0.01, 0.02, 0.05, 0.1, 0.25, 0.5, 1, 2, 3, 5, 10, 20];

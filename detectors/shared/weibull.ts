@@ -19,21 +19,24 @@ export function lnGamma(x: number): number {
   );
 }
 
-/** Limits of deviation / mean. They allow shapes from 128 down to 0.2. */
-const LEAST = 0.01;
-const MOST = 50;
+/** The range of the coefficient of variation (deviation / mean), which allows shapes from 128 down to 0.2. */
+const MIN_VARIATION = 0.01;
+const MAX_VARIATION = 50;
 const STEPS = 1200;
-const LN_LEAST = Math.log(LEAST);
-const STEP = (Math.log(MOST) - LN_LEAST) / STEPS;
+const LN_MIN_VARIATION = Math.log(MIN_VARIATION);
+const STEP = (Math.log(MAX_VARIATION) - LN_MIN_VARIATION) / STEPS;
 
-/** For each cell of ln(deviation / mean): four coefficients of the cubic for 1 / shape, and four for ln(scale / mean). */
+/**
+ * The interpolation table, built on first use. Each cell of ln(deviation / mean) has eight cubic
+ * coefficients: four for 1 / shape, and four for ln(scale / mean).
+ */
 let grid: Float64Array | undefined;
 
-/** One object is fitted again and again, so heartbeats create no garbage. */
+/** A Weibull distribution that is refitted in place, so that a heartbeat allocates no memory. */
 export class WeibullLaw {
   #mean = Number.NaN;
   #inverseShape = Number.NaN;
-  /** ln(scale / mean). */
+  /** The fitted scale relative to the mean, as ln(scale / mean). */
   #lnScale = Number.NaN;
 
   get shape(): number {
@@ -45,9 +48,9 @@ export class WeibullLaw {
   }
 
   fit(mean: number, deviation: number): void {
-    grid ??= solved();
-    const variation = Math.min(MOST, Math.max(LEAST, deviation / mean));
-    const place = (Math.log(variation) - LN_LEAST) / STEP;
+    grid ??= buildGrid();
+    const variation = Math.min(MAX_VARIATION, Math.max(MIN_VARIATION, deviation / mean));
+    const place = (Math.log(variation) - LN_MIN_VARIATION) / STEP;
     const cell = Math.min(STEPS, Math.floor(place));
     const t = place - cell;
     const i = 8 * cell;
@@ -56,46 +59,49 @@ export class WeibullLaw {
     this.#lnScale = grid[i + 4]! + t * (grid[i + 5]! + t * (grid[i + 6]! + t * grid[i + 7]!));
   }
 
-  /** The silence that is exceeded with probability exp(−level). */
+  /** Returns the silence that is exceeded with probability exp(−level), where `lnLevel` is ln(level). */
   silenceOf(lnLevel: number): number {
     return this.#mean * Math.exp(this.#lnScale + this.#inverseShape * lnLevel);
   }
 
-  /** The inverse: −ln of the probability of a longer silence. */
+  /** Returns the level of a silence: −ln of the probability of a longer silence. */
   levelOf(silence: number): number {
     return Math.exp((Math.log(silence / this.#mean) - this.#lnScale) / this.#inverseShape);
   }
 }
 
-function solved(): Float64Array {
+function buildGrid(): Float64Array {
   const inverses = Array.from(
     { length: STEPS + 4 },
-    (_, i) => 1 / solve(Math.exp(LN_LEAST + (i - 1) * STEP)),
+    (_, i) => 1 / solveShape(Math.exp(LN_MIN_VARIATION + (i - 1) * STEP)),
   );
   const lnScales = inverses.map((inverse) => -lnGamma(1 + inverse));
   const cells = Array.from({ length: STEPS + 1 }, (_, cell) => [
-    cubic(inverses, cell),
-    cubic(lnScales, cell),
+    fitCubic(inverses, cell),
+    fitCubic(lnScales, cell),
   ]);
   return Float64Array.from(cells.flat(2));
 }
 
-/** Lagrange's cubic through the four points around a cell, as coefficients of powers; `points[cell]` is left of the cell. */
-function cubic(points: readonly number[], cell: number): number[] {
+/**
+ * Returns the coefficients, by ascending power, of the Lagrange cubic through the four points around a cell.
+ * `points[cell]` is the point to the left of the cell.
+ */
+function fitCubic(points: readonly number[], cell: number): number[] {
   const [a, b, c, d] = points.slice(cell, cell + 4) as [number, number, number, number];
   return [b, c - a / 3 - b / 2 - d / 6, (a + c) / 2 - b, (d - a) / 6 + (b - c) / 2];
 }
 
-/** The shape with that deviation / mean, by bisection on a log scale. */
-function solve(variation: number): number {
-  const wanted = Math.log1p(variation * variation);
+/** Finds the shape that has the given coefficient of variation, by bisection on a log scale. */
+function solveShape(variation: number): number {
+  const target = Math.log1p(variation * variation);
   let low = Math.log(0.1);
   let high = Math.log(1000);
   for (let i = 0; i < 45; i++) {
     const middle = (low + high) / 2;
     const inverse = Math.exp(-middle);
-    // the variation falls as the shape grows
-    if (lnGamma(1 + 2 * inverse) - 2 * lnGamma(1 + inverse) > wanted) low = middle;
+    // The coefficient of variation falls as the shape grows.
+    if (lnGamma(1 + 2 * inverse) - 2 * lnGamma(1 + inverse) > target) low = middle;
     else high = middle;
   }
   return Math.exp((low + high) / 2);

@@ -1,10 +1,10 @@
-/** Detectors to put inside a wrapper. */
+/** Stub detectors for the tests of wrappers. */
 import type { Detector } from '../../harness/base/detector.ts';
 import type { Ms } from '../../harness/base/model.ts';
 
 type Heartbeat = readonly [at: Ms, seq: number, sentAt: Ms];
 
-/** A timeout of 150 ms that has every optional method and records what it is given. */
+/** A spy with a fixed timeout of 150 ms. Implements every optional method and records the calls. */
 export class RecordingDetector implements Detector {
   readonly heartbeats: Heartbeat[] = [];
   readonly overtakenHeartbeats: Heartbeat[] = [];
@@ -19,19 +19,19 @@ export class RecordingDetector implements Detector {
     this.overtakenHeartbeats.push([at, seq, sentAt]);
   }
 
-  /** The silence in milliseconds. */
+  /** Returns the time since the last heartbeat, in milliseconds. */
   suspicion(now: Ms): number {
     return now - this.heartbeats.at(-1)![0];
   }
 
-  /** Suspects 30 ms after the pause. */
+  /** Records the observer's pause, and returns a deadline 30 ms after its end. */
   stalled(from: Ms, until: Ms): Ms {
     this.pauses.push([from, until]);
     return until + 30;
   }
 }
 
-/** Returns these deadlines in order, and has no optional method. */
+/** Creates a detector that returns the given deadlines in order and implements no optional method. */
 export function scriptedDetector(deadlines: readonly Ms[]): Detector {
   let next = 0;
   return { heartbeat: () => deadlines[next++]! };

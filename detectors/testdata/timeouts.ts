@@ -1,12 +1,18 @@
-/** Helpers for timeouts that are computed by hand. */
+/** Helpers for tests that compare a detector's timeouts with values worked out from its formula. */
 import { expect } from 'vitest';
 import type { Detector } from '../../harness/base/detector.ts';
 import type { Ms } from '../../harness/base/model.ts';
 
-/** Not 0, where the sum and the difference of two times are equal. */
+/**
+ * The first heartbeat does not arrive at 0, because that would hide a bug that adds a time instead of
+ * subtracting it.
+ */
 const FIRST_ARRIVAL: Ms = 1000;
 
-/** The time from arrival to deadline, after the first heartbeat and after each gap. No heartbeat is lost. */
+/**
+ * Feeds the detector heartbeats with the given gaps and no loss. Returns the timeout after each heartbeat,
+ * including the first.
+ */
 export function timeoutsAfter(detector: Detector, gaps: readonly Ms[]): Ms[] {
   let at = FIRST_ARRIVAL;
   return [0, ...gaps].map((gap, seq) => {
@@ -15,7 +21,7 @@ export function timeoutsAfter(detector: Detector, gaps: readonly Ms[]): Ms[] {
   });
 }
 
-/** Matches a list of these numbers, to six decimals. */
+/** Returns matchers that compare a list with `expected`, to six decimals. */
 export function closeTo(expected: readonly number[]): unknown[] {
   return expected.map((value) => expect.closeTo(value, 6));
 }

@@ -6,6 +6,7 @@ import { detectors } from '../index.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: nested objects of numbers
 export const vectors: any = JSON.parse(readFileSync(new URL('./vectors.json', import.meta.url), 'utf8'));
+/** Three test traces, as lists of `[sequence number, arrival time]`. */
 export const { T1, T2, T3 } = vectors.traces as Record<'T1' | 'T2' | 'T3', [number, number][]>;
 
 const compared = { count: 0, worst: 0, where: '' };
@@ -15,7 +16,10 @@ afterAll(() => {
   );
 });
 
-/** @param decimals of the expected value */
+/**
+ * Asserts that `actual` matches a reference value, and tracks the largest error for the summary.
+ * @param decimals the number of decimals to which `expected` was rounded
+ */
 export function near(what: string, actual: number, expected: number, decimals = 6): void {
   const error = Math.abs(actual - expected);
   expect(error, `${what}: expected ${expected}, got ${actual}`).toBeLessThanOrEqual(
@@ -26,6 +30,7 @@ export function near(what: string, actual: number, expected: number, decimals = 
   if (relative >= compared.worst) Object.assign(compared, { worst: relative, where: what });
 }
 
+/** Creates a built-in detector by name. */
 export function make(
   name: string,
   params: Record<string, unknown> = {},
@@ -36,11 +41,15 @@ export function make(
   return definition.create(definition.params.parse(params) as Record<string, unknown>, { interval, phase });
 }
 
-/** The deadline after each heartbeat. `first` is the sending time of heartbeat 0. */
+/**
+ * Feeds a trace to the detector, and returns the deadline after each heartbeat.
+ * @param first the send time of heartbeat 0
+ */
 export function feed(detector: Detector, trace: readonly [number, number][], first = 1000): number[] {
   return trace.map(([seq, at]) => detector.heartbeat(at, seq, first + 100 * seq));
 }
 
+/** Returns the deadline of a built-in detector after the last heartbeat of a trace. */
 export function last(
   name: string,
   params: Record<string, unknown>,

@@ -3,8 +3,9 @@ import type { Ms } from '../../harness/base/model.ts';
 import { positiveDuration } from '../../harness/base/util/units.ts';
 
 /**
- * For probes with a time limit: an answer that takes longer is none. A peer that is suspected for it starts anew, as a container does that is
- * restarted, or a node that joins again. So a peer that is always too slow is suspected again and again.
+ * Models probes with a timeout: a reply that takes longer counts as lost. A peer that is suspected as a
+ * result starts afresh, like a restarted container or a node that rejoins. A peer that is always too slow is
+ * therefore suspected repeatedly.
  */
 export default defineWrapper<Ms>({
   name: 'answerTimeout',
@@ -13,13 +14,14 @@ export default defineWrapper<Ms>({
     'Probe timeout. A slower reply counts as lost. Needs synchronized clocks. Shorter: more false positives.',
   ),
   wrap: (inner, limit) => {
-    let [deadline, last]: [Ms, Ms] = [Number.NEGATIVE_INFINITY, Number.NEGATIVE_INFINITY];
+    let deadline: Ms = Number.NEGATIVE_INFINITY;
+    let lastArrival: Ms = Number.NEGATIVE_INFINITY;
     return {
       heartbeat(at, seq, sentAt) {
-        // suspected since the last one came, or new
-        const startsAnew = last >= deadline;
-        if (startsAnew || at - sentAt <= limit) deadline = inner.heartbeat(at, seq, sentAt);
-        last = at;
+        // The peer is new, or was already suspected when its previous heartbeat arrived.
+        const startsAfresh = lastArrival >= deadline;
+        if (startsAfresh || at - sentAt <= limit) deadline = inner.heartbeat(at, seq, sentAt);
+        lastArrival = at;
         return deadline;
       },
       ...(inner.overtaken && {

@@ -15,7 +15,8 @@ export default defineWrapper<number>({
     let origin = Number.NaN;
     return movingDeadline(inner, (deadline, at, before) => {
       if (Number.isNaN(origin)) origin = at - phase * period;
-      // a stale heartbeat keeps a suspected peer suspected; a trusted one is suspected at the next check
+      // A stale heartbeat leaves a suspected peer suspected. A trusted peer is not suspected until the next
+      // check.
       if (deadline <= at && before <= at) return deadline;
       const due = Math.max(deadline, at);
       return origin + Math.ceil((due - origin) / period) * period;

@@ -12,17 +12,18 @@ export default defineWrapper<Ms>({
   value: positiveDuration.describe(
     'Heartbeats that take longer than this to arrive are ignored. Needs synchronized clocks. Shorter: a tighter bound on detection time, but more false positives.',
   ),
-  wrap: (inner, longestDelay) => {
+  wrap: (inner, maxDelay) => {
     let deadline: Ms | undefined;
     return {
       heartbeat(at, seq, sentAt) {
-        if (at - sentAt <= longestDelay) deadline = inner.heartbeat(at, seq, sentAt);
-        // an ignored heartbeat keeps the deadline; before the first deadline, the peer stays suspected
+        if (at - sentAt <= maxDelay) deadline = inner.heartbeat(at, seq, sentAt);
+        // An ignored heartbeat leaves the deadline unchanged. Until a heartbeat is accepted, the peer stays
+        // suspected.
         return deadline ?? at;
       },
       ...(inner.overtaken && {
         overtaken(at: Ms, seq: number, sentAt: Ms) {
-          if (at - sentAt <= longestDelay) inner.overtaken!(at, seq, sentAt);
+          if (at - sentAt <= maxDelay) inner.overtaken!(at, seq, sentAt);
         },
       }),
       ...(inner.suspicion && { suspicion: (now: Ms) => inner.suspicion!(now) }),

@@ -18,12 +18,12 @@ export default defineWrapper<number>({
     .describe(
       'Lengthens the timeout after missed heartbeats, as Lifeguard does. Each miss adds 1 to a score, and each heartbeat on time subtracts 1. The timeout is multiplied by the score plus 1. This value is the maximum score (8 in Lifeguard). Higher: fewer false positives, but slower detection after missed heartbeats.',
     ),
-  wrap: (inner, highest) => new LocalHealth(inner, highest),
+  wrap: (inner, maxScore) => new LocalHealth(inner, maxScore),
 });
 
 class LocalHealth implements Detector {
   readonly #inner: Detector;
-  readonly #highest: number;
+  readonly #maxScore: number;
   #score = 0;
   #lastSeq = -1;
   #last: Ms = 0;
@@ -33,9 +33,9 @@ class LocalHealth implements Detector {
   overtaken?: (at: Ms, seq: number, sentAt: Ms) => void;
   suspicion?: (now: Ms) => number;
 
-  constructor(inner: Detector, highest: number) {
+  constructor(inner: Detector, maxScore: number) {
     this.#inner = inner;
-    this.#highest = highest;
+    this.#maxScore = maxScore;
     if (inner.overtaken) this.overtaken = inner.overtaken.bind(inner);
     if (inner.suspicion) this.suspicion = (now) => inner.suspicion!(now);
   }
@@ -55,7 +55,7 @@ class LocalHealth implements Detector {
   }
 
   #changeScore(by: number): void {
-    this.#score = Math.max(0, Math.min(this.#highest, this.#score + by));
+    this.#score = Math.max(0, Math.min(this.#maxScore, this.#score + by));
   }
 
   #extend(deadline: Ms): Ms {

@@ -1,4 +1,7 @@
-/** Parameters that every detector accepts, innermost wrapper first. To add one, import it and list it here. */
+/**
+ * The wrappers, innermost first. Each adds a parameter that every detector accepts. To add a wrapper, import
+ * it and list it here.
+ */
 import type { Wrapper } from '../../harness/base/detector.ts';
 import answerTimeout from './answer-timeout.ts';
 import check from './check-interval.ts';

@@ -17,7 +17,7 @@ export default defineWrapper<Ms>({
     let deadline: Ms = Number.POSITIVE_INFINITY;
     const guarded = movingDeadline(inner, (innerDeadline, at) => {
       deadline = innerDeadline;
-      // a stale heartbeat leaves the peer suspected, guarded or not
+      // A stale heartbeat leaves the peer suspected, even while the guard is active.
       return innerDeadline <= at ? innerDeadline : Math.max(innerDeadline, guardedUntil);
     });
     return {

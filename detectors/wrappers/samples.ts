@@ -8,8 +8,8 @@ type Policy =
   | { readonly keep: 'below' | 'clamped'; readonly limit: Ms };
 
 /**
- * Keeps a detector from learning the gaps of outages. The wrapped detector sees a time without these gaps, as if there had
- * been no outage, so this works with any detector.
+ * Keeps a detector from learning the gaps of outages. The wrapped detector sees a timeline from which these
+ * gaps are removed, as if there had been no outage, so this works with any detector.
  */
 export default defineWrapper<Policy>({
   name: 'samples',
@@ -17,7 +17,7 @@ export default defineWrapper<Policy>({
   value: z
     .union([
       z.string().transform((text, context): Policy => {
-        const policy = policyOf(text);
+        const policy = parsePolicy(text);
         if (policy) return policy;
         context.addIssue({
           code: 'custom',
@@ -34,7 +34,7 @@ export default defineWrapper<Policy>({
     policy.keep === 'all' ? inner : new FilteredGaps(inner, policy, context),
 });
 
-function policyOf(text: string): Policy | undefined {
+function parsePolicy(text: string): Policy | undefined {
   if (text === 'keep') return { keep: 'all' };
   if (text === 'skip-if-suspected') return { keep: 'unsuspected' };
   const [, name, length = ''] = /^(drop-above|clamp):(.+)$/.exec(text) ?? [];
@@ -48,14 +48,14 @@ class FilteredGaps implements Detector {
   readonly #policy: Policy;
   readonly #interval: Ms;
   /** Total length of the removed gaps. */
-  #hidden: Ms = 0;
-  /** Sequence number for the wrapped detector; may be a fraction. */
+  #removedTime: Ms = 0;
+  /** The sequence number passed to the wrapped detector. May be fractional. */
   #slot = 0;
-  /** How late the sender is after a removed gap; the next heartbeats may catch up. */
+  /** How far the sender is behind schedule after a removed gap. The next heartbeats may catch up. */
   #behind: Ms = 0;
   #last = Number.NaN;
   #lastSeq = 0;
-  /** The deadline of the wrapped detector, in its own time. */
+  /** The deadline of the wrapped detector, on its timeline without the removed gaps. */
   #innerDeadline: Ms = 0;
   #deadline = Number.POSITIVE_INFINITY;
   suspicion?: (now: Ms) => number;
@@ -65,40 +65,42 @@ class FilteredGaps implements Detector {
     this.#inner = inner;
     this.#policy = policy;
     this.#interval = interval;
-    if (inner.suspicion) this.suspicion = (now) => inner.suspicion!(now - this.#hidden);
+    if (inner.suspicion) this.suspicion = (now) => inner.suspicion!(now - this.#removedTime);
     if (inner.stalled) {
       this.stalled = (from, until) =>
-        this.#convert(inner.stalled!(from - this.#hidden, until - this.#hidden));
+        this.#convert(inner.stalled!(from - this.#removedTime, until - this.#removedTime));
     }
   }
 
   heartbeat(at: Ms, seq: number, sentAt: Ms): Ms {
-    const first = Number.isNaN(this.#last);
-    if (first) this.#slot = seq;
-    const learned = first || this.#learns(at - this.#last, seq - this.#lastSeq, at);
+    const isFirst = Number.isNaN(this.#last);
+    if (isFirst) this.#slot = seq;
+    const learned = isFirst || this.#learns(at - this.#last, seq - this.#lastSeq, at);
     this.#last = at;
     this.#lastSeq = seq;
-    // after an ignored heartbeat, the timeout is that of the last learned one
+    // An ignored heartbeat restarts the timeout of the last heartbeat that the detector learned from.
     if (!learned) return this.#convert(this.#innerDeadline);
-    return this.#convert(this.#inner.heartbeat(at - this.#hidden, this.#slot, sentAt - this.#hidden));
+    return this.#convert(
+      this.#inner.heartbeat(at - this.#removedTime, this.#slot, sentAt - this.#removedTime),
+    );
   }
 
   /**
-   * Removes a gap, or a part of it, from the time of the wrapped detector; false if the heartbeat must be ignored. After a
-   * removed gap, sequence numbers follow the remaining time. So neither an outage nor the burst that ends it shifts the
-   * schedule that a detector estimates.
+   * Removes a gap, or a part of it, from the wrapped detector's timeline if the policy says so. Returns false
+   * if the heartbeat must be ignored. After a removed gap, sequence numbers follow the remaining time, so
+   * that neither an outage nor the burst that ends it shifts the schedule that the detector estimates.
    */
   #learns(gap: Ms, slots: number, at: Ms): boolean {
     const policy = this.#policy;
     const late = gap - slots * this.#interval;
     if (this.#ignores(gap, at)) {
       this.#behind = Math.max(0, this.#behind + late);
-      this.#hidden += gap;
+      this.#removedTime += gap;
       return false;
     }
     if (policy.keep === 'clamped' && gap > policy.limit) {
       this.#behind = Math.max(0, late);
-      this.#hidden += gap - policy.limit;
+      this.#removedTime += gap - policy.limit;
       this.#slot += policy.limit / this.#interval;
       return true;
     }
@@ -111,14 +113,14 @@ class FilteredGaps implements Detector {
   #ignores(gap: Ms, at: Ms): boolean {
     const policy = this.#policy;
     if (policy.keep === 'below') return gap > policy.limit;
-    // a heartbeat that would stay stale must be learned, or the peer would never be trusted again
+    // A heartbeat that would be stale if ignored must be learned, or the peer would never be trusted again.
     return policy.keep === 'unsuspected' && at >= this.#deadline && this.#deadline + gap > at;
   }
 
   /** Converts a deadline of the wrapped detector to real time. */
   #convert(innerDeadline: Ms): Ms {
     this.#innerDeadline = innerDeadline;
-    this.#deadline = innerDeadline + this.#hidden;
+    this.#deadline = innerDeadline + this.#removedTime;
     return this.#deadline;
   }
 }

@@ -1,7 +1,7 @@
 import { defineWrapper, movingDeadline } from '../../harness/base/detector.ts';
 import { positiveDuration } from '../../harness/base/util/units.ts';
 
-/** The shortest timeout after a heartbeat. */
+/** Sets a lower bound on the timeout after each heartbeat. */
 export const minTimeout = defineWrapper<number>({
   name: 'minTimeout',
   cite: 'RFC 6298, section 2.4; Orleans ClusterMembershipOptions.cs (dotnet/orleans@e558829)',
@@ -11,7 +11,7 @@ export const minTimeout = defineWrapper<number>({
   wrap: (inner, shortest) => movingDeadline(inner, (deadline, at) => Math.max(deadline, at + shortest)),
 });
 
-/** The longest timeout after a heartbeat. */
+/** Sets an upper bound on the timeout after each heartbeat. */
 export const maxTimeout = defineWrapper<number>({
   name: 'maxTimeout',
   cite: 'RFC 6298, section 2.5; Orleans ClusterMembershipOptions.cs (dotnet/orleans@e558829)',

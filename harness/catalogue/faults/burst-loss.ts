@@ -21,12 +21,12 @@ export default defineFault({
     const impairment = (loss: number) => ({ kind: 'impairment' as const, links, impairment: { loss } });
     const effects: TimedEffect[] = [];
     if (lossGood > 0) effects.push({ from: 0, until: length, effect: impairment(lossGood) });
-    // the good loss continues in bad periods, so only the difference is added
-    const extra = lossGood < 1 ? (lossBad - lossGood) / (1 - lossGood) : 0;
+    // `lossGood` also applies during bad periods, so add only the loss that brings the total to `lossBad`.
+    const extraLoss = lossGood < 1 ? (lossBad - lossGood) / (1 - lossGood) : 0;
     let at = random.float() < bad / (good + bad) ? 0 : random.exponential(good);
     while (at < length) {
       const until = at + random.exponential(bad);
-      effects.push({ from: at, until, effect: impairment(extra) });
+      effects.push({ from: at, until, effect: impairment(extraLoss) });
       at = until + random.exponential(good);
     }
     return effects;

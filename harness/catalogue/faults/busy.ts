@@ -15,13 +15,16 @@ export default defineFault({
   effects: ({ cores }, context) => throughout(context, { kind: 'busy', cores }),
 });
 
-/** Simulated: mean time that a node waits for the processor per busy core, exponentially distributed. */
+/**
+ * The mean time that a simulated node waits for the CPU, per busy core. The wait is exponentially
+ * distributed.
+ */
 export const WAIT_PER_CORE: Ms = 2;
 
-/** An exponential wait exceeds this many means once in a billion. */
-const LONGEST = 21;
+/** An exponential wait exceeds 21 times its mean with a probability of e⁻²¹, about one in a billion. */
+const MAX_WAIT_IN_MEANS = 21;
 
-/** An upper bound for how long a simulated node waits for the processor in a plan. */
+/** Returns a practical upper bound on how long these faults make a simulated node wait for the CPU. */
 export function longestWait(faultEvents: readonly FaultEvent[]): Ms {
   const busy = faultEvents.flatMap(({ from, until, effect }) =>
     strikesHost(effect) ? [{ from, until, cores: effect.cores }] : [],
@@ -29,5 +32,5 @@ export function longestWait(faultEvents: readonly FaultEvent[]): Ms {
   const busyCores = busy.map(({ from: at }) =>
     sumBy(busy, ({ from, until, cores }) => (from <= at && at <= until ? cores : 0)),
   );
-  return LONGEST * WAIT_PER_CORE * greatest([0, ...busyCores]);
+  return MAX_WAIT_IN_MEANS * WAIT_PER_CORE * greatest([0, ...busyCores]);
 }

@@ -1,21 +1,26 @@
-/** Checks what faults of users return: they need not be typed, and types do not know ranges. */
+/**
+ * Validates the effects that user-defined faults return. Their code may be untyped, and types cannot check
+ * ranges.
+ */
 import * as z from 'zod';
 import type { Effect, Impairment } from '../../base/model.ts';
 import { issueMessage, pathName } from '../../base/util/problems.ts';
 import type { TimedEffect } from './define.ts';
 
 const time = z.number().nonnegative();
-const share = z.number().min(0).max(1);
+const probability = z.number().min(0).max(1);
 const node = z.string();
 
 const impairment: Readonly<Record<keyof Impairment, z.ZodType>> = {
   delay: time.optional(),
   jitter: time.optional(),
-  loss: share.optional(),
+  loss: probability.optional(),
   cut: z.enum(['drop', 'hold', 'refuse']).optional(),
   rate: z.number().positive().optional(),
   reset: z.literal(true).optional(),
-  draws: z.array(z.object({ adds: z.enum(['delay', 'copy']), share, law: z.string() })).optional(),
+  draws: z
+    .array(z.object({ adds: z.enum(['delay', 'copy']), share: probability, law: z.string() }))
+    .optional(),
 };
 
 const kinds: Readonly<Record<Effect['kind'], z.ZodRawShape>> = {
@@ -42,14 +47,16 @@ const [first, ...others] = Object.entries(kinds).map(([kind, fields]) =>
 );
 const effectSchema = z.discriminatedUnion('kind', [first!, ...others]);
 
-/** More take too long, and a fault repeats its errors. */
-const MOST_CHECKED = 100;
+/**
+ * Validating every effect would take too long, and a fault tends to repeat the same error in all its effects.
+ */
+const MAX_CHECKED_EFFECTS = 100;
 
 export function rejectInvalidEffects(effects: readonly TimedEffect[]): void {
-  for (const { effect } of effects.slice(0, MOST_CHECKED)) {
+  for (const { effect } of effects.slice(0, MAX_CHECKED_EFFECTS)) {
     const [issue] = effectSchema.safeParse(effect).error?.issues ?? [];
     if (!issue) continue;
-    const place = ['effect', pathName(issue.path)].filter(Boolean).join('.');
-    throw new RangeError(`${place}: ${issueMessage(issue)}`);
+    const path = ['effect', pathName(issue.path)].filter(Boolean).join('.');
+    throw new RangeError(`${path}: ${issueMessage(issue)}`);
   }
 }

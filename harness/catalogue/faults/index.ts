@@ -1,4 +1,4 @@
-/** All faults. To add one, import it and list it under its name. */
+/** The registry of built-in faults. To add a fault, import it and list it under its name. */
 import bandwidth from './bandwidth.ts';
 import burstLoss from './burst-loss.ts';
 import busy from './busy.ts';

@@ -1,7 +1,10 @@
 import * as z from 'zod';
 import { defineFault, throughout } from './define.ts';
 
-/** People call three different faults a partition. */
+/**
+ * The schema of the `kind` parameter, which distinguishes three faults that are all commonly called a
+ * partition.
+ */
 export const cutKind = z
   .enum(['drop', 'hold', 'refuse'])
   .describe(

@@ -1,13 +1,20 @@
-/** How long a pattern needs to trust, or to hear from, a peer that is back. */
+/**
+ * Computes a protocol's allowance: the time that it needs to trust, or hear from, a peer that has recovered.
+ */
 import type { Ms, PatternUse } from '../../base/model.ts';
 import { defaultAllowance, type Pattern, type PatternCluster } from './define.ts';
 import { idleNode } from './idle-node.ts';
 
 type Params = PatternUse['params'];
 
-/** Nodes that a pattern is started with to see its timers. A real size can take long. */
+/**
+ * The cluster size limit when a protocol is started only to inspect its timers. The real size could be slow.
+ */
 const MAX_PROBED_NODES = 10;
 
+/**
+ * Returns the allowance that the protocol declares, or else an estimate based on its slowest periodic timer.
+ */
 export function patternAllowance(
   pattern: Pattern,
   params: Params,
@@ -19,12 +26,15 @@ export function patternAllowance(
     interval: (savings.interval ?? interval) * (savings.stretch ?? 1) + (savings.batch ?? 0),
   };
   if (pattern.allowance) return { allowance: pattern.allowance(params, cluster) };
-  const slowestTimer = longestPeriod(pattern, params, { size: Math.min(size, MAX_PROBED_NODES), interval });
+  const slowestTimer = findLongestPeriod(pattern, params, {
+    size: Math.min(size, MAX_PROBED_NODES),
+    interval,
+  });
   return { allowance: defaultAllowance(cluster) + slowestTimer, isAllowanceEstimate: true };
 }
 
-/** Of the timers that a node starts with `every`. */
-function longestPeriod(pattern: Pattern, params: Params, cluster: PatternCluster): Ms {
+/** Returns the longest period of the timers that a node starts with `every`. */
+function findLongestPeriod(pattern: Pattern, params: Params, cluster: PatternCluster): Ms {
   let longest = 0;
   const every = (period: Ms): void => {
     longest = Math.max(longest, period);
@@ -32,7 +42,7 @@ function longestPeriod(pattern: Pattern, params: Params, cluster: PatternCluster
   try {
     pattern.create(params, { ...idleNode(cluster), every });
   } catch {
-    // the run reports it, with its place
+    // Ignore the error here. The run reports it, with its source location.
   }
   return longest;
 }

@@ -1,43 +1,45 @@
 import type { Beat, NodeNumber } from './define.ts';
 
-interface Heard {
-  /** The latest heartbeat that came from the peer itself, as the peer numbered it. */
+interface PeerNumbering {
+  /** The latest heartbeat received directly from the peer, with the peer's own numbering. */
   own: Beat;
-  /** The latest number given to any evidence. */
+  /** The latest sequence number assigned to any evidence of the peer, direct or relayed. */
   given: Beat;
 }
 
-const NONE: Beat = { incarnation: -1, seq: -1 };
+const NO_BEAT: Beat = { incarnation: -1, seq: -1 };
 
-/** Numbers the heartbeats of peers, where a pattern does not. */
+/** Assigns sequence numbers to the heartbeats of peers, for protocols that do not number them. */
 export class Beats {
-  readonly #heard = new Map<NodeNumber, Heard>();
+  readonly #peers = new Map<NodeNumber, PeerNumbering>();
 
   /**
-   * @param from the sender of the message with the evidence
-   * @param own which of its heartbeats that was
+   * Returns the sequence number for new evidence that `peer` is alive.
+   * @param from the sender of the message that carried the evidence
+   * @param senderBeat the sender's own heartbeat number when it sent that message
    */
-  next(peer: NodeNumber, from: NodeNumber, own: Beat): Beat {
-    let heard = this.#heard.get(peer);
-    if (!heard) {
-      heard = { own: NONE, given: NONE };
-      this.#heard.set(peer, heard);
+  next(peer: NodeNumber, from: NodeNumber, senderBeat: Beat): Beat {
+    let numbering = this.#peers.get(peer);
+    if (!numbering) {
+      numbering = { own: NO_BEAT, given: NO_BEAT };
+      this.#peers.set(peer, numbering);
     }
     if (peer === from) {
-      // a heartbeat that was overtaken keeps its number: it is no news, and the next one must not seem old
-      if (!isNewer(own, heard.own)) return own;
-      heard.own = own;
+      // A reordered heartbeat keeps its number: it adds no information, and must not make the next heartbeat
+      // look old.
+      if (!isNewer(senderBeat, numbering.own)) return senderBeat;
+      numbering.own = senderBeat;
     }
-    const { incarnation, seq } = heard.given;
-    // what another node passes on is newer than anything before
-    heard.given =
-      peer === from && isNewer(own, heard.given)
-        ? own
+    const { incarnation, seq } = numbering.given;
+    // Evidence that another node relays counts as newer than all earlier evidence.
+    numbering.given =
+      peer === from && isNewer(senderBeat, numbering.given)
+        ? senderBeat
         : { incarnation: Math.max(0, incarnation), seq: seq + 1 };
-    return heard.given;
+    return numbering.given;
   }
 }
 
-function isNewer(one: Beat, other: Beat): boolean {
-  return one.incarnation === other.incarnation ? one.seq > other.seq : one.incarnation > other.incarnation;
+function isNewer(beat: Beat, other: Beat): boolean {
+  return beat.incarnation === other.incarnation ? beat.seq > other.seq : beat.incarnation > other.incarnation;
 }

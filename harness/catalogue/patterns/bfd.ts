@@ -2,9 +2,12 @@ import type { Ms } from '../../base/model.ts';
 import { param, wholeParam } from '../../base/util/params.ts';
 import { defaultAllowance, definePattern, type NodeNumber, type PatternNode } from './define.ts';
 
-const BYTES = 24;
+const PACKET_BYTES = 24;
 
-/** Bidirectional Forwarding Detection in asynchronous mode, with a session for each pair. A session that ends does so on both sides. */
+/**
+ * Bidirectional Forwarding Detection in asynchronous mode, with one session per pair of nodes. When a session
+ * goes down, it goes down on both sides.
+ */
 export default definePattern({
   name: 'bfd',
   description:
@@ -19,9 +22,9 @@ export default definePattern({
       'The shortest interval at which a node accepts packets. The slower side determines the rate.',
     ),
   },
-  // the handshake runs at the slow rate
+  // The handshake runs at the slow rate of a session that is not up.
   allowance: ({ receive }, { size, interval }) =>
-    defaultAllowance({ size, interval: Math.max(SLOW, interval, receive) }),
+    defaultAllowance({ size, interval: Math.max(SLOW_INTERVAL_MS, interval, receive) }),
   create({ multiplier, receive }, node) {
     const sessions = Array.from({ length: node.size }, (_, peer) =>
       peer === node.self ? undefined : startSession(node, peer, multiplier, receive),
@@ -40,17 +43,17 @@ interface Packet {
   readonly receive: Ms;
 }
 
-/** The next state, by the own state and the one in a packet. */
-const NEXT: Readonly<Record<State, Partial<Record<State, State>>>> = {
+/** The session state machine: the next state, by local state and then by the state in the received packet. */
+const TRANSITIONS: Readonly<Record<State, Partial<Record<State, State>>>> = {
   down: { down: 'init', init: 'up' },
   init: { init: 'up', up: 'up' },
   up: { down: 'down' },
 };
 
-/** Until both sides are up, they send at most one packet per second. */
-const SLOW: Ms = 1000;
+/** The minimum time between packets while a session is not up. */
+const SLOW_INTERVAL_MS: Ms = 1000;
 
-/** Returns what it does with packets of the peer. */
+/** Starts a BFD session with `peer`, and returns the handler for that peer's packets. */
 function startSession(
   node: PatternNode,
   peer: NodeNumber,
@@ -58,9 +61,9 @@ function startSession(
   receive: Ms,
 ): (packet: Packet) => void {
   let state: State = 'down';
-  let theirs: Ms = 0;
+  let peerMinInterval: Ms = 0;
   let cancel = (): void => undefined;
-  const interval = (): Ms => (state === 'up' ? node.interval : Math.max(SLOW, node.interval));
+  const interval = (): Ms => (state === 'up' ? node.interval : Math.max(SLOW_INTERVAL_MS, node.interval));
   const enter = (next: State): void => {
     if (next === state) return;
     if (next === 'up') node.think(peer, 'trust');
@@ -68,15 +71,21 @@ function startSession(
     state = next;
   };
   const send = (): void => {
-    node.send(peer, 'control', { state, interval: interval(), multiplier, receive } satisfies Packet, BYTES);
-    // with a multiplier of 1, a packet must not arrive at the last moment
+    node.send(
+      peer,
+      'control',
+      { state, interval: interval(), multiplier, receive } satisfies Packet,
+      PACKET_BYTES,
+    );
+    // With a multiplier of 1, the interval shrinks by at least 10%, so that no packet arrives just as the
+    // timer expires.
     const jitter = multiplier === 1 ? 0.1 + 0.15 * node.random() : 0.25 * node.random();
-    node.after(Math.max(interval(), theirs) * (1 - jitter), send);
+    node.after(Math.max(interval(), peerMinInterval) * (1 - jitter), send);
   };
   node.after(interval() * node.random(), send);
   return (packet) => {
-    theirs = packet.receive;
-    enter(NEXT[state][packet.state] ?? state);
+    peerMinInterval = packet.receive;
+    enter(TRANSITIONS[state][packet.state] ?? state);
     cancel();
     cancel = node.after(packet.multiplier * Math.max(receive, packet.interval), () => enter('down'));
   };

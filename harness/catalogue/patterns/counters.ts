@@ -2,16 +2,18 @@ import type { Ms } from '../../base/model.ts';
 import type { NodeNumber, PatternNode } from './define.ts';
 
 const ENTRY_BYTES = 12;
-/** Heartbeats that a life can have. */
-const LIFE = 2 ** 24;
+/** The range of counter values reserved for each incarnation of a node. */
+const COUNTS_PER_INCARNATION = 2 ** 24;
 
-/** Counters of consecutive nodes. */
+/** A message with the heartbeat counters of consecutive nodes, starting at node `first`. */
 export interface News {
   readonly first: NodeNumber;
   readonly counters: Uint32Array;
 }
 
-/** Counts the heartbeats of all nodes, as far as this one knows. Nodes pass them on, and the highest is the latest. */
+/**
+ * One node's view of the heartbeat counters of all nodes. Nodes relay counters, and the highest value wins.
+ */
 export class Counters {
   readonly #node: PatternNode;
   readonly #counters: Uint32Array;
@@ -20,12 +22,12 @@ export class Counters {
   constructor(node: PatternNode) {
     this.#node = node;
     this.#counters = new Uint32Array(node.size);
-    // a restarted node must not repeat counters of its last life
-    this.#counters[node.self] = node.incarnation * LIFE;
+    // A restarted node must not reuse the counter values of its previous incarnation.
+    this.#counters[node.self] = node.incarnation * COUNTS_PER_INCARNATION;
     this.#grewAt = new Float64Array(node.size).fill(Number.NEGATIVE_INFINITY);
   }
 
-  /** Counts a heartbeat of this node. */
+  /** Increments this node's own heartbeat counter. */
   beat(): void {
     this.#counters[this.#node.self]!++;
     this.#grewAt[this.#node.self] = this.#node.now();
@@ -43,7 +45,10 @@ export class Counters {
       if (counter <= this.#counters[peer]!) return;
       this.#counters[peer] = counter;
       this.#grewAt[peer] = this.#node.now();
-      this.#node.heard(peer, { incarnation: Math.floor(counter / LIFE), seq: counter % LIFE });
+      this.#node.heard(peer, {
+        incarnation: Math.floor(counter / COUNTS_PER_INCARNATION),
+        seq: counter % COUNTS_PER_INCARNATION,
+      });
     });
   }
 

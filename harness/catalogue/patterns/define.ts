@@ -1,11 +1,11 @@
 /**
- * The contract of heartbeat patterns: who sends what to whom, and what follows from it. A pattern is a state machine without I/O, so it cannot
- * tell whether its cluster is real.
+ * The interface that heartbeat protocols implement: which node sends what to whom, and what the receiver
+ * concludes. A protocol is a state machine without I/O, so the same code runs in live and simulated clusters.
  */
 import type { Ms, OpinionState } from '../../base/model.ts';
 import { type ParamFields, type ParamSchema, type ParamValues, paramSchema } from '../../base/util/params.ts';
 
-/** Nodes are numbered from 0. */
+/** A node's index in the cluster, starting at 0. */
 export type NodeNumber = number;
 
 /** The interface through which a protocol controls one node. A node loses all state when it restarts. */
@@ -48,14 +48,14 @@ export interface PatternNode {
   think(peer: NodeNumber, state: OpinionState): void;
 }
 
-/** Calls back once each time that it is set. */
+/** A reusable one-shot timer, which fires once each time that it is set. */
 export interface PatternTimer {
-  /** Also moves it, if it is set already. */
+  /** Starts the timer, or reschedules it if it is already running. */
   set(delay: Ms): void;
   stop(): void;
 }
 
-/** Numbers the heartbeats of a node. `seq` starts again with each incarnation. */
+/** Identifies one heartbeat of a node. `seq` restarts with each incarnation. */
 export interface Beat {
   readonly incarnation: number;
   readonly seq: number;
@@ -64,7 +64,7 @@ export interface Beat {
 /** A node's message handlers, by message kind. */
 export type Handlers = Readonly<Record<string, (from: NodeNumber, payload: never) => void>>;
 
-/** The largest cluster that makes sense, and why. */
+/** The largest cluster that a protocol supports, and the reason for the limit. */
 interface Limit {
   readonly nodes: number;
   readonly why: string;
@@ -126,16 +126,20 @@ interface Description<S extends ParamFields> {
   create(params: ParamValues<S>, node: PatternNode): Handlers;
 }
 
-/** The kind of application messages. They exist anyway, so they are no cost of the pattern. */
+/**
+ * The message kind of application traffic, which is sent anyway and so does not count as protocol overhead.
+ */
 export const APPLICATION = 'application';
 
+/** The default size limit of a protocol that suspects peers itself. */
 export const MOST_MEMBERS = { nodes: 100_000, why: 'larger clusters need too much memory' };
+/** The default size limit of a protocol whose heartbeats are evaluated by detectors. */
 export const MOST_PAIRS = {
   nodes: 200,
   why: 'detectors run for every pair of nodes',
 };
 
-/** Time for a message or a rumour to reach every node. */
+/** Returns the time allowed for a message or a gossiped update to reach every node. */
 export function defaultAllowance({ size, interval }: PatternCluster): Ms {
   return 10 * Math.max(1, Math.log10(size)) * interval;
 }

@@ -1,61 +1,70 @@
-/** How Dynatune adapts Raft to the network: followers measure round trips and loss, and the leader sends to each at its own pace. */
+/**
+ * Dynatune adapts Raft to the network: followers measure round-trip times and loss, and the leader sends
+ * heartbeats to each follower at the interval that it requests.
+ */
 import type { Ms } from '../../base/model.ts';
 import type { PatternNode } from './define.ts';
 
-/** Nothing is adapted until a follower knows of more heartbeats than this. 10 as in the manual of Dynatune; its code has 100. */
-const FEWEST = 10;
-/** Heartbeats that a follower remembers. */
-const MOST = 1000;
-/** Sums of whole nanoseconds are exact. */
-const NS = 1e6;
-/** What Dynatune adds to a heartbeat and to its answer: three numbers. */
+/**
+ * A follower adapts nothing until it has received more heartbeats than this. Dynatune's manual specifies 10,
+ * and its code uses 100.
+ */
+const MIN_SAMPLES = 10;
+/** The number of heartbeats and round-trip times that a follower remembers. */
+const MAX_SAMPLES = 1000;
+/** Round-trip times are stored as whole nanoseconds, so that their running sum is exact. */
+const NS_PER_MS = 1e6;
+/** The bytes that Dynatune adds to a heartbeat and to its reply: three numbers. */
 export const MEASURED_BYTES = 24;
 
-/** What a heartbeat says in addition. */
+/** The fields that Dynatune adds to a Raft heartbeat. */
 export interface TimedBeat {
-  /** Which heartbeat to this follower it is. */
+  /** The heartbeat's sequence number, counted separately for each follower. */
   readonly beat: number;
   readonly sent: Ms;
-  /** The last round trip, or 0 in the first heartbeat. */
+  /** The latest round-trip time that the leader measured, or 0 in the first heartbeat. */
   readonly trip: Ms;
 }
 
-/** What the answer says in addition. */
+/** The fields that Dynatune adds to a follower's reply to a heartbeat. */
 export interface Wish {
-  /** From the heartbeat. */
+  /** The heartbeat's send time, echoed so that the leader can measure the round-trip time. */
   readonly sent: Ms;
-  /** The time between heartbeats that the follower needs, once it knows. */
+  /** The heartbeat interval that the follower requests. Undefined until the follower has enough samples. */
   readonly pace: Ms | undefined;
 }
 
-/** What a follower knows of the network since it has its leader. */
+/** A follower's measurements of round-trip times and loss, collected under its current leader. */
 export class Measurements {
   readonly #safety: number;
   readonly #reach: number;
   readonly #trips: number[] = [];
-  /** How far each round trip was from the mean of its time, squared. */
+  /** The squared difference between each round-trip time and the mean when that sample was added. */
   readonly #squares: number[] = [];
   #tripSum = 0;
   #squareSum = 0;
-  /** In the order in which they were sent. */
+  /** The sequence numbers of the received heartbeats, in ascending order. */
   readonly #beats: number[] = [];
 
   /**
-   * @param safety how many deviations are added to the mean
-   * @param reach share of election timeouts in which at least one heartbeat should arrive
+   * @param safety the number of standard deviations added to the mean round-trip time
+   * @param reach the target probability that at least one heartbeat arrives within an election timeout
    */
   constructor(safety: number, reach: number) {
     this.#safety = safety;
     this.#reach = reach;
   }
 
-  /** Adds a round trip. Returns the shortest time until an election, once enough is known. */
+  /**
+   * Records a round-trip time. Returns the minimum election timeout, or undefined if there are too few
+   * samples.
+   */
   timeout(trip: Ms): Ms | undefined {
-    if (this.#trips.length === MOST) {
+    if (this.#trips.length === MAX_SAMPLES) {
       this.#tripSum -= this.#trips.shift()!;
       this.#squareSum -= this.#squares.shift()!;
     }
-    const sample = Math.round(trip * NS);
+    const sample = Math.round(trip * NS_PER_MS);
     this.#trips.push(sample);
     this.#tripSum += sample;
     const count = this.#trips.length;
@@ -63,29 +72,32 @@ export class Measurements {
     const square = (sample - mean) ** 2;
     this.#squares.push(square);
     this.#squareSum += square;
-    if (this.#beats.length <= FEWEST) return undefined;
+    if (this.#beats.length <= MIN_SAMPLES) return undefined;
     const deviation = Math.sqrt(Math.max(0, this.#squareSum) / (count - 1));
-    // the original fails if this is 0
-    return Math.max(1, Math.floor(mean / NS) + this.#safety * Math.floor(deviation / NS));
+    // The timeout is at least 1 ms, because the original implementation fails on 0.
+    return Math.max(1, Math.floor(mean / NS_PER_MS) + this.#safety * Math.floor(deviation / NS_PER_MS));
   }
 
-  /** Adds a heartbeat. Returns the time between heartbeats that fits a time until an election, once enough is known. */
+  /**
+   * Records a heartbeat. Returns the heartbeat interval that suits the election timeout at the measured loss,
+   * or undefined if there are too few samples.
+   */
   pace(beat: number, timeout: Ms): Ms | undefined {
     const beats = this.#beats;
     const before = beats.findLastIndex((other) => other <= beat);
     if (beats[before] !== beat) beats.splice(before + 1, 0, beat);
-    if (beats.length > MOST) beats.shift();
-    if (beats.length <= FEWEST) return undefined;
+    if (beats.length > MAX_SAMPLES) beats.shift();
+    if (beats.length <= MIN_SAMPLES) return undefined;
     const loss = 1 - beats.length / (beats.at(-1)! - beats[0]! + 1);
     const needed = loss > 0 ? Math.ceil(Math.log(1 - this.#reach) / Math.log(loss) + 1) : 1;
     return Math.max(1, Math.floor(timeout / (needed + 1)));
   }
 }
 
-/** Sends heartbeats to one follower, as often as it wishes. */
+/** Sends the leader's heartbeats to one follower, at the interval that the follower requests. */
 export class Pacer {
   readonly #node: PatternNode;
-  readonly #usual: Ms;
+  readonly #defaultInterval: Ms;
   readonly #send: (measured: TimedBeat) => boolean;
   #pace: Ms;
   #beat = 0;
@@ -94,20 +106,20 @@ export class Pacer {
   #cancel = (): void => undefined;
 
   /**
-   * @param usual time between heartbeats until the follower has a wish
-   * @param send returns false if this node leads no more
+   * @param defaultInterval the heartbeat interval until the follower requests another
+   * @param send sends a heartbeat, or returns false if this node is not the leader any more
    */
-  constructor(node: PatternNode, usual: Ms, send: (measured: TimedBeat) => boolean) {
+  constructor(node: PatternNode, defaultInterval: Ms, send: (measured: TimedBeat) => boolean) {
     this.#node = node;
-    this.#usual = usual;
-    this.#pace = usual;
+    this.#defaultInterval = defaultInterval;
+    this.#pace = defaultInterval;
     this.#send = send;
   }
 
   start(): void {
-    this.#pace = this.#usual;
+    this.#pace = this.#defaultInterval;
     this.#beat = 0;
-    this.#next(0);
+    this.#scheduleNext(0);
   }
 
   answered({ sent, pace }: Wish): void {
@@ -115,14 +127,15 @@ export class Pacer {
     this.#trip = Math.max(0, now - sent);
     if (pace === undefined) return;
     this.#pace = pace;
-    this.#next(Math.min(pace, Math.max(0, this.#sent + pace - now)));
+    this.#scheduleNext(Math.min(pace, Math.max(0, this.#sent + pace - now)));
   }
 
-  #next(delay: Ms): void {
+  #scheduleNext(delay: Ms): void {
     this.#cancel();
     this.#cancel = this.#node.after(delay, () => {
       this.#sent = this.#node.now();
-      if (this.#send({ beat: ++this.#beat, sent: this.#sent, trip: this.#trip })) this.#next(this.#pace);
+      if (this.#send({ beat: ++this.#beat, sent: this.#sent, trip: this.#trip }))
+        this.#scheduleNext(this.#pace);
     });
   }
 }

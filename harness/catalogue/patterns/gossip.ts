@@ -9,7 +9,8 @@ export default definePattern({
   cite: 'van Renesse, Minsky and Hayden, A Gossip-Style Failure Detection Service, Middleware 1998; Cassandra’s Gossiper',
   most: { nodes: 200, why: 'each message carries a counter for every node' },
   params: { fanout: wholeParam(1, 'Number of nodes that receive the counters in each round.') },
-  // a counter reaches a given node only by chance, so the slowest of all pairs takes long
+  // A counter reaches a given node only by chance, so the slowest pair of nodes needs more than the default
+  // allowance.
   allowance: (_, cluster) => 3 * defaultAllowance(cluster),
   create({ fanout }, node) {
     const { self, size } = node;

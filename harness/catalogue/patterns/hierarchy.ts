@@ -20,24 +20,28 @@ export default definePattern({
   allowance: ({ takeover }, cluster) => takeover * cluster.interval + defaultAllowance(cluster),
   create({ zone, takeover }, node) {
     const { self, size, interval } = node;
-    const length = zone || Math.round(Math.sqrt(size));
-    const own = self - (self % length);
+    const zoneSize = zone || Math.round(Math.sqrt(size));
+    const zoneStart = self - (self % zoneSize);
     const counters = new Counters(node);
-    /** The first node of a zone that is up. All, if none seems to be. */
+    /** Returns the first node of the zone that appears to be up, or all nodes of the zone if none does. */
     const representatives = (first: NodeNumber): NodeNumber[] => {
-      const members = Array.from({ length: Math.min(length, size - first) }, (_, i) => first + i);
+      const members = Array.from({ length: Math.min(zoneSize, size - first) }, (_, i) => first + i);
       const up = members.find((peer) => counters.hasGrownWithin(takeover * interval, peer));
       return up === undefined ? members : [up];
     };
     node.every(interval, () => {
       counters.beat();
-      const represents = representatives(own)[0] === self;
-      const [first, end] = represents ? [0, size] : [self, self + 1];
-      for (let peer = own; peer < Math.min(own + length, size); peer++)
+      const isRepresentative = representatives(zoneStart)[0] === self;
+      const first = isRepresentative ? 0 : self;
+      const end = isRepresentative ? size : self + 1;
+      for (let peer = zoneStart; peer < Math.min(zoneStart + zoneSize, size); peer++) {
         if (peer !== self) counters.send(peer, first, end);
-      if (!represents) return;
-      for (let other = 0; other < size; other += length)
-        if (other !== own) for (const peer of representatives(other)) counters.send(peer, own, own + length);
+      }
+      if (!isRepresentative) return;
+      for (let otherStart = 0; otherStart < size; otherStart += zoneSize) {
+        if (otherStart === zoneStart) continue;
+        for (const peer of representatives(otherStart)) counters.send(peer, zoneStart, zoneStart + zoneSize);
+      }
     });
     return { counters: (_, news: News) => counters.learn(news) };
   },

@@ -1,8 +1,8 @@
 import type { PatternCluster, PatternNode } from './define.ts';
 
-/** A node on which nothing ever happens, to see what a pattern does when it starts. */
+/** Creates a stub node whose methods do nothing, to inspect what a protocol does when it starts. */
 export function idleNode({ size, interval }: PatternCluster): PatternNode {
-  const nothing = (): void => undefined;
+  const noop = (): void => undefined;
   return {
     self: 0,
     size,
@@ -10,11 +10,11 @@ export function idleNode({ size, interval }: PatternCluster): PatternNode {
     incarnation: 0,
     now: () => 0,
     random: () => 0.5,
-    after: () => nothing,
-    timer: () => ({ set: nothing, stop: nothing }),
-    every: nothing,
-    send: nothing,
-    heard: nothing,
-    think: nothing,
+    after: () => noop,
+    timer: () => ({ set: noop, stop: noop }),
+    every: noop,
+    send: noop,
+    heard: noop,
+    think: noop,
   };
 }

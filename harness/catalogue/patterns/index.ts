@@ -1,4 +1,4 @@
-/** All heartbeat patterns. To add one, import it and list it under its name. */
+/** The registry of built-in protocols. To add a protocol, import it and list it under its name. */
 import bfd from './bfd.ts';
 import type { Pattern } from './define.ts';
 import gossip from './gossip.ts';

@@ -8,15 +8,19 @@ import {
   type PatternNode,
 } from './define.ts';
 
+/** The node that stores the lease. */
 const STORE = 0;
-/** It holds the lease at the start. */
-const FIRST = 1;
-/** How much later a replica may look at the lease, as a share of the interval. */
+/** The node that holds the lease when the trial starts. */
+const INITIAL_HOLDER = 1;
+/**
+ * The maximum random delay that a standby replica adds to its retry period, as a multiple of the interval.
+ */
 const JITTER = 1.2;
 
 /**
- * Leader election with a lease, as Kubernetes controllers do it. Replicas do not compare clocks: a lease has expired for them if they saw no
- * renewal for long enough. Nobody watches replicas that only wait.
+ * Leader election with a lease, as in Kubernetes controllers. Replicas do not compare clocks: a replica
+ * considers the lease expired once it has seen no renewal for the lease duration. Standby replicas are not
+ * monitored.
  */
 export default definePattern({
   name: 'lease',
@@ -24,64 +28,70 @@ export default definePattern({
     'the first node stores a lease, the second node holds and renews it, and the other nodes take over when it expires',
   cite: 'client-go’s leaderelection.go, whose retry period of 2 s is the heartbeat interval. At that interval, a lease expires after 15 s, and the holder has 10 s to renew it',
   counts: 'suspect',
-  watches: (node, peer) => (node === FIRST ? peer === STORE : node !== STORE && peer === FIRST),
+  watches: (node, peer) =>
+    node === INITIAL_HOLDER ? peer === STORE : node !== STORE && peer === INITIAL_HOLDER,
   params: {
     duration: positiveParam(7.5, 'Lease duration, in intervals.'),
     deadline: positiveParam(5, 'How long the holder retries a renewal before it steps down, in intervals.'),
   },
   allowance: ({ duration }, cluster) => duration * cluster.interval + defaultAllowance(cluster),
   create: ({ duration, deadline }, node) =>
-    node.self === STORE ? store(node) : replica(node, node.interval * duration, node.interval * deadline),
+    node.self === STORE
+      ? startStore(node)
+      : startReplica(node, node.interval * duration, node.interval * deadline),
 });
 
-interface Try {
+interface LeaseRequest {
   readonly holds: boolean;
-  /** The last renewal that the sender saw, if the lease has expired since. */
+  /**
+   * The timestamp of the last renewal that the sender saw. Set only if the sender considers the lease
+   * expired.
+   */
   readonly expired: Ms | undefined;
 }
 
-interface Lease {
+interface LeaseReply {
   readonly renewed: Ms;
   readonly isYours: boolean;
-  /** The first holder has lost the lease, and has not been heard of since. */
+  /** Whether the initial holder has lost the lease and has not contacted the store since. */
   readonly isFirstLost: boolean;
 }
 
-function store(node: PatternNode): Handlers {
-  let holder: NodeNumber | undefined = node.incarnation === 0 ? FIRST : undefined;
+function startStore(node: PatternNode): Handlers {
+  let holder: NodeNumber | undefined = node.incarnation === 0 ? INITIAL_HOLDER : undefined;
   let renewed = node.now();
   let isFirstLost = false;
   return {
-    try(from, { holds, expired }: Try) {
+    try(from, { holds, expired }: LeaseRequest) {
       const isYours = expired === renewed || (holds && (holder ?? from) === from);
-      if (from === FIRST) isFirstLost = false;
-      else if (isYours && holder === FIRST) isFirstLost = true;
+      if (from === INITIAL_HOLDER) isFirstLost = false;
+      else if (isYours && holder === INITIAL_HOLDER) isFirstLost = true;
       if (isYours) {
         holder = from;
         renewed = node.now();
       }
-      node.send(from, 'lease', { renewed, isYours, isFirstLost } satisfies Lease);
+      node.send(from, 'lease', { renewed, isYours, isFirstLost } satisfies LeaseReply);
     },
   };
 }
 
-function replica(node: PatternNode, duration: Ms, deadline: Ms): Handlers {
-  let holds = node.self === FIRST && node.incarnation === 0;
+function startReplica(node: PatternNode, duration: Ms, deadline: Ms): Handlers {
+  let holds = node.self === INITIAL_HOLDER && node.incarnation === 0;
   let renewed: Ms | undefined;
-  let seen = node.now();
+  let renewalSeenAt = node.now();
   let cancel = (): void => undefined;
-  const look = (): void => {
-    const isExpired = !holds && node.now() - seen >= duration;
-    node.send(STORE, 'try', { holds, expired: isExpired ? renewed : undefined } satisfies Try);
-    node.after(node.interval * (holds ? 1 : 1 + JITTER * node.random()), look);
+  const poll = (): void => {
+    const isExpired = !holds && node.now() - renewalSeenAt >= duration;
+    node.send(STORE, 'try', { holds, expired: isExpired ? renewed : undefined } satisfies LeaseRequest);
+    node.after(node.interval * (holds ? 1 : 1 + JITTER * node.random()), poll);
   };
-  node.after(node.interval * node.random(), look);
+  node.after(node.interval * node.random(), poll);
   return {
-    lease(_, lease: Lease) {
+    lease(_, lease: LeaseReply) {
       node.think(STORE, 'trust');
       holds = lease.isYours;
       cancel();
-      // the time to renew it begins with the next attempt
+      // The renewal deadline counts from the next attempt, which is one interval away.
       if (holds) {
         cancel = node.after(node.interval + deadline, () => {
           holds = false;
@@ -90,8 +100,8 @@ function replica(node: PatternNode, duration: Ms, deadline: Ms): Handlers {
       }
       if (lease.renewed === renewed) return;
       renewed = lease.renewed;
-      seen = node.now();
-      if (node.self !== FIRST) node.think(FIRST, lease.isFirstLost ? 'suspect' : 'trust');
+      renewalSeenAt = node.now();
+      if (node.self !== INITIAL_HOLDER) node.think(INITIAL_HOLDER, lease.isFirstLost ? 'suspect' : 'trust');
     },
   };
 }

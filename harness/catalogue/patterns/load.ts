@@ -1,4 +1,4 @@
-/** Loads a pattern, built-in or from a file, with the parameters that every pattern has. */
+/** Loads a built-in or user-defined protocol, and adds the parameters that every protocol accepts. */
 import { basename, extname } from 'node:path';
 import type { Ms, PatternUse } from '../../base/model.ts';
 import { FlatlineError, messageOf } from '../../base/util/errors.ts';
@@ -12,11 +12,14 @@ export async function loadPattern({ name, file }: Pick<PatternUse, 'name' | 'fil
   if (file === undefined) return withSavings(patterns[name]!);
   const { default: pattern } = (await importModule(file)) as { default: Pattern };
   if (!isPattern(pattern)) return pattern;
-  return { ...withSavings(checked(pattern, file)), name: pattern.name || basename(file, extname(file)) };
+  return {
+    ...withSavings(withArgumentChecks(pattern, file)),
+    name: pattern.name || basename(file, extname(file)),
+  };
 }
 
-/** Makes errors in patterns of users show up where they are made. */
-function checked(pattern: Pattern, file: string): Pattern {
+/** Wraps a user-defined protocol so that an invalid call to the node API throws at the call site. */
+function withArgumentChecks(pattern: Pattern, file: string): Pattern {
   return {
     ...pattern,
     create(params, node) {
@@ -56,9 +59,9 @@ function checked(pattern: Pattern, file: string): Pattern {
             if (!(bytes >= 0))
               throw new RangeError(`send() needs the size of the payload in bytes, not ${bytes}`);
             if (handlers && !Object.hasOwn(handlers, kind)) {
-              const known = Object.keys(handlers).join(', ') || 'none';
+              const handledKinds = Object.keys(handlers).join(', ') || 'none';
               throw new TypeError(
-                `no handler for messages of kind "${kind}"; create() returns handlers for: ${known}`,
+                `no handler for messages of kind "${kind}"; create() returns handlers for: ${handledKinds}`,
               );
             }
             node.send(to, kind, payload, bytes);
@@ -88,7 +91,10 @@ function checked(pattern: Pattern, file: string): Pattern {
   };
 }
 
-/** The error to report if code of the user’s pattern threw this one, or called what threw it; otherwise undefined. */
+/**
+ * Converts an error into a `FlatlineError` that points to the line in the user's protocol file. Returns
+ * undefined if the error's stack trace does not include that file.
+ */
 export function patternError({ file }: Pick<PatternUse, 'file'>, error: unknown): FlatlineError | undefined {
   if (file === undefined || !(error instanceof Error)) return undefined;
   const [, line] = /^(:\d+:\d+)/.exec(error.stack?.split(file)[1] ?? '') ?? [];

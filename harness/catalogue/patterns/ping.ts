@@ -26,13 +26,13 @@ export default definePattern({
     (timeout + (backoff > 1 ? longest : pause)) * cluster.interval + defaultAllowance(cluster),
   create({ timeout, pause, backoff, longest, spread, failures, window }, node) {
     const { self, size, interval } = node;
-    const counted = Math.max(window, failures);
-    /** Pings a peer again and again. Returns what to do with its answers. */
+    const windowSize = Math.max(window, failures);
+    /** Starts pinging a peer repeatedly, and returns the handler for that peer's replies. */
     const watch = (peer: number): ((answered: number) => void) => {
       let seq = 0;
-      /** The first ping after the latest answer. */
-      let since = 0;
-      /** Those of the last pings that failed. */
+      /** The sequence number of the first ping after the latest reply. */
+      let firstUnanswered = 0;
+      /** The sequence numbers of the failed pings within the window. */
       let failed: number[] = [];
       let stopWaiting: () => void;
       const ping = (): void => {
@@ -40,18 +40,18 @@ export default definePattern({
         stopWaiting = node.after(timeout * interval, fail);
       };
       const fail = (): void => {
-        failed = [...failed, seq].filter((one) => one > seq - counted);
+        failed = [...failed, seq].filter((failedSeq) => failedSeq > seq - windowSize);
         if (failed.length >= failures) node.think(peer, 'suspect');
-        const wait = Math.min(longest, pause * backoff ** (seq - since));
+        const wait = Math.min(longest, pause * backoff ** (seq - firstUnanswered));
         node.after(wait * (1 - spread * node.random()) * interval, ping);
         seq++;
       };
       node.after(node.random() * interval, ping);
       return (answered) => {
-        // too late, or a duplicate
+        // Ignore a reply that is late or a duplicate.
         if (answered !== seq) return;
         stopWaiting();
-        since = ++seq;
+        firstUnanswered = ++seq;
         if (failed.length >= failures) failed = [];
         node.think(peer, 'trust');
         node.after(interval, ping);

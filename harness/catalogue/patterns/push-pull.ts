@@ -1,7 +1,10 @@
 import { definePattern } from './define.ts';
 
-/** Heartbeats of two nodes cross, so a single one between two from the peer can be missing without any loss. */
-const UNHEARD = 2;
+/**
+ * A node reports that it does not hear a peer after sending this many heartbeats without receiving any. The
+ * limit is 2 because heartbeats cross in flight, so a single unanswered heartbeat does not imply loss.
+ */
+const MAX_UNANSWERED_HEARTBEATS = 2;
 
 export default definePattern({
   name: 'push-pull',
@@ -9,11 +12,12 @@ export default definePattern({
     'each node sends heartbeats to all others. Node A counts a heartbeat from B only if it confirms that B hears A, so both nodes detect a one-way link failure',
   cite: 'Remote state in BFD, RFC 5880',
   create(_, node) {
-    /** Heartbeats that this node has sent to each peer since it last heard of it. */
-    const unanswered = new Array<number>(node.size).fill(UNHEARD);
+    /** For each peer, the number of heartbeats sent to it since its last heartbeat arrived. */
+    const unanswered = new Array<number>(node.size).fill(MAX_UNANSWERED_HEARTBEATS);
     node.every(node.interval, () => {
       for (let peer = 0; peer < node.size; peer++)
-        if (peer !== node.self) node.send(peer, 'heartbeat', unanswered[peer]!++ < UNHEARD, 1);
+        if (peer !== node.self)
+          node.send(peer, 'heartbeat', unanswered[peer]!++ < MAX_UNANSWERED_HEARTBEATS, 1);
     });
     return {
       heartbeat(from, hearsMe: boolean) {

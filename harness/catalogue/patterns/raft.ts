@@ -7,9 +7,11 @@ const TERM_BYTES = 8;
 const ELECTION_ROUNDS = 4;
 
 /**
- * Raft as in the paper, so without PreVote, except with Dynatune. Of their logs, nodes only know how much they have. A follower suspects the
- * leader when it starts an election or asks for one, and the leader that replaces it declares it dead. Later leaders tell the others whether
- * the first node answers, which only they can know. Nodes that restart have lost their vote, which real ones keep on disk.
+ * Raft leader election as in the paper, so without PreVote unless Dynatune is enabled. A node's log is
+ * modelled only by its length. A follower suspects the leader when it starts an election or a pre-vote, and
+ * the new leader declares the old leader dead. Later leaders tell the followers whether the initial leader
+ * replies, because followers cannot observe that themselves. A restarted node forgets its vote, which real
+ * implementations keep on disk.
  */
 export default definePattern({
   name: 'raft',
@@ -17,7 +19,7 @@ export default definePattern({
     'the leader sends heartbeats to all followers, which elect a new leader if the heartbeats stop',
   cite: 'Ongaro and Ousterhout, USENIX ATC 2014; etcd’s defaults, with its tick of 100 ms as the interval',
   counts: 'suspect',
-  watches: (_, peer) => peer === FIRST,
+  watches: (_, peer) => peer === INITIAL_LEADER,
   params: {
     heartbeat: positiveParam(1, 'Time between the leader’s heartbeats, in intervals.'),
     timeout: positiveParam(10, 'Minimum election timeout, in intervals.'),
@@ -42,7 +44,8 @@ export default definePattern({
       'With `dynatune`: the target probability that at least one heartbeat arrives before the timeout. Dynatune’s manual specifies 99.9%, but its code uses 99%.',
     ),
   },
-  // followers learn of the first node from a leader, whose election can split several times
+  // Followers learn the initial leader's state from the current leader, whose election may take several split
+  // votes.
   allowance: ({ heartbeat, timeout, spread }, cluster) =>
     (heartbeat + ELECTION_ROUNDS * timeout * (1 + spread)) * cluster.interval + defaultAllowance(cluster),
   create({ heartbeat, timeout, spread, write, behind, dynatune, safety, reach }, node) {
@@ -51,143 +54,150 @@ export default definePattern({
     let term = 0;
     let vote: NodeNumber | undefined;
     let votes = new Set<NodeNumber>();
-    let leader = node.incarnation === 0 ? FIRST : undefined;
-    let leaderHeard = node.now();
-    let isAsking = false;
+    let leader = node.incarnation === 0 ? INITIAL_LEADER : undefined;
+    let leaderHeardAt = node.now();
+    let isPreVoting = false;
     let measurements = new Measurements(safety, reach);
     const pacers = new Map<NodeNumber, Pacer>();
-    let first: OpinionState = 'trust';
-    let firstHeard = node.now();
+    let initialLeaderState: OpinionState = 'trust';
+    let initialLeaderHeardAt = node.now();
     let cancel = (): void => undefined;
 
-    const next = (delay: Ms, call: () => void): void => {
+    const resetTimer = (delay: Ms, call: () => void): void => {
       cancel();
       cancel = node.after(delay, call);
     };
     const broadcast = (kind: string, payload: unknown): void => {
       for (let peer = 0; peer < size; peer++) if (peer !== self) node.send(peer, kind, payload, TERM_BYTES);
     };
-    const judge = (state: OpinionState): void => {
-      first = state;
-      if (self !== FIRST) node.think(FIRST, state);
+    const setInitialLeaderState = (state: OpinionState): void => {
+      initialLeaderState = state;
+      if (self !== INITIAL_LEADER) node.think(INITIAL_LEADER, state);
     };
-    /** Returns how long. */
-    const wait = (least = interval * timeout): Ms => {
-      const time = least * (1 + spread * node.random());
-      next(time, miss);
+    /** Restarts the election timer, and returns the randomized timeout. */
+    const resetElectionTimer = (minTimeout = interval * timeout): Ms => {
+      const time = minTimeout * (1 + spread * node.random());
+      resetTimer(time, onElectionTimeout);
       return time;
     };
     const forgetLeader = (): void => {
       leader = undefined;
-      isAsking = false;
+      isPreVoting = false;
       measurements = new Measurements(safety, reach);
     };
-    const miss = (): void => {
-      if (leader === FIRST) judge('suspect');
+    const onElectionTimeout = (): void => {
+      if (leader === INITIAL_LEADER) setInitialLeaderState('suspect');
       forgetLeader();
-      if (dynatune) ask();
-      else elect();
+      if (dynatune) startPreVote();
+      else startElection();
     };
-    const ask = (): void => {
-      isAsking = true;
+    const startPreVote = (): void => {
+      isPreVoting = true;
       votes = new Set([self]);
-      wait();
-      broadcast('ask', { term: term + 1, log } satisfies Request);
+      resetElectionTimer();
+      broadcast('ask', { term: term + 1, log } satisfies VoteRequest);
     };
-    const elect = (): void => {
-      isAsking = false;
+    const startElection = (): void => {
+      isPreVoting = false;
       term++;
       vote = self;
       votes = new Set([self]);
-      wait();
-      broadcast('elect', { term, log } satisfies Request);
+      resetElectionTimer();
+      broadcast('elect', { term, log } satisfies VoteRequest);
     };
     const lead = (): void => {
-      if (self !== FIRST && node.now() - firstHeard > interval * timeout) judge('dead');
-      if (!dynatune) broadcast('heartbeat', { term, first } satisfies Heartbeat);
-      next(interval * heartbeat, lead);
+      if (self !== INITIAL_LEADER && node.now() - initialLeaderHeardAt > interval * timeout)
+        setInitialLeaderState('dead');
+      if (!dynatune) broadcast('heartbeat', { term, first: initialLeaderState } satisfies Heartbeat);
+      resetTimer(interval * heartbeat, lead);
     };
     const startLeading = (): void => {
       for (const pacer of pacers.values()) pacer.start();
       lead();
     };
-    const paced = (peer: NodeNumber, measured: TimedBeat): boolean => {
+    const sendPacedHeartbeat = (peer: NodeNumber, measured: TimedBeat): boolean => {
       if (leader !== self) return false;
       node.send(
         peer,
         'heartbeat',
-        { term, first, measured } satisfies Heartbeat,
+        { term, first: initialLeaderState, measured } satisfies Heartbeat,
         TERM_BYTES + MEASURED_BYTES,
       );
       return true;
     };
-    /** With Dynatune, whoever has a leader takes no part in elections. */
-    const isLoyal = (): boolean =>
+    /** Whether this node ignores elections because it has a live leader. Applies only with Dynatune. */
+    const hasLiveLeader = (): boolean =>
       dynatune &&
-      (leader === self || (leader !== undefined && node.now() - leaderHeard < interval * timeout));
-    /** Whoever hears of a newer term has no vote in it yet, and leads no more. */
-    const update = (from: NodeNumber, heard: number): void => {
-      if (from === FIRST) {
-        firstHeard = node.now();
-        judge('trust');
+      (leader === self || (leader !== undefined && node.now() - leaderHeardAt < interval * timeout));
+    /**
+     * Handles the sender and term of a message. A newer term clears this node's vote and makes a leader step
+     * down.
+     */
+    const observeTerm = (from: NodeNumber, messageTerm: number): void => {
+      if (from === INITIAL_LEADER) {
+        initialLeaderHeardAt = node.now();
+        setInitialLeaderState('trust');
       }
-      if (heard <= term) return;
-      term = heard;
+      if (messageTerm <= term) return;
+      term = messageTerm;
       vote = undefined;
-      if (leader === self) wait();
+      if (leader === self) resetElectionTimer();
       forgetLeader();
     };
 
     for (let peer = 0; dynatune && peer < size; peer++) {
       if (peer !== self)
-        pacers.set(peer, new Pacer(node, interval * heartbeat, (measured) => paced(peer, measured)));
+        pacers.set(
+          peer,
+          new Pacer(node, interval * heartbeat, (measured) => sendPacedHeartbeat(peer, measured)),
+        );
     }
     if (leader === self) {
       startLeading();
-      next(interval * heartbeat * node.random(), lead);
-    } else wait();
+      resetTimer(interval * heartbeat * node.random(), lead);
+    } else resetElectionTimer();
     return {
-      heartbeat(from, heard: Heartbeat) {
-        update(from, heard.term);
-        const { measured } = heard;
+      heartbeat(from, message: Heartbeat) {
+        observeTerm(from, message.term);
+        const { measured } = message;
         let wish: Wish | undefined;
-        if (heard.term === term) {
+        if (message.term === term) {
           leader = from;
-          leaderHeard = node.now();
-          isAsking = false;
-          if (from !== FIRST) judge(heard.first);
-          const time = wait(measured && measurements.timeout(measured.trip));
+          leaderHeardAt = node.now();
+          isPreVoting = false;
+          if (from !== INITIAL_LEADER) setInitialLeaderState(message.first);
+          const time = resetElectionTimer(measured && measurements.timeout(measured.trip));
           if (measured) wish = { sent: measured.sent, pace: measurements.pace(measured.beat, time) };
         }
         const bytes = TERM_BYTES + (wish ? MEASURED_BYTES : 0);
         node.send(from, 'answer', { term, vote: false, ...(wish && { wish }) } satisfies Answer, bytes);
       },
-      ask(from, request: Request) {
-        update(from, 0);
+      ask(from, request: VoteRequest) {
+        observeTerm(from, 0);
         const isNew = request.term > term;
-        if (isNew && isLoyal()) return;
+        if (isNew && hasLiveLeader()) return;
         if (isNew && request.log >= log) node.send(from, 'agree', request.term, TERM_BYTES);
         else node.send(from, 'answer', { term, vote: false } satisfies Answer, TERM_BYTES);
       },
-      agree(from, next: number) {
-        update(from, 0);
-        if (!isAsking || next !== term + 1) return;
+      agree(from, proposedTerm: number) {
+        observeTerm(from, 0);
+        if (!isPreVoting || proposedTerm !== term + 1) return;
         votes.add(from);
-        if (votes.size > size / 2) elect();
+        if (votes.size > size / 2) startElection();
       },
-      elect(from, request: Request) {
-        if (request.term > term && isLoyal()) return;
-        update(from, request.term);
-        const agrees = request.term === term && (vote ?? from) === from && request.log >= log;
-        if (agrees) {
+      elect(from, request: VoteRequest) {
+        if (request.term > term && hasLiveLeader()) return;
+        observeTerm(from, request.term);
+        const grantsVote = request.term === term && (vote ?? from) === from && request.log >= log;
+        if (grantsVote) {
           vote = from;
-          wait();
+          resetElectionTimer();
         }
-        const answer: Answer = { term, vote: agrees };
+        const answer: Answer = { term, vote: grantsVote };
         node.after(write, () => node.send(from, 'answer', answer, TERM_BYTES));
       },
       answer(from, answer: Answer) {
-        update(from, answer.term);
+        observeTerm(from, answer.term);
         if (answer.wish && leader === self) pacers.get(from)!.answered(answer.wish);
         if (!answer.vote || answer.term !== term || leader === self) return;
         votes.add(from);
@@ -199,24 +209,29 @@ export default definePattern({
   },
 });
 
-/** It leads at the start. */
-const FIRST = 0;
+/** The node that leads when the trial starts. */
+const INITIAL_LEADER = 0;
 
 interface Heartbeat {
   readonly term: number;
+  /** The sender's opinion of the initial leader. */
   readonly first: OpinionState;
-  /** With Dynatune. */
+  /** The data for measuring the network. Present only with Dynatune. */
   readonly measured?: TimedBeat;
 }
 
-interface Request {
+interface VoteRequest {
   readonly term: number;
+  /** The length of the sender's log relative to a complete log: 0 if complete, and negative if behind. */
   readonly log: number;
 }
 
 interface Answer {
   readonly term: number;
   readonly vote: boolean;
-  /** With Dynatune, after a heartbeat. */
+  /**
+   * The heartbeat interval that the follower requests. Present only with Dynatune, in the reply to a
+   * heartbeat.
+   */
   readonly wish?: Wish;
 }

@@ -1,14 +1,18 @@
 import type { NodeNumber } from './define.ts';
 
-/** Rapid's cut detection: collects reports about nodes until it is clear which of them go together. */
+/**
+ * Rapid's multi-node cut detection: collects alerts until it is clear which nodes must be removed together.
+ */
 export class CutDetector {
   readonly #low: number;
   readonly #high: number;
-  /** The rings whose observers reported a node. */
+  /** For each reported node, the rings on which its observer has raised an alert. */
   readonly #reports = new Map<NodeNumber, Set<number>>();
-  /** Nodes with `low` reports or more, but not yet `high`. Nothing is decided while there are any. */
+  /**
+   * Nodes with at least `low` but fewer than `high` alerts. No cut is proposed while any node is unstable.
+   */
   readonly #unstable = new Set<NodeNumber>();
-  /** Nodes with enough reports, which wait for the unstable ones. */
+  /** Nodes with at least `high` alerts, which join the cut once no node is unstable. */
   readonly #stable = new Set<NodeNumber>();
 
   constructor(low: number, high: number) {
@@ -20,7 +24,10 @@ export class CutDetector {
     return this.#unstable.has(node);
   }
 
-  /** Counts a report of the observer on that ring. Returns the cut if this completes it. */
+  /**
+   * Records an alert about `node` from its observer on `ring`. Returns the cut if this completes it, or else
+   * [].
+   */
   report(node: NodeNumber, ring: number): NodeNumber[] {
     const rings = this.#reports.get(node) ?? new Set();
     this.#reports.set(node, rings);
@@ -36,7 +43,10 @@ export class CutDetector {
     return cut;
   }
 
-  /** An observer that is about to go itself cannot report any more, so it counts as if it had. */
+  /**
+   * Adds the implicit alerts of observers that are failing themselves and so cannot report an unstable node.
+   * Returns the cut if this completes it.
+   */
   reportForFailing(observersOf: (node: NodeNumber) => readonly NodeNumber[]): NodeNumber[] {
     const isFailing = (node: NodeNumber): boolean => this.#unstable.has(node) || this.#stable.has(node);
     return [...this.#unstable].flatMap((node) =>

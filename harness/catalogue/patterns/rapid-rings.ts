@@ -1,65 +1,75 @@
 import type { NodeNumber } from './define.ts';
 
-/** Each node has one observer on each ring. */
-const RINGS = 10;
+/** The number of monitoring rings (K in the Rapid paper). Each node has one observer on each ring. */
+const RING_COUNT = 10;
 
 /**
- * Who observes whom. The nodes form rings, and the next member on each one observes a node. Rapid orders its rings by hash; here, each has a step of
- * its own through the numbers from 0 to a prime, so all rings of a larger cluster differ.
+ * Rapid's monitoring topology. The nodes form several rings, and on each ring a node is observed by its
+ * successor. Rapid orders its rings by hash. This model walks the integers modulo a prime with a different
+ * step for each ring, so that all rings of a larger cluster differ.
  */
 export class Rings {
   readonly #size: number;
-  /** Any step through so many places visits all of them. Those beyond the nodes stay empty. */
-  readonly #places: number;
+  /**
+   * The number of positions on a ring: a prime, so that every step size visits all positions. Positions
+   * beyond the last node are empty.
+   */
+  readonly #positions: number;
   readonly #steps: readonly number[];
 
   constructor(size: number) {
     this.#size = size;
-    this.#places = primeFrom(size);
-    this.#steps = Array.from({ length: RINGS }, (_, ring) =>
-      inverse(1 + (ring % (this.#places - 1)), this.#places),
+    this.#positions = smallestPrimeAtLeast(size);
+    this.#steps = Array.from({ length: RING_COUNT }, (_, ring) =>
+      modularInverse(1 + (ring % (this.#positions - 1)), this.#positions),
     );
   }
 
-  /** The observers of a node, by ring. In small clusters, some are the same. */
+  /**
+   * Returns a node's observer on each ring. In small clusters, one node can be the observer on several rings.
+   */
   observersOf(node: NodeNumber, removed: ReadonlySet<NodeNumber>): NodeNumber[] {
     return this.#steps.map((step) => {
-      let place = node;
-      do place = (place + step) % this.#places;
-      while (place !== node && !this.#isMember(place, removed));
-      return place;
+      let position = node;
+      do position = (position + step) % this.#positions;
+      while (position !== node && !this.#isMember(position, removed));
+      return position;
     });
   }
 
-  /** Whom a node observes, and on which rings: members, and removed nodes that may come back. */
+  /**
+   * Returns the nodes that `node` observes, each with its ring numbers. Includes removed nodes, which may
+   * rejoin.
+   */
   subjectsOf(node: NodeNumber, removed: ReadonlySet<NodeNumber>): Map<NodeNumber, number[]> {
     const subjects = new Map<NodeNumber, number[]>();
     if (removed.has(node)) return subjects;
     this.#steps.forEach((step, ring) => {
-      let place = node;
+      let position = node;
       do {
-        place = (place - step + this.#places) % this.#places;
-        if (place !== node && place < this.#size) subjects.set(place, [...(subjects.get(place) ?? []), ring]);
-      } while (!this.#isMember(place, removed));
+        position = (position - step + this.#positions) % this.#positions;
+        if (position !== node && position < this.#size)
+          subjects.set(position, [...(subjects.get(position) ?? []), ring]);
+      } while (!this.#isMember(position, removed));
     });
     return subjects;
   }
 
-  #isMember(place: number, removed: ReadonlySet<NodeNumber>): boolean {
-    return place < this.#size && !removed.has(place);
+  #isMember(position: number, removed: ReadonlySet<NodeNumber>): boolean {
+    return position < this.#size && !removed.has(position);
   }
 }
 
-function primeFrom(least: number): number {
-  for (let divisor = 2; divisor * divisor <= least; divisor++) {
-    if (least % divisor === 0) return primeFrom(least + 1);
+function smallestPrimeAtLeast(min: number): number {
+  for (let divisor = 2; divisor * divisor <= min; divisor++) {
+    if (min % divisor === 0) return smallestPrimeAtLeast(min + 1);
   }
-  return least;
+  return min;
 }
 
-/** What gives 1 if multiplied by the factor, modulo a prime. */
-function inverse(factor: number, prime: number): number {
-  let found = 1;
-  while ((factor * found) % prime !== 1) found++;
-  return found;
+/** Returns the multiplicative inverse of `factor` modulo `prime`. */
+function modularInverse(factor: number, prime: number): number {
+  let inverse = 1;
+  while ((factor * inverse) % prime !== 1) inverse++;
+  return inverse;
 }

@@ -72,7 +72,9 @@ describe('the rings', () => {
       for (let node = 0; node < size; node++) {
         const observers = rings.observersOf(node, removed);
         if (size > 10 && removed.size === 0) expect(new Set(observers).size).toBeGreaterThanOrEqual(9);
-        observers.forEach((one, ring) => expect(rings.subjectsOf(one, removed).get(node)).toContain(ring));
+        observers.forEach((observer, ring) =>
+          expect(rings.subjectsOf(observer, removed).get(node)).toContain(ring),
+        );
       }
     }
   });

@@ -6,12 +6,13 @@ import { CutDetector } from './rapid-cut.ts';
 import { Rings } from './rapid-rings.ts';
 
 const NUMBER_BYTES = 4;
-/** Alerts wait so long for others, in intervals. */
-const BATCH = 0.1;
+/** How long an observer waits to batch an alert with further alerts, in intervals. */
+const BATCH_DELAY_INTERVALS = 0.1;
 
 /**
- * Rapid without its consensus: each node takes the cut that it detects as the decision, and the latest view replaces others. A removed node comes
- * back by the same rule, when its observers hear of it again; in Rapid, it has to ask them.
+ * Rapid without its consensus round: each node applies the cut that it detects, and a newer view replaces an
+ * older view. A removed node rejoins by the same rule once its observers hear from it again, whereas in Rapid
+ * it must ask them.
  */
 export default definePattern({
   name: 'rapid',
@@ -38,7 +39,8 @@ export default definePattern({
       .default(4)
       .describe('Removals are deferred while any node has at least this many alerts, but fewer than `high`.'),
   },
-  // an observer repeats its report after `failures` intervals, and others join in after as many. Lost reports need several rounds
+  // An observer repeats its alert after `failures` intervals, and other observers reinforce it after as many.
+  // Lost alerts take several such rounds.
   allowance: ({ failures }, cluster) => 6 * failures * cluster.interval + defaultAllowance(cluster),
   create({ failures, high, low }, node) {
     const { self, size, interval } = node;
@@ -46,58 +48,60 @@ export default definePattern({
     let view: View = { version: 0, removed: [] };
     let removed: ReadonlySet<NodeNumber> = new Set();
     let detector = new CutDetector(low, high);
-    let edges = edgesOf(rings.subjectsOf(self, removed));
+    let edges = createEdges(rings.subjectsOf(self, removed));
     let alerts: Alert[] = [];
     let stopWaiting = (): void => undefined;
     let probes = 0;
 
-    /** Everything begins anew with each view. */
-    const enter = (next: View): void => {
+    /** Installs a new view, and resets all alerts and probe counts. */
+    const installView = (next: View): void => {
       const before = removed;
       view = next;
       removed = new Set(next.removed);
       for (const peer of before) if (!removed.has(peer) && peer !== self) node.think(peer, 'trust');
       for (const peer of removed) if (!before.has(peer) && peer !== self) node.think(peer, 'dead');
       detector = new CutDetector(low, high);
-      edges = edgesOf(rings.subjectsOf(self, removed));
+      edges = createEdges(rings.subjectsOf(self, removed));
       alerts = [];
       stopWaiting();
     };
     const catchUp = (other: View): void => {
-      if (compare(other, view) > 0) enter(other);
+      if (compareViews(other, view) > 0) installView(other);
     };
-    const hear = (news: readonly Alert[]): void => {
-      const reported = news.flatMap((alert) =>
+    const applyAlerts = (received: readonly Alert[]): void => {
+      const reported = received.flatMap((alert) =>
         alert.rings.flatMap((ring) => detector.report(alert.about, ring)),
       );
       const implied = detector.reportForFailing((peer) => rings.observersOf(peer, removed));
       const cut = new Set([...reported, ...implied]);
       if (cut.size === 0) return;
-      const left = [...removed].filter((peer) => !cut.has(peer));
-      const gone = [...left, ...[...cut].filter((peer) => !removed.has(peer))].sort((a, b) => a - b);
-      // a cluster that has lost all its nodes starts again
-      enter({ version: view.version + 1, removed: gone.length < size ? gone : [] });
+      const stillRemoved = [...removed].filter((peer) => !cut.has(peer));
+      const nextRemoved = [...stillRemoved, ...[...cut].filter((peer) => !removed.has(peer))].sort(
+        (a, b) => a - b,
+      );
+      // If every node would be removed, the cluster restarts with all nodes.
+      installView({ version: view.version + 1, removed: nextRemoved.length < size ? nextRemoved : [] });
     };
     const broadcast = (): void => {
-      const news = alerts;
+      const batch = alerts;
       const bytes = sumBy(alerts, (alert) => 1 + alert.rings.length);
-      const message: Alerts = { view, alerts: news };
+      const message: Alerts = { view, alerts: batch };
       for (let to = 0; to < size; to++) {
         if (to !== self && !removed.has(to))
-          node.send(to, 'alerts', message, bytesOf(view) + NUMBER_BYTES * bytes);
+          node.send(to, 'alerts', message, viewBytes(view) + NUMBER_BYTES * bytes);
       }
       alerts = [];
-      hear(news);
+      applyAlerts(batch);
     };
     const report = (about: NodeNumber, edge: Edge): void => {
       edge.quiet = failures;
       alerts.push({ about, rings: edge.rings });
       stopWaiting();
-      stopWaiting = node.after(BATCH * interval, broadcast);
+      stopWaiting = node.after(BATCH_DELAY_INTERVALS * interval, broadcast);
     };
     const sendProbe = (peer: NodeNumber): number => {
       const message: Probe = { view, probe: ++probes };
-      node.send(peer, 'probe', message, bytesOf(view) + NUMBER_BYTES);
+      node.send(peer, 'probe', message, viewBytes(view) + NUMBER_BYTES);
       return message.probe;
     };
     const check = (peer: NodeNumber, edge: Edge): void => {
@@ -106,9 +110,10 @@ export default definePattern({
       edge.probe = undefined;
       edge.unstable = detector.isUnstable(peer) ? edge.unstable + 1 : 0;
       const hasFailed = edge.failed >= failures && !removed.has(peer);
-      // some observers reach it and others do not: now the others join in, after a time that the paper leaves open
-      const joinsIn = edge.unstable > failures;
-      if (edge.quiet === 0 && (hasFailed || joinsIn)) {
+      // Reinforcement: if only some observers report the peer, the rest follow. The paper does not specify
+      // the delay.
+      const shouldReinforce = edge.unstable > failures;
+      if (edge.quiet === 0 && (hasFailed || shouldReinforce)) {
         report(peer, edge);
         return;
       }
@@ -117,13 +122,13 @@ export default definePattern({
 
     node.every(interval, () => {
       edges.forEach((edge, peer) => check(peer, edge));
-      // a removed node observes nobody, but asks any other for its view
+      // A removed node has no peers to observe, so it probes a random node to learn the current view.
       if (removed.has(self)) sendProbe((self + 1 + Math.floor((size - 1) * node.random())) % size);
     });
     return {
       probe(from, { view: other, probe }: Probe) {
         catchUp(other);
-        node.send(from, 'answer', { view, probe } satisfies Probe, bytesOf(view) + NUMBER_BYTES);
+        node.send(from, 'answer', { view, probe } satisfies Probe, viewBytes(view) + NUMBER_BYTES);
       },
       answer(from, { view: other, probe }: Probe) {
         catchUp(other);
@@ -132,18 +137,18 @@ export default definePattern({
         edge.probe = undefined;
         if (removed.has(from) && edge.quiet === 0) report(from, edge);
       },
-      alerts(_, { view: other, alerts: news }: Alerts) {
+      alerts(_, { view: other, alerts: received }: Alerts) {
         catchUp(other);
-        if (compare(other, view) === 0) hear(news);
+        if (compareViews(other, view) === 0) applyAlerts(received);
       },
     };
   },
 });
 
-/** Which nodes belong to the cluster. */
+/** A membership view: which nodes belong to the cluster. */
 interface View {
   readonly version: number;
-  /** In ascending order. */
+  /** The nodes that have been removed from the cluster, in ascending order. */
   readonly removed: readonly NodeNumber[];
 }
 
@@ -152,31 +157,34 @@ interface Probe {
   readonly probe: number;
 }
 
-/** An observer says that a member fails, or that a removed node is back. */
+/** An observer's report that a node has failed, or that a removed node is back. */
 interface Alert {
   readonly about: NodeNumber;
   readonly rings: readonly number[];
 }
 
-/** They hold only in their view. */
+/** A batch of alerts, which are valid only in the view in which they were raised. */
 interface Alerts {
   readonly view: View;
   readonly alerts: readonly Alert[];
 }
 
-/** What an observer knows about one of its nodes. */
+/** An observer's monitoring state for one peer. */
 interface Edge {
   readonly rings: readonly number[];
-  /** The last probe, if it has no answer yet. */
+  /** The number of the latest probe while it is unanswered. */
   probe: number | undefined;
   failed: number;
-  /** For how many intervals other observers have disagreed about the node. */
+  /** The number of consecutive intervals in which the peer's observers have disagreed about it. */
   unstable: number;
-  /** Intervals until it repeats its report, which may have been lost. Rapid leaves that to TCP. */
+  /**
+   * The number of intervals until the observer repeats its alert in case it was lost. Rapid relies on TCP
+   * instead.
+   */
   quiet: number;
 }
 
-const edgesOf = (subjects: ReadonlyMap<NodeNumber, readonly number[]>): Map<NodeNumber, Edge> =>
+const createEdges = (subjects: ReadonlyMap<NodeNumber, readonly number[]>): Map<NodeNumber, Edge> =>
   new Map(
     Array.from(subjects, ([peer, rings]) => [
       peer,
@@ -184,8 +192,10 @@ const edgesOf = (subjects: ReadonlyMap<NodeNumber, readonly number[]>): Map<Node
     ]),
   );
 
-/** Above 0 if the first view replaces the second one. After a split, the larger side stays. */
-function compare(a: View, b: View): number {
+/**
+ * Returns a positive number if view `a` supersedes view `b`. After a partition, the larger side's view wins.
+ */
+function compareViews(a: View, b: View): number {
   if (a === b) return 0;
   const difference = a.version - b.version || b.removed.length - a.removed.length;
   if (difference !== 0) return difference;
@@ -193,4 +203,4 @@ function compare(a: View, b: View): number {
   return i < 0 ? 0 : a.removed[i]! - b.removed[i]!;
 }
 
-const bytesOf = ({ removed }: View): number => NUMBER_BYTES * (1 + removed.length);
+const viewBytes = ({ removed }: View): number => NUMBER_BYTES * (1 + removed.length);

@@ -53,7 +53,7 @@ test('only the larger side of a split declares nodes dead, and trusts them again
   expect(new Set(dead.map(({ about }) => about))).toEqual(new Set(['n1', 'n2']));
   for (const { about, by, at } of dead) {
     const back = all.find(
-      (one) => one.about === about && one.by === by && one.state === 'trust' && one.at > at,
+      (change) => change.about === about && change.by === by && change.state === 'trust' && change.at > at,
     )!;
     expect(back.at - at).toBeGreaterThan(30);
     expect(back.at - at).toBeLessThan(30 + 7.5 + 1);

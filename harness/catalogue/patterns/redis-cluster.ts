@@ -5,15 +5,19 @@ import { defaultAllowance, definePattern, type NodeNumber } from './define.ts';
 const HEADER_BYTES = 2256;
 const ENTRY_BYTES = 104;
 
-/** The node looks at its peers so often in an interval. */
-const CHECKS = 10;
-/** Reports are valid, and a failure is final, for so many timeouts. */
-const VALIDITY = 2;
+/** How many times per interval a node checks its peers, as `clusterCron` does. */
+const CHECKS_PER_INTERVAL = 10;
+/**
+ * How long a failure report stays valid, and how long a dead node stays dead at least, in multiples of the
+ * timeout.
+ */
+const VALIDITY_IN_TIMEOUTS = 2;
 
 /**
- * All nodes are masters with slots. A node that suspects another one says so in all its messages, and declares it dead when most masters agree.
- * That majority is one of all nodes, so two nodes alone can only suspect one another. Nodes talk over TCP, which repeats what was lost: here,
- * a ping without an answer is repeated once per interval.
+ * Redis Cluster's failure detection, where every node is a master with slots. A node gossips its suspicions
+ * in every ping and pong, and declares a peer dead when a majority of the masters agree. The majority is
+ * counted over all nodes, so in a cluster of two, a node can be suspected but never declared dead. Real nodes
+ * rely on TCP to retransmit. This model resends an unanswered ping once per interval instead.
  */
 export default definePattern({
   name: 'redis-cluster',
@@ -25,54 +29,59 @@ export default definePattern({
     timeout: positiveParam(15, 'Time without a reply before a peer is suspected, in intervals.'),
   },
   watches: (_, _peer, size) => size > 2,
-  // a failure is final for two timeouts, and the next ping can be half a timeout away
+  // A dead node stays dead for two timeouts, and the next ping can be up to half a timeout later.
   allowance: ({ timeout }, cluster) =>
-    (VALIDITY + 0.5) * timeout * cluster.interval + defaultAllowance(cluster),
+    (VALIDITY_IN_TIMEOUTS + 0.5) * timeout * cluster.interval + defaultAllowance(cluster),
   create({ timeout: intervals }, node) {
     const { self, size, interval } = node;
     const timeout = intervals * interval;
     const quorum = Math.floor(size / 2) + 1;
-    const peers = Array.from({ length: size }, unknown);
+    const peers = Array.from({ length: size }, createPeer);
     let checks = 0;
 
-    const become = (peer: NodeNumber, state: OpinionState): void => {
+    const setState = (peer: NodeNumber, state: OpinionState): void => {
       peers[peer]!.state = state;
       node.think(peer, state);
     };
     const isPinged = ({ pinged }: Peer): boolean => pinged !== undefined;
-    const say = (to: NodeNumber, kind: 'ping' | 'pong'): void => {
-      const wanted = Math.min(size - 2, Math.max(3, Math.floor(size / 10)));
+    const sendWithGossip = (to: NodeNumber, kind: 'ping' | 'pong'): void => {
+      const entryCount = Math.min(size - 2, Math.max(3, Math.floor(size / 10)));
       const chosen = new Set<NodeNumber>();
-      for (let tries = 0; tries < 3 * wanted && chosen.size < wanted; tries++) {
-        const one = Math.floor(size * node.random());
-        if (one !== self && one !== to && peers[one]!.state !== 'suspect') chosen.add(one);
+      for (let tries = 0; tries < 3 * entryCount && chosen.size < entryCount; tries++) {
+        const drawnPeer = Math.floor(size * node.random());
+        if (drawnPeer !== self && drawnPeer !== to && peers[drawnPeer]!.state !== 'suspect')
+          chosen.add(drawnPeer);
       }
       peers.forEach(({ state }, peer) => state === 'suspect' && chosen.add(peer));
-      const news = Array.from(chosen, (peer): News => {
+      const gossip = Array.from(chosen, (peer): GossipEntry => {
         const { state, answered } = peers[peer]!;
-        // in whole seconds
+        // Redis gossips this time in whole seconds, and one second is one interval here.
         return { peer, fails: state !== 'trust', answered: interval * Math.floor(answered / interval) };
       });
-      node.send(to, kind, news, HEADER_BYTES + ENTRY_BYTES * news.length);
+      node.send(to, kind, gossip, HEADER_BYTES + ENTRY_BYTES * gossip.length);
     };
     const ping = (peer: NodeNumber): void => {
       peers[peer]!.pinged ??= node.now();
       peers[peer]!.repeated = node.now();
-      say(peer, 'ping');
+      sendWithGossip(peer, 'ping');
     };
-    const judge = (peer: NodeNumber): void => {
+    const markFailedIfQuorum = (peer: NodeNumber): void => {
       const { state, reports } = peers[peer]!;
-      for (const [from, at] of reports) if (node.now() - at > VALIDITY * timeout) reports.delete(from);
+      for (const [from, at] of reports)
+        if (node.now() - at > VALIDITY_IN_TIMEOUTS * timeout) reports.delete(from);
       if (state !== 'suspect' || reports.size + 1 < quorum) return;
       fail(peer);
       for (let to = 0; to < size; to++) if (to !== self) node.send(to, 'fail', peer, HEADER_BYTES);
     };
     const fail = (peer: NodeNumber): void => {
       peers[peer]!.failed = node.now();
-      become(peer, 'dead');
+      setState(peer, 'dead');
     };
-    /** Of five nodes at random, the one that answered longest ago. */
-    const pingAny = (): void => {
+    /**
+     * Samples five random nodes, and pings the node whose last pong is oldest, unless a ping to it is
+     * pending.
+     */
+    const pingRandomPeer = (): void => {
       const drawn = Array.from({ length: 5 }, () => Math.floor(size * node.random()));
       const idle = drawn.filter((peer) => peer !== self && !isPinged(peers[peer]!));
       const [oldest] = idle.toSorted((a, b) => peers[a]!.answered - peers[b]!.answered);
@@ -83,38 +92,40 @@ export default definePattern({
       const now = node.now();
       const silence = Math.min(now - (peer.pinged ?? now), now - peer.heard);
       if (isPinged(peer) ? now - peer.repeated >= interval : now - peer.answered > timeout / 2) ping(number);
-      if (silence > timeout && peer.state === 'trust') become(number, 'suspect');
+      if (silence > timeout && peer.state === 'trust') setState(number, 'suspect');
     };
-    const hear = (from: NodeNumber, news: readonly News[]): void => {
+    const applyGossip = (from: NodeNumber, gossip: readonly GossipEntry[]): void => {
       peers[from]!.heard = node.now();
-      for (const { peer, fails, answered } of news) {
+      for (const { peer, fails, answered } of gossip) {
         if (peer === self) continue;
-        const known = peers[peer]!;
+        const peerState = peers[peer]!;
         if (fails) {
-          known.reports.set(from, node.now());
-          judge(peer);
-        } else known.reports.delete(from);
-        const isQuiet = !fails && known.state === 'trust' && !isPinged(known) && known.reports.size === 0;
-        if (isQuiet) known.answered = Math.max(known.answered, answered);
+          peerState.reports.set(from, node.now());
+          markFailedIfQuorum(peer);
+        } else peerState.reports.delete(from);
+        const isQuiet =
+          !fails && peerState.state === 'trust' && !isPinged(peerState) && peerState.reports.size === 0;
+        if (isQuiet) peerState.answered = Math.max(peerState.answered, answered);
       }
     };
 
-    node.every(interval / CHECKS, () => {
-      if (++checks % CHECKS === 0) pingAny();
+    node.every(interval / CHECKS_PER_INTERVAL, () => {
+      if (++checks % CHECKS_PER_INTERVAL === 0) pingRandomPeer();
       for (let peer = 0; peer < size; peer++) if (peer !== self) check(peer);
     });
     return {
-      ping(from, news: readonly News[]) {
-        say(from, 'pong');
-        hear(from, news);
+      ping(from, gossip: readonly GossipEntry[]) {
+        sendWithGossip(from, 'pong');
+        applyGossip(from, gossip);
       },
-      pong(from, news: readonly News[]) {
+      pong(from, gossip: readonly GossipEntry[]) {
         const peer = peers[from]!;
         peer.answered = node.now();
         peer.pinged = undefined;
-        const isOver = peer.state === 'dead' && node.now() - peer.failed > VALIDITY * timeout;
-        if (peer.state === 'suspect' || isOver) become(from, 'trust');
-        hear(from, news);
+        const hasFailureExpired =
+          peer.state === 'dead' && node.now() - peer.failed > VALIDITY_IN_TIMEOUTS * timeout;
+        if (peer.state === 'suspect' || hasFailureExpired) setState(from, 'trust');
+        applyGossip(from, gossip);
       },
       fail(from, peer: NodeNumber) {
         peers[from]!.heard = node.now();
@@ -126,29 +137,29 @@ export default definePattern({
 
 interface Peer {
   state: OpinionState;
-  /** When it was pinged, if it did not answer yet. */
+  /** When the oldest unanswered ping was sent. Undefined if no ping is pending. */
   pinged: Ms | undefined;
   repeated: Ms;
   answered: Ms;
   heard: Ms;
   failed: Ms;
-  /** When others last said that it fails. */
+  /** For each node that reports this peer as failing, the time of its latest report. */
   readonly reports: Map<NodeNumber, Ms>;
 }
 
-const unknown = (): Peer => ({
+const createPeer = (): Peer => ({
   state: 'trust',
   pinged: undefined,
   repeated: 0,
   heard: 0,
   failed: 0,
-  // so it is pinged at once
+  // A peer that has never replied is pinged at the first check.
   answered: Number.NEGATIVE_INFINITY,
   reports: new Map<NodeNumber, Ms>(),
 });
 
-/** What a message says about another node. */
-interface News {
+/** A gossip entry: the sender's view of one other node. */
+interface GossipEntry {
   readonly peer: NodeNumber;
   readonly fails: boolean;
   readonly answered: Ms;

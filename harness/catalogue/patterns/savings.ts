@@ -1,4 +1,7 @@
-/** What makes heartbeats cheaper or dearer. Every pattern takes these parameters, as in `push:batch=50ms`. */
+/**
+ * Parameters that change a protocol's traffic, such as batching and jitter. Every protocol accepts them, as
+ * in `push:batch=50ms`.
+ */
 import * as z from 'zod';
 import type { Ms } from '../../base/model.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
@@ -7,16 +10,16 @@ import { percent, positiveDuration } from '../../base/util/units.ts';
 import { APPLICATION, type Handlers, type NodeNumber, type Pattern, type PatternNode } from './define.ts';
 import { idleNode } from './idle-node.ts';
 
-interface Saving<V> {
+interface TrafficParam<V> {
   readonly value: z.ZodType<V>;
-  /** What a pattern must do so that it has an effect. */
-  readonly needs?: keyof Habits;
-  /** Changes what the pattern sees of its node, and what its node does with messages. */
+  /** The trait that a protocol must have for this parameter to have an effect. */
+  readonly needs?: keyof PatternTraits;
+  /** Starts the protocol on a wrapped node, which intercepts its timers or messages. */
   wrap(value: V, node: PatternNode, create: (node: PatternNode) => Handlers): Handlers;
 }
 
-/** A message that waits for others to the same node. */
-interface Part {
+/** A message that is waiting to be batched with other messages to the same node. */
+interface BatchedMessage {
   readonly kind: string;
   readonly payload: unknown;
   readonly bytes: number;
@@ -24,7 +27,7 @@ interface Part {
 
 const PART_BYTES = 4;
 
-const application: Saving<number> = {
+const application: TrafficParam<number> = {
   value: z
     .number()
     .positive()
@@ -53,16 +56,16 @@ const application: Saving<number> = {
   },
 };
 
-const batch: Saving<Ms> = {
+const batch: TrafficParam<Ms> = {
   value: positiveDuration.describe(
     'How long a message waits to share a packet with other messages to the same node. Longer: fewer packets, but higher latency.',
   ),
-  wrap(longest, node, create) {
-    const waiting = new Map<NodeNumber, Part[]>();
+  wrap(maxWait, node, create) {
+    const waiting = new Map<NodeNumber, BatchedMessage[]>();
     const flush = (to: NodeNumber): void => {
       const parts = waiting.get(to)!;
       waiting.delete(to);
-      const [only, ...others] = parts as [Part, ...Part[]];
+      const [only, ...others] = parts as [BatchedMessage, ...BatchedMessage[]];
       if (others.length === 0) node.send(to, only.kind, only.payload, only.bytes);
       else
         node.send(
@@ -79,36 +82,36 @@ const batch: Saving<Ms> = {
           if (parts) parts.push({ kind, payload, bytes });
           else {
             waiting.set(to, [{ kind, payload, bytes }]);
-            node.after(longest, () => flush(to));
+            node.after(maxWait, () => flush(to));
           }
         },
       }),
     );
     return {
       ...handlers,
-      batch(from, parts: readonly Part[]) {
+      batch(from, parts: readonly BatchedMessage[]) {
         for (const { kind, payload } of parts) handlers[kind]?.(from, payload as never);
       },
     };
   },
 };
 
-const jitter: Saving<number> = {
+const jitter: TrafficParam<number> = {
   value: percent.describe(
     'Delays each heartbeat by a random time of up to this fraction of the interval, so that nodes that started together do not send at the same moment. Higher: lower traffic peaks, but less regular heartbeats.',
   ),
   needs: 'repeats',
-  wrap: (share, node, create) =>
+  wrap: (fraction, node, create) =>
     create(
       changed(node, {
         every(interval, call) {
-          node.every(interval, () => node.after(share * interval * node.random(), call));
+          node.every(interval, () => node.after(fraction * interval * node.random(), call));
         },
       }),
     ),
 };
 
-const together: Saving<boolean> = {
+const together: TrafficParam<boolean> = {
   value: z
     .boolean()
     .describe(
@@ -132,17 +135,17 @@ const together: Saving<boolean> = {
     ),
 };
 
-const interval: Saving<Ms> = {
+const interval: TrafficParam<Ms> = {
   value: positiveDuration.describe(
     'The heartbeat interval of this protocol (default: the scenario’s interval). Use it to compare protocols at equal traffic.',
   ),
-  wrap: (own, node, create) => create(changed(node, { interval: own })),
+  wrap: (patternInterval, node, create) => create(changed(node, { interval: patternInterval })),
 };
 
-/** So many regular intervals make a calm network. */
-const CALM = 20;
+/** The number of intervals without a missed heartbeat after which `stretch` considers the network stable. */
+const STABLE_AFTER_INTERVALS = 20;
 
-const stretch: Saving<number> = {
+const stretch: TrafficParam<number> = {
   value: z
     .int()
     .min(1)
@@ -151,26 +154,26 @@ const stretch: Saving<number> = {
       'Factor by which the interval grows while heartbeats arrive regularly. Higher: fewer messages, but timeouts must be longer.',
     ),
   needs: 'repeats',
-  wrap(most, node, create) {
+  wrap(factor, node, create) {
     const heardAt = new Float64Array(node.size).fill(Number.NaN);
-    let disturbed = node.now();
-    const isCalm = (): boolean => node.now() - disturbed > CALM * node.interval;
+    let lastMissAt = node.now();
+    const isStable = (): boolean => node.now() - lastMissAt > STABLE_AFTER_INTERVALS * node.interval;
     return create(
       changed(node, {
         every(interval, call) {
-          let left = 0;
+          let skipsLeft = 0;
           node.every(interval, () => {
-            if (left > 0 && isCalm()) {
-              left--;
+            if (skipsLeft > 0 && isStable()) {
+              skipsLeft--;
               return;
             }
-            left = most - 1;
+            skipsLeft = factor - 1;
             call();
           });
         },
         heard(peer, beat) {
-          // a gap in which a heartbeat is missing, even if the peer has the longest interval
-          if (node.now() - heardAt[peer]! > 1.5 * most * node.interval) disturbed = node.now();
+          // A gap this long means a missed heartbeat, even if the peer sends at the fully stretched interval.
+          if (node.now() - heardAt[peer]! > 1.5 * factor * node.interval) lastMissAt = node.now();
           heardAt[peer] = node.now();
           node.heard(peer, beat);
         },
@@ -179,37 +182,43 @@ const stretch: Saving<number> = {
   },
 };
 
-/** From the inside out. Application messages wait for nothing, and have a rhythm of their own. */
+/**
+ * The traffic parameters that every protocol accepts, innermost wrapper first. `application` comes after
+ * `batch` and `jitter`, because application messages are never held back and keep their own rate.
+ */
 export const savings = { batch, jitter, stretch, together, application, interval };
 
-/** What a pattern does, as far as savings depend on it. */
-interface Habits {
-  /** It sends at fixed intervals. */
+/** The traits of a protocol that decide whether a traffic parameter has any effect on it. */
+interface PatternTraits {
+  /** Whether the protocol sends at fixed intervals. */
   readonly repeats: boolean;
-  /** It sends heartbeats that carry no data, so any other message can replace them. */
+  /** Whether the protocol sends heartbeats without a payload, which any other message can replace. */
   readonly sendsBareHeartbeats: boolean;
 }
 
-const WHY = {
+const NO_EFFECT_REASONS = {
   repeats: 'it does not send at fixed intervals',
   sendsBareHeartbeats: 'its messages carry data, so application messages cannot replace them',
-} as const satisfies Record<keyof Habits, string>;
+} as const satisfies Record<keyof PatternTraits, string>;
 
-/** Why some of these settings have no effect on a pattern. */
+/** Returns a message for each traffic parameter in `params` that has no effect on the protocol. */
 export function uselessSavings(pattern: Pattern, params: Readonly<Record<string, unknown>>): string[] {
-  const used = Object.entries(savings as unknown as Readonly<Record<string, Saving<unknown>>>).filter(
+  const used = Object.entries(savings as unknown as Readonly<Record<string, TrafficParam<unknown>>>).filter(
     ([name, { needs }]) => needs && params[name] !== undefined,
   );
   if (used.length === 0) return [];
-  const habits = habitsOf(pattern, params);
+  const traits = detectTraits(pattern, params);
   return used.flatMap(([name, { needs }]) =>
-    habits[needs!] ? [] : [`${name} has no effect on ${pattern.name}: ${WHY[needs!]}`],
+    traits[needs!] ? [] : [`${name} has no effect on ${pattern.name}: ${NO_EFFECT_REASONS[needs!]}`],
   );
 }
 
-/** Starts one node of the pattern without savings, and calls each of its timers once. */
-function habitsOf(pattern: Pattern, params: Readonly<Record<string, unknown>>): Habits {
-  const habits = { repeats: false, sendsBareHeartbeats: false };
+/**
+ * Detects a protocol's traits by starting one stub node without the traffic parameters and firing each timer
+ * once.
+ */
+function detectTraits(pattern: Pattern, params: Readonly<Record<string, unknown>>): PatternTraits {
+  const traits = { repeats: false, sendsBareHeartbeats: false };
   const timers: (() => void)[] = [];
   const node: PatternNode = {
     ...idleNode({ size: 4, interval: 1000 }),
@@ -219,25 +228,25 @@ function habitsOf(pattern: Pattern, params: Readonly<Record<string, unknown>>): 
     },
     timer: (call) => ({ set: () => void timers.push(call), stop: () => undefined }),
     every(_, call) {
-      habits.repeats = true;
+      traits.repeats = true;
       timers.push(call);
     },
     send(_, __, payload) {
-      if (payload === undefined) habits.sendsBareHeartbeats = true;
+      if (payload === undefined) traits.sendsBareHeartbeats = true;
     },
   };
-  const own = Object.entries(params).filter(([name]) => !Object.hasOwn(savings, name));
+  const patternParams = Object.entries(params).filter(([name]) => !Object.hasOwn(savings, name));
   try {
-    pattern.create(Object.fromEntries(own), node);
+    pattern.create(Object.fromEntries(patternParams), node);
     for (const call of [...timers]) call();
   } catch {
-    // the run reports it, with its place
+    // Ignore the error here. The run reports it, with its source location.
     return { repeats: true, sendsBareHeartbeats: true };
   }
-  return habits;
+  return traits;
 }
 
-/** The same node, except for some methods. */
+/** Returns a node that delegates to `node`, except for the members in `changes`. */
 export function changed(node: PatternNode, changes: Partial<PatternNode> | false): PatternNode {
   return {
     self: node.self,
@@ -256,20 +265,22 @@ export function changed(node: PatternNode, changes: Partial<PatternNode> | false
   };
 }
 
-/** Adds the parameters of all savings to a pattern. */
+/** Adds the traffic parameters, such as `batch` and `jitter`, to a protocol. */
 export function withSavings(pattern: Pattern): Pattern {
-  const all = Object.entries(savings as unknown as Readonly<Record<string, Saving<unknown>>>);
-  const taken = all.find(([name]) => Object.hasOwn(pattern.params.shape, name));
-  if (taken)
+  const trafficEntries = Object.entries(
+    savings as unknown as Readonly<Record<string, TrafficParam<unknown>>>,
+  );
+  const clash = trafficEntries.find(([name]) => Object.hasOwn(pattern.params.shape, name));
+  if (clash)
     throw new Error(
-      `the parameter name "${taken[0]}" is reserved for a parameter that every protocol has; rename the parameter`,
+      `the parameter name "${clash[0]}" is reserved for a parameter that every protocol has; rename the parameter`,
     );
-  const shape = Object.fromEntries(all.map(([name, { value }]) => [name, value.optional()]));
+  const shape = Object.fromEntries(trafficEntries.map(([name, { value }]) => [name, value.optional()]));
   return {
     ...pattern,
     params: pattern.params.safeExtend(shape) as unknown as ParamSchema,
     create(params, node) {
-      const wrapped = all.reduce(
+      const wrapped = trafficEntries.reduce(
         (create, [name, { wrap }]) => {
           const value = params[name];
           return value === undefined ? create : (inner: PatternNode) => wrap(value, inner, create);

@@ -1,15 +1,21 @@
 import type { Ms } from '../../base/model.ts';
 
-/** When the repeated timers of a node are due, and which heartbeat it sends when. Live and simulated nodes share it. */
+/**
+ * Computes when a node's periodic timers fire, and the sequence number of each heartbeat. Live and simulated
+ * nodes both use this class.
+ */
 export class Schedule {
   readonly #interval: Ms;
-  /** Heartbeats are due at `offset`, and every interval from there, whenever the node started. */
+  /**
+   * The phase of the planned schedule: heartbeats are due at `offset` plus whole intervals, whenever the node
+   * started.
+   */
   readonly #offset: Ms;
-  /** The node counts its heartbeats from here. */
+  /** The time from which heartbeat sequence numbers are counted. */
   #from: Ms;
-  #isKept = false;
+  #hasTimer = false;
 
-  /** @param since when the node started */
+  /** @param since the time at which the node started */
   constructor(interval: Ms, offset: Ms, since: Ms) {
     this.#interval = interval;
     this.#offset = offset;
@@ -17,27 +23,28 @@ export class Schedule {
   }
 
   /**
-   * When a repeated timer is due for the first time. The first one keeps the schedule of the plan, as without a pattern, so that
-   * crashes fall evenly between its heartbeats. Others begin anywhere.
+   * Returns when a periodic timer first fires. If the node's first timer uses the heartbeat interval, it
+   * follows the trial's planned schedule, so that crashes are spread evenly between its heartbeats. All other
+   * timers start at a random phase.
    */
   first(interval: Ms, now: Ms, random: () => number): Ms {
-    const isOwn = !this.#isKept && interval === this.#interval;
-    const due = isOwn
+    const followsPlan = !this.#hasTimer && interval === this.#interval;
+    const due = followsPlan
       ? this.#offset + interval * Math.ceil((now - this.#offset) / interval)
       : now + random() * interval;
-    if (!this.#isKept) this.#from = due;
-    this.#isKept = true;
+    if (!this.#hasTimer) this.#from = due;
+    this.#hasTimer = true;
     return due;
   }
 
-  /** When it is due again. After a pause, missed turns are skipped. */
+  /** Returns when a periodic timer fires next. Ticks that were missed during a pause are skipped. */
   next(due: Ms, interval: Ms, now: Ms): Ms {
     return Math.max(due + interval, due + interval * Math.ceil((now - due) / interval));
   }
 
-  /** The number of a heartbeat that is sent now. */
+  /** Returns the sequence number of a heartbeat that is sent at `now`. */
   seqAt(now: Ms): number {
-    // rounding must not give the number before
+    // The epsilon keeps floating-point error from giving the previous sequence number.
     return Math.max(0, Math.floor((now - this.#from) / this.#interval + 1e-9));
   }
 }

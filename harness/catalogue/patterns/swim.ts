@@ -11,9 +11,10 @@ import {
 } from './define.ts';
 
 /**
- * SWIM, with the three parts of Lifeguard. Once per interval, each node pings another one. If no answer arrives, it asks helpers to ping that
- * node too. If they get no answer either, it suspects the node. Pings and answers carry the news to everyone. A suspected node that hears
- * of it refutes it; one that does not is declared dead.
+ * SWIM with the three extensions of Lifeguard. Once per interval, each node pings one peer. If no ack
+ * arrives, it asks helpers to probe the peer indirectly, and suspects the peer if they get no ack either.
+ * Membership updates are piggybacked on pings and acks. A node that learns that it is suspected refutes the
+ * suspicion, and a node that does not refute it in time is declared dead.
  */
 export default definePattern({
   name: 'swim',
@@ -61,10 +62,11 @@ export default definePattern({
       'Lifeguard: a ping tells a peer that it is suspected, so the peer can refute without waiting for gossip.',
     ),
   },
-  // a reconnect pings one dead node at random and can be lost, so a heal can take several, each followed by gossip
+  // A reconnect pings one random dead node and can be lost, so healing a partition can take several attempts,
+  // each followed by gossip.
   allowance: ({ reconnect }, cluster) =>
     RECONNECT_ROUNDS * (reconnect * cluster.interval + defaultAllowance(cluster)),
-  create: (params, node) => new Member(params, node).handlers,
+  create: (params, node) => new SwimNode(params, node).handlers,
 });
 
 interface Params {
@@ -81,60 +83,68 @@ interface Params {
 
 type SuspicionParams = Pick<Params, 'suspicion' | 'longest' | 'suspicionByHealth'>;
 
-interface News {
+interface Update {
   readonly about: NodeNumber;
   readonly state: 'alive' | 'suspect' | 'dead';
-  /** Only the node itself raises it, to refute older news. */
+  /**
+   * SWIM's incarnation number. Only the node that the update is about increments it, to refute older updates.
+   */
   readonly version: number;
-  /** Who found out. */
+  /** The node that originated the update. */
   readonly by: NodeNumber;
 }
 
 interface Message {
-  /** The probe that it belongs to, numbered by the node that sent the ping or asked for help. */
+  /**
+   * The number of the probe that this message belongs to, assigned by the node that sent the ping or asked
+   * for help.
+   */
   readonly probe: number;
-  /** Whom a helper should ping. */
+  /** The node that a helper should ping. Present only in a request for an indirect probe. */
   readonly target?: NodeNumber;
-  readonly news: readonly News[];
+  readonly news: readonly Update[];
 }
 
 interface Suspicion {
   readonly since: Ms;
-  /** All nodes that share it. */
+  /** The nodes that have independently raised this suspicion. */
   readonly by: Set<NodeNumber>;
   cancel(): void;
 }
 
 const NUMBER_BYTES = 4;
-/** About as much as in memberlist, which writes the names of nodes and fields. */
-const NEWS_BYTES = 50;
-/** A helper reports a failure after this share of the timeout, so that the report arrives in time. */
-const HELPER_SHARE = 0.8;
-/** Lifeguard's local health: 0 is healthy. */
-const WORST_HEALTH = 8;
+/** The size of one membership update: about as large as in memberlist, which encodes node and field names. */
+const UPDATE_BYTES = 50;
+/** A helper sends its nack after this fraction of the probe timeout, so that the nack arrives in time. */
+const NACK_TIMEOUT_FRACTION = 0.8;
+/** The upper limit of Lifeguard's local health score, where 0 is healthy. */
+const MAX_HEALTH_SCORE = 8;
 const RECONNECT_ROUNDS = 3;
 
-class Member {
+class SwimNode {
   readonly #params: Params;
   readonly #node: PatternNode;
-  readonly #round: Round;
-  /** undefined while there is no news to pass on, which is nearly always. */
-  #gossip: Gossip | undefined;
-  /** The latest about each node. Those without any are alive. */
-  readonly #known = new Map<NodeNumber, News>();
-  /** Bit `node % 32` is set if anything is known about such a node. Large clusters spend most of their time on looking nodes up. */
-  #knownBits = 0;
+  readonly #round: ProbeOrder;
+  /** The updates waiting to be gossiped. Undefined while there are none, which is nearly always. */
+  #gossip: GossipQueue | undefined;
+  /** The latest update about each node. A node without an entry is alive. */
+  readonly #updates = new Map<NodeNumber, Update>();
+  /**
+   * A filter for the map of updates: bit `node % 32` is set if such a node has an entry. It saves map
+   * lookups, which dominate the CPU time of large clusters.
+   */
+  #updateBits = 0;
   readonly #suspicions = new Map<NodeNumber, Suspicion>();
-  /** By the id of our own ping. */
-  readonly #helping = new Map<number, { readonly asker: NodeNumber; readonly probe: number }>();
-  /** The ping whose answer it waits for; 0 if there is none. */
+  /** The indirect probes that this node runs for other nodes, keyed by the number of its own ping. */
+  readonly #indirectProbes = new Map<number, { readonly asker: NodeNumber; readonly probe: number }>();
+  /** The number of the probe that is awaiting an ack, or 0 if there is none. */
   #probe = 0;
   #target: NodeNumber = 0;
-  /** Helpers that have not reported back; 1 if none was asked. */
+  /** The number of helpers that have not sent a nack for the current probe, or 1 if no helper was asked. */
   #silentHelpers = 1;
-  readonly #next: PatternTimer;
-  /** The wait for the answer to its ping. */
-  readonly #waiting: PatternTimer;
+  readonly #intervalTimer: PatternTimer;
+  /** The timer for the direct probe's timeout, which starts the indirect probes. */
+  readonly #ackTimer: PatternTimer;
   #pings = 0;
   #version = 0;
   #health = 0;
@@ -142,10 +152,10 @@ class Member {
   constructor(params: Params, node: PatternNode) {
     this.#params = params;
     this.#node = node;
-    this.#round = new Round(node);
-    this.#next = node.timer(this.#nextInterval);
-    this.#waiting = node.timer(this.#askHelpers);
-    this.#next.set(node.random() * node.interval);
+    this.#round = new ProbeOrder(node);
+    this.#intervalTimer = node.timer(this.#nextInterval);
+    this.#ackTimer = node.timer(this.#askHelpers);
+    this.#intervalTimer.set(node.random() * node.interval);
     if (params.reconnect > 0) node.every(params.reconnect * node.interval, () => this.#reconnect());
   }
 
@@ -158,22 +168,22 @@ class Member {
       this.#learn(news);
       if (this.#probe === probe) {
         this.#probe = 0;
-        this.#waiting.stop();
+        this.#ackTimer.stop();
         this.#changeHealth(-1);
         return;
       }
-      const helped = this.#helping.get(probe);
+      const helped = this.#indirectProbes.get(probe);
       if (!helped) return;
-      this.#helping.delete(probe);
+      this.#indirectProbes.delete(probe);
       this.#send(helped.asker, 'ack', helped.probe);
     },
     help: (asker, { probe, target, news }: Message) => {
       this.#learn(news);
       const ping = ++this.#pings;
-      this.#helping.set(ping, { asker, probe });
+      this.#indirectProbes.set(ping, { asker, probe });
       this.#send(target!, 'ping', ping);
-      this.#node.after(HELPER_SHARE * this.#params.timeout * this.#node.interval, () => {
-        if (this.#helping.delete(ping)) this.#send(asker, 'no-ack', probe);
+      this.#node.after(NACK_TIMEOUT_FRACTION * this.#params.timeout * this.#node.interval, () => {
+        if (this.#indirectProbes.delete(ping)) this.#send(asker, 'no-ack', probe);
       });
     },
     'no-ack': (_, { probe, news }: Message) => {
@@ -182,39 +192,40 @@ class Member {
     },
   };
 
-  // Failure detection
-
-  // a large cluster does this millions of times, so nothing here needs a function of its own
+  // Large clusters run this callback millions of times, so it avoids allocating closures.
   readonly #nextInterval = (): void => {
     if (this.#probe > 0) this.#probeFailed();
     const { timeout, probeByHealth } = this.#params;
     const interval = this.#node.interval * (probeByHealth ? this.#health + 1 : 1);
-    this.#next.set(interval);
-    const target = this.#round.next(this.#isWorthAPing);
+    this.#intervalTimer.set(interval);
+    const target = this.#round.next(this.#isProbeable);
     if (target === undefined) return;
     this.#probe = ++this.#pings;
     this.#target = target;
     this.#silentHelpers = 1;
     this.#send(target, 'ping', this.#probe);
-    this.#waiting.set(timeout * interval);
+    this.#ackTimer.set(timeout * interval);
   };
 
-  readonly #isWorthAPing = (peer: NodeNumber): boolean => this.#latest(peer)?.state !== 'dead';
+  readonly #isProbeable = (peer: NodeNumber): boolean => this.#latest(peer)?.state !== 'dead';
 
-  /** A dead node that hears of it refutes it. Without this, both sides of a partition would ignore each other for good. */
+  /**
+   * Pings a random dead node, which refutes its death if it is alive. Without this, the two sides of a healed
+   * partition would ignore each other forever.
+   */
   #reconnect(): void {
-    const dead = [...this.#known.values()].filter(({ state }) => state === 'dead');
-    const one = dead[Math.floor(this.#node.random() * dead.length)];
-    if (one) this.#send(one.about, 'ping', ++this.#pings);
+    const dead = [...this.#updates.values()].filter(({ state }) => state === 'dead');
+    const update = dead[Math.floor(this.#node.random() * dead.length)];
+    if (update) this.#send(update.about, 'ping', ++this.#pings);
   }
 
   readonly #askHelpers = (): void => {
-    const helpers = this.#helpersFor(this.#target);
+    const helpers = this.#chooseHelpers(this.#target);
     if (helpers.size > 0) this.#silentHelpers = helpers.size;
     for (const helper of helpers) this.#send(helper, 'help', this.#probe, this.#target);
   };
 
-  #helpersFor(target: NodeNumber): Set<NodeNumber> {
+  #chooseHelpers(target: NodeNumber): Set<NodeNumber> {
     const { size } = this.#node;
     const helpers = new Set<NodeNumber>();
     for (let tries = 0; tries < 3 * size && helpers.size < this.#params.helpers; tries++) {
@@ -227,53 +238,51 @@ class Member {
   #probeFailed(): void {
     const target = this.#target;
     this.#probe = 0;
-    this.#waiting.stop();
-    // if all helpers report back, this node is well, and the target is not
+    this.#ackTimer.stop();
+    // If every helper sent a nack, the problem is the target, so this node's health score does not rise.
     this.#changeHealth(this.#silentHelpers);
     const version = this.#latest(target)?.version ?? 0;
-    this.#consider({ about: target, state: 'suspect', version, by: this.#node.self });
+    this.#apply({ about: target, state: 'suspect', version, by: this.#node.self });
   }
 
   #changeHealth(change: number): void {
-    this.#health = Math.min(WORST_HEALTH, Math.max(0, this.#health + change));
+    this.#health = Math.min(MAX_HEALTH_SCORE, Math.max(0, this.#health + change));
   }
 
-  #latest(about: NodeNumber): News | undefined {
-    return (this.#knownBits & (1 << about)) === 0 ? undefined : this.#known.get(about);
+  #latest(about: NodeNumber): Update | undefined {
+    return (this.#updateBits & (1 << about)) === 0 ? undefined : this.#updates.get(about);
   }
 
-  #spread(news: News): void {
+  #spread(news: Update): void {
     const times = this.#params.repeats * Math.ceil(Math.log10(this.#node.size + 1));
     if (times === 0) return;
-    this.#gossip ??= new Gossip(times);
+    this.#gossip ??= new GossipQueue(times);
     this.#gossip.add(news);
   }
 
-  // Suspicion
-
-  #learn(news: readonly News[]): void {
-    for (const one of news) this.#consider(one);
+  #learn(news: readonly Update[]): void {
+    for (const update of news) this.#apply(update);
   }
 
-  /** Believes news and passes it on, unless it is old. */
-  #consider(news: News): void {
+  /** Applies a membership update and gossips it, unless the update is stale. */
+  #apply(news: Update): void {
     const { about, state } = news;
     if (about === this.#node.self) {
       this.#refute(news);
       return;
     }
-    const known = this.#latest(about);
+    const current = this.#latest(about);
     const suspicion = this.#suspicions.get(about);
-    if (suspicion && state === 'suspect' && news.version === known!.version) {
+    if (suspicion && state === 'suspect' && news.version === current!.version) {
       if (suspicion.by.has(news.by) || suspicion.by.size > confirmationsNeeded(this.#params, this.#node.size))
         return;
       this.#spread(news);
       this.#suspect(news, suspicion);
       return;
     }
-    if (!overrides(news, known)) return;
-    this.#known.set(about, news);
-    this.#knownBits |= 1 << about;
+    if (!overrides(news, current)) return;
+    this.#updates.set(about, news);
+    this.#updateBits |= 1 << about;
     this.#spread(news);
     suspicion?.cancel();
     this.#suspicions.delete(about);
@@ -282,67 +291,72 @@ class Member {
       this.#suspect(news, { since: this.#node.now(), by: new Set(), cancel: () => undefined });
   }
 
-  #refute({ state, version }: News): void {
+  #refute({ state, version }: Update): void {
     if (state === 'alive' || version < this.#version) return;
     this.#version = version + 1;
     this.#changeHealth(1);
     this.#spread(this.#alive);
   }
 
-  get #alive(): News {
+  get #alive(): Update {
     const { self } = this.#node;
     return { about: self, state: 'alive', version: this.#version, by: self };
   }
 
-  /** Each node that shares a suspicion shortens it. */
-  #suspect({ about, version, by }: News, suspicion: Suspicion): void {
+  /** Starts or shortens the suspicion timer. Each independent confirmation shortens the timeout. */
+  #suspect({ about, version, by }: Update, suspicion: Suspicion): void {
     const { self, size, interval } = this.#node;
     suspicion.by.add(by);
     suspicion.cancel();
     const length = interval * suspicionTimeout(this.#params, size, suspicion.by.size - 1);
     const left = suspicion.since + length - this.#node.now();
-    const die = (): void => this.#consider({ about, state: 'dead', version, by: self });
+    const die = (): void => this.#apply({ about, state: 'dead', version, by: self });
     this.#suspicions.set(about, suspicion);
     if (left > 0) suspicion.cancel = this.#node.after(left, die);
     else die();
   }
 
   #send(to: NodeNumber, kind: 'ping' | 'ack' | 'help' | 'no-ack', probe: number, target?: NodeNumber): void {
-    const news = this.#newsFor(to, kind === 'ping');
+    const news = this.#selectUpdates(to, kind === 'ping');
     const message: Message = target === undefined ? { probe, news } : { probe, target, news };
     const numbers = target === undefined ? 1 : 2;
-    this.#node.send(to, kind, message, numbers * NUMBER_BYTES + news.length * NEWS_BYTES);
+    this.#node.send(to, kind, message, numbers * NUMBER_BYTES + news.length * UPDATE_BYTES);
   }
 
-  #newsFor(to: NodeNumber, isPing: boolean): readonly News[] {
-    const next = this.#gossip === undefined ? NO_NEWS : this.#gossip.next();
+  #selectUpdates(to: NodeNumber, isPing: boolean): readonly Update[] {
+    const next = this.#gossip === undefined ? NO_UPDATES : this.#gossip.next();
     if (this.#gossip?.isEmpty) this.#gossip = undefined;
-    const known = this.#latest(to);
-    const mustKnow = known?.state === 'dead' || (known?.state === 'suspect' && this.#params.buddy && isPing);
+    const current = this.#latest(to);
+    const mustKnow =
+      current?.state === 'dead' || (current?.state === 'suspect' && this.#params.buddy && isPing);
     if (!mustKnow && this.#version === 0) return next;
-    // others may have missed that this node lives
-    return [...next, ...(mustKnow ? [known] : []), ...(this.#version > 0 ? [this.#alive] : [])];
+    // A node that has ever refuted a suspicion always adds that it is alive, in case a peer missed the
+    // refutation.
+    return [...next, ...(mustKnow ? [current] : []), ...(this.#version > 0 ? [this.#alive] : [])];
   }
 }
 
 const SEVERITY = { alive: 0, suspect: 1, dead: 2 } as const;
 
-/** Of the same version, the worse news counts. */
+/**
+ * Whether an update supersedes the current state. For equal versions, dead overrides suspect, which overrides
+ * alive.
+ */
 function overrides(
-  news: News,
-  known: Pick<News, 'state' | 'version'> = { state: 'alive', version: 0 },
+  news: Update,
+  current: Pick<Update, 'state' | 'version'> = { state: 'alive', version: 0 },
 ): boolean {
-  if (news.version !== known.version) return news.version > known.version;
-  return SEVERITY[news.state] > SEVERITY[known.state];
+  if (news.version !== current.version) return news.version > current.version;
+  return SEVERITY[news.state] > SEVERITY[current.state];
 }
 
-/** How many other nodes must share a suspicion until it is as short as it gets. */
+/** Returns the number of confirmations at which the suspicion timeout reaches its minimum. */
 function confirmationsNeeded({ suspicion, suspicionByHealth }: SuspicionParams, size: number): number {
   const needed = suspicion - 2;
   return suspicionByHealth && needed <= size - 2 ? Math.max(0, needed) : 0;
 }
 
-/** How long a node can refute a suspicion that so many others share, in intervals. */
+/** Returns the time, in intervals, that a node has to refute a suspicion with this many confirmations. */
 export function suspicionTimeout(params: SuspicionParams, size: number, confirmations: number): number {
   const shortest = params.suspicion * Math.max(1, Math.log10(size));
   const needed = confirmationsNeeded(params, size);
@@ -351,12 +365,12 @@ export function suspicionTimeout(params: SuspicionParams, size: number, confirma
   return longest - (longest - shortest) * (Math.log(confirmations + 1) / Math.log(needed + 1));
 }
 
-/** News that a node passes on with its messages. */
-class Gossip {
-  /** How often each is sent. */
+/** The queue of membership updates that a node piggybacks on its messages. */
+class GossipQueue {
+  /** How many times each update is sent. */
   readonly #repeats: number;
-  /** By the node that it is about. */
-  readonly #queue = new Map<NodeNumber, { readonly news: News; sent: number }>();
+  /** The pending updates, keyed by the node that they are about. */
+  readonly #queue = new Map<NodeNumber, { readonly news: Update; sent: number }>();
 
   constructor(repeats: number) {
     this.#repeats = repeats;
@@ -366,29 +380,31 @@ class Gossip {
     return this.#queue.size === 0;
   }
 
-  /** Replaces older news about the same node. */
-  add(news: News): void {
+  /** Queues an update, replacing any older update about the same node. */
+  add(news: Update): void {
     this.#queue.set(news.about, { news, sent: 0 });
   }
 
-  /** For the next message: what was sent least often. */
-  next(): readonly News[] {
+  /** Returns the updates for the next message, preferring those that have been sent least often. */
+  next(): readonly Update[] {
     let next = [...this.#queue.values()];
-    if (next.length > MOST_NEWS) next = next.sort((a, b) => a.sent - b.sent).slice(0, MOST_NEWS);
-    for (const one of next) if (++one.sent >= this.#repeats) this.#queue.delete(one.news.about);
+    if (next.length > MAX_UPDATES_PER_MESSAGE)
+      next = next.sort((a, b) => a.sent - b.sent).slice(0, MAX_UPDATES_PER_MESSAGE);
+    for (const entry of next) if (++entry.sent >= this.#repeats) this.#queue.delete(entry.news.about);
     return next.map(({ news }) => news);
   }
 }
 
-const NO_NEWS: readonly News[] = [];
-/** As many as fit into a packet of 1,400 bytes. */
-const MOST_NEWS = Math.floor(1400 / NEWS_BYTES);
+const NO_UPDATES: readonly Update[] = [];
+/** The number of updates that fit into a packet of 1,400 bytes. */
+const MAX_UPDATES_PER_MESSAGE = Math.floor(1400 / UPDATE_BYTES);
 
 /**
- * Visits all other nodes in random order, then again in another one. Two visits to a node are less than two rounds apart. Steps of a fixed
- * length need no list, which would be large in large clusters.
+ * SWIM's round-robin probe order: visits all other nodes in random order, then again in a new order. Two
+ * visits to a node are less than two rounds apart. A random fixed stride replaces the shuffled list, which
+ * would need too much memory in large clusters.
  */
-class Round {
+class ProbeOrder {
   readonly #node: PatternNode;
   readonly #length: number;
   #visited: number;
@@ -401,14 +417,14 @@ class Round {
     this.#visited = this.#length;
   }
 
-  /** undefined if none fits. */
-  next(fits: (peer: NodeNumber) => boolean): NodeNumber | undefined {
+  /** Returns the next peer that `isEligible` accepts, or undefined if there is none. */
+  next(isEligible: (peer: NodeNumber) => boolean): NodeNumber | undefined {
     for (let tries = 0; tries < 2 * this.#length; tries++) {
       if (this.#visited === this.#length) this.#begin();
       const peer = otherNode(this.#node, this.#place);
       this.#place = (this.#place + this.#step) % this.#length;
       this.#visited++;
-      if (fits(peer)) return peer;
+      if (isEligible(peer)) return peer;
     }
     return undefined;
   }
@@ -416,17 +432,17 @@ class Round {
   #begin(): void {
     this.#visited = 0;
     this.#place = Math.floor(this.#node.random() * this.#length);
-    // it reaches every place only without a common divisor
+    // The stride visits every position only if it is coprime to the number of positions.
     do this.#step = 1 + Math.floor(this.#node.random() * this.#length);
-    while (commonDivisor(this.#step, this.#length) > 1);
+    while (greatestCommonDivisor(this.#step, this.#length) > 1);
   }
 }
 
-/** The other nodes, numbered from 0. */
+/** Maps an index from 0 to `size` − 2 to a node other than this node. */
 function otherNode({ self, size }: PatternNode, index: number): NodeNumber {
   return (self + 1 + index) % size;
 }
 
-function commonDivisor(a: number, b: number): number {
-  return b === 0 ? a : commonDivisor(b, a % b);
+function greatestCommonDivisor(a: number, b: number): number {
+  return b === 0 ? a : greatestCommonDivisor(b, a % b);
 }

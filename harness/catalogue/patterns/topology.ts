@@ -1,4 +1,4 @@
-/** Who sends to whom, and what the names in a scenario mean. */
+/** Builds the nodes and links of a scenario, and resolves the node and group names that the scenario uses. */
 import type { Link, NodeId, ScenarioBody } from '../../base/model.ts';
 import type { Problem } from '../../base/util/problems.ts';
 import { didYouMean } from '../../base/util/suggest.ts';
@@ -7,39 +7,48 @@ import { someOf } from '../../base/util/text.ts';
 export interface Topology {
   readonly nodes: readonly NodeId[];
   readonly links: readonly Link[];
-  /** All names that a scenario may use, groups included. */
+  /** The nodes that each valid name refers to: node names, groups, and built-in names such as `senders`. */
   readonly names: ReadonlyMap<string, readonly NodeId[]>;
-  /** A fault strikes `senders` one after another: without a majority, a real system could do nothing. */
+  /**
+   * Set for real systems, where a fault on `senders` targets one node at a time. A real system that lost its
+   * majority could make no progress.
+   */
   readonly inTurn?: true;
 }
 
-/** Whoever leads a real system when a fault strikes; the first sender of other clusters. */
+/**
+ * The target name for the node that leads a real system when a fault starts. In other clusters, it means the
+ * first sender.
+ */
 export const LEADER = 'leader';
 
-/** Larger clusters have no list of links, so faults can strike only their nodes. */
-const MOST_LINKED = 201;
+/**
+ * The largest cluster for which the links between all pairs of nodes are listed. Above it, the list is empty.
+ */
+const MAX_NODES_WITH_LINK_LIST = 201;
 
+/** Builds a scenario's nodes, links and names, and reports invalid groups as problems. */
 export function topologyOf(scenario: ScenarioBody): { topology: Topology; problems: Problem[] } {
   const { shape } = scenario.topology;
   const count = scenario.topology.shape === 'star' ? scenario.topology.senders : scenario.topology.nodes;
   const numbered = Array.from({ length: count }, (_, i) => `n${i + 1}`);
-  const star = shape === 'star';
-  const nodes = star ? ['observer', ...numbered] : numbered;
-  // with a heartbeat pattern, any node may send to any other
-  const isStar = star && scenario.heartbeat.pattern.length === 0;
+  const hasStarShape = shape === 'star';
+  const nodes = hasStarShape ? ['observer', ...numbered] : numbered;
+  // With a protocol, any node may send to any other node, even if the shape is a star.
+  const isStar = hasStarShape && scenario.heartbeat.pattern.length === 0;
   const links = isStar
     ? numbered.map((from) => ({ from, to: 'observer' }))
-    : nodes.length > MOST_LINKED
+    : nodes.length > MAX_NODES_WITH_LINK_LIST
       ? []
       : nodes.flatMap((from) => nodes.filter((to) => to !== from).map((to) => ({ from, to })));
   const names = new Map<string, readonly NodeId[]>(nodes.map((node) => [node, [node]]));
   names.set('all', nodes);
   const areMembers = shape === 'members';
   names.set('senders', areMembers ? numbered.slice(1) : numbered);
-  names.set('observers', star ? ['observer'] : areMembers ? numbered.slice(0, 1) : numbered);
+  names.set('observers', hasStarShape ? ['observer'] : areMembers ? numbered.slice(0, 1) : numbered);
   if (areMembers) names.set('observer', numbered.slice(0, 1));
   const problems = addGroups(scenario.groups, nodes, names);
-  // scenarios may have a group of that name
+  // A scenario's own group named `leader` takes precedence.
   if (!names.has(LEADER)) names.set(LEADER, names.get('senders')!.slice(0, 1));
   return { topology: { nodes, links, names, ...(areMembers && { inTurn: true }) }, problems };
 }
@@ -66,7 +75,7 @@ function addGroups(
   return problems;
 }
 
-/** The nodes that a selector names. Adds a problem for each unknown name. */
+/** Resolves node and group names to nodes, in cluster order. Adds a problem for each unknown name. */
 export function nodesOf(
   selector: string | readonly string[],
   topology: Topology,
@@ -74,13 +83,13 @@ export function nodesOf(
   problems: Problem[],
 ): NodeId[] {
   const chosen = new Set<NodeId>();
-  const listed = typeof selector === 'string' ? [selector] : selector;
-  listed.forEach((wanted, i) => {
-    const members = topology.names.get(wanted);
+  const selectorNames = typeof selector === 'string' ? [selector] : selector;
+  selectorNames.forEach((name, i) => {
+    const members = topology.names.get(name);
     if (members) for (const node of members) chosen.add(node);
     else {
-      const known = [...topology.names.keys()];
-      const message = `unknown node or group "${wanted}"${didYouMean(wanted, known)} (known: ${someOf(known)})`;
+      const validNames = [...topology.names.keys()];
+      const message = `unknown node or group "${name}"${didYouMean(name, validNames)} (known: ${someOf(validNames)})`;
       problems.push({ path: typeof selector === 'string' ? path : [...path, i], message });
     }
   });

@@ -115,7 +115,7 @@ describe('crashes', () => {
       const { offset } = nodes.find(({ id }) => id === 'n1')!;
       return Math.floor((10 * ((faultEvents[0]!.from - offset) % interval)) / interval);
     });
-    const counts = Array.from({ length: 10 }, (_, tenth) => tenths.filter((one) => one === tenth).length);
+    const counts = Array.from({ length: 10 }, (_, tenth) => tenths.filter((value) => value === tenth).length);
     expect(counts).toEqual(Array(10).fill(20));
   });
 });

@@ -1,4 +1,6 @@
-/** Runs a scenario at another heartbeat interval, so that all intervals of a sweep meet the same faults. */
+/**
+ * Adapts a scenario to another heartbeat interval, so that every interval of a sweep sees the same faults.
+ */
 import type { FaultSpec, Ms, ScenarioBody, ScenarioId } from '../../base/model.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import { someOf } from '../../base/util/text.ts';
@@ -8,58 +10,64 @@ import { type Faults, type ScheduledFault, scheduledFaults } from './fault-event
 import { isPlainCrash, lengthenCrashes } from './lengthen-crashes.ts';
 import { type Pacing, planPhases } from './plan.ts';
 
-/** A crash lasts so many of the longest interval. The longest default timeout is 10, and a crash starts up to one late. */
+/**
+ * The minimum length of a crash, as a multiple of the longest interval. The longest default timeout is 10
+ * intervals, and a crash can start up to one interval late.
+ */
 const CRASH_INTERVALS = 12;
 
-/** The default of `rewarm`. */
+/** The default length of `rewarm`, in heartbeat intervals. */
 const REWARM_INTERVALS = 20;
 
+/** A scenario that has been adapted to one heartbeat interval of a sweep. */
 export interface RetimedScenario {
   readonly body: ScenarioBody;
   readonly pacing: Pacing;
-  /** The length that shorter crashes were given; absent if all are as written. */
+  /** The length to which short crashes were extended. Absent if no crash was lengthened. */
   readonly minCrashLength?: Ms;
 }
 
 /**
- * Only the heartbeats and the warm-up depend on `interval`. Every other time follows from the longest interval.
- * @param intervals all that the run compares, including `interval`
- * @param own faults of the user, by the name that the scenario uses
- * @param replaysNetwork background faults from a recording will be added to the result
+ * Adapts a scenario to one heartbeat interval of a sweep. Only the heartbeats and the warm-up depend on
+ * `interval`. All other times are derived from the longest interval.
+ * @param intervals all intervals that the run compares, including `interval`
+ * @param customFaults user-defined faults, by the name that the scenario uses
+ * @param replaysNetwork whether background faults from a trace will be added to the result
  */
 export function atInterval(
-  written: ScenarioBody,
+  original: ScenarioBody,
   interval: Ms,
   intervals: readonly Ms[],
-  own: Faults = {},
+  customFaults: Faults = {},
   replaysNetwork = false,
 ): RetimedScenario {
   const longest = Math.max(...intervals);
-  const definitions = { ...builtIn, ...own } as Faults;
-  const { faults } = scheduledFaults(written, planPhases(written, []), definitions);
+  const definitions = { ...builtIn, ...customFaults } as Faults;
+  const { faults } = scheduledFaults(original, planPhases(original, []), definitions);
 
-  const isSlower = longest > written.heartbeat.interval;
+  const isSlower = longest > original.heartbeat.interval;
   const lengthened =
-    isSlower && written.stretch !== false
-      ? lengthenCrashes(written, faults, CRASH_INTERVALS * longest, longest)
+    isSlower && original.stretch !== false
+      ? lengthenCrashes(original, faults, CRASH_INTERVALS * longest, longest)
       : undefined;
-  const body = lengthened ?? written;
+  const body = lengthened ?? original;
 
   const inBackground = faults.filter(({ path }) => path[0] === 'background');
   const isBackgroundSteady = !replaysNetwork && inBackground.every(isSteady);
   const scaledWarmup = (at: Ms): Ms =>
-    at === written.heartbeat.interval
-      ? written.warmup
-      : wholeMicroseconds((written.warmup * at) / written.heartbeat.interval);
-  // background faults count from the start of the trial: if they vary in time, only equal warm-ups meet them alike
+    at === original.heartbeat.interval
+      ? original.warmup
+      : wholeMicroseconds((original.warmup * at) / original.heartbeat.interval);
+  // Background faults are timed from the start of the trial. If they vary over time, all intervals need the
+  // same warm-up to see the same faults.
   const warmupAt = (at: Ms): Ms =>
-    isBackgroundSteady ? scaledWarmup(at) : Math.max(written.warmup, scaledWarmup(longest));
+    isBackgroundSteady ? scaledWarmup(at) : Math.max(original.warmup, scaledWarmup(longest));
   const warmup = warmupAt(interval);
-  const rewarm = rewarmAt(written, interval, longest);
+  const rewarm = computeRewarm(original, interval, longest);
 
   const background = body.background.map((spec, i) => {
     const parts = inBackground.filter(({ path }) => path[1] === i);
-    return afterLongerWarmup(spec, parts, warmup - written.warmup);
+    return shiftForWarmup(spec, parts, warmup - original.warmup);
   });
   return {
     body: {
@@ -74,7 +82,7 @@ export function atInterval(
   };
 }
 
-/** The one line that tells of lengthened crashes; undefined if all are as written. */
+/** Returns a one-line notice that crashes were lengthened, or undefined if none was. */
 export function describeLengthenedCrashes(scenarios: readonly ScenarioId[]): string | undefined {
   const lengthened = scenarios.filter(({ retimed }) => retimed?.minCrashLength !== undefined);
   if (lengthened.length === 0) return undefined;
@@ -84,16 +92,23 @@ export function describeLengthenedCrashes(scenarios: readonly ScenarioId[]): str
   return `crashes are lengthened to ${length} in ${someOf([...names])}; set \`stretch: false\` to keep their original length`;
 }
 
-/** The same time at every interval, so that all of them score the same part of a trial. undefined if that is the default. */
-function rewarmAt({ rewarm, stretch, heartbeat }: ScenarioBody, interval: Ms, longest: Ms): Ms | undefined {
+/**
+ * Returns a rewarm period that is equal for all intervals, so that they score the same part of a trial.
+ * Returns undefined if the default already has that length.
+ */
+function computeRewarm(
+  { rewarm, stretch, heartbeat }: ScenarioBody,
+  interval: Ms,
+  longest: Ms,
+): Ms | undefined {
   if (rewarm === undefined) return interval === longest ? undefined : REWARM_INTERVALS * longest;
   if (stretch === false || longest <= heartbeat.interval) return rewarm;
   return wholeMicroseconds((rewarm * longest) / heartbeat.interval);
 }
 
-/** Whether a background fault does the same from the start of a trial to its end, such as a constant latency. */
+/** Whether a background fault has the same effect for the whole trial, such as a constant latency. */
 function isSteady({ spec, around, phase, sample, isSampleRandom }: ScheduledFault): boolean {
-  const spansTrial = [...around.map((whole) => whole.spec), spec].every(
+  const spansTrial = [...around.map((composed) => composed.spec), spec].every(
     ({ at, for: length }) => at === 0 && length === undefined,
   );
   const trialLength = phase.until - phase.from;
@@ -103,12 +118,13 @@ function isSteady({ spec, around, phase, sample, isSampleRandom }: ScheduledFaul
 }
 
 /**
- * Keeps a background fault at its time from the end of the warm-up.
- * @param parts the fault itself, or the parts of a composed one
+ * Shifts a background fault so that it keeps its time relative to the end of the warm-up.
+ * @param parts the fault itself, or its parts if it is composed
  */
-function afterLongerWarmup(spec: FaultSpec, parts: readonly ScheduledFault[], addedWarmup: Ms): FaultSpec {
+function shiftForWarmup(spec: FaultSpec, parts: readonly ScheduledFault[], addedWarmup: Ms): FaultSpec {
   if (addedWarmup === 0 || (spec.at === 0 && spec.for === undefined)) return spec;
-  // a node that is down from the start joins late, and must not be seen before
+  // A node that is down from the start is joining late, so extend its crash: it must not be seen before it
+  // joins.
   const joinsLate = spec.at === 0 && spec.every === undefined && parts.some(isPlainCrash);
   if (joinsLate && typeof spec.for === 'number') return { ...spec, for: spec.for + addedWarmup };
   return { ...spec, at: spec.at + addedWarmup };

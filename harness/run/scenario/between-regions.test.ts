@@ -31,8 +31,8 @@ test.each([SIMULATED, LIVE])('nodes take the regions in turn: $cluster', async (
 
 test('with a pattern, both directions add up to the round trip of each pair', async () => {
   const found = await delays({ network: THREE, patterns: ['swim'] });
-  const roundTrip = (one: string, other: string) =>
-    (found[`${one} ${other}`] ?? 0) + (found[`${other} ${one}`] ?? 0);
+  const roundTrip = (from: string, to: string) =>
+    (found[`${from} ${to}`] ?? 0) + (found[`${to} ${from}`] ?? 0);
   expect([roundTrip('observer', 'n1'), roundTrip('n1', 'n2'), roundTrip('n2', 'n3')]).toEqual([87, 238, 172]);
   expect(roundTrip('observer', 'n3')).toBe(0);
 });

@@ -1,43 +1,61 @@
-/** Spreads the nodes of a scenario over regions: each link takes half of the round trip between the regions at its ends. */
+/**
+ * Places a scenario's nodes in regions, and delays each link by half the round-trip time between its two
+ * regions.
+ */
 import type { FaultSpec, NodeId, ScenarioBody } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import { topologyOf } from '../../catalogue/patterns/topology.ts';
 import { MEDIANS, type Regions } from '../../trace/generate/regions/regions.ts';
 
-/** Every link gets a delay of its own, and their number grows with the square of this. */
-const MOST_NODES = 200;
+/** Every link gets its own delay, and the number of links grows with the square of the number of nodes. */
+const MAX_NODES = 200;
 
-/** Nodes take the regions in turn, the observer first. */
+/**
+ * Assigns the nodes to regions round-robin, starting with the observer, and adds the delays as background
+ * faults.
+ */
 export function betweenRegions(body: ScenarioBody, { source, regions, pairs }: Regions): ScenarioBody {
   const { nodes, links } = topologyOf(body).topology;
-  if (links.length === 0 && nodes.length > MOST_NODES)
+  if (links.length === 0 && nodes.length > MAX_NODES)
     throw new FlatlineError('too-large', `cannot place ${nodes.length} nodes in regions`, {
       where: 'flag --network',
-      fix: `use a scenario with at most ${MOST_NODES} nodes`,
+      fix: `use a scenario with at most ${MAX_NODES} nodes`,
     });
-  const regionOf = new Map(nodes.map((node, i) => [node, regions[i % regions.length]!]));
-  const nodesIn = Map.groupBy(nodes, (node) => regionOf.get(node)!);
-  const linked = new Set(links.map(({ from, to }) => `${regionOf.get(from)}\n${regionOf.get(to)}`));
-  const late = (from: string, to: string, delay: number): FaultSpec[] =>
+  const regionByNode = new Map(nodes.map((node, i) => [node, regions[i % regions.length]!]));
+  const nodesByRegion = Map.groupBy(nodes, (node) => regionByNode.get(node)!);
+  const linked = new Set(links.map(({ from, to }) => `${regionByNode.get(from)}\n${regionByNode.get(to)}`));
+  const latencyFaults = (from: string, to: string, delay: number): FaultSpec[] =>
     delay < 1 || !linked.has(`${from}\n${to}`)
       ? []
-      : [{ fault: 'latency', from: nodesIn.get(from)!, to: nodesIn.get(to)!, delay, jitter: 0, at: 0 }];
-  // delays are whole milliseconds, so one direction gets the odd one
-  const delays = pairs.flatMap(({ between: [one, other], roundTrip }) => [
-    ...late(one, other, Math.floor(Math.round(roundTrip) / 2)),
-    ...late(other, one, Math.ceil(Math.round(roundTrip) / 2)),
+      : [
+          {
+            fault: 'latency',
+            from: nodesByRegion.get(from)!,
+            to: nodesByRegion.get(to)!,
+            delay,
+            jitter: 0,
+            at: 0,
+          },
+        ];
+  // Delays are whole milliseconds, so an odd round-trip time gives one direction an extra millisecond.
+  const delays = pairs.flatMap(({ between: [regionA, regionB], roundTrip }) => [
+    ...latencyFaults(regionA, regionB, Math.floor(Math.round(roundTrip) / 2)),
+    ...latencyFaults(regionB, regionA, Math.ceil(Math.round(roundTrip) / 2)),
   ]);
-  const places = regions.map((region) => `${region} has ${listed(nodesIn.get(region) ?? [])}`).join('; ');
-  const longest = pairs.find(({ between }) => between.every((region) => nodesIn.has(region)))?.roundTrip ?? 0;
+  const placement = regions
+    .map((region) => `${region} has ${formatNodes(nodesByRegion.get(region) ?? [])}`)
+    .join('; ');
+  const longest =
+    pairs.find(({ between }) => between.every((region) => nodesByRegion.has(region)))?.roundTrip ?? 0;
   return {
     ...body,
-    description: `${body.description} Placement: ${places}. The longest round-trip time between these regions is ${formatDuration(longest)} (${source}). ${MEDIANS}`,
+    description: `${body.description} Placement: ${placement}. The longest round-trip time between these regions is ${formatDuration(longest)} (${source}). ${MEDIANS}`,
     background: [...body.background, ...delays],
   };
 }
 
-function listed(nodes: readonly NodeId[]): string {
+function formatNodes(nodes: readonly NodeId[]): string {
   if (nodes.length === 0) return 'no node';
   return nodes.length > 4 ? `${nodes.slice(0, 3).join(', ')} and ${nodes.length - 3} more` : nodes.join(', ');
 }

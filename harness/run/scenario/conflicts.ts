@@ -1,4 +1,7 @@
-/** Rejects faults that cannot happen together, or not at all, whatever the seed. */
+/**
+ * Finds faults that conflict with each other or exceed a limit of the harness. The checks do not depend on
+ * the seed.
+ */
 import {
   blocksEventLoop,
   changesClock,
@@ -18,79 +21,98 @@ import { MOST_WAITING } from '../cluster/cluster.ts';
 import { levelsOf, problemOf, type ScheduledFault, targetsOf } from './fault-events.ts';
 import { isRandom, possibleTimes, RESTART_MS } from './fault-times.ts';
 
-/** The time that one effect may take. */
+/** The period during which one effect may occupy its target. */
 interface Claim {
   readonly path: ScheduledFault['path'];
   readonly fault: string;
   readonly effect: Effect;
-  /** The effect takes only a part of the time from `from` to `until`, and the seed decides which. */
+  /** Whether the effect occupies only a part of the period from `from` to `until`, chosen by the seed. */
   readonly random: boolean;
   readonly from: Ms;
   readonly until: Ms;
-  /** When its target can be struck again. */
+  /** The earliest time at which another fault may target the same node. */
   readonly recovered: Ms;
-  /** How much later than planned it may start. */
+  /** How much later than planned the effect may start. */
   readonly shift: Ms;
-  readonly whole: ReturnType<typeof randomWhole>;
+  readonly whole: ReturnType<typeof findRandomComposedFault>;
 }
 
-/** At most one problem for each fault. */
+/**
+ * Finds faults that cannot overlap as scheduled, such as a pause of a crashed node. Reports at most one
+ * problem per fault.
+ */
 export function conflicts(faults: readonly ScheduledFault[], topology: Topology, interval: Ms): Problem[] {
-  const problems = conflictsAmong(faults, topology, interval);
-  // parts of one composed fault never meet at random: their order is the same in every occurrence
-  const composed = Map.groupBy(faults, randomWhole);
+  const problems = findPairwiseConflicts(faults, topology, interval);
+  // The parts of a randomly timed composed fault have the same order in every occurrence, so check them
+  // against each other in a single occurrence.
+  const composed = Map.groupBy(faults, findRandomComposedFault);
   composed.delete(undefined);
-  const inside = [...composed.values()].flatMap((parts) =>
-    conflictsAmong(parts.map(strikingOnce), topology, interval),
+  const internalProblems = [...composed.values()].flatMap((parts) =>
+    findPairwiseConflicts(parts.map(withSingleOccurrence), topology, interval),
   );
-  return [...new Map([...inside, ...problems].map((one) => [JSON.stringify(one.path), one])).values()];
+  return [
+    ...new Map(
+      [...internalProblems, ...problems].map((problem) => [JSON.stringify(problem.path), problem]),
+    ).values(),
+  ];
 }
 
-/** The composed fault that the fault is a part of, if it strikes at random times. */
-function randomWhole({ around: [whole] }: ScheduledFault): ScheduledFault['around'][number] | undefined {
+/** Returns the outermost composed fault that contains this fault, if that composed fault has random times. */
+function findRandomComposedFault({
+  around: [whole],
+}: ScheduledFault): ScheduledFault['around'][number] | undefined {
   return whole && isRandom(whole.spec) ? whole : undefined;
 }
 
-function strikingOnce(part: ScheduledFault): ScheduledFault {
+function withSingleOccurrence(part: ScheduledFault): ScheduledFault {
   const [whole, ...inner] = part.around;
   const { for: duration } = whole!.spec;
   const spec = { at: 0, ...(typeof duration === 'number' && { for: duration }) };
   return { ...part, around: [{ ...whole!, spec }, ...inner] };
 }
 
-function conflictsAmong(faults: readonly ScheduledFault[], topology: Topology, interval: Ms): Problem[] {
+function findPairwiseConflicts(
+  faults: readonly ScheduledFault[],
+  topology: Topology,
+  interval: Ms,
+): Problem[] {
   const problems = new Map<string, Problem>();
-  const claims = faults.flatMap((fault) => claimsOf(fault, topology, interval));
-  for (const [node, ofNode] of byNode(claims)) {
-    ofNode.sort((a, b) => a.from - b.from);
-    /** Whether the fault of `one` has a problem now. */
-    const blame = (one: Claim, other: Claim): boolean => {
-      const place = JSON.stringify(one.path);
-      if (problems.has(place)) return true;
-      const message = one.whole && one.whole === other.whole ? undefined : conflictOf(one, other, node);
-      if (message) problems.set(place, { path: one.path, message });
+  const claims = faults.flatMap((fault) => buildClaims(fault, topology, interval));
+  for (const [node, nodeClaims] of groupByNode(claims)) {
+    nodeClaims.sort((a, b) => a.from - b.from);
+    /**
+     * Records a problem if `claim` conflicts with `other`. Returns whether the fault of `claim` has any
+     * problem.
+     */
+    const blame = (claim: Claim, other: Claim): boolean => {
+      const pathKey = JSON.stringify(claim.path);
+      if (problems.has(pathKey)) return true;
+      const message =
+        claim.whole && claim.whole === other.whole ? undefined : describeConflict(claim, other, node);
+      if (message) problems.set(pathKey, { path: claim.path, message });
       return message !== undefined;
     };
-    // one problem for each is enough: thousands of faults at the same time have millions of pairs
-    const laterWithout = new Set(ofNode);
-    ofNode.forEach((one, i) => {
-      laterWithout.delete(one);
-      for (let j = i + 1; j < ofNode.length && ofNode[j]!.from < one.recovered; j++)
-        if (blame(one, ofNode[j]!)) break;
-      for (const other of laterWithout) {
-        if (other.from >= one.recovered) break;
-        if (blame(other, one)) laterWithout.delete(other);
+    // Stop at the first problem of each fault, because thousands of simultaneous faults form millions of
+    // pairs.
+    const laterUnblamed = new Set(nodeClaims);
+    nodeClaims.forEach((claim, i) => {
+      laterUnblamed.delete(claim);
+      for (let j = i + 1; j < nodeClaims.length && nodeClaims[j]!.from < claim.recovered; j++)
+        if (blame(claim, nodeClaims[j]!)) break;
+      for (const other of laterUnblamed) {
+        if (other.from >= claim.recovered) break;
+        if (blame(other, claim)) laterUnblamed.delete(other);
       }
     });
   }
   return [...problems.values()];
 }
 
-function claimsOf(fault: ScheduledFault, topology: Topology, interval: Ms): Claim[] {
+function buildClaims(fault: ScheduledFault, topology: Topology, interval: Ms): Claim[] {
   const { definition, params, path, phase, margins } = fault;
   const { random, times } = possibleTimes(levelsOf(fault), phase.until - phase.from, interval);
   const unused = new Rng(0);
-  const whole = randomWhole(fault);
+  const whole = findRandomComposedFault(fault);
   return targetsOf(fault, topology, []).flatMap(({ node, links }) =>
     times.flatMap((time) =>
       definition
@@ -116,32 +138,35 @@ function claimsOf(fault: ScheduledFault, topology: Topology, interval: Ms): Clai
   );
 }
 
-/** A refusal of links belongs to the nodes that observe them. */
-function byNode(claims: readonly Claim[]): Map<NodeId, Claim[]> {
+/**
+ * Groups claims by node. A partition that refuses connections is assigned to the receiving nodes of its
+ * links.
+ */
+function groupByNode(claims: readonly Claim[]): Map<NodeId, Claim[]> {
   const nodes = new Map<NodeId, Claim[]>();
   for (const claim of claims) {
     const { effect } = claim;
-    const ofClaim = strikesLinks(effect) ? effect.links.map(({ to }) => to) : [occupiedNode(effect)!];
-    for (const node of new Set(ofClaim)) {
-      const ofNode = nodes.get(node) ?? [];
-      ofNode.push(claim);
-      nodes.set(node, ofNode);
+    const claimedNodes = strikesLinks(effect) ? effect.links.map(({ to }) => to) : [occupiedNode(effect)!];
+    for (const node of new Set(claimedNodes)) {
+      const nodeClaims = nodes.get(node) ?? [];
+      nodeClaims.push(claim);
+      nodes.set(node, nodeClaims);
     }
   }
   return nodes;
 }
 
-/** Why `one` cannot happen because of `other`. */
-function conflictOf(one: Claim, other: Claim, node: NodeId): string | undefined {
-  if (isRefusal(one.effect)) return undefined;
-  const start = one.random
-    ? `at a random time between ${formatDuration(one.from)} and ${formatDuration(one.until)}`
-    : `at ${formatDuration(one.from)}`;
+/** Explains why `other` makes `claim` impossible, or returns undefined if they do not conflict. */
+function describeConflict(claim: Claim, other: Claim, node: NodeId): string | undefined {
+  if (isRefusal(claim.effect)) return undefined;
+  const start = claim.random
+    ? `at a random time between ${formatDuration(claim.from)} and ${formatDuration(claim.until)}`
+    : `at ${formatDuration(claim.from)}`;
   const otherTime = `${other.random ? 'at random times ' : ''}from ${formatDuration(other.from)} to ${formatDuration(other.until)}`;
   if (nodeCrashedBy(other.effect) !== undefined) {
-    // of two crashes, only the later one is reported
-    if (nodeCrashedBy(one.effect) !== undefined && one.from < other.from) return undefined;
-    if (one.from < other.until)
+    // When two crashes conflict, only the later crash is reported.
+    if (nodeCrashedBy(claim.effect) !== undefined && claim.from < other.from) return undefined;
+    if (claim.from < other.until)
       return `targets ${node} ${start}, but a ${other.fault} keeps the node down ${otherTime}`;
     const spread =
       other.shift > 0
@@ -149,15 +174,19 @@ function conflictOf(one: Claim, other: Claim, node: NodeId): string | undefined 
         : '';
     return `targets ${node} ${start}, too soon after a ${other.fault} that keeps the node down ${otherTime}; allow ${formatDuration(RESTART_MS)} for the restart${spread}`;
   }
-  if (blocksEventLoop(one.effect) && blocksEventLoop(other.effect))
+  if (blocksEventLoop(claim.effect) && blocksEventLoop(other.effect))
     return `stalls ${node} ${start}, but the node is already stalled ${otherTime}`;
-  // Toxiproxy connects to the observer for each connection; a stopped observer does not accept any, and the proxy hangs
-  if (isRefusal(other.effect) && nodeStalledBy(one.effect) !== undefined)
+  // Toxiproxy opens a connection to the observer for each incoming connection. A stopped observer accepts
+  // none, so the proxy hangs.
+  if (isRefusal(other.effect) && nodeStalledBy(claim.effect) !== undefined)
     return `pauses the observer ${node} ${start}, while a partition refuses connections to it; Toxiproxy cannot combine these faults`;
   return undefined;
 }
 
-/** The node that no other fault can strike meanwhile. Slow nodes and wrong clocks do not conflict with anything. */
+/**
+ * Returns the node that an effect crashes, pauses or stalls. Slowdowns and clock faults never conflict, so
+ * they occupy no node.
+ */
 function occupiedNode(effect: Effect): NodeId | undefined {
   return nodeCrashedBy(effect) ?? nodeStalledBy(effect);
 }
@@ -166,19 +195,22 @@ function isRefusal(effect: Effect): boolean {
   return strikesLinks(effect) && effect.impairment.cut === 'refuse';
 }
 
-/** Rejects faults that delay more heartbeats than a sender can keep, because the others would be lost. */
+/**
+ * Reports a fault that delays more heartbeats than the oneshot transport can queue, because the excess would
+ * be lost.
+ */
 export function queueProblems(
   fault: ScheduledFault,
   { interval, transport }: ScenarioBody['heartbeat'],
 ): Problem[] {
-  const waiting = Math.ceil(longestWait(fault.sample) / interval);
+  const waiting = Math.ceil(longestHeartbeatDelay(fault.sample) / interval);
   if (transport !== 'oneshot' || waiting <= MOST_WAITING) return [];
   const message = `queues ${waiting} heartbeats on one link, but the oneshot transport can queue only ${MOST_WAITING}; use a shorter fault, a longer interval, or the stream transport`;
   return [problemOf(fault, 'fault', message)];
 }
 
-/** How long a heartbeat may have to wait. */
-function longestWait(effects: readonly TimedEffect[]): Ms {
+/** Returns the longest time for which these effects can hold back a heartbeat. */
+function longestHeartbeatDelay(effects: readonly TimedEffect[]): Ms {
   return effects.reduce((longest, { from, until, effect }) => {
     if (!strikesLinks(effect)) return longest;
     const delay = longestDelayOf(effect.impairment);
@@ -186,12 +218,15 @@ function longestWait(effects: readonly TimedEffect[]): Ms {
   }, 0);
 }
 
-/** Sequence numbers have 32 bits. */
+/** Heartbeat sequence numbers have 32 bits. */
 const MAX_HEARTBEATS = 2 ** 32;
-/** Times are whole microseconds below 2^51, which is 71 years. */
-const MAX_TIME: Ms = 2 ** 51 / 1000;
+/** Timestamps are whole microseconds below 2^51, which is 71 years. */
+const MAX_TIME_MS: Ms = 2 ** 51 / 1000;
 
-/** Rejects clock jumps after which heartbeats, whose numbers come from the clock, would have no valid number. Jumps of a node add up. */
+/**
+ * Reports clock jumps that would overflow a heartbeat's sequence number or timestamp, which both come from
+ * the clock. The jumps on one node add up.
+ */
 export function clockProblems(
   faults: readonly ScheduledFault[],
   topology: Topology,
@@ -208,14 +243,14 @@ export function clockProblems(
       nodes: targetsOf(fault, topology, []).map(({ node }) => node),
     }))
     .filter(({ by }) => by > 0);
-  // a clock can also run fast during the trial
-  const most = Math.min(MAX_HEARTBEATS * interval, MAX_TIME) - 2 * end;
+  // Reserve twice the trial's length, because a clock can also run fast during the trial.
+  const maxJump = Math.min(MAX_HEARTBEATS * interval, MAX_TIME_MS) - 2 * end;
   return jumps.flatMap(({ fault, by, nodes }) => {
     const sums = nodes.map((node) => sumBy(jumps, (other) => (other.nodes.includes(node) ? other.by : 0)));
     const sum = Math.max(...sums);
-    if (sum <= most) return [];
+    if (sum <= maxJump) return [];
     const total = sum > by ? `the jumps on this node add up to ${formatDuration(sum)}; ` : '';
-    const message = `jump too large: ${total}with heartbeats every ${formatDuration(interval)}, a clock can jump by at most ${formatDuration(most)}`;
+    const message = `jump too large: ${total}with heartbeats every ${formatDuration(interval)}, a clock can jump by at most ${formatDuration(maxJump)}`;
     return [problemOf(fault, 'by' in fault.params ? 'by' : 'fault', message)];
   });
 }

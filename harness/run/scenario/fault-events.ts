@@ -1,4 +1,4 @@
-/** Lists the faults of a scenario, with their parameters and targets. */
+/** Expands the fault entries of a scenario into a flat list, and resolves their parameters and targets. */
 import { nodeCrashedBy } from '../../base/effects.ts';
 import {
   type FaultSpec,
@@ -18,39 +18,48 @@ import { times as timesSchema } from '../../catalogue/faults/entry.ts';
 import { nodesOf, type Topology } from '../../catalogue/patterns/topology.ts';
 import { type FaultSchedule, type Level, NO_MARGINS, nodeSpreadBy, RESTART_MS } from './fault-times.ts';
 
-/** Faults by the name that a scenario uses. */
+/** Fault definitions, keyed by the name that a scenario uses for them. */
 export type Faults = Readonly<Record<string, FaultDefinition>>;
 
+/** One fault of a scenario, or one part of a composed fault, with its definition, parameters and phase. */
 export interface ScheduledFault extends Level {
   readonly spec: FaultSpec;
   readonly definition: FaultDefinition;
-  /** The parameters of this kind of fault, without targets and times. */
+  /** The values of the fault's own parameters, without its targets and times. */
   readonly params: Record<string, unknown>;
-  /** Its place in the scenario. A part has that of its composed fault. */
+  /**
+   * The path of the fault's entry in the scenario, as in `['phases', 0, 'faults', 2]`. The parts of a
+   * composed fault share its path.
+   */
   readonly path: (string | number)[];
-  /** The phase that it belongs to; for background faults, the whole trial. */
+  /** The phase that contains the fault. For a background fault, this spans the whole trial. */
   readonly phase: Omit<PlannedPhase, 'score'>;
-  /** Its position within the phase. */
+  /** The fault's position among the faults of its phase, after composed faults are expanded. */
   readonly index: number;
-  /** What it does in its longest occurrence, with some random numbers and targets. */
+  /**
+   * Example effects of the fault's longest occurrence, generated with a fixed seed and placeholder targets.
+   */
   readonly sample: readonly TimedEffect[];
-  /** Whether other random numbers may give other effects. */
+  /** Whether generating `sample` used random numbers, so that another seed may give other effects. */
   readonly isSampleRandom: boolean;
-  /** The composed faults that it is a part of, the outermost first. */
+  /** The composed faults that contain this fault, outermost first. */
   readonly around: readonly ComposedFault[];
 }
 
-/** A composed fault strikes through its parts: each has its own times within each occurrence of the whole. */
+/**
+ * A fault that consists of other faults. Each part has its own times within each occurrence of the composed
+ * fault.
+ */
 interface ComposedFault extends Level {
-  /** Whether it strikes all its targets at the same times, because one of its parts does. */
+  /** Whether all targets are affected at the same times, which is the case if any part requires it. */
   readonly together: boolean;
-  /** Names its random stream. */
+  /** The key from which the composed fault's random number stream is derived. */
   readonly key: string;
 }
 
 /**
- * All faults of a scenario, in their order. Composed faults are replaced by their parts, as if the scenario had them.
- * @param crashShift how much later than written a crash may start
+ * Lists all faults of a scenario in order, with composed faults replaced by their parts.
+ * @param crashShift how much later than specified a crash may start
  */
 export function scheduledFaults(
   scenario: ScenarioBody,
@@ -73,30 +82,30 @@ export function scheduledFaults(
     specs
       .flatMap((spec, i) => {
         const longest = phase.until - phase.from;
-        const place = { path: [...at, i], phase, interval, crashShift, longest, key: String(i) };
-        return scheduled(spec, definitions[spec.fault]!, place, problems);
+        const context = { path: [...at, i], phase, interval, crashShift, longest, key: String(i) };
+        return expandFault(spec, definitions[spec.fault]!, context, problems);
       })
       .map((fault, index) => ({ ...fault, index })),
   );
   return { faults, problems };
 }
 
-interface Place extends Pick<ScheduledFault, 'path' | 'phase'> {
+interface ExpansionContext extends Pick<ScheduledFault, 'path' | 'phase'> {
   readonly interval: Ms;
   readonly crashShift: Ms;
-  /** How long the phase or the composed fault around it can last. */
+  /** The maximum duration of the enclosing phase or composed fault. */
   readonly longest: Ms;
   readonly key: string;
 }
 
-/** The fault itself, or the parts of a composed one. */
-function scheduled(
+/** Expands a fault entry: returns the fault itself, or the parts of a composed fault. */
+function expandFault(
   spec: FaultSpec,
   definition: FaultDefinition,
-  place: Place,
+  context: ExpansionContext,
   problems: Problem[],
 ): Omit<ScheduledFault, 'index'>[] {
-  const { path, phase, interval, crashShift, key } = place;
+  const { path, phase, interval, crashShift, key } = context;
   const names = Object.keys(definition.params.shape);
   const params = Object.fromEntries(names.map((name) => [name, spec[name]]));
   const problem = definition.problem?.(params);
@@ -104,11 +113,11 @@ function scheduled(
     problems.push({ path: [...path, problem.param], message: problem.message });
     return [];
   }
-  const longest = longestDuration(spec, place.longest);
+  const longest = longestDuration(spec, context.longest);
   try {
     if (!definition.faults) {
       const random = new Rng(0);
-      const sample = definition.effects(params, { ...ANY_TARGET, for: longest, interval, random });
+      const sample = definition.effects(params, { ...PLACEHOLDER_TARGET, for: longest, interval, random });
       rejectInvalidEffects(sample);
       const crashes = sample.filter(({ effect }) => nodeCrashedBy(effect) !== undefined);
       const isSpread = crashes.some(({ effect }) => nodeSpreadBy(effect) !== undefined);
@@ -118,10 +127,15 @@ function scheduled(
       return [{ spec, definition, params, path, phase, sample, isSampleRandom, margins, around: [] }];
     }
     const parts = definition.faults(params, { interval }).flatMap((part, i) => {
-      const own = partOf(part, spec, definition);
-      return scheduled(own.spec, own.definition, { ...place, longest, key: `${key}.${i}` }, problems);
+      const resolved = resolvePart(part, spec, definition);
+      return expandFault(
+        resolved.spec,
+        resolved.definition,
+        { ...context, longest, key: `${key}.${i}` },
+        problems,
+      );
     });
-    const whole: ComposedFault = {
+    const composed: ComposedFault = {
       spec,
       margins: {
         shift: Math.max(0, ...parts.map(({ margins }) => margins.shift)),
@@ -130,7 +144,7 @@ function scheduled(
       together: parts.some(({ definition: part }) => part.together),
       key,
     };
-    return parts.map((part) => ({ ...part, around: [whole, ...part.around] }));
+    return parts.map((part) => ({ ...part, around: [composed, ...part.around] }));
   } catch (error) {
     problems.push({
       path: [...path, 'fault'],
@@ -140,21 +154,26 @@ function scheduled(
   }
 }
 
-/** For a sample of effects, in which only their times and kinds matter. */
-const ANY_TARGET = { node: 'n1', links: [{ from: 'n1', to: 'n2' }] };
+/** Placeholder targets for sampling a fault's effects, where only their times and kinds matter. */
+const PLACEHOLDER_TARGET = { node: 'n1', links: [{ from: 'n1', to: 'n2' }] };
 
-/** An exponential duration exceeds ten times its mean with a probability of e⁻¹⁰, once in 22 000 times. */
-const MAX_MEANS = 10;
+/** An exponential duration exceeds ten times its mean with a probability of e⁻¹⁰, or once in 22,000 draws. */
+const MAX_DURATION_IN_MEANS = 10;
 
 function longestDuration({ at, for: duration }: FaultSchedule, available: Ms): Ms {
-  const most = Math.max(0, available - at);
-  return typeof duration === 'object' ? Math.min(most, MAX_MEANS * duration.mean) : (duration ?? most);
+  const remaining = Math.max(0, available - at);
+  return typeof duration === 'object'
+    ? Math.min(remaining, MAX_DURATION_IN_MEANS * duration.mean)
+    : (duration ?? remaining);
 }
 
-/** A part of a composed fault, as a scenario would contain it. */
-function partOf(
-  { fault, ...written }: FaultSettings,
-  whole: FaultSpec,
+/**
+ * Validates one part of a composed fault, and converts it to a scenario entry with the composed fault's
+ * targets.
+ */
+function resolvePart(
+  { fault, ...settings }: FaultSettings,
+  composedSpec: FaultSpec,
   { target }: FaultDefinition,
 ): { spec: FaultSpec; definition: FaultDefinition } {
   const definition = named(fault, 'custom');
@@ -162,47 +181,57 @@ function partOf(
   if (definition.target !== target && definition.target !== 'host')
     throw new TypeError(`its target is "${target}", but its part ${name} targets "${definition.target}"`);
   const schema = definition.params.extend(timesSchema);
-  const parsed = schema.safeParse(written);
+  const parsed = schema.safeParse(settings);
   if (!parsed.success) {
-    const [{ path, key, message }] = explain(parsed.error.issues, schema, written) as [Problem];
+    const [{ path, key, message }] = explain(parsed.error.issues, schema, settings) as [Problem];
     throw new TypeError([name, key === undefined && pathName(path), message].filter(Boolean).join(': '));
   }
   const problem = definition.problem?.(parsed.data);
   if (problem) throw new TypeError(`${name}: ${problem.param}: ${problem.message}`);
-  const { node, from, to, ways } = whole;
+  const { node, from, to, ways } = composedSpec;
   const targets = { node, from, to, ways } as Pick<FaultSpec, 'node' | 'from' | 'to' | 'ways'>;
   return { spec: { ...targets, ...(parsed.data as unknown as FaultSpec), fault: name }, definition };
 }
 
-/** The fault with a name, unless it has one. */
+/** Returns the definition with `name` filled in, unless it already has a name. */
 export function named(definition: FaultDefinition, name: string): FaultDefinition {
   return definition.name ? definition : { ...definition, name };
 }
 
-/** A problem with a parameter or a time of a fault. Those of a part have no place of their own in the scenario. */
+/**
+ * Creates a problem that points to one key of a fault's entry. A part of a composed fault has no entry of its
+ * own, so its problem points to the composed fault.
+ */
 export function problemOf(
   { path, around, definition }: Pick<ScheduledFault, 'path' | 'around' | 'definition'>,
   key: string,
   message: string,
 ): Problem {
   if (around.length === 0) return { path: [...path, key], message };
-  const place = key === 'fault' ? definition.name : `${definition.name}: ${key}`;
-  return { path: [...path, 'fault'], message: `${place}: ${message}` };
+  const prefix = key === 'fault' ? definition.name : `${definition.name}: ${key}`;
+  return { path: [...path, 'fault'], message: `${prefix}: ${message}` };
 }
 
-/** The levels of a fault for `timesOf`. */
+/**
+ * Returns the schedules that determine a fault's times: its enclosing composed faults, outermost first, then
+ * its own.
+ */
 export function levelsOf(fault: ScheduledFault): readonly Level[] {
   return [...fault.around, fault];
 }
 
+/** The node or links that one call of a fault's `effects` applies to. */
 export interface FaultTarget {
   readonly node: NodeId;
   readonly links: readonly Link[];
-  /** Names its random stream. */
+  /** The key from which the target's random number stream is derived. */
   readonly key: string;
 }
 
-/** Each target has its own random times, except for faults such as partitions, which affect all links at once. */
+/**
+ * Resolves the nodes or links that a fault targets. Each target gets its own random times, except in faults
+ * such as partitions, where all links form a single target.
+ */
 export function targetsOf(
   { spec, definition, path }: ScheduledFault,
   topology: Topology,
@@ -216,10 +245,10 @@ export function targetsOf(
   const from = new Set(nodesOf(spec.from!, topology, [...path, 'from'], problems));
   const to = new Set(nodesOf(spec.to!, topology, [...path, 'to'], problems));
   const both = (spec.ways ?? (definition.together ? 'both' : 'one')) === 'both';
-  const struck = (both ? 2 : 1) * from.size * to.size;
+  const linkCount = (both ? 2 : 1) * from.size * to.size;
   const isUnlisted = topology.links.length === 0;
-  if (isUnlisted && struck > MOST_STRUCK) {
-    const message = `targets ${struck} links, but the limit in a cluster of ${topology.nodes.length} nodes is ${MOST_STRUCK}; list fewer nodes in \`from\` or \`to\``;
+  if (isUnlisted && linkCount > MOST_STRUCK) {
+    const message = `targets ${linkCount} links, but the limit in a cluster of ${topology.nodes.length} nodes is ${MOST_STRUCK}; list fewer nodes in \`from\` or \`to\``;
     problems.push({ path, message });
     return [];
   }
@@ -230,14 +259,16 @@ export function targetsOf(
           (from.has(link.from) && to.has(link.to)) || (both && from.has(link.to) && to.has(link.from)),
       );
   if (links.length === 0 && from.size > 0 && to.size > 0) {
-    const message = `targets no link: ${shortList(from)} sends no heartbeats to ${shortList(to)}`;
+    const message = `targets no link: ${formatNodes(from)} sends no heartbeats to ${formatNodes(to)}`;
     problems.push({ path, message });
   }
   if (definition.together) return [{ node: '', links, key: 'together' }];
   return links.map((link) => ({ node: '', links: [link], key: linkName(link) }));
 }
 
-/** Of a large cluster, which has no list of its links. */
+/**
+ * The maximum number of links that one fault may target in a cluster that is too large to list all its links.
+ */
 export const MOST_STRUCK = 1_000_000;
 
 function linksBetween(from: ReadonlySet<NodeId>, to: ReadonlySet<NodeId>, both: boolean): Link[] {
@@ -245,16 +276,16 @@ function linksBetween(from: ReadonlySet<NodeId>, to: ReadonlySet<NodeId>, both: 
   const add = (link: Link): void => {
     if (link.from !== link.to) links.set(linkName(link), link);
   };
-  for (const one of from)
-    for (const other of to) {
-      add({ from: one, to: other });
-      if (both) add({ from: other, to: one });
+  for (const source of from)
+    for (const destination of to) {
+      add({ from: source, to: destination });
+      if (both) add({ from: destination, to: source });
     }
   return [...links.values()];
 }
 
-function shortList(nodes: ReadonlySet<NodeId>): string {
-  const named = [...nodes].slice(0, 5);
+function formatNodes(nodes: ReadonlySet<NodeId>): string {
+  const shown = [...nodes].slice(0, 5);
   const more = nodes.size - 5;
-  return `${named.join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+  return `${shown.join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
 }

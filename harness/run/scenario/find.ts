@@ -16,11 +16,11 @@ import { intervalsInFile } from './interval-option.ts';
 import type { ScenarioInput } from './schema.ts';
 
 const builtInFolder = fileURLToPath(new URL('../../../scenarios/', import.meta.url));
-/** As a path: the scenario is read from standard input. */
+/** The path that means "read the scenario from standard input". */
 const STANDARD_INPUT = '-';
 const EXTENSION = /\.(ya?ml|json|[cm]?[tj]s)$/i;
 
-/** Names of all built-in scenarios, sorted. */
+/** Returns the names of all built-in scenarios, sorted. */
 export async function builtInScenarios(): Promise<string[]> {
   const files = await readdir(builtInFolder);
   return files
@@ -29,15 +29,18 @@ export async function builtInScenarios(): Promise<string[]> {
     .sort();
 }
 
-/** The name that a scenario gives itself, or that of its file. An object without a name is called `scenario`. */
+/**
+ * Returns a scenario's `name`, or else its file name without the extension. An object without a name is
+ * called `scenario`.
+ */
 export async function scenarioName(scenario: string | ScenarioInput): Promise<string> {
   if (typeof scenario !== 'string') return oneLine(String(scenario.name ?? 'scenario'));
-  // loadScenario reports a file that cannot be read
+  // Ignore an unreadable file here, because `loadScenario` reports it.
   const source = await readSource(scenario).catch(() => undefined);
-  return nameIn(source?.value, scenario);
+  return resolveName(source?.value, scenario);
 }
 
-function nameIn(scenario: unknown, path: string): string {
+function resolveName(scenario: unknown, path: string): string {
   const { name } = Object(scenario) as { name?: unknown };
   if (typeof name === 'string') return oneLine(name);
   return path === STANDARD_INPUT ? 'stdin' : oneLine(basename(path).replace(EXTENSION, ''));
@@ -45,11 +48,14 @@ function nameIn(scenario: unknown, path: string): string {
 
 interface ScenarioSource extends Source {
   readonly name: string;
-  /** The folder that its paths are relative to. */
+  /** The directory against which the scenario's relative paths are resolved. */
   readonly folder: string;
 }
 
-/** @param scenario a name, a path or an object */
+/**
+ * Reads a scenario without validating it.
+ * @param scenario a name, a path or an object
+ */
 export async function readScenario(scenario: string | ScenarioInput): Promise<ScenarioSource> {
   if (typeof scenario !== 'string') {
     const name = await scenarioName(scenario);
@@ -57,46 +63,47 @@ export async function readScenario(scenario: string | ScenarioInput): Promise<Sc
   }
   const path = await findScenario(scenario);
   const source = await readSource(path);
-  return { ...source, name: nameIn(source.value, path), folder: dirname(path) };
+  return { ...source, name: resolveName(source.value, path), folder: dirname(path) };
 }
 
-/** Whether this is a path, not a name. */
+/** Whether the argument is a file path rather than the name of a scenario. */
 export function isScenarioPath(name: string): boolean {
   return EXTENSION.test(name) || /[/\\]/.test(name);
 }
 
 /**
- * Resolves a path, or searches a name in the built-in scenarios and then in the folder `scenarios`.
- * @param from the folder that paths are relative to
- * @param where the place of the name, for the error
+ * Returns the path of a scenario. A name is looked up among the built-in scenarios, then in the directory
+ * `scenarios`.
+ * @param from the directory against which relative paths are resolved
+ * @param where the flag or file that gave the name, for the error message
  */
 export async function findScenario(name: string, from = '.', where?: string): Promise<string> {
   if (name === STANDARD_INPUT) return name;
   if (isScenarioPath(name)) return resolve(from, name);
   for (const folder of [builtInFolder, resolve(from, 'scenarios')]) {
     const files = await readdir(folder).catch(() => []);
-    const found = files.find(
+    const match = files.find(
       (file) => EXTENSION.test(file) && !file.endsWith('.d.ts') && file.replace(EXTENSION, '') === name,
     );
-    if (found) return join(folder, found);
+    if (match) return join(folder, match);
   }
-  const known = await builtInScenarios();
-  throw new FlatlineError('unknown-name', `unknown scenario "${name}"${didYouMean(name, known)}`, {
+  const names = await builtInScenarios();
+  throw new FlatlineError('unknown-name', `unknown scenario "${name}"${didYouMean(name, names)}`, {
     where,
     fix: `run \`flatline list scenarios\` to see the built-in scenarios, or pass the path of a file: ./${name}.yaml`,
   });
 }
 
-let input: Promise<Buffer> | undefined;
+let stdinContent: Promise<Buffer> | undefined;
 
 async function readSource(path: string): Promise<Source> {
   if (path === STANDARD_INPUT) {
-    // it can be read only once
-    input ??= buffer(process.stdin);
-    return yamlSource('stdin', decoded(await input, 'stdin', 'scenario').text);
+    // Standard input can be read only once, so cache its content.
+    stdinContent ??= buffer(process.stdin);
+    return yamlSource('stdin', decoded(await stdinContent, 'stdin', 'scenario').text);
   }
-  const shown = relative(process.cwd(), path);
-  const file = shown.startsWith('..') ? path : shown;
+  const relativePath = relative(process.cwd(), path);
+  const file = relativePath.startsWith('..') ? path : relativePath;
   if (isYaml(path)) return yamlSource(file, readText(file, 'scenario').text);
   return moduleSource(file, await importDefault(path, file, 'scenario', 'defineScenario'));
 }
@@ -108,25 +115,25 @@ const suitesSchema = z.record(
   z.strictObject({
     description: z.string(),
     scenarios: z.array(z.string()).min(1),
-    /** Written as for `-d` (default: those of each scenario). */
+    /** The detectors, in the syntax of `-d` (default: each scenario's own detectors). */
     detectors: z.array(z.string()).min(1).optional(),
-    /** Written as for `--interval` (default: that of each scenario). */
+    /** The heartbeat intervals, in the syntax of `--interval` (default: each scenario's own interval). */
     interval: intervalsInFile.optional(),
-    /** Written as for `--budget`. */
+    /** The false-positive budget, in the syntax of `--budget`. */
     budget: positiveRate.optional(),
-    /** Simulates so many trials of each scenario before it runs live. */
+    /** The number of trials of each scenario to simulate before it runs live. */
     simulate: z.int().min(1).optional(),
   }),
 );
 
 export type ScenarioSuite = z.output<typeof suitesSchema>[string];
 
-/** Whether it says more than which scenarios run. */
+/** Whether a suite sets any run option, such as detectors or an interval, besides listing its scenarios. */
 export function saysHow({ detectors, interval, budget, simulate }: ScenarioSuite): boolean {
   return [detectors, interval, budget, simulate].some((option) => option !== undefined);
 }
 
-/** All named lists of scenarios. */
+/** Reads the built-in suites, keyed by name. */
 export async function suites(): Promise<Readonly<Record<string, ScenarioSuite>>> {
   const source = yamlSource(suitesFile, await readFile(suitesFile, 'utf8'));
   const parsed = suitesSchema.safeParse(source.value);
@@ -135,12 +142,12 @@ export async function suites(): Promise<Readonly<Record<string, ScenarioSuite>>>
 }
 
 export async function findSuite(name: string): Promise<ScenarioSuite> {
-  const all = await suites();
-  const suite = Object.hasOwn(all, name) ? all[name] : undefined;
+  const suitesByName = await suites();
+  const suite = Object.hasOwn(suitesByName, name) ? suitesByName[name] : undefined;
   if (suite) return suite;
-  const known = Object.keys(all);
-  throw new FlatlineError('unknown-name', `unknown suite "${name}"${didYouMean(name, known)}`, {
+  const names = Object.keys(suitesByName);
+  throw new FlatlineError('unknown-name', `unknown suite "${name}"${didYouMean(name, names)}`, {
     where: 'flag --suite',
-    fix: `choose from: ${known.join(', ')}`,
+    fix: `choose from: ${names.join(', ')}`,
   });
 }

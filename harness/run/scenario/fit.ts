@@ -1,4 +1,7 @@
-/** Fits a scenario to real systems: to the number of their members, and to the time that they need to notice a crash. */
+/**
+ * Adapts a scenario to real systems: to their number of nodes, and to the time that they need to detect a
+ * crash.
+ */
 import { nodeCrashedBy } from '../../base/effects.ts';
 import type { FaultSpec, Ms, Scenario, ScenarioBody, ScenarioTimes } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
@@ -9,31 +12,41 @@ import { longestDetectionLimit } from '../../judge/scoring/checks/thresholds.ts'
 import { type Faults, scheduledFaults } from './fault-events.ts';
 import { planPhases } from './plan.ts';
 
-/** A product can be slower than its model. */
-const SPARE = 1.2;
-/** Detectors of models know normal heartbeats after so many. */
+/**
+ * A judgement call: faults last 20% longer than the model requires, because a real system can be slower than
+ * its model.
+ */
+const SYSTEM_SLOWNESS_MARGIN = 1.2;
+/**
+ * The maximum warm-up, in heartbeat intervals. The models' detectors have learned the normal gaps by then.
+ */
 const WARMUP_INTERVALS = 10;
-/** Parameters of faults that say for how long something lasts. Others, such as delays, are what a network does, whoever uses it. */
-const LENGTHS = ['up', 'down', 'good', 'bad'];
+/**
+ * The fault parameters that are durations and are stretched with the scenario. Others, such as delays, are
+ * properties of the network and do not depend on the system.
+ */
+const DURATION_PARAMS = ['up', 'down', 'good', 'bad'];
 
+/** A scenario that has been adapted to the size and the timeouts of real systems. */
 export interface FittedScenario {
   readonly body: ScenarioBody & Pick<Scenario, 'timesWithoutLimits'>;
-  /** The factor on all times. */
+  /** The factor by which the scenario's times were multiplied, or 1 if they are unchanged. */
   readonly stretched: number;
 }
 
 /**
- * Crashes outlast the slowest model, and every limit on detection time. The model alone is not enough: it describes the system
- * before a regression.
- * @param imposed thresholds besides those of the scenario
+ * Resizes a scenario to the systems' cluster, and stretches its times so that crashes outlast both the
+ * slowest model and every threshold on detection time. The model alone is not enough, because it describes
+ * the system before a regression.
+ * @param extraThresholds thresholds that apply in addition to the scenario's own
  */
 export function fitted(
   body: ScenarioBody,
   { members, title, slowest, patterns }: Products,
-  own: Faults,
-  imposed: readonly SharedThresholds[] = [],
+  customFaults: Faults,
+  extraThresholds: readonly SharedThresholds[] = [],
 ): FittedScenario {
-  const needed = highestNode(body);
+  const needed = findHighestNodeNumber(body);
   if (needed > members)
     throw new FlatlineError(
       'unsupported',
@@ -45,81 +58,91 @@ export function fitted(
     );
   const { heartbeat } = patterns[0]!;
   const interval = Math.max(...patterns.map((pattern) => pattern.heartbeat!.interval));
-  const shortest = body.stretch === false ? undefined : shortestFault(body, own);
+  const shortest = body.stretch === false ? undefined : findShortestFault(body, customFaults);
   const factorFor = (wait: Ms): number => {
-    // crashes start up to an interval later than written, and end with their phase
-    const wanted = shortest === undefined ? 1 : (SPARE * wait + interval) / shortest.length;
-    return wanted <= 1 ? 1 : roundedUp(wanted);
+    // Add one interval, because a crash can start that much later than specified but still ends with its
+    // phase.
+    const factor = shortest === undefined ? 1 : (SYSTEM_SLOWNESS_MARGIN * wait + interval) / shortest.length;
+    return factor <= 1 ? 1 : roundUpFactor(factor);
   };
-  const thresholds = [body, ...imposed].map((one) => one.thresholds);
+  const thresholds = [body, ...extraThresholds].map((source) => source.thresholds);
   const phases = body.phases.map(({ name }) => name);
   const limit = shortest?.isCrash ? longestDetectionLimit(thresholds, phases) : 0;
-  const forModel = factorFor(slowest);
-  const stretched = Math.max(forModel, factorFor(limit));
+  const modelFactor = factorFor(slowest);
+  const stretched = Math.max(modelFactor, factorFor(limit));
   return {
     stretched,
     body: {
       ...body,
       topology: { shape: 'members', nodes: members },
       heartbeat: { ...body.heartbeat, ...heartbeat, interval, pattern: [] },
-      ...stretchedTimes(body, stretched, interval),
-      ...(stretched > forModel && { timesWithoutLimits: stretchedTimes(body, forModel, interval) }),
+      ...stretchTimes(body, stretched, interval),
+      ...(stretched > modelFactor && { timesWithoutLimits: stretchTimes(body, modelFactor, interval) }),
     },
   };
 }
 
-function stretchedTimes(body: ScenarioBody, factor: number, interval: Ms): ScenarioTimes {
-  const later = (time: Ms): Ms => factor * time;
+function stretchTimes(body: ScenarioBody, factor: number, interval: Ms): ScenarioTimes {
+  const stretch = (time: Ms): Ms => factor * time;
   const faults = (specs: readonly FaultSpec[]): FaultSpec[] =>
-    specs.map((spec) => stretchedFault(spec, later));
+    specs.map((spec) => stretchFault(spec, stretch));
   return {
-    warmup: Math.min(later(body.warmup), WARMUP_INTERVALS * interval),
-    ...(body.rewarm !== undefined && { rewarm: later(body.rewarm) }),
+    warmup: Math.min(stretch(body.warmup), WARMUP_INTERVALS * interval),
+    ...(body.rewarm !== undefined && { rewarm: stretch(body.rewarm) }),
     background: faults(body.background),
     phases: body.phases.map((phase) => ({
       ...phase,
-      for: later(phase.for),
+      for: stretch(phase.for),
       faults: faults(phase.faults),
     })),
   };
 }
 
-/** The number of the last node that groups and faults name. Those that not even the scenario has are typing errors. */
-function highestNode({ topology, groups, background, phases }: ScenarioBody): number {
-  const written = JSON.stringify([Object.values(groups), background, phases.map(({ faults }) => faults)]);
+/**
+ * Returns the highest node number that the groups and faults mention. Numbers beyond the scenario's own
+ * topology are typos, and are ignored here.
+ */
+function findHighestNodeNumber({ topology, groups, background, phases }: ScenarioBody): number {
+  const json = JSON.stringify([Object.values(groups), background, phases.map(({ faults }) => faults)]);
   const count = topology.shape === 'star' ? topology.senders : topology.nodes;
-  const named = Array.from(written.matchAll(/"n(\d+)"/g), ([, number]) => Number(number));
-  return Math.max(0, ...named.filter((number) => number <= count));
+  const nodeNumbers = Array.from(json.matchAll(/"n(\d+)"/g), ([, number]) => Number(number));
+  return Math.max(0, ...nodeNumbers.filter((number) => number <= count));
 }
 
-/** To two digits, which people can multiply by. */
-function roundedUp(factor: number): number {
+/** Rounds up to two significant digits, so that the user can easily multiply by the factor. */
+function roundUpFactor(factor: number): number {
   const unit = 10 ** (Math.floor(Math.log10(factor)) - 1);
   return Number((Math.ceil(factor / unit - 1e-9) * unit).toPrecision(2));
 }
 
-/** Without a crash, all other faults count. Of random lengths, the mean does. */
-function shortestFault(body: ScenarioBody, own: Faults): { length: Ms; isCrash: boolean } | undefined {
-  const { faults } = scheduledFaults(body, planPhases(body, []), { ...builtIn, ...own } as Faults);
+/**
+ * Finds the shortest crash, or the shortest fault of any kind if there is no crash. A random duration counts
+ * as its mean.
+ */
+function findShortestFault(
+  body: ScenarioBody,
+  customFaults: Faults,
+): { length: Ms; isCrash: boolean } | undefined {
+  const { faults } = scheduledFaults(body, planPhases(body, []), { ...builtIn, ...customFaults } as Faults);
   const lengths = faults.flatMap(({ spec: { for: length }, sample }) =>
     sample.map(({ effect, from, until }) => ({
       crashes: nodeCrashedBy(effect) !== undefined,
       length: typeof length === 'object' ? length.mean : until - from,
     })),
   );
-  const crashes = lengths.filter((one) => one.crashes);
-  const counted = (crashes.length > 0 ? crashes : lengths).map((one) => one.length);
+  const crashes = lengths.filter((entry) => entry.crashes);
+  const counted = (crashes.length > 0 ? crashes : lengths).map((entry) => entry.length);
   return counted.length === 0 ? undefined : { length: Math.min(...counted), isCrash: crashes.length > 0 };
 }
 
-function stretchedFault(spec: FaultSpec, later: (time: Ms) => Ms): FaultSpec {
+function stretchFault(spec: FaultSpec, stretch: (time: Ms) => Ms): FaultSpec {
   const time = (value: unknown): unknown =>
     typeof value === 'number'
-      ? later(value)
+      ? stretch(value)
       : typeof value === 'object' && value !== null && 'mean' in value
-        ? { mean: later(value.mean as Ms) }
+        ? { mean: stretch(value.mean as Ms) }
         : value;
-  const names = new Set(['at', 'for', 'every', ...LENGTHS]);
+  const names = new Set(['at', 'for', 'every', ...DURATION_PARAMS]);
   const fields = Object.entries(spec).map(([name, value]) => [name, names.has(name) ? time(value) : value]);
   return Object.fromEntries(fields) as FaultSpec;
 }

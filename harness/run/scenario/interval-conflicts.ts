@@ -1,4 +1,4 @@
-/** Rejects `--interval` for subjects that set their heartbeat interval by themselves. */
+/** Rejects `--interval` for subjects that set their own heartbeat interval. */
 import type { PatternUse } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { SYSTEM } from '../../judge/candidates/lineups.ts';
@@ -16,7 +16,10 @@ export function rejectIntervalWithSystems({ written }: WantedSystems): never {
   );
 }
 
-/** @param where the flag or the file that names the patterns */
+/**
+ * Throws if any protocol sets its own `interval` parameter, which conflicts with `--interval`.
+ * @param where the flag or file that names the protocols
+ */
 export function rejectPatternIntervals(patterns: readonly PatternUse[], where: string): void {
   const fixed = patterns.find(({ label }) => / interval=/.test(label));
   if (!fixed) return;

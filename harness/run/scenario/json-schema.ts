@@ -1,10 +1,10 @@
-/** The schema of scenario files as editors read it. */
+/** Generates the JSON Schema of scenario files. */
 import * as z from 'zod';
 import { targets, times } from '../../catalogue/faults/entry.ts';
 import { patterns } from '../../catalogue/patterns/index.ts';
 import { FILE, patternName, scenarioSchema } from './schema.ts';
 
-/** For completion and validation in editors. */
+/** Returns the JSON Schema that editors use to complete and validate scenario files. */
 export function scenarioJsonSchema(): Record<string, unknown> {
   const schema = z.toJSONSchema(scenarioSchema, {
     io: 'input',
@@ -19,7 +19,10 @@ export function scenarioJsonSchema(): Record<string, unknown> {
   return { ...schema, $defs: { ...$defs, Fault: withFaultFiles($defs['Fault']!) } };
 }
 
-/** Accepts `fault: ./mine.ts` with any parameters. Completion and errors of built-in faults stay exact, because the path decides. */
+/**
+ * Extends the fault schema to accept a file, as in `fault: ./mine.ts`, with any parameters. The schema
+ * branches on whether `fault` is a path, so completion and errors for built-in faults stay precise.
+ */
 function withFaultFiles(fault: object): object {
   const entry = z.looseObject({
     fault: z.string().describe('Path of a fault file, relative to the scenario.'),

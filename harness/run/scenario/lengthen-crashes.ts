@@ -8,14 +8,14 @@ import { isRandom, possibleTimes, RESTART_MS } from './fault-times.ts';
 
 interface CrashLimits {
   readonly minLength: Ms;
-  /** From the end of a crash to the start of the next fault. */
+  /** The minimum time from the end of a crash to the start of the next fault. */
   readonly minGap: Ms;
 }
 
 /**
- * Inserts time at the end of each crash that is too short. Faults that start after it move by that time, and keep their
- * length. Returns undefined if no crash is too short.
- * @param faults of the scenario as written
+ * Inserts time at the end of each crash that is too short. Later faults are shifted by that time and keep
+ * their length. Returns undefined if no crash is too short.
+ * @param faults the faults of the original scenario
  * @param interval the longest heartbeat interval of the run
  */
 export function lengthenCrashes(
@@ -24,13 +24,14 @@ export function lengthenCrashes(
   minLength: Ms,
   interval: Ms,
 ): ScenarioBody | undefined {
-  // a crash ends up to one interval late; then the node restarts, and must send a heartbeat before it fails again
+  // A crash can end up to one interval late. The node must then restart and send a heartbeat before it fails
+  // again.
   const limits = { minLength, minGap: interval + Math.max(RESTART_MS, interval) };
   const crashes = faults.filter(isPlainCrash);
 
   const inPhases = body.phases.map((phase, i) => {
-    const own = crashes.filter(({ path }) => path[0] === 'phases' && path[1] === i);
-    return lengthenWithin(phase.faults, own, phase.for, limits);
+    const phaseCrashes = crashes.filter(({ path }) => path[0] === 'phases' && path[1] === i);
+    return lengthenWithin(phase.faults, phaseCrashes, phase.for, limits);
   });
 
   const trialLength = body.warmup + sum(body.phases.map((phase) => phase.for));
@@ -48,7 +49,10 @@ export function lengthenCrashes(
   return { ...body, phases, background: inBackground.specs };
 }
 
-/** Whether the fault keeps a node down for as long as its `for` says. A composed fault times its parts by itself. */
+/**
+ * Whether a fault simply keeps a node down for its `for` duration. Parts of a composed fault are excluded,
+ * because the composed fault controls their timing.
+ */
 export function isPlainCrash({ around, sample }: ScheduledFault): boolean {
   return (
     around.length === 0 &&
@@ -63,12 +67,15 @@ function endsBy(time: Ms, { at, for: length, every }: FaultSpec): boolean {
 
 interface LengthenedFaults {
   readonly specs: FaultSpec[];
-  /** The time by which their phase grows. */
+  /** The time by which the phase must be extended. */
   readonly added: Ms;
   readonly isChanged: boolean;
 }
 
-/** @param crashes those of `specs` that may be lengthened */
+/**
+ * Lengthens the short crashes of one phase, or of the background.
+ * @param crashes the entries of `specs` that may be lengthened
+ */
 function lengthenWithin(
   specs: readonly FaultSpec[],
   crashes: readonly ScheduledFault[],
@@ -77,7 +84,7 @@ function lengthenWithin(
 ): LengthenedFaults {
   const tooShort = new Map(
     crashes
-      .filter(({ spec }) => lengthOf(spec, phaseLength) < limits.minLength)
+      .filter(({ spec }) => meanFaultLength(spec, phaseLength) < limits.minLength)
       .map((crash) => [crash.spec, possibleTimes([crash], phaseLength, 0).times]),
   );
   if (tooShort.size === 0) return { specs: [...specs], added: 0, isChanged: false };
@@ -92,17 +99,17 @@ function lengthenWithin(
     const times = tooShort.get(spec);
     if (times === undefined || times.length === 0 || spec.for === undefined) return { ...spec, at };
 
-    const more = limits.minLength - lengthOf(spec, phaseLength);
-    const longer = { ...spec, at, for: plus(spec.for, more) };
+    const extension = limits.minLength - meanFaultLength(spec, phaseLength);
+    const longer = { ...spec, at, for: extend(spec.for, extension) };
     if (isRandom(spec)) {
-      end = Math.max(end, at - spec.at + phaseLength + more * expectedCount(spec, phaseLength));
-      return spec.every === undefined ? longer : { ...longer, every: plus(spec.every, more) };
+      end = Math.max(end, at - spec.at + phaseLength + extension * expectedCount(spec, phaseLength));
+      return spec.every === undefined ? longer : { ...longer, every: extend(spec.every, extension) };
     }
     if (typeof spec.every !== 'number') return longer;
 
-    // other crashes between two repetitions make the period longer still
+    // Time inserted for other crashes between two repetitions lengthens the period further.
     const periods = times.slice(1).map(({ from }, i) => moved(from) - moved(times[i]!.from));
-    const every = periods.reduce((most, period) => Math.max(most, period), spec.every + more);
+    const every = periods.reduce((longest, period) => Math.max(longest, period), spec.every + extension);
     end = Math.max(end, at + (times.length - 1) * every + limits.minLength);
     return { ...longer, every, times: times.length };
   });
@@ -110,15 +117,16 @@ function lengthenWithin(
 }
 
 /**
- * Inserts as much time at the end of each crash as it lacks. Crashes that overlap share what is inserted.
- * @param starts of all faults in the phase
- * @returns the new time of each written time
+ * Inserts enough time at the end of each crash to reach the minimum length. Overlapping crashes share the
+ * inserted time.
+ * @param starts the start times of all faults in the phase
+ * @returns a function that maps an original time to its shifted time
  */
 function insertTime(
   crashes: readonly Span[],
   starts: readonly Ms[],
   { minLength, minGap }: CrashLimits,
-): (written: Ms) => Ms {
+): (original: Ms) => Ms {
   const sortedStarts = starts.toSorted((a, b) => a - b);
   const insertions: { readonly at: Ms; readonly total: Ms }[] = [];
   const moved = (time: Ms): Ms => time + (insertions.findLast(({ at }) => at <= time)?.total ?? 0);
@@ -134,20 +142,20 @@ function insertTime(
 
 type Length = Ms | { mean: Ms };
 
-function meanOf(length: Length): Ms {
+function meanLength(length: Length): Ms {
   return typeof length === 'number' ? length : length.mean;
 }
 
-function plus(length: Length, more: Ms): Length {
-  return typeof length === 'number' ? length + more : { mean: length.mean + more };
+function extend(length: Length, extension: Ms): Length {
+  return typeof length === 'number' ? length + extension : { mean: length.mean + extension };
 }
 
-function lengthOf(spec: FaultSpec, phaseLength: Ms): Ms {
-  return meanOf(spec.for ?? phaseLength - spec.at);
+function meanFaultLength(spec: FaultSpec, phaseLength: Ms): Ms {
+  return meanLength(spec.for ?? phaseLength - spec.at);
 }
 
-/** How often a fault with random times occurs in its phase, on average and rounded up. */
+/** Returns the expected number of occurrences of a randomly timed fault in its phase, rounded up. */
 function expectedCount({ at, every, times }: FaultSpec, phaseLength: Ms): number {
   if (every === undefined) return 1;
-  return Math.min(times ?? Number.POSITIVE_INFINITY, Math.ceil((phaseLength - at) / meanOf(every)));
+  return Math.min(times ?? Number.POSITIVE_INFINITY, Math.ceil((phaseLength - at) / meanLength(every)));
 }

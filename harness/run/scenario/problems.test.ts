@@ -15,7 +15,9 @@ test('reports a misspelt key once, with the nearest valid name', async () => {
 });
 
 test('reports each detector at its place, however it is written', async () => {
-  const detectors = ['phi:treshold=8', 'fixed:timeout', '5', '{ us: chen }'].map((one) => `  - ${one}\n`);
+  const detectors = ['phi:treshold=8', 'fixed:timeout', '5', '{ us: chen }'].map(
+    (detector) => `  - ${detector}\n`,
+  );
   const own = `phases: [{ name: a, for: 1s }]\ndetectors:\n${detectors.join('')}`;
   expect(await said(head + own)).toEqual([
     '8 «fixed:timeout» detectors[1]: expected param=value, not "timeout"',

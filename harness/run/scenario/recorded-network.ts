@@ -1,4 +1,7 @@
-/** Plays a recording to a scenario: its links delay and lose at each moment what a recorded link did. */
+/**
+ * Replays a trace as a scenario's network: at each moment, the links reproduce the delay and loss of a
+ * recorded link.
+ */
 import type { FaultSpec, Ms, ScenarioBody } from '../../base/model.ts';
 import { median, sum } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
@@ -9,37 +12,44 @@ import { type Observation, observationsIn } from '../../trace/trace.ts';
 import { withoutPauses } from '../../trace/without-pauses.ts';
 
 /** A recorded heartbeat. */
-interface Sent {
+interface SentHeartbeat {
   readonly sentAt: Ms;
-  /** Until it arrived, or one that was sent later; Infinity if nothing did before the sender restarted. */
+  /**
+   * The time from sending until this heartbeat or a later heartbeat arrived. Infinity if none arrived before
+   * the sender restarted.
+   */
   readonly silence: Ms;
 }
 
 /**
- * The recording is longer than a trial. So its worst moment, the longest silence, falls into the middle of the first scored phase.
- * @param file whatever `flatline tune` takes
+ * Adds background faults that replay a trace's worst link. A trace is longer than a trial, so the replay is
+ * aligned to put the longest silence in the middle of the first scored phase.
+ * @param file a trace, in any form that `flatline tune` accepts
  */
 export function onRecordedNetwork(body: ScenarioBody, file: string): ScenarioBody {
   const { warmup, phases, background } = body;
   const first = phases.findIndex(({ score }) => score);
   const phase = phases[first];
-  // planning says what is wrong with this scenario
+  // A scenario without a scored phase is invalid, which `planPhases` reports later.
   if (!phase) return body;
   const lengths = phases.map((phase) => phase.for);
   const before = sum([warmup, ...lengths.slice(0, first)]);
   const end = sum([warmup, ...lengths]);
-  const { sent, worst } = worstLink(file, phase.for / 2);
+  const { sent, worst } = findWorstLink(file, phase.for / 2);
   const start = worst.sentAt + worst.silence / 2 - (before + phase.for / 2);
   return {
     ...body,
     description: `${body.description} The links replay ${file} around a gap of ${formatDuration(worst.silence)}.`,
-    background: [...background, ...played(sent, start, end)],
+    background: [...background, ...buildReplayFaults(sent, start, end)],
   };
 }
 
-/** The recorded link with the longest silence that leaves half of the phase to normal heartbeats. */
-function worstLink(file: string, most: Ms) {
-  let found: { readonly sent: readonly Sent[]; readonly worst: Sent } | undefined;
+/**
+ * Finds the recorded link with the longest silence of at most `maxSilence`, which leaves room in the phase
+ * for normal heartbeats.
+ */
+function findWorstLink(file: string, maxSilence: Ms) {
+  let worstSoFar: { readonly sent: readonly SentHeartbeat[]; readonly worst: SentHeartbeat } | undefined;
   let shortest = Infinity;
   for (const trace of openTraces(file, DEFAULT_OUT).map(withoutPauses)) {
     if (trace.about.sendTimes === 'unknown')
@@ -48,18 +58,19 @@ function worstLink(file: string, most: Ms) {
         fix: 'record the trace with flatline trace record, or import the output of ping',
       });
     for (const observation of observationsIn(trace)) {
-      const sent = sentIn(observation);
-      for (const one of sent) {
-        if (one.silence <= most && one.silence > (found?.worst.silence ?? -1)) found = { sent, worst: one };
-        shortest = Math.min(shortest, one.silence);
+      const sent = listSentHeartbeats(observation);
+      for (const heartbeat of sent) {
+        if (heartbeat.silence <= maxSilence && heartbeat.silence > (worstSoFar?.worst.silence ?? -1))
+          worstSoFar = { sent, worst: heartbeat };
+        shortest = Math.min(shortest, heartbeat.silence);
       }
     }
   }
-  if (found) return found;
+  if (worstSoFar) return worstSoFar;
   if (shortest < Infinity)
     throw new FlatlineError(
       'invalid-file',
-      `every heartbeat in the trace took at least ${formatDuration(shortest)} to arrive, but the longest delay that fits in this scenario is ${formatDuration(most)}`,
+      `every heartbeat in the trace took at least ${formatDuration(shortest)} to arrive, but the longest delay that fits in this scenario is ${formatDuration(maxSilence)}`,
       {
         where: file,
         fix: 'check that the clocks of both machines are synchronized, or make the first scored phase longer',
@@ -68,58 +79,68 @@ function worstLink(file: string, most: Ms) {
   throw new FlatlineError('invalid-file', 'the trace has no heartbeats', { where: file });
 }
 
-/** In the order of sending. */
-function sentIn({ heard, lost }: Observation): Sent[] {
+/**
+ * Returns all heartbeats of an observation, including lost heartbeats, in the order in which they were sent.
+ */
+function listSentHeartbeats({ heard, lost }: Observation): SentHeartbeat[] {
   const { at, sentAt, incarnation } = heard;
-  // a clock that is ahead, as in trace-delays.ts
-  const ahead = sentAt.reduce((least, sent, i) => Math.min(least, at[i]! - sent), 0);
-  const all = [
+  // If the sender's clock is so far ahead that a delay is negative, treat the smallest delay as zero, as
+  // trace-delays.ts does.
+  const clockOffset = sentAt.reduce((smallest, sent, i) => Math.min(smallest, at[i]! - sent), 0);
+  const heartbeats = [
     ...Array.from(at, (arrival, i) => ({
       sentAt: sentAt[i]!,
-      arrival: arrival - ahead,
+      arrival: arrival - clockOffset,
       life: incarnation?.[i] ?? 0,
     })),
     ...Array.from(lost.sentAt, (sent) => ({ sentAt: sent, arrival: Infinity, life: undefined })),
-    // duplicates: the first arrival counts for all
+    // Duplicates are sorted latest first, so that the backward pass gives every copy the earliest arrival.
   ].sort((a, b) => a.sentAt - b.sentAt || b.arrival - a.arrival);
-  let life = 0;
-  const lives = all.map((one) => (life = one.life ?? life));
-  let next = Infinity;
-  return all
-    .map((_, i) => all.length - 1 - i)
+  let currentIncarnation = 0;
+  const incarnations = heartbeats.map(
+    (heartbeat) => (currentIncarnation = heartbeat.life ?? currentIncarnation),
+  );
+  let nextArrival = Infinity;
+  return heartbeats
+    .map((_, i) => heartbeats.length - 1 - i)
     .map((i) => {
-      const { sentAt: sent, arrival } = all[i]!;
-      // what was lost before a restart says nothing about the time until then
-      if (lives[i] !== lives[i + 1]) next = Infinity;
-      next = Math.min(next, arrival);
-      return { sentAt: sent, silence: next - sent };
+      const { sentAt: sent, arrival } = heartbeats[i]!;
+      // A heartbeat lost before a restart says nothing about the network while the sender was down.
+      if (incarnations[i] !== incarnations[i + 1]) nextArrival = Infinity;
+      nextArrival = Math.min(nextArrival, arrival);
+      return { sentAt: sent, silence: nextArrival - sent };
     })
     .reverse();
 }
 
-/** Between the observer and all others, as the recording was made. */
+/**
+ * The replay affects the links between the observers and all senders, which is where the trace was recorded.
+ */
 const LINKS = { from: 'senders', to: 'observers', ways: 'both' } as const;
 
-/** The usual delay, and whenever nothing got through for longer, a delay until then. */
-function played(sent: readonly Sent[], start: Ms, end: Ms): FaultSpec[] {
+/**
+ * Converts recorded heartbeats to latency faults: the median delay for the whole trial, plus an extra delay
+ * for each longer silence, which holds heartbeats until that silence ends.
+ */
+function buildReplayFaults(sent: readonly SentHeartbeat[], start: Ms, end: Ms): FaultSpec[] {
   const during = sent.filter(
     ({ sentAt, silence }) => sentAt >= start && sentAt < start + end && silence < Infinity,
   );
-  const usual = Math.round(median(during.map(({ silence }) => silence)) ?? 0);
-  const late = (at: Ms, length: Ms, delay: Ms): FaultSpec[] =>
+  const medianDelay = Math.round(median(during.map(({ silence }) => silence)) ?? 0);
+  const latencyFaults = (at: Ms, length: Ms, delay: Ms): FaultSpec[] =>
     delay < 1 ? [] : [{ ...LINKS, fault: 'latency', delay, jitter: 0, at, for: length }];
-  let passed = 0;
+  let coveredUntil = 0;
   return [
-    ...late(0, end, usual),
+    ...latencyFaults(0, end, medianDelay),
     ...during.flatMap(({ sentAt, silence }, i) => {
       const before = during[i - 1]?.sentAt ?? sentAt;
-      const more = silence - usual;
-      // nobody knows when it began between two heartbeats
-      const from = more > sentAt - before ? (before + sentAt) / 2 : sentAt;
-      const at = Math.max(from - start, passed);
-      passed = Math.max(passed, Math.min(sentAt + more - start, end));
-      // whatever waits arrives when the fault ends
-      return late(at, passed - at, Math.ceil(passed - at));
+      const extraDelay = silence - medianDelay;
+      // The trace does not show when an outage began between two heartbeats, so assume the midpoint.
+      const from = extraDelay > sentAt - before ? (before + sentAt) / 2 : sentAt;
+      const at = Math.max(from - start, coveredUntil);
+      coveredUntil = Math.max(coveredUntil, Math.min(sentAt + extraDelay - start, end));
+      // The delay equals the fault's length, so that all held heartbeats arrive when the fault ends.
+      return latencyFaults(at, coveredUntil - at, Math.ceil(coveredUntil - at));
     }),
   ];
 }

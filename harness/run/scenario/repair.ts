@@ -1,34 +1,41 @@
-/** Makes a scenario with errors readable, so that all other errors are found in the same pass. It never runs. */
+/**
+ * Patches an invalid scenario so that it parses, which lets one pass report its remaining errors too. A
+ * patched scenario is never run.
+ */
 import type * as z from 'zod';
 import type { Path } from '../../base/util/problems.ts';
 import { nearest } from '../../base/util/suggest.ts';
 
-/** Stands where a fault cannot be read, so that the others keep their place. */
-const READABLE_FAULT = { fault: 'loss', rate: '1%' };
+/** A valid stand-in for a fault that cannot be parsed, so that the other faults keep their indexes. */
+const PLACEHOLDER_FAULT = { fault: 'loss', rate: '1%' };
 
-/** @param known the keys that are allowed at a place */
+/**
+ * Returns a copy of the scenario with its schema errors patched: misspelt keys are corrected, bare numbers
+ * get a unit, and other invalid values are removed.
+ * @param allowedKeys returns the keys that are allowed at a path
+ */
 export function repaired(
   scenario: unknown,
   issues: readonly z.core.$ZodIssue[],
-  known: (path: Path) => readonly string[],
+  allowedKeys: (path: Path) => readonly string[],
 ): unknown {
   const copy = structuredClone(scenario);
   for (const issue of issues) {
     const path = issue.path as Path;
-    const owner = at(copy, path.slice(0, -1));
+    const owner = valueAt(copy, path.slice(0, -1));
     const key = path.at(-1);
     if (issue.code === 'unrecognized_keys') {
-      const map = at(copy, path);
+      const map = valueAt(copy, path);
       if (!isMap(map)) continue;
-      for (const wrong of issue.keys) {
-        const { [wrong]: value } = map;
-        delete map[wrong];
-        const meant = nearest(wrong, known(path));
-        if (meant !== undefined && !(meant in map)) map[meant] = value;
+      for (const unknownKey of issue.keys) {
+        const { [unknownKey]: value } = map;
+        delete map[unknownKey];
+        const intendedKey = nearest(unknownKey, allowedKeys(path));
+        if (intendedKey !== undefined && !(intendedKey in map)) map[intendedKey] = value;
       }
     } else if (isMap(owner) && key !== undefined) {
       const given = owner[key];
-      // 60 without a unit
+      // Assume that a bare number, such as 60, is a duration in seconds.
       if (typeof given === 'number') owner[key] = `${given}s`;
       else delete owner[key];
     }
@@ -36,18 +43,20 @@ export function repaired(
   return copy;
 }
 
-/** Replaces the faults that still cannot be read. */
+/**
+ * Returns a copy of the scenario in which each fault that still fails to parse is replaced by a placeholder.
+ */
 export function withoutFaults(scenario: unknown, issues: readonly z.core.$ZodIssue[]): unknown {
   const copy = structuredClone(scenario);
   for (const { path } of issues) {
     const faults = path.indexOf('faults');
-    const list = faults < 0 ? undefined : at(copy, path.slice(0, faults + 1) as Path);
-    if (Array.isArray(list)) list[path[faults + 1] as number] = READABLE_FAULT;
+    const list = faults < 0 ? undefined : valueAt(copy, path.slice(0, faults + 1) as Path);
+    if (Array.isArray(list)) list[path[faults + 1] as number] = PLACEHOLDER_FAULT;
   }
   return copy;
 }
 
-function at(value: unknown, path: Path): unknown {
+function valueAt(value: unknown, path: Path): unknown {
   return path.reduce<unknown>((part, key) => (isMap(part) ? part[key] : undefined), value);
 }
 
