@@ -23,8 +23,10 @@ test('rejects a shard as a baseline; merged shards make the baseline of the whol
   expect(merged.stderr).toMatch(/merged\.json: created with \d+ values/);
   expect(merged.exitCode).toBe(0);
   await flatline([...RUN, '--update-baseline', './whole.json'], { cwd });
-  const [one, other] = ['merged.json', 'whole.json'].map((file) => readFileSync(join(cwd, file), 'utf8'));
-  expect(one).toBe(other);
+  const [fromShards, fromWholeRun] = ['merged.json', 'whole.json'].map((file) =>
+    readFileSync(join(cwd, file), 'utf8'),
+  );
+  expect(fromShards).toBe(fromWholeRun);
 });
 
 test('rejects an unreadable baseline before the run, and replaces it on request', async () => {

@@ -5,8 +5,8 @@ import { SEED } from '../../judge/candidates/bench/measure.ts';
 import { wholeNumber } from './options.ts';
 import type { Terminal } from './terminal.ts';
 
-const MIN_TIME = 1;
-const MAX_TIME = 60_000;
+const MIN_MEASUREMENT_MS = 1;
+const MAX_MEASUREMENT_MS = 60_000;
 const HELP = `
 Each detector runs in its own thread, so detectors cannot affect each other's JIT compilation. Absolute times depend
 on the machine. To compare detectors, divide each one’s time by the time in the "bare loop" row. That row measures a loop that only stores the last arrival time.`;
@@ -22,12 +22,12 @@ export function benchCommand(terminal: Terminal) {
         '--window <counts>',
         'comma-separated window sizes to measure; the window is the number of recent heartbeats that a detector remembers',
       )
-        .argParser(windows)
+        .argParser(parseWindowSizes)
         .default([100, 1000], '100,1000'),
     )
     .addOption(
       new Option('--time <duration>', 'how long each measurement runs, from 1ms to 1m')
-        .argParser(taskTime)
+        .argParser(parseMeasurementTime)
         .default(250, '250ms'),
     )
     .option('--peers <number>', 'number of peers when measuring memory', wholeNumber(1), 10_000)
@@ -42,8 +42,8 @@ export function benchCommand(terminal: Terminal) {
       const { benchReport } = await import('../../../reports/sections/bench.ts');
       const { warnOfUnwritten, writeReports } = await import('./output.ts');
       const log = quiet ? () => undefined : terminal.log;
-      const found = await benchCandidates(detector?.map(parseDetector), window, process.cwd());
-      const result = await runBenchmark(found, { seed, time, peers }, (name) => log(`▸ ${name}`));
+      const candidates = await benchCandidates(detector?.map(parseDetector), window, process.cwd());
+      const result = await runBenchmark(candidates, { seed, time, peers }, (name) => log(`▸ ${name}`));
       const formats = ['json', 'csv', 'html', 'terminal'] as const;
       const saved = await writeReports(benchReport(result), formats, out, terminal, json);
       if (json) terminal.print(JSON.stringify(result));
@@ -52,14 +52,15 @@ export function benchCommand(terminal: Terminal) {
     });
 }
 
-/** Every built-in detector accepts a window of 2. */
-function windows(text: string): number[] {
+/** Parses comma-separated window sizes. The minimum is 2, which every built-in detector accepts. */
+function parseWindowSizes(text: string): number[] {
   return [...new Set(text.split(',').map(wholeNumber(2)))];
 }
 
-function taskTime(text: string): number {
+function parseMeasurementTime(text: string): number {
   const ms = parseDuration(text);
-  if (ms !== undefined && ms >= MIN_TIME && ms <= MAX_TIME) return ms;
-  const [min, max] = [MIN_TIME, MAX_TIME].map(formatDuration);
+  if (ms !== undefined && ms >= MIN_MEASUREMENT_MS && ms <= MAX_MEASUREMENT_MS) return ms;
+  const min = formatDuration(MIN_MEASUREMENT_MS);
+  const max = formatDuration(MAX_MEASUREMENT_MS);
   throw new InvalidArgumentError(`Expected a duration from ${min} to ${max}, such as 500ms.`);
 }

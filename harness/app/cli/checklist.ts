@@ -1,18 +1,19 @@
-/** What `doctor` found, item by item. */
+/** The result of one check of `flatline doctor`. */
 export interface CheckedItem {
   readonly name: string;
   readonly text: string;
-  /** What to do; nothing if all is well. */
+  /** How to fix a failed check. Absent or false if the check passed. */
   readonly problem?: string | false | undefined;
 }
 
+/** Formats the checks as an aligned list, with ✓ or ✗ before each. */
 export function checklist(items: readonly CheckedItem[]): string {
   const width = Math.max(10, ...items.map(({ name }) => name.length));
-  const below = `\n${' '.repeat(width + 4)}`;
+  const continuation = `\n${' '.repeat(width + 4)}`;
   return items
     .map(({ name, text, problem }) => {
       const lines = problem ? `${text}\n${problem}` : text;
-      return `${problem ? '✗' : '✓'} ${name.padEnd(width)}  ${lines.replaceAll('\n', below)}`;
+      return `${problem ? '✗' : '✓'} ${name.padEnd(width)}  ${lines.replaceAll('\n', continuation)}`;
     })
     .join('\n');
 }

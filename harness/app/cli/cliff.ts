@@ -1,4 +1,4 @@
-/** `flatline cliff`: how long a pause or a delay must be until a setting takes a live node for dead. */
+/** `flatline cliff`: finds the shortest pause or delay at which a configuration suspects a live node. */
 import { Argument, Command, Option } from '@commander-js/extra-typings';
 import type { Ms } from '../../base/model.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
@@ -37,25 +37,28 @@ export function cliffCommand(terminal: Terminal) {
       const { log } = terminal;
       await interruptible({ env: terminal.env, log }, 'stopping', async (signal) => {
         const trying = (length: number): void => log(`trying a ${what} of ${formatDuration(length)}`);
-        const given = { what, detectors, system, simulate, step, upTo, trials, seed, signal, trying };
-        const cliffs = await findTippingPoints({ ...given, ...(system && { log }) });
+        const request = { what, detectors, system, simulate, step, upTo, trials, seed, signal, trying };
+        const cliffs = await findTippingPoints({ ...request, ...(system && { log }) });
         if (json) {
           terminal.print(JSON.stringify({ what, step, upTo, trials, cliffs }));
           return;
         }
-        const lines = cliffs.map((cliff) => cliffText(what, cliff));
+        const lines = cliffs.map((cliff) => describeTippingPoint(what, cliff));
         const basis = describeConfidence(what, trials);
         terminal.print([...lines, '', basis, ''].join('\n'));
       });
     });
 }
 
-/** Shows the default with its unit. */
+/** Creates an option that takes a duration. The help shows its default with a unit, as in "100ms". */
 function durationOption<Flags extends string>(flags: Flags, description: string, fallback: Ms) {
   return new Option(flags, description).argParser(duration).default(fallback, formatDuration(fallback));
 }
 
-/** Trials without a false positive only give an upper bound on its probability. */
+/**
+ * Explains how certain the result is: trials without a false positive only give an upper bound on the
+ * probability of a false positive.
+ */
 function describeConfidence(what: string, trials: number): string {
   const bound = formatPercent(1 - 0.05 ** (1 / trials));
   return [
@@ -64,13 +67,14 @@ function describeConfidence(what: string, trials: number): string {
   ].join('\n');
 }
 
-function cliffText(what: string, { label, survived, tipped }: TippingPoint): string {
-  const safe = `${label} tolerates a ${what} of ${formatDuration(survived)}`;
-  if (!tipped) return `${safe}, the longest tested.`;
-  const wrong = `(${pluralize(tipped.falsePositives, 'false positive')})`;
-  if (tipped.length === 0) return `${label} suspects live nodes even without a ${what} ${wrong}.`;
+function describeTippingPoint(what: string, { label, survived, tipped }: TippingPoint): string {
+  const toleratedText = `${label} tolerates a ${what} of ${formatDuration(survived)}`;
+  if (!tipped) return `${toleratedText}, the longest tested.`;
+  const falsePositiveCount = `(${pluralize(tipped.falsePositives, 'false positive')})`;
+  if (tipped.length === 0)
+    return `${label} suspects live nodes even without a ${what} ${falsePositiveCount}.`;
   const length = formatDuration(tipped.length);
   return survived === 0
-    ? `${label} does not tolerate even a ${what} of ${length} ${wrong}.`
-    : `${safe}, but not ${length} ${wrong}.`;
+    ? `${label} does not tolerate even a ${what} of ${length} ${falsePositiveCount}.`
+    : `${toleratedText}, but not ${length} ${falsePositiveCount}.`;
 }

@@ -1,18 +1,24 @@
-/** `flatline completion bash`: a script that completes commands, flags and names in a shell. The script asks this command for each word. */
+/**
+ * `flatline completion`: prints a shell script that completes commands, flags and built-in names. The script
+ * calls `flatline completion words` to get the completions for each word.
+ */
 import { Argument, Command, type CommandUnknownOpts } from '@commander-js/extra-typings';
 import type { Kind } from './catalogue.ts';
 import { readCatalogue } from './list.ts';
 import type { Terminal } from './terminal.ts';
 
-/** What a shell runs for each word: prints the words that may stand there. Unknown words are files, which the shell completes itself. */
-const ASK = 'flatline completion words --';
+/**
+ * The command that the completion script runs to get the completions for the current word. If it prints
+ * nothing, the shell completes file names.
+ */
+const WORDS_COMMAND = 'flatline completion words --';
 
 const SCRIPTS: Readonly<Record<string, { readonly install: string; readonly script: string }>> = {
   bash: {
     install: 'eval "$(flatline completion bash)"    # in ~/.bashrc',
     script: `_flatline() {
   local IFS=$'\\n' word="\${COMP_WORDS[COMP_CWORD]}"
-  COMPREPLY=($(compgen -W "$(${ASK} "\${COMP_WORDS[@]:1:COMP_CWORD}" 2>/dev/null)" -- "$word"))
+  COMPREPLY=($(compgen -W "$(${WORDS_COMMAND} "\${COMP_WORDS[@]:1:COMP_CWORD}" 2>/dev/null)" -- "$word"))
 }
 complete -o default -F _flatline flatline`,
   },
@@ -20,19 +26,19 @@ complete -o default -F _flatline flatline`,
     install: 'eval "$(flatline completion zsh)"    # in ~/.zshrc, after compinit',
     script: `_flatline() {
   local -a found
-  found=(\${(f)"$(${ASK} "\${(@)words[2,CURRENT]}" 2>/dev/null)"})
+  found=(\${(f)"$(${WORDS_COMMAND} "\${(@)words[2,CURRENT]}" 2>/dev/null)"})
   (( \${#found} )) && compadd -a found || _files
 }
 compdef _flatline flatline`,
   },
   fish: {
     install: 'flatline completion fish > ~/.config/fish/completions/flatline.fish',
-    script: `complete -c flatline -a '(${ASK} (commandline -opc)[2..] (commandline -ct) 2>/dev/null)'`,
+    script: `complete -c flatline -a '(${WORDS_COMMAND} (commandline -opc)[2..] (commandline -ct) 2>/dev/null)'`,
   },
 };
 
-/** Which names a flag or an argument takes. */
-const NAMES: Readonly<Record<string, readonly string[]>> = {
+/** Maps a flag or argument to the catalogue sections whose names it accepts. */
+const CATALOGUE_SECTIONS_BY_INPUT: Readonly<Record<string, readonly string[]>> = {
   scenario: ['scenarios'],
   '--detector': ['detectors'],
   '--from': ['detectors'],
@@ -44,12 +50,15 @@ const NAMES: Readonly<Record<string, readonly string[]>> = {
   name: ['detectors', 'metrics', 'systems', 'patterns', 'faults'],
 };
 
-interface Loadable {
+interface LazyCommand {
   readonly load: () => Promise<(terminal: Terminal) => unknown>;
 }
 
-/** @param commands all commands of flatline by name */
-export function completionCommand(terminal: Terminal, commands: Readonly<Record<string, Loadable>>) {
+/**
+ * Creates the `completion` command.
+ * @param commands All flatline commands, by name.
+ */
+export function completionCommand(terminal: Terminal, commands: Readonly<Record<string, LazyCommand>>) {
   const shells = Object.keys(SCRIPTS);
   return new Command('completion')
     .addArgument(
@@ -69,11 +78,11 @@ export function completionCommand(terminal: Terminal, commands: Readonly<Record<
         return;
       }
       const [first = '', ...rest] = typed;
-      const found =
+      const completions =
         rest.length === 0
           ? Object.keys(commands)
           : Object.hasOwn(commands, first)
-            ? wordsFor(
+            ? findCompletions(
                 (await (
                   await commands[first]!.load()
                 )(terminal)) as CommandUnknownOpts,
@@ -82,16 +91,20 @@ export function completionCommand(terminal: Terminal, commands: Readonly<Record<
               )
             : [];
       const last = typed.at(-1) ?? '';
-      const fitting = found.filter((word) => word.startsWith(last));
-      if (fitting.length > 0) terminal.print(fitting.join('\n'));
+      const matches = completions.filter((word) => word.startsWith(last));
+      if (matches.length > 0) terminal.print(matches.join('\n'));
     });
 }
 
-/** What may stand at the end of `typed`. */
-function wordsFor(command: CommandUnknownOpts, typed: readonly string[], all: readonly Kind[]): string[] {
+/** Returns the possible completions for the last word of `typed`, not yet filtered by prefix. */
+function findCompletions(
+  command: CommandUnknownOpts,
+  typed: readonly string[],
+  sections: readonly Kind[],
+): string[] {
   const [first, ...rest] = typed;
-  const below = command.commands.find((one) => one.name() === first);
-  if (below && rest.length > 0) return wordsFor(below, rest, all);
+  const subcommand = command.commands.find((child) => child.name() === first);
+  if (subcommand && rest.length > 0) return findCompletions(subcommand, rest, sections);
   const last = typed.at(-1) ?? '';
   if (last.startsWith('-')) return command.options.flatMap(({ long }) => long ?? []);
   const before = typed.slice(0, -1);
@@ -99,18 +112,18 @@ function wordsFor(command: CommandUnknownOpts, typed: readonly string[], all: re
   const option = command.options.find(
     ({ long, short }) => flag !== undefined && [long, short].includes(flag),
   );
-  // a flag with several values takes all words up to the next flag
+  // A variadic flag takes all words up to the next flag.
   if (option && (option.variadic || before.at(-1) === flag) && (option.required || option.optional))
-    return option.argChoices ? [...option.argChoices] : namesOf(option.long ?? '', all);
-  if (command.commands.length > 0) return command.commands.map((one) => one.name());
-  const places = command.registeredArguments;
-  const place = places[0]?.variadic ? places[0] : places[before.length];
-  if (!place) return [];
-  return place.argChoices ? [...place.argChoices] : namesOf(place.name(), all);
+    return option.argChoices ? [...option.argChoices] : listAcceptedNames(option.long ?? '', sections);
+  if (command.commands.length > 0) return command.commands.map((child) => child.name());
+  const positionals = command.registeredArguments;
+  const positional = positionals[0]?.variadic ? positionals[0] : positionals[before.length];
+  if (!positional) return [];
+  return positional.argChoices ? [...positional.argChoices] : listAcceptedNames(positional.name(), sections);
 }
 
-function namesOf(place: string, all: readonly Kind[]): string[] {
-  const kinds = NAMES[place] ?? [];
-  const names = all.filter(({ name }) => kinds.includes(name)).flatMap(({ items }) => items);
+function listAcceptedNames(input: string, sections: readonly Kind[]): string[] {
+  const kinds = CATALOGUE_SECTIONS_BY_INPUT[input] ?? [];
+  const names = sections.filter(({ name }) => kinds.includes(name)).flatMap(({ items }) => items);
   return names.map(({ name }) => name);
 }

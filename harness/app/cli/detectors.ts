@@ -16,11 +16,14 @@ import { namedCandidates } from '../../judge/candidates/resolve.ts';
 import { detectorFiles, pathIn } from './init.ts';
 import type { Terminal } from './terminal.ts';
 
-/** Test heartbeats. */
-const INTERVAL: Ms = 1000;
-const MANY_HEARTBEATS = 1_000_000;
-/** For programs, which answer through pipes. */
-const FEWER_HEARTBEATS = 10_000;
+/** The heartbeat interval at which detectors are checked against the contract. */
+const CHECK_INTERVAL_MS: Ms = 1000;
+const CHECK_HEARTBEATS = 1_000_000;
+/**
+ * The heartbeat count for a detector that is an external program, which is slower because it answers through
+ * a pipe.
+ */
+const PROGRAM_CHECK_HEARTBEATS = 10_000;
 
 export function detectorsCommand(terminal: Terminal) {
   return new Command('detectors').addCommand(checkCommand(terminal)).addCommand(newCommand(terminal));
@@ -36,40 +39,48 @@ function checkCommand(terminal: Terminal) {
     .option('--json', 'print the result as JSON')
     .addHelpText('after', '\nThe output lists each rule. Exits 1 if a detector breaks one.')
     .action(async (named, options) => {
-      const wanted = named.length > 0 ? named : Object.keys(detectors);
-      const candidates = await namedCandidates(wanted, INTERVAL, 'argument [detectors...]');
-      const all: { detector: string; clauses: ClauseVerdict[] }[] = [];
+      const specs = named.length > 0 ? named : Object.keys(detectors);
+      const candidates = await namedCandidates(specs, CHECK_INTERVAL_MS, 'argument [detectors...]');
+      const results: { detector: string; clauses: ClauseVerdict[] }[] = [];
       for (const candidate of candidates) {
-        const clauses = await verdictsOf(candidate, terminal.log);
-        all.push({ detector: candidate.label, clauses });
-        if (!options.json) terminal.print(format(candidate, clauses, candidates.length > 1));
+        const clauses = await checkContract(candidate, terminal.log);
+        results.push({ detector: candidate.label, clauses });
+        if (!options.json) terminal.print(formatVerdicts(candidate, clauses, candidates.length > 1));
       }
-      const broken = all.filter(({ clauses }) => clauses.some((clause) => clause.broken));
-      if (options.json) terminal.print(JSON.stringify(all));
-      else if (all.length > 1)
-        terminal.print(`${all.length - broken.length} of ${all.length} detectors follow the contract`);
+      const broken = results.filter(({ clauses }) => clauses.some((clause) => clause.broken));
+      if (options.json) terminal.print(JSON.stringify(results));
+      else if (results.length > 1)
+        terminal.print(
+          `${results.length - broken.length} of ${results.length} detectors follow the contract`,
+        );
       if (broken.length > 0) terminal.exitCode = EXIT.failed;
     });
 }
 
-/** After so long without a word, people think that nothing happens. */
-const PATIENCE: Ms = 2000;
+/** How long a check may run without printing progress. After a longer silence, the command seems to hang. */
+const PROGRESS_INTERVAL_MS: Ms = 2000;
 
-async function verdictsOf(candidate: Candidate, log: (line: string) => void): Promise<ClauseVerdict[]> {
+async function checkContract(candidate: Candidate, log: (line: string) => void): Promise<ClauseVerdict[]> {
   const definition = asWrapped(await loadDetector(candidate), candidate.params, wrappers);
-  const many = isProgram(candidate.file) ? FEWER_HEARTBEATS : MANY_HEARTBEATS;
-  let last = performance.now();
-  return clausesOf(definition, candidate.params, INTERVAL, many).map((clause, done, { length }) => {
-    if (performance.now() - last > PATIENCE) {
-      log(`checking ${candidate.label}: ${done} of ${length} rules`);
-      last = performance.now();
-    }
-    return verdictOn(clause);
-  });
+  const heartbeatCount = isProgram(candidate.file) ? PROGRAM_CHECK_HEARTBEATS : CHECK_HEARTBEATS;
+  let lastLoggedAt = performance.now();
+  return clausesOf(definition, candidate.params, CHECK_INTERVAL_MS, heartbeatCount).map(
+    (clause, done, { length }) => {
+      if (performance.now() - lastLoggedAt > PROGRESS_INTERVAL_MS) {
+        log(`checking ${candidate.label}: ${done} of ${length} rules`);
+        lastLoggedAt = performance.now();
+      }
+      return verdictOn(clause);
+    },
+  );
 }
 
-function format({ label }: Candidate, clauses: readonly ClauseVerdict[], brief: boolean): string {
-  const shown = brief ? clauses.filter(({ broken }) => broken) : clauses;
+function formatVerdicts(
+  { label }: Candidate,
+  clauses: readonly ClauseVerdict[],
+  onlyViolations: boolean,
+): string {
+  const shown = onlyViolations ? clauses.filter(({ broken }) => broken) : clauses;
   const lines = shown.flatMap(({ sentence, broken }) => [
     `  ${broken ? '✗' : '✓'} ${sentence}`,
     ...(broken ? [`      ${broken.what}`] : []),
@@ -96,8 +107,9 @@ function newCommand(terminal: Terminal) {
           fix,
         });
       }
-      const made = detectorFiles(name);
-      const files = resolve(out) === join(packageRoot(), 'detectors') ? asBuiltIn(made) : made;
+      const templateFiles = detectorFiles(name);
+      const files =
+        resolve(out) === join(packageRoot(), 'detectors') ? useBuiltInImports(templateFiles) : templateFiles;
       createFiles(resolve(out), files);
       const path = pathIn(out, `${name}.ts`);
       const lines = [
@@ -111,7 +123,10 @@ function newCommand(terminal: Terminal) {
     });
 }
 
-/** Imports of a built-in detector, instead of those from the package. */
+/**
+ * Maps the template's imports from the `flatline` package to the relative imports that a built-in detector
+ * uses.
+ */
 const BUILT_IN_IMPORTS: Readonly<Record<string, string>> = {
   "import { defineDetector, type FamilyState, RunningWindow, z } from 'flatline';":
     "import * as z from 'zod';\nimport { defineDetector, type FamilyState } from '../harness/base/detector.ts';\nimport { RunningWindow } from '../harness/base/stats/moving-window.ts';",
@@ -119,8 +134,11 @@ const BUILT_IN_IMPORTS: Readonly<Record<string, string>> = {
     "import { expect, test } from 'vitest';\nimport { contractOf } from '../harness/judge/candidates/contract/index.ts';",
 };
 
-function asBuiltIn(files: Readonly<Record<string, string>>): Record<string, string> {
+function useBuiltInImports(files: Readonly<Record<string, string>>): Record<string, string> {
   const rewrite = (text: string): string =>
-    Object.entries(BUILT_IN_IMPORTS).reduce((all, [outside, inside]) => all.replace(outside, inside), text);
+    Object.entries(BUILT_IN_IMPORTS).reduce(
+      (rewritten, [packageImports, relativeImports]) => rewritten.replace(packageImports, relativeImports),
+      text,
+    );
   return Object.fromEntries(Object.entries(files).map(([name, text]) => [name, rewrite(text)]));
 }

@@ -1,14 +1,20 @@
-/** Whether real systems can run on this machine, as both forms of `doctor` say it. */
+/**
+ * Formats the sandbox check, which says whether this machine can run real systems. `flatline doctor` prints
+ * it with and without `--system`.
+ */
 import type { FlatlineError } from '../../base/util/errors.ts';
 import type { CheckedItem } from './checklist.ts';
 
-/** @param problem why there can be no sandbox */
+/**
+ * Returns the sandbox check as an item of the checklist.
+ * @param problem Why the sandbox is unavailable, or undefined if it works.
+ */
 export function sandboxItem(problem: FlatlineError | undefined): CheckedItem {
   const works = 'this machine can run real systems in network namespaces';
   return { name: 'sandbox', text: problem?.message ?? works, problem: problem?.fix };
 }
 
-/** The same for `--json`. */
+/** Returns the sandbox check as the `sandbox` field of `flatline doctor --json`. */
 export function sandboxField(
   problem: FlatlineError | undefined,
 ): 'works' | { readonly problem: string; readonly fix: string | undefined } {

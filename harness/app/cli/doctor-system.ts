@@ -1,4 +1,7 @@
-/** Says whether this machine can start a real system, and from where its programs come. */
+/**
+ * `flatline doctor --system`: checks whether this machine can start a real system, and shows where its
+ * programs come from.
+ */
 import { EXIT, FlatlineError } from '../../base/util/errors.ts';
 import { guidePath } from '../../base/util/host.ts';
 import { loadSystem } from '../../catalogue/systems/model/load.ts';
@@ -15,8 +18,11 @@ interface SystemRequest {
   readonly json?: true | undefined;
 }
 
-/** A program that a system needs, and what is known of it. */
-interface Examined {
+/**
+ * A program that a system needs, with the result of the search: the installed program, an installer for it,
+ * or an error.
+ */
+interface ProgramStatus {
   readonly needed: WantedProgram['needed'];
   readonly found: FoundProgram | Installer | FlatlineError;
 }
@@ -26,38 +32,47 @@ export async function examineSystem(terminal: Terminal, request: SystemRequest):
     '../../run/cluster/real/install.ts'
   );
   const { sandboxProblem } = await import('../../run/cluster/real/sandbox-problem.ts');
-  const written = startable(request.name);
-  const { name, system } = await loadSystem(written.system, process.cwd());
+  const spec = startable(request.name);
+  const { name, system } = await loadSystem(spec.system, process.cwd());
   if (!system.run)
     throw new FlatlineError('unsupported', `flatline cannot start ${system.title}`, {
       where: 'flag --system',
       fix: `use its model instead: flatline run crash -d system:${name}\nTo start the real system, write a system definition: see ${guidePath('custom-systems.md')}`,
     });
-  const all: Examined[] = [];
-  for (const wanted of wantedBy(system, written.version)) {
+  const statuses: ProgramStatus[] = [];
+  for (const wanted of wantedBy(system, spec.version)) {
     const find = async (stop: AbortSignal): Promise<FoundProgram | Installer> =>
       request.install
         ? (await provisionPrograms([wanted], terminal.working, stop))[0]!
         : ((await findProgram(wanted)) ?? (await requireInstaller(wanted)));
-    const found = await interruptible(terminal, 'stopping', find).catch(asMissing);
-    all.push({ needed: wanted.needed, found });
+    const found = await interruptible(terminal, 'stopping', find).catch(catchEnvironmentError);
+    statuses.push({ needed: wanted.needed, found });
   }
   const sandbox = await sandboxProblem();
   if (request.json) {
-    const [program, ...others] = all.map(fieldOf);
+    const [program, ...others] = statuses.map(programStatusJson);
     const programs = others.length > 0 ? { programs: [program, ...others] } : {};
     terminal.print(JSON.stringify({ system: name, program, ...programs, sandbox: sandboxField(sandbox) }));
-  } else terminal.print(checklist([...all.map((one) => itemOf(one, request.name)), sandboxItem(sandbox)]));
-  if (sandbox || all.some(({ found }) => found instanceof FlatlineError))
+  } else
+    terminal.print(
+      checklist([
+        ...statuses.map((status) => programChecklistItem(status, request.name)),
+        sandboxItem(sandbox),
+      ]),
+    );
+  if (sandbox || statuses.some(({ found }) => found instanceof FlatlineError))
     terminal.exitCode = EXIT.environment;
 }
 
-function fieldOf({ needed: { program, version }, found }: Examined): object {
+function programStatusJson({ needed: { program, version }, found }: ProgramStatus): object {
   if (found instanceof FlatlineError) return { problem: found.message, fix: found.fix };
   return 'make' in found ? { program, version, wouldInstall: found.how, size: found.effort } : found;
 }
 
-function itemOf({ needed: { program, version: pinned }, found }: Examined, system: string): CheckedItem {
+function programChecklistItem(
+  { needed: { program, version: pinned }, found }: ProgramStatus,
+  system: string,
+): CheckedItem {
   if (found instanceof FlatlineError) return { name: program, text: found.message, problem: found.fix };
   if (!('make' in found))
     return { name: program, text: [found.version, found.origin].filter(Boolean).join(', ') };
@@ -66,7 +81,10 @@ function itemOf({ needed: { program, version: pinned }, found }: Examined, syste
   return { name: program, text };
 }
 
-function asMissing(error: unknown): FlatlineError {
+/**
+ * Returns an error that is about the environment, such as a missing program, and rethrows any other error.
+ */
+function catchEnvironmentError(error: unknown): FlatlineError {
   if (error instanceof FlatlineError && error.exit === EXIT.environment) return error;
   throw error;
 }

@@ -38,15 +38,15 @@ async function examineMachine(terminal: Terminal, json: true | undefined): Promi
     const usable = toxiproxy instanceof FlatlineError ? undefined : toxiproxy;
     return { found: toxiproxy, examination: await examine(usable, stop) };
   });
-  // afterwards, so that it disturbs no measurement
+  // The sandbox is checked last, so that it does not disturb the timing measurements.
   const { sandboxProblem } = await import('../../run/cluster/real/sandbox-problem.ts');
   const sandbox = await sandboxProblem();
-  const trust = trustOf(examination);
+  const accuracy = estimateTimingAccuracy(examination);
   if (json) {
     const toxiproxy = found instanceof FlatlineError ? null : { version: TOXIPROXY_VERSION, ...found };
-    const about = { flatline: version(), machine: machine(), toxiproxy, ...examination, ...trust };
+    const about = { flatline: version(), machine: machine(), toxiproxy, ...examination, ...accuracy };
     terminal.print(JSON.stringify({ ...about, sandbox: sandboxField(sandbox) }));
-  } else terminal.print(report(TOXIPROXY_VERSION, found, examination, sandboxItem(sandbox)));
+  } else terminal.print(formatDoctorReport(TOXIPROXY_VERSION, found, examination, sandboxItem(sandbox)));
   if (!(found instanceof FlatlineError)) return;
   if (!json) terminal.fail(found);
   terminal.exitCode = EXIT.environment;
@@ -65,43 +65,53 @@ async function findToxiproxy(
   }
 }
 
-function report(
-  wanted: string,
+function formatDoctorReport(
+  toxiproxyVersion: string,
   found: Toxiproxies | FlatlineError,
   examination: Examination,
   sandbox: CheckedItem,
 ): string {
   const { cores, cpu, platform, node } = machine();
   const { timerLateness, loopLag, loopback, proxied, change, ports } = examination;
-  const missing = found instanceof FlatlineError;
-  const slow = 'the machine is busy: stop other programs, or use --jobs 1 or --simulate';
+  const isToxiproxyMissing = found instanceof FlatlineError;
+  const busyHint = 'the machine is busy: stop other programs, or use --jobs 1 or --simulate';
   const items: readonly CheckedItem[] = [
     { name: 'flatline', text: `${version()} on Node ${node}, ${platform}, ${cores} × ${printable(cpu)}` },
     {
       name: 'network',
-      text: missing
-        ? `Toxiproxy ${wanted} not found`
-        : `Toxiproxy ${wanted}, found via ${printable(found.origin)}`,
-      problem: missing && 'see the error below',
+      text: isToxiproxyMissing
+        ? `Toxiproxy ${toxiproxyVersion} not found`
+        : `Toxiproxy ${toxiproxyVersion}, found via ${printable(found.origin)}`,
+      problem: isToxiproxyMissing && 'see the error below',
     },
     {
       name: 'timers',
-      text: `fire late by: ${show(timerLateness)}`,
-      problem: timerLateness.p99 >= 10 && slow,
+      text: `fire late by: ${formatSpread(timerLateness)}`,
+      problem: timerLateness.p99 >= 10 && busyHint,
     },
-    { name: 'event loop', text: `lag: ${show(loopLag)}`, problem: loopLag.p99 >= 10 && slow },
-    { name: 'loopback', text: `round trip: ${show(loopback)}`, problem: loopback.p99 >= 10 && slow },
+    { name: 'event loop', text: `lag: ${formatSpread(loopLag)}`, problem: loopLag.p99 >= 10 && busyHint },
+    {
+      name: 'loopback',
+      text: `round trip: ${formatSpread(loopback)}`,
+      problem: loopback.p99 >= 10 && busyHint,
+    },
     ...(proxied
       ? [
           {
             name: 'proxied',
-            text: `round trip through Toxiproxy: ${show(proxied)}`,
-            problem: proxied.p99 >= 10 && slow,
+            text: `round trip through Toxiproxy: ${formatSpread(proxied)}`,
+            problem: proxied.p99 >= 10 && busyHint,
           },
         ]
       : []),
     ...(change
-      ? [{ name: 'faults', text: `time to take effect: ${show(change)}`, problem: change.p99 >= 20 && slow }]
+      ? [
+          {
+            name: 'faults',
+            text: `time to take effect: ${formatSpread(change)}`,
+            problem: change.p99 >= 20 && busyHint,
+          },
+        ]
       : []),
     {
       name: 'ports',
@@ -119,7 +129,7 @@ function report(
       : { name: 'pause', text: 'processes can be paused with SIGSTOP and SIGCONT' },
     sandbox,
   ];
-  const { errorMs, shortestInterval } = trustOf(examination);
+  const { errorMs, shortestInterval } = estimateTimingAccuracy(examination);
   return [
     checklist(items),
     '',
@@ -128,12 +138,15 @@ function report(
   ].join('\n');
 }
 
-function show({ p50, p99, max }: Spread): string {
+function formatSpread({ p50, p99, max }: Spread): string {
   return `p50 ${formatRoundedMilliseconds(p50)}, p99 ${formatRoundedMilliseconds(p99)}, max ${formatRoundedMilliseconds(max)}`;
 }
 
-/** Timer lateness and transit both enter a measured detection time. */
-function trustOf({ timerLateness, proxied, loopback }: Examination) {
+/**
+ * Estimates the error of a detection time on this machine, and the shortest heartbeat interval that keeps the
+ * error within 10% of the interval. The error is the p99 timer lateness plus half the p99 round trip.
+ */
+function estimateTimingAccuracy({ timerLateness, proxied, loopback }: Examination) {
   const errorMs = timerLateness.p99 + (proxied ?? loopback).p99 / 2;
   const steps = [10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000];
   return { errorMs, shortestInterval: steps.find((step) => step >= 10 * errorMs) ?? 10_000 };

@@ -1,4 +1,4 @@
-/** What `flatline explain` says about a real system. */
+/** `flatline explain <system>`: describes a system's failure detection and its settings. */
 import { detectors } from '../../../detectors/index.ts';
 import { shellQuoted } from '../../base/util/escape.ts';
 import { formatDuration, formatDurationExact } from '../../base/util/format-time.ts';
@@ -14,15 +14,18 @@ import { sourcesOf } from '../../catalogue/systems/run/shared/processes.ts';
 import { writeValue } from '../../catalogue/systems/settings/value.ts';
 import { SYSTEM } from '../../judge/candidates/lineups.ts';
 
-interface WrittenSystem {
-  /** As written, without the prefix and without values. */
+interface ResolvedSystem {
+  /** The system's name as the user typed it, without the `system:` prefix and without setting values. */
   readonly written: string;
   readonly system: System;
   readonly values: Values;
 }
 
-/** Systems need no prefix here, unless a detector has the same name. */
-export async function systemNamed(named: string): Promise<WrittenSystem | undefined> {
+/**
+ * Resolves an argument such as `system:akka` to a system and its effective settings, or returns undefined if
+ * it names no system. The `system:` prefix is optional unless a detector has the same name.
+ */
+export async function systemNamed(named: string): Promise<ResolvedSystem | undefined> {
   const bare = named.startsWith(SYSTEM) ? named.slice(SYSTEM.length) : named;
   const written = bare.replace(/:[^:=]+=.*$/, '');
   if (bare === named && !(await isSystem(written))) return undefined;
@@ -34,7 +37,8 @@ async function isSystem(name: string): Promise<boolean> {
   return !Object.hasOwn(detectors, name) && 'system' in (await findSystem(name, process.cwd()));
 }
 
-export function aboutSystem({ written: name, system, values }: WrittenSystem) {
+/** Collects what `flatline explain` shows about a system. `--json` prints these fields. */
+export function aboutSystem({ written: name, system, values }: ResolvedSystem) {
   const { title, version, source, verified, protocol, note, file, falsePositive } = system;
   const model = system.model(values);
   const settings = Object.entries(system.settings).map(([setting, definition]) => ({
@@ -43,7 +47,7 @@ export function aboutSystem({ written: name, system, values }: WrittenSystem) {
     description: definition.description,
     tune: definition.values.map((value) => writeValue(definition, value)),
   }));
-  const written = Object.entries(writtenParams(model)).map((entry) => entry.join('='));
+  const paramAssignments = Object.entries(writtenParams(model)).map((entry) => entry.join('='));
   const [family = ''] = name.split(':');
   return {
     name,
@@ -58,16 +62,16 @@ export function aboutSystem({ written: name, system, values }: WrittenSystem) {
     interval: model.interval,
     recording: recordingInterval(system, values),
     silence: toleratedSilence(system, values),
-    detector: `${model.use}:${written.join(',')}`,
+    detector: `${model.use}:${paramAssignments.join(',')}`,
     file: file?.name,
     program: system.run && sourcesOf(system)[0],
     programs: system.run && sourcesOf(system),
-    example: exampleOf(system, values),
+    example: findExampleSetting(system, values),
     others: Object.keys(systems).filter((other) => other !== name && other.split(':')[0] === family),
   };
 }
 
-const VERIFICATION: Readonly<Record<System['verified'], string>> = {
+const VERIFICATION_NOTES: Readonly<Record<System['verified'], string>> = {
   source: '',
   partly: ' (only partly checked against the source code)',
   'second-hand': ' (not checked against the source code)',
@@ -76,9 +80,10 @@ const VERIFICATION: Readonly<Record<System['verified'], string>> = {
 export function systemLines(about: ReturnType<typeof aboutSystem>): string[] {
   const { name, title, settings, note, falsePositive, others } = about;
   const { interval, silence, file, detector, program, protocol } = about;
-  const widthOf = (key: 'name' | 'value'): number => Math.max(0, ...settings.map((one) => one[key].length));
-  const nameWidth = widthOf('name');
-  const valueWidth = widthOf('value');
+  const columnWidth = (key: 'name' | 'value'): number =>
+    Math.max(0, ...settings.map((setting) => setting[key].length));
+  const nameWidth = columnWidth('name');
+  const valueWidth = columnWidth('value');
   const source = [about.version, about.source].filter(Boolean).join('; ');
   return [
     name === title ? name : `${name}: ${title}`,
@@ -88,7 +93,8 @@ export function systemLines(about: ReturnType<typeof aboutSystem>): string[] {
     '',
     'Settings',
     ...settings.map(
-      (one) => `  ${one.name.padEnd(nameWidth)}  ${one.value.padEnd(valueWidth)}  ${one.description}`,
+      (setting) =>
+        `  ${setting.name.padEnd(nameWidth)}  ${setting.value.padEnd(valueWidth)}  ${setting.description}`,
     ),
     ...(settings.length === 0 ? ['  none are configurable'] : []),
     '',
@@ -98,16 +104,16 @@ export function systemLines(about: ReturnType<typeof aboutSystem>): string[] {
     ...(protocol === 'heartbeat'
       ? []
       : [`  protocol  ${protocol}, modelled as heartbeats at the interval above`]),
-    ...(source ? [`  source    ${source}${VERIFICATION[about.verified]}`] : []),
+    ...(source ? [`  source    ${source}${VERIFICATION_NOTES[about.verified]}`] : []),
     ...(others.length > 0 ? [`  see also  ${others.join(', ')}`] : []),
     '',
     'Examples',
-    ...examplesOf(about),
+    ...formatExampleCommands(about),
   ];
 }
 
-/** Another value that the system accepts without further changes, as in `timeout=3s`. */
-function exampleOf(system: System, values: Values): string | undefined {
+/** Returns an example of a valid change to a single setting, as in `timeout=3s`. Prefers a larger value. */
+function findExampleSetting(system: System, values: Values): string | undefined {
   const changes = otherValues(system, values).flatMap((other) => {
     const [first, ...more] = Object.keys(other).filter((name) => other[name] !== values[name]);
     return first === undefined || more.length > 0 ? [] : [{ name: first, value: other[first]! }];
@@ -116,7 +122,13 @@ function exampleOf(system: System, values: Values): string | undefined {
   return change && `${change.name}=${writeValue(system.settings[change.name]!, change.value)}`;
 }
 
-function examplesOf({ name, example, file, recording, program }: ReturnType<typeof aboutSystem>): string[] {
+function formatExampleCommands({
+  name,
+  example,
+  file,
+  recording,
+  program,
+}: ReturnType<typeof aboutSystem>): string[] {
   const system = shellQuoted(name);
   const model = shellQuoted(`${SYSTEM}${name}`);
   const start = program ? [`  flatline run crash --system ${system}`] : [];

@@ -1,4 +1,7 @@
-/** What the catalogue and `flatline explain` say of a fault. */
+/**
+ * Derives the facts about a fault that the catalogue and `flatline explain` show, by planning an example
+ * scenario that uses the fault.
+ */
 import { stringify } from 'yaml';
 import * as z from 'zod';
 import { linksCutBy, nodeCrashedBy, nodeStalledBy } from '../../base/effects.ts';
@@ -12,44 +15,54 @@ import { scenarioSchemaWith } from '../../run/scenario/schema.ts';
 import type { Truth } from '../../trace/trace.ts';
 
 export interface FaultFacts {
-  /** An entry of `faults` in a scenario. */
+  /** An example entry for the `faults` list of a scenario, as one line of YAML. */
   readonly example: string;
+  /** The scenario keys that select the fault's target, such as `node`, or "the host". */
   readonly affects: string;
-  /** The right opinion of an affected peer. */
+  /** A sentence that says whether suspecting an affected peer is correct or a false positive. */
   readonly truth: string;
   readonly simulatedOnly: boolean;
-  /** Only a real system supports the fault. */
+  /** Whether the fault can be injected only into a real system, with `--system`. */
   readonly systemOnly: boolean;
-  /** Entries that have the same effect as the example, if the fault is composed of others. */
+  /**
+   * For a composite fault, the scenario entries that together have the same effect as `example`. Empty for
+   * other faults.
+   */
   readonly parts: readonly string[];
 }
 
-const TRUTHS = {
+const SCORING_BY_CAUSE = {
   crash: 'the peer is down, so a suspicion is correct',
   stall: 'a suspicion is a false positive, unless the scenario sets `truth.paused: suspect`',
   partition: 'a suspicion is a false positive, unless the scenario sets `truth.partitioned: suspect`',
   none: 'the peer is up, so a suspicion is a false positive',
 };
 
-/** @param name as a scenario refers to it */
+/**
+ * Returns an example of the fault, what it affects, how it is scored and where it can run.
+ * @param name The name by which a scenario refers to the fault.
+ */
 export function factsOf(name: string, definition: FaultDefinition): FaultFacts {
-  const { entry, params, effects } = exampleOf(name, definition);
+  const { entry, params, effects } = buildExampleEntry(name, definition);
   const { target } = definition;
   const isLive = canInject(LIVE, effects);
   const isSimulated = canInject(SIMULATED, effects);
   return {
-    example: lineOf(entry),
+    example: formatYamlEntry(entry),
     affects: { node: '`node`', link: '`from`, `to`, `ways`', host: 'the host' }[target],
-    truth: TRUTHS[causeOf(effects)],
+    truth: SCORING_BY_CAUSE[findCause(effects)],
     simulatedOnly: isSimulated && !isLive,
     systemOnly: !isSimulated && !isLive,
     parts: (definition.faults?.(definition.params.parse(params), { interval: 100 }) ?? []).map(
-      ({ fault, ...settings }) => lineOf({ fault: fault.name || 'custom', ...settings }),
+      ({ fault, ...settings }) => formatYamlEntry({ fault: fault.name || 'custom', ...settings }),
     ),
   };
 }
 
-/** One transport is enough, because a fault can be impossible on one transport and possible on the other. */
+/**
+ * Returns whether the cluster can inject all the effects on at least one transport. Some faults work on only
+ * one of the two transports.
+ */
 function canInject(cluster: Capabilities, effects: readonly Effect[]): boolean {
   const needed = effects.flatMap(capabilitiesFor);
   return (['oneshot', 'stream'] as const).some((transport) =>
@@ -57,18 +70,21 @@ function canInject(cluster: Capabilities, effects: readonly Effect[]): boolean {
   );
 }
 
-function causeOf(effects: readonly Effect[]): Truth['cause'] | 'none' {
+function findCause(effects: readonly Effect[]): Truth['cause'] | 'none' {
   if (effects.some((effect) => nodeCrashedBy(effect) !== undefined)) return 'crash';
   if (effects.some((effect) => nodeStalledBy(effect) !== undefined)) return 'stall';
   return effects.some((effect) => linksCutBy(effect).length > 0) ? 'partition' : 'none';
 }
 
-function lineOf(entry: object): string {
+function formatYamlEntry(entry: object): string {
   return `- ${stringify(entry, { collectionStyle: 'flow', lineWidth: 0 }).trim()}`;
 }
 
-/** A valid entry with as few parameters as possible, and what it does. */
-function exampleOf(
+/**
+ * Builds a valid scenario entry for the fault with as few parameters as possible, and returns it with the
+ * effects that it causes.
+ */
+function buildExampleEntry(
   name: string,
   definition: FaultDefinition,
 ): { entry: object; params: object; effects: Effect[] } {
@@ -78,12 +94,14 @@ function exampleOf(
   }) as { properties?: Record<string, ParamJson>; required?: string[] };
   const needed = new Set(required);
   for (;;) {
-    const params = Object.fromEntries([...needed].map((param) => [param, valueFor(properties[param]!)]));
+    const params = Object.fromEntries(
+      [...needed].map((param) => [param, chooseExampleValue(properties[param]!)]),
+    );
     const target = definition.target === 'node' ? { node: 'senders' } : {};
     const entry = { fault: name, ...params, ...target, at: '5s', for: '10s' };
-    const { effects, problems } = planned(entry, name, definition);
+    const { effects, problems } = planExampleEntry(entry, name, definition);
     if (problems.length === 0) return { entry, params, effects };
-    // a rule such as “delay or law” asks for another parameter
+    // A rule such as "set either `delay` or `law`" can require a parameter that the schema marks as optional.
     const missing = String(problems[0]!.path.at(-1));
     if (needed.has(missing) || !(missing in properties)) {
       const source = { file: name, value: entry, locate: () => undefined, lines: [] };
@@ -100,13 +118,13 @@ interface ParamJson {
   readonly minimum?: number;
 }
 
-const BY_UNIT: Readonly<Record<string, string>> = { ms: '500ms', '%': '5%', law: '20ms' };
+const EXAMPLE_VALUE_BY_UNIT: Readonly<Record<string, string>> = { ms: '500ms', '%': '5%', law: '20ms' };
 
-function valueFor({ unit, examples, enum: choices, minimum }: ParamJson): unknown {
-  return BY_UNIT[unit ?? ''] ?? examples?.[0] ?? choices?.[0] ?? minimum ?? 1;
+function chooseExampleValue({ unit, examples, enum: choices, minimum }: ParamJson): unknown {
+  return EXAMPLE_VALUE_BY_UNIT[unit ?? ''] ?? examples?.[0] ?? choices?.[0] ?? minimum ?? 1;
 }
 
-function planned(
+function planExampleEntry(
   entry: object,
   name: string,
   definition: FaultDefinition,

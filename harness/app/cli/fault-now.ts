@@ -1,20 +1,21 @@
-/** Says in a few words what the faults of a trial do: all in all, and at one moment. */
+/** Describes the faults of a trial in a few words, for progress output: all faults, or the active ones. */
 import { stateOf, strikesLinks, strikesNode } from '../../base/effects.ts';
 import type { Effect, FaultEvent, Ms, TrialPlan } from '../../base/model.ts';
 
-/** `18 × pause, 4 × crash`: the faults of a trial, in order. */
+/** Lists the faults of a trial in order, with their counts, as in "18 × pause, 4 × crash". */
 export function faultSummary({ faultEvents }: Pick<TrialPlan, 'faultEvents'>): string {
   return [...Map.groupBy(faultEvents, ({ fault }) => fault)]
     .map(([fault, events]) => {
-      const count = countOf(events);
+      const count = countInjections(events);
       return count > 1 ? `${count} × ${fault}` : fault;
     })
     .join(', ');
 }
 
 /**
- * `n2 is down (crash 3 of 4)`: the faults that began last and still last. Empty if there are none.
- * @param now time of the trial
+ * Describes the most recently started fault that is still active, as in "n2 is down (crash 3 of 4)". Returns
+ * an empty string if no fault is active.
+ * @param now The time since the start of the trial.
  */
 export function faultNow({ faultEvents }: Pick<TrialPlan, 'faultEvents'>, now: Ms): string {
   const active = faultEvents.filter(({ from, until }) => from <= now && now < until);
@@ -23,21 +24,24 @@ export function faultNow({ faultEvents }: Pick<TrialPlan, 'faultEvents'>, now: M
     undefined,
   );
   if (!newest) return '';
-  const same = faultEvents.filter(({ fault }) => fault === newest.fault);
-  const all = countOf(same);
-  const begun = countOf(same.filter(({ from }) => from <= now));
+  const eventsOfFault = faultEvents.filter(({ fault }) => fault === newest.fault);
+  const total = countInjections(eventsOfFault);
+  const begun = countInjections(eventsOfFault.filter(({ from }) => from <= now));
   const effects = active.flatMap(({ fault, effect }) => (fault === newest.fault ? [effect] : []));
-  return `${describe(effects)}${all > 1 ? ` (${newest.fault} ${begun} of ${all})` : ''}`;
+  return `${describeEffects(effects)}${total > 1 ? ` (${newest.fault} ${begun} of ${total})` : ''}`;
 }
 
-/** A fault that affects several links at the same time counts once. */
-function countOf(events: readonly FaultEvent[]): number {
-  const once = new Set(events.map(({ from, effect }, i) => (strikesLinks(effect) ? from : `${i}`)));
-  return once.size;
+/** Counts the injections of a fault. Link events that start at the same time count as one injection. */
+function countInjections(events: readonly FaultEvent[]): number {
+  const injections = new Set(events.map(({ from, effect }, i) => (strikesLinks(effect) ? from : `${i}`)));
+  return injections.size;
 }
 
-/** @param effects of one fault, at least one */
-function describe(effects: readonly Effect[]): string {
+/**
+ * Describes what a fault does to its targets, as in "n2 is down".
+ * @param effects The effects of a single fault. Must not be empty.
+ */
+function describeEffects(effects: readonly Effect[]): string {
   const [first] = effects as [Effect, ...Effect[]];
   const nodes = new Set(effects.flatMap((effect) => (strikesNode(effect) ? [effect.node] : [])));
   const links = new Set(
@@ -45,16 +49,16 @@ function describe(effects: readonly Effect[]): string {
       strikesLinks(effect) ? effect.links.map(({ from, to }) => `${from} → ${to}`) : [],
     ),
   );
-  const struck = strikesLinks(first)
-    ? subject([...links], 'links')
+  const targets = strikesLinks(first)
+    ? formatSubject([...links], 'links')
     : strikesNode(first)
-      ? subject([...nodes], 'nodes')
+      ? formatSubject([...nodes], 'nodes')
       : 'the host is';
-  return `${struck} ${stateOf(first)}`;
+  return `${targets} ${stateOf(first)}`;
 }
 
-/** `n2 is`, `n1 and n2 are`, `4 nodes are` */
-function subject(names: readonly string[], noun: string): string {
+/** Returns the subject and verb of a sentence, as in "n2 is", "n1 and n2 are" or "4 nodes are". */
+function formatSubject(names: readonly string[], noun: string): string {
   if (names.length > 2) return `${names.length} ${noun} are`;
   return `${names.join(' and ')} ${names.length === 1 ? 'is' : 'are'}`;
 }

@@ -6,7 +6,7 @@ import { flatline } from '../../dev/testing/cli.ts';
 import { temporaryFolder, write } from '../../dev/testing/projects.ts';
 import { result } from '../../dev/testing/results.ts';
 
-const scenarios = result.scenarios.map((one) => ({ ...one, invalid: [] }));
+const scenarios = result.scenarios.map((scenario) => ({ ...scenario, invalid: [] }));
 
 function runIn(cwd: string): void {
   write(cwd, { 'result.json': JSON.stringify({ ...result, scenarios }) });

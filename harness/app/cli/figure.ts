@@ -8,7 +8,10 @@ import { FlatlineError } from '../../base/util/errors.ts';
 import { writeFiles } from '../../base/util/files.ts';
 import type { CurveResult } from '../../judge/tuning/result.ts';
 
-/** A run, or what `flatline tune` found on recordings. */
+/**
+ * A result that figures can be drawn from: a run, or the trade-off curves that `flatline tune` computed from
+ * traces.
+ */
 export type Drawable = Result | Pick<CurveResult, 'traces' | 'flatline'>;
 
 export interface FigureOptions {
@@ -18,27 +21,28 @@ export interface FigureOptions {
   readonly scenario?: readonly string[] | undefined;
   readonly highlight?: readonly string[] | undefined;
   readonly metric?: readonly string[] | undefined;
-  /** A folder, or a file such as `figures/crash.pdf`. */
+  /** The output directory, or a file such as `figures/crash.pdf`. Default: the current directory. */
   readonly out?: string | undefined;
 }
 
 /**
- * Returns the paths. Figures go to the current folder, because old runs are deleted.
- * @param warn hears of letters that cannot be drawn
+ * Draws and writes the figures, and returns their paths. Figures go to the current directory by default,
+ * because the directories of old runs are deleted.
+ * @param warn Called if no installed font has glyphs for some characters.
  */
 export async function saveFigures(
-  found: Drawable,
+  result: Drawable,
   { figure, format, size = 'column', out = '.', ...options }: FigureOptions,
   warn: (warning: { readonly message: string; readonly where: string }) => void = () => undefined,
 ): Promise<string[]> {
   const extension = extname(out).slice(1).toLowerCase();
-  const ending = formats.find((known) => extension === known);
-  if (!ending && /^[a-z]{3,4}$/.test(extension) && !existsSync(out))
+  const extensionFormat = formats.find((knownFormat) => extension === knownFormat);
+  if (!extensionFormat && /^[a-z]{3,4}$/.test(extension) && !existsSync(out))
     throw new FlatlineError('invalid-value', `flatline cannot write ${extension} files`, {
       where: 'flag --out',
-      fix: `use ${formats.map((known) => `.${known}`).join(', ')}, or an existing directory`,
+      fix: `use ${formats.map((knownFormat) => `.${knownFormat}`).join(', ')}, or an existing directory`,
     });
-  if (ending && format && ending !== format)
+  if (extensionFormat && format && extensionFormat !== format)
     throw new FlatlineError(
       'conflicting-options',
       `the extension of ${out} does not match --format ${format}`,
@@ -47,18 +51,18 @@ export async function saveFigures(
         fix: 'remove --format, because the file extension selects the format',
       },
     );
-  const missing = new Set<string>();
-  const onMissing = (letters: string): void => [...letters].forEach((letter) => missing.add(letter));
-  const chosen = ending ?? format ?? 'svg';
+  const missingGlyphs = new Set<string>();
+  const onMissing = (letters: string): void => [...letters].forEach((letter) => missingGlyphs.add(letter));
+  const chosen = extensionFormat ?? format ?? 'svg';
   const { scenario: scenarios, highlight, metric: metrics } = options;
   const request = { figure, format: chosen, size, scenarios, highlight, metrics, onMissing };
-  const files = await ('traces' in found ? drawRecordings(found, request) : drawFigures(found, request));
-  if (missing.size > 0)
+  const files = await ('traces' in result ? drawRecordings(result, request) : drawFigures(result, request));
+  if (missingGlyphs.size > 0)
     warn({
-      message: `no installed font has glyphs for ${[...missing].join('')}, so the figure shows empty boxes. Install a font such as Noto Sans, or write an SVG, which uses the reader’s fonts`,
+      message: `no installed font has glyphs for ${[...missingGlyphs].join('')}, so the figure shows empty boxes. Install a font such as Noto Sans, or write an SVG, which uses the reader’s fonts`,
       where: `flag --format ${chosen}`,
     });
-  if (!ending) return writeFiles(out, files);
+  if (!extensionFormat) return writeFiles(out, files);
   const [content, ...more] = Object.values(files);
   if (more.length > 0)
     throw new FlatlineError('conflicting-options', `--figure ${figure} writes one file per scenario`, {

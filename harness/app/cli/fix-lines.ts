@@ -5,13 +5,15 @@ const LABEL = '  fix: ';
 const INDENT = ' '.repeat(LABEL.length);
 const MIN_WIDTH = 30;
 
-/** The start of a command that takes up the rest of its line. */
+/** Matches the position after a colon where a command starts that takes up the rest of the line. */
 const TRAILING_COMMAND = /(?<=: )(?=npx |npm |flatline |NODE_OPTIONS=)/;
 const COMMAND_WITH_FLAGS = /\b(?:flatline|npm) .* -/;
 
 /**
- * Aligns the lines of a fix below each other. Lines that bring their own indentation keep it.
- * @param columns the width of the terminal; undefined for logs and pipes, where lines stay whole so that people can search them
+ * Formats the `fix:` part of an error as aligned lines. Lines that are already indented keep their
+ * indentation.
+ * @param columns The width of the terminal. Undefined for logs and pipes, where lines are not wrapped, so
+ * that they stay searchable.
  */
 export function fixLines(fix: string, columns: number | undefined): string[] {
   const width = columns ? Math.max(MIN_WIDTH, columns - LABEL.length) : Number.POSITIVE_INFINITY;
@@ -19,7 +21,7 @@ export function fixLines(fix: string, columns: number | undefined): string[] {
   return [`${LABEL}${first}`, ...rest.map((line) => (/^(?: |$)/.test(line) ? line : `${INDENT}${line}`))];
 }
 
-/** People copy commands, so a command is never broken. */
+/** Wraps a line to `width`, but never inside a command, because users copy commands. */
 function wrapAroundCommands(line: string, width: number): string[] {
   if (line.length <= width || line.startsWith(' ')) return [line];
   const commandStart = line.search(TRAILING_COMMAND);

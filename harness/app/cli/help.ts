@@ -1,8 +1,11 @@
 import { wrapText } from '../../base/util/text.ts';
 
-/** Makes a help text fit into the terminal. Breaks long lines, but no commands, which people copy. Explanations beside a word or a command stay in their column. */
+/**
+ * Wraps help text to the width of the terminal. Commands are never wrapped, because users copy them. In a
+ * two-column line, the description stays in its column.
+ */
 export function wrapHelp(text: string, width = 80): string {
-  // long lines of a paragraph are broken in the source too
+  // Long paragraphs contain line breaks from the source code, so their lines are joined before wrapping.
   const joined = text.replace(/^(\S.{80,})\n(?=\S)/gm, '$1 ');
   return joined
     .split('\n')

@@ -1,4 +1,7 @@
-/** Lets another machine install flatline with a project: `npm ci` in CI knows only what is in the repository. */
+/**
+ * Adds flatline to a project so that other machines can install it too. In CI, `npm ci` has only the
+ * repository and cannot use a copy of flatline elsewhere on the user's machine.
+ */
 import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { execa } from 'execa';
@@ -13,17 +16,21 @@ import {
 } from '../../base/util/files.ts';
 import { packageRoot, version } from '../../base/util/host.ts';
 
-interface Manager {
+interface PackageManager {
   readonly lock: string;
-  /** Installs exactly what the lock file says. */
+  /** The command that installs exactly the versions in the lock file. */
   readonly ci: string;
   readonly add: readonly string[];
 }
 
-const npm: Manager = { lock: 'package-lock.json', ci: 'npm ci', add: ['npm', 'install', '--save-dev'] };
+const npm: PackageManager = {
+  lock: 'package-lock.json',
+  ci: 'npm ci',
+  add: ['npm', 'install', '--save-dev'],
+};
 
-/** The first one whose lock file is there installs the project. */
-const MANAGERS: readonly Manager[] = [
+/** The supported package managers. A project uses the first manager whose lock file it has. */
+const PACKAGE_MANAGERS: readonly PackageManager[] = [
   npm,
   {
     lock: 'pnpm-lock.yaml',
@@ -39,28 +46,33 @@ const MANAGERS: readonly Manager[] = [
 
 type Manifest = Partial<Record<'dependencies' | 'devDependencies', Record<string, string>>>;
 
+/** Installs flatline as a dev dependency of a project, with the project's package manager. */
 export class Installation {
-  /** The folder of the package.json that counts here. */
+  /** The directory of the nearest package.json, or the project directory if there is no package.json yet. */
   readonly #folder: string;
-  readonly #manager: Manager;
+  readonly #manager: PackageManager;
 
   constructor(project: string, repository: string) {
-    this.#folder = nearest(project, repository, 'package.json') ?? project;
-    const locked = MANAGERS.find(({ lock }) => nearest(this.#folder, repository, lock) !== undefined);
-    this.#manager = locked ?? npm;
+    this.#folder = findUpward(project, repository, 'package.json') ?? project;
+    const managerWithLock = PACKAGE_MANAGERS.find(
+      ({ lock }) => findUpward(this.#folder, repository, lock) !== undefined,
+    );
+    this.#manager = managerWithLock ?? npm;
   }
 
-  /** What a machine types that has only the repository. */
+  /** The command that installs the dependencies in a fresh clone, such as `npm ci`. */
   get command(): string {
     return this.#manager.ci;
   }
 
   /**
-   * Puts flatline into the repository if the project has it from a place that only this machine knows, or not at all, and installs it from there.
-   * @returns the paths of the files that it wrote
+   * Makes flatline installable from the repository alone. If the project does not depend on flatline, or gets
+   * it from a path that exists only on this machine, copies the package into the repository and installs that
+   * copy.
+   * @returns The paths of the files written.
    */
   async complete(stop: AbortSignal): Promise<string[]> {
-    const written: string[] = [];
+    const writtenPaths: string[] = [];
     const manifest = join(this.#folder, 'package.json');
     if (!existsSync(manifest)) {
       const name = basename(this.#folder)
@@ -69,25 +81,27 @@ export class Installation {
         .replaceAll(/^-+|-+$/g, '');
       const text = { ...(name && { name }), private: true, type: 'module' };
       createFiles(this.#folder, { 'package.json': `${JSON.stringify(text, null, 2)}\n` });
-      written.push(manifest);
+      writtenPaths.push(manifest);
     }
-    const source = this.#source();
-    const locked = existsSync(join(this.#folder, this.#manager.lock));
-    if (source !== undefined && !this.#onlyHere(source)) {
-      if (this.#manager === npm && !locked) await this.#run(['npm', 'install', '--package-lock-only'], stop);
-      return written;
+    const source = this.#readSpecifier();
+    const hasLockFile = existsSync(join(this.#folder, this.#manager.lock));
+    if (source !== undefined && !this.#isMachineLocal(source)) {
+      if (this.#manager === npm && !hasLockFile)
+        await this.#run(['npm', 'install', '--package-lock-only'], stop);
+      return writtenPaths;
     }
-    const archive = await this.#archive(source, stop);
-    written.push(archive);
+    const archive = await this.#vendorTarball(source, stop);
+    writtenPaths.push(archive);
     await this.#run(
       [...this.#manager.add, `./${relative(this.#folder, archive).replaceAll('\\', '/')}`],
       stop,
     );
-    if (!locked) written.push(join(this.#folder, this.#manager.lock));
-    return written;
+    if (!hasLockFile) writtenPaths.push(join(this.#folder, this.#manager.lock));
+    return writtenPaths;
   }
 
-  #source(): string | undefined {
+  /** Returns the version range or path that package.json gives for flatline, if any. */
+  #readSpecifier(): string | undefined {
     const path = join(this.#folder, 'package.json');
     try {
       const { dependencies, devDependencies } = JSON.parse(readFileSync(path, 'utf8')) as Manifest;
@@ -99,8 +113,11 @@ export class Installation {
     }
   }
 
-  /** Whether `source` means a file, a folder or a repository of this machine, outside of the project. */
-  #onlyHere(source: string): boolean {
+  /**
+   * Returns whether the dependency specifier `source` refers to a local file, directory or Git repository
+   * outside the project.
+   */
+  #isMachineLocal(source: string): boolean {
     if (/^git\+file:/.test(source)) return true;
     const path =
       /^(?:file:|link:|portal:)(.*)$/.exec(source)?.[1] ?? (/^[./~]/.test(source) ? source : undefined);
@@ -109,32 +126,34 @@ export class Installation {
     return !existsSync(target) || relative(realpathSync(this.#folder), realpathSync(target)).startsWith('..');
   }
 
-  /** A copy of the package in the repository. */
-  async #archive(source: string | undefined, stop: AbortSignal): Promise<string> {
-    const folder = join(this.#folder, (await this.#ignores('vendor/')) ? 'third-party' : 'vendor');
-    const given = source?.endsWith('.tgz') ? resolve(this.#folder, source.replace(/^file:/, '')) : undefined;
-    const archive = join(folder, given ? basename(given) : `flatline-${version()}.tgz`);
-    if (given && existsSync(given)) copyFile(given, archive);
+  /** Puts a tarball of flatline into the repository, and returns its path. */
+  async #vendorTarball(source: string | undefined, stop: AbortSignal): Promise<string> {
+    const folder = join(this.#folder, (await this.#isGitIgnored('vendor/')) ? 'third-party' : 'vendor');
+    const localTarball = source?.endsWith('.tgz')
+      ? resolve(this.#folder, source.replace(/^file:/, ''))
+      : undefined;
+    const archive = join(folder, localTarball ? basename(localTarball) : `flatline-${version()}.tgz`);
+    if (localTarball && existsSync(localTarball)) copyFile(localTarball, archive);
     else {
       makeFolder(folder);
       const root = packageRoot();
-      // an installed package is complete; a clone is built first
-      const built = root.split(sep).includes('node_modules') ? ['--ignore-scripts'] : [];
-      await this.#run(['npm', 'pack', root, '--pack-destination', folder, ...built], stop);
+      // An installed package is already built. A clone needs the scripts of `npm pack` to build it.
+      const skipBuildFlags = root.split(sep).includes('node_modules') ? ['--ignore-scripts'] : [];
+      await this.#run(['npm', 'pack', root, '--pack-destination', folder, ...skipBuildFlags], stop);
     }
-    if (await this.#ignores(archive)) this.#keep(archive);
+    if (await this.#isGitIgnored(archive)) this.#unignore(archive);
     return archive;
   }
 
-  /** Many projects ignore all archives. */
-  #keep(archive: string): void {
+  /** Adds an exception for the tarball to .gitignore, because many projects ignore all archives. */
+  #unignore(archive: string): void {
     const path = join(this.#folder, '.gitignore');
     const line = `!/${relative(this.#folder, archive).replaceAll('\\', '/')}\n`;
     if (!existsSync(path)) writeFiles(this.#folder, { '.gitignore': line });
     else addLine(path, line);
   }
 
-  async #ignores(path: string): Promise<boolean> {
+  async #isGitIgnored(path: string): Promise<boolean> {
     const { exitCode } = await execa('git', ['check-ignore', '-q', path], {
       cwd: this.#folder,
       reject: false,
@@ -143,7 +162,7 @@ export class Installation {
   }
 
   async #run([program, ...args]: readonly string[], stop: AbortSignal): Promise<void> {
-    const done = await execa(program!, args, {
+    const result = await execa(program!, args, {
       cwd: this.#folder,
       reject: false,
       cancelSignal: stop,
@@ -151,11 +170,11 @@ export class Installation {
     });
     if (stop.aborted)
       throw new FlatlineError('interrupted', 'interrupted while flatline was being installed');
-    if (!done.failed) return;
-    const said = done.stderr.trim().split('\n').slice(0, 5).join('\n') || done.shortMessage;
+    if (!result.failed) return;
+    const reason = result.stderr.trim().split('\n').slice(0, 5).join('\n') || result.shortMessage;
     throw new FlatlineError(
       'command-failed',
-      `the project files were created, but installing flatline failed:\n${said}`,
+      `the project files were created, but installing flatline failed:\n${reason}`,
       {
         where: this.#folder,
         fix: `CI needs flatline as a dependency, so install it yourself: ${[program, ...args].join(' ')}`,
@@ -164,16 +183,18 @@ export class Installation {
   }
 }
 
-/** Appends a line to a text of the user, which may lack its last line end. */
+/**
+ * Appends a line to one of the user's text files, adding a newline first if the file does not end with one.
+ */
 export function addLine(path: string, line: string): void {
   const file = readText(path, 'file');
   const end = file.text === '' || file.text.endsWith('\n') ? '' : '\n';
   replaceText(path, { ...file, text: `${file.text}${end}${line}` });
 }
 
-/** The folder from `folder` up to `top` that has a file of this name. */
-function nearest(folder: string, top: string, name: string): string | undefined {
+/** Returns the nearest directory, from `folder` up to `top`, that contains a file called `name`. */
+function findUpward(folder: string, top: string, name: string): string | undefined {
   if (existsSync(folder) && readdirSync(folder).includes(name)) return folder;
   const parent = dirname(folder);
-  return folder === top || parent === folder ? undefined : nearest(parent, top, name);
+  return folder === top || parent === folder ? undefined : findUpward(parent, top, name);
 }

@@ -40,8 +40,8 @@ function watchedIn(time: Partial<WatchedTime> = {}): string {
 }
 
 function countsIn({ week, before }: LetterResult) {
-  return [before, week].map((one) =>
-    one?.peers.map(({ peer, nearMisses, falsePositives, restarts }) => [
+  return [before, week].map((period) =>
+    period?.peers.map(({ peer, nearMisses, falsePositives, restarts }) => [
       peer,
       nearMisses,
       falsePositives,

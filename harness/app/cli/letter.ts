@@ -1,4 +1,6 @@
-/** `flatline letter`: a week of `flatline watch` in a chat message, for cron. */
+/**
+ * `flatline letter`: summarizes a week of `flatline watch` as a chat message. It is meant to run from cron.
+ */
 
 import { Command, InvalidArgumentError } from '@commander-js/extra-typings';
 import { readingFlags } from '../../base/unread.ts';
@@ -47,7 +49,7 @@ export function letterCommand(terminal: Terminal) {
     .option(
       '--until <time>',
       'end of the seven days to summarize, in UTC, such as 2026-12-21 or 2026-12-21T08:00 (default: now)',
-      date,
+      parseUtcDate,
     )
     .option(
       '--time-zone <name>',
@@ -64,13 +66,14 @@ export function letterCommand(terminal: Terminal) {
       const { parseTargets } = await import('../../judge/tuning/targets.ts');
       const { exitCodeOf } = await import('./tune/output.ts');
       const { system, settings, detector, ignoreUnread, useDefaults } = setting;
-      const own = settingOfRecording<SettingFlags>(setting, latestAbout(folder, setting));
-      // another way of writing --system; a system knows its interval, whatever anybody says
-      const given: SettingFlags =
-        own.system === undefined && own.detector?.startsWith(SYSTEM)
-          ? { system: own.detector.slice(SYSTEM.length), settings, ignoreUnread, useDefaults }
-          : own;
-      const inUse = await settingInUse(given);
+      const effectiveFlags = settingOfRecording<SettingFlags>(setting, latestAbout(folder, setting));
+      // `-d system:x` is another way to write `--system x`. A system has its own heartbeat interval, so any
+      // other interval is dropped.
+      const normalizedFlags: SettingFlags =
+        effectiveFlags.system === undefined && effectiveFlags.detector?.startsWith(SYSTEM)
+          ? { system: effectiveFlags.detector.slice(SYSTEM.length), settings, ignoreUnread, useDefaults }
+          : effectiveFlags;
+      const inUse = await settingInUse(normalizedFlags);
       const notice = defaultsNotice(inUse.settingsFile);
       for (const note of inUse.settingsFile?.notes ?? []) terminal.log(note);
       const request = { folder, until, setting: inUse, system: inUse.system };
@@ -96,8 +99,8 @@ export function letterCommand(terminal: Terminal) {
     });
 }
 
-/** In ms since 1970. */
-function date(text: string): number {
+/** Parses an ISO date or date-time into ms since the Unix epoch. A time without a zone is UTC. */
+function parseUtcDate(text: string): number {
   const hasZone = !text.includes(':') || /(?:Z|[+-]\d\d:?\d\d)$/.test(text);
   const at = /^\d{4}-\d\d-\d\d/.test(text) ? Date.parse(hasZone ? text : `${text}Z`) : Number.NaN;
   if (Number.isNaN(at)) throw new InvalidArgumentError('use a date such as 2026-12-21 or 2026-12-21T08:00');

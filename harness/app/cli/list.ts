@@ -5,20 +5,20 @@ import type { Kind } from './catalogue.ts';
 import type { Terminal } from './terminal.ts';
 
 export async function listCommand(terminal: Terminal) {
-  const all = await readCatalogue();
+  const sections = await readCatalogue();
   return new Command('list')
     .addArgument(
-      new Argument('[kind]', 'what to list (default: everything)').choices(all.map(({ name }) => name)),
+      new Argument('[kind]', 'what to list (default: everything)').choices(sections.map(({ name }) => name)),
     )
     .option('--json', 'print the list as JSON')
     .action((kind, options) => {
-      const wanted = kind === undefined ? all : all.filter(({ name }) => name === kind);
+      const selected = kind === undefined ? sections : sections.filter(({ name }) => name === kind);
       if (options.json) {
-        terminal.print(JSON.stringify(Object.fromEntries(wanted.map(({ name, items }) => [name, items]))));
+        terminal.print(JSON.stringify(Object.fromEntries(selected.map(({ name, items }) => [name, items]))));
         return;
       }
-      for (const kind of wanted) {
-        const [head, ...rows] = linesOf(kind);
+      for (const kind of selected) {
+        const [head, ...rows] = formatSection(kind);
         terminal.print(head!);
         for (const row of rows) terminal.print(printable(row));
         terminal.print('');
@@ -26,7 +26,7 @@ export async function listCommand(terminal: Terminal) {
     });
 }
 
-function linesOf({ name: kind, items, columns = [] }: Kind): string[] {
+function formatSection({ name: kind, items, columns = [] }: Kind): string[] {
   const rows = items.map(({ name, description, facts = {} }) => [
     `  ${name}`,
     ...columns.map((column) => facts[column]!),
@@ -43,7 +43,10 @@ function linesOf({ name: kind, items, columns = [] }: Kind): string[] {
   );
 }
 
-/** `npm run build` saves the catalogue in the package, because loading all definitions takes long. */
+/**
+ * Returns the catalogue of built-ins. Uses the copy that `npm run build` saves in the package if it exists,
+ * because loading all definitions is slow.
+ */
 export async function readCatalogue(): Promise<readonly Kind[]> {
   const saved = new URL('./catalogue.json', import.meta.url);
   if (existsSync(saved)) return JSON.parse(readFileSync(saved, 'utf8')) as Kind[];

@@ -1,4 +1,4 @@
-/** The command line: finds the command, runs it, and turns every ending into an exit code. */
+/** The top level of the CLI: selects the command, runs it, and maps every outcome to an exit code. */
 
 import { Command, CommanderError, type CommandUnknownOpts } from '@commander-js/extra-typings';
 import { asFlatlineError, EXIT, type Exit } from '../../base/util/errors.ts';
@@ -27,7 +27,7 @@ Exit codes:
 interface CommandEntry {
   /** An imperative label that fits on one line of `flatline --help`. */
   readonly description: string;
-  /** The pages in docs/ that its help ends with. */
+  /** The pages in docs/ that are listed at the end of the command's help. */
   readonly guides: readonly string[];
   readonly load: () => Promise<(terminal: Terminal) => unknown>;
 }
@@ -44,10 +44,11 @@ const LAST_GROUP = 'Setup:';
 const HELP_COMMAND = ['help [command]', 'Show the help for a command'] as const;
 
 /**
- * In the order of `flatline --help`, which shows only what is written here. The file of a command is loaded when the
- * command is used. Its action imports what only the action needs, so that its help is fast too.
+ * All commands by help group, in the order of `flatline --help`. The top-level help needs only this table. A
+ * command's module is loaded when the command is used, and its action imports its own dependencies lazily, so
+ * that the command's help is fast too.
  */
-const GROUPS: Readonly<Record<string, Readonly<Record<string, CommandEntry>>>> = {
+const COMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, CommandEntry>>>> = {
   'Benchmark:': {
     run: {
       description: 'Run fault scenarios against detectors or a real system',
@@ -160,8 +161,12 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, CommandEntry>>>> =
   },
 };
 
-export const COMMANDS: Readonly<Record<string, CommandEntry>> = Object.assign({}, ...Object.values(GROUPS));
+export const COMMANDS: Readonly<Record<string, CommandEntry>> = Object.assign(
+  {},
+  ...Object.values(COMMAND_GROUPS),
+);
 
+/** Runs the CLI with the given arguments, and returns the exit code. */
 export async function main(argv: readonly string[], terminal = processTerminal()): Promise<Exit> {
   const program = new Command('flatline')
     .description(INTRODUCTION)
@@ -170,83 +175,90 @@ export async function main(argv: readonly string[], terminal = processTerminal()
     .showSuggestionAfterError()
     .commandsGroup(LAST_GROUP)
     .helpCommand(...HELP_COMMAND)
-    // the name alone leaves room for a summary on one line
+    // Listing only the name of each command leaves room for its description on the same line.
     .configureHelp({ subcommandTerm: (command) => command.name() })
-    .addHelpText('after', `${EXIT_CODES}\n${manualLines()}`)
+    .addHelpText('after', `${EXIT_CODES}\n${formatManualLinks()}`)
     .configureOutput({
       writeOut: (text) => void terminal.stdout.write(wrapHelp(text, terminal.stdout.columns)),
       writeErr: (text) => void terminal.stderr.write(text),
-      // thrown as an error instead
+      // Commander's errors are not printed here, because `exitOverride` throws them as flatline errors.
       outputError: () => undefined,
     });
-  program.exitOverride((error) => endOf(error, program));
+  program.exitOverride((error) => throwCommanderExit(error, program));
   program.hook('preAction', async (_, command) => {
     const system = command.getOptionValue('system');
     warnOfRepeatedFlag(system, argv, terminal);
     await warnOfRepeatedSettings(system, terminal);
   });
   try {
-    for (const command of await commandsFor(argv, terminal))
-      program.addCommand(inherit(command, program) as never);
-    // many programs accept it
+    for (const command of await loadCommands(argv, terminal))
+      program.addCommand(inheritSettings(command, program) as never);
+    // `-v` is an alias of `--version`, as in many other programs.
     const args = argv[0] === '-v' ? ['--version'] : [...argv];
     await program.parseAsync(args, { from: 'user' });
     return terminal.exitCode;
   } catch (error) {
-    // commander has printed the help or the version
+    // A CommanderError means that Commander has already printed the help or the version.
     const exit =
       error instanceof CommanderError
         ? error.exitCode === 0
           ? EXIT.ok
           : EXIT.input
-        : terminal.fail(await explained(error, argv));
-    // if writing the report of a failed run fails too, the run's own reason counts
+        : terminal.fail(await prepareErrorForUser(error, argv));
+    // An exit code that the command has already set wins, as when a run fails and writing its report fails
+    // too.
     return terminal.exitCode === EXIT.ok ? exit : terminal.exitCode;
   }
 }
 
-/** Hides the passwords among the arguments, which errors may quote. After running out of memory, says how to get more. */
-async function explained(error: unknown, argv: readonly string[]): Promise<unknown> {
+/**
+ * Prepares an error for printing: masks passwords from the arguments, which the message may quote, and tells
+ * the user how to get a larger heap after an out-of-memory error.
+ */
+async function prepareErrorForUser(error: unknown, argv: readonly string[]): Promise<unknown> {
   const hasLogin = argv[0] === 'outage' || argv.some((arg) => /:.*@/s.test(arg));
   const secrets = hasLogin ? await import('../../base/secrets/hide.ts') : undefined;
   const hide = secrets?.secretHider(argv) ?? ((text: string): string => text);
-  const known = asFlatlineError(error);
-  if (known.code !== 'out-of-memory') return secrets?.hideInError(error, hide) ?? error;
-  return (await import('../../base/util/memory.ts')).withLargerHeap(known, argv.map(hide));
+  const flatlineError = asFlatlineError(error);
+  if (flatlineError.code !== 'out-of-memory') return secrets?.hideInError(error, hide) ?? error;
+  return (await import('../../base/util/memory.ts')).withLargerHeap(flatlineError, argv.map(hide));
 }
 
-/** The command that was typed. If it is unknown, all of them by name, for the help and for suggestions. */
-async function commandsFor(argv: readonly string[], terminal: Terminal): Promise<CommandUnknownOpts[]> {
-  // some package managers pass on the `--` before the arguments of a script
+/**
+ * Loads the command that the user typed. If there is no such command, returns stubs of all commands, which
+ * are enough for the help and for "did you mean" suggestions.
+ */
+async function loadCommands(argv: readonly string[], terminal: Terminal): Promise<CommandUnknownOpts[]> {
+  // Some package managers pass on the `--` that precedes the arguments of a script.
   const [first = '', second = ''] = argv.filter((arg) => arg !== '--');
   const typed = first === 'help' ? second : first;
   if (!Object.hasOwn(COMMANDS, typed))
-    return Object.entries(GROUPS).flatMap(([group, commands]) =>
+    return Object.entries(COMMAND_GROUPS).flatMap(([group, commands]) =>
       Object.entries(commands).map(([name, { description }]) =>
         new Command(name).description(description).helpGroup(group),
       ),
     );
   const { description, guides, load } = COMMANDS[typed]!;
   const command = (await (await load())(terminal)) as CommandUnknownOpts;
-  return [command.description(description).addHelpText('afterAll', guideLines(guides))];
+  return [command.description(description).addHelpText('afterAll', formatGuideLinks(guides))];
 }
 
-function manualLines(): string {
+function formatManualLinks(): string {
   return `\nGetting started: ${guidePath('getting-started.md')}\nAll guides:      ${guidePath('README.md')}`;
 }
 
-function guideLines(pages: readonly string[]): string {
+function formatGuideLinks(pages: readonly string[]): string {
   return `\nGuide: ${pages.map(guidePath).join('\n       ')}`;
 }
 
-function inherit(command: CommandUnknownOpts, program: CommandUnknownOpts): CommandUnknownOpts {
-  for (const child of command.commands) inherit(child, program);
+function inheritSettings(command: CommandUnknownOpts, program: CommandUnknownOpts): CommandUnknownOpts {
+  for (const child of command.commands) inheritSettings(child, program);
   command.copyInheritedSettings(program);
-  // the inherited help command would be listed under its top-level group
+  // The inherited help command would be listed under its top-level group heading, so it is declared again.
   if (command.commands.length > 0) command.helpCommand(...HELP_COMMAND);
-  return command.exitOverride((error) => endOf(error, command));
+  return command.exitOverride((error) => throwCommanderExit(error, command));
 }
 
-function endOf(error: CommanderError, command: CommandUnknownOpts): never {
+function throwCommanderExit(error: CommanderError, command: CommandUnknownOpts): never {
   throw error.exitCode === 0 || error.code === 'commander.help' ? error : usageError(error, command);
 }

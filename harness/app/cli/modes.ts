@@ -1,21 +1,29 @@
-/** A command with several modes lists the flags that each takes. Any other flag is reported, so that none is ignored silently. */
+/**
+ * Checks flags against the mode of a command, such as `tune --analytic`. Each mode lists the flags that it
+ * uses, and any other flag is reported, so that no flag is ignored silently.
+ */
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { FlatlineError } from '../../base/util/errors.ts';
 import type { Terminal } from './terminal.ts';
 
-/** Flags are written as users type them, such as `--no-cache`. An argument has a description, such as `a trace`. */
+/**
+ * One mode of a command, with the flags that it uses and rejects. Flags are spelled as users type them, such
+ * as `--no-cache`. A positional argument is listed by a description, such as `a trace`.
+ */
 export interface Mode {
   /** Completes the sentence "--flag has no effect with …". */
   readonly description: string;
   readonly takes: readonly string[];
   /**
-   * Unused flags that are errors: those that ask for a file, and those that released versions refused. The
-   * others get a warning, because scripts may pass them.
+   * The unused flags that cause an error: flags that ask for a file, and flags that released versions already
+   * rejected. Other unused flags only cause a warning, because existing scripts may pass them.
    */
   readonly refuses: readonly string[];
 }
 
-/** The long names of the flags on the command line, without those that only have a default. */
+/**
+ * Returns the long names of the flags that the user passed. Flags that only have their default are omitted.
+ */
 export function givenFlags(command: CommandUnknownOpts): string[] {
   const given = command.options.filter((option) => {
     const key = option.attributeName();
@@ -25,25 +33,28 @@ export function givenFlags(command: CommandUnknownOpts): string[] {
   return given.map((option) => `--${option.name()}`);
 }
 
-/** @throws `conflicting-options` for the first flag that the mode refuses */
+/** Throws `conflicting-options` for the first flag in `given` that the mode refuses. */
 export function refuseFlags(mode: Mode, given: readonly string[]): void {
   const refused = given.find((flag) => mode.refuses.includes(flag));
   if (refused === undefined) return;
   throw new FlatlineError('conflicting-options', `${refused} has no effect with ${mode.description}`, {
-    where: placeOf(refused),
+    where: describeFlagLocation(refused),
     fix: `remove ${refused}`,
   });
 }
 
-/** Throws for a flag that the mode refuses, and warns of each other one that it does not take. */
+/** Throws for a flag that the mode refuses, and warns about every other flag that the mode does not use. */
 export function reportUnusedFlags(mode: Mode, given: readonly string[], terminal: Terminal): void {
   refuseFlags(mode, given);
   for (const flag of given) {
     if (mode.takes.includes(flag)) continue;
-    terminal.warn({ message: `${flag} has no effect with ${mode.description}`, where: placeOf(flag) });
+    terminal.warn({
+      message: `${flag} has no effect with ${mode.description}`,
+      where: describeFlagLocation(flag),
+    });
   }
 }
 
-function placeOf(flag: string): string {
+function describeFlagLocation(flag: string): string {
   return flag.startsWith('--') ? `flag ${flag}` : 'arguments';
 }

@@ -1,4 +1,4 @@
-/** Options that several commands share: their help texts, how they are read, and their defaults. */
+/** The help texts, value parsers and defaults of options that several commands share. */
 import { relative, resolve } from 'node:path';
 import { InvalidArgumentError } from '@commander-js/extra-typings';
 import type * as z from 'zod';
@@ -11,7 +11,7 @@ import type { Config } from '../config/config.ts';
 import { runOptions } from '../config/run-options.ts';
 import type { Terminal } from './terminal.ts';
 
-// Help texts of options.
+// Help texts of shared options.
 
 export const CONFIG = 'config file to use (default: the nearest flatline.config.ts)';
 export const NO_CONFIG = 'do not load a config file';
@@ -28,7 +28,7 @@ export const [, USE_DEFAULTS] = runOptions.useDefaults.flag;
 export const UPDATE_BASELINE =
   'save the result as a baseline for later comparisons (default: flatline-baseline.json)';
 
-// Readers of values.
+// Parsers for option values.
 
 export function wholeNumber(min: number): (text: string) => number {
   return (text) => {
@@ -38,7 +38,7 @@ export function wholeNumber(min: number): (text: string) => number {
   };
 }
 
-/** Reads a number that an option of `run()` accepts. */
+/** Returns a parser for a whole number, with the minimum that the matching option of `run()` has. */
 export function numberFor({ code }: { readonly code: z.ZodNumber }): (text: string) => number {
   return wholeNumber(code.minValue!);
 }
@@ -55,13 +55,16 @@ export function duration(text: string): number {
   throw new InvalidArgumentError('Expected a duration, such as 100ms or 2s.');
 }
 
-const BYTES = { kB: 1e3, MB: 1e6, GB: 1e9, TB: 1e12 } as const;
+const BYTES_PER_UNIT = { kB: 1e3, MB: 1e6, GB: 1e9, TB: 1e12 } as const;
 
-/** In bytes. */
+/** Parses a size such as `500MB` into bytes. */
 export function size(text: string): number {
   const [, amount, unit] = /^(\d+(?:\.\d+)?) ?(kB|MB|GB|TB)$/i.exec(text) ?? [];
-  const name = Object.keys(BYTES).find((one) => one.toLowerCase() === unit?.toLowerCase());
-  if (name !== undefined && Number(amount) > 0) return Number(amount) * BYTES[name as keyof typeof BYTES];
+  const name = Object.keys(BYTES_PER_UNIT).find(
+    (knownUnit) => knownUnit.toLowerCase() === unit?.toLowerCase(),
+  );
+  if (name !== undefined && Number(amount) > 0)
+    return Number(amount) * BYTES_PER_UNIT[name as keyof typeof BYTES_PER_UNIT];
   throw new InvalidArgumentError('Expected a size, such as 500MB or 1GB.');
 }
 
@@ -75,14 +78,14 @@ export function pattern(text: string): RegExp {
 
 export function shard(text: string): Shard {
   const [, index, count] = /^(\d+)\/(\d+)$/.exec(text) ?? [];
-  const read = { index: Number(index), count: Number(count) };
-  if (read.index >= 1 && read.index <= read.count && Number.isSafeInteger(read.count)) return read;
+  const parsed = { index: Number(index), count: Number(count) };
+  if (parsed.index >= 1 && parsed.index <= parsed.count && Number.isSafeInteger(parsed.count)) return parsed;
   throw new InvalidArgumentError('Expected a shard such as 1/4.');
 }
 
 export function names(text: string): string[] {
-  const read = text.split(',');
-  if (read.every((name) => name !== '')) return read;
+  const parsed = text.split(',');
+  if (parsed.every((name) => name !== '')) return parsed;
   throw new InvalidArgumentError('Expected names separated by commas.');
 }
 
@@ -94,12 +97,12 @@ export function reporterNames(text: string): ReporterName[] {
   });
 }
 
-/** For a flag that does nothing without another one. */
+/** Returns the error for a flag that was passed without another flag that it requires. */
 export function flagNeeds(flag: string, needed: string, fix: string): FlatlineError {
   return new FlatlineError('missing-value', `--${flag} needs --${needed}`, { where: `flag --${flag}`, fix });
 }
 
-/** Rejects flags that would have no effect. */
+/** Throws if any of `flags` is set, because these flags have no effect with `beside`. */
 export function refuseTogether(flags: Readonly<Record<string, unknown>>, beside: string): void {
   const unused = Object.entries(flags).find(([, value]) => value !== undefined);
   if (!unused) return;
@@ -111,9 +114,12 @@ export function refuseTogether(flags: Readonly<Record<string, unknown>>, beside:
   );
 }
 
-// Defaults from the configuration.
+// Defaults that come from the config file.
 
-/** @param flag the path from `--config`; false with `--no-config` */
+/**
+ * Loads the config file that `--config` names, or else the nearest config file.
+ * @param flag The path given to `--config`, or false for `--no-config`.
+ */
 export async function findConfigFor(flag: string | boolean | undefined): Promise<Config | undefined> {
   if (flag === false) return undefined;
   const { findConfig } = await import('../config/config.ts');
@@ -121,8 +127,8 @@ export async function findConfigFor(flag: string | boolean | undefined): Promise
 }
 
 /**
- * Where commands look for runs and traces, and write new ones. `--out` changes only where they write: to read from another
- * folder, users give the path of the run.
+ * Returns the directory where commands look for runs and traces, and save new ones. `--out` changes only
+ * where a command writes. To read a run from another directory, the user passes its path.
  */
 export function runsFolder(config: Config | undefined): string {
   return config === undefined
@@ -130,6 +136,10 @@ export function runsFolder(config: Config | undefined): string {
     : relative('.', resolve(config.folder, config.out ?? DEFAULT_OUT));
 }
 
+/**
+ * Returns the reporters from `--reporter`, or else from the config file, or else the defaults for this
+ * environment.
+ */
 export function selectReporters(
   flag: readonly ReporterName[] | undefined,
   config: Config | undefined,

@@ -1,4 +1,7 @@
-/** `flatline outage`: breaks a cluster that runs already, as the user says, and measures for how long nobody can write. */
+/**
+ * `flatline outage`: injects a fault into a running cluster with the user's own command, and measures the
+ * write downtime.
+ */
 import { join } from 'node:path';
 import { Command, Option } from '@commander-js/extra-typings';
 import type { Reporter } from '../../../reports/define.ts';
@@ -71,7 +74,7 @@ export function outageCommand(terminal: Terminal) {
     .option(
       '--before <command>',
       'command to run before each trial, for example to set a timeout. If you repeat the flag, flatline runs and reports a separate set of trials for each command',
-      collect,
+      appendFlagValue,
     )
     .option(
       '--read <command>',
@@ -129,7 +132,7 @@ export function outageCommand(terminal: Terminal) {
     .option(
       '--log <command>',
       'command that streams a log of the cluster; flatline uses the log to split the downtime into detection and failover (repeatable)',
-      collect,
+      appendFlagValue,
     )
     .option(
       '--compare <dir>',
@@ -150,9 +153,9 @@ export function outageCommand(terminal: Terminal) {
         threshold,
         compare,
         inconclusive,
-        ...given
+        ...flags
       }) => {
-        const { write, client, times, system, settings } = given;
+        const { write, client, times, system, settings } = flags;
         if (write === undefined && client === undefined)
           throw new FlatlineError('missing-value', 'outage needs --write or --client', {
             where: 'flags --write, --client',
@@ -163,15 +166,15 @@ export function outageCommand(terminal: Terminal) {
             where: 'flag --settings',
             fix: 'add --system, such as --system redis-sentinel',
           });
-        const limit = threshold === undefined ? undefined : await limitOf(threshold);
+        const limit = threshold === undefined ? undefined : await parseDowntimeThreshold(threshold);
         const { measureOutages } = await import('../api/outage.ts');
-        const earlier = compare === undefined ? undefined : await earlierResult(compare);
+        const earlier = compare === undefined ? undefined : await readEarlierResult(compare);
         const date = new Date(Date.now());
         const folder = out ?? join('.flatline', 'outage', formatDateIso(date).replaceAll(':', ''));
         const count = times * Math.max(1, before.length);
         await interruptible(terminal, 'stopping after the cluster is healed', async (stop) => {
           const measured = await measureOutages({
-            ...given,
+            ...flags,
             before,
             logs,
             folder,
@@ -179,10 +182,12 @@ export function outageCommand(terminal: Terminal) {
             date,
             env: terminal.env,
             uniqueFolder: out === undefined,
-            // a program that stays open gives up by itself
-            patience: given.patience ?? (client === undefined ? 5000 : (given.limit ?? LIMIT)),
-            calm: given.calm ?? 5000,
-            limit: given.limit ?? LIMIT,
+            // A --client program usually has its own timeouts, so by default flatline waits as long as
+            // --limit for a write.
+            patience:
+              flags.patience ?? (client === undefined ? 5000 : (flags.limit ?? DEFAULT_RECOVERY_LIMIT_MS)),
+            calm: flags.calm ?? 5000,
+            limit: flags.limit ?? DEFAULT_RECOVERY_LIMIT_MS,
             ...(limit && { threshold: limit }),
             say: terminal.log,
             tried: ({ settings: tried }) => {
@@ -196,11 +201,12 @@ export function outageCommand(terminal: Terminal) {
           });
           const { result, failure } = measured;
           const comparison = earlier && (await compareWith(earlier, result));
-          await show(measured, { comparison, open, json }, terminal);
-          const verdict = exitOf(result, comparison, inconclusive ?? 'warn');
+          await publishOutageResult(measured, { comparison, open, json }, terminal);
+          const verdict = outageExitCode(result, comparison, inconclusive ?? 'warn');
           if (failure) {
             const exit = terminal.fail(failure);
-            // a cluster that failed a check and then stayed unwell is a finding, not an invalid measurement
+            // If the cluster failed a check and then stayed unhealthy, the measurement counts as failed, not
+            // as invalid.
             terminal.exitCode = exit === EXIT.invalid && verdict === EXIT.failed ? verdict : exit;
           } else terminal.exitCode = stop.aborted ? EXIT.interrupted : verdict;
         });
@@ -208,25 +214,29 @@ export function outageCommand(terminal: Terminal) {
     );
 }
 
-/** No failover that happens by itself takes so long. */
-const LIMIT: Ms = 120_000;
+/**
+ * The default of `--limit`. A judgement call: an automatic failover should be over well within two minutes.
+ */
+const DEFAULT_RECOVERY_LIMIT_MS: Ms = 120_000;
 
-interface Shown {
+interface OutageOutputOptions {
   readonly comparison: TriesComparison | undefined;
   readonly open: true | undefined;
   readonly json: true | undefined;
 }
 
-async function show(
+async function publishOutageResult(
   { result, folder }: MeasuredOutages,
-  { comparison, open, json }: Shown,
+  { comparison, open, json }: OutageOutputOptions,
   terminal: Terminal,
 ): Promise<void> {
   const { outageReport } = await import('../../../reports/outage/report.ts');
   const { toMarkdown } = await import('../../../reports/markdown.ts');
   const { showFiles, writeReports } = await import('./output.ts');
-  const whole = comparison ? { ...result, comparisons: [comparison, ...result.comparisons] } : result;
-  // the summary of a CI job
+  const resultWithComparison = comparison
+    ? { ...result, comparisons: [comparison, ...result.comparisons] }
+    : result;
+  // This reporter writes the job summary of GitHub Actions.
   const summary: Reporter = { render: (report) => ({ summary: toMarkdown(report) }) };
   const formats = [
     'json',
@@ -235,8 +245,8 @@ async function show(
     'terminal',
     ...(terminal.env['GITHUB_ACTIONS'] ? [summary] : []),
   ];
-  const { paths } = await writeReports(outageReport(whole), formats, folder, terminal, json);
-  if (json) terminal.print(JSON.stringify(whole));
+  const { paths } = await writeReports(outageReport(resultWithComparison), formats, folder, terminal, json);
+  if (json) terminal.print(JSON.stringify(resultWithComparison));
   showFiles(
     paths.filter((path) => path.endsWith('.html')),
     open,
@@ -249,21 +259,21 @@ async function compareWith(earlier: OutageResult, now: OutageResult): Promise<Tr
   return compareTries(['before', earlier.settings[0]!], ['now', now.settings[0]!]);
 }
 
-async function earlierResult(named: string): Promise<OutageResult> {
+async function readEarlierResult(named: string): Promise<OutageResult> {
   const { readOutage } = await import('../../judge/outage/read.ts');
-  const found = readOutage(named);
-  if (found?.result.settings.some(({ tries }) => tries.length > 0)) return found.result;
+  const stored = readOutage(named);
+  if (stored?.result.settings.some(({ tries }) => tries.length > 0)) return stored.result;
   throw new FlatlineError('file-not-found', 'no completed flatline outage trial was found at this path', {
     where: `flag --compare ${named}`,
     fix: 'pass the directory of an earlier measurement, such as .flatline/outage/2026-12-01T080000',
   });
 }
 
-function collect(value: string, all: readonly string[] = []): string[] {
-  return [...all, value];
+function appendFlagValue(value: string, previous: readonly string[] = []): string[] {
+  return [...previous, value];
 }
 
-async function limitOf(text: string) {
+async function parseDowntimeThreshold(text: string) {
   const { isParseError, parseExpression } = await import('../../judge/scoring/checks/thresholds.ts');
   const { thresholdMetrics } = await import('../../judge/scoring/metrics.ts');
   const limit = parseExpression(text, 'write_outage', thresholdMetrics['write_outage']!);
@@ -274,7 +284,11 @@ async function limitOf(text: string) {
   throw new FlatlineError('invalid-value', limit.message, { where: 'flag --threshold', fix });
 }
 
-function exitOf(result: OutageResult, comparison: TriesComparison | undefined, inconclusive: Policy): Exit {
+function outageExitCode(
+  result: OutageResult,
+  comparison: TriesComparison | undefined,
+  inconclusive: Policy,
+): Exit {
   const verdicts = result.checks.map(({ verdict }) => verdict);
   if (verdicts.includes('fail') || comparison?.regressions.length) return EXIT.failed;
   return verdicts.includes('inconclusive') && inconclusive === 'fail' ? EXIT.inconclusive : EXIT.ok;

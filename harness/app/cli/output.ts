@@ -1,4 +1,6 @@
-/** What commands do with a result: write and print its reports, save it, and update the baseline. */
+/**
+ * Handles the result of a command: writes and prints its reports, saves the run, and updates the baseline.
+ */
 import { existsSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import type { RenderOptions, Reporter } from '../../../reports/define.ts';
@@ -31,56 +33,63 @@ import type { Terminal } from './terminal.ts';
 export interface OutputOptions {
   readonly reporter?: readonly ReporterName[] | undefined;
   readonly json?: true | undefined;
-  /** The file to save to; true for the default one. */
+  /** The baseline file to save the result to, or true for the default file. */
   readonly updateBaseline?: string | true | undefined;
-  /** What the report compares checks with. */
+  /** The baseline whose values the report shows next to the checks. */
   readonly baseline?: Baseline | undefined;
   readonly config?: Config | undefined;
   readonly keep?: Keep | undefined;
-  /** Open the HTML report in the browser. */
+  /** Whether to open the HTML report in the browser. */
   readonly open?: true | undefined;
 }
 
-/** Writes everything a finished run leaves, and makes it the latest one. */
+/**
+ * Writes the reports of a finished run, marks the run as the latest, updates the baseline if requested, and
+ * deletes old runs.
+ */
 export async function saveRun(
   { result: scored, measured, run, exit, failure }: RunOutcome,
   { reporter, json, updateBaseline: baselineName, baseline, config, keep, open }: OutputOptions,
   terminal: Terminal,
   log: (line: string) => void = terminal.log,
 ): Promise<void> {
-  // print errors first: writing reports may fail for the same reason
+  // The run's error is printed first, because writing the reports may fail for the same reason.
   if (failure) terminal.fail(failure);
   terminal.exitCode = exit;
   const result = baseline ? withBaseline(scored, baseline) : scored;
   const names = withHtml(selectReporters(reporter, config, terminal.env), open).filter(
-    // the error has said all there is to say
-    (one) => one !== 'terminal' || !failure || result.scenarios.some(({ invalid }) => invalid.length === 0),
+    // If the run failed and has no valid scenario, the terminal report would add nothing to the error.
+    (name) => name !== 'terminal' || !failure || result.scenarios.some(({ invalid }) => invalid.length === 0),
   );
-  const all = [...new Set(['json' as const, ...names])];
-  const reports = await writeReports(runReport(result, measured), all, run.folder, terminal, json);
+  const allReporters = [...new Set(['json' as const, ...names])];
+  const reports = await writeReports(runReport(result, measured), allReporters, run.folder, terminal, json);
   if (json) terminal.print(JSON.stringify(result));
   if (reports.unwritten) {
-    // without its result, the run counts as killed, and `report` can write it later
+    // A run without a result file counts as killed, so `flatline report` can write the result later.
     warnOfUnwritten(reports, terminal);
     return;
   }
   finishRun(run);
   if (baselineName !== undefined) saveBaseline(baselineName, sideOf(result, result.id, 'run'), log);
-  // shards must stay until they are merged, and projects may replay the traces of earlier runs
+  // Old runs are kept if they may be needed: shards wait to be merged, and projects may replay earlier
+  // traces.
   const needsRuns = result.shard !== undefined || JSON.stringify(config?.projects ?? []).includes('runs/');
-  if (!needsRuns) tidyRuns(run, keep ?? config?.keep ?? DEFAULT_KEEP, log);
+  if (!needsRuns) pruneOldRuns(run, keep ?? config?.keep ?? DEFAULT_KEEP, log);
   const html = reports.paths.filter(isHtml);
   if (html.length > 0) showFiles(html, open, terminal, log);
-  else log(`saved in ${shortPath(run.folder)}`);
+  else log(`saved in ${shortenPath(run.folder)}`);
   if (reports.failure) throw reports.failure;
 }
 
-/** `--open` needs an HTML report, even if the configuration has others. */
+/** Adds the HTML reporter if `--open` is set, even if the user selected only other reporters. */
 export function withHtml(names: readonly ReporterName[], open: true | undefined): readonly ReporterName[] {
   return open && !names.includes('html') ? [...names, 'html'] : names;
 }
 
-/** Prints the paths of written files. The last one is the HTML report, which `--open` opens. */
+/**
+ * Prints the paths of the written files, with the HTML reports last. With `--open`, opens the first HTML
+ * report.
+ */
 export function showFiles(
   paths: readonly string[],
   open: true | undefined,
@@ -88,30 +97,33 @@ export function showFiles(
   log: (line: string) => void = terminal.log,
 ): void {
   const html = paths.filter(isHtml);
-  for (const path of paths) if (!html.includes(path)) log(shortPath(path));
-  for (const path of html) log(`report: ${oneLine(shortPath(path))}`);
+  for (const path of paths) if (!html.includes(path)) log(shortenPath(path));
+  for (const path of html) log(`report: ${oneLine(shortenPath(path))}`);
   if (open && html[0] !== undefined) openInBrowser(resolve(html[0]), terminal);
 }
 
 const isHtml = (path: string): boolean => path.endsWith('.html');
 
-/** Relative to the working directory, if it is there. */
-function shortPath(path: string): string {
+/** Returns the path relative to the working directory, or unchanged if it is not inside that directory. */
+function shortenPath(path: string): string {
   const short = relative('.', path);
   return short === '' || short.startsWith('..') ? path : short;
 }
 
-const MOST_IDS = 3;
+const MAX_LISTED_RUN_IDS = 3;
 
-function tidyRuns(run: RunFolder, keep: Keep, log: (line: string) => void): void {
+function pruneOldRuns(run: RunFolder, keep: Keep, log: (line: string) => void): void {
   const removed = removeOldRuns(run, keep);
   if (removed.length === 0) return;
-  const more = removed.length - MOST_IDS;
-  const ids = [...removed.slice(0, MOST_IDS), ...(more > 0 ? [`${more} more`] : [])].join(', ');
+  const more = removed.length - MAX_LISTED_RUN_IDS;
+  const ids = [...removed.slice(0, MAX_LISTED_RUN_IDS), ...(more > 0 ? [`${more} more`] : [])].join(', ');
   log(`deleted old runs: ${ids}; use --keep or --name to keep more`);
 }
 
-/** Writes the files of reports, and prints what reporters return for that. */
+/**
+ * Runs the reporters, writes their files, and prints their terminal output unless `quiet` is set. In GitHub
+ * Actions, also appends to the job summary.
+ */
 export async function writeReports(
   report: Report,
   names: readonly (ReporterName | Reporter)[],
@@ -133,31 +145,35 @@ export async function writeReports(
   return saved;
 }
 
-/** The answer was printed, and needs no file. */
+/**
+ * Warns if a report file could not be written. This is not an error, because the result has already been
+ * printed.
+ */
 export function warnOfUnwritten({ unwritten }: Pick<SavedReports, 'unwritten'>, terminal: Terminal): void {
   if (!unwritten) return;
   const { message, where = '', fix } = unwritten;
   terminal.warn({ message, where: fix === undefined ? where : `${where}\n  fix: ${fix}` });
 }
 
-/** Of the file that all commands of a step write into. */
-const SUMMARY_LIMIT = 1_048_576;
+/** The size limit of the job summary file in GitHub Actions, which all commands of a step share. */
+const MAX_STEP_SUMMARY_BYTES = 1_048_576;
 
 function renderOptions({ stdout: { isTTY, columns }, env, verbose }: Terminal): RenderOptions {
   const { CI, FORCE_COLOR, NO_COLOR, GITHUB_WORKSPACE, GITHUB_STEP_SUMMARY } = env;
-  const forced = FORCE_COLOR !== undefined && FORCE_COLOR !== '0';
+  const isColorForced = FORCE_COLOR !== undefined && FORCE_COLOR !== '0';
   return {
-    color: forced || (isTTY === true && !NO_COLOR && !CI),
+    color: isColorForced || (isTTY === true && !NO_COLOR && !CI),
     width: (isTTY && columns) || Number.POSITIVE_INFINITY,
     verbose,
-    ...(GITHUB_STEP_SUMMARY && { summaryRoom: SUMMARY_LIMIT - 1 - sizeOf(GITHUB_STEP_SUMMARY) }),
+    ...(GITHUB_STEP_SUMMARY && { summaryRoom: MAX_STEP_SUMMARY_BYTES - 1 - sizeOf(GITHUB_STEP_SUMMARY) }),
     ...(GITHUB_WORKSPACE && { pathOf: (file: string) => relative(GITHUB_WORKSPACE, resolve(file)) }),
   };
 }
 
 /**
- * The baseline to show beside checks. Throws before a run starts if it cannot be read, or could not be updated.
- * @param update the value of `--update-baseline`
+ * Returns the default baseline, to show next to the checks, or undefined with `--update-baseline`. Call this
+ * before the run: it throws if the baseline cannot be read or could not be updated afterwards.
+ * @param update The value of `--update-baseline`.
  */
 export function openBaseline(
   update: string | true | undefined,
@@ -181,19 +197,22 @@ export function saveBaseline(name: string | true, side: Side, log: (line: string
   log(isNew ? `${file}: created with ${figures} values` : `${file}: ${changed} of ${figures} values changed`);
 }
 
-/** Prints each message once, with its first places: many projects can have the same one. */
+/**
+ * Prints each distinct warning once, with the first few places where it occurs. Many projects can cause the
+ * same warning.
+ */
 export function warnOnce(
   terminal: Terminal,
   warnings: readonly { readonly message: string; readonly where: string }[],
 ): void {
-  const alike = [...Map.groupBy(warnings, ({ message }) => message)];
-  for (const [message, all] of alike.slice(0, MOST_PROBLEMS))
+  const byMessage = [...Map.groupBy(warnings, ({ message }) => message)];
+  for (const [message, occurrences] of byMessage.slice(0, MOST_PROBLEMS))
     terminal.warn({
       message,
-      where: someOf([...new Set(all.map(({ where }) => oneLine(where)))], MOST_PLACES),
+      where: someOf([...new Set(occurrences.map(({ where }) => oneLine(where)))], MAX_LISTED_PLACES),
     });
-  for (const line of moreThanShown(alike.length, 'warning'))
+  for (const line of moreThanShown(byMessage.length, 'warning'))
     terminal.log(`${line}; flatline validate lists them all`);
 }
 
-const MOST_PLACES = 3;
+const MAX_LISTED_PLACES = 3;

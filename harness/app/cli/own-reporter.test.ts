@@ -7,7 +7,7 @@ import { small, temporaryFolder, write, writeConfig } from '../../dev/testing/pr
 
 const reporter = `export default {
   render: ({ title, result }) => ({
-    'fastest.txt': result.scenarios.map((one) => one.rows[0].label).join(', '),
+    'fastest.txt': result.scenarios.map((scenario) => scenario.rows[0].label).join(', '),
     stdout: title + ' by my own reporter',
   }),
 };`;

@@ -1,4 +1,7 @@
-/** Shows on standard error what a run is doing: a live list on a terminal, plain lines elsewhere. */
+/**
+ * Shows the progress of a run on standard error: as a self-updating list on a terminal, and as plain lines
+ * elsewhere.
+ */
 import { Listr, ListrLogger, type ListrTask, ProcessOutput } from 'listr2';
 import { statementsOf } from '../../../reports/findings.ts';
 import {
@@ -21,62 +24,74 @@ import { faultNow, faultSummary } from './fault-now.ts';
 import type { Terminal } from './terminal.ts';
 
 export interface ProgressDisplay extends Progress {
-  /** Ends the display, so that later lines appear below it. */
+  /** Stops updating the display, so that later output appears below it. */
   close(): Promise<void>;
 }
 
-/** With `--quiet`. What failed stands in the result. */
+/** The display for `--quiet`, which shows nothing. Failed trials still appear in the result. */
 export const hiddenProgress: ProgressDisplay = { ...silent, close: async () => undefined };
 
-/** A run replays traces first, then simulates, then runs live. Each has a display of its own. */
+/**
+ * Creates the progress display of a run. A run replays traces first, then simulates, then runs live trials,
+ * and each stage has its own display.
+ */
 export function showProgress({ scenarios, traces }: Selected, terminal: Terminal): ProgressDisplay {
-  const within = (origin: Origin): PlannedScenario[] => scenarios.filter(({ cluster }) => cluster === origin);
+  const scenariosOn = (origin: Origin): PlannedScenario[] =>
+    scenarios.filter(({ cluster }) => cluster === origin);
   const interactive = terminal.stderr.isTTY === true && !terminal.env['CI'];
   const displays: Record<Origin, ProgressDisplay> = {
-    simulated: simulatedProgress(within('simulated'), terminal, interactive),
-    live: interactive ? liveList(within('live'), terminal) : liveLines(within('live'), terminal),
-    real: interactive ? liveList(within('real'), terminal) : liveLines(within('real'), terminal),
-    recorded: replayLines(terminal),
+    simulated: createSimulationProgress(scenariosOn('simulated'), terminal, interactive),
+    live: interactive
+      ? createLiveTaskList(scenariosOn('live'), terminal)
+      : createLiveLog(scenariosOn('live'), terminal),
+    real: interactive
+      ? createLiveTaskList(scenariosOn('real'), terminal)
+      : createLiveLog(scenariosOn('real'), terminal),
+    recorded: createReplayLog(terminal),
   };
-  const first = (['simulated', 'live', 'real'] as const).find((cluster) => within(cluster).length > 0);
-  let shown = displays[traces.length > 0 ? 'recorded' : (first ?? 'live')];
+  const first = (['simulated', 'live', 'real'] as const).find((cluster) => scenariosOn(cluster).length > 0);
+  let current = displays[traces.length > 0 ? 'recorded' : (first ?? 'live')];
   return {
-    log: (line) => shown.log(line),
+    log: (line) => current.log(line),
     working: terminal.working,
     recording: (folder, engine, cluster) => {
-      if (shown !== displays[cluster]) void shown.close();
-      shown = displays[cluster];
-      shown.recording(folder, engine, cluster);
+      if (current !== displays[cluster]) void current.close();
+      current = displays[cluster];
+      current.recording(folder, engine, cluster);
     },
-    begun: (trial) => shown.begun(trial),
-    ended: (trial, how, why) => shown.ended(trial, how, why),
-    cutShort: (scenario, stop, again) => shown.cutShort?.(scenario, stop, again),
-    advancing: (reached) => shown.advancing?.(reached),
+    begun: (trial) => current.begun(trial),
+    ended: (trial, how, why) => current.ended(trial, how, why),
+    cutShort: (scenario, stop, reproduceCommand) => current.cutShort?.(scenario, stop, reproduceCommand),
+    advancing: (reached) => current.advancing?.(reached),
     answered: (result) => {
       const [answer] = statementsOf(result);
-      const paragraphs = [[answer?.text, answer?.more], [confirmation(within('live'))]];
+      const paragraphs = [[answer?.text, answer?.more], [describeLiveRepeats(scenariosOn('live'))]];
       for (const texts of paragraphs)
-        shown.log(['', ...texts.flatMap((text) => wrapText(text ?? '', WIDTH))].join('\n'));
-      shown.log('');
+        current.log(['', ...texts.flatMap((text) => wrapText(text ?? '', WIDTH))].join('\n'));
+      current.log('');
     },
-    judging: () => shown.judging(),
-    close: () => shown.close(),
+    judging: () => current.judging(),
+    close: () => current.close(),
   };
 }
 
 const WIDTH = 80;
 
-/** Whoever has read the answer should know that nothing better follows. */
-function confirmation(repeated: readonly PlannedScenario[]): string {
+/**
+ * Tells the user that the remaining live trials only repeat the scenarios, so there is no need to wait for a
+ * better answer than the one just printed.
+ */
+function describeLiveRepeats(repeated: readonly PlannedScenario[]): string {
   const length = sum(repeated.flatMap(({ trials, planOf }) => trials.map((trial) => planOf(trial).end)));
   return `Now repeating the scenarios live (up to ${formatDurationInWords(length)}, plus up to 4 minutes to install Toxiproxy on first use). Ctrl-C stops here and keeps the results.`;
 }
 
-function engineLine({ name, origin }: TracedRun['engine'], cluster: Origin): string {
+function formatEngine({ name, origin }: TracedRun['engine'], cluster: Origin): string {
   return `${cluster === 'real' ? 'system' : 'network'}: ${name} (${origin})`;
 }
 
-function liveLines(scenarios: readonly PlannedScenario[], { log }: Terminal): ProgressDisplay {
+/** Creates a display that logs one line when a live trial starts and one when it ends, for CI and pipes. */
+function createLiveLog(scenarios: readonly PlannedScenario[], { log }: Terminal): ProgressDisplay {
   const faults = new Map(
     scenarios.flatMap(({ title, trials, planOf }) =>
       trials.slice(0, 1).map((first) => [title, faultSummary(planOf(first))]),
@@ -88,40 +103,43 @@ function liveLines(scenarios: readonly PlannedScenario[], { log }: Terminal): Pr
     recording: (folder, engine, cluster) => {
       if (started) return;
       started = true;
-      log(engineLine(engine, cluster));
+      log(formatEngine(engine, cluster));
       log(`recording to ${oneLine(folder)}`);
       log('starting processes');
     },
     begun: (trial) => {
       const parts = [formatDuration(trial.length), faults.get(trial.scenario)].filter(Boolean);
-      log(`▸ ${titleOf(trial)}: ${parts.join(', ')}`);
+      log(`▸ ${formatTrialTitle(trial)}: ${parts.join(', ')}`);
     },
     ended: (trial, how, why) => log(formatEnd(trial, how, why)),
-    cutShort: (scenario, stop, again) => log(formatEarlyStop(scenario, stop, again)),
+    cutShort: (scenario, stop, reproduceCommand) => log(formatEarlyStop(scenario, stop, reproduceCommand)),
     judging: () => log('scoring'),
     close: async () => undefined,
   };
 }
 
-/** One line per trial, with what happens in it and the time left. */
-function liveList(scenarios: readonly PlannedScenario[], { stderr, log }: Terminal): ProgressDisplay {
-  const rows = new Map<string, ReturnType<typeof trialRow>>();
+/** Creates a self-updating list with one line per trial, which shows the active fault and the time left. */
+function createLiveTaskList(
+  scenarios: readonly PlannedScenario[],
+  { stderr, log }: Terminal,
+): ProgressDisplay {
+  const rows = new Map<string, ReturnType<typeof createTrialRow>>();
   for (const planned of scenarios) {
     for (const plan of planned.trials.map(planned.planOf)) {
-      // models of real systems take moments
+      // Trials of a system's model are simulated and finish almost at once, so they get no line.
       if (clusterFor(planned.cluster, plan.pattern) === 'simulated') continue;
-      const title = titleOf(trialNameOf(planned, plan));
-      rows.set(title, trialRow(title, plan, planned.again));
+      const title = formatTrialTitle(trialNameOf(planned, plan));
+      rows.set(title, createTrialRow(title, plan, planned.again));
     }
   }
-  const scoring = trialRow('scoring', { end: 0, faultEvents: [] }, '');
+  const scoring = createTrialRow('scoring', { end: 0, faultEvents: [] }, '');
   const stream = stderr as NodeJS.WriteStream;
   const list = new Listr(
     [...rows.values(), scoring].map(({ task }) => task),
     {
       concurrent: true,
       exitOnError: false,
-      // listr2 would end the process before results are saved
+      // The signal handlers of listr2 would exit the process before the results are saved.
       registerSignalListeners: false,
       renderer: 'default',
       rendererOptions: {
@@ -138,17 +156,19 @@ function liveList(scenarios: readonly PlannedScenario[], { stderr, log }: Termin
     log,
     recording: (folder, engine, cluster) => {
       if (running) return;
-      log(engineLine(engine, cluster));
+      log(formatEngine(engine, cluster));
       log(`recording to ${oneLine(folder)}`);
       running = list.run();
     },
-    begun: (trial) => rows.get(titleOf(trial))?.start(),
-    ended: (trial, how, why) => rows.get(titleOf(trial))?.end(how, why),
-    cutShort: (scenario, { condition, row, trials }, again) => {
-      const cut = scenarios.find(({ title }) => title === scenario);
-      cut?.trials.slice(trials).forEach((trialIndex, i) => {
-        const reason = `not run: ${row} violated ${condition}${i === 0 ? `; reproduce: ${again}` : ''}`;
-        rows.get(titleOf(trialNameOf(cut, cut.planOf(trialIndex))))?.end(reason);
+    begun: (trial) => rows.get(formatTrialTitle(trial))?.start(),
+    ended: (trial, how, why) => rows.get(formatTrialTitle(trial))?.end(how, why),
+    cutShort: (scenario, { condition, row, trials }, reproduceCommand) => {
+      const stoppedScenario = scenarios.find(({ title }) => title === scenario);
+      stoppedScenario?.trials.slice(trials).forEach((trialIndex, i) => {
+        const reason = `not run: ${row} violated ${condition}${i === 0 ? `; reproduce: ${reproduceCommand}` : ''}`;
+        rows
+          .get(formatTrialTitle(trialNameOf(stoppedScenario, stoppedScenario.planOf(trialIndex))))
+          ?.end(reason);
       });
     },
     judging: endAll,
@@ -160,7 +180,11 @@ function liveList(scenarios: readonly PlannedScenario[], { stderr, log }: Termin
   };
 }
 
-function trialRow(title: string, plan: Pick<TrialPlan, 'end' | 'faultEvents'>, again: string) {
+function createTrialRow(
+  title: string,
+  plan: Pick<TrialPlan, 'end' | 'faultEvents'>,
+  reproduceCommand: string,
+) {
   const { promise: ended, resolve } = Promise.withResolvers<{ how: string; why?: string | undefined }>();
   let start: Ms | undefined;
   return {
@@ -180,18 +204,23 @@ function trialRow(title: string, plan: Pick<TrialPlan, 'end' | 'faultEvents'>, a
         const { how, why } = await ended;
         clearInterval(tick);
         task.title = title;
-        if (how === 'failed') throw new Error(`${title}: ${why ?? 'failed'}; reproduce: ${again}`);
+        if (how === 'failed') throw new Error(`${title}: ${why ?? 'failed'}; reproduce: ${reproduceCommand}`);
         if (how !== 'complete') task.skip(`${title} (${how})`);
       },
     } satisfies ListrTask,
   };
 }
 
-/** Time between updates of the line, ms. Outside a terminal, each update is a new line. */
-const UPDATE_INTERVAL = { terminal: 200, lines: 5000 } as const;
+/**
+ * The time between progress updates, in ms. Outside a terminal, each update prints a new line, so updates are
+ * rarer.
+ */
+const UPDATE_INTERVAL_MS = { terminal: 200, lines: 5000 } as const;
 
-/** How much virtual time has passed, and how fast. */
-function simulatedProgress(
+/**
+ * Creates a display that shows how much virtual time has been simulated, and how much faster than real time.
+ */
+function createSimulationProgress(
   scenarios: readonly PlannedScenario[],
   { stderr, log }: Terminal,
   interactive: boolean,
@@ -235,19 +264,19 @@ function simulatedProgress(
       completed++;
       if (how === 'failed') log(formatEnd(trial, how));
     },
-    cutShort: (scenario, early, again) => log(formatEarlyStop(scenario, early, again)),
+    cutShort: (scenario, early, reproduceCommand) => log(formatEarlyStop(scenario, early, reproduceCommand)),
     advancing: (now) => {
       const before = reached();
       reached = () => before + now();
       start ||= performance.now();
-      timer ??= setInterval(update, interactive ? UPDATE_INTERVAL.terminal : UPDATE_INTERVAL.lines);
+      timer ??= setInterval(update, interactive ? UPDATE_INTERVAL_MS.terminal : UPDATE_INTERVAL_MS.lines);
     },
     judging: () => logBelow('scoring'),
     close: async () => stop(),
   };
 }
 
-function replayLines({ log }: Terminal): ProgressDisplay {
+function createReplayLog({ log }: Terminal): ProgressDisplay {
   return {
     ...hiddenProgress,
     log,
@@ -258,7 +287,9 @@ function replayLines({ log }: Terminal): ProgressDisplay {
   };
 }
 
-/** Adds a line of JSON on standard output for each event of the run. */
+/**
+ * Wraps a display so that it also prints each event of the run as a line of JSON, for the `jsonl` reporter.
+ */
 export function withEvents(display: ProgressDisplay, print: (line: string) => void): ProgressDisplay {
   const events = eventProgress((event) => print(JSON.stringify(event)));
   return {
@@ -282,19 +313,26 @@ export function withEvents(display: ProgressDisplay, print: (line: string) => vo
   };
 }
 
-/** `✗ crash (trial 2): failed: no port; reproduce: flatline run crash --seed 42` */
+/**
+ * Formats the line for a finished trial, as in "✗ crash (trial 2): failed: no port; reproduce: flatline run
+ * crash --seed 42".
+ */
 export function formatEnd(trial: TrialName, how: string, why?: string): string {
   const outcome = [how, why].filter(Boolean).join(': ');
-  const again = how === 'failed' ? `; reproduce: ${trial.again}` : '';
-  return `${how === 'complete' ? '✓' : '✗'} ${titleOf(trial)}: ${outcome}${again}`;
+  const reproduceCommand = how === 'failed' ? `; reproduce: ${trial.again}` : '';
+  return `${how === 'complete' ? '✓' : '✗'} ${formatTrialTitle(trial)}: ${outcome}${reproduceCommand}`;
 }
 
-function formatEarlyStop(scenario: string, { condition, row, trials }: EarlyStop, again: string): string {
+function formatEarlyStop(
+  scenario: string,
+  { condition, row, trials }: EarlyStop,
+  reproduceCommand: string,
+): string {
   const count = pluralize(trials, 'trial');
-  return `■ ${scenario}: stopped after ${count}: ${row} violated ${condition}; reproduce: ${again}`;
+  return `■ ${scenario}: stopped after ${count}: ${row} violated ${condition}; reproduce: ${reproduceCommand}`;
 }
 
-function titleOf({
+function formatTrialTitle({
   scenario,
   trialIndex,
   trialCount,

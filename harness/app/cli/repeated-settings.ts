@@ -1,8 +1,14 @@
-/** `--system kafka:a=1s,a=2s` uses the last value. Scripts rely on that, so every command warns instead of refusing it. */
+/**
+ * Warns when `--system`, or a setting in it, is repeated, as in `--system kafka:a=1s,a=2s`. The last value
+ * wins. Scripts rely on that, so a repetition is not an error.
+ */
 import { FlatlineError } from '../../base/util/errors.ts';
 import type { Terminal } from './terminal.ts';
 
-/** Commands that take one system keep only the last `--system`, with only its values. */
+/**
+ * Warns if `--system` is passed more than once to a command that takes one system. Such a command uses only
+ * the last `--system` and its settings.
+ */
 export function warnOfRepeatedFlag(flag: unknown, argv: readonly string[], terminal: Terminal): void {
   const uses = argv.filter((word) => word === '--system' || word.startsWith('--system='));
   if (typeof flag !== 'string' || uses.length < 2) return;
@@ -13,20 +19,23 @@ export function warnOfRepeatedFlag(flag: unknown, argv: readonly string[], termi
   });
 }
 
-/** @param flag the value of `--system`, if the command has one */
+/**
+ * Warns about each setting that appears more than once in a `--system` value.
+ * @param flag The value of `--system`, or undefined if it is not set.
+ */
 export async function warnOfRepeatedSettings(flag: unknown, terminal: Terminal): Promise<void> {
-  for (const written of [flag].flat()) {
-    if (typeof written !== 'string' || !written.includes(',')) continue;
+  for (const spec of [flag].flat()) {
+    if (typeof spec !== 'string' || !spec.includes(',')) continue;
     const { systemAsWritten } = await import('../../catalogue/systems/model/parse-spec.ts');
     try {
-      const { repeated } = await systemAsWritten(written, process.cwd());
+      const { repeated } = await systemAsWritten(spec, process.cwd());
       for (const name of repeated)
         terminal.warn({
           message: `${name} is set more than once; using the last value`,
           where: 'flag --system',
         });
     } catch (error) {
-      // the command reads the flag too, and reports what is wrong with it
+      // An invalid value is ignored here, because the command parses the flag again and reports the error.
       if (!(error instanceof FlatlineError)) throw error;
     }
   }

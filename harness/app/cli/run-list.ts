@@ -1,4 +1,4 @@
-/** What `run --list` prints, and a shard at its end. */
+/** Formats the output of `flatline run --list`, and the message that a shard prints when it finishes. */
 import { type Candidate, clusterFor, type PlannedScenario, type Shard } from '../../base/model.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
@@ -16,13 +16,16 @@ interface ListedScenario {
   readonly title: string;
   readonly cluster: string;
   readonly seed: number;
-  /** In this shard. */
+  /** The number of trials in this shard. */
   readonly trials: number;
-  /** In all shards. */
+  /** The number of trials in all shards together. */
   readonly trialCount: number;
-  /** Length of one trial, ms. */
+  /** The duration of one trial, in ms. */
   readonly length: number;
-  /** Approximate, in all trials of this shard; 0 with heartbeat patterns, which say for themselves what they send. */
+  /**
+   * The approximate number of heartbeats in all trials of this shard. Zero for protocols, which decide for
+   * themselves what to send.
+   */
   readonly heartbeats: number;
   readonly candidates: number;
 }
@@ -31,36 +34,40 @@ export function listAsJson(selected: Selected): string {
   return JSON.stringify(listAll(selected));
 }
 
-function loadOf(heartbeats: number): string {
+function formatHeartbeatCount(heartbeats: number): string {
   return heartbeats === 0 ? '' : `, about ${heartbeats} heartbeats`;
 }
 
-/** A line for each scenario, and one for each cluster. */
+/** Formats one line per scenario, followed by the totals for each kind of cluster. */
 export function listAsText(selected: Selected): string {
-  const all = listAll(selected);
-  const width = Math.max(0, ...all.map(({ title }) => title.length));
-  const lines = all.map(({ title, cluster, seed, trials, trialCount, length, heartbeats, candidates }) => {
-    const settings = pluralize(candidates, 'configuration');
-    if (cluster === 'recorded') {
-      const content =
-        trials > 0 ? `${formatDuration(length)} recorded, ${heartbeats} heartbeats` : 'in another shard';
-      return `${title.padEnd(width)}  ${content}, ${settings}`;
-    }
-    const count = trials === trialCount ? `${trials}` : `${trials} of ${trialCount}`;
-    const time = `${formatDuration(length)} of ${cluster === 'simulated' ? 'simulated' : 'real'} time`;
-    return `${title.padEnd(width)}  ${count} × ${time}${loadOf(heartbeats)}, ${settings}, seed ${seed}`;
-  });
+  const entries = listAll(selected);
+  const width = Math.max(0, ...entries.map(({ title }) => title.length));
+  const lines = entries.map(
+    ({ title, cluster, seed, trials, trialCount, length, heartbeats, candidates }) => {
+      const configurations = pluralize(candidates, 'configuration');
+      if (cluster === 'recorded') {
+        const content =
+          trials > 0 ? `${formatDuration(length)} recorded, ${heartbeats} heartbeats` : 'in another shard';
+        return `${title.padEnd(width)}  ${content}, ${configurations}`;
+      }
+      const count = trials === trialCount ? `${trials}` : `${trials} of ${trialCount}`;
+      const time = `${formatDuration(length)} of ${cluster === 'simulated' ? 'simulated' : 'real'} time`;
+      return `${title.padEnd(width)}  ${count} × ${time}${formatHeartbeatCount(heartbeats)}, ${configurations}, seed ${seed}`;
+    },
+  );
   const totals = Object.keys(clusters).flatMap((cluster) => {
-    const own = all.filter((one) => one.cluster === cluster && one.trials > 0);
-    if (own.length === 0) return [];
-    const trials = pluralize(sum(own.map((one) => one.trials)), 'trial');
-    const time = formatDuration(sum(own.map((one) => one.trials * one.length)));
-    return [`${cluster}: ${trials}, ${time} in total${loadOf(sum(own.map((one) => one.heartbeats)))}`];
+    const clusterEntries = entries.filter((entry) => entry.cluster === cluster && entry.trials > 0);
+    if (clusterEntries.length === 0) return [];
+    const trials = pluralize(sum(clusterEntries.map((entry) => entry.trials)), 'trial');
+    const time = formatDuration(sum(clusterEntries.map((entry) => entry.trials * entry.length)));
+    return [
+      `${cluster}: ${trials}, ${time} in total${formatHeartbeatCount(sum(clusterEntries.map((entry) => entry.heartbeats)))}`,
+    ];
   });
-  const traces = all.filter(({ cluster, trials }) => cluster === 'recorded' && trials > 0);
+  const traces = entries.filter(({ cluster, trials }) => cluster === 'recorded' && trials > 0);
   if (traces.length > 0)
     totals.push(
-      `recorded: ${pluralize(traces.length, 'trace')}, ${sum(traces.map((one) => one.heartbeats))} heartbeats`,
+      `recorded: ${pluralize(traces.length, 'trace')}, ${sum(traces.map((entry) => entry.heartbeats))} heartbeats`,
     );
   const lengthened = describeLengthenedCrashes(selected.scenarios);
   if (lengthened !== undefined) totals.push(lengthened);
@@ -73,28 +80,30 @@ function listAll({ scenarios, traces }: Selected): ListedScenario[] {
 
 function listScenario(planned: PlannedScenario): ListedScenario {
   const { planOf, scenario, candidates, cluster } = planned;
-  // models of real systems take moments
+  // Trials of a system's model are simulated and finish almost at once, so they are not listed.
   const isListed = ({ pattern }: Pick<Candidate, 'pattern'>): boolean =>
     clusterFor(cluster, pattern) === cluster;
-  const trials = cluster === 'real' ? planned.trials.filter((one) => isListed(planOf(one))) : planned.trials;
-  const settings = candidates.filter(isListed);
+  const trials =
+    cluster === 'real' ? planned.trials.filter((trialIndex) => isListed(planOf(trialIndex))) : planned.trials;
+  const listedCandidates = candidates.filter(isListed);
   const first = trials.length > 0 ? planOf(trials[0]!) : undefined;
   return {
-    ...nameOf(planned),
+    ...identifyScenario(planned),
     trials: trials.length,
-    trialCount: (scenario.trials * settings.length) / candidates.length,
-    // a shard may have none of its trials
+    trialCount: (scenario.trials * listedCandidates.length) / candidates.length,
+    // The length comes from the scenario instead of a trial plan, because this shard may have no trial of the
+    // scenario.
     length: sum([scenario.warmup, ...scenario.phases.map((phase) => phase.for)]),
     heartbeats: first && !first.pattern ? Math.round(trials.length * heartbeatsOf(first)) : 0,
-    candidates: settings.length,
+    candidates: listedCandidates.length,
   };
 }
 
-/** A trace counts as one trial. */
+/** Builds the list entry for a trace, which counts as one trial. */
 function listTrace(planned: PlannedRecording): ListedScenario {
   const { mine, length, heartbeats, candidates } = planned;
   return {
-    ...nameOf(planned),
+    ...identifyScenario(planned),
     trials: mine ? 1 : 0,
     trialCount: 1,
     length,
@@ -103,13 +112,13 @@ function listTrace(planned: PlannedRecording): ListedScenario {
   };
 }
 
-function nameOf({ project, name, title, cluster, seed }: PlannedScenario | PlannedRecording) {
+function identifyScenario({ project, name, title, cluster, seed }: PlannedScenario | PlannedRecording) {
   return { project: project ?? null, scenario: name, title, cluster, seed };
 }
 
-/** What a shard tells when it is over. */
+/** Returns the message that a shard prints when it finishes: what it ran, and how to merge the shards. */
 export function describeShard({ index, count }: Shard, { scenarios, traces }: Selected): string {
-  const trials = sum(scenarios.map((one) => one.trials.length));
+  const trials = sum(scenarios.map((planned) => planned.trials.length));
   const replays = traces.filter(({ mine }) => mine).length;
   const parts = [
     ...(trials === 0 ? [] : [pluralize(trials, 'trial')]),

@@ -1,4 +1,4 @@
-/** `flatline report --serve`: a page that shows the finished trials of a run while it goes on. */
+/** `flatline report --serve`: serves a report of the finished trials while a run is still in progress. */
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { constants, setPriority } from 'node:os';
@@ -13,8 +13,11 @@ import { recoverRun } from '../../run/recover.ts';
 import { findResult, readManifest } from '../../trace/run-folder.ts';
 import { recordedSoFar } from '../../trace/run-traces.ts';
 
-/** The report as a page of its own, because its Content-Security-Policy allows no requests. */
-const PAGE = `<!doctype html>
+/**
+ * The outer page, which polls for updates and shows the report in an iframe. The report cannot poll by
+ * itself, because its Content-Security-Policy forbids requests.
+ */
+const POLLING_PAGE = `<!doctype html>
 <html lang="en">
 <meta charset="utf-8">
 <title>flatline</title>
@@ -51,70 +54,74 @@ const PAGE = `<!doctype html>
 </script>
 `;
 
-const TYPES: Readonly<Record<string, string>> = {
+const CONTENT_TYPES: Readonly<Record<string, string>> = {
   '.html': 'text/html; charset=utf-8',
   '.csv': 'text/csv; charset=utf-8',
   '.json': 'application/json',
 };
 
-interface State {
-  /** Changes with the report. */
+interface ReportState {
+  /** A counter that increases whenever the report is rendered again. */
   readonly version: number;
-  /** Why the report is not final. */
+  /** The status line that says why the report is not final. Empty once the run has ended. */
   readonly note: string;
 }
 
 /**
- * Serves the report on a free port of the loopback interface. It is written again when the browser asks and there is more to show, so
- * nothing happens while nobody looks.
- * @param folder of the run
+ * Serves the report on a free loopback port. The report is rendered again only when the browser polls and
+ * there are new results, so the server is idle while no page is open.
+ * @param folder The directory of the run.
  */
 export async function serveReport(folder: string): Promise<{ url: string; close: () => Promise<void> }> {
   let files: Readonly<Record<string, string>> = {};
-  let state: State = { version: 0, note: 'No trial has finished yet. This page updates automatically.' };
-  let seen: string | undefined;
-  const update = async (): Promise<State> => {
+  let state: ReportState = {
+    version: 0,
+    note: 'No trial has finished yet. This page updates automatically.',
+  };
+  let renderedProgress: string | undefined;
+  const update = async (): Promise<ReportState> => {
     const ended = findResult(folder, '.') !== undefined;
     const running = !ended && isRunning(readManifest(folder).pid);
-    const recorded = `${running} ${ended ? 'all' : recordedSoFar(folder)}`;
-    if (recorded === seen) return state;
-    const found = ended ? readResult(folder, '.') : await recoverRun(folder, '.', running);
-    // the run has ended in the meantime
-    if (!found) return state;
-    // the report links to the others
+    const progress = `${running} ${ended ? 'all' : recordedSoFar(folder)}`;
+    if (progress === renderedProgress) return state;
+    const stored = ended ? readResult(folder, '.') : await recoverRun(folder, '.', running);
+    // The run has ended since the check above, so the next poll reads its result.
+    if (!stored) return state;
+    // The HTML report links to the CSV and JSON files, so all three are rendered.
     const reporters = await findReporters(['html', 'csv', 'json']);
     const options = { color: false, width: Number.POSITIVE_INFINITY };
-    const report = runReport(found.result, readOverhead(found.result, folder));
-    const written = await Promise.all(reporters.map(async (reporter) => reporter.render(report, options)));
-    files = Object.assign({}, ...written) as typeof files;
-    seen = recorded;
+    const report = runReport(stored.result, readOverhead(stored.result, folder));
+    const rendered = await Promise.all(reporters.map(async (reporter) => reporter.render(report, options)));
+    files = Object.assign({}, ...rendered) as typeof files;
+    renderedProgress = progress;
     const note = running ? 'Results so far, from finished trials. This page updates automatically.' : '';
     state = { version: state.version + 1, note };
     return state;
   };
-  // one at a time; a trial that moves into the trace while it is read is there the next time
-  let last = Promise.resolve(state);
-  const next = (): Promise<State> => {
-    last = last.then(update).catch((error: unknown) => {
+  // Updates run one at a time. If a trial is moved into the trace while it is being read, the next update
+  // picks it up.
+  let lastUpdate = Promise.resolve(state);
+  const queueUpdate = (): Promise<ReportState> => {
+    lastUpdate = lastUpdate.then(update).catch((error: unknown) => {
       if (error instanceof FlatlineError && error.code === 'not-enough-data') return state;
       return { ...state, note: `Cannot read the run yet: ${(error as Error).message}` };
     });
-    return last;
+    return lastUpdate;
   };
 
-  const answer = async (path: string | undefined, response: ServerResponse): Promise<void> => {
-    if (path === '/') response.setHeader('content-type', 'text/html').end(PAGE);
-    else if (path === '/state') response.end(JSON.stringify(await next()));
+  const respond = async (path: string | undefined, response: ServerResponse): Promise<void> => {
+    if (path === '/') response.setHeader('content-type', 'text/html').end(POLLING_PAGE);
+    else if (path === '/state') response.end(JSON.stringify(await queueUpdate()));
     else {
       const [name = ''] = path?.slice(1).split('?') ?? [];
       const content = Object.hasOwn(files, name) ? files[name] : undefined;
       if (content === undefined) response.writeHead(404).end();
-      else response.setHeader('content-type', TYPES[extname(name)]!).end(content);
+      else response.setHeader('content-type', CONTENT_TYPES[extname(name)]!).end(content);
     }
   };
   const server = createServer((request, response) => {
-    // a page of another site could lead its own name to this machine, and read the results
-    if (isLocal(request.headers.host)) void answer(request.url, response);
+    // Checking the Host header prevents DNS rebinding, by which another site could read the results.
+    if (isLocal(request.headers.host)) void respond(request.url, response);
     else response.writeHead(403).end('open this page as http://127.0.0.1 or http://localhost');
   });
   await new Promise<void>((resolve, reject) => {
@@ -131,11 +138,13 @@ export async function serveReport(folder: string): Promise<{ url: string; close:
   };
 }
 
-/** Scoring must not take processor time from the nodes of a live run. */
+/**
+ * Lowers the priority of this process, so that scoring does not take CPU time from the nodes of a live run.
+ */
 export function yieldToRuns(): void {
   try {
     setPriority(constants.priority.PRIORITY_LOW);
   } catch {
-    // not allowed here; results may be a little noisier
+    // The priority cannot be changed on this machine, so the results may be slightly noisier.
   }
 }

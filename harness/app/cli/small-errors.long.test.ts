@@ -3,8 +3,8 @@ import { expect, test } from 'vitest';
 import { flatline } from '../../dev/testing/cli.ts';
 import { small, temporaryFolder, write } from '../../dev/testing/projects.ts';
 
-const many = <T>(count: number, one: (i: number) => T): T[] =>
-  Array.from({ length: count }, (_, i) => one(i));
+const many = <T>(count: number, create: (i: number) => T): T[] =>
+  Array.from({ length: count }, (_, i) => create(i));
 
 function runIn(files: Record<string, unknown>, args: readonly string[]) {
   const cwd = temporaryFolder();

@@ -1,21 +1,24 @@
-/** What a run says of real systems that nobody gave any settings. */
+/** Tells the user when `flatline run` starts a real system with its default settings. */
 import type { Candidate } from '../../base/model.ts';
 import { loadSystem } from '../../catalogue/systems/model/load.ts';
 import { writeValue } from '../../catalogue/systems/settings/value.ts';
 
-/** Enough to see whether they are one's own. */
-const MOST_SETTINGS = 3;
+/** How many defaults are listed: enough for users to see whether their own settings differ. */
+const MAX_LISTED_SETTINGS = 3;
 
-/** A line for each of them, with the most important of its default values. */
+/**
+ * Returns one line for each real system that runs with its default settings, listing the most important
+ * values.
+ */
 export async function defaultsInUse(candidates: readonly Candidate[]): Promise<string[]> {
-  const products = candidates.flatMap(({ pattern }) => (pattern?.isProduct ? pattern : []));
-  const unset = products.filter(
+  const realSystems = candidates.flatMap(({ pattern }) => (pattern?.isProduct ? pattern : []));
+  const unconfigured = realSystems.filter(
     ({ params, defaultsNotice }) => Object.keys(params).length === 0 && !defaultsNotice,
   );
-  const lines = unset.map(async ({ name, file }) => {
+  const lines = unconfigured.map(async ({ name, file }) => {
     const { system } = await loadSystem(file ?? name, process.cwd());
     const defaults = Object.entries(system.settings)
-      .slice(0, MOST_SETTINGS)
+      .slice(0, MAX_LISTED_SETTINGS)
       .map(([setting, definition]) => `${setting} ${writeValue(definition, definition.default)}`);
     if (defaults.length === 0) return [];
     return `${system.title} runs with its defaults: ${defaults.join(', ')}. To use your own settings, add --settings <file>`;

@@ -1,30 +1,39 @@
-/** Turns errors of Commander, such as an unknown flag, into errors like all others. */
+/**
+ * Converts Commander's usage errors, such as an unknown flag, into flatline errors with a code, a location
+ * and a fix.
+ */
 import type { CommanderError, CommandUnknownOpts } from '@commander-js/extra-typings';
 import { type ErrorCode, type ErrorDetails, FlatlineError } from '../../base/util/errors.ts';
 
-type Reader = (...found: string[]) => ErrorDetails;
+type DetailsBuilder = (...groups: string[]) => ErrorDetails;
 
-/** By the text of Commander. The first match counts. */
-const READERS: readonly (readonly [text: RegExp, read: Reader])[] = [
+/**
+ * Patterns for Commander's error messages, each with a function that builds the error details. The first
+ * match wins.
+ */
+const MESSAGE_PATTERNS: readonly (readonly [text: RegExp, read: DetailsBuilder])[] = [
   [
     /^option '(.+?)' argument '(.*)' is invalid\. (.*)$/s,
-    (flags, value, reason) => invalid(value!, reason!, `flag ${longName(flags!)}`),
+    (flags, value, reason) => invalidValueDetails(value!, reason!, `flag ${longName(flags!)}`),
   ],
   [
     /^command-argument value '(.*)' is invalid for argument '(.+?)'\. (.*)$/s,
-    (value, name, reason) => invalid(value!, reason!, `argument <${name}>`),
+    (value, name, reason) => invalidValueDetails(value!, reason!, `argument <${name}>`),
   ],
   [
     /^option '(.+)' argument missing$/,
-    (flags) => missing(`${longName(flags!)} needs a value`, `flag ${longName(flags!)}`),
+    (flags) => missingValueDetails(`${longName(flags!)} needs a value`, `flag ${longName(flags!)}`),
   ],
-  [/^required option '(.+)' not specified$/, (flags) => missing(`${longName(flags!)} is required`)],
-  [/^missing required argument '(.+)'$/, (name) => missing(`the argument <${name}> is required`)],
+  [
+    /^required option '(.+)' not specified$/,
+    (flags) => missingValueDetails(`${longName(flags!)} is required`),
+  ],
+  [/^missing required argument '(.+)'$/, (name) => missingValueDetails(`the argument <${name}> is required`)],
   [
     /^unknown (option|command) '(.*?)'(?:\n\(Did you mean (.+)\?\))?$/s,
-    (kind, name, near) => ({
+    (kind, name, suggestion) => ({
       code: 'unknown-name',
-      message: `unknown ${kind === 'option' ? 'flag' : 'command'} ${name}${near ? `; did you mean ${near}?` : ''}`,
+      message: `unknown ${kind === 'option' ? 'flag' : 'command'} ${name}${suggestion ? `; did you mean ${suggestion}?` : ''}`,
     }),
   ],
   [
@@ -36,42 +45,45 @@ const READERS: readonly (readonly [text: RegExp, read: Reader])[] = [
   ],
   [
     /^option '(.+?)' cannot be used with option '(.+?)'$/,
-    (one, other) => ({
+    (first, second) => ({
       code: 'conflicting-options',
-      message: `${longName(one!)} cannot be used with ${longName(other!)}`,
+      message: `${longName(first!)} cannot be used with ${longName(second!)}`,
       fix: 'remove one of them',
     }),
   ],
 ];
 
-/** @param command the command whose arguments are wrong */
+/**
+ * Converts a Commander error into a `FlatlineError`.
+ * @param command The command whose arguments are invalid.
+ */
 export function usageError({ message }: CommanderError, command: CommandUnknownOpts): FlatlineError {
   const text = message.replace(/^error: /, '');
   const name = fullName(command);
-  const rest = { where: `command ${name}`, fix: `see \`${name} --help\`` };
-  for (const [pattern, read] of READERS) {
-    const found = pattern.exec(text);
-    if (found) return FlatlineError.from({ ...rest, ...read(...found.slice(1)) });
+  const defaults = { where: `command ${name}`, fix: `see \`${name} --help\`` };
+  for (const [pattern, read] of MESSAGE_PATTERNS) {
+    const match = pattern.exec(text);
+    if (match) return FlatlineError.from({ ...defaults, ...read(...match.slice(1)) });
   }
-  return new FlatlineError('invalid-value', text.replace(/\.$/, ''), rest);
+  return new FlatlineError('invalid-value', text.replace(/\.$/, ''), defaults);
 }
 
-function invalid(value: string, reason: string, where: string): ErrorDetails {
+function invalidValueDetails(value: string, reason: string, where: string): ErrorDetails {
   const why = reason
     .replace(/\.$/, '')
     .replace(/^Allowed choices are/, 'expected one of')
     .replace(/^It must be/, 'expected')
     .replace(/^[A-Z](?=[a-z])/, (letter) => letter.toLowerCase());
-  // other reasons name the value themselves
+  // Only an "expected …" reason gets the value appended, because the other reasons already quote it.
   return { code: 'invalid-value', message: /^expected/.test(why) ? `${why}, not "${value}"` : why, where };
 }
 
-function missing(message: string, where?: string): ErrorDetails {
+function missingValueDetails(message: string, where?: string): ErrorDetails {
   const code: ErrorCode = 'missing-value';
   return { code, message, ...(where !== undefined && { where }) };
 }
 
-/** `--jobs` of `-j, --jobs <number>` */
+/** Extracts the long flag from an option's declaration: `--jobs` from `-j, --jobs <number>`. */
 function longName(flags: string): string {
   return /--[\w-]+/.exec(flags)?.[0] ?? flags;
 }

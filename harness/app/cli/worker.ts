@@ -15,7 +15,10 @@ Then start the run on the machine where you want the results:
 
 Workers must run the same version of flatline as the run. If the server needs a password, set FLATLINE_REDIS_PASSWORD.`;
 
-/** @param more work that the published package lacks */
+/**
+ * Creates the `worker` command.
+ * @param more Additional job modules that the published package does not include.
+ */
 export function workerCommand(terminal: Terminal, more: WorkModules = {}) {
   return new Command('worker')
     .argument('<address>', 'Redis or Valkey server, such as redis://queue:6379, or rediss:// for TLS')
@@ -32,7 +35,7 @@ export function workerCommand(terminal: Terminal, more: WorkModules = {}) {
       const { modules } = await import('../api/work/index.ts');
       const { temporaryFolder } = await import('../api/temporary.ts');
       const { log } = terminal;
-      const computed = await interruptible(
+      const jobCount = await interruptible(
         { env: terminal.env, log },
         'finishing the jobs in progress',
         (stop) =>
@@ -46,6 +49,6 @@ export function workerCommand(terminal: Terminal, more: WorkModules = {}) {
             say: log,
           }),
       );
-      log(`processed ${pluralize(computed, 'job')}`);
+      log(`processed ${pluralize(jobCount, 'job')}`);
     });
 }

@@ -1,21 +1,31 @@
-/** The part of the command that `launcher.ts` has started on the pinned Node.js. */
+/**
+ * The child side of `launcher.ts`: code for the flatline process that the launcher starts on the pinned
+ * Node.js.
+ */
 import { onceOrphaned } from '../orphaned.ts';
 
+/** The environment variable in which the launcher passes its process id to the child. */
 export const LAUNCHER_PID = 'FLATLINE_LAUNCHER_PID';
 
 let isFollowing = false;
 
-/** Makes `kill -9` of the launcher, whose process id the user knows, end this process too. */
+/**
+ * Makes this process exit when its launcher does. The user knows only the launcher's pid, so `kill -9` on
+ * that pid must end this process too.
+ */
 export function followLauncher(): void {
   const launcher = process.env[LAUNCHER_PID];
   if (!launcher) return;
-  // a flatline that this one starts has no launcher
+  // The variable is removed so that a flatline process started by this process does not inherit it.
   delete process.env[LAUNCHER_PID];
   isFollowing = true;
   onceOrphaned(() => process.kill(process.pid, 'SIGKILL'), Number(launcher));
 }
 
-/** If so, a signal to the process group arrives twice: directly, and forwarded by the launcher. */
+/**
+ * Returns whether a launcher started this process. In that case a signal to the process group arrives twice:
+ * directly, and forwarded by the launcher.
+ */
 export function hasLauncher(): boolean {
   return isFollowing;
 }

@@ -1,4 +1,7 @@
-/** On a Node.js that is too old, runs the command on the pinned one. The old process stays, as its launcher. */
+/**
+ * Reruns the command on the pinned Node.js when the user's Node.js is too old. The original process stays
+ * alive as the launcher, and forwards signals and the exit code.
+ */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { constants } from 'node:os';
@@ -8,7 +11,7 @@ import { onceOrphaned } from '../orphaned.ts';
 import { type NodeRelease, PINNED_NODES, provisionNode } from './install.ts';
 import { LAUNCHER_PID } from './launched.ts';
 
-const OPT_OUT = 'FLATLINE_NO_PINNED_NODE';
+const OPT_OUT_ENV_VAR = 'FLATLINE_NO_PINNED_NODE';
 const FORWARDED_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const;
 
 function log(line: string): void {
@@ -16,11 +19,12 @@ function log(line: string): void {
 }
 
 /**
- * @param tooOld the message to print if there is no pinned Node.js to use
- * @returns the exit code of the command
+ * Installs the pinned Node.js if necessary, and runs the command on it.
+ * @param tooOld The message to print if the pinned Node.js cannot be used.
+ * @returns The exit code of the command.
  */
 export async function launchOnPinnedNode(tooOld: string): Promise<number> {
-  const isOff = !['', '0', 'false'].includes(process.env[OPT_OUT] ?? '');
+  const isOff = !['', '0', 'false'].includes(process.env[OPT_OUT_ENV_VAR] ?? '');
   const release = isOff ? undefined : PINNED_NODES[`${process.platform}-${process.arch}`];
   if (!release) {
     log(`${tooOld}\n${NEWER_NODE}`);
@@ -47,7 +51,7 @@ export async function launchOnPinnedNode(tooOld: string): Promise<number> {
 
 async function launch(executable: string, { version }: NodeRelease): Promise<number> {
   log(
-    `Node.js ${process.version} is too old, so flatline and your code run on Node.js v${version} (set ${OPT_OUT}=1 to exit instead)`,
+    `Node.js ${process.version} is too old, so flatline and your code run on Node.js v${version} (set ${OPT_OUT_ENV_VAR}=1 to exit instead)`,
   );
   const child = spawn(executable, [...process.execArgv, ...process.argv.slice(1)], {
     stdio: 'inherit',
@@ -57,7 +61,7 @@ async function launch(executable: string, { version }: NodeRelease): Promise<num
     (received) => child.kill(received),
     () => once(child, 'exit'),
   )) as [number, null] | [null, NodeJS.Signals];
-  // as a shell reports a process that a signal has ended
+  // Shells report a process that was killed by a signal as 128 plus the signal number.
   return signal === null ? code : 128 + constants.signals[signal];
 }
 
@@ -70,8 +74,9 @@ async function withSignalHandler<T>(
     hasReceivedSignal = true;
     handle(signal);
   };
-  // npm passes SIGTERM to its shell only, so the end of the shell stands for it. A signal to the process group also
-  // ends the shell, and must not count twice: the event loop delivers it before the immediate.
+  // npm forwards SIGTERM only to its shell, so the exit of that shell is treated as a SIGTERM. A signal to
+  // the process group also ends the shell and must not count twice: the event loop delivers that signal
+  // before the `setImmediate` callback.
   const onOrphaned = (): void => void setImmediate(() => hasReceivedSignal || receive('SIGTERM'));
   const orphanCheck = process.env['npm_lifecycle_event'] ? onceOrphaned(onOrphaned) : undefined;
   for (const signal of FORWARDED_SIGNALS) process.on(signal, receive);

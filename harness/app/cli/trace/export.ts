@@ -16,11 +16,11 @@ import { heartbeatsIn } from '../../../trace/trace.ts';
 import { CONFIG, findConfigFor, NO_CONFIG, runsFolder, wholeNumber } from '../options.ts';
 import { interruptible, type Terminal } from '../terminal.ts';
 
-const NAMES = Object.keys(exportFormats) as ExportName[];
+const FORMAT_NAMES = Object.keys(exportFormats) as ExportName[];
 
 const HELP = `
 Formats:
-${NAMES.map((name) => `  ${name.padEnd(8)} ${exportFormats[name].description}`).join('\n')}
+${FORMAT_NAMES.map((name) => `  ${name.padEnd(8)} ${exportFormats[name].description}`).join('\n')}
 
 In csv, parquet and npy, times are in milliseconds since the start of the trial. If a sender
 restarted, an extra column named incarnation separates its heartbeats before and after each restart. If there are several trials, a trial column is added.
@@ -33,7 +33,7 @@ export function exportCommand(terminal: Terminal) {
   return new Command('export')
     .description('Export a trace for sharing, or as a table for other tools')
     .argument('<trace>', 'trace file, run id or "latest"')
-    .addOption(new Option('--to <format>', 'output format').choices(NAMES).default('fltrace' as const))
+    .addOption(new Option('--to <format>', 'output format').choices(FORMAT_NAMES).default('fltrace' as const))
     .option('-o, --out <path>', 'output path (default: named after the trace, in the current directory)')
     .option('--link <from-to>', 'export only this link, such as n1-observer (default: all)')
     .option('--trial <number>', 'export only this trial of a scenario (default: all)', wholeNumber(1))
@@ -43,15 +43,16 @@ export function exportCommand(terminal: Terminal) {
     .option('--no-config', NO_CONFIG)
     .option('--json', 'print a summary as JSON')
     .addHelpText('after', HELP)
-    .action(async (named, { to, out, link, trial, anonymous: hide, force = false, config, json }) => {
-      const source = onlyOne(named, findTraces(named, runsFolder(await findConfigFor(config))));
+    .action(async (named, { to, out, link, trial, anonymous: isAnonymous, force = false, config, json }) => {
+      const source = requireSingleTrace(named, findTraces(named, runsFolder(await findConfigFor(config))));
       const whole = openTrace(source);
-      const one = trial === undefined ? whole : onlyTrial(whole, trial);
-      const part = link === undefined ? one : onlyLink(one, link);
-      const trace = hide ? anonymous(part, whole) : part;
+      const trialTrace = trial === undefined ? whole : onlyTrial(whole, trial);
+      const part = link === undefined ? trialTrace : onlyLink(trialTrace, link);
+      const trace = isAnonymous ? anonymous(part, whole) : part;
       const format = exportFormats[to];
       const name = basename(source).replace(/\.fltrace(\.part)?$/, '');
-      const path = out ?? `${hide ? 'anonymous' : to === 'fltrace' ? `${name}-copy` : name}${format.ending}`;
+      const path =
+        out ?? `${isAnonymous ? 'anonymous' : to === 'fltrace' ? `${name}-copy` : name}${format.ending}`;
       if (resolve(path) === resolve(source))
         throw new FlatlineError('invalid-value', 'the export would overwrite the original trace', {
           where: 'flag --out',
@@ -72,11 +73,11 @@ export function exportCommand(terminal: Terminal) {
     });
 }
 
-function onlyOne(named: string, found: readonly string[]): string {
-  const [first] = found;
-  if (first !== undefined && found.length === 1) return first;
-  throw new FlatlineError('invalid-value', `${named} has ${found.length} traces`, {
-    where: found.slice(0, 12).join('\n      '),
+function requireSingleTrace(named: string, paths: readonly string[]): string {
+  const [first] = paths;
+  if (first !== undefined && paths.length === 1) return first;
+  throw new FlatlineError('invalid-value', `${named} has ${paths.length} traces`, {
+    where: paths.slice(0, 12).join('\n      '),
     fix: 'pass one of these traces',
   });
 }

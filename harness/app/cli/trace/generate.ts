@@ -24,7 +24,7 @@ ${Object.entries(models)
 Flags such as --loss override that part of the model. To remove a part, pass \`none\`, as in --loss none.
 
 Distributions, such as lognormal:median=20ms,sigma=0.5 (a plain duration such as 20ms means a constant delay):
-${Object.entries(distributions).map(distributionHelp).join('\n')}
+${Object.entries(distributions).map(formatDistributionHelp).join('\n')}
   Every distribution also accepts shift, a fixed time that is added to each delay.
 
 Burst loss follows the Gilbert model: the link alternates between a good state and a bad state that drops every packet.
@@ -33,9 +33,11 @@ Burst loss follows the Gilbert model: the link alternates between a good state a
 
 The same options and seed produce the same trace. Delay, loss and the other parts of the model draw their random numbers independently. For example, changing --delay does not change which packets --loss drops.`;
 
-function distributionHelp([name, { why, params, quantiles }]: [string, DistributionKind]): string {
-  const all = { ...params, ...(quantiles && { 'p50, …': quantiles }) };
-  const settings = Object.entries(all).map(([param, { effect }]) => `    ${param.padEnd(10)} ${effect}`);
+function formatDistributionHelp([name, { why, params, quantiles }]: [string, DistributionKind]): string {
+  const allParams = { ...params, ...(quantiles && { 'p50, …': quantiles }) };
+  const settings = Object.entries(allParams).map(
+    ([param, { effect }]) => `    ${param.padEnd(10)} ${effect}`,
+  );
   return [`  ${name.padEnd(12)} ${why}`, ...settings].join('\n');
 }
 
@@ -90,44 +92,55 @@ export function generateCommand(terminal: Terminal) {
       const network = named === undefined ? undefined : readRegions(named);
       const { model, count, source } = readModel(flags, network?.roundTrip);
       const regions = named === undefined ? '' : ` --network ${shellQuoted(named)}`;
-      const sources = [source, network && roundTripText(network)].filter(Boolean).map((one) => `; ${one}`);
-      const again = flagsText({ ...flags, ...(flags.for === undefined && { count: String(count) }) });
+      const sources = [source, network && describeRoundTrip(network)]
+        .filter(Boolean)
+        .map((text) => `; ${text}`);
+      const reproduceFlags = flagsText({
+        ...flags,
+        ...(flags.for === undefined && { count: String(count) }),
+      });
       const about: About = {
         name: oneLine(basename(out, extname(out))),
         interval: Number(meanInterval(model).toFixed(3)),
         sendTimes: 'stamped',
         clock: 'one simulated clock, shared by sender and observer',
-        origin: `flatline ${version()} trace generate ${again}${regions} --seed ${seed}${sources.join('')}`,
+        origin: `flatline ${version()} trace generate ${reproduceFlags}${regions} --seed ${seed}${sources.join('')}`,
         seed,
       };
-      const made = await interruptible(terminal, 'stopping; nothing is saved', async (stop) => {
+      const counts = await interruptible(terminal, 'stopping; nothing is saved', async (stop) => {
         const writer = createTrace(out, about, force);
         try {
-          return await write(writer, model, count, new Rng(seed), stop);
+          return await writeGeneratedTrace(writer, model, count, new Rng(seed), stop);
         } catch (error) {
           writer.discard();
           throw error;
         }
       });
       terminal.print(
-        json ? JSON.stringify({ file: out, about, network, ...made }) : summary(oneLine(out), made),
+        json ? JSON.stringify({ file: out, about, network, ...counts }) : formatSummary(oneLine(out), counts),
       );
       if (network && !json)
         terminal.print(
-          printable(`${roundTripText(network)}\n${MEDIANS} Add these with --model, --outage or --loss.`),
+          printable(`${describeRoundTrip(network)}\n${MEDIANS} Add these with --model, --outage or --loss.`),
         );
     });
 }
 
-function roundTripText({ pairs: [farthest], roundTrip, source }: Regions): string {
+function describeRoundTrip({ pairs: [farthest], roundTrip, source }: Regions): string {
   return `The round-trip time between ${farthest!.between.join(' and ')} is ${formatDuration(roundTrip)} (${source}).`;
 }
 
-async function write(writer: TraceWriter, model: TraceModel, count: number, random: Rng, stop: AbortSignal) {
+async function writeGeneratedTrace(
+  writer: TraceWriter,
+  model: TraceModel,
+  count: number,
+  random: Rng,
+  stop: AbortSignal,
+) {
   const observation = writer.startObservation(LINK);
   let heard = 0;
   let lost = 0;
-  const making = generate(model, count, LINK, random, {
+  const generator = generate(model, count, LINK, random, {
     heard(seq, sentAt, at) {
       heard++;
       writer.heard(observation, seq, sentAt, at);
@@ -138,7 +151,7 @@ async function write(writer: TraceWriter, model: TraceModel, count: number, rand
     },
   });
   for (;;) {
-    const step = making.next();
+    const step = generator.next();
     if (step.done) {
       const { until, truth } = step.value;
       writer.events({ truth });
@@ -152,9 +165,9 @@ async function write(writer: TraceWriter, model: TraceModel, count: number, rand
   }
 }
 
-function summary(
+function formatSummary(
   out: string,
-  { heard, lost, stalls, outages, until }: Awaited<ReturnType<typeof write>>,
+  { heard, lost, stalls, outages, until }: Awaited<ReturnType<typeof writeGeneratedTrace>>,
 ): string {
   const parts = [
     `${heard.toLocaleString('en')} heartbeats received, ${lost.toLocaleString('en')} lost (${formatPercent(lost / (heard + lost))})`,

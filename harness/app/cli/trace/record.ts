@@ -19,10 +19,10 @@ import { duration } from '../options.ts';
 import { interruptible, type Terminal } from '../terminal.ts';
 
 export const PORT = 7700;
-const ARRIVALS = 'arrival times from the recorder’s monotonic clock';
-const CLOCKS = {
-  unknown: `${ARRIVALS}; send times are unknown`,
-  own: `${ARRIVALS}; send times from each sender’s clock, shifted so that the first heartbeat after each start has zero delay`,
+const ARRIVAL_CLOCK_NOTE = 'arrival times from the recorder’s monotonic clock';
+const CLOCK_NOTES = {
+  unknown: `${ARRIVAL_CLOCK_NOTE}; send times are unknown`,
+  own: `${ARRIVAL_CLOCK_NOTE}; send times from each sender’s clock, shifted so that the first heartbeat after each start has zero delay`,
   shared: 'the monotonic clock of one host, shared by recorder and senders',
 };
 const HELP = `
@@ -84,11 +84,11 @@ export function recordCommand(terminal: Terminal) {
         for: length,
         ...given
       }) => {
-        const interval = await intervalFor(system, given.interval);
-        rejectExisting(out, force);
+        const interval = await chooseRecordingInterval(system, given.interval);
+        requireWritableTrace(out, force);
         const allowed = peers && allowedPeers(peers);
-        const neither = udp === undefined && tcp === undefined;
-        const ports = { host, udp: neither ? PORT : udp, tcp: neither ? PORT : tcp };
+        const usesDefaultPorts = udp === undefined && tcp === undefined;
+        const ports = { host, udp: usesDefaultPorts ? PORT : udp, tcp: usesDefaultPorts ? PORT : tcp };
         const log = quiet ? () => undefined : terminal.log;
         if (system !== undefined) {
           const every = formatDurationExact(interval);
@@ -111,7 +111,7 @@ export function recordCommand(terminal: Terminal) {
               startedAt,
               interval,
               sendTimes,
-              clock: CLOCKS[sendTimes === 'unknown' ? sendTimes : clock],
+              clock: CLOCK_NOTES[sendTimes === 'unknown' ? sendTimes : clock],
               origin: `recorded by flatline ${version()} on ${places.join(' and ')}`,
             }),
             open: (about) => createTrace(out, about, force),
@@ -122,34 +122,37 @@ export function recordCommand(terminal: Terminal) {
             fix: `check that your senders use this address${allowed ? ', are allowed by --peers,' : ''} and send at least three heartbeats (ten without sequence numbers)`,
           });
         }
-        terminal.print(json ? JSON.stringify({ file: out, ...recorded }) : summary(out, recorded));
+        terminal.print(json ? JSON.stringify({ file: out, ...recorded }) : formatSummary(out, recorded));
       },
     );
 }
 
-/** Says before the recording starts if `flatline tune` would refuse it. */
-async function intervalFor(written: string | undefined, given: Ms | undefined): Promise<Ms> {
+/**
+ * Returns the heartbeat interval to record at: `--interval`, or an interval that suits `--system`. Throws
+ * before recording starts if `flatline tune` would reject the trace as too sparse for the system.
+ */
+async function chooseRecordingInterval(systemSpec: string | undefined, given: Ms | undefined): Promise<Ms> {
   const where = 'flag --interval';
-  if (written === undefined) {
+  if (systemSpec === undefined) {
     if (given !== undefined) return given;
     const fix = 'set the interval, such as --interval 1s, or name a system, such as --system akka';
     throw new FlatlineError('missing-value', 'no heartbeat interval given', { where, fix });
   }
-  const { system, values } = await systemAsWritten(written, process.cwd());
-  const today = { ...defaultsOf(system), ...values };
-  const needed = recordingInterval(system, today);
-  const { interval, holder } = system.model(today);
-  const own = Math.min(interval, holder?.interval ?? interval);
-  if (given === undefined || given <= own) return given ?? needed;
+  const { system, values } = await systemAsWritten(systemSpec, process.cwd());
+  const currentValues = { ...defaultsOf(system), ...values };
+  const needed = recordingInterval(system, currentValues);
+  const { interval, holder } = system.model(currentValues);
+  const systemInterval = Math.min(interval, holder?.interval ?? interval);
+  if (given === undefined || given <= systemInterval) return given ?? needed;
   throw new FlatlineError(
     'invalid-value',
-    `${system.title} sends a heartbeat every ${formatDuration(own)}, which cannot be modelled from a trace with a ${formatDuration(given)} interval`,
+    `${system.title} sends a heartbeat every ${formatDuration(systemInterval)}, which cannot be modelled from a trace with a ${formatDuration(given)} interval`,
     { where, fix: `use --interval ${formatDurationExact(needed)}` },
   );
 }
 
-/** Checks before listening that the trace can be saved. */
-function rejectExisting(out: string, force: boolean | undefined): void {
+/** Throws if the trace cannot be saved at `out`, so that the command fails before it starts listening. */
+function requireWritableTrace(out: string, force: boolean | undefined): void {
   refuseOverwrite(out, force);
   const part = `${out}${PART}`;
   if (!force && existsSync(part)) {
@@ -186,18 +189,18 @@ export function port(text: string): number {
   throw new InvalidArgumentError('Expected a port from 0 to 65535.');
 }
 
-function summary(out: string, recorded: RecordingSummary): string {
+function formatSummary(out: string, recorded: RecordingSummary): string {
   const { until, peers, foreign, ignored, strays, notAllowed } = recorded;
   const heard = sumBy(peers, (peer) => peer.heard);
   return [
     `${out}: ${heard} heartbeats from ${pluralize(peers.length, 'peer')} in ${formatDuration(until)}`,
-    ...peers.map(({ peer, heard: own, lost, duplicates, restarts, clockJumps }) => {
+    ...peers.map(({ peer, heard: received, lost, duplicates, restarts, clockJumps }) => {
       const more = [
         restarts > 0 && `${restarts} restarts`,
         duplicates > 0 && `${duplicates} duplicates ignored`,
         clockJumps > 0 && `${clockJumps} clock jumps`,
       ];
-      return `  ${[`${peer}: ${own} received, ${lost} lost`, ...more.filter(Boolean)].join(', ')}`;
+      return `  ${[`${peer}: ${received} received, ${lost} lost`, ...more.filter(Boolean)].join(', ')}`;
     }),
     ...(foreign > 0 ? [`  ${foreign} messages were not in the format "peer seq sent_ms"`] : []),
     ...(ignored > 0 ? [`  ${ignored} heartbeats ignored: too many peers`] : []),

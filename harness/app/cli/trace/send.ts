@@ -8,8 +8,8 @@ import { duration, wholeNumber } from '../options.ts';
 import { interruptible, type Terminal } from '../terminal.ts';
 import { PORT } from './record.ts';
 
-/** The largest datagram. */
-const MAX_BYTES = 65_507;
+/** The largest payload of a UDP datagram over IPv4. */
+const MAX_DATAGRAM_BYTES = 65_507;
 
 export function sendCommand(terminal: Terminal) {
   return new Command('send')
@@ -36,10 +36,10 @@ export function sendCommand(terminal: Terminal) {
           where: 'flag --peer',
           fix: 'use at most 64 letters, digits and _.:@/%[]-',
         });
-      if (bytes > MAX_BYTES)
+      if (bytes > MAX_DATAGRAM_BYTES)
         throw new FlatlineError('too-large', `a datagram cannot hold ${bytes} bytes`, {
           where: 'flag --bytes',
-          fix: `use at most ${MAX_BYTES}`,
+          fix: `use at most ${MAX_DATAGRAM_BYTES}`,
         });
       const transport = tcp ? 'tcp' : 'udp';
       const log = quiet ? () => undefined : terminal.log;
@@ -67,10 +67,11 @@ export function sendCommand(terminal: Terminal) {
     });
 }
 
-/** `host:port`, `[::1]:port`, or a host alone. */
+/** Parses `host:port`, `[::1]:port`, or a host without a port, which gets the recorder's default port. */
 function parseAddress(text: string): { host: string; port: number } {
-  const [, six, plain, port = String(PORT)] = /^(?:\[([^\]]+)\]|([^:\s]+))(?::(\d{1,5}))?$/.exec(text) ?? [];
-  const host = six ?? plain;
+  const [, ipv6Host, plainHost, port = String(PORT)] =
+    /^(?:\[([^\]]+)\]|([^:\s]+))(?::(\d{1,5}))?$/.exec(text) ?? [];
+  const host = ipv6Host ?? plainHost;
   if (host !== undefined && Number(port) > 0 && Number(port) < 65_536) return { host, port: Number(port) };
   throw new FlatlineError('invalid-value', `invalid address "${text}"`, {
     where: 'argument <host:port>',

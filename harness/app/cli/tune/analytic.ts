@@ -1,4 +1,7 @@
-/** `flatline tune --analytic`: settings from requirements, without a trace. */
+/**
+ * `flatline tune --analytic`: calculates a heartbeat interval and a timeout from requirements, with the
+ * method of Chen et al. It needs no trace.
+ */
 import { InvalidArgumentError } from '@commander-js/extra-typings';
 import type { Ms } from '../../../base/model.ts';
 import { parseDistribution } from '../../../base/stats/distributions.ts';
@@ -32,11 +35,11 @@ export function law(text: string) {
   }
 }
 
-/** Options that Chen's procedure needs. */
+/** Returns the options, or throws if one of the four flags that Chen's procedure needs is missing. */
 export function required<
   T extends { detection?: number; recurrence?: number; duration?: number; loss?: number },
 >(options: T) {
-  const needed = (name: 'detection' | 'recurrence' | 'duration' | 'loss'): number => {
+  const requireFlag = (name: 'detection' | 'recurrence' | 'duration' | 'loss'): number => {
     const value = options[name];
     if (value !== undefined) return value;
     throw new FlatlineError('missing-value', `--analytic needs --${name}`, {
@@ -46,10 +49,10 @@ export function required<
   };
   return {
     ...options,
-    detection: needed('detection'),
-    recurrence: needed('recurrence'),
-    duration: needed('duration'),
-    loss: needed('loss'),
+    detection: requireFlag('detection'),
+    recurrence: requireFlag('recurrence'),
+    duration: requireFlag('duration'),
+    loss: requireFlag('loss'),
   };
 }
 
@@ -57,9 +60,9 @@ export interface AnalyticOptions {
   readonly detection: Ms;
   readonly recurrence: Ms;
   readonly duration: Ms;
-  /** A ratio. */
+  /** The fraction of heartbeats that are lost, from 0 to 1. */
   readonly loss: number;
-  /** Either the distribution of delays, or its mean and deviation. */
+  /** The distribution of network delays. The alternative is to set both `delayMean` and `delaySd`. */
   readonly law?: NamedDelays | undefined;
   readonly delayMean?: Ms | undefined;
   readonly delaySd?: Ms | undefined;
@@ -67,9 +70,10 @@ export interface AnalyticOptions {
 }
 
 /**
- * Prints the settings that Chen's procedure finds. Returns the exit code: failed if nothing satisfies the requirements.
- * @param print the result, on standard output
- * @param save gets the result as data
+ * Prints the configuration that Chen's procedure finds, and returns the exit code, which is `failed` if no
+ * configuration meets the requirements.
+ * @param print Prints the result on standard output.
+ * @param save Receives the result as data.
  */
 export async function analytic(
   options: AnalyticOptions,
@@ -77,14 +81,14 @@ export async function analytic(
   save?: (analysis: Analysis) => void,
 ): Promise<Exit> {
   const { detection, recurrence, duration, json } = options;
-  const analysis = analyse({ detection, recurrence, duration }, modelOf(options));
-  const text = json ? JSON.stringify(analysis) : linesOf(analysis).join('\n');
+  const analysis = analyse({ detection, recurrence, duration }, buildDelayModel(options));
+  const text = json ? JSON.stringify(analysis) : formatAnalysis(analysis).join('\n');
   print(json ? text : printable(text));
   save?.(analysis);
   return analysis.found ? EXIT.ok : EXIT.failed;
 }
 
-function modelOf({ loss, law, delayMean, delaySd }: AnalyticOptions): DelayModel {
+function buildDelayModel({ loss, law, delayMean, delaySd }: AnalyticOptions): DelayModel {
   if (law && delayMean === undefined && delaySd === undefined) return { loss, delays: law };
   if (!law && delayMean !== undefined && delaySd !== undefined) {
     return { loss, mean: delayMean, variance: delaySd ** 2 };
@@ -101,7 +105,7 @@ function modelOf({ loss, law, delayMean, delaySd }: AnalyticOptions): DelayModel
   );
 }
 
-function linesOf({ required, network, found, impossible }: Analysis): string[] {
+function formatAnalysis({ required, network, found, impossible }: Analysis): string[] {
   const { law, mean, variance, loss } = network;
   const delays =
     law ?? `mean ${formatDurationExact(mean)}, standard deviation ${formatDuration(Math.sqrt(variance))}`;
@@ -111,14 +115,14 @@ function linesOf({ required, network, found, impossible }: Analysis): string[] {
     `Network    ${formatPercent(loss)} heartbeat loss; delay: ${delays}`,
     '',
     ...(found
-      ? settings(found, law === undefined)
+      ? formatChenConfiguration(found, law === undefined)
       : [`No configuration meets these requirements: ${impossible}.`]),
   ];
 }
 
-function settings(
+function formatChenConfiguration(
   { interval, delta, alpha, messagesPerHour, detectors, quality }: ChenSettings,
-  unknownLaw: boolean,
+  isDistributionUnknown: boolean,
 ): string[] {
   const { synchronized, unsynchronized } = detectors;
   const width = Math.max(synchronized.length, unsynchronized?.length ?? 0);
@@ -132,7 +136,7 @@ function settings(
     kept ? 'yes' : 'no',
   ]);
   const head = [
-    unknownLaw ? 'worst case' : '',
+    isDistributionUnknown ? 'worst case' : '',
     'false positive every',
     'duration',
     'accuracy',
@@ -146,13 +150,13 @@ function settings(
       ? '  Clocks must be synchronized: otherwise, the mean delay is too long to meet the required detection time.'
       : `  ${unsynchronized.padEnd(width)}  with unsynchronized clocks: suspect ${formatDurationExact(alpha!)} after the next heartbeat is expected`,
     '',
-    ...aligned([head, ...rows]),
+    ...alignColumns([head, ...rows]),
     '',
     'This assumes that each heartbeat is lost or delayed independently of the others. Loss bursts and TCP retransmissions cause more false positives, so verify the result on a trace of your network.',
   ];
 }
 
-function aligned(rows: readonly (readonly string[])[]): string[] {
+function alignColumns(rows: readonly (readonly string[])[]): string[] {
   const widths = rows[0]!.map((_, i) => Math.max(...rows.map((row) => row[i]!.length)));
   return rows.map(
     (row) =>

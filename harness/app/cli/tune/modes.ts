@@ -1,30 +1,31 @@
-/** The modes of `flatline tune`, and the flags that each takes. */
+/** The modes of `flatline tune`, each with the flags that it uses and rejects. */
 import type { Mode } from '../modes.ts';
 
+/** Stands for the positional trace argument in a mode's list of flags, and in messages. */
 export const TRACE = 'a trace';
 
-const OUTPUT = ['--json', '--out', '--quiet', '--no-config'];
-const REPORTS = [...OUTPUT, '--open', '--config', '--verbose'];
-const SYSTEM = ['--system', '--settings', '--ignore-unread', '--use-defaults'];
-const REPLAY = [TRACE, '--warmup', '--jobs', '--workers', '--no-cache'];
-const DETECTORS = ['--detector', '--from', '--interval', '--points', '--thresholds'];
-const REQUIREMENTS = ['--detection', '--recurrence', '--duration', '--loss', '--law'];
-const QUERY = ['--labels', '--last'];
+const OUTPUT_FLAGS = ['--json', '--out', '--quiet', '--no-config'];
+const REPORT_FLAGS = [...OUTPUT_FLAGS, '--open', '--config', '--verbose'];
+const SYSTEM_FLAGS = ['--system', '--settings', '--ignore-unread', '--use-defaults'];
+const REPLAY_FLAGS = [TRACE, '--warmup', '--jobs', '--workers', '--no-cache'];
+const DETECTOR_FLAGS = ['--detector', '--from', '--interval', '--points', '--thresholds'];
+const REQUIREMENT_FLAGS = ['--detection', '--recurrence', '--duration', '--loss', '--law'];
+const PROMETHEUS_QUERY_FLAGS = ['--labels', '--last'];
 
-const REFUSED_WITH_SYSTEM = [...QUERY, ...REQUIREMENTS, ...DETECTORS, '--test'];
+const REFUSED_WITH_SYSTEM = [...PROMETHEUS_QUERY_FLAGS, ...REQUIREMENT_FLAGS, ...DETECTOR_FLAGS, '--test'];
 
 export const TUNE_MODES = {
   analytic: {
     description: '--analytic',
-    takes: [...OUTPUT, ...REQUIREMENTS, '--analytic', '--delay-mean', '--delay-sd'],
-    refuses: [...QUERY, TRACE, '--target', '--from', '--test', '--network', '--write'],
+    takes: [...OUTPUT_FLAGS, ...REQUIREMENT_FLAGS, '--analytic', '--delay-mean', '--delay-sd'],
+    refuses: [...PROMETHEUS_QUERY_FLAGS, TRACE, '--target', '--from', '--test', '--network', '--write'],
   },
   prometheus: {
     description: '--prometheus',
-    takes: [...REPORTS, ...SYSTEM, ...QUERY, '--prometheus', '--target'],
+    takes: [...REPORT_FLAGS, ...SYSTEM_FLAGS, ...PROMETHEUS_QUERY_FLAGS, '--prometheus', '--target'],
     refuses: [
-      ...REQUIREMENTS,
-      ...DETECTORS,
+      ...REQUIREMENT_FLAGS,
+      ...DETECTOR_FLAGS,
       TRACE,
       '--analytic',
       '--write',
@@ -36,27 +37,27 @@ export const TUNE_MODES = {
   },
   settings: {
     description: 'settings alone (no trace)',
-    takes: [...REPORTS, ...SYSTEM, '--network'],
+    takes: [...REPORT_FLAGS, ...SYSTEM_FLAGS, '--network'],
     refuses: [...REFUSED_WITH_SYSTEM, '--target', '--write', '--warmup'],
   },
   log: {
     description: 'a log without heartbeats',
-    takes: [...REPORTS, ...SYSTEM, TRACE],
+    takes: [...REPORT_FLAGS, ...SYSTEM_FLAGS, TRACE],
     refuses: [...REFUSED_WITH_SYSTEM, '--network', '--target', '--write'],
   },
   advice: {
     description: '--system or --settings and a trace or log',
-    takes: [...REPORTS, ...SYSTEM, ...REPLAY, '--target', '--write'],
+    takes: [...REPORT_FLAGS, ...SYSTEM_FLAGS, ...REPLAY_FLAGS, '--target', '--write'],
     refuses: [...REFUSED_WITH_SYSTEM, '--network'],
   },
   recommendation: {
     description: 'a trace and --target',
-    takes: [...REPORTS, ...REPLAY, ...DETECTORS, '--target', '--test'],
-    refuses: [...QUERY, ...REQUIREMENTS, '--network', '--write'],
+    takes: [...REPORT_FLAGS, ...REPLAY_FLAGS, ...DETECTOR_FLAGS, '--target', '--test'],
+    refuses: [...PROMETHEUS_QUERY_FLAGS, ...REQUIREMENT_FLAGS, '--network', '--write'],
   },
   curves: {
     description: 'a trace alone',
-    takes: [...REPORTS, ...REPLAY, ...DETECTORS],
-    refuses: [...QUERY, ...REQUIREMENTS, '--network', '--write', '--test'],
+    takes: [...REPORT_FLAGS, ...REPLAY_FLAGS, ...DETECTOR_FLAGS],
+    refuses: [...PROMETHEUS_QUERY_FLAGS, ...REQUIREMENT_FLAGS, '--network', '--write', '--test'],
   },
 } as const satisfies Record<string, Mode>;

@@ -1,4 +1,7 @@
-/** Runs `flatline tune`, writes its reports, and says with the exit code what to do. */
+/**
+ * Computes the result of each mode of `flatline tune`, writes its reports, and sets the exit code that tells
+ * scripts whether to change the settings.
+ */
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ReporterName } from '../../../../reports/index.ts';
@@ -14,12 +17,13 @@ import type { Regions } from '../../../trace/generate/regions/regions.ts';
 import type { TuneOptions } from '../../api/tune.ts';
 import type { Terminal } from '../terminal.ts';
 
+/** Where and how `flatline tune` prints its result and writes its reports. */
 export interface TuneOutput {
   readonly folder: string;
   readonly json: true | undefined;
   readonly open: true | undefined;
   readonly terminal: Terminal;
-  /** Does nothing with `--quiet`. */
+  /** Prints a progress line. Does nothing with `--quiet`. */
   readonly log: (line: string) => void;
 }
 
@@ -29,6 +33,7 @@ export async function showCurves(options: TuneOptions, output: TuneOutput): Prom
   await publish(curveReport(await tune(options)), ['json', 'csv', 'html'], output);
 }
 
+/** Evaluates a system's settings on a trace, and reports whether to keep or change them. */
 export async function adviseOn(
   options: TuneOptions & { readonly system: string; readonly targets: readonly string[] },
   output: TuneOutput,
@@ -43,7 +48,10 @@ export async function adviseOn(
   output.terminal.exitCode = exitCodeOf(result.decision, true);
 }
 
-/** The regions of `--network`, which are for an answer without a recording. */
+/**
+ * Parses the regions of `--network`, if it is set. Throws if there is a trace or no system, because regions
+ * only stand in for the network when a system is evaluated without a trace.
+ */
 export async function regionsOf(
   written: string | undefined,
   { recording, hasSystem }: { readonly recording: string | undefined; readonly hasSystem: boolean },
@@ -67,15 +75,18 @@ export async function regionsOf(
   return (await import('../../../trace/generate/regions/regions.ts')).readRegions(written);
 }
 
-interface Question {
+interface SettingsQuery {
   readonly system: string;
   readonly settings?: string | undefined;
   readonly reading: Reading;
 }
 
-/** Without a recording. */
+/**
+ * Reports the failover time and the tolerated faults of a system's settings, without a trace. The exit code
+ * is `inconclusive`, because a recommendation needs data.
+ */
 export async function showAnswer(
-  { system: written, settings, reading }: Question,
+  { system: written, settings, reading }: SettingsQuery,
   output: TuneOutput,
   regions?: Regions,
 ): Promise<void> {
@@ -89,11 +100,13 @@ export async function showAnswer(
   const lines = [...new Set(Object.values(settingsFile?.lines ?? {}).flat())];
   const places = lines.map((line) => `${settingsFile!.path}:${line}`).join(', ');
   checkSilence(system, today, places || (settings ?? 'flag --system'));
-  const given = Object.entries(values).map(
-    ([own, value]) => `${own}=${writeValue(system.settings[own]!, value)}`,
+  const assignments = Object.entries(values).map(
+    ([setting, value]) => `${setting}=${writeValue(system.settings[setting]!, value)}`,
   );
-  const asked = given.length > 0 ? `${name}:${given.join(',')}` : name;
-  const answer = regions ? answerBetween(asked, system, today, regions) : answerFor(asked, system, today);
+  const systemSpec = assignments.length > 0 ? `${name}:${assignments.join(',')}` : name;
+  const answer = regions
+    ? answerBetween(systemSpec, system, today, regions)
+    : answerFor(systemSpec, system, today);
   await publish(
     answerReport({ ...answer, ...(settingsFile && { settingsFile }) }, system),
     ['json', 'html'],
@@ -102,6 +115,7 @@ export async function showAnswer(
   output.terminal.exitCode = EXIT.inconclusive;
 }
 
+/** Reports the suspicions in a system's log that has no heartbeats. */
 export async function showHistory(result: HistoryResult, written: string, output: TuneOutput): Promise<void> {
   const { historyReport } = await import('../../../../reports/sections/system-log.ts');
   const { systemAsWritten } = await import('../../../catalogue/systems/model/parse-spec.ts');
@@ -110,6 +124,7 @@ export async function showHistory(result: HistoryResult, written: string, output
   output.terminal.exitCode = EXIT.inconclusive;
 }
 
+/** Searches for a detector configuration that meets the targets on a trace, and reports it. */
 export async function recommend(
   options: TuneOptions & { readonly targets: readonly string[] },
   output: TuneOutput,
@@ -118,21 +133,24 @@ export async function recommend(
   const { recommendationReport } = await import('../../../../reports/sections/recommendation.ts');
   const result = await tune(options);
   await publish(recommendationReport(result), ['json', 'html'], output);
-  const hadSetting = result.rows.some(({ today }) => today);
-  output.terminal.exitCode = exitCodeOf(result.decision, hadSetting);
+  const hasCurrentConfiguration = result.rows.some(({ today }) => today);
+  output.terminal.exitCode = exitCodeOf(result.decision, hasCurrentConfiguration);
 }
 
-export function exitCodeOf(decision: Decision, hadSetting: boolean): Exit {
+/**
+ * Maps a decision to an exit code. "change" is a failure only if there is a current configuration to change.
+ */
+export function exitCodeOf(decision: Decision, hasCurrentConfiguration: boolean): Exit {
   const codes = {
     keep: EXIT.ok,
-    change: hadSetting ? EXIT.failed : EXIT.ok,
+    change: hasCurrentConfiguration ? EXIT.failed : EXIT.ok,
     'too little data': EXIT.inconclusive,
     'no setting': EXIT.invalid,
   };
   return codes[decision];
 }
 
-/** Writes the reports and prints the result. */
+/** Replaces the reports in the output directory, and prints the result. */
 export async function publish(
   report: Report,
   formats: readonly ReporterName[],
@@ -147,13 +165,16 @@ export async function publish(
   warnOfUnwritten(saved, terminal);
 }
 
-/** Saves a result that has no report, and returns its path. */
+/** Saves a result that has no report as tune.json, and returns the path of that file. */
 export function saveJson(result: unknown, folder: string): string {
   removeReports(folder);
   return writeFiles(folder, { 'tune.json': `${readableJson(result)}\n` })[0]!;
 }
 
-/** Reports of an earlier call may have other files, such as tune.csv. */
+/**
+ * Deletes the reports of an earlier invocation, which may include files that this invocation does not
+ * overwrite, such as tune.csv.
+ */
 function removeReports(folder: string): void {
   if (!existsSync(folder)) return;
   for (const name of readdirSync(folder)) {
@@ -161,21 +182,24 @@ function removeReports(folder: string): void {
     try {
       rmSync(join(folder, name));
     } catch {
-      // then no new one can be written either, which is said
+      // If the file cannot be deleted, writing the new report fails too, and that failure is reported.
     }
   }
 }
 
-const PROGRESS_INTERVAL: Ms = 1000;
+const PROGRESS_INTERVAL_MS: Ms = 1000;
 
+/**
+ * Returns a progress callback that logs at most once per second, and when a step with several jobs finishes.
+ */
 export function progressLines(log: (line: string) => void): NonNullable<TuneOptions['onProgress']> {
   const start = performance.now();
   let last = start;
-  return (step, done, all, cached) => {
+  return (step, done, total, cached) => {
     const now = performance.now();
-    if (now - last < PROGRESS_INTERVAL && (done < all || all === 1)) return;
+    if (now - last < PROGRESS_INTERVAL_MS && (done < total || total === 1)) return;
     last = now;
     const reused = cached > 0 ? `, ${cached} from the cache` : '';
-    log(`${step}: ${done} of ${all} curves and replays${reused} (${formatDuration(now - start)})`);
+    log(`${step}: ${done} of ${total} curves and replays${reused} (${formatDuration(now - start)})`);
   };
 }

@@ -1,4 +1,4 @@
-/** `flatline tune --prometheus`. */
+/** `flatline tune --prometheus`: evaluates a system's settings against its Prometheus metrics. */
 import { FlatlineError } from '../../../base/util/errors.ts';
 import type { PrometheusRequest } from '../../api/prometheus/index.ts';
 import { exitCodeOf, publish, type TuneOutput } from './output.ts';

@@ -54,10 +54,10 @@ interface TuneFlags extends Reading, Partial<AnalyticOptions> {
 }
 
 interface Invocation {
-  /** Recordings or logs. */
+  /** The positional arguments, which name traces or logs. */
   readonly names: readonly string[];
   readonly flags: TuneFlags;
-  /** What is on the command line, as the modes list it. */
+  /** The flags and arguments that the user passed, spelled as in `TUNE_MODES`. */
   readonly given: readonly string[];
   readonly terminal: Terminal;
 }
@@ -74,11 +74,19 @@ export async function runTune(invocation: Invocation): Promise<void> {
   const { prometheus } = flags;
   if (prometheus !== undefined) return runPrometheus(invocation, prometheus);
   if (flags.analytic) return runAnalytic(invocation);
-  requireCompanions(flags);
-  return inSession(invocation, names.length === 0 ? runSettings : runRecording);
+  requireCompanionFlags(flags);
+  return runInSession(invocation, names.length === 0 ? runSettings : runTrace);
 }
 
-function requireCompanions({ points, thresholds, test, target, system, write, settings }: TuneFlags): void {
+function requireCompanionFlags({
+  points,
+  thresholds,
+  test,
+  target,
+  system,
+  write,
+  settings,
+}: TuneFlags): void {
   if (points !== undefined) refuseTogether({ thresholds }, '--points');
   if (test !== undefined && target === undefined && system === undefined)
     throw flagNeeds('test', 'target', 'add a target, such as --target "false_positive_rate < 1/d"');
@@ -86,8 +94,11 @@ function requireCompanions({ points, thresholds, test, target, system, write, se
     throw flagNeeds('write', 'settings', 'add the file to change, such as --settings application.conf');
 }
 
-/** Reads the configuration, and runs a mode until it ends or Ctrl-C stops it. */
-async function inSession(invocation: Invocation, run: (session: Session) => Promise<void>): Promise<void> {
+/**
+ * Loads the config file, builds the options that the modes share, and calls `run` until it finishes or Ctrl-C
+ * stops it.
+ */
+async function runInSession(invocation: Invocation, run: (session: Session) => Promise<void>): Promise<void> {
   const { names, flags, terminal } = invocation;
   const runs = runsFolder(await findConfigFor(flags.config));
   const out = flags.out ?? runs;
@@ -133,7 +144,7 @@ async function runPrometheus(invocation: Invocation, prometheus: string): Promis
   const { flags, given, terminal } = invocation;
   reportUnusedFlags(TUNE_MODES.prometheus, given, terminal);
   const { labels, last, system, settings: files = [], target: targets } = flags;
-  await inSession(invocation, ({ reading, signal, output }) =>
+  await runInSession(invocation, ({ reading, signal, output }) =>
     showPrometheus({ prometheus, labels, last, system, files, reading, targets, signal }, output),
   );
 }
@@ -151,15 +162,15 @@ async function runSettings({ flags, given, terminal, reading, output }: Session)
   reportUnusedFlags(TUNE_MODES.settings, given, terminal);
   if (system !== undefined && files.length <= 1)
     return showAnswer({ system, settings: files[0], reading }, output, regions);
-  await forEachSystem(files, system, output, (asked, ownOutput) =>
-    showAnswer({ ...asked, reading }, ownOutput, regions),
+  await forEachSystem(files, system, output, (query, systemOutput) =>
+    showAnswer({ ...query, reading }, systemOutput, regions),
   );
 }
 
-async function runRecording(session: Session): Promise<void> {
+async function runTrace(session: Session): Promise<void> {
   const { names, flags, given, terminal, options, output } = session;
   const { settings: files = [], target, test, write } = flags;
-  // a recording shows its own network, so this refuses --network
+  // A trace already reflects its own network, so this call only serves to reject --network.
   await regionsOf(flags.network, { recording: names[0], hasSystem: true });
   const { isLog } = await import('../../api/system-log.ts');
   const hasLogs = names.every(isLog);
@@ -173,8 +184,8 @@ async function runRecording(session: Session): Promise<void> {
   const request = { ...options, write, targets: target ?? [] };
   if (system !== undefined && files.length <= 1)
     return adviseOn({ ...request, system, settings: files[0] }, output);
-  await forEachSystem(files, system, output, (asked, ownOutput) =>
-    adviseOn({ ...request, ...asked }, ownOutput),
+  await forEachSystem(files, system, output, (query, systemOutput) =>
+    adviseOn({ ...request, ...query }, systemOutput),
   );
 }
 
@@ -192,10 +203,13 @@ async function selectSystemOfLogs({ names, flags, signal, output }: Session): Pr
   return system;
 }
 
-/** Only their content tells whether logs have heartbeats, and so which mode applies. */
+/**
+ * Evaluates a system's logs. The mode is chosen after the logs are read, because only their content shows
+ * whether they contain heartbeats.
+ */
 async function runLogs(session: Session, system: string): Promise<void> {
   const { names: logs, flags, given, terminal, options, reading, output, signal } = session;
-  // both modes refuse these flags, so a long log need not be read first
+  // Both possible modes refuse these flags, so the error can come before a long log is read.
   refuseFlags(TUNE_MODES.advice, given);
   const { readLogs } = await import('../../api/system-log.ts');
   const { temporaryFolder } = await import('../../api/temporary.ts');

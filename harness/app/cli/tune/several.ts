@@ -1,17 +1,23 @@
-/** `flatline tune --settings deployment.yaml` without `--system`: an answer for each system that the file is about, and for each file of several. */
+/**
+ * Runs `flatline tune` for several systems: for each system that a settings file configures if `--system` is
+ * omitted, and for each file if `--settings` is repeated.
+ */
 import { join } from 'node:path';
 import { EXIT, type Exit, FlatlineError } from '../../../base/util/errors.ts';
 import { version } from '../../../base/util/host.ts';
 import { Terminal } from '../terminal.ts';
 import type { TuneOutput } from './output.ts';
 
-/** One document for all. Each result is the same as with `--system`, or says why there is none. */
-const SCHEMA = 'flatline-systems/1';
+/**
+ * The schema of the JSON document that combines the results of several systems. Each entry is what `--system`
+ * would print for that system, or an error.
+ */
+const SYSTEMS_SCHEMA = 'flatline-systems/1';
 
 /**
- * Sets the exit code to the worst one.
- * @param system the only one to answer for (default: all)
- * @param answer shows the result of one system
+ * Calls `answer` for each system in the settings files, and sets the exit code to the worst result.
+ * @param system Restricts the evaluation to this system. Default: every system in the files.
+ * @param answer Shows the result for one system.
  */
 export async function forEachSystem(
   files: readonly string[],
@@ -21,21 +27,21 @@ export async function forEachSystem(
 ): Promise<void> {
   const { systemsInFile } = await import('../../../catalogue/systems/settings/current.ts');
   const { systems } = await import('../../../catalogue/systems/index.ts');
-  const found = files.flatMap((settings) =>
+  const matches = files.flatMap((settings) =>
     (system === undefined ? systemsInFile(settings) : [[system]]).map((names) => ({ settings, names })),
   );
-  const [only] = found;
-  if (only?.names.length === 1 && found.length === 1)
+  const [only] = matches;
+  if (only?.names.length === 1 && matches.length === 1)
     return answer({ system: only.names[0]!, settings: only.settings }, output);
   const { terminal, json, log } = output;
   const results: unknown[] = [];
   const exits: Exit[] = [];
   const folders = new Set<string>();
-  for (const { settings, names } of found) {
+  for (const { settings, names } of matches) {
     const printed: string[] = [];
     const stdout = json ? { write: (text: string) => printed.push(text) } : terminal.stdout;
-    const ownTerminal = new Terminal({ ...terminal, stdout });
-    ownTerminal.verbose = terminal.verbose;
+    const systemTerminal = new Terminal({ ...terminal, stdout });
+    systemTerminal.verbose = terminal.verbose;
     const titles = names.map((name) => systems[name]?.title ?? name).join(' or ');
     const from = files.length > 1 ? `, ${settings}` : '';
     if (!json) terminal.print(`${exits.length > 0 ? '\n' : ''}${titles}${from}\n`);
@@ -43,11 +49,11 @@ export async function forEachSystem(
     const folder = folders.has(name) ? `${name}-${folders.size + 1}` : name;
     folders.add(folder);
     try {
-      if (names.length > 1) throw ambiguous(names, settings);
-      const own = { ...output, folder: join(output.folder, folder), terminal: ownTerminal };
-      await answer({ system: names[0]!, settings }, own);
+      if (names.length > 1) throw ambiguousSystemError(names, settings);
+      const systemOutput = { ...output, folder: join(output.folder, folder), terminal: systemTerminal };
+      await answer({ system: names[0]!, settings }, systemOutput);
       if (json) results.push(JSON.parse(printed.join('')));
-      exits.push(ownTerminal.exitCode);
+      exits.push(systemTerminal.exitCode);
     } catch (error) {
       if (!(error instanceof FlatlineError)) throw error;
       if (json) results.push({ system: names.join(' or '), error: error.details });
@@ -57,18 +63,18 @@ export async function forEachSystem(
   if (json)
     terminal.print(
       JSON.stringify({
-        schema: SCHEMA,
+        schema: SYSTEMS_SCHEMA,
         flatline: version(),
         settings: files.join(', '),
         systems: results,
       }),
     );
   else if (system === undefined)
-    log(`\nto select one system: --system ${[...new Set(found.map(({ names }) => names[0]))].join(', ')}`);
+    log(`\nto select one system: --system ${[...new Set(matches.map(({ names }) => names[0]))].join(', ')}`);
   terminal.exitCode = exits.reduce((worst, exit) => (exit > worst ? exit : worst), EXIT.ok);
 }
 
-function ambiguous(names: readonly string[], where: string): FlatlineError {
+function ambiguousSystemError(names: readonly string[], where: string): FlatlineError {
   return new FlatlineError('missing-value', 'the settings in this file match several systems', {
     where,
     fix: `use ${names.map((name) => `--system ${name}`).join(' or ')}`,

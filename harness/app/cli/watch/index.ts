@@ -1,4 +1,7 @@
-/** `flatline watch`: hears heartbeats in production, says who is about to be thrown out, and records everything. */
+/**
+ * `flatline watch`: receives heartbeats in production, warns before a peer is suspected, and records all
+ * heartbeats.
+ */
 
 import { Command, Option } from '@commander-js/extra-typings';
 import { settingsBasis } from '../../../../reports/sections/settings-file.ts';
@@ -28,7 +31,7 @@ import { metricsFor } from './serve-metrics.ts';
 import { hasScreen } from './view.ts';
 import { SessionScreen } from './watched-session.ts';
 
-const FLUSH = 10_000;
+const DEFAULT_FLUSH_INTERVAL_MS = 10_000;
 
 const HELP = `
 Input
@@ -96,33 +99,43 @@ export function watchCommand(terminal: Terminal) {
     .option('--metrics-host <address>', 'address to serve metrics on (default: 127.0.0.1)')
     .option('--json', 'print events as JSON, one per line')
     .addHelpText('after', HELP)
-    .action(async (files, { udp, tcp, host, clock: senderClock, out, flush, json, peers, ...given }) => {
-      const { keep = 30 * DAY, most = 1e9, forget = DAY } = given;
+    .action(async (files, { udp, tcp, host, clock: senderClock, out, flush, json, peers, ...flags }) => {
+      const { keep = 30 * DAY, most = 1e9, forget = DAY } = flags;
       if (files.length > 0 && files.every(isRecording)) {
-        const { metrics, metricsHost, keep, most, forget } = given;
-        const own = { udp, tcp, peers, metrics, 'metrics-host': metricsHost, keep, most, forget, flush };
-        refuseTogether(own, 'directories of other watches');
+        const { metrics, metricsHost, keep, most, forget } = flags;
+        const recorderFlags = {
+          udp,
+          tcp,
+          peers,
+          metrics,
+          'metrics-host': metricsHost,
+          keep,
+          most,
+          forget,
+          flush,
+        };
+        refuseTogether(recorderFlags, 'directories of other watches');
         const { watchRecordings } = await import('./recordings.ts');
-        await watchRecordings(files, { ...given, json }, terminal);
+        await watchRecordings(files, { ...flags, json }, terminal);
         return;
       }
-      const inUse = await settingInUse(given);
+      const inUse = await settingInUse(flags);
       const { interval, system, settingsFile } = inUse;
       for (const line of settingsNotices(settingsFile)) terminal.log(line);
       if (system)
         terminal.log(
           settingsBasis({ today: system.today, ...(settingsFile && { settingsFile }) }, system.system),
         );
-      const metrics = await metricsFor(given, interval);
+      const metrics = await metricsFor(flags, interval);
       const screen = hasScreen(terminal) && !json ? new SessionScreen(terminal, out, Date.now()) : undefined;
-      const neither = udp === undefined && tcp === undefined && files.length === 0;
-      const ports = { host, udp: neither ? PORT : udp, tcp: neither ? PORT : tcp };
+      const usesDefaultPorts = udp === undefined && tcp === undefined && files.length === 0;
+      const ports = { host, udp: usesDefaultPorts ? PORT : udp, tcp: usesDefaultPorts ? PORT : tcp };
       const hasPorts = ports.udp !== undefined || ports.tcp !== undefined;
       if (!hasPorts) refuseTogether({ peers }, 'file input without --udp or --tcp');
       const allowed = peers && allowedPeers(peers);
       const output = new PatientTerminal(terminal);
 
-      // whatever wants to know what happens is one more listener
+      // The screen, the event lines and the Prometheus metrics all receive events as listeners.
       const listeners: WatchListener[] = [
         screen ?? { event: (event) => output.print(json ? eventAsJson(event) : eventLine(event)) },
         ...(metrics ? [metrics.listener] : []),
@@ -132,7 +145,7 @@ export function watchCommand(terminal: Terminal) {
       const lock = new FolderLock(out, date);
       deleteOldEvents(out, date);
       const earlier = earlierWatch(out, date, forget);
-      // asked again, because recalling can take seconds
+      // `Date.now()` is read again, because restoring the state of the earlier watch can take seconds.
       const clock = LiveClock.fromNow(Date.now() - earlier.startedAt);
       const now = (): number => clock.now();
       const session = new WatchSession(
@@ -162,7 +175,7 @@ export function watchCommand(terminal: Terminal) {
       const surroundings = { env: terminal.env, log, outlivesTerminal: true, hungUp } as const;
       await interruptible(surroundings, 'finishing the trace', async (stop) => {
         try {
-          const served = await metrics?.serve(session, now);
+          const metricsUrl = await metrics?.serve(session, now);
           await hearHeartbeats({
             clock,
             interval,
@@ -176,7 +189,8 @@ export function watchCommand(terminal: Terminal) {
             ],
             started: (places) => {
               session.listens(now());
-              // a peer that was taken off the list is not dead; those of files need not be on it
+              // A peer that was removed from --peers is forgotten instead of suspected. Peers that come from
+              // files need not be listed there.
               if (allowed && files.length === 0)
                 for (const name of watch.peers.keys()) if (!allowed.hasName(name)) watch.forget(name, now());
               if (screen) screen.open(session, now, places);
@@ -185,7 +199,7 @@ export function watchCommand(terminal: Terminal) {
                 for (const { name, isSuspected, lastDate } of watch.peers.values())
                   if (isSuspected) output.log(stillSuspected(name, lastDate));
               }
-              if (served && !screen) output.log(`metrics on ${served}`);
+              if (metricsUrl && !screen) output.log(`metrics on ${metricsUrl}`);
             },
             heard: (bytes, source, at) => {
               const file = watched.get(source);
@@ -195,7 +209,7 @@ export function watchCommand(terminal: Terminal) {
             paused: (from, until) => session.paused(from, until),
             chores: [
               { every: Math.min(250, interval / 4), work: (time) => watch.expire(time) },
-              { every: flush ?? FLUSH, work: () => session.save() },
+              { every: flush ?? DEFAULT_FLUSH_INTERVAL_MS, work: () => session.save() },
               {
                 every: 1000,
                 work: (time) => {

@@ -1,8 +1,8 @@
-/** What keys do to the screen. */
+/** Maps key presses to changes in the interactive view of `flatline watch`. */
 import { type Choices, keyOf, ORDERS, START } from '../../../../reports/watch/choices.ts';
 import type { PeerState } from '../../../../reports/watch/snapshot.ts';
 
-/** As Node's readline reports it. */
+/** A key press, as the `keypress` event of Node's readline reports it. */
 export interface Key {
   readonly name?: string | undefined;
   readonly sequence?: string | undefined;
@@ -10,27 +10,36 @@ export interface Key {
   readonly meta?: boolean | undefined;
 }
 
-/** What the terminal would do by itself if it did not pass on all keys. */
-const SIGNALS = { c: 'SIGINT', z: 'SIGTSTP', '\\': 'SIGQUIT' } as const;
-type Signal = (typeof SIGNALS)[keyof typeof SIGNALS];
+/**
+ * The signals for Ctrl-C, Ctrl-Z and Ctrl-\. In raw mode the terminal does not send them, so the view has to.
+ */
+const SIGNALS_BY_CTRL_KEY = { c: 'SIGINT', z: 'SIGTSTP', '\\': 'SIGQUIT' } as const;
+type Signal = (typeof SIGNALS_BY_CTRL_KEY)[keyof typeof SIGNALS_BY_CTRL_KEY];
 
+/** The limits within which keys can move the selection and scroll. */
 export interface OnScreen {
-  /** The peers that can be selected, in order. */
+  /** The peers that can be selected, in display order. */
   readonly peers: readonly PeerState[];
+  /** The largest scroll offset of the current page, in lines. */
   readonly furthest: number;
 }
 
-const PAGE = 10;
-const LONGEST_FILTER = 64;
+const LINES_PER_PAGE = 10;
+const MAX_FILTER_LENGTH = 64;
 
+/**
+ * Returns the view state after a key press, or the signal that the key stands for, or `end` if the user
+ * quits.
+ */
 export function press(choices: Choices, key: Key, screen: OnScreen): Choices | Signal | 'end' {
   const { name = '', ctrl, sequence = '' } = key;
-  if (ctrl && Object.hasOwn(SIGNALS, name)) return SIGNALS[name as keyof typeof SIGNALS];
-  if (choices.typing) return typed(choices, key);
+  if (ctrl && Object.hasOwn(SIGNALS_BY_CTRL_KEY, name))
+    return SIGNALS_BY_CTRL_KEY[name as keyof typeof SIGNALS_BY_CTRL_KEY];
+  if (choices.typing) return editFilter(choices, key);
   if (sequence === 'q') return 'end';
   if (sequence === '?') return { ...choices, page: choices.page === 'help' ? 'peers' : 'help', scroll: 0 };
   if (sequence === ' ') return { ...choices, paused: !choices.paused };
-  const steps = stepsOf(name, screen);
+  const steps = stepsForKey(name, screen);
   if (choices.page !== 'peers') {
     if (steps !== undefined)
       return { ...choices, scroll: Math.max(0, Math.min(screen.furthest, choices.scroll + steps)) };
@@ -38,35 +47,47 @@ export function press(choices: Choices, key: Key, screen: OnScreen): Choices | S
       ? { ...choices, page: 'peers', scroll: 0 }
       : choices;
   }
-  if (steps !== undefined) return { ...choices, selected: moved(choices.selected, steps, screen.peers) };
+  if (steps !== undefined)
+    return { ...choices, selected: moveSelection(choices.selected, steps, screen.peers) };
   if (name === 'return' || name === 'enter') {
-    const selected = choices.selected ?? moved(undefined, 1, screen.peers);
+    const selected = choices.selected ?? moveSelection(undefined, 1, screen.peers);
     return selected === undefined ? choices : { ...choices, selected, page: 'peer', scroll: 0 };
   }
   if (sequence === '/') return { ...choices, typing: true };
   if (sequence === 's')
     return { ...choices, order: ORDERS[(ORDERS.indexOf(choices.order) + 1) % ORDERS.length]! };
-  // back to what was shown first
+  // Escape resets the view to its initial state, but does not resume a paused view.
   if (name === 'escape') return { ...START, paused: choices.paused };
   return choices;
 }
 
-function stepsOf(name: string, { peers, furthest }: OnScreen): number | undefined {
-  const all = Math.max(peers.length, furthest);
-  return { up: -1, down: 1, pageup: -PAGE, pagedown: PAGE, home: -all, end: all }[name];
+function stepsForKey(name: string, { peers, furthest }: OnScreen): number | undefined {
+  const maxSteps = Math.max(peers.length, furthest);
+  return {
+    up: -1,
+    down: 1,
+    pageup: -LINES_PER_PAGE,
+    pagedown: LINES_PER_PAGE,
+    home: -maxSteps,
+    end: maxSteps,
+  }[name];
 }
 
-function moved(selected: string | undefined, steps: number, peers: readonly PeerState[]): string | undefined {
+function moveSelection(
+  selected: string | undefined,
+  steps: number,
+  peers: readonly PeerState[],
+): string | undefined {
   const from = peers.findIndex((peer) => keyOf(peer) === selected);
   const to = peers[Math.max(0, Math.min(peers.length - 1, from + steps))];
   return to && keyOf(to);
 }
 
-function typed(choices: Choices, { name = '', sequence = '', ctrl, meta }: Key): Choices {
+function editFilter(choices: Choices, { name = '', sequence = '', ctrl, meta }: Key): Choices {
   const { filter } = choices;
   if (name === 'return' || name === 'enter') return { ...choices, typing: false };
   if (name === 'escape') return { ...choices, typing: false, filter: '' };
   if (name === 'backspace') return { ...choices, filter: [...filter].slice(0, -1).join('') };
   const isText = !ctrl && !meta && /^\P{C}+$/u.test(sequence);
-  return isText && filter.length < LONGEST_FILTER ? { ...choices, filter: filter + sequence } : choices;
+  return isText && filter.length < MAX_FILTER_LENGTH ? { ...choices, filter: filter + sequence } : choices;
 }

@@ -1,33 +1,36 @@
-/** A watch whose log is on the full disk goes on: its lines wait for room, and it leaves no half of one. */
+/**
+ * Lets `flatline watch` keep running when its output is redirected to a file on a full disk. Lines are queued
+ * until there is space, and no partial line is left in the file.
+ */
 import { fstatSync, ftruncateSync, writeSync } from 'node:fs';
 import { diskFull } from '../../../base/util/errors.ts';
 import { type Output, Terminal } from '../terminal.ts';
 
-/** Later lines are left out. */
-const MOST_WAITING = 10_000;
+/** The maximum length of the queue. Lines that arrive while the queue is full are dropped. */
+const MAX_QUEUED_LINES = 10_000;
 
-class PatientFile implements Output {
+class QueuedFileWriter implements Output {
   readonly #file: number;
-  readonly #waiting: Buffer[] = [];
-  /** Bytes of the first that waits. */
-  #written = 0;
+  readonly #queue: Buffer[] = [];
+  /** How many bytes of the first queued line have already been written. */
+  #writtenBytes = 0;
 
   constructor(file: number) {
     this.#file = file;
   }
 
   write(text: string): void {
-    if (this.#waiting.length < MOST_WAITING) this.#waiting.push(Buffer.from(text));
+    if (this.#queue.length < MAX_QUEUED_LINES) this.#queue.push(Buffer.from(text));
     this.flush();
   }
 
   flush(): void {
     try {
-      for (let first = this.#waiting[0]; first; first = this.#waiting[0]) {
-        this.#written += writeSync(this.#file, first, this.#written);
-        if (this.#written < first.length) continue;
-        this.#waiting.shift();
-        this.#written = 0;
+      for (let first = this.#queue[0]; first; first = this.#queue[0]) {
+        this.#writtenBytes += writeSync(this.#file, first, this.#writtenBytes);
+        if (this.#writtenBytes < first.length) continue;
+        this.#queue.shift();
+        this.#writtenBytes = 0;
       }
     } catch (error) {
       if (!diskFull(error)) throw error;
@@ -36,37 +39,42 @@ class PatientFile implements Output {
 
   close(): void {
     this.flush();
-    if (this.#written > 0) ftruncateSync(this.#file, Math.max(0, fstatSync(this.#file).size - this.#written));
-    this.#waiting.length = 0;
-    this.#written = 0;
+    if (this.#writtenBytes > 0)
+      ftruncateSync(this.#file, Math.max(0, fstatSync(this.#file).size - this.#writtenBytes));
+    this.#queue.length = 0;
+    this.#writtenBytes = 0;
   }
 }
 
+/** A terminal that queues its output while the disk is full, for streams that are redirected to a file. */
 export class PatientTerminal extends Terminal {
-  readonly #files: readonly PatientFile[];
+  readonly #files: readonly QueuedFileWriter[];
 
   constructor({ stdout, stderr, env }: Terminal) {
-    // after 2>&1, both wait in one line; otherwise, one may be on a disk that has room
-    const files = new Map<string, PatientFile>();
-    const patient = (output: Output): Output => {
+    // Streams that go to the same file (2>&1) share a queue. Other files get their own, because their disk
+    // may have space.
+    const files = new Map<string, QueuedFileWriter>();
+    const withQueue = (output: Output): Output => {
       const { fd } = output as { readonly fd?: number };
       if (fd === undefined) return output;
       const stats = fstatSync(fd);
       if (!stats.isFile()) return output;
       const key = `${stats.dev} ${stats.ino}`;
-      if (!files.has(key)) files.set(key, new PatientFile(fd));
+      if (!files.has(key)) files.set(key, new QueuedFileWriter(fd));
       return files.get(key)!;
     };
-    super({ stdout: patient(stdout), stderr: patient(stderr), env });
+    super({ stdout: withQueue(stdout), stderr: withQueue(stderr), env });
     this.#files = [...files.values()];
   }
 
-  /** Writes what waits, as far as there is room. */
+  /** Writes as many queued lines as fit on the disk. */
   flush(): void {
     for (const file of this.#files) file.flush();
   }
 
-  /** What still waits is lost. */
+  /**
+   * Flushes one last time, removes a partially written line, and discards the lines that are still queued.
+   */
   close(): void {
     for (const file of this.#files) file.close();
   }

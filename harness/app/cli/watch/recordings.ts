@@ -1,4 +1,7 @@
-/** `flatline watch <folder…>`: what several watches record, such as one beside each node, in one view. */
+/**
+ * `flatline watch <directory…>`: shows in one view what other watch processes record, such as one process per
+ * node.
+ */
 
 import { resolve, sep } from 'node:path';
 import { EventHistory } from '../../../../reports/watch/history.ts';
@@ -18,7 +21,7 @@ import { interruptible, type Terminal } from '../terminal.ts';
 import { explainPeer } from './explain-peer.ts';
 import { hasScreen, View } from './view.ts';
 
-const LOOK_EVERY = 500;
+const POLL_INTERVAL_MS = 500;
 
 export async function watchRecordings(
   folders: readonly string[],
@@ -34,25 +37,25 @@ export async function watchRecordings(
     where: names[i] === '' ? '' : `→ ${names[i]}`,
     recording: new WatchedRecording(folder, setup, started),
   }));
-  const news = (): { where: string; event: WatchEvent }[] =>
+  const pollEvents = (): { where: string; event: WatchEvent }[] =>
     recordings.flatMap(({ where, recording }) =>
       recording.update(Date.now()).map((event) => ({ where, event })),
     );
-  const first = news();
-  const stopped = (stop: AbortSignal): Promise<void> =>
+  const first = pollEvents();
+  const waitForAbort = (stop: AbortSignal): Promise<void> =>
     new Promise((end) => stop.addEventListener('abort', () => end()));
 
   if (json || !hasScreen(terminal)) {
     terminal.log(oneLine(`watching the traces in ${folders.join(' and ')}`));
-    const tell = (all: typeof first): void => {
-      for (const { where, event } of all) {
+    const printEvents = (events: typeof first): void => {
+      for (const { where, event } of events) {
         const named = { ...event, peer: peerName({ name: event.peer, where }) };
         terminal.print(json ? eventAsJson(named) : eventLine(named));
       }
     };
-    tell(first);
-    const timer = setInterval(() => tell(news()), LOOK_EVERY);
-    await interruptible(terminal, 'stopping', stopped);
+    printEvents(first);
+    const timer = setInterval(() => printEvents(pollEvents()), POLL_INTERVAL_MS);
+    await interruptible(terminal, 'stopping', waitForAbort);
     clearInterval(timer);
     return;
   }
@@ -64,17 +67,17 @@ export async function watchRecordings(
   for (const { where, event } of [...earlier.sort((a, b) => a.event.at - b.event.at), ...first])
     history.add(event, where);
   const snapshot = (): Snapshot => {
-    for (const { where, event } of news()) history.add(event, where);
+    for (const { where, event } of pollEvents()) history.add(event, where);
     const date = Date.now();
     const listening = recordings.map(({ where, recording }) => {
       const { heardUntil, suspected } = recording;
       return { where, watch: recording.watch!, now: heardUntil, suspected: { last: suspected, date } };
     });
-    const over = recordings.filter(({ recording }) => recording.isOver);
-    const oldest = oldestIn(recordings);
+    const stoppedRecordings = recordings.filter(({ recording }) => recording.isOver);
+    const oldest = earliestSaveTime(recordings);
     return snapshotOf(listening, {
       title: 'flatline watch',
-      ...(over.length > 0 && { warning: overWords(over, date) }),
+      ...(stoppedRecordings.length > 0 && { warning: describeStoppedObservers(stoppedRecordings, date) }),
       note: `${pluralize(folders.length, 'observer')}, saved ${formatDurationTwoUnits(1000 * Math.round((date - oldest) / 1000))} ago`,
       now: date,
       since: Math.max(...listening.map(({ watch }) => watch.since)),
@@ -86,30 +89,33 @@ export async function watchRecordings(
     });
   };
   const explain = ({ where, name }: PeerState): Promise<string> =>
-    explainPeer(recordings.find((one) => one.where === where)!.recording.folder, name);
+    explainPeer(recordings.find((entry) => entry.where === where)!.recording.folder, name);
   const leave = (): void => void process.kill(process.pid, 'SIGINT');
   const view = new View({ snapshot, explain, leave }, terminal);
-  await interruptible({ env: terminal.env, log: () => undefined }, '', stopped);
+  await interruptible({ env: terminal.env, log: () => undefined }, '', waitForAbort);
   view.close();
 }
 
-interface Named {
-  /** Empty if it is the only one. */
+interface ObserverRecording {
+  /** The observer's name, derived from its directory. Empty if there is only one directory. */
   readonly name: string;
   readonly recording: WatchedRecording;
 }
 
-/** When it was saved, in ms since 1970. */
-function oldestIn(recordings: readonly Named[]): number {
+/** Returns the earliest of the times at which the traces were last saved, in ms since the Unix epoch. */
+function earliestSaveTime(recordings: readonly ObserverRecording[]): number {
   return Math.min(...recordings.map(({ recording }) => recording.savedAt));
 }
 
-function overWords(over: readonly Named[], now: number): string {
-  const who = over.map(({ name }) => name).join(', ');
-  return `Nothing recorded${who && ` by ${who}`} since ${clock(oldestIn(over), now)}: the state of the peers is unknown`;
+function describeStoppedObservers(stoppedRecordings: readonly ObserverRecording[], now: number): string {
+  const names = stoppedRecordings.map(({ name }) => name).join(', ');
+  return `Nothing recorded${names && ` by ${names}`} since ${clock(earliestSaveTime(stoppedRecordings), now)}: the state of the peers is unknown`;
 }
 
-/** `n1` and `n2` for `n1/.flatline/watch` and `n2/.flatline/watch`. */
+/**
+ * Derives a short, distinct name from each directory: `n1` and `n2` from `n1/.flatline/watch` and
+ * `n2/.flatline/watch`.
+ */
 function observerNames(folders: readonly string[]): string[] {
   if (folders.length === 1) return [''];
   const paths = folders.map((folder) => resolve(folder).split(sep));

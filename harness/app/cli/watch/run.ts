@@ -1,4 +1,7 @@
-/** `flatline run --watch`: live trials in the view of `flatline watch`. What a run prints waits until the view is closed. */
+/**
+ * `flatline run --watch`: shows live trials in the interactive view of `flatline watch`. The run's progress
+ * output is held back until the view closes.
+ */
 import type { PeerState } from '../../../../reports/watch/snapshot.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { shellQuoted } from '../../../base/util/escape.ts';
@@ -21,16 +24,16 @@ export async function watchedProgress(selected: Selected, terminal: Terminal): P
     );
   if (!hasScreen(terminal)) return showProgress(selected, terminal);
   let view: View | undefined;
-  const waiting: string[] = [];
+  const heldOutput: string[] = [];
   const stderr = {
-    write: (text: string) => (view ? waiting.push(text) : terminal.stderr.write(text)),
+    write: (text: string) => (view ? heldOutput.push(text) : terminal.stderr.write(text)),
   };
   const { stdout, env } = terminal;
   const lines = showProgress(selected, new Terminal({ stdout, stderr, env }));
   const close = (): void => {
     view?.close();
     view = undefined;
-    terminal.stderr.write(waiting.splice(0).join(''));
+    terminal.stderr.write(heldOutput.splice(0).join(''));
   };
   const explain = async ({ name }: PeerState): Promise<string> =>
     `After the run, explain this peer's last incident with:\n  flatline explain latest --peer ${shellQuoted(name)}`;

@@ -1,23 +1,29 @@
-/** The terminal's second screen. Nothing here waits: a connection that hangs must not stop the recording. */
+/**
+ * Draws on the terminal's alternate screen. Writes are non-blocking, because a stalled terminal connection
+ * must not stop the recording.
+ */
 import { closeSync, constants, openSync, writeSync } from 'node:fs';
 import { ReadStream } from 'node:tty';
 
 const TTY = '/dev/tty';
-/** At the end, a terminal has so much time to take the rest: 20 times 25 ms. */
-const MOST_TRIES = 20;
-const NEXT_TRY = 25;
-/** Another screen, without a cursor. */
-const ENTER = '\x1b[?1049h\x1b[?25l\x1b[2J';
-const LEAVE = '\x1b[?25h\x1b[?1049l';
-/** Terminals that know it show all changes at once. */
-const BEGIN = '\x1b[?2026h';
-const END = '\x1b[?2026l';
+/** On close, the terminal gets 20 attempts, 25 ms apart, to accept the remaining output. */
+const MAX_CLOSE_ATTEMPTS = 20;
+const CLOSE_RETRY_MS = 25;
+/** Switches to the alternate screen, hides the cursor and clears the screen. */
+const ENTER_ALTERNATE_SCREEN = '\x1b[?1049h\x1b[?25l\x1b[2J';
+const LEAVE_ALTERNATE_SCREEN = '\x1b[?25h\x1b[?1049l';
+/** Starts a synchronized update: terminals that support it show all changes at once when the update ends. */
+const BEGIN_SYNCHRONIZED_UPDATE = '\x1b[?2026h';
+const END_SYNCHRONIZED_UPDATE = '\x1b[?2026l';
 
-/** Standard input, or the terminal behind a pipe such as `ping … | flatline watch -`. */
+/**
+ * Returns the stream to read keys from: standard input, or /dev/tty if standard input is a pipe, as in `ping
+ * … | flatline watch -`. Returns undefined if there is no terminal.
+ */
 export function openKeyboard(): ReadStream | undefined {
   try {
     const keyboard = process.stdin.isTTY ? process.stdin : new ReadStream(openSync(TTY, 'r'));
-    // the terminal was closed
+    // A read error means that the terminal was closed, and is ignored.
     keyboard.on('error', () => undefined);
     return keyboard;
   } catch {
@@ -26,58 +32,67 @@ export function openKeyboard(): ReadStream | undefined {
 }
 
 export class Screen {
-  /** Its own way to the terminal, because Node waits until the terminal has taken what standard output gets. */
-  readonly #file = openOutput();
+  /**
+   * A separate, non-blocking descriptor for the terminal, because Node.js writes to a terminal's standard
+   * output synchronously.
+   */
+  readonly #file = openNonBlockingTty();
   #drawn: readonly string[] = [];
-  /** What the terminal has not taken yet. */
-  #rest = Buffer.alloc(0);
+  /** The output that the terminal has not accepted yet. */
+  #pending = Buffer.alloc(0);
   #isEntered = false;
-  #start = '';
+  #framePrefix = '';
 
   get size(): { readonly columns: number; readonly rows: number } {
     const { columns, rows } = process.stdout;
-    // some terminals do not know their size
+    // Some terminals do not report their size.
     return { columns: columns || 80, rows: rows || 24 };
   }
 
   enter(): void {
     this.#isEntered = true;
     this.forget();
-    // with the first lines, so that nobody sees an empty screen
-    this.#start = ENTER;
+    // The switch is sent together with the first frame, so that the user never sees an empty screen.
+    this.#framePrefix = ENTER_ALTERNATE_SCREEN;
   }
 
   leave(): void {
     if (!this.#isEntered) return;
     this.#isEntered = false;
-    this.#start = '';
-    this.#write(LEAVE);
+    this.#framePrefix = '';
+    this.#write(LEAVE_ALTERNATE_SCREEN);
   }
 
-  /** Draws everything again, such as after a change of size. */
+  /** Makes the next frame redraw every line, for example after a resize. */
   forget(): void {
     this.#drawn = [];
   }
 
-  /** Draws the lines that have changed. */
+  /** Draws a frame, rewriting only the lines that have changed. */
   show(lines: readonly string[]): void {
     this.#write('');
-    // a terminal that is too slow misses frames
-    if (!this.#isEntered || this.#rest.length > 0) return;
+    // Frames are dropped while the terminal has not accepted the previous output.
+    if (!this.#isEntered || this.#pending.length > 0) return;
     const changes = lines.flatMap((line, i) =>
       line === this.#drawn[i] ? [] : `\x1b[${i + 1};1H\x1b[2K${line}`,
     );
     this.#drawn = lines;
-    if (changes.length > 0) this.#write(`${this.#start}${BEGIN}${changes.join('')}${END}`);
-    this.#start = '';
+    if (changes.length > 0)
+      this.#write(
+        `${this.#framePrefix}${BEGIN_SYNCHRONIZED_UPDATE}${changes.join('')}${END_SYNCHRONIZED_UPDATE}`,
+      );
+    this.#framePrefix = '';
   }
 
-  /** @param last text that stays in the terminal */
+  /**
+   * Writes the final text, waits briefly until the terminal has accepted it, and closes the descriptor.
+   * @param last The text that stays visible in the terminal.
+   */
   close(last: string): void {
     this.#write(last);
-    const nobody = new Int32Array(new SharedArrayBuffer(4));
-    for (let tries = 0; this.#rest.length > 0 && tries < MOST_TRIES; tries++) {
-      Atomics.wait(nobody, 0, 0, NEXT_TRY);
+    const sleepCell = new Int32Array(new SharedArrayBuffer(4));
+    for (let tries = 0; this.#pending.length > 0 && tries < MAX_CLOSE_ATTEMPTS; tries++) {
+      Atomics.wait(sleepCell, 0, 0, CLOSE_RETRY_MS);
       this.#write('');
     }
     if (this.#file !== undefined) closeSync(this.#file);
@@ -88,16 +103,18 @@ export class Screen {
       process.stdout.write(text);
       return;
     }
-    this.#rest = Buffer.concat([this.#rest, Buffer.from(text)]);
+    this.#pending = Buffer.concat([this.#pending, Buffer.from(text)]);
     try {
-      while (this.#rest.length > 0) this.#rest = this.#rest.subarray(writeSync(this.#file, this.#rest));
+      while (this.#pending.length > 0)
+        this.#pending = this.#pending.subarray(writeSync(this.#file, this.#pending));
     } catch {
-      // EAGAIN: it takes no more now. Anything else: it was closed, and a signal follows.
+      // EAGAIN means that the terminal is busy, so the rest is written later. Any other error means that the
+      // terminal was closed, and a signal follows.
     }
   }
 }
 
-function openOutput(): number | undefined {
+function openNonBlockingTty(): number | undefined {
   try {
     return openSync(TTY, constants.O_WRONLY | constants.O_NONBLOCK);
   } catch {

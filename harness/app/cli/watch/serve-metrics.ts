@@ -1,4 +1,4 @@
-/** `flatline watch --metrics`: answers Prometheus. */
+/** `flatline watch --metrics`: serves metrics over HTTP for Prometheus to scrape. */
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Ms } from '../../../base/model.ts';
@@ -8,7 +8,10 @@ import type { WatchSession } from '../../../judge/watch/session.ts';
 import type { WatchListener } from '../../../judge/watch/watch.ts';
 import { formatAddress, listenError } from '../../../trace/record/receiver.ts';
 
-/** Undefined unless they are wanted. Loads the library of Prometheus only then. */
+/**
+ * Creates the metrics listener and its HTTP endpoint, or returns undefined without `--metrics`. The
+ * Prometheus client library is loaded only if it is needed.
+ */
 export async function metricsFor(
   flags: { readonly metrics?: number | undefined; readonly metricsHost?: string | undefined },
   interval: Ms,
@@ -28,15 +31,15 @@ export async function metricsFor(
   let server: Server | undefined;
   return {
     listener: metrics as WatchListener,
-    /** Returns its address. */
+    /** Starts the HTTP server, and returns the URL of the metrics. */
     serve: async (session: WatchSession, now: () => Ms): Promise<string> => {
       metrics.start(session.watch);
       const text = (): Promise<string> => {
         metrics.lookAt(session);
         return metrics.text(session.watch, now());
       };
-      server = answering(text, isLocal(host));
-      return listening(server, host, port);
+      server = createMetricsServer(text, isLocal(host));
+      return listen(server, host, port);
     },
     close: () => {
       server?.close();
@@ -45,24 +48,27 @@ export async function metricsFor(
   };
 }
 
-/** @param onlyHere whether only this machine may ask */
-function answering(text: () => Promise<string>, onlyHere: boolean): Server {
+/**
+ * Creates the HTTP server that answers `/metrics`.
+ * @param isLocalOnly Whether to reject requests whose Host header is not a local address.
+ */
+function createMetricsServer(text: () => Promise<string>, isLocalOnly: boolean): Server {
   return createServer((request, response) => {
     response.setHeader('Content-Type', 'text/plain; version=0.0.4; charset=utf-8');
-    // a page of another site could lead its own name to this machine, and read the names of peers
-    if (onlyHere && !isLocal(request.headers.host))
+    // Checking the Host header prevents DNS rebinding, by which another site could read the names of peers.
+    if (isLocalOnly && !isLocal(request.headers.host))
       response.writeHead(403).end('use http://127.0.0.1, or allow remote access with --metrics-host\n');
     else if (request.url?.split('?')[0] !== '/metrics') response.writeHead(404).end('see /metrics\n');
     else
       text().then(
-        (all) => response.end(all),
+        (body) => response.end(body),
         (error: unknown) => response.writeHead(500).end(`${String(error)}\n`),
       );
   });
 }
 
-/** Returns the address. */
-async function listening(server: Server, host: string, port: number): Promise<string> {
+/** Starts listening, and returns the URL of the metrics. */
+async function listen(server: Server, host: string, port: number): Promise<string> {
   await new Promise<void>((resolve, reject) => {
     server.once('error', (error) => reject(listenError(error, '--metrics', host, port, '--metrics-host')));
     server.listen({ port, host }, resolve);

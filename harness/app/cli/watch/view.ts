@@ -1,4 +1,7 @@
-/** Shows watches in a terminal, and lets people look around. The recording goes on whatever the terminal does. */
+/**
+ * The interactive terminal view of `flatline watch` and `flatline run --watch`. Recording continues even if
+ * the terminal stalls.
+ */
 import { emitKeypressEvents } from 'node:readline';
 import type { ReadStream } from 'node:tty';
 import { styleText } from 'node:util';
@@ -11,26 +14,33 @@ import type { Terminal } from '../terminal.ts';
 import { type Key, press } from './keys.ts';
 import { openKeyboard, Screen } from './screen.ts';
 
+/** Supplies the view with data, and handles the user's requests. */
 export interface Shown {
-  /** Called for each frame. */
+  /** Returns the current state to draw. Called for each frame. */
   snapshot(): Snapshot;
-  /** Why the peer was suspected last, or nearly. */
+  /** Returns an explanation of the peer's last suspicion or near miss. */
   explain?(peer: PeerState): Promise<string>;
-  /** Somebody has pressed `q`. */
+  /** Called when the user presses `q`. */
   leave(): void;
 }
 
-/** Whether there is a terminal that can place text. Otherwise, print one line per event. */
+/**
+ * Returns whether standard output is a terminal that supports the full-screen view. Without such a terminal,
+ * `flatline watch` prints one line per event.
+ */
 export function hasScreen({ stdout, env }: Terminal): boolean {
   return stdout.isTTY === true && env['TERM'] !== 'dumb' && !env['CI'];
 }
 
-const PERIOD = 500;
-/** After Ctrl-Z, for the case that there is no shell to go back to. */
-const RETURN = 100;
+const FRAME_INTERVAL_MS = 500;
+/**
+ * How long after Ctrl-Z the view restores itself, in case there is no shell to suspend the process and send
+ * SIGCONT.
+ */
+const RESUME_AFTER_SUSPEND_MS = 100;
 
 export class View {
-  readonly #shown: Shown;
+  readonly #source: Shown;
   readonly #isColoured: boolean;
   readonly #screen: Screen;
   readonly #keyboard: ReadStream | undefined;
@@ -39,59 +49,62 @@ export class View {
   #snapshot: Snapshot;
   #frame: DrawnScreen = { lines: [], furthest: 0 };
   #explanation: string | undefined;
-  readonly #below: string[] = [];
+  readonly #linesAfterClose: string[] = [];
   #isOpen = true;
 
-  constructor(shown: Shown, { env }: Pick<Terminal, 'env'>) {
-    this.#shown = shown;
+  constructor(source: Shown, { env }: Pick<Terminal, 'env'>) {
+    this.#source = source;
     this.#isColoured = !env['NO_COLOR'];
-    this.#snapshot = shown.snapshot();
+    this.#snapshot = source.snapshot();
     this.#screen = new Screen();
     this.#keyboard = openKeyboard();
     if (this.#keyboard) {
       emitKeypressEvents(this.#keyboard);
-      this.#keyboard.on('keypress', this.#pressed);
+      this.#keyboard.on('keypress', this.#onKeyPress);
     }
-    this.#timer = setInterval(() => this.draw(), PERIOD);
+    this.#timer = setInterval(() => this.draw(), FRAME_INTERVAL_MS);
     process.on('SIGCONT', this.#continue);
     process.on('exit', this.#leave);
-    process.stdout.on('resize', this.#resized);
+    process.stdout.on('resize', this.#onResize);
     this.#continue();
   }
 
-  /** Call it when something has happened; otherwise, the next frame is at most half a second away. */
+  /**
+   * Draws a frame at once. Without this call, a change appears with the next periodic frame, within half a
+   * second.
+   */
   draw(): void {
     if (!this.#isOpen) return;
-    if (!this.#choices.paused) this.#snapshot = this.#shown.snapshot();
+    if (!this.#choices.paused) this.#snapshot = this.#source.snapshot();
     const reader = {
       choices: this.#choices,
       hasKeys: this.#keyboard !== undefined,
       explanation: this.#explanation,
     };
     this.#frame = frame(this.#snapshot, reader, this.#screen.size);
-    this.#screen.show(this.#frame.lines.map((line) => this.#painted(line)));
+    this.#screen.show(this.#frame.lines.map((line) => this.#colourLine(line)));
   }
 
-  /** Prints a line below the last view, when the view is closed. */
+  /** Queues a line, which is printed below the final frame when the view closes. */
   log(line: string): void {
-    this.#below.push(line);
+    this.#linesAfterClose.push(line);
   }
 
-  /** The last view stays in the terminal. */
+  /** Closes the view, and prints the final frame on the normal screen so that it stays visible. */
   close(): void {
     if (!this.#isOpen) return;
     const reader = { choices: { ...this.#choices, page: 'peers', typing: false }, hasKeys: false } as const;
-    const { lines } = frame(this.#shown.snapshot(), reader, this.#screen.size);
+    const { lines } = frame(this.#source.snapshot(), reader, this.#screen.size);
     this.#leave();
     this.#isOpen = false;
     clearInterval(this.#timer);
     process.off('SIGCONT', this.#continue);
     process.off('exit', this.#leave);
-    process.stdout.off('resize', this.#resized);
-    this.#keyboard?.off('keypress', this.#pressed);
+    process.stdout.off('resize', this.#onResize);
+    this.#keyboard?.off('keypress', this.#onKeyPress);
     this.#keyboard?.destroy();
-    const last = lines.slice(0, -1).map((line) => this.#painted(line));
-    this.#screen.close([last.join('\n').trimEnd(), ...this.#below, ''].join('\n'));
+    const last = lines.slice(0, -1).map((line) => this.#colourLine(line));
+    this.#screen.close([last.join('\n').trimEnd(), ...this.#linesAfterClose, ''].join('\n'));
   }
 
   readonly #continue = (): void => {
@@ -106,26 +119,28 @@ export class View {
     this.#screen.leave();
   };
 
-  readonly #resized = (): void => {
+  readonly #onResize = (): void => {
     this.#screen.forget();
     this.draw();
   };
 
-  readonly #pressed = (_: string | undefined, key: Key): void => {
+  readonly #onKeyPress = (_: string | undefined, key: Key): void => {
     const { peers } = this.#snapshot;
     const { furthest } = this.#frame;
     const next = press(this.#choices, key, { peers: chosen(peers, this.#choices), furthest });
     if (next === 'end') {
-      this.#shown.leave();
+      this.#source.leave();
     } else if (typeof next === 'string') {
       if (next === 'SIGTSTP') this.#leave();
       else this.close();
-      // to all programs of a pipe, as the terminal does
+      // The signal goes to the whole process group, as the terminal would send it, so it reaches all programs
+      // of a pipeline.
       process.kill(0, next);
-      if (next === 'SIGTSTP') setTimeout(this.#continue, RETURN);
+      if (next === 'SIGTSTP') setTimeout(this.#continue, RESUME_AFTER_SUSPEND_MS);
     } else {
       const isNewPage = next.page === 'peer' && this.#choices.page !== 'peer';
-      // a page that is paused later must not change with what is heard meanwhile
+      // Each peer's history is captured on pausing, so that a page opened during the pause does not show
+      // later heartbeats.
       if (next.paused && !this.#choices.paused) for (const peer of peers) peer.past();
       this.#choices = next;
       if (isNewPage) void this.#explain();
@@ -135,17 +150,17 @@ export class View {
 
   async #explain(): Promise<void> {
     const { selected } = this.#choices;
-    const [peer] = this.#snapshot.peers.filter((one) => keyOf(one) === selected);
+    const [peer] = this.#snapshot.peers.filter((candidate) => keyOf(candidate) === selected);
     this.#explanation = undefined;
-    if (!peer || !this.#shown.explain) return;
+    if (!peer || !this.#source.explain) return;
     this.#explanation = 'Reading the trace …';
-    const text = await this.#shown.explain(peer).catch(messageOf);
+    const text = await this.#source.explain(peer).catch(messageOf);
     if (this.#choices.selected !== selected) return;
     this.#explanation = text;
     this.draw();
   }
 
-  #painted({ text, tone }: Line): string {
+  #colourLine({ text, tone }: Line): string {
     return tone && this.#isColoured ? styleText(COLOURS[tone], text, { validateStream: false }) : text;
   }
 }

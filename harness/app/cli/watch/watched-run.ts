@@ -1,4 +1,4 @@
-/** What the screen shows of a live run: all trials that run now, or the last one. */
+/** Tracks the state that `flatline run --watch` shows: all running trials, or the last finished trial. */
 import { EventHistory } from '../../../../reports/watch/history.ts';
 import { type Listening, type Snapshot, snapshotOf } from '../../../../reports/watch/snapshot.ts';
 import type { Ms, NodeId, PlannedScenario, TrialPlan } from '../../../base/model.ts';
@@ -14,24 +14,27 @@ interface WatchedTrial {
   readonly name: TrialName;
   readonly plan: TrialPlan;
   readonly watch: TrialWatch;
-  /** Time 0 of the trial, on the clock of the run. */
+  /** The start of the trial, on the run's clock. */
   readonly start: Ms;
+  /** The duration of the trial. Absent while the trial is running. */
   end?: Ms;
-  /** What faults do now. */
+  /** A description of the active fault, or an empty string if there is none. */
   fault: string;
-  /** Faults until then are among the events. */
+  /**
+   * The trial time of the last update. Faults that started up to this time are already in the event history.
+   */
   updated: Ms;
 }
 
-/** The counts of a run never expire. */
-const PERIOD = 100_000 * HOUR;
+/** The window of the event history. It is longer than any run, so that a run's counts never expire. */
+const HISTORY_WINDOW_MS = 100_000 * HOUR;
 
 export class WatchedRun {
   readonly #startedAt = Date.now();
   readonly #clock = LiveClock.fromNow();
   readonly #settings: ReadonlyMap<PlannedScenario, WatchedSettings>;
-  readonly #history = new EventHistory(PERIOD);
-  /** Those that run, and the last one that has ended. */
+  readonly #history = new EventHistory(HISTORY_WINDOW_MS);
+  /** The running trials, or the last finished trial if none is running. */
   #trials: WatchedTrial[] = [];
   #folder = '';
 
@@ -39,12 +42,15 @@ export class WatchedRun {
     this.#settings = settings;
   }
 
-  /** Knows the live scenarios whose heartbeats detectors judge. */
+  /**
+   * Creates a `WatchedRun` for the live scenarios in which a detector evaluates heartbeats. Other scenarios
+   * cannot be watched.
+   */
   static async of(scenarios: readonly PlannedScenario[]): Promise<WatchedRun> {
     const settings = new Map<PlannedScenario, WatchedSettings>();
     for (const planned of scenarios.filter(({ cluster }) => cluster === 'live')) {
-      const found = await settingsOfRun(planned.candidates, planned.scenario.heartbeat.interval);
-      if (found) settings.set(planned, found);
+      const watchedSettings = await settingsOfRun(planned.candidates, planned.scenario.heartbeat.interval);
+      if (watchedSettings) settings.set(planned, watchedSettings);
     }
     return new WatchedRun(settings);
   }
@@ -57,7 +63,7 @@ export class WatchedRun {
     this.#folder = folder;
   }
 
-  /** Returns whether the trial can be watched. */
+  /** Starts tracking a trial, and returns whether the trial can be watched. */
   begin(name: TrialName): boolean {
     const [planned, settings] = [...this.#settings].find(([{ title }]) => title === name.scenario) ?? [];
     if (!planned || !settings) return false;
@@ -71,7 +77,7 @@ export class WatchedRun {
         settings,
         this.#startedAt + start,
         (observer) => ({
-          event: (event) => this.#history.add(event, placeOf(trial, observer)),
+          event: (event) => this.#history.add(event, formatObserverLabel(trial, observer)),
         }),
       ),
       start,
@@ -84,7 +90,8 @@ export class WatchedRun {
 
   end(name: TrialName): void {
     const trial = this.#trials.find(
-      (one) => one.name.scenario === name.scenario && one.name.trialIndex === name.trialIndex,
+      (candidate) =>
+        candidate.name.scenario === name.scenario && candidate.name.trialIndex === name.trialIndex,
     );
     if (!trial) return;
     this.#update(trial);
@@ -95,19 +102,19 @@ export class WatchedRun {
 
   snapshot(): Snapshot {
     for (const trial of this.#trials) this.#update(trial);
-    // those of several scenarios have different settings
+    // Only the trials of one scenario are shown, because scenarios can have different configurations.
     const shown = this.#trials.filter(({ name }) => name.scenario === this.#trials[0]!.name.scenario);
     const { name, start } = shown[0]!;
     const listening = shown.flatMap((trial) =>
       trial.watch.observers.map(
         ({ name: observer, watch }): Listening => ({
-          where: placeOf(trial, observer),
+          where: formatObserverLabel(trial, observer),
           watch,
-          now: this.#timeOf(trial),
+          now: this.#elapsedTime(trial),
         }),
       ),
     );
-    const left = Math.max(0, name.length - this.#timeOf(shown[0]!));
+    const left = Math.max(0, name.length - this.#elapsedTime(shown[0]!));
     const trials =
       shown.length > 1
         ? ` (${shown.length} of ${name.trialCount} trials at once)`
@@ -128,13 +135,13 @@ export class WatchedRun {
     });
   }
 
-  #timeOf({ start, end }: WatchedTrial): Ms {
+  #elapsedTime({ start, end }: WatchedTrial): Ms {
     return end ?? this.#clock.now() - start;
   }
 
   #update(trial: WatchedTrial): void {
     if (trial.end !== undefined) return;
-    const now = this.#timeOf(trial);
+    const now = this.#elapsedTime(trial);
     const { trialCount, trialIndex } = trial.name;
     const faultAt = (time: Ms): string => {
       const state = faultNow(trial.plan, time);
@@ -151,8 +158,11 @@ export class WatchedRun {
   }
 }
 
-/** Empty if it is the only one. */
-function placeOf({ name, watch }: WatchedTrial, observer: NodeId): string {
+/**
+ * Returns the label that tells observers and trials apart, as in "→ n1 (trial 2)". Empty if there is only one
+ * observer and one trial.
+ */
+function formatObserverLabel({ name, watch }: WatchedTrial, observer: NodeId): string {
   const parts = [
     watch.observers.length > 1 && `→ ${observer}`,
     name.trialCount > 1 && `(trial ${name.trialIndex + 1})`,

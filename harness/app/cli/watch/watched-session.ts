@@ -1,4 +1,4 @@
-/** `flatline watch` on a terminal. */
+/** Connects a `flatline watch` session to the interactive terminal view. */
 import { EventHistory } from '../../../../reports/watch/history.ts';
 import { type PeerState, snapshotOf } from '../../../../reports/watch/snapshot.ts';
 import type { Ms } from '../../../base/model.ts';
@@ -18,8 +18,9 @@ export class SessionScreen implements WatchListener {
   #view: View | undefined;
 
   /**
-   * @param folder of the recording, also of earlier ones
-   * @param date in ms since 1970
+   * Loads the events of the last week into the history.
+   * @param folder The directory that the session records to, which also holds the events of earlier sessions.
+   * @param date The current time, in ms since the Unix epoch.
    */
   constructor(terminal: Terminal, folder: string, date: number) {
     this.#terminal = terminal;
@@ -31,7 +32,10 @@ export class SessionScreen implements WatchListener {
     this.#history.add(event);
   }
 
-  /** @param places where it listens */
+  /**
+   * Opens the interactive view.
+   * @param places The addresses and files from which the session receives heartbeats.
+   */
   open(session: WatchSession, now: () => Ms, places: readonly string[]): void {
     const { watch } = session;
     const snapshot = () => {
@@ -49,7 +53,7 @@ export class SessionScreen implements WatchListener {
         ...(session.notRecording !== undefined && { warning: `NOT RECORDING: ${session.notRecording}` }),
       });
     };
-    // as Ctrl-C, which completes the recording
+    // Pressing `q` acts like Ctrl-C, which finishes the trace properly.
     const leave = (): void => void process.kill(process.pid, 'SIGINT');
     const explain = ({ name }: PeerState): Promise<string> => {
       session.save();
