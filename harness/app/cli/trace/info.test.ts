@@ -9,7 +9,7 @@ import { writeScenario } from '../../../dev/testing/simulated.ts';
 import { observationOf, steady, traceOf, writeTrace } from '../../../dev/testing/traces.ts';
 import { infoOf, type TraceInfo } from '../../../trace/info/info.ts';
 import type { Trace } from '../../../trace/trace.ts';
-import { axisLines, columnLines, infoText, roundNumbers, strip } from './info.ts';
+import { axisLines, columnLines, infoText, roundNumbers, strip } from './info-text.ts';
 
 /** A link that jitters, loses a burst and has an outage that is held back. */
 function rough(): Trace {
