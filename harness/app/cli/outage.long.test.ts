@@ -7,7 +7,7 @@ import { temporaryFolder } from '../../dev/testing/projects.ts';
 let server: Server;
 let refusesUntil = 0;
 
-/** It refuses writes for as long as `/break` says. */
+/** A test server that refuses writes for the duration given to `/break`. */
 beforeAll(async () => {
   server = createServer(({ url = '' }, response) => {
     const now = performance.now();
