@@ -15,9 +15,10 @@ export const SOURCE_DIRECTORIES: readonly string[] = ['detectors', 'harness', 'r
 /** Matches a static import, a re-export or a dynamic import, and captures its specifier. */
 const IMPORT = /^(?:import|export)\b[^;]*?from '([^']+)'|^import '([^']+)'|\bimport\(\s*'([^']+)'/gm;
 
-/** Reads every TypeScript file in `SOURCE_DIRECTORIES`, except tests, test data and declaration files. */
-export function readSourceFiles(): SourceFile[] {
-  return SOURCE_DIRECTORIES.flatMap(listFiles)
+/** Reads every TypeScript file in these directories, except tests, test data and declaration files. */
+export function readSourceFiles(directories: readonly string[] = SOURCE_DIRECTORIES): SourceFile[] {
+  return directories
+    .flatMap(listFiles)
     .filter((path) => /(?<!\.d|\.test)\.ts$/.test(path) && !/\/(node_modules|testdata)\//.test(path))
     .toSorted()
     .map((path) => ({ path, text: readFileSync(join(packageRoot(), path), 'utf8') }));
