@@ -1,4 +1,4 @@
-/** `compare()` of the public API. */
+/** Implements `compare()` of the public API. */
 import * as z from 'zod';
 import type { Ms } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
@@ -14,7 +14,7 @@ import { any, readOptions } from './options.ts';
 import { RunResult } from './result.ts';
 import { findSide, isVersion, runVersion, titleOf, type Version } from './sides.ts';
 
-/** One shows how fast crashes are detected, the other how often live peers are suspected. */
+/** `crash` measures how fast crashes are detected, and `lossy-link` how often live peers are suspected. */
 const DEFAULT_SCENARIOS = ['crash', 'lossy-link'];
 
 /**
@@ -60,10 +60,10 @@ export interface CompareOptions {
   readonly log?: ((line: string) => void) | undefined;
 }
 
-const share = z.number().positive().max(1);
+const fraction = z.number().positive().max(1);
 
 const optionsSchema = z.strictObject({
-  margins: z.strictObject({ time: share.default(0.05), rate: share.default(0.1) }).prefault({}),
+  margins: z.strictObject({ time: fraction.default(0.05), rate: fraction.default(0.1) }).prefault({}),
   confidence: z.number().min(0.5).lt(1).default(0.95),
   pairs: z.array(z.tuple([z.string(), z.string()])).default([]),
   unpaired: z.boolean().default(false),
@@ -94,18 +94,18 @@ export async function compare(
   return (await compareNamed(a, b, options)).result;
 }
 
-/** Also returns both sides, which a baseline can keep. */
+/** Compares two runs like `compare()`, and also returns both sides so that the caller can save a baseline. */
 export async function compareNamed(
   a: Comparable | Side,
   b: Comparable | Side,
   options: CompareOptions,
 ): Promise<{ result: CompareResult; sides: readonly [Side, Side] }> {
-  const read = readOptions('compare()', optionsSchema, options);
-  const { margins, confidence, pairs, unpaired, runs } = read;
-  const found = [await sideNamed(a, 'a', runs), await sideNamed(b, 'b', runs)] as const;
+  const parsed = readOptions('compare()', optionsSchema, options);
+  const { margins, confidence, pairs, unpaired, runs } = parsed;
+  const resolved = [await resolveSide(a, 'a', runs), await resolveSide(b, 'b', runs)] as const;
   const sides = [
-    await measured(found[0], found, read, options),
-    await measured(found[1], found, read, options),
+    await measureSide(resolved[0], resolved, parsed, options),
+    await measureSide(resolved[1], resolved, parsed, options),
   ] as const;
   for (const { name, invalid: reasons } of sides) {
     if (reasons.length === 0) continue;
@@ -114,24 +114,32 @@ export async function compareNamed(
   return { result: compareSides(...sides, { confidence, margins, pairs, unpaired }), sides };
 }
 
-/** Runs nothing, so that a wrong name fails at once. */
-async function sideNamed(given: Comparable | Side, name: string, runs: string): Promise<Side | Version> {
+/**
+ * Resolves a name to a saved result or to a code version. Runs nothing, so a mistyped name fails immediately.
+ */
+async function resolveSide(given: Comparable | Side, name: string, runs: string): Promise<Side | Version> {
   if (given instanceof RunResult) return sideOf(given.json, name, `run ${given.json.id}`);
   if (typeof given !== 'string') return given;
-  const killed = await recoverRun(given, runs);
-  return killed ? sideOf(killed.result, given, `run ${killed.result.id}`) : findSide(given, runs);
+  const recovered = await recoverRun(given, runs);
+  return recovered ? sideOf(recovered.result, given, `run ${recovered.result.id}`) : findSide(given, runs);
 }
 
-/** The intervals of a baseline’s sweep, as `--interval` takes them. undefined unless these scenarios all have the same. */
-function intervalsOf({ scenarios }: Side, chosen: readonly string[]): string | undefined {
-  const named = scenarios.filter((scenario) => chosen.includes(plainTitle(scenario)));
+/**
+ * Returns the heartbeat intervals of a baseline's sweep, in the syntax of `--interval`. Returns undefined
+ * unless all chosen scenarios use the same intervals.
+ */
+function findSweepIntervals({ scenarios }: Side, chosen: readonly string[]): string | undefined {
+  const matching = scenarios.filter((scenario) => chosen.includes(plainTitle(scenario)));
   const sweeps = new Set(
-    (named.length > 0 ? named : scenarios).map(({ sweep }) => sweep && formatIntervals(sweep.intervals)),
+    (matching.length > 0 ? matching : scenarios).map(
+      ({ sweep }) => sweep && formatIntervals(sweep.intervals),
+    ),
   );
   return sweeps.size === 1 ? [...sweeps][0] : undefined;
 }
 
-async function measured(
+/** Runs the scenarios if the side is a commit or the working tree. A saved result is returned unchanged. */
+async function measureSide(
   side: Side | Version,
   both: readonly (Side | Version)[],
   { scenarios, projects, suite, detectors, seed, trials, interval, observe }: z.output<typeof optionsSchema>,
@@ -141,21 +149,21 @@ async function measured(
   const baseline = both.find(
     (other): other is Side => !isVersion(other) && other.what.startsWith('baseline'),
   );
-  const named = scenarios ?? (baseline && [...new Set(baseline.scenarios.map(plainTitle))]);
-  const inProjects = named === undefined && suite === undefined ? projects : undefined;
-  const chosen = named ?? (suite === undefined && !inProjects ? DEFAULT_SCENARIOS : []);
-  const what = inProjects
+  const scenarioNames = scenarios ?? (baseline && [...new Set(baseline.scenarios.map(plainTitle))]);
+  const inProjects = scenarioNames === undefined && suite === undefined ? projects : undefined;
+  const chosen = scenarioNames ?? (suite === undefined && !inProjects ? DEFAULT_SCENARIOS : []);
+  const description = inProjects
     ? `the projects ${inProjects.join(' and ')}`
     : suite === undefined
       ? chosen.join(' and ')
       : `the suite ${suite}`;
-  log?.(`running ${what} in ${titleOf(side)}`);
+  log?.(`running ${description} in ${titleOf(side)}`);
   const observed = observe ?? (trials === undefined ? HOUR : undefined);
   const flags = Object.entries({
     suite,
     seed,
     trials,
-    interval: interval ? formatIntervals(interval) : baseline && intervalsOf(baseline, chosen),
+    interval: interval ? formatIntervals(interval) : baseline && findSweepIntervals(baseline, chosen),
     observe: observed && formatDurationExact(observed),
   });
   return runVersion(

@@ -32,7 +32,8 @@ const LETTERS: Record<string, string> = {
 const explain = (recording: string, options = {}) => explainRecording([recording], { ...options, recording });
 const count = (events: readonly WatchEvent[], what: string) =>
   events.filter((event) => event.what === what).length;
-const sum = <T>(all: readonly T[], of: (one: T) => number) => all.reduce((total, one) => total + of(one), 0);
+const sum = <T>(all: readonly T[], of: (item: T) => number) =>
+  all.reduce((total, item) => total + of(item), 0);
 
 describe.each([
   ['fixed:timeout=4s', ['stop', 'pause']],
@@ -41,7 +42,7 @@ describe.each([
   ['fixed:timeout=4s', ['stop', 'kill', 'pause', 'clock', 'no disk']],
   ['phi', ['stop', 'kill', 'pause', 'clock']],
 ] as const)('with %s after %j', (detector, troubles) => {
-  const isWhole = !troubles.some((one) => one === 'kill');
+  const isWhole = !troubles.some((trouble) => trouble === 'kill');
   test.each(Array.from({ length: SEEDS }, (_, seed) => seed))('seed %i', async (seed) => {
     const folder = join(temporaryFolder(), 'watch');
     const forget = seed % 3 === 2 ? 45_000 : DAY;
@@ -59,13 +60,13 @@ describe.each([
     const { outcomes } = await explain(folder);
     expect(outcomes.find(({ isToday }) => isToday)!.falsePositives).toBe(wrong.length);
     const setting = { interval: 1000, settings };
-    expect(sum(readWeek(folder, WEEK, setting)!.peers, (one) => one.falsePositives)).toBe(wrong.length);
+    expect(sum(readWeek(folder, WEEK, setting)!.peers, (row) => row.falsePositives)).toBe(wrong.length);
     if (!isWhole) return;
 
     for (const event of [wrong[0]!, wrong[wrong.length >> 1]!, wrong.at(-1)!]) {
       const { peer } = event;
       const { at } = events.findLast(
-        (one) => one.peer === peer && one.what === 'suspected' && one.at <= event.at,
+        (other) => other.peer === peer && other.what === 'suspected' && other.at <= event.at,
       )!;
       const { incident, startedAt, suspectedAt } = await explain(folder, {
         peer,
@@ -76,7 +77,9 @@ describe.each([
     }
     // the screen
     if (forget === DAY)
-      expect(sum([...watch.peers.values()], (one) => one.falsePositives[one.today]!)).toBe(wrong.length);
+      expect(sum([...watch.peers.values()], (state) => state.falsePositives[state.today]!)).toBe(
+        wrong.length,
+      );
     if (detector.startsWith('fixed') && forget === DAY) {
       // what tune replays
       const input = prepareReplay(withoutPauses(readParts(folder)), folder, { warmup: 0 });
@@ -85,10 +88,10 @@ describe.each([
     // from the heartbeats alone
     rmSync(join(folder, EVENTS_FILE));
     const { peers } = readWeek(folder, WEEK, setting)!;
-    expect(sum(peers, (one) => one.falsePositives)).toBe(wrong.length);
-    expect(sum(peers, (one) => one.nearMisses)).toBe(count(events, 'near miss'));
+    expect(sum(peers, (row) => row.falsePositives)).toBe(wrong.length);
+    expect(sum(peers, (row) => row.nearMisses)).toBe(count(events, 'near miss'));
     // of a peer that it has only just met, a watch decides by the clock
-    if (forget === DAY) expect(sum(peers, (one) => one.restarts)).toBe(count(events, 'restarted'));
+    if (forget === DAY) expect(sum(peers, (row) => row.restarts)).toBe(count(events, 'restarted'));
   });
 });
 
@@ -111,7 +114,7 @@ test('a recording that is too large to be read at once has the same events', asy
       sizes.push(parts.length);
       return joinParts(
         files,
-        files.all.filter(({ path }) => parts.some((one) => one.path === path)),
+        files.all.filter(({ path }) => parts.some((part) => part.path === path)),
         1000,
       );
     },

@@ -281,8 +281,8 @@ test('a damaged day is named, and the others are explained', async () => {
 
 test('a sender that stood still lost nothing', async () => {
   const causeOf = async (late: number) => {
-    const beats = interrupted.map((one) =>
-      one.seq === 60 ? { ...one, sentAt: one.sentAt + late, at: one.at! + late } : one,
+    const beats = interrupted.map((beat) =>
+      beat.seq === 60 ? { ...beat, sentAt: beat.sentAt + late, at: beat.at! + late } : beat,
     );
     return (await explainWatch(writeWatch([{ timeout: '300ms', beats }]))).incident!.cause;
   };
@@ -305,11 +305,11 @@ test('a near miss at the time that was asked about is explained', async () => {
   expect(nothing).toEqual({ at: '05:00:05' });
 });
 
-/** The same process, which the watch does not hear for 50 seconds. */
+/** A process that keeps running while the watch receives none of its heartbeats for 50 seconds. */
 const restartedWatch = () =>
   writeWatch([
     { timeout: '300ms', beats: steady(100, 100) },
-    { timeout: '300ms', beats: interrupted.map((one) => ({ ...one, seq: one.seq + 600 })) },
+    { timeout: '300ms', beats: interrupted.map((beat) => ({ ...beat, seq: beat.seq + 600 })) },
   ]);
 
 test('says when the watch was off, and takes that for no crash', async () => {

@@ -12,13 +12,16 @@ import {
 const TOPOLOGIES: readonly ClusterTopology[] = ['star', 'all-to-all'];
 
 export class CandidateOverhead {
-  /** Per second and link, or per node with a heartbeat pattern. undefined for real systems and recorded traces. */
+  /**
+   * Traffic per second and link, or per second and node for a protocol. Undefined for real systems and
+   * traces.
+   */
   readonly traffic: Traffic | undefined;
-  /** In nanoseconds. It varies between runs and machines. */
+  /** CPU time per heartbeat, in nanoseconds. The value varies between runs and machines. */
   readonly cpuPerHeartbeat: Estimate | undefined;
-  /** In bytes. It varies a little between runs. */
+  /** Memory per monitored peer, in bytes. The value varies slightly between runs. */
   readonly memoryPerPeer: Estimate | undefined;
-  /** Why `cpuPerHeartbeat` and `memoryPerPeer` are undefined. */
+  /** The reason why `cpuPerHeartbeat` and `memoryPerPeer` are undefined. */
   readonly notMeasured: string | undefined;
   readonly #label: string;
 
@@ -30,7 +33,10 @@ export class CandidateOverhead {
     this.#label = label;
   }
 
-  /** What a cluster would send per second: the traffic of one link times its links. It is extrapolated, not measured. */
+  /**
+   * Estimates the traffic per second of a whole cluster, by multiplying the traffic of one link by the number
+   * of links. The result is extrapolated, not measured.
+   */
   clusterTraffic(topology: ClusterTopology, nodes: number): ClusterTraffic {
     if (!TOPOLOGIES.includes(topology) || !Number.isInteger(nodes) || nodes < 2) {
       const given = `clusterTraffic(${JSON.stringify(topology)}, ${JSON.stringify(nodes)})`;

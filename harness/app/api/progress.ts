@@ -1,4 +1,4 @@
-/** The progress of a run as events, for other programs and for `onProgress`. */
+/** Reports the progress of a run as events, for other programs and for the `onProgress` option. */
 import { basename } from 'node:path';
 import type { RunEvent } from '../../../reports/jsonl.ts';
 import { type Progress, silent, type TrialName } from '../../base/progress.ts';
@@ -6,7 +6,7 @@ import { type Progress, silent, type TrialName } from '../../base/progress.ts';
 export function eventProgress(emit: ((event: RunEvent) => void) | undefined): Progress {
   if (!emit) return silent;
   let run = '';
-  const nameOf = ({ scenario, trialIndex, trialCount }: TrialName) => ({
+  const trialFields = ({ scenario, trialIndex, trialCount }: TrialName) => ({
     scenario,
     trial: trialIndex + 1,
     trials: trialCount,
@@ -18,10 +18,17 @@ export function eventProgress(emit: ((event: RunEvent) => void) | undefined): Pr
       run = basename(folder);
       emit({ event: 'run-started', run, schema: 'flatline-events/1', folder });
     },
-    begun: (trial) => emit({ event: 'trial-started', run, ...nameOf(trial) }),
+    begun: (trial) => emit({ event: 'trial-started', run, ...trialFields(trial) }),
     ended: (trial, how, why) => {
       const { again } = trial;
-      emit({ event: 'trial-ended', run, ...nameOf(trial), how, ...(why !== undefined && { why }), again });
+      emit({
+        event: 'trial-ended',
+        run,
+        ...trialFields(trial),
+        how,
+        ...(why !== undefined && { why }),
+        again,
+      });
     },
     judging: () => emit({ event: 'scoring', run }),
   };

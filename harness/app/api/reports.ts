@@ -11,24 +11,31 @@ import { isNeeded, rememberReports } from '../../trace/run-folder.ts';
 
 export interface SavedReports {
   readonly paths: readonly string[];
-  /** What reporters print. */
+  /** The text that reporters returned for standard output. */
   readonly printed: readonly string[];
-  /** What they add to the summary of a CI job. */
+  /** The text that reporters returned for the summary of a CI job. */
   readonly summaries: readonly string[];
-  /** The error of the first reporter of the user that failed. All others have written their files. */
+  /**
+   * The error of the first custom reporter that failed. The other reporters have still written their files.
+   */
   readonly failure: FlatlineError | undefined;
-  /** Why a file could not be written. The rest of them was not tried then, but everything else is complete. */
+  /**
+   * The error of the first file that could not be written. Later files were skipped, but `printed` and
+   * `summaries` are complete.
+   */
   readonly unwritten: FlatlineError | undefined;
 }
 
-/** Writes the files of all reporters into a folder. */
+/** Renders the report with every reporter, and writes their files to a directory. */
 export async function saveReports(
   report: Report,
   reporters: readonly UsableReporter[],
   folder: string,
   options: RenderOptions = { color: false, width: Number.POSITIVE_INFINITY },
 ): Promise<SavedReports> {
-  const [paths, printed, summaries]: [string[], string[], string[]] = [[], [], []];
+  const paths: string[] = [];
+  const printed: string[] = [];
+  const summaries: string[] = [];
   let failure: FlatlineError | undefined;
   let unwritten: FlatlineError | undefined;
   const write = (files: Readonly<Record<string, string | Uint8Array>>): void => {
@@ -39,17 +46,17 @@ export async function saveReports(
       unwritten = error;
     }
   };
-  // a reporter of the user may write a file with the name of one on overhead, and its file wins
-  const ownNames: string[] = [];
+  // If a custom reporter writes a file with the name of an overhead report, the custom file takes precedence.
+  const customFileNames: string[] = [];
   for (const { render, own } of reporters) {
     checkHeap();
     try {
       const returned = await render(report, options);
-      if (own !== undefined) rejectInvalid(returned, own);
+      if (own !== undefined) rejectInvalidOutput(returned, own);
       const { stdout, summary, ...files } = returned;
-      if (own !== undefined) ownNames.push(...Object.keys(files));
+      if (own !== undefined) customFileNames.push(...Object.keys(files));
       const isTaken = (name: string): boolean =>
-        own === undefined && [OVERHEAD_JSON, OVERHEAD_CSV].includes(name) && ownNames.includes(name);
+        own === undefined && [OVERHEAD_JSON, OVERHEAD_CSV].includes(name) && customFileNames.includes(name);
       write(Object.fromEntries(Object.entries(files).filter(([name]) => !isTaken(name))));
       if (stdout) printed.push(stdout);
       if (summary !== undefined) summaries.push(summary);
@@ -69,14 +76,14 @@ export async function saveReports(
   return { paths, printed, summaries, failure, unwritten };
 }
 
-function rejectInvalid(returned: unknown, where: string): void {
-  const problem = problemIn(returned);
+function rejectInvalidOutput(returned: unknown, where: string): void {
+  const problem = findOutputProblem(returned);
   if (problem === undefined) return;
   const fix = "return an object that maps file names to text, such as { 'slack.json': JSON.stringify(…) }";
   throw new FlatlineError('reporter-failed', problem, { where, fix });
 }
 
-function problemIn(returned: unknown): string | undefined {
+function findOutputProblem(returned: unknown): string | undefined {
   if (typeof returned !== 'object' || returned === null) return 'the reporter returned no files';
   for (const [name, text] of Object.entries(returned)) {
     if (typeof text !== 'string') return `the reporter returned no text for ${name}`;

@@ -37,7 +37,7 @@ test('compares detectors that are objects, settings of objects, names and files'
   const [slow, fast, fixed, own] = [maxGap, strict, 'fixed:timeout=300ms', file].map((detector) =>
     result.candidate(detector),
   );
-  expect([slow, fast, fixed, own].map((one) => one!.label)).toEqual([
+  expect([slow, fast, fixed, own].map((candidate) => candidate!.label)).toEqual([
     'max-gap',
     'max-gap factor=2',
     'fixed timeout=300ms',
@@ -79,7 +79,7 @@ test('a crash that nobody is left to notice counts as missed', async () => {
   const scenario = 'correlated-crashes';
   const { json } = await run({ scenario, patterns: ['ring', 'push'], simulate: true });
   const { settings } = groupsOf(json.scenarios)[0]!;
-  const [ring, push] = ['ring', 'push'].map((name) => settings.find((one) => one.name === name)!);
+  const [ring, push] = ['ring', 'push'].map((name) => settings.find((setting) => setting.name === name)!);
   expect([ring!.crashes, ring!.unnoticed]).toEqual([3, 2]);
   expect([push!.crashes, push!.unnoticed]).toEqual([3, 0]);
   expect(push!.cluster!.knownToAll).toBeGreaterThanOrEqual(push!.typical!);
@@ -216,7 +216,7 @@ export default defineDetector({ name: 'mine', params: {}, create: () => ({ heart
     'standard timeout=500ms',
     'standard timeout=500ms minTimeout=900ms',
   ]);
-  const [first, second, third] = own.map((one) => result.candidate(one).detectionTime.p50);
+  const [first, second, third] = own.map((detector) => result.candidate(detector).detectionTime.p50);
   expect([second! - first!, third! - second!].map((more) => Math.round(more / 100))).toEqual([2, 4]);
 });
 
@@ -303,7 +303,10 @@ test('compares two results, and tunes a detector on the heartbeats of a run', as
 test('a figure of an invalid scenario is an error', async () => {
   const { RunResult } = await import('./result.ts');
   const { json } = await run({ ...crash, detectors: ['fixed'] });
-  const scenarios = json.scenarios.map((one) => ({ ...one, invalid: ['a fault was not delivered'] }));
+  const scenarios = json.scenarios.map((scenario) => ({
+    ...scenario,
+    invalid: ['a fault was not delivered'],
+  }));
   const invalid = new RunResult({ ...json, scenarios });
   expect(invalid.passed).toBe(false);
   expect(() => invalid.candidate('fixed')).toThrow('a fault was not delivered');

@@ -1,4 +1,4 @@
-/** `run()` of the public API. */
+/** Implements `run()` of the public API. */
 import * as z from 'zod';
 import type { Reporter } from '../../../reports/define.ts';
 import { findReporters, type ReporterName } from '../../../reports/index.ts';
@@ -108,15 +108,17 @@ export interface RunOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-const accepted = Object.fromEntries(Object.entries(runOptions).map(([name, { code }]) => [name, code])) as {
+const sharedOptionSchemas = Object.fromEntries(
+  Object.entries(runOptions).map(([name, { code }]) => [name, code]),
+) as {
   [Name in keyof typeof runOptions]: (typeof runOptions)[Name]['code'];
 };
 
-/** A test compares its type with `RunOptions`. */
+/** Validates the options of `run()`. Exported so that a test can check its type against `RunOptions`. */
 export const optionsSchema = z
   .strictObject({
     scenario: any,
-    ...accepted,
+    ...sharedOptionSchemas,
     thresholds: thresholdsSchema,
     inconclusive: policy,
     out: z.string().min(1),
@@ -129,26 +131,26 @@ export const optionsSchema = z
   .partial();
 
 export async function run(options: RunOptions): Promise<RunResult> {
-  const read = readOptions('run()', optionsSchema, options);
-  const { simulate, thresholds, inconclusive = 'fail', out, name } = read;
+  const parsed = readOptions('run()', optionsSchema, options);
+  const { simulate, thresholds, inconclusive = 'fail', out, name } = parsed;
   const { scenario = [], reporters = ['html', 'csv', 'markdown'], onProgress, log, signal } = options;
-  if (typeof simulate === 'number' && read.observe !== undefined)
+  if (typeof simulate === 'number' && parsed.observe !== undefined)
     throw new FlatlineError('conflicting-options', 'the observation time is set twice', {
       where: 'run(), simulate and observe',
       fix: 'remove `observe`, or pass `simulate: true`',
     });
   signal?.throwIfAborted();
   if (out !== undefined && name !== undefined) checkRunName(name, out);
-  const found = await findReporters(['json', ...(out === undefined ? [] : reporters)]);
-  const detectors = read.detectors && parseDetectors(read.detectors, process.cwd(), 'run(), detectors');
+  const loadedReporters = await findReporters(['json', ...(out === undefined ? [] : reporters)]);
+  const detectors = parsed.detectors && parseDetectors(parsed.detectors, process.cwd(), 'run(), detectors');
   const source = moduleSource('run()', options, 'invalid-value');
   const selected = await planRun(undefined, {
-    ...read,
+    ...parsed,
     named: Array.isArray(scenario) ? scenario : [scenario],
     detectors,
-    systems: wantedSystems({ written: read.system, settings: read.settings, where: 'run()' }),
+    systems: wantedSystems({ written: parsed.system, settings: parsed.settings, where: 'run()' }),
     cluster: simulate ? 'simulated' : 'live',
-    observe: typeof simulate === 'number' ? simulate : read.observe,
+    observe: typeof simulate === 'number' ? simulate : parsed.observe,
     imposed: thresholds && [{ thresholds, source, at: [] }],
   });
 
@@ -156,27 +158,27 @@ export async function run(options: RunOptions): Promise<RunResult> {
   const lengthened = describeLengthenedCrashes(selected.scenarios);
   if (lengthened !== undefined) log?.(lengthened);
 
-  // an error in `onProgress` ends the run, like any other error of the caller
-  const failing = new AbortController();
-  const stop = AbortSignal.any([failing.signal, ...(signal ? [signal] : [])]);
+  // An exception in the caller's `onProgress` aborts the run.
+  const callbackFailure = new AbortController();
+  const stop = AbortSignal.any([callbackFailure.signal, ...(signal ? [signal] : [])]);
   const emit = (event: RunEvent): void => {
     try {
       onProgress?.(event);
     } catch (error) {
-      failing.abort(error);
+      callbackFailure.abort(error);
     }
   };
   const folder = out ?? temporaryFolder();
   try {
     const say = log ?? (() => undefined);
     const outcome = await withWorkers(
-      { address: read.workers, where: 'run(), workers', scenarios: selected.scenarios, stop, say },
+      { address: parsed.workers, where: 'run(), workers', scenarios: selected.scenarios, stop, say },
       (workers) =>
         runPlanned({
           ...selected,
           workers,
           inconclusive,
-          keepLogs: read.keepLogs,
+          keepLogs: parsed.keepLogs,
           out: folder,
           name,
           stop,
@@ -186,14 +188,16 @@ export async function run(options: RunOptions): Promise<RunResult> {
     );
     const { result, measured, run: saved, failure } = outcome;
     const reports =
-      out === undefined ? undefined : await saveReports(runReport(result, measured), found, saved.folder);
+      out === undefined
+        ? undefined
+        : await saveReports(runReport(result, measured), loadedReporters, saved.folder);
     if (reports?.unwritten) throw reports.unwritten;
     if (reports) finishRun(saved);
     stop.throwIfAborted();
     const problem = failure ?? reports?.failure;
     if (problem) throw problem;
-    const labels = await labelsFor(selected.scenarios, read.detectors ?? [], detectors);
-    // the folder in this command is gone
+    const labels = await labelsFor(selected.scenarios, parsed.detectors ?? [], detectors);
+    // Without `out`, the directory is deleted, so drop the `report` command that refers to it.
     const { report: _, ...unsaved } = result;
     return out === undefined
       ? new RunResult(unsaved, labels, undefined, measured)

@@ -1,4 +1,7 @@
-/** The setting that people use today, as `watch` and what belongs to it take it: from a system and its settings file, or a detector. */
+/**
+ * Resolves the user's current configuration for `watch` and related commands, either from a system and its
+ * settings file or from a detector.
+ */
 
 import type { Ms } from '../../base/model.ts';
 import type { Reading } from '../../base/unread.ts';
@@ -11,34 +14,35 @@ import { settingsAround, settingsOfSystem, type WatchedSettings } from '../../ju
 import type { About } from '../../trace/trace.ts';
 
 export interface SettingFlags extends Reading {
-  /** As for `tune()`. */
+  /** The name or path of a system, in the same syntax as the `system` option of `tune()`. */
   readonly system?: string | undefined;
   readonly settings?: string | undefined;
-  /** Of the system, instead of a file. */
+  /** The values of the system's settings, given directly instead of in a settings file. */
   readonly values?: Values | undefined;
-  /** Such as `fixed:timeout=5s`. */
+  /** A detector with its parameters, such as `fixed:timeout=5s`. */
   readonly detector?: string | undefined;
-  /** Time between heartbeats, with a detector (default: 1 s). */
+  /** The heartbeat interval. Applies only with `detector` (default: 1 s). */
   readonly interval?: Ms | undefined;
 }
 
 export interface SettingInUse {
-  /** Time between heartbeats. */
+  /** The heartbeat interval. */
   readonly interval: Ms;
-  /** Nobody said how often heartbeats come, and the setting is for any interval. */
+  /** True if the user gave no heartbeat interval, so the configuration applies to any interval. */
   readonly anyInterval?: boolean;
   readonly settings: WatchedSettings;
   readonly system?: SystemInUse;
-  /** Where the values of the system come from. */
+  /** The settings file from which the system's values were read, if any. */
   readonly settingsFile?: AnswerResult['settingsFile'];
-  /** For a recording. */
+  /** The configuration in the form in which a trace stores it. */
   readonly setting: NonNullable<About['setting']>;
 }
 
-const USUAL_INTERVAL: Ms = 1000;
+const DEFAULT_INTERVAL_MS: Ms = 1000;
 
+/** Loads the configuration that the flags describe. Exactly one of `system` and `detector` must be set. */
 export async function settingInUse({
-  system: written,
+  system: systemSpec,
   settings: file,
   values,
   detector,
@@ -46,10 +50,10 @@ export async function settingInUse({
   ignoreUnread,
   useDefaults,
 }: SettingFlags): Promise<SettingInUse> {
-  if ((written === undefined) === (detector === undefined))
+  if ((systemSpec === undefined) === (detector === undefined))
     throw new FlatlineError(
-      written === undefined ? 'missing-value' : 'conflicting-options',
-      written === undefined
+      systemSpec === undefined ? 'missing-value' : 'conflicting-options',
+      systemSpec === undefined
         ? 'no current configuration given'
         : '--system and --detector cannot be combined: both set the current configuration',
       {
@@ -57,12 +61,12 @@ export async function settingInUse({
         fix: 'name your system, as in --system akka --settings application.conf, or a timeout, as in -d fixed:timeout=5s',
       },
     );
-  if (written === undefined) {
-    const own = interval ?? USUAL_INTERVAL;
+  if (systemSpec === undefined) {
+    const effectiveInterval = interval ?? DEFAULT_INTERVAL_MS;
     return {
-      interval: own,
+      interval: effectiveInterval,
       anyInterval: interval === undefined,
-      settings: await settingsAround(detector!, own),
+      settings: await settingsAround(detector!, effectiveInterval),
       setting: { detector: detector!, ...(interval !== undefined && { interval }) },
     };
   }
@@ -75,17 +79,23 @@ export async function settingInUse({
         fix: 'remove --interval',
       },
     );
-  const { settingsFile, ...own } = await systemInUse(written, file, values, { ignoreUnread, useDefaults });
+  const { settingsFile, ...current } = await loadCurrentSystem(systemSpec, file, values, {
+    ignoreUnread,
+    useDefaults,
+  });
   return {
-    ...(await settingsOfSystem(acceptingLateAnswers(own.system), own.today)),
-    system: own,
-    setting: { system: own.name, values: own.today },
+    ...(await settingsOfSystem(withoutAnswerTimeout(current.system), current.today)),
+    system: current,
+    setting: { system: current.name, values: current.today },
     ...(settingsFile && { settingsFile }),
   };
 }
 
-/** A watch runs for months. Clocks drift so far apart in that time that every answer would seem to be late. */
-function acceptingLateAnswers(system: System): System {
+/**
+ * Removes `answerTimeout` from a system's model. A watch runs for months, and over that time the clocks drift
+ * so far apart that every response would appear late.
+ */
+function withoutAnswerTimeout(system: System): System {
   return {
     ...system,
     model(values) {
@@ -96,18 +106,21 @@ function acceptingLateAnswers(system: System): System {
   };
 }
 
-async function systemInUse(
-  written: string,
+async function loadCurrentSystem(
+  systemSpec: string,
   file: string | undefined,
   values: Values | undefined,
   reading: Reading,
 ): Promise<SystemInUse & Pick<SettingInUse, 'settingsFile'>> {
-  if (values === undefined) return systemToday(written, file, { reading });
-  const { name, system } = await loadSystem(written, process.cwd());
+  if (values === undefined) return systemToday(systemSpec, file, { reading });
+  const { name, system } = await loadSystem(systemSpec, process.cwd());
   return { name, system, today: { ...defaultsOf(system), ...values } };
 }
 
-/** What people say now, or else what they told the watch that has recorded it. */
+/**
+ * Returns the flags unchanged if they name a configuration. Otherwise, fills in the configuration that the
+ * watch stored in the trace.
+ */
 export function settingOfRecording<T extends SettingFlags>(flags: T, { setting }: Pick<About, 'setting'>): T {
   const isGiven = [flags.system, flags.settings, flags.detector].some((flag) => flag !== undefined);
   const { interval } = flags;

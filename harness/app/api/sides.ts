@@ -1,4 +1,4 @@
-/** Finds what a side of a comparison names: an earlier result, or code to run first. */
+/** Resolves one side of a comparison to either a saved result or a code version that must be run first. */
 import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync, statSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, extname, join, relative, resolve, sep } from 'node:path';
@@ -18,21 +18,24 @@ import { readResult } from '../../judge/stored/result.ts';
 import { isScenarioPath } from '../../run/scenario/find.ts';
 import { findResult } from '../../trace/run-folder.ts';
 
-/** Code that `flatline run` has to run to get a result. */
+/** A commit or the working tree, on which `flatline run` must run to produce a result. */
 export interface Version {
-  /** As the user typed it. */
+  /** The name that the user typed, such as `main` or `.`. */
   readonly name: string;
-  /** Undefined for the working tree. */
+  /** The commit hash, or undefined for the working tree. */
   readonly commit?: string;
-  /** The repository, or the current folder outside of one. */
+  /** The root of the git repository, or the working directory if there is no repository. */
   readonly root: string;
 }
 
-export function isVersion(found: Side | Version): found is Version {
-  return 'root' in found;
+export function isVersion(side: Side | Version): side is Version {
+  return 'root' in side;
 }
 
-/** Runs nothing, so that a wrong name fails at once. */
+/**
+ * Resolves a name to a baseline, a saved run, a commit or the working tree. Runs nothing, so a mistyped name
+ * fails immediately.
+ */
 export async function findSide(name: string, out: string): Promise<Side | Version> {
   const repository = await repositoryRoot();
   if (name === '.') return { name, root: repository ?? realpathSync('.') };
@@ -53,26 +56,26 @@ export async function findSide(name: string, out: string): Promise<Side | Versio
   });
 }
 
-/** What `flatline run` gets, the same for both sides. */
+/** The arguments for `flatline run`, which are identical for both sides of a comparison. */
 export interface RunArguments {
   readonly scenarios: readonly string[];
   readonly detectors: readonly string[];
   readonly flags: readonly string[];
-  /** Projects of the configuration, each side’s own, instead of scenarios. */
+  /** Projects to run instead of `scenarios`. Each side looks them up in its own config file. */
   readonly projects?: readonly string[] | undefined;
 }
 
-/** Runs the working tree in place, and a commit in a temporary checkout. */
+/** Runs the scenarios on a code version: the working tree in place, or a commit in a temporary checkout. */
 export async function runVersion(version: Version, args: RunArguments, stop: AbortSignal): Promise<Side> {
   const { name, commit, root } = version;
   const temporary = realpathSync(mkdtempSync(join(tmpdir(), 'flatline-compare-')));
   const checkout = join(temporary, 'checkout');
   const remove = (): void => {
     rmSync(temporary, { recursive: true, force: true });
-    // forced twice, since git locks a worktree that it did not finish
+    // `--force` is needed twice, because git locks a worktree whose creation was interrupted.
     if (commit) execaSync('git', ['worktree', 'remove', '--force', '--force', checkout], gitOptions(root));
   };
-  // a second Ctrl-C exits without running `finally`
+  // A second Ctrl-C exits the process without running `finally`.
   process.once('exit', remove);
   try {
     if (commit) await checkOut(version, checkout, stop);
@@ -94,20 +97,27 @@ async function checkOut({ commit, root }: Version, checkout: string, stop: Abort
   stop.throwIfAborted();
   if (failed)
     throw new FlatlineError('command-failed', `git cannot check out ${commit}: ${stderr}`, { where: root });
-  // packages may be installed in the current folder, or in any folder between it and the root
+  // Link every node_modules from the working directory up to the repository root, since any of them may be
+  // needed.
   for (let folder = realpathSync('.'); ; folder = dirname(folder)) {
     const target = join(checkout, relative(root, folder));
-    const [installed, link] = [folder, target].map((path) => join(path, 'node_modules'));
-    if (existsSync(installed!) && !existsSync(link!)) {
+    const installed = join(folder, 'node_modules');
+    const link = join(target, 'node_modules');
+    if (existsSync(installed) && !existsSync(link)) {
       makeFolder(target);
-      symlinkSync(installed!, link!, 'junction');
+      symlinkSync(installed, link, 'junction');
     }
     if (folder === root) return;
   }
 }
 
-/** Exit codes of runs that have a result, whether or not its checks passed. */
-const HAS_RESULT: readonly (number | undefined)[] = [EXIT.ok, EXIT.failed, EXIT.inconclusive, EXIT.invalid];
+/** The exit codes with which `flatline run` has produced a result, whether or not its checks passed. */
+const EXIT_CODES_WITH_RESULT: readonly (number | undefined)[] = [
+  EXIT.ok,
+  EXIT.failed,
+  EXIT.inconclusive,
+  EXIT.invalid,
+];
 
 async function runFlatline(
   version: Version,
@@ -118,7 +128,7 @@ async function runFlatline(
 ): Promise<void> {
   const cwd = join(checkout, relative(version.root, realpathSync('.')));
   makeFolder(cwd);
-  checkPaths(version, cwd, args);
+  requirePathsExist(version, cwd, args);
   const command = [
     'run',
     ...args.scenarios,
@@ -129,29 +139,37 @@ async function runFlatline(
     '--reporter',
     'json',
   ];
-  const running = execa(process.execPath, [...flatlineIn(checkout, version.root), ...command, '--out', out], {
-    cwd,
-    stdin: 'ignore',
-    stdout: 'ignore',
-    reject: false,
-    cancelSignal: stop,
-    // a detector in another language may take ten seconds to answer, and is ended after that
-    forceKillAfterDelay: 15_000,
-  });
-  // two signals: nobody needs its results, so it ends at once, with the programs that it started
+  const running = execa(
+    process.execPath,
+    [...flatlineEntryArguments(checkout, version.root), ...command, '--out', out],
+    {
+      cwd,
+      stdin: 'ignore',
+      stdout: 'ignore',
+      reject: false,
+      cancelSignal: stop,
+      // An external detector may take ten seconds to respond before the child process stops it.
+      forceKillAfterDelay: 15_000,
+    },
+  );
+  // The results are no longer needed, so send a second signal. It makes the child exit immediately, along
+  // with the programs that it started.
   const endAtOnce = (): void => void running.kill('SIGINT');
   stop.addEventListener('abort', endAtOnce, { once: true });
   const { exitCode, stderr } = await running;
   stop.removeEventListener('abort', endAtOnce);
   stop.throwIfAborted();
-  if (HAS_RESULT.includes(exitCode)) return;
-  const message = errorIn(stderr, checkout, out) || `exit code ${exitCode}`;
+  if (EXIT_CODES_WITH_RESULT.includes(exitCode)) return;
+  const message = extractErrorMessage(stderr, checkout, out) || `exit code ${exitCode}`;
   throw new FlatlineError('command-failed', `flatline run failed in ${titleOf(version)}: ${message}`, {
     where: ['flatline', ...command].map(shellQuoted).join(' '),
   });
 }
 
-/** An older flatline, in its own repository, may write another format. */
+/**
+ * Reads the result that a code version produced. In flatline's own repository, an older commit may write a
+ * format that this version cannot read.
+ */
 function readNewResult(version: Version, out: string): Result {
   try {
     return readResult('latest', out).result;
@@ -162,10 +180,13 @@ function readNewResult(version: Version, out: string): Result {
   }
 }
 
-/** In its own repository, flatline is what is compared: each checkout runs its own. */
-function flatlineIn(checkout: string, root: string): string[] {
+/**
+ * Returns the Node.js arguments that start flatline. In flatline's own repository, flatline itself is being
+ * compared, so each checkout runs its own copy.
+ */
+function flatlineEntryArguments(checkout: string, root: string): string[] {
   if (packageRoot() === root) {
-    // its place differs between commits
+    // The path of the CLI entry point differs between commits.
     const { scripts } = JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8')) as {
       scripts: { flatline: string };
     };
@@ -175,7 +196,7 @@ function flatlineIn(checkout: string, root: string): string[] {
   return installed.endsWith('.ts') ? ['--conditions=flatline-source', installed] : [installed];
 }
 
-function checkPaths(version: Version, cwd: string, { scenarios, detectors }: RunArguments): void {
+function requirePathsExist(version: Version, cwd: string, { scenarios, detectors }: RunArguments): void {
   const files = detectors.map((detector) => parseDetector(detector).use).filter(namesFile);
   for (const path of [...scenarios.filter(isScenarioPath), ...files]) {
     if (existsSync(resolve(cwd, path))) continue;
@@ -189,8 +210,8 @@ function checkPaths(version: Version, cwd: string, { scenarios, detectors }: Run
   }
 }
 
-/** The error that flatline printed, without its code and without paths of temporary folders. */
-function errorIn(stderr: string, checkout: string, out: string): string {
+/** Extracts the error message from flatline's stderr, without the error code and without temporary paths. */
+function extractErrorMessage(stderr: string, checkout: string, out: string): string {
   const error = stderr
     .slice(Math.max(0, stderr.indexOf('error: ')))
     .replace(/^error: /, '')
@@ -217,12 +238,12 @@ async function findCommit(name: string): Promise<string | undefined> {
 }
 
 async function git(cwd: string, ...args: readonly string[]) {
-  // hooks of the repository are not meant for temporary checkouts
+  // Disable the repository's hooks, which are not meant for temporary checkouts.
   return execa('git', ['-c', 'core.hooksPath=/dev/null', ...args], gitOptions(cwd));
 }
 
 function gitOptions(cwd: string) {
-  // git sets these variables for hooks, and flatline may run in one
+  // flatline may run inside a git hook, where git sets these variables, so clear them.
   const env = { GIT_DIR: undefined, GIT_WORK_TREE: undefined, GIT_INDEX_FILE: undefined };
   return { cwd, env, reject: false } as const;
 }

@@ -102,7 +102,9 @@ test.skipIf(!existsSync(FOLDER)).each(Object.entries(LOGS))('%s', async (file, e
   const { stated = [], today, suspicions, undated } = history;
   expect({
     // a time without a fraction can be up to a second later
-    lasted: suspicions.map((one) => one.lasted && one.lasted + (one.lasted % 1000 === 999 ? 1 : 0)),
+    lasted: suspicions.map(
+      (suspicion) => suspicion.lasted && suspicion.lasted + (suspicion.lasted % 1000 === 999 ? 1 : 0),
+    ),
     inForce: Object.fromEntries(stated.map((name) => [name, today[name]])),
     slow: Object.fromEntries(
       (history.slow ?? []).map(({ what, longest = 0 }) => [what, Math.round(longest)]),

@@ -1,4 +1,4 @@
-/** What `tune` does with the logs of a system instead of recorded heartbeats. */
+/** Reads a system's own logs for `tune`, as an alternative to a trace. */
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import type { Ms } from '../../base/model.ts';
@@ -23,19 +23,20 @@ import { nominalInterval } from '../../trace/import/schedule.ts';
 import { ScratchFile } from '../../trace/import/scratch.ts';
 
 export interface LogOptions {
-  /** Logs of one node, or of several if they have heartbeats. They can be compressed with gzip. */
+  /** The log files, optionally gzipped. They must come from one node, unless they contain heartbeats. */
   readonly logs: readonly string[];
-  /** As for `tune()`. */
+  /** The name or path of the system, in the same syntax as the `system` option of `tune()`. */
   readonly system: string;
   readonly settings?: string | undefined;
   readonly reading?: Reading | undefined;
   readonly signal: AbortSignal;
-  /** Path for the heartbeats, if the logs have a line for each. */
+  /** The path at which to write a trace if the logs contain a line for every heartbeat. */
   readonly out: string;
 }
 
-export async function readLogs({ logs, system: written, settings, reading, signal, out }: LogOptions) {
-  const own = await systemToday(written, settings, { reading });
+/** Extracts the history of suspicions from the logs. If they record every heartbeat, also writes a trace. */
+export async function readLogs({ logs, system: systemSpec, settings, reading, signal, out }: LogOptions) {
+  const current = await systemToday(systemSpec, settings, { reading });
   const open = async function* () {
     for (const path of logs) yield await openLog(logFile(path), path, signal);
   };
@@ -44,17 +45,20 @@ export async function readLogs({ logs, system: written, settings, reading, signa
   try {
     const rows = new Rows(scratch);
     const heartbeats = new LogHeartbeats(rows);
-    const log = await readSystemLog(own.system, open(), { heartbeats, ignoreUnread: reading?.ignoreUnread });
-    const history = historyIn(log, logs, own);
+    const log = await readSystemLog(current.system, open(), {
+      heartbeats,
+      ignoreUnread: reading?.ignoreUnread,
+    });
+    const history = buildHistory(log, logs, current);
     if (!heartbeats.areComplete) return { history };
     const file = logs.map((path) => basename(path)).join(', ');
     const interval = nominalInterval({ interval: undefined, rows, log: { file } });
-    const conversion = conversionOf(own.system, interval, log.epoch);
+    const conversion = conversionOf(current.system, interval, log.epoch);
     const { sendTimes, clock, method } = conversion;
     const about = { name: file, interval, sendTimes, clock, origin: `${file}: ${method}` };
     await writeRows(out, about, { file, rows, conversion }, signal);
     const senders = new Set(rows.peers.map(({ link }) => link.from)).size;
-    const system = withStated(written, own, history, interval);
+    const system = appendLoggedSettings(systemSpec, current, history, interval);
     return { history, recording: { path: out, heard: heartbeats.count, senders, system } };
   } finally {
     scratch.close();
@@ -62,8 +66,8 @@ export async function readLogs({ logs, system: written, settings, reading, signa
 }
 
 /**
- * The system whose logs these are, for people who have not named it: the only one of their settings file, or the one that writes such lines.
- * Undefined if nothing says so.
+ * Infers the system if the user did not name it: either the only system in the settings file, or the system
+ * whose log format matches. Returns undefined if neither identifies a system, and throws if several match.
  */
 export async function systemOfLogs(
   logs: readonly string[],
@@ -72,14 +76,14 @@ export async function systemOfLogs(
 ): Promise<string | undefined> {
   const possible = settings === undefined ? undefined : systemsInFile(settings).flat();
   if (possible?.length === 1) return possible[0];
-  const found = new Set<string>();
+  const matches = new Set<string>();
   for (const path of logs) {
-    // a pipe can be read only once
+    // Skip pipes, which can be read only once.
     if (!statSync(path).isFile()) continue;
     const log = await openLog(logFile(path), path, signal);
-    for (const name of await systemsWriting(log, possible)) found.add(name);
+    for (const name of await systemsWriting(log, possible)) matches.add(name);
   }
-  const names = found.size > 0 ? [...found] : (possible ?? []);
+  const names = matches.size > 0 ? [...matches] : (possible ?? []);
   if (names.length < 2) return names[0];
   throw new FlatlineError('missing-value', 'these logs match several systems', {
     where: logs.join(', '),
@@ -87,24 +91,28 @@ export async function systemOfLogs(
   });
 }
 
-type Today = Awaited<ReturnType<typeof systemToday>>;
+type CurrentSystem = Awaited<ReturnType<typeof systemToday>>;
 
-/** Adds what the log says of settings that neither the user nor the settings file gives. */
-function withStated(
-  written: string,
-  own: Today,
+/**
+ * Extends a system spec with the values that the log reveals for settings that neither the user nor the
+ * settings file specifies.
+ */
+function appendLoggedSettings(
+  systemSpec: string,
+  current: CurrentSystem,
   { stated = [], today }: HistoryResult,
   interval: Ms,
 ): string {
-  const { system, values, settingsFile } = own;
+  const { system, values, settingsFile } = current;
   const given = new Set([...Object.keys(values), ...(settingsFile?.set ?? [])]);
-  const inForce = new Map(stated.map((name) => [name, today[name]!]));
+  const effective = new Map(stated.map((name) => [name, today[name]!]));
   const name = system.log!.heartbeats!;
-  const usual = inForce.get(name) ?? own.today[name]!;
-  if (Math.abs(interval / usual - 1) > SAME_INTERVAL) inForce.set(name, asChosen(interval));
-  const added = [...inForce].filter(([one]) => !given.has(one));
-  const all = { ...own.today, ...Object.fromEntries(added) };
-  const problem = problemOf(system, all);
+  const assumedInterval = effective.get(name) ?? current.today[name]!;
+  if (Math.abs(interval / assumedInterval - 1) > INTERVAL_TOLERANCE)
+    effective.set(name, roundToConfiguredInterval(interval));
+  const added = [...effective].filter(([key]) => !given.has(key));
+  const effectiveValues = { ...current.today, ...Object.fromEntries(added) };
+  const problem = problemOf(system, effectiveValues);
   if (problem !== undefined)
     throw new FlatlineError(
       'invalid-value',
@@ -114,23 +122,26 @@ function withStated(
         fix: 'name the matching variant, as in kubernetes:cert-manager, or add --settings',
       },
     );
-  rejectOtherIntervals(own, all, interval);
-  const texts = added.map(([one, value]) => `${one}=${writeValue(system.settings[one]!, value)}`);
-  if (texts.length === 0) return written;
-  return `${written}${Object.keys(values).length > 0 ? ',' : ':'}${texts.join(',')}`;
+  rejectIntervalMismatch(current, effectiveValues, interval);
+  const texts = added.map(([key, value]) => `${key}=${writeValue(system.settings[key]!, value)}`);
+  if (texts.length === 0) return systemSpec;
+  return `${systemSpec}${Object.keys(values).length > 0 ? ',' : ':'}${texts.join(',')}`;
 }
 
-/** With the settings in force, the system would have written as many heartbeats as the log has. */
-function rejectOtherIntervals({ system, settingsFile }: Today, all: Values, interval: Ms): void {
-  const own = system.model(all).interval;
-  if (own >= (1 - SAME_INTERVAL) * interval) return;
+/**
+ * Throws if the settings imply a shorter heartbeat interval than the log shows. With such settings, the
+ * system would have logged more heartbeats.
+ */
+function rejectIntervalMismatch({ system, settingsFile }: CurrentSystem, values: Values, interval: Ms): void {
+  const impliedInterval = system.model(values).interval;
+  if (impliedInterval >= (1 - INTERVAL_TOLERANCE) * interval) return;
   const { initial } = system.file ?? {};
   const [what, where] = settingsFile?.set.length
     ? [`the settings in ${settingsFile.path}`, settingsFile.path]
     : ['these settings', 'flag --system'];
   throw new FlatlineError(
     settingsFile?.set.length ? 'invalid-file' : 'invalid-value',
-    `${what} do not match this log: its heartbeat interval is ${formatDuration(interval)}, but the settings imply ${formatDuration(own)}`,
+    `${what} do not match this log: its heartbeat interval is ${formatDuration(interval)}, but the settings imply ${formatDuration(impliedInterval)}`,
     {
       where,
       fix: `pass the effective settings with --settings${initial ? `, as printed by: ${initial.inForce}` : ''}`,
@@ -138,29 +149,38 @@ function rejectOtherIntervals({ system, settingsFile }: Today, all: Values, inte
   );
 }
 
-/** Each loop takes a little longer than its pause. */
-const SAME_INTERVAL = 0.2;
+/**
+ * The relative difference up to which two heartbeat intervals count as equal. A heartbeat loop takes slightly
+ * longer than its configured sleep.
+ */
+const INTERVAL_TOLERANCE = 0.2;
 
-/** People choose whole seconds, or tenths. */
-function asChosen(interval: Ms): Ms {
+/**
+ * Rounds a measured interval to the value that was probably configured: whole seconds, or tenths of a second
+ * below 1 s.
+ */
+function roundToConfiguredInterval(interval: Ms): Ms {
   return interval >= 1000
     ? 1000 * Math.max(1, Math.floor(interval / 1000 + 0.1))
     : Math.round(interval / 100) * 100;
 }
 
-/** Without a settings file, the log shows which client library is in use. */
-function libraryDefaults(
+/**
+ * Returns the defaults of the client library that the log identifies. Returns undefined if there is a
+ * settings file.
+ */
+function findLibraryDefaults(
   { firstSuspicion = '' }: SystemLogEvents,
-  { system, settingsFile }: Today,
+  { system, settingsFile }: CurrentSystem,
 ): Values | undefined {
   if (settingsFile) return undefined;
   return system.libraries?.find(({ used }) => used.test(firstSuspicion))?.defaults;
 }
 
-function inferredTimeouts(
+function inferTimeouts(
   { bounds }: SystemLogEvents,
   configured: Values,
-  { system, settingsFile }: Today,
+  { system, settingsFile }: CurrentSystem,
 ): Values {
   const inferred: Record<string, number> = {};
   for (const [name, bound] of Object.entries(bounds)) {
@@ -173,15 +193,16 @@ function inferredTimeouts(
   return inferred;
 }
 
-function historyIn(log: SystemLogEvents, logs: readonly string[], own: Today): HistoryResult {
-  const { name, system, values, settingsFile } = own;
-  const clientDefaults = libraryDefaults(log, own);
-  const configured = { ...own.today, ...(clientDefaults && { ...clientDefaults, ...values }) };
-  const inForce = { ...inferredTimeouts(log, configured, own), ...log.inForce };
-  // the suspicions followed from what was in force then
-  const stated = Object.keys(inForce).filter((one) => Object.hasOwn(configured, one) && !(one in values));
-  const today = { ...configured, ...Object.fromEntries(stated.map((one) => [one, inForce[one]!])) };
-  const others = (settingsFile?.set ?? []).filter((one) => today[one] !== configured[one]);
+function buildHistory(log: SystemLogEvents, logs: readonly string[], current: CurrentSystem): HistoryResult {
+  const { name, system, values, settingsFile } = current;
+  const clientDefaults = findLibraryDefaults(log, current);
+  const configured = { ...current.today, ...(clientDefaults && { ...clientDefaults, ...values }) };
+  const effective = { ...inferTimeouts(log, configured, current), ...log.inForce };
+  // The logged suspicions resulted from the values in effect at that time, so those values override the
+  // settings file.
+  const stated = Object.keys(effective).filter((key) => Object.hasOwn(configured, key) && !(key in values));
+  const today = { ...configured, ...Object.fromEntries(stated.map((key) => [key, effective[key]!])) };
+  const contradicted = (settingsFile?.set ?? []).filter((key) => today[key] !== configured[key]);
   return {
     schema: HISTORY_SCHEMA,
     flatline: version(),
@@ -195,17 +216,16 @@ function historyIn(log: SystemLogEvents, logs: readonly string[], own: Today): H
     ...(settingsFile && {
       settingsFile: {
         ...settingsFile,
-        set: settingsFile.set.filter((one) => !others.includes(one)),
+        set: settingsFile.set.filter((key) => !contradicted.includes(key)),
         lines: Object.fromEntries(
-          Object.entries(settingsFile.lines).filter(([one]) => !others.includes(one)),
+          Object.entries(settingsFile.lines).filter(([key]) => !contradicted.includes(key)),
         ),
         notes: [
           ...settingsFile.notes,
-          ...others.map((one) => {
-            const [own, used] = [configured, today].map((from) =>
-              writeValue(system.settings[one]!, from[one]!),
-            );
-            return `${settingsFile.path} sets ${one} to ${own}, but the log shows an effective value of ${used}.`;
+          ...contradicted.map((key) => {
+            const inFile = writeValue(system.settings[key]!, configured[key]!);
+            const inLog = writeValue(system.settings[key]!, today[key]!);
+            return `${settingsFile.path} sets ${key} to ${inFile}, but the log shows an effective value of ${inLog}.`;
           }),
         ],
       },
@@ -213,10 +233,13 @@ function historyIn(log: SystemLogEvents, logs: readonly string[], own: Today): H
   };
 }
 
-/** Whether this is a file or a pipe, but no trace. */
+/**
+ * Returns whether the path could be a log: either a pipe, or a file that does not start with the trace
+ * signature.
+ */
 export function isLog(path: string): boolean {
-  const about = statSync(path, { throwIfNoEntry: false });
-  if (!about?.isFile()) return about?.isFIFO() ?? false;
+  const stats = statSync(path, { throwIfNoEntry: false });
+  if (!stats?.isFile()) return stats?.isFIFO() ?? false;
   const start = Buffer.alloc(SIGNATURE.length - 1);
   const file = openSync(path, 'r');
   try {
@@ -227,13 +250,17 @@ export function isLog(path: string): boolean {
   return !SIGNATURE.subarray(0, start.length).equals(start);
 }
 
-/** The names of systems that write such a log. None if nobody can tell, or if it is no log. */
+/**
+ * Returns the names of the systems whose log format matches the file. The list is empty if the file is not a
+ * log or matches no system.
+ */
 export async function systemsThatWrote(path: string): Promise<string[]> {
   if (!isLog(path)) return [];
   try {
     return await systemsWriting(await openLog(logFile(path), path, new AbortController().signal));
   } catch {
-    // such as an image: whoever reads it says what is wrong
+    // The file is unreadable as a log (an image, for example). The code that opens it later reports the
+    // error.
     return [];
   }
 }

@@ -5,11 +5,14 @@ import { isRunning } from '../../base/util/host.ts';
 
 const folders = new Set<string>();
 
-/** Creates a folder for a run or a worker that writes nothing else. It is removed with `removeFolder`, or when the process ends. */
+/**
+ * Creates a temporary directory for a run or a worker that saves no output. The directory is deleted by
+ * `removeFolder`, or when the process exits.
+ */
 export function temporaryFolder(): string {
   if (folders.size === 0) process.once('exit', removeAll);
   removeLeftovers();
-  const folder = mkdtempSync(join(tmpdir(), `${prefix()}${process.pid}-`));
+  const folder = mkdtempSync(join(tmpdir(), `${folderPrefix()}${process.pid}-`));
   folders.add(folder);
   return folder;
 }
@@ -24,27 +27,30 @@ function removeAll(): void {
   for (const folder of folders) rmSync(folder, { recursive: true, force: true });
 }
 
-/** Containers can share the folder for temporary files, but each numbers its own processes. */
-function prefix(): string {
-  let processes = hostname();
+/**
+ * Returns the prefix of the directory names. It includes the PID namespace, because containers can share a
+ * temp directory while their process IDs overlap.
+ */
+function folderPrefix(): string {
+  let pidNamespace = hostname();
   try {
-    processes = readlinkSync('/proc/self/ns/pid');
+    pidNamespace = readlinkSync('/proc/self/ns/pid');
   } catch {
-    // not on Linux
+    // Only Linux has PID namespaces, so other platforms use the host name.
   }
-  return `flatline-run-${processes.replaceAll(/\W/g, '')}-`;
+  return `flatline-run-${pidNamespace.replaceAll(/\W/g, '')}-`;
 }
 
-/** A killed process cannot remove its own. */
+/** Deletes the temporary directories of processes that were killed before they could clean up. */
 function removeLeftovers(): void {
-  const own = prefix();
+  const prefix = folderPrefix();
   for (const name of readdirSync(tmpdir())) {
-    const pid = name.startsWith(own) ? Number.parseInt(name.slice(own.length), 10) : 0;
+    const pid = name.startsWith(prefix) ? Number.parseInt(name.slice(prefix.length), 10) : 0;
     if (!(pid > 0) || isRunning(pid)) continue;
     try {
       rmSync(join(tmpdir(), name), { recursive: true, force: true });
     } catch {
-      // it belongs to another user, whose next run removes it
+      // The directory belongs to another user, whose next run will delete it.
     }
   }
 }

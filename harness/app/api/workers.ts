@@ -1,21 +1,26 @@
-/** Workers on other machines, for calls and commands that may use them. */
+/** Connects API calls and commands to workers on other machines. */
 import type { PlannedScenario } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { queueAddress } from '../../base/workers/address.ts';
 import type { RemoteWorkers } from '../../base/workers/work.ts';
 
 interface WorkersRequest {
-  /** Of the Redis or Valkey server; undefined: this machine works alone, and loads no client. */
+  /**
+   * The URL of the Redis or Valkey server. If undefined, all work runs locally and no Redis client is loaded.
+   */
   readonly address: string | undefined;
-  /** For errors, such as `flag --workers`. */
+  /** The origin of the address, for error messages, such as `flag --workers`. */
   readonly where: string;
-  /** Of a run. Only simulated ones can use workers. */
+  /** The scenarios of the run. Only simulated scenarios can run on workers. */
   readonly scenarios?: readonly Pick<PlannedScenario, 'cluster'>[];
   readonly stop: AbortSignal;
   say(line: string): void;
 }
 
-/** @param work gets the workers while the queue is open */
+/**
+ * Opens the work queue, calls `work` with the remote workers, and closes the queue afterwards. Without an
+ * address, `work` receives undefined.
+ */
 export async function withWorkers<T>(
   { address, scenarios, ...options }: WorkersRequest,
   work: (workers: RemoteWorkers | undefined) => Promise<T>,
@@ -27,9 +32,9 @@ export async function withWorkers<T>(
       'workers only run simulations, but none of the selected scenarios is simulated',
       { where: options.where, fix: 'simulate the scenarios, or run without workers' },
     );
-  const found = queueAddress(address, process.env, options.where);
+  const parsedAddress = queueAddress(address, process.env, options.where);
   const { WorkQueue } = await import('../../base/workers/queue.ts');
-  const workers = await WorkQueue.open({ ...options, address: found });
+  const workers = await WorkQueue.open({ ...options, address: parsedAddress });
   try {
     return await work(workers);
   } finally {

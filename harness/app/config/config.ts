@@ -1,4 +1,7 @@
-/** flatline.config.ts: which scenarios run in which clusters, and what happens with their results. */
+/**
+ * Finds, loads and validates flatline.config.ts, which defines the projects to run and what to do with their
+ * results.
+ */
 import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import * as z from 'zod';
@@ -15,14 +18,16 @@ import { thresholdsSchema } from '../../judge/scoring/checks/thresholds.ts';
 import { type ScenarioSuite, saysHow, suites } from '../../run/scenario/find.ts';
 import { policy, runOptions } from './run-options.ts';
 
-const NAME = /^[A-Za-z][A-Za-z0-9_-]{0,39}$/;
-const texts = z.array(z.string().min(1)).min(1).optional();
+const PROJECT_NAME_PATTERN = /^[A-Za-z][A-Za-z0-9_-]{0,39}$/;
+const optionalStringList = z.array(z.string().min(1)).min(1).optional();
 
 export const projectSchema = z
   .strictObject({
     name: z
       .string()
-      .regex(NAME, { error: 'expected a letter, then letters, digits, - or _ (at most 40 characters)' })
+      .regex(PROJECT_NAME_PATTERN, {
+        error: 'expected a letter, then letters, digits, - or _ (at most 40 characters)',
+      })
       .describe('Unique name, used by `--project` and in reports.'),
     cluster: z
       .enum(['live', 'simulated'])
@@ -30,12 +35,14 @@ export const projectSchema = z
       .describe(
         '`live` runs the scenarios with real processes, and `simulated` runs them in the simulator (default: live).',
       ),
-    scenarios: texts.describe('Scenario names, paths or globs. Paths are relative to the config file.'),
+    scenarios: optionalStringList.describe(
+      'Scenario names, paths or globs. Paths are relative to the config file.',
+    ),
     system: runOptions.system.project,
     settings: runOptions.settings.project,
     network: runOptions.network.project,
     suite: runOptions.suite.project,
-    traces: texts.describe(
+    traces: optionalStringList.describe(
       'Traces to replay instead of scenarios. Each entry is a path or glob that matches .fltrace files, trials or runs, relative to the config file.',
     ),
     detectors: runOptions.detectors.project,
@@ -57,7 +64,7 @@ export const configSchema = z.strictObject({
     .min(1)
     .optional()
     .describe('Groups of scenarios that `flatline run` runs, each with its own options.'),
-  reporters: texts.describe(
+  reporters: optionalStringList.describe(
     'Reporters to use unless `--reporter` is given: built-in names, or paths relative to the config file.',
   ),
   out: z
@@ -84,15 +91,18 @@ export interface ProjectBody extends Omit<ProjectInput, 'cluster'> {
   readonly cluster: Origin;
 }
 
-/** A valid configuration file. */
+/** A config file that has been loaded and validated. */
 export interface Config extends Omit<ConfigBody, 'projects'> {
   readonly projects?: readonly ProjectBody[];
-  /** Its path, as shown to the user. */
+  /** The path of the config file, as shown to the user. */
   readonly file: string;
   readonly source: Source;
-  /** Absolute. Paths in the configuration are relative to it. */
+  /** The absolute path of the config file's directory. Paths in the config file are relative to it. */
   readonly folder: string;
-  /** Flags that make a command find it again; none if it was found from the working directory. */
+  /**
+   * The flags that a command needs to find this config file again. Empty if it was found from the working
+   * directory.
+   */
   readonly flags: readonly string[];
 }
 
@@ -101,11 +111,11 @@ const FILE_NAMES = ['ts', 'mts', 'mjs', 'js', 'yaml', 'yml', 'json'].map(
 );
 
 /**
- * Reads the configuration file, or returns undefined if there is none.
- * @param named the value of `--config`; if undefined, the file is searched in `from` and all folders above
+ * Loads the config file, or returns undefined if there is none.
+ * @param named the value of `--config`. If undefined, `from` and its parent directories are searched.
  */
 export async function findConfig(named: string | undefined, from: string): Promise<Config | undefined> {
-  const path = named === undefined ? nearestConfig(resolve(from)) : resolve(from, named);
+  const path = named === undefined ? findNearestConfig(resolve(from)) : resolve(from, named);
   if (path === undefined) return undefined;
   if (!existsSync(path))
     throw new FlatlineError('file-not-found', `config file ${oneLine(named ?? path)} not found`, {
@@ -116,7 +126,7 @@ export async function findConfig(named: string | undefined, from: string): Promi
   const { value } = source;
   const parsed = configSchema.safeParse(value);
   const problems = parsed.success
-    ? await problemsOf(parsed.data)
+    ? await findConfigProblems(parsed.data)
     : explain(parsed.error.issues, configSchema, value);
   if (!parsed.success || problems.length > 0) throw problemsError(source, problems);
   const { projects, reporters, ...rest } = parsed.data;
@@ -126,7 +136,9 @@ export async function findConfig(named: string | undefined, from: string): Promi
     ...(reporters && {
       reporters: reporters.map((name) => (namesReporterFile(name) ? resolve(folder, name) : name)),
     }),
-    ...(projects && { projects: projects.map((project) => ({ ...project, cluster: originOf(project) })) }),
+    ...(projects && {
+      projects: projects.map((project) => ({ ...project, cluster: projectOrigin(project) })),
+    }),
     file,
     source,
     folder,
@@ -139,35 +151,38 @@ async function readSource(path: string, file: string): Promise<Source> {
   return moduleSource(file, await importDefault(path, file, 'config file', 'defineConfig'), 'invalid-config');
 }
 
-function nearestConfig(folder: string): string | undefined {
-  const found = FILE_NAMES.map((name) => join(folder, name)).find((path) => existsSync(path));
-  if (found) return found;
+function findNearestConfig(folder: string): string | undefined {
+  const existing = FILE_NAMES.map((name) => join(folder, name)).find((path) => existsSync(path));
+  if (existing) return existing;
   const parent = dirname(folder);
-  return parent === folder ? undefined : nearestConfig(parent);
+  return parent === folder ? undefined : findNearestConfig(parent);
 }
 
-function originOf({ cluster, traces, system }: ProjectInput): Origin {
+function projectOrigin({ cluster, traces, system }: ProjectInput): Origin {
   return traces ? 'recorded' : system ? 'real' : (cluster ?? 'live');
 }
 
-/** Finds what the schema cannot: unknown names, duplicate names, and keys without effect. */
-async function problemsOf({ projects = [], reporters = [] }: ConfigBody): Promise<Problem[]> {
-  const all = await suites();
-  const knownSuites = Object.keys(all);
-  const firstWith = new Map(projects.map(({ name }, i) => [name, i] as const).reverse());
+/**
+ * Finds the problems that the schema cannot detect: unknown names, duplicate names, and keys that have no
+ * effect.
+ */
+async function findConfigProblems({ projects = [], reporters = [] }: ConfigBody): Promise<Problem[]> {
+  const suitesByName = await suites();
+  const knownSuites = Object.keys(suitesByName);
+  const firstIndexByName = new Map(projects.map(({ name }, i) => [name, i] as const).reverse());
   const unknown = (kind: string, name: string, known: readonly string[]): string =>
     `unknown ${kind} "${name}"${didYouMean(name, known)} (known: ${known.join(', ')})`;
   return [
-    ...projects.flatMap(unusedKeys),
+    ...projects.flatMap(findUnusedKeys),
     ...projects.flatMap(({ name, suite }, i): Problem[] => [
-      ...(firstWith.get(name)! < i
+      ...(firstIndexByName.get(name)! < i
         ? [{ path: ['projects', i, 'name'], message: `duplicate project name "${name}"` }]
         : []),
       ...(suite !== undefined && !knownSuites.includes(suite)
         ? [{ path: ['projects', i, 'suite'], message: unknown('suite', suite, knownSuites) }]
         : []),
-      ...(suite !== undefined && knownSuites.includes(suite) && saysHow(all[suite]!)
-        ? [{ path: ['projects', i, 'suite'], message: onlyAsFlag(suite, all[suite]!) }]
+      ...(suite !== undefined && knownSuites.includes(suite) && saysHow(suitesByName[suite]!)
+        ? [{ path: ['projects', i, 'suite'], message: suiteNeedsFlagMessage(suite, suitesByName[suite]!) }]
         : []),
     ]),
     ...reporters.flatMap((written, i): Problem[] => {
@@ -177,12 +192,15 @@ async function problemsOf({ projects = [], reporters = [] }: ConfigBody): Promis
   ];
 }
 
-/** A project says by itself where its scenarios run, and with which detectors. */
-function onlyAsFlag(name: string, { scenarios }: ScenarioSuite): string {
+/**
+ * Explains that a suite with its own run options cannot be used in a project, because a project chooses its
+ * own cluster and detectors.
+ */
+function suiteNeedsFlagMessage(name: string, { scenarios }: ScenarioSuite): string {
   return `the suite ${name} sets its own run options, so it only works with \`flatline run --suite ${name}\`; in a project, list its scenarios instead (${scenarios.join(', ')})`;
 }
 
-function unusedKeys(project: ProjectInput, i: number): Problem[] {
+function findUnusedKeys(project: ProjectInput, i: number): Problem[] {
   const problems = (keys: readonly (keyof ProjectInput)[], other: string): Problem[] =>
     keys
       .filter((key) => project[key] !== undefined)
@@ -206,7 +224,7 @@ function unusedKeys(project: ProjectInput, i: number): Problem[] {
       ],
       'traces',
     );
-  // products run in real time, and form opinions by themselves
+  // Real systems run in real time and have their own failure detection.
   if (project.system) return problems(['cluster', 'detectors', 'interval'], 'system');
   return project.settings === undefined
     ? []

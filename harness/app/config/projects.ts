@@ -1,4 +1,7 @@
-/** Finds the scenarios and traces to run: those of the projects in the configuration, or those that the user names. */
+/**
+ * Finds the scenarios and traces to run, either from the projects in the config file or from the names that
+ * the user gives.
+ */
 import { existsSync, globSync } from 'node:fs';
 import { basename, isAbsolute, relative, resolve, sep } from 'node:path';
 import type { ClusterKind, Ms, Origin } from '../../base/model.ts';
@@ -25,53 +28,58 @@ import type { ScenarioInput } from '../../run/scenario/schema.ts';
 import { findTraces } from '../../trace/find.ts';
 import type { Config, ProjectBody } from './config.ts';
 
-/** A scenario to run or a trace to replay. Its file is not read yet. */
+/** A reference to a scenario to run or a trace to replay, before its file is loaded. */
 export interface ScenarioRef {
   readonly context: ProjectContext;
   readonly cluster: Origin;
-  /** The name or path that the user wrote, or an object from code. */
+  /** The name or path that the user wrote, or a scenario object passed from code. */
   readonly written: string | ScenarioInput;
-  /** Empty for an object. */
+  /** The path of the scenario or trace file. Empty for a scenario object. */
   readonly path: string;
   readonly name: string;
-  /** How its suite runs it. Flags replace that. */
+  /** The run options that the scenario's suite sets. Flags take precedence over them. */
   readonly inSuite?: Overrides;
-  /** Set if heartbeat intervals replace the scenario's own: all of the run, and the one of this reference. */
+  /**
+   * Set if the run overrides the scenario's heartbeat interval. `all` lists the intervals of the sweep, and
+   * `current` is the interval of this reference.
+   */
   readonly intervals?: { readonly all: readonly Ms[]; readonly current: Ms } | undefined;
 }
 
-/** The selection on the command line or in code. */
+/** The scenarios that the user selected, on the command line or in code. */
 export interface WantedScenarios {
-  /** Names, paths, or objects from code. */
+  /** Scenario names, paths, or scenario objects passed from code. */
   readonly named: readonly (string | ScenarioInput)[];
   readonly suite?: string | undefined;
   readonly cluster?: ClusterKind | undefined;
   readonly projects?: readonly string[] | undefined;
-  /** Set by `--no-config`. */
+  /** True if `--no-config` was given. */
   readonly configless?: boolean | undefined;
   readonly interval?: readonly Ms[] | undefined;
   readonly patterns?: readonly string[] | undefined;
-  /** Matched against titles such as `project › scenario`. */
+  /** Keeps only the scenarios whose title, such as `project › scenario`, matches this pattern. */
   readonly grep?: RegExp | undefined;
 }
 
-/** Everything in the projects of the configuration, or what the user names. */
+/**
+ * Returns references to the scenarios that the user named, or to everything in the config file's projects.
+ */
 export async function scenarioRefs(
   config: Config | undefined,
   given: WantedScenarios,
 ): Promise<ScenarioRef[]> {
-  const wanted = { ...given, named: given.named.flatMap(matchingFiles) };
+  const wanted = { ...given, named: given.named.flatMap(expandScenarioGlob) };
   const { named, suite, grep } = wanted;
-  const known = suite === undefined ? undefined : await findSuite(suite);
-  const inSuite = known?.scenarios ?? [];
-  const found =
-    known && saysHow(known) && !wanted.projects
-      ? await refsOfSuite(known, wanted, config)
+  const suiteDefinition = suite === undefined ? undefined : await findSuite(suite);
+  const inSuite = suiteDefinition?.scenarios ?? [];
+  const baseRefs =
+    suiteDefinition && saysHow(suiteDefinition) && !wanted.projects
+      ? await refsOfSuite(suiteDefinition, wanted, config)
       : config?.projects
         ? await refsInProjects(config, inSuite, wanted)
         : await refsByName([...named, ...inSuite], wanted, config);
-  const refs = (await Promise.all(found.map((ref) => atEachInterval(ref, wanted.interval)))).flat();
-  // `crash$` selects a scenario at all of its intervals
+  const refs = (await Promise.all(baseRefs.map((ref) => expandIntervals(ref, wanted.interval)))).flat();
+  // Also match the title without its interval, so that `crash$` selects the scenario at every interval.
   const titlesOf = (ref: ScenarioRef): string[] => [titleOf(ref), titleOf({ ...ref, intervals: undefined })];
   const matching = grep ? refs.filter((ref) => titlesOf(ref).some((title) => grep.test(title))) : refs;
   if (matching.length > 0) return matching;
@@ -82,10 +90,11 @@ export async function scenarioRefs(
 }
 
 /**
- * One reference for each interval. A live repeat gets a single one: the scenario's own if it is listed, else the first.
- * @param flag the intervals of `--interval` or `run()`, which replace those of suites and projects
+ * Expands a reference into one reference per heartbeat interval. A live repeat runs at a single interval: the
+ * scenario's own if that is listed, or else the first.
+ * @param flag the intervals from `--interval` or `run()`, which override those of suites and projects
  */
-async function atEachInterval(ref: ScenarioRef, flag: readonly Ms[] | undefined): Promise<ScenarioRef[]> {
+async function expandIntervals(ref: ScenarioRef, flag: readonly Ms[] | undefined): Promise<ScenarioRef[]> {
   const intervals = flag ?? ref.inSuite?.interval ?? ref.context.own?.interval;
   if (intervals === undefined) return [ref];
   if (ref.cluster === 'recorded')
@@ -95,36 +104,45 @@ async function atEachInterval(ref: ScenarioRef, flag: readonly Ms[] | undefined)
     });
   const at = (current: Ms): ScenarioRef => ({ ...ref, intervals: { all: intervals, current } });
   if (!ref.context.repeatsSimulated) return intervals.map(at);
-  const written = await scenarioInterval(ref.written);
-  return [at(intervals.includes(written) ? written : intervals[0]!)];
+  const ownInterval = await scenarioInterval(ref.written);
+  return [at(intervals.includes(ownInterval) ? ownInterval : intervals[0]!)];
 }
 
-/** A shell leaves a glob as it is in quotes, and on Windows always. A file may have such a name, too. */
-function matchingFiles(named: string | ScenarioInput): (string | ScenarioInput)[] {
+/**
+ * Expands a glob that the shell left unexpanded, because it was quoted or the platform is Windows. An
+ * existing file with that literal name takes precedence.
+ */
+function expandScenarioGlob(named: string | ScenarioInput): (string | ScenarioInput)[] {
   if (typeof named !== 'string' || !isScenarioPath(named) || !isGlob(named) || existsSync(named))
     return [named];
   return expandGlob(named, '.').map((path) => (isAbsolute(named) ? path : `.${sep}${relative('.', path)}`));
 }
 
-/** Virtual hours say which setting is best, and real processes whether that holds. */
+/**
+ * Returns the references for a suite that sets its own run options. Such a suite can simulate hours to find
+ * the best configuration, and then repeat the scenarios live to confirm the result.
+ */
 async function refsOfSuite(
   { scenarios, detectors, interval, budget, simulate }: ScenarioSuite,
   wanted: WantedScenarios,
   config: Config | undefined,
 ): Promise<ScenarioRef[]> {
   const { named, cluster } = wanted;
-  const own = {
+  const suiteOptions = {
     detectors: detectors && parseDetectors(detectors, '.'),
-    // real systems and patterns replace how the suite sends heartbeats
+    // Real systems and protocols send their own heartbeats, so the suite's interval does not apply.
     interval: cluster === 'real' || wanted.patterns ? undefined : interval,
     budget,
   };
-  const refs = (await refsByName(scenarios, wanted, config)).map((ref) => ({ ...ref, inSuite: own }));
+  const refs = (await refsByName(scenarios, wanted, config)).map((ref) => ({
+    ...ref,
+    inSuite: suiteOptions,
+  }));
   const simulated = refs.map((ref): ScenarioRef => {
-    return { ...ref, cluster: 'simulated', inSuite: { ...own, trials: simulate } };
+    return { ...ref, cluster: 'simulated', inSuite: { ...suiteOptions, trials: simulate } };
   });
   const repeated = refs.map((ref) => ({ ...ref, context: { ...ref.context, repeatsSimulated: true } }));
-  const others = named.filter((name) => !scenarios.some((one) => one === name));
+  const others = named.filter((name) => !scenarios.some((suiteScenario) => suiteScenario === name));
   return [
     ...(others.length > 0 ? await refsByName(others, wanted, config) : []),
     ...(cluster === 'simulated'
@@ -135,46 +153,50 @@ async function refsOfSuite(
   ];
 }
 
-/** Scenarios that no project contains run without a project, unless `--project` asks for one. */
+/**
+ * Looks up the selected scenarios in the projects. A scenario that is in no project runs on its own, unless
+ * `--project` is given.
+ */
 async function refsInProjects(
   config: Config,
   inSuite: readonly string[],
   wanted: WantedScenarios,
 ): Promise<ScenarioRef[]> {
   const { named, projects, suite } = wanted;
-  const all = await refsOfProjects(config, wanted);
-  if (named.length + inSuite.length === 0) return all;
-  const known = [...new Set(all.map(({ name }) => name))];
-  const found = (text: string | ScenarioInput): ScenarioRef[] => {
-    const refs = all.filter((ref) => isNamed(ref, text));
-    // `--simulate` should not run it a second time, for a project that is live
-    const meant = refs.filter(({ context }) => {
+  const projectRefs = await refsOfProjects(config, wanted);
+  if (named.length + inSuite.length === 0) return projectRefs;
+  const knownNames = [...new Set(projectRefs.map(({ name }) => name))];
+  const findRefs = (text: string | ScenarioInput): ScenarioRef[] => {
+    const refs = projectRefs.filter((ref) => isNamed(ref, text));
+    // Prefer projects with the requested cluster, so that `--simulate` does not also run the scenario for a
+    // live project.
+    const inWantedCluster = refs.filter(({ context }) => {
       const project = config.projects?.find(({ name }) => name === context.project);
       return project?.cluster === wanted.cluster;
     });
-    return meant.length > 0 ? meant : refs;
+    return inWantedCluster.length > 0 ? inWantedCluster : refs;
   };
-  const others = [...named, ...inSuite].filter((text) => found(text).length === 0);
+  const others = [...named, ...inSuite].filter((text) => findRefs(text).length === 0);
   for (const name of others) {
-    const hint = typeof name === 'string' ? didYouMean(name, known) : '';
-    const isTypo = hint !== '' && !(await exists(name as string));
+    const hint = typeof name === 'string' ? didYouMean(name, knownNames) : '';
+    const isTypo = hint !== '' && !(await scenarioExists(name as string));
     if (!named.includes(name) || !(projects || isTypo)) continue;
     throw new FlatlineError('unknown-name', `no project contains the scenario "${String(name)}"${hint}`, {
-      fix: `choose from: ${someOf(known)}`,
+      fix: `choose from: ${someOf(knownNames)}`,
     });
   }
   const selected = [
-    ...[...named, ...inSuite].flatMap(found),
+    ...[...named, ...inSuite].flatMap(findRefs),
     ...(projects || others.length === 0 ? [] : await refsByName(others, wanted, config)),
   ];
   if (selected.length > 0) return [...new Set(selected)];
   throw new FlatlineError('unknown-name', `no project contains a scenario from the suite ${suite}`, {
     where: 'flag --suite',
-    fix: `choose from: ${someOf(known)}`,
+    fix: `choose from: ${someOf(knownNames)}`,
   });
 }
 
-function exists(name: string): Promise<boolean> {
+function scenarioExists(name: string): Promise<boolean> {
   return findScenario(name).then(
     () => true,
     () => false,
@@ -216,35 +238,39 @@ async function refsByName(
       ].join('\n'),
     });
   const flags = configless ? ['--no-config'] : (config?.flags ?? []);
-  const own = config && { imposed: [sharedThresholds(config)] };
+  const configOptions = config && { imposed: [sharedThresholds(config)] };
   return Promise.all(
     [...new Set(names)].map(async (written) => {
       const path = typeof written === 'string' ? await findScenario(written) : '';
-      const context = { flags, ...(own && { own }) };
+      const context = { flags, ...(configOptions && { own: configOptions }) };
       return { context, cluster, written, path, name: await scenarioName(path || written) };
     }),
   );
 }
 
-/** Everything in the selected projects, or in all. */
+/** Returns the scenarios and traces of the selected projects, or of all projects if none is selected. */
 async function refsOfProjects(
   config: Config,
   { projects: selected, cluster }: WantedScenarios,
 ): Promise<ScenarioRef[]> {
-  const all = config.projects!;
-  const known = all.map(({ name }) => name);
-  const unknown = selected?.find((name) => !known.includes(name));
+  const allProjects = config.projects!;
+  const projectNames = allProjects.map(({ name }) => name);
+  const unknown = selected?.find((name) => !projectNames.includes(name));
   if (unknown !== undefined)
-    throw new FlatlineError('unknown-name', `unknown project "${unknown}"${didYouMean(unknown, known)}`, {
-      where: 'flag --project',
-      fix: `choose from: ${someOf(known)}`,
-    });
-  const projects = all.filter(({ name }) => selected?.includes(name) ?? true);
+    throw new FlatlineError(
+      'unknown-name',
+      `unknown project "${unknown}"${didYouMean(unknown, projectNames)}`,
+      {
+        where: 'flag --project',
+        fix: `choose from: ${someOf(projectNames)}`,
+      },
+    );
+  const projects = allProjects.filter(({ name }) => selected?.includes(name) ?? true);
   const lists = await Promise.all(projects.map((project) => refsOfProject(config, project)));
   return lists.flat().map((ref) => (cluster && ref.cluster !== 'recorded' ? { ...ref, cluster } : ref));
 }
 
-/** The thresholds of the configuration, which apply to all scenarios. */
+/** Returns the top-level thresholds of the config file, which apply to all scenarios. */
 function sharedThresholds({ thresholds, source }: Config): SharedThresholds {
   return { thresholds, source, at: [] };
 }
@@ -263,7 +289,7 @@ async function refsOfProject(config: Config, project: ProjectBody): Promise<Scen
     ...(await Promise.all(inSuite.map((name) => findScenario(name)))),
     ...traces.flatMap((text, i) => tracePaths(text, config.folder, place('traces', i))),
   ];
-  const own = {
+  const projectOptions = {
     ...project,
     detectors: detectors && parseDetectors(detectors, config.folder, place('detectors')),
     systems: wantedSystems({
@@ -272,10 +298,14 @@ async function refsOfProject(config: Config, project: ProjectBody): Promise<Scen
       folder: config.folder,
       where: place('system'),
     }),
-    network: network && networkIn(config.folder, network),
+    network: network && resolveNetworkPath(config.folder, network),
     imposed: [sharedThresholds(config), { thresholds, source: config.source, at }],
   };
-  const context = { project: project.name, flags: ['--project', project.name, ...config.flags], own };
+  const context = {
+    project: project.name,
+    flags: ['--project', project.name, ...config.flags],
+    own: projectOptions,
+  };
   return Promise.all(
     [...new Set(paths)].map(async (path) => ({
       context,
@@ -287,12 +317,15 @@ async function refsOfProject(config: Config, project: ProjectBody): Promise<Scen
   );
 }
 
-/** Not absolute, because the scenario says where its network comes from, and is the same on every machine. */
-function networkIn(folder: string, written: string): string {
+/**
+ * Resolves a project's `network` path relative to the working directory. The path is not made absolute,
+ * because it becomes part of the scenario, which must be identical on every machine.
+ */
+function resolveNetworkPath(folder: string, written: string): string {
   return /^azure(:|$)/i.test(written) ? written : relative('.', resolve(folder, written));
 }
 
-/** @param path of a trace */
+/** Derives the name of a trace from its path. */
 function traceName(path: string): string {
   return oneLine(basename(path).replace(/\.fltrace(\.part)?$/, ''));
 }
@@ -319,11 +352,11 @@ function isGlob(text: string): boolean {
 
 function expandGlob(text: string, folder: string, where?: string): string[] {
   if (!isGlob(text)) return [resolve(folder, text)];
-  // sorted, because the order of files differs between file systems
-  const found = globSync(text, { cwd: folder }).sort();
-  if (found.length === 0)
+  // Sort the matches, because file systems list files in different orders.
+  const files = globSync(text, { cwd: folder }).sort();
+  if (files.length === 0)
     throw new FlatlineError('file-not-found', `no file matches ${oneLine(text)}`, { where });
-  return found.map((file) => resolve(folder, file));
+  return files.map((file) => resolve(folder, file));
 }
 
 function isNamed({ name, path }: ScenarioRef, text: string | ScenarioInput): boolean {

@@ -1,23 +1,24 @@
 /**
- * The options of a run, each declared once: its `flag` with the help, what `run()` accepts in `code`, and what a `project` of the
- * configuration accepts. An option does not exist where it has no entry. The help of commands needs this file, so it loads little.
+ * Declares each run option once: its command-line `flag` with help text, its schema for `run()` in `code`,
+ * and its schema for the config file in `project`. An option is unavailable wherever it has no entry.
+ * `--help` loads this file, so keep its imports light.
  */
 import * as z from 'zod';
 import { duration, positiveDuration, positiveRate } from '../../base/util/units.ts';
 import type { DetectorInput } from '../../judge/candidates/resolve.ts';
 import { intervalsInCode, intervalsInFile } from '../../run/scenario/interval-option.ts';
 
-/** A duration such as `'10m'`, or milliseconds. */
+/** A schema for a positive duration, given as text such as `'10m'` or as milliseconds. */
 export const time = z.union(
   [z.number().positive(), duration.refine((ms) => ms > 0, { error: 'must be longer than 0' })],
   { error: ({ input }) => `expected a duration such as '10m', not ${JSON.stringify(input)}` },
 );
 
-export const count = (least: number) => z.int().min(least);
+export const count = (min: number) => z.int().min(min);
 
-const text = z.string().min(1);
+const nonEmptyString = z.string().min(1);
 
-const inBoth = <T extends z.ZodType>(schema: T, description: string) => ({
+const forCodeAndProject = <T extends z.ZodType>(schema: T, description: string) => ({
   code: schema,
   project: schema.optional().describe(description),
 });
@@ -26,7 +27,7 @@ export const runOptions = {
   suite: {
     flag: ['--suite <name>', 'run every scenario in a suite (see flatline list suites)'],
     code: z.string(),
-    project: text.optional().describe('A suite to run in addition to `scenarios`.'),
+    project: nonEmptyString.optional().describe('A suite to run in addition to `scenarios`.'),
   },
   detectors: {
     flag: [
@@ -35,7 +36,7 @@ export const runOptions = {
     ],
     code: z.array(z.custom<DetectorInput>(() => true)).min(1),
     project: z
-      .array(text)
+      .array(nonEmptyString)
       .min(1)
       .optional()
       .describe('Detectors to compare, in the same syntax as `-d` (default: set by each scenario).'),
@@ -64,7 +65,7 @@ export const runOptions = {
       '--budget <rate>',
       'highest acceptable false-positive rate per link, such as 10/h or 1/d. The fastest configuration within this rate is reported as the best. A higher rate does not fail the run (default: the limit that your thresholds set for false_positive_rate, if any, otherwise 1/h)',
     ],
-    ...inBoth(
+    ...forCodeAndProject(
       positiveRate,
       'False-positive budget per link, such as `10/h` or `1/d`. The budget is used to choose the best configuration, and never fails a run (default: the threshold on `false_positive_rate`, or 1/h).',
     ),
@@ -74,8 +75,8 @@ export const runOptions = {
       '--system <spec...>',
       'real systems to start, such as redis-sentinel or redis-sentinel:down-after-milliseconds=5000 (see flatline list systems)',
     ],
-    ...inBoth(
-      z.union([text, z.array(text).min(1)]),
+    ...forCodeAndProject(
+      z.union([nonEmptyString, z.array(nonEmptyString).min(1)]),
       'Real systems to start and compare, such as `redis-sentinel` or `redis-sentinel:down-after-milliseconds=5000`. Cannot be combined with `cluster`.',
     ),
   },
@@ -84,8 +85,8 @@ export const runOptions = {
       '--settings <file>',
       'with --system: file to read the settings from; applies to every system in the run (default: the system’s defaults)',
     ],
-    ...inBoth(
-      text,
+    ...forCodeAndProject(
+      nonEmptyString,
       'With `system`: the file to read its settings from, relative to the config file (default: the system’s defaults).',
     ),
   },
@@ -108,7 +109,7 @@ export const runOptions = {
       '--patience <time...>',
       'with --system: start one writing client for each of these request timeouts, such as 500ms 5s. Thresholds apply to the first client. By default, one client uses 500ms, and a second one uses the timeout of the system’s usual client library, if that is known',
     ],
-    ...inBoth(
+    ...forCodeAndProject(
       z.array(time).min(1).max(8),
       'With `system`: client request timeouts. Each timeout gets its own client (default: 500ms, plus the timeout of the system’s usual client).',
     ),
@@ -125,8 +126,8 @@ export const runOptions = {
       '--network <network>',
       'network conditions for the run. Pass a trace (a file of recorded heartbeats) to replay the delay and loss around its longest gap between heartbeats. Or pass regions, such as azure:eastus,westeurope or my-sites.csv:berlin,paris, to add the delays between them (default: set by the scenario)',
     ],
-    ...inBoth(
-      text,
+    ...forCodeAndProject(
+      nonEmptyString,
       'A trace whose longest gap is replayed on the links, or regions to spread the nodes across, such as `azure:eastus,westeurope`. Paths are relative to the config file.',
     ),
   },
@@ -151,18 +152,18 @@ export const runOptions = {
   },
   trials: {
     flag: ['--trials <number>', 'number of trials per scenario (default: set by the scenario)'],
-    ...inBoth(count(1), 'Number of trials per scenario (default: set by each scenario).'),
+    ...forCodeAndProject(count(1), 'Number of trials per scenario (default: set by each scenario).'),
   },
   seed: {
     flag: ['--seed <number>', 'random seed (default: set by the scenario)'],
-    ...inBoth(count(0), 'Random seed (default: set by each scenario).'),
+    ...forCodeAndProject(count(0), 'Random seed (default: set by each scenario).'),
   },
   jobs: {
     flag: [
       '-j, --jobs <number>',
       'maximum number of trials to run in parallel (default: based on the number of CPU cores)',
     ],
-    ...inBoth(
+    ...forCodeAndProject(
       count(1),
       'Maximum number of trials to run in parallel (default: based on the number of CPU cores).',
     ),
@@ -176,5 +177,8 @@ export const runOptions = {
   },
 } as const;
 
-/** How to treat inconclusive checks, which flags, code and the configuration decide for the whole run. */
+/**
+ * A schema for how a run treats inconclusive checks. A flag, `run()` or the config file sets it for the whole
+ * run.
+ */
 export const policy = z.enum(['pass', 'warn', 'fail']);

@@ -11,7 +11,12 @@ const check = { condition: 'x', kind: 'threshold', where: 'y', row: 'phi', phase
 function lastRun(...scenarios: Partial<Result['scenarios'][number]>[]): Result {
   return {
     ...result,
-    scenarios: scenarios.map((one) => ({ ...passed, cluster: 'simulated', project: 'virtual', ...one })),
+    scenarios: scenarios.map((overrides) => ({
+      ...passed,
+      cluster: 'simulated',
+      project: 'virtual',
+      ...overrides,
+    })),
   };
 }
 

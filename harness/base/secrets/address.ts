@@ -1,41 +1,48 @@
 /**
- * Separates the login from an address such as `postgres://me:password@db1,db2/shop`. `URL` cannot do that: it rejects
- * host lists, and people paste passwords without percent-encoding them.
+ * Separates the credentials from an address such as `postgres://me:password@db1,db2/shop`. `URL` cannot do
+ * this, because it rejects host lists and users paste passwords without percent-encoding them.
  */
 import { unescape as percentDecode } from 'node:querystring';
 import { FlatlineError } from '../util/errors.ts';
 
 export interface Login {
-  /** Percent-decoded. Empty in `redis://:password@host`. */
+  /** The percent-decoded user name. Empty in `redis://:password@host`. */
   readonly user: string;
-  /** Percent-decoded; a `%` that starts no escape stands for itself. Undefined in `postgres://me@host`. */
+  /**
+   * The percent-decoded password, in which a `%` that starts no escape is kept. Undefined in
+   * `postgres://me@host`.
+   */
   readonly password: string | undefined;
 }
 
 export interface Address {
-  /** In lower case, without `://`. */
+  /** The URL scheme in lower case, without `://`. */
   readonly scheme: string;
   readonly login: Login | undefined;
-  /** Each with its port, if it has one. */
+  /** The hosts of the address, each with its port if one was given. */
   readonly hosts: readonly string[];
-  /** Path, query and fragment, as written. */
+  /** The path, query and fragment, exactly as written. */
   readonly rest: string;
   readonly withoutLogin: string;
 }
 
 const SCHEME = /^([a-z][\w+.-]*):\/\//i;
-/** A name or an IPv6 address in brackets, then an optional port. `{n}` is replaced for each write. */
+/**
+ * Matches a host name or a bracketed IPv6 address, with an optional port. Braces are allowed because `outage`
+ * replaces `{n}` in each write.
+ */
 const HOST = /^(?:[\p{L}\p{N}_.~%{}-]+|\[[\w:.%]+\])(?::(\d{0,5}))?$/u;
 const MAX_PORT = 65_535;
-const ESCAPES = 'In a password, write @ as %40, / as %2F, ? as %3F and # as %23';
+const ESCAPE_FIX = 'In a password, write @ as %40, / as %2F, ? as %3F and # as %23';
 
 /**
- * A password may contain any character, as long as the address has only one reading. If it has several, the reading
- * of RFC 3986 wins: `http://shop:8080/users/a@b` has no login.
- * @param where the flag or variable, for errors. Errors never repeat the address.
+ * Parses an address whose password may contain unescaped characters, as long as the result is unambiguous. If
+ * there are several interpretations, RFC 3986 takes precedence: `http://shop:8080/users/a@b` has no
+ * credentials.
+ * @param where the flag or variable to name in errors. Errors never include the address.
  */
 export function parseAddress(written: string, where: string): Address {
-  // a variable from a file with CRLF line endings has a trailing \r
+  // A variable that was read from a file with CRLF line endings ends in \r.
   const text = written.trim();
   const [prefix, scheme] = SCHEME.exec(text) ?? [];
   if (prefix === undefined || scheme === undefined)
@@ -47,7 +54,7 @@ export function parseAddress(written: string, where: string): Address {
   const authorityEnd = findAuthorityEnd(body);
   const standard = readAddress(scheme.toLowerCase(), body, body.slice(0, authorityEnd).lastIndexOf('@'));
   if (standard) return standard;
-  // otherwise the password contains /, ? or #, and the login ends at a later @
+  // The standard interpretation failed, so the password may contain /, ? or #, and end at a later @.
   const hasPassword = body.slice(0, authorityEnd).includes(':');
   const readings = [...body.matchAll(/@/g)]
     .filter(({ index }) => hasPassword && index > authorityEnd)
@@ -59,7 +66,7 @@ export function parseAddress(written: string, where: string): Address {
       'the address has several @ signs, so the end of the password is ambiguous',
       {
         where,
-        fix: ESCAPES,
+        fix: ESCAPE_FIX,
       },
     );
   throw new FlatlineError('invalid-value', 'the address has no valid host and port', {
@@ -74,15 +81,16 @@ function findAuthorityEnd(text: string): number {
 }
 
 /**
- * @param loginEnd the index of the `@` after the login, or -1 for a reading without a login
- * @returns undefined if what follows the login is not valid
+ * Parses an address on the assumption that its credentials end at `loginEnd`.
+ * @param loginEnd the index of the `@` after the credentials, or -1 to assume that there are none
+ * @returns undefined if the text after the credentials is invalid
  */
 function readAddress(scheme: string, body: string, loginEnd: number): Address | undefined {
   const afterLogin = body.slice(loginEnd + 1);
   const hostsEnd = findAuthorityEnd(afterLogin);
   const hosts = afterLogin.slice(0, hostsEnd).split(',');
   const rest = afterLogin.slice(hostsEnd);
-  // libpq takes a missing host from PGHOST or ?host=, as in postgres:///shop
+  // libpq takes a missing host from PGHOST or ?host=, as in postgres:///shop.
   const mayOmitHost = scheme.startsWith('postgres') && hostsEnd === 0;
   if (!(mayOmitHost || hosts.every(isHost)) || !mayFollowHosts(scheme, rest)) return undefined;
   return {
@@ -99,12 +107,15 @@ function isHost(text: string): boolean {
   return match !== null && Number(match[1] ?? 0) <= MAX_PORT;
 }
 
-/** Whether an `@` in what follows the hosts can be meant as that, and not as the end of a password. */
+/**
+ * Returns whether `rest` is a plausible path or query for the scheme. It is not if an `@` in it more likely
+ * ends a password.
+ */
 function mayFollowHosts(scheme: string, rest: string): boolean {
   if (!rest.includes('@') || /^https?$/.test(scheme)) return true;
-  // only a database number follows a Redis server
+  // In a Redis URL, only a database number can follow the host.
   if (/^(?:redis|valkey)s?$/.test(scheme)) return false;
-  // the name of a database or master, or a parameter such as `?user=me@server`
+  // The @ may be in the name of a database or master, or in a parameter such as `?user=me@server`.
   return /^(?:\/|\?\w+=)/.test(rest);
 }
 
@@ -114,7 +125,10 @@ function readLogin(text: string): Login {
   return { user: decodeLoginPart(text.slice(0, colon)), password: decodeLoginPart(text.slice(colon + 1)) };
 }
 
-/** Decodes the escapes that form UTF-8, and leaves everything else as it is: `50%off`, `100%`, `%ff`. */
+/**
+ * Decodes percent escapes that form valid UTF-8, and leaves other text unchanged, such as `50%off`, `100%` or
+ * `%ff`.
+ */
 export function decodeLoginPart(text: string): string {
   return text.replace(/(?:%[\da-f]{2})+/gi, (escapes) => {
     const decoded = percentDecode(escapes);
@@ -122,7 +136,7 @@ export function decodeLoginPart(text: string): string {
   });
 }
 
-/** The value of the `Authorization` header, in UTF-8 (RFC 7617). */
+/** Returns the `Authorization` header value for HTTP Basic authentication, encoded as UTF-8 (RFC 7617). */
 export function basicAuthorization({ user, password = '' }: Login): string {
   return `Basic ${Buffer.from(`${user}:${password}`).toString('base64')}`;
 }

@@ -1,56 +1,74 @@
-/** Finds passwords and tokens in addresses and shell commands. In doubt, it takes too much rather than too little. */
+/**
+ * Finds passwords and tokens in addresses and shell commands. When in doubt, it matches too much rather than
+ * too little.
+ */
 import { type ShellWord, splitShellWords } from './shell-words.ts';
 
-/** Indexes into a text; `end` is exclusive. */
+/** The position of a secret in a text. `end` is exclusive. */
 export interface SecretRange {
   readonly start: number;
   readonly end: number;
 }
 
 export interface FoundSecret extends SecretRange {
-  /** What the program receives: the text of the range without its shell quoting. */
+  /** The secret as the program receives it, with shell quoting removed. */
   readonly value: string;
 }
 
-/** Variables, parameters, headers and JSON keys with such a name hold a secret. */
+/** Matches the names of variables, parameters, headers and JSON keys that hold a secret. */
 export const SECRET_NAME: RegExp =
   /pass|pwd(?<!^pwd|oldpwd)|token|secret|key|auth|credential|cookie|^sig(?:nature)?$/i;
 
-/** The values of options such as `StrictHostKeyChecking=no` and `AUTH_ENABLED=false`. */
+/**
+ * Matches boolean values, which are not secrets, as in `StrictHostKeyChecking=no` or `AUTH_ENABLED=false`.
+ */
 export const SWITCH: RegExp = /^(?:yes|no|true|false|on|off)$/;
 
-/** The next word is a secret after these flags and words of Redis and SQL, but not after the error `-NOAUTH`. */
+/**
+ * Matches flags and Redis or SQL keywords that are followed by a secret. The Redis error `-NOAUTH` does not
+ * match.
+ */
 const BEFORE_SECRET =
   /^(?:(?:--[\w.-]*|-(?:[\w.-]*[-_.])?)(?:pass(?:word|wd|phrase)?|token|secret|(?:api|access|secret)-?key|auth|bearer)|requirepass|masterauth|auth-pass)$/i;
 const KEYWORD_BEFORE_SECRET = /^(?:AUTH|PASSWORD|Bearer|Basic)$/;
 
-/** Secrets inside of code or SQL that is passed as one word. The group `secret` is hidden. */
+/**
+ * Patterns for secrets inside code or SQL that is passed as one shell word. The capture group `secret` is
+ * hidden.
+ */
 const IN_CODE: readonly RegExp[] = [
   /\b(?:Bearer|Basic) +(?<secret>[\w+/=.~-]+)/dg,
-  // JSON, JavaScript and Python: "password": "…", password: '…'
+  // Keys in JSON, JavaScript and Python, as in "password": "…" or password: '…'.
   /(?<![\w-])(?<name>[\w-]+)["']?\s*:\s*(?<quote>["'])(?:(?:Bearer|Basic) +)?(?<secret>(?:(?!\k<quote>)[^\\]|\\.)*)/dgs,
   /\b(?:password|identified by) +'(?<secret>(?:[^']|'')*)/dgi,
-  // libpq allows spaces around the =
+  // libpq allows spaces around the equals sign.
   /\bpassword += *(?<secret>'[^']*|\S+)/dgi,
 ];
 
 interface ProgramFlag {
   readonly program: RegExp;
-  /** Matches the flag at the start of a word. Its value is the rest of that word, or else the next word. */
+  /**
+   * Matches the flag at the start of a word. The flag's value is the rest of that word, or else the next
+   * word.
+   */
   readonly flag: RegExp;
-  /** The value is `user:password`. */
+  /** Set if the flag's value has the form `user:password`. */
   readonly hasUser?: true;
-  /** The rest of the line is another program, to which the flag means something else. */
+  /**
+   * Set if the program runs another command, as `sshpass` does. Later uses of the flag belong to that
+   * command.
+   */
   readonly isWrapper?: true;
 }
 
 const REDIS_CLI = /\b(?:redis|valkey|keydb)-(?:cli|benchmark)\b/;
 const COMMAND_SEPARATOR = /^(?:&&?|\|\|?|;)$/;
 
-/** Flags that mean a password only to some programs. */
+/** Flags that take a password only in certain programs. */
 const PROGRAM_FLAGS: readonly ProgramFlag[] = [
   { program: REDIS_CLI, flag: /^-a$/ },
-  // `mysql -p shop` asks for the password, and shop is the database
+  // The password must follow -p without a space: `mysql -p shop` prompts for it and opens the database
+  // "shop".
   { program: /\b(?:mysql|mariadb)/, flag: /^-p(?=.)/s },
   { program: /\bsshpass$/, flag: /^-p/, isWrapper: true },
   { program: /\b(?:mongo\w*|cqlsh|cypher-shell|rabbitmqadmin|login)$/, flag: /^-p/ },
@@ -61,16 +79,25 @@ const PROGRAM_FLAGS: readonly ProgramFlag[] = [
 ];
 
 const ADDRESS_START = /(?<![\w+.-])([a-z][\w+.-]*):\/\//gi;
-/** `--write` takes an HTTP method before the address. */
+/**
+ * Matches a text that consists of one address. The address may follow an HTTP method, as in `--write`, or
+ * `name=`.
+ */
 const WHOLE_ADDRESS = /^(?:[A-Z]+ |[\w-]+=)?[a-z][\w+.-]*:\/\//;
-/** `$PASSWORD`, `${PASSWORD}` or `$(cat file)`: the shell puts the secret there later. */
+/**
+ * Matches `$PASSWORD`, `${PASSWORD}` or `$(cat file)`. These are not secrets, because the shell substitutes
+ * the value later.
+ */
 const VARIABLE = /^\$(?:[A-Z_][A-Z\d_]*|\{\w+\}|\(\w+ .*\)|\((?:cat|echo|printenv))$/s;
-/** `ssh host "sh -c '…'"` has two levels. The limit keeps the time linear for any input. */
+/**
+ * The maximum depth of quoted commands: `ssh host "sh -c '…'"` has two levels. The limit keeps the running
+ * time linear for any input.
+ */
 const MAX_NESTING = 5;
 
-/** @param text an address, a shell command, or a line that a program printed */
+/** Finds the secrets in an address, a shell command, or a line of program output. */
 export function findSecrets(text: string): FoundSecret[] {
-  // no shell reads an address that stands alone, so its quotes, spaces and $ belong to the password
+  // A standalone address is not parsed by a shell, so its quotes, spaces and $ are part of the password.
   const inAddress = WHOLE_ADDRESS.test(text) ? findLogins(text, 'whole text') : [];
   return [...inAddress.map((range) => withValue(text, range)), ...findInCommand(text, 0)];
 }
@@ -85,7 +112,7 @@ function findInCommand(command: string, nesting: number): FoundSecret[] {
   const ssh = words.findIndex(({ value }) => value === 'ssh');
   const sshIndex = ssh < 0 ? words.length : ssh;
   const inWords = words.flatMap((word, index) => {
-    // in `ssh db "PGPASSWORD=… psql"`, the password ends where the nested command says
+    // In `ssh db "PGPASSWORD=… psql"`, only parsing the nested command shows where the password ends.
     const startsQuoted = /['"]/.test(command[word.offsets[0]! - 1] ?? '');
     const isScript = startsQuoted && (index > sshIndex || /^-l?c$/.test(words[index - 1]?.value ?? ''));
     const assignments = isScript && word.value.includes(' ') ? [] : findAssignments(word.value);
@@ -104,14 +131,17 @@ function findInCommand(command: string, nesting: number): FoundSecret[] {
         value,
       }));
   });
-  // a quote or a space in a pasted password splits its address into other words than the user meant
+  // A quote or space in a pasted password splits the address across shell words, so search the raw command
+  // too.
   const acrossWords = findLogins(command, 'up to a space')
     .map((range) => withValue(command, range))
     .filter(({ value }) => !VARIABLE.test(value));
   return [...inWords, ...acrossWords];
 }
 
-/** In `redis-cli -a secret; echo`, the `;` ends the command. */
+/**
+ * Excludes a trailing unquoted `;` from a secret. In `redis-cli -a secret; echo`, the `;` ends the command.
+ */
 function withoutSeparator({ value, isLiteral }: ShellWord, { start, end }: SecretRange): SecretRange {
   const endsCommand = end === value.length && value.endsWith(';') && !isLiteral[end - 1];
   return { start, end: endsCommand ? end - 1 : end };
@@ -121,7 +151,7 @@ function isVariable(word: ShellWord, { start, value }: FoundSecret): boolean {
   return !word.isLiteral[start] && VARIABLE.test(value);
 }
 
-/** For each word, what the words before it mark as a secret. */
+/** Returns, for each word, the ranges that are secret because of a preceding flag or keyword. */
 function findAfterFlags(words: readonly ShellWord[]): SecretRange[][] {
   const activeFlags = new Set<ProgramFlag>();
   return words.map(({ value, isLiteral }, index) => {
@@ -131,7 +161,7 @@ function findAfterFlags(words: readonly ShellWord[]): SecretRange[][] {
     }
     const previous = words[index - 1]?.value ?? '';
     const isRedis = [...activeFlags].some(({ program }) => program === REDIS_CLI);
-    // AUTH takes a password, or a user and a password
+    // Redis's AUTH takes either a password, or a user name and a password.
     const followsAuth =
       isRedis && [previous, words[index - 2]?.value].some((word) => /^auth$/i.test(word ?? ''));
     const isSecret = followsAuth || BEFORE_SECRET.test(previous) || KEYWORD_BEFORE_SECRET.test(previous);
@@ -158,7 +188,7 @@ function findFlagValue(
   if (!hasUser) return { start, end: word.length };
   const colon = word.indexOf(':', start);
   if (colon < 0) return undefined;
-  // `curl -u API_KEY:` passes a key as the user
+  // `curl -u API_KEY:` passes the key as the user name.
   const isKeyAsUser = colon === word.length - 1;
   return isKeyAsUser ? { start, end: colon } : { start: colon + 1, end: word.length };
 }
@@ -168,7 +198,10 @@ function findInWord(word: string): SecretRange[] {
   return [...logins, ...findHeader(word), ...findInCode(word)];
 }
 
-/** `PGPASSWORD=…`, `--token=…` and `?password=…`. An assignment after a space is found in the nested command. */
+/**
+ * Finds secrets in assignments such as `PGPASSWORD=…`, `--token=…` and `?password=…`. Assignments after a
+ * space are left to the search of the nested command.
+ */
 function findAssignments(word: string): SecretRange[] {
   const firstSpace = word.search(/\s|$/);
   const ranges: SecretRange[] = [];
@@ -183,7 +216,10 @@ function findAssignments(word: string): SecretRange[] {
   return ranges;
 }
 
-/** `X-Api-Key: …`. In `Authorization: Bearer …`, the scheme stays visible. */
+/**
+ * Finds the secret in an HTTP header such as `X-Api-Key: …`. In `Authorization: Bearer …`, the scheme stays
+ * visible.
+ */
 function findHeader(word: string): SecretRange[] {
   const header = /^(?:-H|--header=)?([\w-]+):(?!\/\/)\s*(?:(?:Bearer|Basic|Token|ApiKey) +)?/i.exec(word);
   const isImageTag = /^[a-z]+:\S+$/.test(word) && !/^(?:authorization|cookie|apikey):/.test(word);
@@ -202,8 +238,9 @@ function findInCode(word: string): SecretRange[] {
 }
 
 /**
- * Passwords in addresses, from the first colon to the last `@`. That covers every reading of `parseAddress`.
- * @param extent how far an address reaches
+ * Finds passwords in addresses, from the first colon to the last `@`. That range covers every interpretation
+ * that `parseAddress` could choose.
+ * @param extent where an address is assumed to end
  */
 function findLogins(text: string, extent: 'whole text' | 'up to a space'): SecretRange[] {
   const ranges: SecretRange[] = [];
@@ -221,6 +258,7 @@ function findLogins(text: string, extent: 'whole text' | 'up to a space'): Secre
 }
 
 /**
+ * Finds the password in one address.
  * @param body the address after `://`
  * @param remainder the body and all text after it
  */
@@ -229,10 +267,10 @@ function findPassword(scheme: string, body: string, remainder: string): SecretRa
   const lastAt = body.lastIndexOf('@');
   const start = user.length + 1;
   if (body[user.length] === ':' && lastAt >= start) return { start, end: lastAt };
-  // a login without a colon is the password to redis-cli, and an API key to many HTTP services
+  // Credentials without a colon are the password for redis-cli, and an API key for many HTTP services.
   if (user.includes('@'))
     return /^(?:redis|valkey|http)/i.test(scheme) ? { start: 0, end: user.lastIndexOf('@') } : undefined;
-  // neither a port nor a variable follows the colon, so it is a password with a space
+  // If neither a port nor a variable follows the colon, assume a password that contains a space.
   const isCutAtSpace = body[user.length] === ':' && !/^(?:\d+(?![\w])|\$|\{n\})/.test(body.slice(start));
   const nextAt = remainder.indexOf('@', start);
   return isCutAtSpace && nextAt > 0 ? { start, end: nextAt } : undefined;

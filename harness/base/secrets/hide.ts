@@ -1,23 +1,30 @@
-/** Hides secrets in what users type and in what their programs print, because reports get shared. */
+/** Redacts secrets from the user's commands and from their output, because reports are often shared. */
 import { FlatlineError } from '../util/errors.ts';
 import { decodeLoginPart } from './address.ts';
 import { findSecrets, SECRET_NAME, type SecretRange, SWITCH } from './find.ts';
 
 export type HideSecrets = (text: string) => string;
 
-const HIDDEN = '•••';
-/** Shorter values occur by chance: such a secret is hidden only as a whole word, and such a variable not at all. */
+const REDACTED = '•••';
+/**
+ * Shorter values also occur by chance. A shorter secret is therefore redacted only as a whole word, and a
+ * shorter environment variable is not redacted at all.
+ */
 const MIN_DISTINCTIVE_LENGTH = 5;
 const MIN_FRAGMENT_LENGTH = 3;
-/** More than any truncated line has. */
+/** The longest prefix of a secret to look for at the end of a line. Truncated lines are always shorter. */
 const MAX_TRUNCATED_LENGTH = 1000;
-/** A shell or a URL parser cuts a password at these characters, and then quotes a fragment in its error. */
+/**
+ * Shells and URL parsers split a password at these characters, and may then quote a fragment in an error
+ * message.
+ */
 const SEPARATORS = /[\s@/?#:&;|<>()'"`$\\,]+/;
 
 /**
- * @param typed addresses and shell commands
- * @param env the values of variables with names such as `…_PASSWORD` are secrets too
- * @returns a function that hides these secrets in any text, and all others that it recognises there
+ * Creates a function that redacts the given secrets from any text, along with any other secrets that it
+ * recognises there.
+ * @param typed addresses and shell commands that may contain secrets
+ * @param env environment variables. Values with names such as `…_PASSWORD` are secrets too.
  */
 export function secretHider(
   typed: readonly string[],
@@ -33,7 +40,7 @@ export function secretHider(
   const variables = Object.entries(env).flatMap(([name, value = '']) =>
     SECRET_NAME.test(name) && value.length >= MIN_DISTINCTIVE_LENGTH && !SWITCH.test(value) ? [value] : [],
   );
-  // with postgres://postgres:postgres@db, hiding the word everywhere would give the password away
+  // In postgres://postgres:postgres@db, redacting "postgres" everywhere would reveal the password.
   const publicNames = typed.flatMap((text) =>
     [...text.matchAll(/(?<![\w-])([\w-]+):\/\/([^\s/@:]*):/g)].flatMap(([, scheme, user]) => [scheme, user]),
   );
@@ -59,7 +66,10 @@ export function secretHider(
   };
 }
 
-/** The same error without secrets. An unexpected error keeps its stack, but not its cause. */
+/**
+ * Returns the error with its secrets redacted. A `FlatlineError` is copied without its cause. Other errors
+ * have their message and stack redacted in place.
+ */
 export function hideInError<Thrown>(error: Thrown, hide: HideSecrets): Thrown {
   if (error instanceof FlatlineError) {
     const { code, message, where, fix } = error;
@@ -72,7 +82,7 @@ export function hideInError<Thrown>(error: Thrown, hide: HideSecrets): Thrown {
   return error;
 }
 
-/** Programs repeat a secret as it is, trimmed, in a URL, or in a JSON string. */
+/** Lists the forms in which programs echo a secret: verbatim, trimmed, URL-encoded and JSON-escaped. */
 function listSpellings(secret: string): string[] {
   return [
     secret,
@@ -89,7 +99,10 @@ function findOccurrences(text: string, secret: string): SecretRange[] {
   return ranges;
 }
 
-/** Ignores the case of ASCII letters, because URL parsers put what they take for a host name in lower case. */
+/**
+ * Finds whole-word occurrences, ignoring ASCII case, because URL parsers lower-case what they take for a host
+ * name.
+ */
 function findWholeWords(text: string, word: string): SecretRange[] {
   const lowerCase = (mixed: string): string => mixed.replace(/[A-Z]+/g, (letters) => letters.toLowerCase());
   const isWordCharacter = (index: number): boolean => /[\p{L}\p{N}]/u.test(text[index] ?? '');
@@ -98,7 +111,10 @@ function findWholeWords(text: string, word: string): SecretRange[] {
   );
 }
 
-/** The start of the secret at the end of the text: long lines of program output are truncated before they get here. */
+/**
+ * Finds a prefix of the secret at the end of the text. Long lines of program output are truncated before they
+ * are redacted.
+ */
 function findTruncated(text: string, secret: string): SecretRange[] {
   const longest = Math.min(secret.length - 1, text.length, MAX_TRUNCATED_LENGTH);
   for (let length = longest; length >= MIN_DISTINCTIVE_LENGTH; length--)
@@ -106,12 +122,12 @@ function findTruncated(text: string, secret: string): SecretRange[] {
   return [];
 }
 
-/** Ranges that overlap or touch become one. */
+/** Replaces each range with the redaction mark. Overlapping or adjacent ranges get a single mark. */
 function replaceRanges(text: string, ranges: readonly SecretRange[]): string {
   let result = '';
   let hiddenUntil: number | undefined;
   for (const { start, end } of ranges.toSorted((a, b) => a.start - b.start)) {
-    if (hiddenUntil === undefined || start > hiddenUntil) result += text.slice(hiddenUntil, start) + HIDDEN;
+    if (hiddenUntil === undefined || start > hiddenUntil) result += text.slice(hiddenUntil, start) + REDACTED;
     hiddenUntil = Math.max(hiddenUntil ?? 0, end);
   }
   return result + text.slice(hiddenUntil);

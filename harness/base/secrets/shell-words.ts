@@ -4,7 +4,7 @@
  */
 
 export interface ShellWord {
-  /** Without quotes and escapes. Variables are not expanded. */
+  /** The word with quotes and escapes removed. Variables are not expanded. */
   readonly value: string;
   /** For each character of `value`, its index in the command. */
   readonly offsets: readonly number[];
@@ -12,12 +12,15 @@ export interface ShellWord {
   readonly isLiteral: readonly boolean[];
 }
 
-/** Within double quotes, a backslash before any other character stays. */
+/**
+ * The characters that a backslash escapes inside double quotes. Before any other character, the backslash is
+ * kept.
+ */
 const ESCAPED_IN_DOUBLE_QUOTES = '"\\$`';
 
 /**
- * Only whitespace ends a word, because an unquoted `&` or `;` may be part of a password. An unclosed quote lasts to
- * the end of the command.
+ * Splits a command into words. Only whitespace ends a word, because an unquoted `&` or `;` may be part of a
+ * password. An unclosed quote extends to the end of the command.
  */
 export function splitShellWords(command: string): ShellWord[] {
   const words: ShellWord[] = [];
@@ -43,7 +46,7 @@ export function splitShellWords(command: string): ShellWord[] {
       (quote === undefined || (quote === '"' && ESCAPED_IN_DOUBLE_QUOTES.includes(next)));
     if (isEscape) {
       index++;
-      // a backslash before a line break continues the line
+      // A backslash before a line break continues the line.
       if (next !== '\n') append(index, true);
     } else if (character === quote) quote = undefined;
     else if (quote !== undefined) append(index, quote === "'");

@@ -1,17 +1,17 @@
-/** The one parser of `name=value,name=value`. */
+/** Parses lists of the form `name=value,name=value`. */
 import { didYouMean } from './suggest.ts';
 
 export interface Assignment {
   readonly name: string;
-  /** Everything after the first `=`, so a value may contain more of them. Undefined without any. */
+  /** The text after the first `=`, which may contain further `=` signs. Undefined if there is no `=`. */
   readonly value: string | undefined;
-  /** As written, for errors. */
+  /** The whole assignment as the user wrote it, for error messages. */
   readonly text: string;
-  /** An earlier assignment has the same name. Callers must refuse this or warn of it. */
+  /** True if an earlier assignment has the same name. Callers must reject the repetition or warn about it. */
   readonly isRepeated: boolean;
 }
 
-/** @param list separated by commas, or already split */
+/** Parses assignments from a comma-separated string, or from a list that is already split. */
 export function parseAssignments(list: string | readonly string[]): Assignment[] {
   const seen = new Set<string>();
   return (typeof list === 'string' ? list.split(',') : list).map((text) => {
@@ -25,23 +25,23 @@ export function parseAssignments(list: string | readonly string[]): Assignment[]
 }
 
 /**
- * Reads `a=1,b=2,flag`. The value of a flag is an empty text.
- * @param known all valid names; a trailing `?` marks optional ones
+ * Parses a list such as `a=1,b=2,flag`, and validates its names. A name without `=` gets an empty value.
+ * @param known the valid names. A trailing `?` marks a name as optional.
  * @param what the subject of error messages
- * @throws RangeError without a place, which only the caller knows
+ * @throws RangeError for an unknown, repeated or missing name. The caller adds the location.
  */
 export function readSettings(text: string, known: readonly string[], what: string): Map<string, string> {
   const names = known.map((name) => name.replace('?', ''));
-  const settings = new Map<string, string>();
+  const values = new Map<string, string>();
   for (const { name, value = '', isRepeated } of text === '' ? [] : parseAssignments(text)) {
     if (!names.includes(name)) {
       const takes = names.length > 0 ? `it takes ${names.join(', ')}` : 'it takes nothing';
       throw new RangeError(`${what} has no "${name}"${didYouMean(name, names) || `; ${takes}`}`);
     }
     if (isRepeated) throw new RangeError(`${what}: ${name} is set twice`);
-    settings.set(name, value.trim());
+    values.set(name, value.trim());
   }
-  const missing = known.filter((name) => !name.endsWith('?') && !settings.has(name));
+  const missing = known.filter((name) => !name.endsWith('?') && !values.has(name));
   if (missing.length > 0) throw new RangeError(`${what} lacks ${missing.join(' and ')}`);
-  return settings;
+  return values;
 }

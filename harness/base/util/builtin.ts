@@ -1,4 +1,5 @@
-/** Node's own modules for code that also runs in a page, where there are none. */
-const { process: own } = globalThis as { process?: Pick<NodeJS.Process, 'getBuiltinModule'> };
+/** Gives access to Node.js built-in modules in code that also runs in a browser, where they do not exist. */
+const { process: nodeProcess } = globalThis as { process?: Pick<NodeJS.Process, 'getBuiltinModule'> };
 
-export const builtin: NodeJS.Process['getBuiltinModule'] | undefined = own?.getBuiltinModule;
+/** `process.getBuiltinModule`, or undefined in a browser. */
+export const builtin: NodeJS.Process['getBuiltinModule'] | undefined = nodeProcess?.getBuiltinModule;

@@ -1,13 +1,13 @@
-/** Errors with codes, and the exit code that each leads to. */
+/** Defines `FlatlineError`, its error codes, and the exit code for each. */
 
-/** How a process of flatline can end. */
+/** The exit codes of the flatline CLI. */
 export const EXIT = {
   ok: 0,
-  /** A threshold failed, or a comparison found something worse. */
+  /** A threshold failed, or a comparison found a regression. */
   failed: 1,
   /** A check is inconclusive and `--inconclusive fail` is set. */
   inconclusive: 2,
-  /** Nothing may be concluded from the run. */
+  /** The run is invalid, so no conclusions can be drawn from it. */
   invalid: 3,
   input: 64,
   environment: 69,
@@ -99,13 +99,13 @@ export const errorCodes = {
 
 export type ErrorCode = keyof typeof errorCodes;
 
-/** An error as plain data, for threads and processes. */
+/** An error as plain data, which can be sent between threads and processes. */
 export interface ErrorDetails {
   readonly code: ErrorCode;
   readonly message: string;
-  /** A file:line, a flag, or a variable. */
+  /** The source of the error: a `file:line`, a flag or an environment variable. */
   readonly where?: string | undefined;
-  /** What to do about it. */
+  /** What the user can do to fix the error. */
   readonly fix?: string | undefined;
 }
 
@@ -160,7 +160,10 @@ export class FlatlineError extends Error implements ErrorDetails {
   }
 }
 
-/** The error to report when a write fails because the disk is full; otherwise undefined. */
+/**
+ * Returns a `disk-full` error if a write failed for lack of space or quota, and undefined for any other
+ * failure.
+ */
 export function diskFull(error: unknown, where?: string): FlatlineError | undefined {
   const { code } = error as NodeJS.ErrnoException;
   if (code !== 'ENOSPC' && code !== 'EDQUOT') return undefined;
@@ -172,25 +175,32 @@ export function diskFull(error: unknown, where?: string): FlatlineError | undefi
   });
 }
 
-/** @param what that could not be done, as in "cannot write the trace" */
+/**
+ * Creates the error for a failed write: `disk-full` if that is the cause, or else `write-failed`.
+ * @param what the start of the message, such as "cannot write the trace"
+ */
 export function writeFailed(what: string, error: unknown, where: string, fix?: string): FlatlineError {
   const details = { where, fix, cause: error };
   return diskFull(error, where) ?? new FlatlineError('write-failed', `${what}: ${messageOf(error)}`, details);
 }
 
+/** The fix that out-of-memory errors suggest. */
 export const DO_LESS = 'run fewer hours, configurations or scenarios at once';
 
-/** What V8 and Node.js say when they get no memory: for the heap of a thread, and for anything else. */
-const FULL_HEAP = /terminated due to reaching memory limit/i;
-const REFUSED = /array buffer allocation failed|out of memory|cannot allocate memory|ENOMEM/i;
+/** The messages with which V8 and Node.js report a full thread heap and any other failed allocation. */
+const HEAP_LIMIT_MESSAGE = /terminated due to reaching memory limit/i;
+const ALLOCATION_FAILED_MESSAGE =
+  /array buffer allocation failed|out of memory|cannot allocate memory|ENOMEM/i;
 
-/** The error to report when too little memory is the reason; otherwise undefined. */
-function outOfMemory(error: unknown): FlatlineError | undefined {
+/**
+ * Returns an `out-of-memory` error if the failure was caused by a lack of memory, and undefined otherwise.
+ */
+function asOutOfMemoryError(error: unknown): FlatlineError | undefined {
   if (error instanceof FlatlineError && error.code !== 'internal') return undefined;
   const message = messageOf(error);
-  if (FULL_HEAP.test(message))
+  if (HEAP_LIMIT_MESSAGE.test(message))
     return new FlatlineError('out-of-memory', 'the heap is full', { fix: DO_LESS });
-  if (!REFUSED.test(message)) return undefined;
+  if (!ALLOCATION_FAILED_MESSAGE.test(message)) return undefined;
   return new FlatlineError('out-of-memory', `cannot allocate more memory (${message})`, {
     fix: `${DO_LESS}, or raise the memory limit of this shell or container`,
     cause: error,
@@ -201,10 +211,13 @@ export function messageOf(thrown: unknown): string {
   return thrown instanceof Error ? thrown.message : String(thrown);
 }
 
-/** Any error as one that people can read. */
+/**
+ * Converts any thrown value to a `FlatlineError`. Anything other than a lack of memory becomes an `internal`
+ * error.
+ */
 export function asFlatlineError(error: unknown, where?: string): FlatlineError {
   if (error instanceof FlatlineError) return error;
-  const tooLittle = outOfMemory(error);
-  if (tooLittle) return tooLittle;
+  const memoryError = asOutOfMemoryError(error);
+  if (memoryError) return memoryError;
   return new FlatlineError('internal', messageOf(error), { where, cause: error });
 }

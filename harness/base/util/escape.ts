@@ -4,8 +4,9 @@
  */
 
 /**
- * For terminals. Also keeps GitHub Actions from running text as a command, such as `::error::text`. A command may stand after any
- * space, because long lines are wrapped.
+ * Escapes text for a terminal. Also stops GitHub Actions from interpreting it as a workflow command such as
+ * `::error::text`. Commands are escaped after any space, because wrapping may move them to the start of a
+ * line.
  */
 export function printable(text: string): string {
   return withoutControls(text)
@@ -13,7 +14,10 @@ export function printable(text: string): string {
     .replaceAll('##[', '\\u0023#[');
 }
 
-/** Makes control characters visible, because they could move the cursor or hide text. */
+/**
+ * Replaces control characters other than newlines with `\uXXXX`, because they could move the cursor or hide
+ * text.
+ */
 export function withoutControls(text: string): string {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: this matches control characters on purpose
   return text.replace(/[\u0000-\u001f\u007f-\u009f\u202a-\u202e\u2066-\u2069]/g, (c) =>
@@ -21,7 +25,10 @@ export function withoutControls(text: string): string {
   );
 }
 
-/** For the name of a file, which may have any character, and must not begin a line of its own. */
+/**
+ * Escapes control characters and newlines, so that a text such as a file name cannot start a new line of
+ * output.
+ */
 export function oneLine(name: string): string {
   return withoutControls(name).replaceAll('\n', '\\u000a');
 }
@@ -30,45 +37,51 @@ export function escapeHtml(text: string): string {
   return text.replace(/[&<>"']/g, (c) => `&#${c.charCodeAt(0)};`);
 }
 
-/** For a shell, as a single argument. */
+/** Quotes text as a single shell argument. */
 export function shellQuoted(text: string): string {
-  // Bash and Zsh read these escapes, so the command is one line and can still be pasted
+  // Bash and Zsh understand $'…' escapes, so the command stays on one line and can still be pasted.
   if (oneLine(text) !== text) return `$'${oneLine(text.replace(/['\\]/g, '\\$&'))}'`;
   return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }
 
-/** For text and attributes in XML, which forbids some characters. */
+/** Escapes XML text and attribute values, including the characters that XML forbids. */
 export function escapeXml(text: string): string {
   return escapeHtml(withoutControls(text).toWellFormed()).replace(/[\ufffe\uffff]/g, '\ufffd');
 }
 
-/** For regular expressions. Node 22 has no `RegExp.escape()`. */
+/** Escapes text for use in a regular expression. Node.js 22 has no `RegExp.escape()`. */
 export function escapePattern(text: string): string {
   return text.replace(/[\\^$.*+?()[\]{}|/-]/g, '\\$&');
 }
 
-/** For a paragraph of Markdown, or a cell of a table. */
+/** Escapes text for a Markdown paragraph or table cell. */
 export function escapeMarkdown(text: string): string {
   const escaped = withoutControls(text)
     .replace(/[\\`*_{}[\]<>#|~]|&(?=#?\w+;)|^[-+](?=[-+\s]|$)|(?<=^\d+)[.)](?=\s|$)/g, '\\$&')
     .replace(/\n/g, ' ');
-  return withoutGitHub(escaped);
+  return disableGitHubMarkup(escaped);
 }
 
-/** For HTML inside of Markdown. */
+/** Escapes text for HTML that is embedded in Markdown. */
 export function escapeMarkdownHtml(text: string): string {
-  return withoutGitHub(escapeHtml(withoutControls(text)));
+  return disableGitHubMarkup(escapeHtml(withoutControls(text)));
 }
 
-/** GitHub makes formulas, mentions, links to issues and emoji of text that Markdown has already escaped, unless an element is between. */
-function withoutGitHub(markdown: string): string {
+/**
+ * Wraps characters in `<span>` so that GitHub does not turn them into maths, mentions, issue links or emoji.
+ * Markdown escapes alone do not prevent that.
+ */
+function disableGitHubMarkup(markdown: string): string {
   return markdown.replace(
     /\$|@(?=\w)|(?<!&)\\?#(?=\d)|:(?=(?:[\w\\+-]*[a-z][\w\\+-]*|[+-]1|100|1234):)/gi,
     '<span>$&</span>',
   );
 }
 
-/** For a cell of a CSV file: spreadsheets calculate what starts like a formula. `fromCell` undoes it. */
+/**
+ * Prefixes a CSV cell with an apostrophe if a spreadsheet would evaluate it as a formula. `fromCell` reverses
+ * this.
+ */
 export function toCell(text: string): string {
   return FORMULA.test(text) ? `'${text}` : text;
 }
@@ -77,5 +90,8 @@ export function fromCell(text: string): string {
   return text.startsWith("'") && FORMULA.test(text) ? text.slice(1) : text;
 }
 
-/** Also one that is quoted already, so that each text comes back. */
+/**
+ * Matches the start of a spreadsheet formula. Leading apostrophes match too, so that escaping is always
+ * reversible.
+ */
 const FORMULA = /^'*[=+\-@\t\r＝＋－＠]/;

@@ -12,7 +12,8 @@ type Ms = number;
 // Styles in the syntax of flags and scenario files, which `parseDuration` reads.
 
 /**
- * The default style: three significant digits, in the largest unit up to hours that fits.
+ * Formats a duration in the default style: three significant digits, in the largest unit up to hours that
+ * fits.
  * @example formatDuration(110_000) // '1.83m'
  */
 export function formatDuration(ms: Ms): string {
@@ -25,7 +26,8 @@ export function formatDuration(ms: Ms): string {
 }
 
 /**
- * Like `formatDuration`, but in days from two days on. Use it for the time between rare events.
+ * Formats a duration like `formatDuration`, but in days if it is two days or longer. Use it for the time
+ * between rare events.
  * @example formatDurationWithDays(30 * DAY) // '30d'
  */
 export function formatDurationWithDays(ms: Ms): string {
@@ -33,7 +35,8 @@ export function formatDurationWithDays(ms: Ms): string {
 }
 
 /**
- * Exact to the nanosecond, in seconds or milliseconds. Use it for text that flatline parses again.
+ * Formats a duration to the nanosecond, in seconds or milliseconds. Use it for text that flatline parses
+ * again.
  * @example formatDurationExact(1234.5) // '1.2345s'
  */
 export function formatDurationExact(ms: Ms): string {
@@ -41,7 +44,8 @@ export function formatDurationExact(ms: Ms): string {
 }
 
 /**
- * Exact to the nanosecond, always in milliseconds. Use it for the parameters of a system's model.
+ * Formats a duration to the nanosecond, always in milliseconds. Use it for the parameters of a system's
+ * model.
  * @example formatDurationExactInMs(1234.5) // '1234.5ms'
  */
 export function formatDurationExactInMs(ms: Ms): string {
@@ -49,7 +53,8 @@ export function formatDurationExactInMs(ms: Ms): string {
 }
 
 /**
- * Exact, in hours or minutes if the duration is a whole number of them. Use it to repeat a user's flag.
+ * Formats a duration exactly, in hours or minutes if it is a whole number of them. Use it to echo a user's
+ * flag.
  * @example formatDurationAsTyped(90 * MINUTE) // '90m'
  */
 export function formatDurationAsTyped(ms: Ms): string {
@@ -58,7 +63,8 @@ export function formatDurationAsTyped(ms: Ms): string {
 }
 
 /**
- * Five significant digits. Use it where two durations that differ little must look different.
+ * Formats a duration with five significant digits. Use it where two nearly equal durations must look
+ * different.
  * @example formatDurationFiveDigits(103.7596) // '103.76ms'
  */
 export function formatDurationFiveDigits(ms: Ms): string {
@@ -66,7 +72,8 @@ export function formatDurationFiveDigits(ms: Ms): string {
 }
 
 /**
- * Rounded up to whole seconds, minutes or hours. Use it to suggest a flag that must be long enough.
+ * Formats a duration rounded up to whole seconds, minutes or hours. Use it to suggest a flag value that must
+ * be long enough.
  * @example formatDurationRoundedUp(110_000) // '2m'
  */
 export function formatDurationRoundedUp(ms: Ms): string {
@@ -76,7 +83,8 @@ export function formatDurationRoundedUp(ms: Ms): string {
 }
 
 /**
- * Minutes and seconds, rounded up, or `formatDuration` from an hour on. Use it for a time to wait.
+ * Formats a waiting time as minutes and seconds, rounded up. An hour or more is formatted by
+ * `formatDuration`.
  * @example formatDurationMinutesSeconds(110_000) // '1m50s'
  */
 export function formatDurationMinutesSeconds(ms: Ms): string {
@@ -88,7 +96,7 @@ export function formatDurationMinutesSeconds(ms: Ms): string {
 // Styles for sentences and tables, with a space before the unit.
 
 /**
- * Separates the unit from the number in a duration that is already text.
+ * Inserts a space between the number and the unit of a formatted duration.
  * @example spaceBeforeUnit('100ms') // '100 ms'
  */
 export function spaceBeforeUnit(duration: string): string {
@@ -96,7 +104,8 @@ export function spaceBeforeUnit(duration: string): string {
 }
 
 /**
- * `formatDuration` with a space before the unit. Use it for the value of a setting in a report.
+ * Formats a duration like `formatDuration`, with a space before the unit. Use it for the value of a setting
+ * in a report.
  * @example formatDurationSpaced(1500) // '1.5 s'
  */
 export function formatDurationSpaced(ms: Ms): string {
@@ -104,7 +113,8 @@ export function formatDurationSpaced(ms: Ms): string {
 }
 
 /**
- * Like `formatDurationSpaced`, but with `min` for minutes. Use it in the message of a check or a warning.
+ * Formats a duration like `formatDurationSpaced`, but with `min` for minutes. Use it in the message of a
+ * check or a warning.
  * @example formatDurationAbbreviated(110_000) // '1.83 min'
  */
 export function formatDurationAbbreviated(ms: Ms): string {
@@ -112,7 +122,8 @@ export function formatDurationAbbreviated(ms: Ms): string {
 }
 
 /**
- * About two digits, with the unit spelt out, from seconds to days. Use it for the length of a recording.
+ * Formats a duration with about two digits and the unit spelt out, from seconds to days. Use it for the
+ * length of a trace.
  * @example formatDurationInWords(110_000) // '1.8 minutes'
  */
 export function formatDurationInWords(ms: Ms): string {
@@ -128,8 +139,8 @@ function spellAmount(amount: number, unit: string): string {
 }
 
 /**
- * `formatDurationSpaced` below a minute, and `formatDurationInWords` from there on. Use it in a sentence of a
- * report, for a duration that can have any size.
+ * Formats a duration of any size for a sentence in a report: with `formatDurationSpaced` below a minute, and
+ * with `formatDurationInWords` otherwise.
  * @example formatDurationInSentence(250) // '250 ms'
  */
 export function formatDurationInSentence(ms: Ms): string {
@@ -137,7 +148,8 @@ export function formatDurationInSentence(ms: Ms): string {
 }
 
 /**
- * About two digits, in steps of at least 10 ms. Use it for a time that a model predicts.
+ * Formats a duration with about two digits, in steps of at least 10 ms. Use it for a time that a model
+ * predicts.
  * @param toInteger `Math.floor` for a lower bound, `Math.ceil` for an upper bound
  * @example formatDurationCoarse(8240, Math.ceil) // '8.3 s'
  */
@@ -156,11 +168,14 @@ export function formatDurationCoarse(ms: Ms, toInteger: (value: number) => numbe
   return `${Number((toInteger(amount / step + slack) * step).toFixed(1))} ${name}`;
 }
 
-/** `formatDurationTwoUnits` leaves out the smaller unit from this amount of the larger unit on. */
+/**
+ * `formatDurationTwoUnits` omits the smaller unit once the larger unit reaches this amount, as in "5 min".
+ */
 const MIN_AMOUNT_FOR_ONE_UNIT = 5;
 
 /**
- * Two digits below a minute, and up to two units from there on. Use it for silences in `flatline watch`.
+ * Formats a duration with two digits below a minute, and with up to two units otherwise. Use it for gaps in
+ * `flatline watch`.
  * @example formatDurationTwoUnits(110_000) // '1 min 50 s'
  */
 export function formatDurationTwoUnits(ms: Ms): string {
@@ -187,7 +202,8 @@ export function formatDurationTwoUnits(ms: Ms): string {
 // Styles with a fixed unit, for durations that readers compare with each other.
 
 /**
- * Seconds with a fixed number of decimals. Use it where the digits of several durations must line up.
+ * Formats a duration in seconds with a fixed number of decimals. Use it where the digits of several durations
+ * must line up.
  * @example formatSeconds(110_000, 1) // '110.0 s'
  */
 export function formatSeconds(ms: Ms, decimals: number): string {
@@ -195,8 +211,8 @@ export function formatSeconds(ms: Ms, decimals: number): string {
 }
 
 /**
- * Seconds with two decimals below 10 s, and one from there on. Use it for a measured detection time or
- * downtime, where `null` means that the event never happened.
+ * Formats a measured detection time or downtime in seconds, with two decimals below 10 s and one decimal
+ * otherwise. `null` means that the event never happened.
  * @example formatMeasuredSeconds(960) // '0.96 s'
  */
 export function formatMeasuredSeconds(ms: Ms | null): string {
@@ -204,7 +220,8 @@ export function formatMeasuredSeconds(ms: Ms | null): string {
 }
 
 /**
- * Seconds with three significant digits and no trailing zeros. Use it for how long some work took.
+ * Formats a duration in seconds, with three significant digits and no trailing zeros. Use it for elapsed
+ * times.
  * @example formatRoundedSeconds(1500) // '1.5 s'
  */
 export function formatRoundedSeconds(ms: Ms): string {
@@ -212,7 +229,8 @@ export function formatRoundedSeconds(ms: Ms): string {
 }
 
 /**
- * Milliseconds, exact to the microsecond. Use it for an instant that the reader looks up in the input.
+ * Formats a time in milliseconds, exact to the microsecond. Use it for a timestamp that the reader looks up
+ * in the input.
  * @example formatMilliseconds(1234.5678) // '1234.568 ms'
  */
 export function formatMilliseconds(ms: Ms): string {
@@ -220,17 +238,18 @@ export function formatMilliseconds(ms: Ms): string {
 }
 
 /**
- * Milliseconds with three significant digits, or all digits from 100 ms on. Use it for delays and timer errors.
+ * Formats a duration in milliseconds: three significant digits below 100 ms, and a whole number otherwise.
+ * Use it for delays and timer errors.
  * @example formatRoundedMilliseconds(12.345) // '12.3 ms'
  */
 export function formatRoundedMilliseconds(ms: Ms): string {
   return `${round(ms)} ms`;
 }
 
-// Dates, given in milliseconds since 1970.
+// Date formats. Dates are in milliseconds since the Unix epoch.
 
 /**
- * A date and time in UTC, to the minute unless `seconds` is set. Use it in text for people.
+ * Formats a date and time in UTC for display, to the minute unless `seconds` is set.
  * @example formatDate(0) // '1970-01-01 00:00 UTC'
  */
 export function formatDate(at: number, { seconds = false } = {}): string {
@@ -244,17 +263,19 @@ export function formatDate(at: number, { seconds = false } = {}): string {
 }
 
 /**
- * A date and time in UTC as ISO 8601, to the second and without the `Z`. Use it for flags and file names.
+ * Formats a date and time in UTC as ISO 8601, to the second and without the `Z`. Use it for flags and file
+ * names.
  * @example formatDateIso(0) // '1970-01-01T00:00:00'
  */
 export function formatDateIso(at: number | Date): string {
   return new Date(at).toISOString().slice(0, 19);
 }
 
-// Styles of the site. They use nothing from units.ts, which would add zod to the script of a page.
+// Styles for the documentation site. They avoid units.ts, which would add zod to a page's script.
 
 /**
- * `formatMeasuredSeconds` with a no-break space. Use it for a detection time in a lesson.
+ * Formats seconds like `formatMeasuredSeconds`, with a no-break space. Use it for a detection time in a
+ * lesson.
  * @example formatMeasuredSecondsNoBreak(960) // '0.96\u00a0s'
  */
 export function formatMeasuredSecondsNoBreak(ms: Ms): string {
@@ -262,7 +283,7 @@ export function formatMeasuredSecondsNoBreak(ms: Ms): string {
 }
 
 /**
- * Seconds with up to two decimals and a no-break space. Use it for the value of a slider.
+ * Formats seconds with up to two decimals and a no-break space. Use it for the value of a slider.
  * @example formatSecondsNoBreak(1500) // '1.5\u00a0s'
  */
 export function formatSecondsNoBreak(ms: Ms): string {
@@ -270,7 +291,8 @@ export function formatSecondsNoBreak(ms: Ms): string {
 }
 
 /**
- * All digits, in milliseconds or seconds, with a no-break space. Use it for a timeout that a page recommends.
+ * Formats a duration with all its digits, in milliseconds or seconds, with a no-break space. Use it for a
+ * timeout that a page recommends.
  * @example formatDurationExactNoBreak(250) // '250\u00a0ms'
  */
 export function formatDurationExactNoBreak(ms: Ms): string {
@@ -278,7 +300,8 @@ export function formatDurationExactNoBreak(ms: Ms): string {
 }
 
 /**
- * About two digits, from seconds to hours, with a no-break space. Use it in the tables of the standings.
+ * Formats a duration with about two digits, from seconds to hours, with a no-break space. Use it in the
+ * tables of the standings page.
  * @example formatDurationCoarseNoBreak(110_000) // '110\u00a0s'
  */
 export function formatDurationCoarseNoBreak(ms: Ms): string {
@@ -291,7 +314,8 @@ export function formatDurationCoarseNoBreak(ms: Ms): string {
 }
 
 /**
- * Three significant digits, in seconds or minutes. Use it for a label in a figure of a lesson.
+ * Formats a duration with three significant digits, in seconds or minutes. Use it for a chart label in a
+ * lesson.
  * @example formatSecondsOrMinutes(110_000) // '1.83 min'
  */
 export function formatSecondsOrMinutes(ms: Ms): string {
@@ -301,7 +325,8 @@ export function formatSecondsOrMinutes(ms: Ms): string {
 }
 
 /**
- * Up to one decimal, in seconds or minutes, with the unit spelt out. Use it in a sentence of a lesson.
+ * Formats a duration with up to one decimal, spelling out "seconds" or "minutes". Use it in a sentence of a
+ * lesson.
  * @example formatSecondsOrMinutesInWords(110_000) // '1.8 minutes'
  */
 export function formatSecondsOrMinutesInWords(ms: Ms): string {
@@ -311,7 +336,8 @@ export function formatSecondsOrMinutesInWords(ms: Ms): string {
 }
 
 /**
- * Whole minutes, or whole hours from two hours on. Use it for the length of a recording in the playground.
+ * Formats a duration as whole minutes, or as whole hours if it is two hours or longer. Use it for the length
+ * of a trace in the playground.
  * @example formatMinutesOrHoursInWords(110_000) // '2 minutes'
  */
 export function formatMinutesOrHoursInWords(ms: Ms): string {

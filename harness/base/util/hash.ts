@@ -1,21 +1,25 @@
-/** Names data by its content. */
+/** Content hashes of data and of flatline's own code. */
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { codeFolders } from './host.ts';
 
+/** Returns the SHA-256 of a value's JSON, in hexadecimal. */
 export function hash(value: unknown): string {
   return createHash('sha256').update(JSON.stringify(value)).digest('hex');
 }
 
-/** Of all code that can affect results. It tells two versions apart, also those between two releases. */
+/**
+ * Hashes all code that can affect results. Unlike the version number, the hash also distinguishes builds
+ * between releases.
+ */
 export function codeHash(): string {
-  const sum = createHash('sha256');
+  const hasher = createHash('sha256');
   for (const folder of codeFolders()) {
     for (const name of readdirSync(folder, { recursive: true }).map(String).sort()) {
       if (/\.test\.[jt]s$|\.d\.ts$/.test(name) || !/\.[jt]s$/.test(name)) continue;
-      sum.update(name).update(readFileSync(join(folder, name)));
+      hasher.update(name).update(readFileSync(join(folder, name)));
     }
   }
-  return sum.digest('hex');
+  return hasher.digest('hex');
 }

@@ -1,4 +1,4 @@
-/** This machine, and this installation of flatline. */
+/** Information about this machine and this installation of flatline. */
 import { readFileSync } from 'node:fs';
 import { cpus, devNull, homedir, totalmem } from 'node:os';
 import { dirname, extname, join, relative } from 'node:path';
@@ -23,7 +23,7 @@ export function machine(): Machine {
   };
 }
 
-/** The folder of flatline's own package.json: the repository, or the installed package. */
+/** Returns the directory of flatline's own package.json: the repository root, or the installed package. */
 export function packageRoot(): string {
   let folder = dirname(fileURLToPath(import.meta.url));
   for (;;) {
@@ -31,7 +31,7 @@ export function packageRoot(): string {
       const { name } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as { name?: string };
       if (name === 'flatline') return folder;
     } catch {
-      // continue in the parent folder
+      // This directory has no readable package.json, so continue with its parent.
     }
     const parent = dirname(folder);
     if (parent === folder) throw new Error('cannot find the package.json of flatline');
@@ -39,14 +39,17 @@ export function packageRoot(): string {
   }
 }
 
-/** Where to open a page of docs/: in the repository, or in the installed package, which brings its own. */
+/**
+ * Returns the path of a page in docs/, which the installed package includes too. The path is relative if the
+ * page is below the working directory.
+ */
 export function guidePath(page: string): string {
   const path = join(packageRoot(), 'docs', page);
-  const near = relative('.', path);
-  return near.startsWith('..') ? path : near;
+  const relativePath = relative('.', path);
+  return relativePath.startsWith('..') ? path : relativePath;
 }
 
-/** How to call `flatline` in a project, and in its own repository. */
+/** Returns the command that starts flatline, both in a user's project and in flatline's own repository. */
 export function commandLine(): string {
   return 'npx flatline';
 }
@@ -56,13 +59,20 @@ export function version(): string {
   return (JSON.parse(text) as { version: string }).version;
 }
 
-/** The folders of all code that can affect results, to know when cached ones are out of date. */
+/**
+ * Returns the directories of all code that can affect results. Their hash shows when cached results are
+ * stale.
+ */
 export function codeFolders(): string[] {
   const harness = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
   return [harness, join(harness, '..', 'detectors')];
 }
 
-/** A user that systemd or a container makes up has none. It gets one that cannot be written, not one that it shares with strangers. */
+/**
+ * Returns the user's home directory. `homedir()` throws for users without a passwd entry (systemd's
+ * DynamicUser, `docker run --user`). The fallback is /dev/null, where writes fail, because a shared directory
+ * such as /tmp would let other users plant files.
+ */
 export function homeFolder(): string {
   try {
     return homedir();
@@ -71,11 +81,11 @@ export function homeFolder(): string {
   }
 }
 
-/** A folder of this user that lasts between runs. */
+/** Returns the path of a per-user cache directory that persists between runs. */
 export function cacheFolder(name: string): string {
   const home = homeFolder();
   const base =
-    // an empty variable counts as unset; it would mean the working directory
+    // An empty variable counts as unset, because it would otherwise resolve to the working directory.
     process.env['XDG_CACHE_HOME'] ||
     {
       darwin: join(home, 'Library', 'Caches'),
@@ -85,7 +95,10 @@ export function cacheFolder(name: string): string {
   return join(base, 'flatline', name);
 }
 
-/** The path of a program for a child process, in the folder of the module `beside`: TypeScript in the repository, JavaScript in the package. */
+/**
+ * Returns the path of a script to run as a child process, in the same directory as the module URL `beside`.
+ * The script is TypeScript in the repository and JavaScript in the published package.
+ */
 export function entry(
   name: 'node' | 'burner' | 'reaper-process' | 'changes-process' | 'lab' | 'client' | 'reader',
   beside: string,
@@ -93,7 +106,7 @@ export function entry(
   return fileURLToPath(new URL(`./${name}${extname(beside)}`, beside));
 }
 
-/** Whether a process of this machine exists. */
+/** Returns whether a process with this ID exists on this machine. */
 export function isRunning(pid: number): boolean {
   try {
     process.kill(pid, 0);
@@ -103,18 +116,21 @@ export function isRunning(pid: number): boolean {
   }
 }
 
-/** Whether an address or a Host header names this machine for itself. A tunnel may have another port. */
+/**
+ * Returns whether an address or a Host header names the loopback interface. Any port is accepted, because a
+ * tunnel may change it.
+ */
 export function isLocal(host = ''): boolean {
   return /^(127\.0\.0\.1|localhost|::1|\[::1\])(:\d+)?$/i.test(host);
 }
 
-/** Stands after every command that flatline advises with `--host 0.0.0.0`. */
+/** The warning that follows every suggested command that contains `--host 0.0.0.0`. */
 export const OPEN_PORT =
   'With --host 0.0.0.0, anyone who can reach the port can send heartbeats, so use it only on a trusted network. To restrict senders, pass --peers with an address range (10.0.0.0/8) or a file of names.';
 
-/** Such as `Europe/Berlin`. */
+/** Returns the IANA time zone of this machine, such as `Europe/Berlin`. */
 export function machineZone(): string {
   const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
-  // TZ names no zone
+  // Fall back to UTC if the TZ variable is not a valid time zone.
   return timeZone === undefined || timeZone === 'Etc/Unknown' ? 'UTC' : timeZone;
 }

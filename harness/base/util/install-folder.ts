@@ -1,16 +1,22 @@
-/** Folders of the cache into which programs are installed: an incomplete one is never used, and leaves nothing. */
+/**
+ * Manages the cache directories into which programs are installed. An incomplete installation is never used,
+ * and is cleaned up.
+ */
 import { existsSync } from 'node:fs';
 import { mkdtemp, readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { makeFolder } from './files.ts';
 
-/** Written last, so a folder without it is incomplete. */
+/** The marker file that an installation writes last. A directory without this file is incomplete. */
 export const STAMP = 'installed.json';
 
-/** Go on a busy machine with two cores needed 215 s. */
+/** The time limit for an installation. A Go build on a busy two-core machine took 215 s. */
 export const INSTALL_TIMEOUT_MS = 600_000;
 
-/** Makes something in a new folder of the cache, which stays only if it has a stamp afterwards. */
+/**
+ * Runs `make` in a new directory of the cache. The directory is deleted afterwards unless it contains the
+ * marker file.
+ */
 export async function inNewFolder<T>(
   cache: string,
   name: string,
@@ -30,7 +36,7 @@ export function isComplete(folder: string): boolean {
   return existsSync(join(folder, STAMP));
 }
 
-/** Removes folders of installations that were killed. */
+/** Deletes the directories of installations that were killed before they finished. */
 async function removeAbandoned(cache: string): Promise<void> {
   for (const entry of await readdir(cache, { withFileTypes: true })) {
     const folder = join(cache, entry.name);

@@ -1,6 +1,7 @@
 /**
- * Too little memory, as an error with advice. V8 ends a process whose heap is full, which nothing in the process can prevent or explain. So
- * work that grows asks before that happens.
+ * Reports a nearly full heap as an error with a suggested fix. V8 aborts the process when the heap is full,
+ * and the process can neither catch nor explain that. Work whose memory grows therefore checks the heap in
+ * advance.
  */
 import { totalmem } from 'node:os';
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
@@ -9,58 +10,72 @@ import { DO_LESS, FlatlineError } from './errors.ts';
 import { shellQuoted } from './escape.ts';
 import { commandLine } from './host.ts';
 
-/** What is left must be enough to end in order. */
-const FULL = 0.8;
-/** Garbage is not collected more often than the heap grows by the difference. */
-const SUSPICIOUS = 0.9;
-
-/** Node.js lets garbage grow to gigabytes before it looks for it. */
-const MUCH_GARBAGE = 200 * 2 ** 20;
-/** In use when garbage was last collected. */
-let needed = 0;
+/**
+ * The largest fraction of the heap that may be in use after a collection. The rest must suffice for a clean
+ * shutdown.
+ */
+const MAX_LIVE_HEAP_FRACTION = 0.8;
+/**
+ * The fraction of the heap in use that forces a collection. The distance to `MAX_LIVE_HEAP_FRACTION` limits
+ * how often that happens.
+ */
+const FORCE_GC_HEAP_FRACTION = 0.9;
 
 /**
- * Throws if the heap is nearly full, and frees what is no longer needed if that may be much. Costs a microsecond otherwise.
- * @param more bytes that will be needed at once. New objects count too then, because all of them may stay.
+ * The memory growth that forces a collection. Node.js would let garbage grow to gigabytes before collecting
+ * it.
  */
-export function checkHeap(more = 0): void {
-  const isSuspicious = shareInUse(more) >= SUSPICIOUS;
-  if (!isSuspicious && inUse() < needed + MUCH_GARBAGE) return;
+const MAX_GROWTH_BYTES = 200 * 2 ** 20;
+/** The bytes that were in use after the last forced garbage collection. */
+let bytesAfterLastGc = 0;
+
+/**
+ * Throws if the heap is nearly full. Forces a garbage collection if memory use is high or has grown a lot,
+ * and otherwise takes about a microsecond.
+ * @param extraBytes bytes that the caller is about to allocate. If positive, young objects count too, because
+ * all of them may survive.
+ */
+export function checkHeap(extraBytes = 0): void {
+  const isNearLimit = usedHeapFraction(extraBytes) >= FORCE_GC_HEAP_FRACTION;
+  if (!isNearLimit && usedBytes() < bytesAfterLastGc + MAX_GROWTH_BYTES) return;
   setFlagsFromString('--expose-gc');
   const collect = runInNewContext('gc') as () => void;
   collect();
-  needed = inUse();
-  if (!isSuspicious || shareInUse(more) < FULL) return;
-  const megabytes = Math.round(limitForOld() / 2 ** 20);
+  bytesAfterLastGc = usedBytes();
+  if (!isNearLimit || usedHeapFraction(extraBytes) < MAX_LIVE_HEAP_FRACTION) return;
+  const megabytes = Math.round(oldGenerationLimit() / 2 ** 20);
   throw new FlatlineError('out-of-memory', `the ${megabytes} MB heap is nearly full`, { fix: DO_LESS });
 }
 
-/** Objects and buffers, in bytes. */
-function inUse(): number {
-  // process.memoryUsage() also asks the system, which takes ten times as long
+/** Returns the bytes used by heap objects and buffers. */
+function usedBytes(): number {
+  // process.memoryUsage() also queries the operating system, which makes it ten times slower.
   const { used_heap_size: heap, external_memory: external } = getHeapStatistics();
   return heap + external;
 }
 
-/** Relative to the memory for old objects, which `--max-old-space-size` limits. */
-function shareInUse(more: number): number {
+/** Returns the heap usage as a fraction of the old-generation limit, which `--max-old-space-size` sets. */
+function usedHeapFraction(extraBytes: number): number {
   const spaces = getHeapSpaceStatistics().filter(
-    ({ space_name: name }) => more > 0 || !name.startsWith('new_'),
+    ({ space_name: name }) => extraBytes > 0 || !name.startsWith('new_'),
   );
-  return spaces.reduce((sum, { space_used_size: used }) => sum + used, more) / limitForOld();
+  return spaces.reduce((sum, { space_used_size: used }) => sum + used, extraBytes) / oldGenerationLimit();
 }
 
-/** V8 adds this to the limit, for new objects. */
-const FOR_NEW = 192 * 2 ** 20;
+/** The space that V8 adds to `heap_size_limit` for the young generation. */
+const YOUNG_GENERATION_BYTES = 192 * 2 ** 20;
 
-function limitForOld(): number {
-  return getHeapStatistics().heap_size_limit - FOR_NEW;
+function oldGenerationLimit(): number {
+  return getHeapStatistics().heap_size_limit - YOUNG_GENERATION_BYTES;
 }
 
-/** Adds the command that repeats the same with a larger heap, if this machine has the memory. */
+/**
+ * Extends an out-of-memory error with a command that retries with a larger heap, if this machine has enough
+ * memory.
+ */
 export function withLargerHeap(error: FlatlineError, args: readonly string[]): FlatlineError {
-  const limit = limitForOld();
-  const larger = Math.floor(Math.min(4 * limit, 0.75 * memoryHere()) / 2 ** 20 / 100) * 100;
+  const limit = oldGenerationLimit();
+  const larger = Math.floor(Math.min(4 * limit, 0.75 * totalMemoryBytes()) / 2 ** 20 / 100) * 100;
   if (error.code !== 'out-of-memory' || error.cause !== undefined || larger < (1.2 * limit) / 2 ** 20)
     return error;
   const command = [commandLine(), ...args.map(shellQuoted)].join(' ');
@@ -71,7 +86,7 @@ export function withLargerHeap(error: FlatlineError, args: readonly string[]): F
   });
 }
 
-/** Of this machine or container, in bytes. */
-function memoryHere(): number {
+/** Returns the memory of this machine, or the container's limit if that is lower, in bytes. */
+function totalMemoryBytes(): number {
   return Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY);
 }

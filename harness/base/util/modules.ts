@@ -1,4 +1,4 @@
-/** Imports detectors, scenarios and configurations that users write in TypeScript or JavaScript. */
+/** Imports the detectors, scenarios and config files that users write in TypeScript or JavaScript. */
 import { existsSync } from 'node:fs';
 import nodeModule from 'node:module';
 import { extname } from 'node:path';
@@ -10,22 +10,27 @@ import { type ErrorDetails, FlatlineError, messageOf } from './errors.ts';
  * would reject the first import.
  */
 export async function importModule(path: string): Promise<{ readonly default?: unknown }> {
-  if (!hooked) nodeModule.registerHooks({ resolve: typescriptAsModule });
-  hooked = true;
+  if (!areHooksRegistered) nodeModule.registerHooks({ resolve: typescriptAsModule });
+  areHooksRegistered = true;
   return (await import(pathToFileURL(path).href)) as { default?: unknown };
 }
 
-let hooked = false;
+let areHooksRegistered = false;
 
 type Resolve = NonNullable<Parameters<typeof nodeModule.registerHooks>[0]['resolve']>;
 
 const typescriptAsModule: Resolve = (specifier, context, next) => {
-  const found = specifier === 'flatline' ? resolveFlatline(next, context) : next(specifier, context);
-  // not .cts, which is CommonJS
-  return /\.ts$/i.test(new URL(found.url).pathname) ? { ...found, format: 'module-typescript' } : found;
+  const resolved = specifier === 'flatline' ? resolveFlatline(next, context) : next(specifier, context);
+  // Only .ts files are forced to be ES modules, because .cts explicitly means CommonJS.
+  return /\.ts$/i.test(new URL(resolved.url).pathname)
+    ? { ...resolved, format: 'module-typescript' }
+    : resolved;
 };
 
-/** A project may have its own version; a file outside of any project gets this one. */
+/**
+ * Resolves `flatline` to the version installed in the user's project, or to the running version if there is
+ * none.
+ */
 function resolveFlatline(next: Parameters<Resolve>[2], context: Parameters<Resolve>[1]): ReturnType<Resolve> {
   try {
     return next('flatline', context);
@@ -39,20 +44,20 @@ function resolveFlatline(next: Parameters<Resolve>[2], context: Parameters<Resol
 }
 
 /**
- * Imports another copy of a module of flatline. V8 optimises a loop for the classes it has seen, so a loop for a single detector is
- * several times as fast as one for all.
- * @param module without the ending of its file, relative to `importer`
+ * Imports a separate instance of one of flatline's modules. V8 optimises a loop for the classes that it has
+ * seen, so a loop that serves a single detector is several times faster than a shared loop.
+ * @param module the module's path relative to `importer`, without the file extension
  */
 export async function importCopy<T>(module: string, importer: string, name: string): Promise<T> {
-  // a query makes Node load the file again
+  // A different query string makes Node.js load the file again.
   const url = new URL(`${module}${extname(importer)}?${encodeURIComponent(name)}`, importer);
   return (await import(url.href)) as T;
 }
 
 /**
- * Returns the default export of a scenario, a configuration or a reporter.
- * @param file its path, as shown to the user
- * @param helper the function that types it, for advice
+ * Returns the default export of a scenario, a config file or a reporter.
+ * @param file the path as shown to the user
+ * @param helper the `define…` function to suggest if the default export is missing
  */
 export async function importDefault(
   path: string,
@@ -78,17 +83,17 @@ export async function importDefault(
   });
 }
 
-/** A file that a scenario or a flag names, but that cannot be used. */
+/** Describes why a file that a scenario or a flag refers to could not be loaded. */
 export interface UnusableFile {
-  /** For the place that names the file. */
+  /** The message to show at the position in the scenario that refers to the file. */
   readonly message: string;
-  /** If no file names it, as on the command line. */
+  /** The error to throw if the reference is not in a file, for example on the command line. */
   readonly error: ErrorDetails;
 }
 
 /**
- * Loads the default export of a detector, a fault, a pattern or a system.
- * @param written its path, as the user wrote it
+ * Loads and validates the default export of a detector, fault, protocol or system file.
+ * @param written the path as the user wrote it
  */
 export async function importNamed<T>(
   written: string,
@@ -101,11 +106,11 @@ export async function importNamed<T>(
     instead = () => undefined,
   }: {
     readonly kind: 'detector' | 'fault' | 'pattern' | 'system';
-    /** The function that defines it. */
+    /** The `define…` function to suggest in error messages, such as `defineDetector`. */
     readonly helper: string;
     isValid(value: object | undefined): value is T & object;
     load?(path: string): Promise<unknown>;
-    /** What to do if the default export is something else that flatline knows. */
+    /** Returns a suggested fix if the default export is another kind of flatline definition. */
     instead?(value: object): string | undefined;
   },
 ): Promise<{ readonly value: T } | UnusableFile> {
@@ -139,23 +144,24 @@ export async function importNamed<T>(
   }
 }
 
-/** Why an import failed, with the place (`3:7`) and advice if they are known. */
+/** Explains why an import failed, with the line and column (`3:7`) and a suggested fix if they are known. */
 function explainImportError(
   error: unknown,
   path: string,
   file: string,
 ): { readonly why: string; readonly line?: string; readonly fix?: string } {
-  // the place names the user's file, and this one is of no interest
+  // Drop "imported from …": the error's location already names the user's file, and this module is
+  // irrelevant.
   const why = messageOf(error)
     .replace(` imported from ${path}`, '')
     .replace(/ imported from \S*[\\/]modules\.\w+$/, '');
   const stack = error instanceof Error ? (error.stack ?? '') : '';
   const line = stack.split(path)[1]?.match(/^:(\d+(?::\d+)?)/)?.[1];
-  const fix = fixOf(why, file);
+  const fix = suggestImportFix(why, file);
   return { why, ...(line !== undefined && { line }), ...(fix !== undefined && { fix }) };
 }
 
-function fixOf(why: string, file: string): string | undefined {
+function suggestImportFix(why: string, file: string): string | undefined {
   const missing = /^Cannot find package '([^']+)'/.exec(why)?.[1];
   if (missing !== undefined) return `install the package in the directory of ${file}: npm install ${missing}`;
   if (/strip-only mode/.test(why))

@@ -1,22 +1,32 @@
-/** Parameters of detectors and faults: how they are defined, and how code and scenarios set them. */
+/**
+ * Defines the parameters of detectors and faults, and converts the values that code and scenarios give them.
+ */
 import * as z from 'zod';
 import { formatDurationExact } from './format-time.ts';
 import { duration, percent } from './units.ts';
 
-/** A zod type, or only the default: a number, `true`, a duration such as `'200ms'`, or a percentage such as `'5%'`. */
+/**
+ * A parameter definition: a zod schema, or just a default value such as a number, `true`, `'200ms'` or
+ * `'5%'`.
+ */
 type ParamField = z.ZodType | number | boolean | string;
 
-/** Parameters by name. */
+/** Parameter definitions, keyed by parameter name. */
 export interface ParamFields {
   readonly [name: string]: ParamField;
 }
 
-/** Durations are in milliseconds. Percentages are shares from 0 to 1. */
+/**
+ * The parsed values of parameters. Durations are in milliseconds, and percentages are fractions from 0 to 1.
+ */
 export type ParamValues<S> = {
   readonly [K in keyof S]: S[K] extends z.ZodType ? z.output<S[K]> : S[K] extends boolean ? boolean : number;
 };
 
-/** Parameters as users set them. Those left out have their defaults. Durations are texts such as `'200ms'`, or milliseconds. */
+/**
+ * Parameter values as users write them. Omitted parameters get their defaults. A duration is either text such
+ * as `'200ms'` or a number of milliseconds.
+ */
 export type ParamInputs<S> = {
   readonly [K in keyof S]?: S[K] extends z.ZodType
     ? z.input<S[K]> | z.output<S[K]>
@@ -30,11 +40,11 @@ export type ParamInputs<S> = {
 export type ParamSchema = z.ZodObject<z.ZodRawShape, z.core.$strict>;
 
 export function paramSchema(fields: ParamFields): ParamSchema {
-  const types = Object.entries(fields).map(([name, field]) => [name, typeOf(field)]);
+  const types = Object.entries(fields).map(([name, field]) => [name, toFieldSchema(field)]);
   return z.strictObject(Object.fromEntries(types) as z.ZodRawShape);
 }
 
-/** A parameter with its default and its effect, which the reference shows. */
+/** Defines a parameter by its default value, and by a description of its effect for the reference docs. */
 export function param<const T extends number | boolean | string>(
   value: T,
   effect: string,
@@ -42,20 +52,20 @@ export function param<const T extends number | boolean | string>(
   T extends boolean ? boolean : number,
   (T extends boolean ? boolean : number | string) | undefined
 > {
-  return typeOf(value).describe(effect) as never;
+  return toFieldSchema(value).describe(effect) as never;
 }
 
-/** The same for a whole number, `least` or more. */
-export function wholeParam(value: number, effect: string, least = 1): z.ZodType<number, number | undefined> {
-  return z.int().min(least).default(value).describe(effect);
+/** Defines an integer parameter with a default value, a description of its effect, and a minimum. */
+export function wholeParam(value: number, effect: string, min = 1): z.ZodType<number, number | undefined> {
+  return z.int().min(min).default(value).describe(effect);
 }
 
-/** The same for a number above 0. */
+/** Defines a parameter that must be greater than 0, with a default value and a description of its effect. */
 export function positiveParam(value: number, effect: string): z.ZodType<number, number | undefined> {
   return z.number().positive().default(value).describe(effect);
 }
 
-function typeOf(field: ParamField): z.ZodType {
+function toFieldSchema(field: ParamField): z.ZodType {
   if (typeof field === 'number') return z.number().default(field);
   if (typeof field === 'boolean') return z.boolean().default(field);
   if (typeof field !== 'string') return field;
@@ -64,7 +74,10 @@ function typeOf(field: ParamField): z.ZodType {
   throw new Error(`"${field}" is neither a duration such as "200ms" nor a percentage: use a zod type`);
 }
 
-/** Parameters as in a scenario file: 200 becomes `200ms` where a duration is expected, and 0.05 becomes `5%`. */
+/**
+ * Converts parameter values to the syntax of a scenario file: 200 becomes `200ms` for a duration, and 0.05
+ * becomes `5%` for a percentage.
+ */
 export function asWritten(
   { shape }: ParamSchema,
   params: Readonly<Record<string, unknown>>,
@@ -72,11 +85,11 @@ export function asWritten(
   return Object.fromEntries(
     Object.entries(params)
       .filter(([, value]) => value !== undefined)
-      .map(([name, value]) => [name, textOf(shape[name], value)]),
+      .map(([name, value]) => [name, toAcceptedSyntax(shape[name], value)]),
   );
 }
 
-/** The parameters that are durations. */
+/** Returns the names of the parameters that are durations. */
 export function durationsOf(schema: z.ZodType): ReadonlySet<string> {
   const { properties = {} } = z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' });
   return new Set(
@@ -84,14 +97,17 @@ export function durationsOf(schema: z.ZodType): ReadonlySet<string> {
   );
 }
 
-/** The limits that its type sets, as far as it has any. */
+/**
+ * Returns the minimum and maximum that a parameter's schema declares, omitting those that it does not
+ * declare.
+ */
 export function limitsOf(schema: ParamSchema, name: string): number[] {
   const { properties = {} } = z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' });
   const { minimum, maximum } = properties[name] as { minimum?: number; maximum?: number };
   return [minimum, maximum].filter((limit) => typeof limit === 'number');
 }
 
-function textOf(type: z.core.$ZodType | undefined, value: unknown): unknown {
+function toAcceptedSyntax(type: z.core.$ZodType | undefined, value: unknown): unknown {
   const accepts = (written: unknown): boolean => type !== undefined && z.safeParse(type, written).success;
   if (typeof value !== 'number' || accepts(value)) return value;
   const texts = [formatDurationExact(value), `${Number((100 * value).toPrecision(12))}%`];

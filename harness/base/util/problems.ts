@@ -1,26 +1,29 @@
-/** Problems in scenarios, configurations and detector settings: turns schema errors into messages for people. */
+/** Turns schema errors in scenarios, config files and detector parameters into readable messages. */
 import * as z from 'zod';
 import type { ErrorDetails } from './errors.ts';
 import { didYouMean, nearest } from './suggest.ts';
 
 export interface Problem {
-  /** The place of the value. */
+  /** The path of the invalid value within the document, such as `['phases', 1, 'name']`. */
   readonly path: readonly (string | number)[];
-  /** Set if a key of that value is wrong, not the value itself. */
+  /** Set if the problem is a key of the object at `path`, rather than the object itself. */
   readonly key?: string;
   readonly message: string;
-  /** Set if another file is the cause: the error to report if no scenario names that file. */
+  /**
+   * Set if the cause is in another file, such as a detector. This error is reported if no scenario refers to
+   * that file.
+   */
   readonly error?: ErrorDetails;
 }
 
-/** `phases[1].faults[0].node` */
+/** Formats a path of keys and indexes, as in `phases[1].faults[0].node`. */
 export function pathName(path: readonly PropertyKey[]): string {
   return path
     .map((key, i) => (typeof key === 'number' ? `[${key}]` : i > 0 ? `.${String(key)}` : String(key)))
     .join('');
 }
 
-/** A problem with a detector from the command line: the argument, its parameter, and the message. */
+/** Formats a problem with a detector from the command line as "argument: parameter: message". */
 export function typedProblem(
   { path: [, i, , param], key, message }: Problem,
   typed: readonly string[],
@@ -43,8 +46,8 @@ type JsonSchema = {
 };
 
 /**
- * Turns schema errors into messages that suggest the nearest valid name. A misspelt key is reported once: the key that is
- * missing because of it is not.
+ * Turns schema errors into messages that suggest the nearest valid name. A misspelt key is reported only
+ * once, and not again as a missing key.
  */
 export function explain(issues: readonly z.core.$ZodIssue[], schema: z.ZodType, input: unknown): Problem[] {
   const misspelt = new Set<string>();
@@ -55,10 +58,10 @@ export function explain(issues: readonly z.core.$ZodIssue[], schema: z.ZodType, 
   }
   return issues
     .filter(({ path }) => valueAt(input, path as Path) !== undefined || !misspelt.has(pathName(path)))
-    .flatMap((issue) => explainOne(issue, schema, input));
+    .flatMap((issue) => explainIssue(issue, schema, input));
 }
 
-function explainOne(issue: z.core.$ZodIssue, schema: z.ZodType, input: unknown): Problem[] {
+function explainIssue(issue: z.core.$ZodIssue, schema: z.ZodType, input: unknown): Problem[] {
   const path = issue.path as Path;
   if (path.length === 0 && issue.code === 'invalid_type') {
     const known = knownKeys(schema, path, {});
@@ -77,8 +80,8 @@ function explainOne(issue: z.core.$ZodIssue, schema: z.ZodType, input: unknown):
     const given = valueAt(input, path);
     const values = issue.values.map(String);
     const hint = typeof given === 'string' ? didYouMean(given, values) : '';
-    const found = given === undefined ? 'missing' : `not ${JSON.stringify(given)}`;
-    return [{ path, message: `expected ${values.map((v) => `"${v}"`).join(' or ')}, ${found}${hint}` }];
+    const actual = given === undefined ? 'missing' : `not ${JSON.stringify(given)}`;
+    return [{ path, message: `expected ${values.map((v) => `"${v}"`).join(' or ')}, ${actual}${hint}` }];
   }
   if (issue.code === 'invalid_union') return [explainUnion(issue, path, schema, input)];
   if (issue.code === 'invalid_type' && valueAt(input, path) === undefined) {
@@ -118,14 +121,14 @@ function explainUnion(
     const hint = given === undefined ? rename : didYouMean(String(given), known);
     return { path, message: `${problem}${hint} (known: ${known.join(', ')})` };
   }
-  // the user probably meant the alternative whose error is deepest
+  // The user probably meant the alternative whose error is nested deepest.
   const branches = issue.errors.filter((errors) => errors.length > 0);
   const depth = (errors: z.core.$ZodIssue[]): number =>
     Math.max(...errors.map((e) => e.path.length + (e.code === 'invalid_type' ? 0 : 0.5)));
   const meant = [...branches].sort((a, b) => depth(b) - depth(a))[0] ?? [];
-  // a key that is missing because of a typo
+  // Report an unknown key first, because a typo also makes the intended key appear to be missing.
   const typo = meant.find((error) => error.code === 'unrecognized_keys');
-  if (typo) return explainOne({ ...typo, path: [...path, ...typo.path] }, schema, input)[0]!;
+  if (typo) return explainIssue({ ...typo, path: [...path, ...typo.path] }, schema, input)[0]!;
   const best = meant[0];
   if (!best) return { path, message: issue.message };
   return {
@@ -135,10 +138,10 @@ function explainUnion(
   };
 }
 
-/** The message of a schema error, in plain English. */
+/** Returns the message of a schema error in plain English. */
 export function issueMessage(issue: z.core.$ZodIssue): string {
   if (issue.code === 'too_small' && issue.origin === 'array') return 'empty: expected at least one';
-  // schemas may have messages of their own
+  // Rewrite only zod's default messages, because a schema may define its own.
   if (/^Too (small|big): expected (number|int) /.test(issue.message)) {
     if (issue.code === 'too_small')
       return `must be ${issue.inclusive ? 'at least' : 'above'} ${issue.minimum}`;
@@ -156,35 +159,38 @@ function valueAt(input: unknown, path: Path): unknown {
   );
 }
 
-/** Writing one takes milliseconds, and each wrong key needs it. */
+/** Caches JSON Schemas, because generating a schema takes milliseconds and every unknown key needs it. */
 const jsonSchemas = new WeakMap<z.ZodType, JsonSchema>();
 
-function jsonSchemaOf(schema: z.ZodType): JsonSchema {
+function toCachedJsonSchema(schema: z.ZodType): JsonSchema {
   if (!jsonSchemas.has(schema))
     jsonSchemas.set(schema, z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' }) as JsonSchema);
   return jsonSchemas.get(schema)!;
 }
 
-/** The valid keys at a path. Among alternatives, the constants in the input show which one is meant. */
+/**
+ * Returns the keys that the schema allows at a path. For a union, constant fields in the input select the
+ * alternative.
+ */
 export function knownKeys(schema: z.ZodType, path: Path, input: unknown): string[] {
-  const root = jsonSchemaOf(schema);
-  const open = (node: JsonSchema | undefined, value: unknown): JsonSchema[] => {
+  const root = toCachedJsonSchema(schema);
+  const expand = (node: JsonSchema | undefined, value: unknown): JsonSchema[] => {
     if (!node || typeof node !== 'object') return [];
-    if (node.$ref) return open(root.$defs?.[node.$ref.split('/').at(-1)!], value);
+    if (node.$ref) return expand(root.$defs?.[node.$ref.split('/').at(-1)!], value);
     const parts = node.oneOf ?? node.anyOf ?? node.allOf;
     if (!parts) return [node];
-    const opened = parts.flatMap((part) => open(part, value));
-    const meant = opened.filter((part) => constantsMatch(part, value));
-    return meant.length > 0 ? meant : opened;
+    const alternatives = parts.flatMap((part) => expand(part, value));
+    const meant = alternatives.filter((part) => constantsMatch(part, value));
+    return meant.length > 0 ? meant : alternatives;
   };
-  let nodes = open(root, input);
+  let nodes = expand(root, input);
   let value = input;
   for (const key of path) {
     value = (value as Record<string | number, unknown> | undefined)?.[key];
     nodes = nodes.flatMap((node) => {
-      if (typeof key === 'number') return open(node.items, value);
+      if (typeof key === 'number') return expand(node.items, value);
       const property = node.properties?.[key];
-      return open(
+      return expand(
         property ?? (typeof node.additionalProperties === 'object' ? node.additionalProperties : undefined),
         value,
       );

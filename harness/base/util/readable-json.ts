@@ -1,14 +1,16 @@
 /** Formats JSON so that it is easy to read and to diff. */
 
-const WIDTH = 110;
+const MAX_LINE_WIDTH = 110;
 
-/** JSON for people and for line-by-line diffs. Short values and arrays of plain values take a single line. */
+/**
+ * Formats JSON for reading and for line-based diffs. Short values and arrays of primitives stay on one line.
+ */
 export function readableJson(value: unknown, indent = ''): string {
   const isPlain = (item: unknown): boolean => typeof item !== 'object' || item === null;
   if (isPlain(value) || (Array.isArray(value) && value.every(isPlain))) return JSON.stringify(value);
   if (!isLong(value)) {
     const line = JSON.stringify(value);
-    if (line.length + indent.length <= WIDTH) return line;
+    if (line.length + indent.length <= MAX_LINE_WIDTH) return line;
   }
   const deeper = `${indent} `;
   if (Array.isArray(value)) {
@@ -21,8 +23,11 @@ export function readableJson(value: unknown, indent = ''): string {
   return `{\n${lines.join(',\n')}\n${indent}}`;
 }
 
-/** Whether it surely needs several lines. This saves writing large values once for each level around them. */
+/**
+ * Returns true if a value is certain not to fit on one line. The check avoids serialising a large value again
+ * at every level of nesting.
+ */
 function isLong(value: unknown): boolean {
   if (typeof value !== 'object' || value === null) return false;
-  return (Array.isArray(value) && value.length > WIDTH / 2) || Object.values(value).some(isLong);
+  return (Array.isArray(value) && value.length > MAX_LINE_WIDTH / 2) || Object.values(value).some(isLong);
 }

@@ -1,4 +1,4 @@
-/** Reads YAML files and modules as data, and shows problems at their place in the file. */
+/** Reads YAML files and modules as data, and reports problems with their position in the file. */
 import {
   type Document,
   isMap,
@@ -18,35 +18,42 @@ import { oneLine, printable } from './escape.ts';
 import { type Problem, pathName } from './problems.ts';
 import { MOST_PROBLEMS, moreThanShown } from './text.ts';
 
+/** The parsed contents of a scenario or config file, with what is needed to point errors at a position. */
 export interface Source {
-  /** Its path, as shown to the user. */
+  /** The file's path, as shown to the user. */
   readonly file: string;
   readonly value: unknown;
-  /** 1-based. Undefined in a module: only the path inside its value is known. */
+  /**
+   * Returns the 1-based line and column of a problem. Returns undefined for a module, where only the key path
+   * is known.
+   */
   locate(problem: Problem): { line: number; col: number } | undefined;
   readonly lines: readonly string[];
-  /** The code of errors about its content. */
+  /** The error code for problems in the file's contents. */
   readonly errorCode: ErrorCode;
-  /** Finds the place of a value in a file that is a short form of what it means. */
+  /** Maps a path in the expanded value to the path that the user wrote, if the file uses a shorthand. */
   written?(path: Problem['path']): Problem['path'];
 }
 
-/** Whether a file is read by `yamlSource`: JSON is YAML. */
+/** Returns whether the path is a YAML or JSON file. `yamlSource` reads both, because JSON is valid YAML. */
 export function isYaml(path: string): boolean {
   return /\.(ya?ml|json)$/i.test(path);
 }
 
-/** Between keys and values, text copied from a web page may have no-break spaces, which YAML takes for letters. */
+/**
+ * Matches no-break spaces around keys and values. Text copied from a web page may contain them, and YAML does
+ * not treat them as whitespace.
+ */
 const NO_BREAK = /(?<=^\s*(?:-\s*)*|(?:^|[\s{,])[\w$-]+:\s*|[{,]\s*)\u00a0/gm;
 
-/** An example that was copied with the marks that Markdown has around it. */
+/** Matches an example that was copied together with its Markdown code fence. */
 const FENCED = /^(\s*)```.*(\n[\s\S]*\n)```\s*$/;
 
-/** Throws syntax errors and duplicate keys with their place. */
+/** Parses YAML or JSON text. Throws on syntax errors and duplicate keys, with their position. */
 export function yamlSource(file: string, written: string, errorCode: ErrorCode = 'invalid-scenario'): Source {
   const text = written
     .replace(NO_BREAK, ' ')
-    // old editors of Macs
+    // Classic Mac editors end lines with a lone CR.
     .replace(/\r(?!\n)/g, '\n')
     .replace(FENCED, '$1$2');
   const counter = new LineCounter();
@@ -57,14 +64,17 @@ export function yamlSource(file: string, written: string, errorCode: ErrorCode =
     uniqueKeys: false,
   });
   const lines = text.split(/\r?\n/);
-  const error = syntaxError(document, errorCode === 'invalid-config' ? 'projects:' : 'duration: 1m');
+  const error = findSyntaxError(document, errorCode === 'invalid-config' ? 'projects:' : 'duration: 1m');
   if (error)
-    throw new FlatlineError(errorCode, excerpt(file, lines, counter.linePos(error.offset), error.message));
-  const locate = (problem: Problem) => counter.linePos(offsetOf(document, problem));
+    throw new FlatlineError(
+      errorCode,
+      formatExcerpt(file, lines, counter.linePos(error.offset), error.message),
+    );
+  const locate = (problem: Problem) => counter.linePos(findProblemOffset(document, problem));
   return { file, value: document.toJS(), locate, lines, errorCode };
 }
 
-/** @param value the default export of a TypeScript or JavaScript file */
+/** Wraps the default export of a TypeScript or JavaScript file as a source without line positions. */
 export function moduleSource(
   file: string,
   value: unknown,
@@ -73,7 +83,7 @@ export function moduleSource(
   return { file, value, locate: () => undefined, lines: [], errorCode };
 }
 
-/** `file:line:column`; `file, key` in a module. */
+/** Formats the location of a value: `file:line:column` in YAML, or `file, key` in a module. */
 export function placeOf(source: Source, full: Problem['path']): string {
   const path = source.written?.(full) ?? full;
   const place = source.locate({ path, message: '' });
@@ -82,10 +92,13 @@ export function placeOf(source: Source, full: Problem['path']): string {
     : [source.file, pathName(path)].filter(Boolean).join(', ');
 }
 
-/** Combines the problems of a file into one error: the first ones in the order of the file, and how many more there are. */
+/**
+ * Combines the problems of a file into one error, which lists the first problems in file order and counts the
+ * rest.
+ */
 export function problemsError(source: Source, problems: readonly Problem[]): FlatlineError {
-  const placed = problems.map((one) => {
-    const problem = { ...one, path: source.written?.(one.path) ?? one.path };
+  const placed = problems.map((original) => {
+    const problem = { ...original, path: source.written?.(original.path) ?? original.path };
     const key = pathName([
       ...problem.path,
       ...(problem.key && problem.path.at(-1) !== problem.key ? [problem.key] : []),
@@ -96,30 +109,33 @@ export function problemsError(source: Source, problems: readonly Problem[]): Fla
       place: source.locate(problem),
     };
   });
-  const all = [...new Map(placed.map((one) => [one.message, one])).values()].sort(
+  const unique = [...new Map(placed.map((problem) => [problem.message, problem])).values()].sort(
     (a, b) => (a.place?.line ?? 0) - (b.place?.line ?? 0) || (a.place?.col ?? 0) - (b.place?.col ?? 0),
   );
-  const shown = all.slice(0, MOST_PROBLEMS).map(({ key, message, place }) => {
-    if (place) return excerpt(source.file, source.lines, place, message);
-    return `${oneLine(source.file)}${key ? ', ' : ': '}${shortened(message)}`;
+  const shown = unique.slice(0, MOST_PROBLEMS).map(({ key, message, place }) => {
+    if (place) return formatExcerpt(source.file, source.lines, place, message);
+    return `${oneLine(source.file)}${key ? ', ' : ': '}${truncateMessage(message)}`;
   });
-  return new FlatlineError(source.errorCode, [...shown, ...moreThanShown(all.length, 'problem')].join('\n'));
+  return new FlatlineError(
+    source.errorCode,
+    [...shown, ...moreThanShown(unique.length, 'problem')].join('\n'),
+  );
 }
 
-/** Characters of a line. Programs write a whole file in one. */
-const MOST_QUOTED = 100;
-/** A message may quote a value of any length. */
-const LONGEST_MESSAGE = 2000;
+/** The maximum number of characters to quote from a line. A generated file may consist of a single line. */
+const MAX_EXCERPT_LENGTH = 100;
+/** Longer messages are truncated, because a message may quote a value of any length. */
+const MAX_MESSAGE_LENGTH = 2000;
 
-function shortened(message: string): string {
-  const half = LONGEST_MESSAGE / 2;
+function truncateMessage(message: string): string {
+  const half = MAX_MESSAGE_LENGTH / 2;
   const short =
-    message.length > LONGEST_MESSAGE ? `${message.slice(0, half)}…${message.slice(-half)}` : message;
+    message.length > MAX_MESSAGE_LENGTH ? `${message.slice(0, half)}…${message.slice(-half)}` : message;
   return printable(short.toWellFormed());
 }
 
-/** `file:3:7 message`, then the line around that place, with a mark below the column. */
-function excerpt(
+/** Formats `file:3:7 message`, followed by the source line and a caret under the column. */
+function formatExcerpt(
   file: string,
   lines: readonly string[],
   place: { line: number; col: number },
@@ -128,37 +144,43 @@ function excerpt(
   const number = String(place.line);
   const line = lines[place.line - 1] ?? '';
   const at = place.col - 1;
-  const from = Math.max(0, Math.min(at - MOST_QUOTED / 2, line.length - MOST_QUOTED));
-  const until = from + MOST_QUOTED;
+  const from = Math.max(0, Math.min(at - MAX_EXCERPT_LENGTH / 2, line.length - MAX_EXCERPT_LENGTH));
+  const until = from + MAX_EXCERPT_LENGTH;
   const quoted = (end: number): string =>
     printable(`${from > 0 ? '…' : ''}${line.slice(from, end).toWellFormed()}`);
   return [
-    `${oneLine(file)}:${place.line}:${place.col} ${shortened(message)}`,
+    `${oneLine(file)}:${place.line}:${place.col} ${truncateMessage(message)}`,
     `  ${number} | ${quoted(until)}${until < line.length ? '…' : ''}`,
     `  ${' '.repeat(number.length)} | ${' '.repeat(quoted(at).length)}^`,
   ].join('\n');
 }
 
-/** The offset of the value that has the problem, of its key, or of the parent key if the value is missing. */
-function offsetOf(document: Document, { path, key }: Problem): number {
+/**
+ * Returns the character offset to report for a problem: that of the invalid value or key, or of the parent's
+ * key if the value is missing.
+ */
+function findProblemOffset(document: Document, { path, key }: Problem): number {
   let node: Node | null = document.contents;
-  /** Of the key that has `node` as its value. */
-  let ownKey: number | undefined;
+  /** The offset of the key whose value is `node`. */
+  let keyOffset: number | undefined;
   for (const step of path) {
-    const pair = pairOf(node, step);
+    const pair = findPair(node, step);
     const next: unknown = isSeq(node) ? node.items[Number(step)] : pair?.value;
-    // the value is missing: point to the key of the map that should have it
-    if (!isNode(next) || !next.range) return ownKey ?? node?.range?.[0] ?? 0;
+    // The value is missing, so point to the key of the map that should contain it.
+    if (!isNode(next) || !next.range) return keyOffset ?? node?.range?.[0] ?? 0;
     node = next;
-    ownKey = pair?.key.range?.[0];
+    keyOffset = pair?.key.range?.[0];
   }
-  return (key === undefined ? undefined : pairOf(node, key)?.key.range?.[0]) ?? node?.range?.[0] ?? 0;
+  return (key === undefined ? undefined : findPair(node, key)?.key.range?.[0]) ?? node?.range?.[0] ?? 0;
 }
 
-/** The parser searches a map from its start for each key, which is too slow for a map with thousands of problems. */
+/**
+ * Indexes each YAML map by key. The parser's own lookup is linear, which is too slow for a map with thousands
+ * of problems.
+ */
 const pairsByKey = new WeakMap<YAMLMap, Map<unknown, Pair<Scalar>>>();
 
-function pairOf(map: unknown, key: string | number): Pair<Scalar> | undefined {
+function findPair(map: unknown, key: string | number): Pair<Scalar> | undefined {
   if (!isMap(map)) return undefined;
   if (!pairsByKey.has(map)) {
     const pairs = map.items.filter((pair): pair is Pair<Scalar> => isScalar(pair.key));
@@ -172,7 +194,10 @@ interface YamlError {
   readonly message: string;
 }
 
-/** Clearer messages for common errors, by the code and message of the parser. The first match counts. */
+/**
+ * Clearer messages for common YAML errors, matched against the parser's code and message. The first match
+ * wins.
+ */
 const MESSAGES: readonly (readonly [parserMessage: RegExp, message: string])[] = [
   [
     /^BLOCK_AS_IMPLICIT_KEY/,
@@ -192,12 +217,12 @@ const MESSAGES: readonly (readonly [parserMessage: RegExp, message: string])[] =
 ];
 
 /**
- * Only the first error, because it causes most of the others.
- * @param start what such a file can begin with
+ * Returns only the first syntax error, because it usually causes the later errors.
+ * @param start an example of a first line, to suggest if the file is empty
  */
-function syntaxError(document: Document, start: string): YamlError | undefined {
+function findSyntaxError(document: Document, start: string): YamlError | undefined {
   const [first] = [...document.errors].sort((a, b) => a.pos[0] - b.pos[0]);
-  const duplicate = duplicateKey(document);
+  const duplicate = findDuplicateKey(document);
   if (duplicate && !(first && first.pos[0] <= duplicate.offset)) return duplicate;
   if (first) {
     const parserMessage = `${first.code} ${first.message}`;
@@ -205,11 +230,11 @@ function syntaxError(document: Document, start: string): YamlError | undefined {
     return { offset: first.pos[0], message };
   }
   if (document.contents === null) return { offset: 0, message: `the file is empty: start with "${start}"` };
-  return unknownAlias(document);
+  return findUnknownAlias(document);
 }
 
-/** The first one. The parser would compare each key with all before it. */
-function duplicateKey(document: Document): YamlError | undefined {
+/** Finds the first duplicate key. The parser's own check takes quadratic time. */
+function findDuplicateKey(document: Document): YamlError | undefined {
   let offset = Number.POSITIVE_INFINITY;
   visit(document, {
     Map(_, { items }) {
@@ -224,16 +249,19 @@ function duplicateKey(document: Document): YamlError | undefined {
   return Number.isFinite(offset) ? { offset, message: 'duplicate key' } : undefined;
 }
 
-/** The parser accepts `*name` without an `&name` before it, but it has no value. */
-function unknownAlias(document: Document): YamlError | undefined {
-  let found: YamlError | undefined;
+/**
+ * Finds an alias `*name` without a preceding anchor `&name`. The parser accepts such an alias, but it has no
+ * value.
+ */
+function findUnknownAlias(document: Document): YamlError | undefined {
+  let error: YamlError | undefined;
   visit(document, {
     Alias(_, alias) {
       if (alias.resolve(document)) return undefined;
       const message = `unknown alias *${alias.source}: there is no &${alias.source} before it`;
-      found = { offset: alias.range?.[0] ?? 0, message };
+      error = { offset: alias.range?.[0] ?? 0, message };
       return visit.BREAK;
     },
   });
-  return found;
+  return error;
 }

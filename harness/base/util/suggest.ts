@@ -1,17 +1,20 @@
 /** Suggests the name that the user probably meant, for "did you mean" messages. */
 
-/** The known name that is closest to a misspelt one, or undefined if none is similar. One that was not typed to its end is the likeliest. */
+/**
+ * Returns the known name that is closest to a misspelt name, or undefined if none is similar. A unique prefix
+ * match takes precedence over edit distance.
+ */
 export function nearest(name: string, known: Iterable<string>): string | undefined {
   const names = [...known];
-  const begun = names.filter((one) => one.toLowerCase().startsWith(name.toLowerCase()));
-  if (name.length > 1 && begun.length === 1) return begun[0];
+  const prefixMatches = names.filter((candidate) => candidate.toLowerCase().startsWith(name.toLowerCase()));
+  if (name.length > 1 && prefixMatches.length === 1) return prefixMatches[0];
   let best: string | undefined;
   let bestDistance = Math.max(2, Math.floor(name.length / 3)) + 1;
   for (const candidate of names) {
-    // each missing letter is an edit
+    // The edit distance is at least the difference in length.
     if (Math.abs(candidate.length - name.length) >= bestDistance) continue;
     const distance = editDistance(name.toLowerCase(), candidate.toLowerCase());
-    // two edits turn many longer words into a two-letter name, such as "rate" into "at"
+    // Two edits turn many longer words into a two-letter name, such as "rate" into "at".
     if (distance === 2 && candidate.length <= 2 && name.length > 2) continue;
     if (distance < bestDistance) {
       best = candidate;
@@ -21,13 +24,13 @@ export function nearest(name: string, known: Iterable<string>): string | undefin
   return best;
 }
 
-/** `; did you mean "crash"?`, or an empty text if no name is similar. */
+/** Returns a message suffix such as `; did you mean "crash"?`, or an empty string if no name is similar. */
 export function didYouMean(name: string, known: Iterable<string>): string {
   const near = nearest(name, known);
   return near === undefined ? '' : `; did you mean "${near}"?`;
 }
 
-/** Levenshtein distance, one row at a time. */
+/** Computes the Levenshtein distance, keeping one row of the matrix at a time. */
 function editDistance(a: string, b: string): number {
   let row = Array.from({ length: b.length + 1 }, (_, j) => j);
   for (let i = 1; i <= a.length; i++) {

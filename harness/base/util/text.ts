@@ -1,14 +1,14 @@
 /** Formats lists, plurals and wrapped lines for messages. */
 
-/** So many problems or warnings are shown. Whoever has mended them sees the next ones. */
+/** The maximum number of problems or warnings to list. The user sees the rest after fixing these. */
 export const MOST_PROBLEMS = 10;
-/** So many names are offered to choose from. */
-const MOST_CHOICES = 60;
+/** The maximum number of names that an error message offers as choices. */
+const MAX_LISTED_NAMES = 60;
 
-/** `a, b, c and 180 more`: names that come from the user can be any number. */
-export function someOf(names: readonly string[], most = MOST_CHOICES): string {
-  const shown = names.slice(0, most).join(', ');
-  return names.length > most ? `${shown} and ${names.length - most} more` : shown;
+/** Joins names with commas and truncates a long list, as in "a, b, c and 180 more". */
+export function someOf(names: readonly string[], maxNames = MAX_LISTED_NAMES): string {
+  const shown = names.slice(0, maxNames).join(', ');
+  return names.length > maxNames ? `${shown} and ${names.length - maxNames} more` : shown;
 }
 
 /**
@@ -46,28 +46,28 @@ export function formatList(items: readonly string[], conjunction = 'and'): strin
   return `${items.slice(0, -1).join(', ')} ${conjunction} ${items.at(-1)}`;
 }
 
-/** The line after the first of so many, if there are more. */
+/** Returns a line such as "and 3 more problems" if `count` exceeds `MOST_PROBLEMS`, and no line otherwise. */
 export function moreThanShown(count: number, noun: string): string[] {
   const more = count - MOST_PROBLEMS;
   return more > 0 ? [`and ${more} more ${nounForCount(more, noun)}`] : [];
 }
 
-/** One problem in each line: each once, and only the first ones. */
+/** Formats problems one per line, without duplicates, and truncates the list after `MOST_PROBLEMS`. */
 export function problemLines(messages: readonly string[]): string {
-  const all = [...new Set(messages)];
-  return [...all.slice(0, MOST_PROBLEMS), ...moreThanShown(all.length, 'problem')].join('\n');
+  const unique = [...new Set(messages)];
+  return [...unique.slice(0, MOST_PROBLEMS), ...moreThanShown(unique.length, 'problem')].join('\n');
 }
 
-/** The space in `1.40 s` or `8 link-hours`. */
+/** Matches the space between a number and its unit, as in `1.40 s` or `8 link-hours`. */
 const BEFORE_UNIT =
   /(?<=\d) (?=(?:[nµm]?s|min|h|[kMGT]?B|msg|(?:link-)?(?:second|minute|hour|day)s?)(?![\w-]))/g;
 
-/** The space in `< 3.5`. */
+/** Matches the space after the sign in a comparison such as `< 3.5`. */
 const AFTER_SIGN = /(?<= <) (?=\d)/g;
 
 /**
- * Splits a text into lines of at most `width` characters, or of a single longer word. A no-break space joins two words, and a number
- * stays with its unit. The lines contain only ordinary spaces.
+ * Wraps text into lines of at most `width` characters, except that a longer word gets its own line. Lines
+ * never break at a no-break space, or between a number and its unit. No-break spaces become ordinary spaces.
  */
 export function wrapText(text: string, width: number): string[] {
   const joined = text.replace(BEFORE_UNIT, '\u00a0').replace(AFTER_SIGN, '\u00a0');

@@ -1,4 +1,6 @@
-/** Where the queue is. Its password appears in nothing that flatline prints. */
+/**
+ * Parses the address of the Redis or Valkey server that holds the job queue. The password is never printed.
+ */
 import { parseAddress } from '../secrets/address.ts';
 import { FlatlineError } from '../util/errors.ts';
 
@@ -9,16 +11,18 @@ export interface QueueAddress {
   readonly username: string | undefined;
   readonly password: string | undefined;
   readonly tls: boolean;
-  /** For people: without user and password. */
+  /** The address to show in messages, without the user name and password. */
   readonly shown: string;
 }
 
-const USUAL_PORT = 6379;
-const EXAMPLE = 'write it as redis://host:6379, or rediss://host:6379 for TLS';
+const DEFAULT_PORT = 6379;
+const ADDRESS_FIX = 'write it as redis://host:6379, or rediss://host:6379 for TLS';
 
 /**
- * @param env `FLATLINE_REDIS_USERNAME` and `FLATLINE_REDIS_PASSWORD` hold what should not be in a command
- * @param where for errors, such as `flag --workers`
+ * Parses a `redis://` or `rediss://` URL.
+ * @param env may supply `FLATLINE_REDIS_USERNAME` and `FLATLINE_REDIS_PASSWORD`, which keep credentials off
+ * the command line
+ * @param where the origin of the URL for error messages, such as `flag --workers`
  */
 export function queueAddress(
   text: string,
@@ -28,21 +32,21 @@ export function queueAddress(
   const address = /^\s*rediss?:\/\//i.test(text) ? parseAddress(text, where) : undefined;
   const url = address && URL.parse(address.withoutLogin);
   if (!url || address.hosts.length > 1)
-    // the text may contain a password
+    // The message does not quote the URL, which may contain a password.
     throw new FlatlineError('invalid-value', 'this is not the address of a Redis or Valkey server', {
       where,
-      fix: EXAMPLE,
+      fix: ADDRESS_FIX,
     });
   const db = /^\/?(\d{0,4})$/.exec(url.pathname + url.search + url.hash)?.[1];
   if (db === undefined)
     throw new FlatlineError('invalid-value', 'only a database number may follow the port', {
       where,
-      fix: EXAMPLE,
+      fix: ADDRESS_FIX,
     });
-  const port = Number(url.port || USUAL_PORT);
+  const port = Number(url.port || DEFAULT_PORT);
   const tls = url.protocol === 'rediss:';
   return {
-    // brackets of IPv6 belong to the address, not to the host
+    // The brackets around an IPv6 address are URL syntax, and not part of the host.
     host: url.hostname.replace(/^\[|\]$/g, ''),
     port,
     db: Number(db || 0),

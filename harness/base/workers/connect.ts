@@ -1,4 +1,4 @@
-/** Connections to Redis or Valkey. Only what uses workers loads this file. */
+/** Connects to Redis or Valkey. This file is loaded only when workers are used. */
 import { isIP } from 'node:net';
 import { Redis } from 'ioredis';
 import { FlatlineError, messageOf } from '../util/errors.ts';
@@ -8,14 +8,18 @@ import { clusterOptions, type ServerOptions, sendsElsewhere } from './redis-clus
 import { askServer, isTooOld, OLDEST_REDIS } from './server-info.ts';
 import { keys } from './work.ts';
 
-const CONNECT_TIMEOUT = 5000;
-const MOST_WAIT = 2000;
-/** A connection without an answer for so long is dead, though nobody has closed it. The largest input may take a while to send. */
-const MOST_SILENCE = 300_000;
+const CONNECT_TIMEOUT_MS = 5000;
+const MAX_RETRY_DELAY_MS = 2000;
+/**
+ * A connection that gets no response for this long is considered dead, even if it is still open. The timeout
+ * is generous because the largest inputs take a while to send.
+ */
+const SOCKET_TIMEOUT_MS = 300_000;
 
 /**
- * Throws if nobody answers, if the password is wrong, or if the server is too old. Later, it connects again whenever the connection breaks.
- * @param closing aborted when that would be too late: commands fail then, instead of waiting for the server
+ * Connects to the server, and reconnects whenever the connection later breaks. Throws if the server is
+ * unreachable, rejects the password or is too old.
+ * @param closing stops reconnection when aborted, so that commands fail instead of waiting for the server
  */
 export async function connect(
   address: QueueAddress,
@@ -30,15 +34,16 @@ export async function connect(
     port,
     db,
     lazyConnect: true,
-    connectTimeout: CONNECT_TIMEOUT,
-    socketTimeout: MOST_SILENCE,
+    connectTimeout: CONNECT_TIMEOUT_MS,
+    socketTimeout: SOCKET_TIMEOUT_MS,
     ...(username !== undefined && { username }),
     ...(password !== undefined && { password }),
-    // an IP address is no name of a server
+    // An IP address is not a valid TLS server name.
     ...(tls && { tls: isIP(host) ? {} : { servername: host } }),
-    // commands wait until the server is back
+    // Commands wait until the server is reachable again.
     maxRetriesPerRequest: null,
-    retryStrategy: (times: number) => (isOpen && !closing.aborted ? Math.min(MOST_WAIT, 100 * times) : null),
+    retryStrategy: (times: number) =>
+      isOpen && !closing.aborted ? Math.min(MAX_RETRY_DELAY_MS, 100 * times) : null,
   };
   let redis = await open(options, address, where);
   let server = await askServer(redis);
@@ -58,7 +63,7 @@ export async function connect(
     redis = await open(clusterOptions(options), address, where);
     server = await askServer(redis);
   }
-  // what is lost is sent again, so a server with enough room works all the same
+  // Eviction is only a warning, because lost jobs are resent and a server with enough memory works normally.
   if (server.eviction !== undefined)
     say(
       printable(
@@ -78,16 +83,16 @@ async function open(options: ServerOptions, address: QueueAddress, where: string
   try {
     await redis.connect();
     await redis.ping();
-    // such as a database that does not exist
+    // Some failures, such as a database that does not exist, surface only as an error event.
     if (cause !== undefined) throw cause;
   } catch (error) {
     redis.disconnect();
-    throw refused(cause ?? error, address, where);
+    throw connectionError(cause ?? error, address, where);
   }
   return redis;
 }
 
-function refused(error: unknown, { shown, tls }: QueueAddress, where: string): FlatlineError {
+function connectionError(error: unknown, { shown, tls }: QueueAddress, where: string): FlatlineError {
   const message = messageOf(error);
   if (/NOAUTH|WRONGPASS|NOPERM|without any password|AUTH/.test(message))
     return new FlatlineError('workers-unavailable', `${shown} rejected the username or password`, {
@@ -102,7 +107,10 @@ function refused(error: unknown, { shown, tls }: QueueAddress, where: string): F
   return new FlatlineError('workers-unavailable', `cannot connect to ${shown}: ${message}`, { where, fix });
 }
 
-/** For queues and workers of BullMQ. Its own check of the server would print to the console, and end in a bug; `connect` has made it. */
+/**
+ * Returns the options for BullMQ queues and workers. BullMQ's version check is skipped, because it would
+ * print to the console and fail as an internal error. `connect` has already checked the version.
+ */
 export function sharedOptions(connection: Redis): {
   connection: Redis;
   prefix: string;
@@ -111,11 +119,11 @@ export function sharedOptions(connection: Redis): {
   return { connection, prefix: keys.prefix, skipVersionCheck: true };
 }
 
-/** Says once when the connection breaks, and when it is back. */
+/** Logs one message when the connection is lost, and another when it is restored. */
 export function tellBreaks(redis: Redis, { shown }: QueueAddress, say: (line: string) => void): void {
   let isDown = false;
   redis.on('close', () => {
-    // on our side, nobody connects again
+    // The status "end" means that the client will not reconnect, so there is nothing to wait for.
     if (!isDown && redis.status !== 'end') say(`${shown} is not responding; waiting to reconnect`);
     isDown = true;
   });
@@ -125,7 +133,10 @@ export function tellBreaks(redis: Redis, { shown }: QueueAddress, say: (line: st
   });
 }
 
-/** Whether the server has no memory left. It refuses new data until somebody takes old data out. */
+/**
+ * Returns whether an error means that Redis is out of memory. Redis then rejects writes until data is
+ * removed.
+ */
 export function isFull(error: unknown): boolean {
   return /^OOM /.test(messageOf(error));
 }

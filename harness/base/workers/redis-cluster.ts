@@ -1,6 +1,7 @@
 /**
- * A server in cluster mode. All keys of flatline are in one slot, so one node has them all: an ordinary connection goes to that node, and
- * looks for it again whenever it breaks. So commands wait for a cluster as for a single server. Those of ioredis's `Cluster` give up.
+ * Supports Redis in cluster mode. All of flatline's keys hash to one slot, so an ordinary connection to the
+ * slot's owner is enough. The owner is looked up again on every reconnect. Commands therefore wait out a
+ * failure as they do with a single server, whereas ioredis's `Cluster` would give up.
  */
 import { createConnection, isIP, Socket } from 'node:net';
 import { type ConnectionOptions, connect as connectWithTls } from 'node:tls';
@@ -16,86 +17,109 @@ interface Endpoint {
 export type ServerOptions = Omit<RedisOptions, 'replyMapping' | 'tls'> &
   Endpoint & { readonly tls?: ConnectionOptions };
 
-/** What a node says if the slot is elsewhere, on its way, or nowhere. */
-const NOT_HERE = /^(?:MOVED|ASK|TRYAGAIN|CLUSTERDOWN) /;
-/** For `reconnectOnError`: connect again, and send the command again. */
-const SEND_AGAIN = 2;
-const DISCONNECT_TIMEOUT = 2000;
+/**
+ * Matches the errors that a node returns if the slot is on another node, is migrating, or is not served at
+ * all.
+ */
+const SLOT_UNAVAILABLE = /^(?:MOVED|ASK|TRYAGAIN|CLUSTERDOWN) /;
+/** The return value of `reconnectOnError` that makes ioredis reconnect and resend the command. */
+const RECONNECT_AND_RESEND = 2;
+const DISCONNECT_TIMEOUT_MS = 2000;
 
-/** @param given the options for any node of the cluster */
+/**
+ * Returns options that make ioredis connect to whichever node owns flatline's slot.
+ * @param given the connection options for any node of the cluster
+ */
 export function clusterOptions(given: ServerOptions): ServerOptions {
-  const nodes = new Nodes(given);
+  const nodes = new ClusterNodes(given);
   class Connector extends AbstractConnector {
     constructor() {
-      super(DISCONNECT_TIMEOUT);
+      super(DISCONNECT_TIMEOUT_MS);
     }
 
     async connect(): Promise<Socket> {
       this.connecting = true;
-      const found = await nodes.findOwner();
+      const owner = await nodes.findOwner();
       if (!this.connecting) throw new Error('Connection is closed.');
-      // ioredis tries again after a socket that is closed, but not after an exception
-      if (found instanceof Error) this.firstError = found;
-      this.stream = found instanceof Error ? new Socket().destroy() : socketTo(found);
+      // ioredis retries after a closed socket but not after an exception, so report a failure as a destroyed
+      // socket.
+      if (owner instanceof Error) this.firstError = owner;
+      this.stream = owner instanceof Error ? new Socket().destroy() : openSocket(owner);
       return this.stream;
     }
   }
-  return { ...given, Connector, reconnectOnError: ({ message }) => NOT_HERE.test(message) && SEND_AGAIN };
+  return {
+    ...given,
+    Connector,
+    reconnectOnError: ({ message }) => SLOT_UNAVAILABLE.test(message) && RECONNECT_AND_RESEND,
+  };
 }
 
 export function isCluster({ options }: Redis): boolean {
   return options.Connector !== undefined;
 }
 
-/** For a server that does not say what it is. */
+/**
+ * Detects a cluster by its redirect errors. This is needed for servers whose INFO does not reveal cluster
+ * mode.
+ */
 export function sendsElsewhere(redis: Redis): Promise<boolean> {
-  return askForSlot(redis).then(
+  return probeSlot(redis).then(
     () => false,
-    (error) => NOT_HERE.test(messageOf(error)),
+    (error) => SLOT_UNAVAILABLE.test(messageOf(error)),
   );
 }
 
-/** The key never exists, so only a node that has the whole slot answers. */
-function askForSlot(redis: Redis): Promise<unknown> {
+/**
+ * Probes flatline's slot with a key that never exists, so the command succeeds only on a node that owns the
+ * whole slot.
+ */
+function probeSlot(redis: Redis): Promise<unknown> {
   return redis.exists(keys.prefix);
 }
 
-function socketTo({ host, port, tls }: ServerOptions): Socket {
+function openSocket({ host, port, tls }: ServerOptions): Socket {
   return tls ? connectWithTls({ host, port, ...tls }) : createConnection({ host, port });
 }
 
-class Nodes {
+class ClusterNodes {
   readonly #given: ServerOptions;
-  /** The last owner of the slot first. The others know who has taken over. */
+  /**
+   * The known nodes, starting with the slot's last owner. After a failover, the other nodes can name the new
+   * owner.
+   */
   #known: readonly Endpoint[] = [];
 
   constructor(given: ServerOptions) {
     this.#given = given;
   }
 
-  /** The options for the node that has the slot, or why none was found. */
+  /**
+   * Returns the connection options for the node that owns the slot, or an error that says why no owner was
+   * found.
+   */
   async findOwner(): Promise<ServerOptions | Error> {
-    const left = [...this.#known, this.#given];
+    const remaining = [...this.#known, this.#given];
     const asked = new Set<string>();
     let cause = new Error('the nodes of the cluster do not agree yet');
-    for (let node = left.shift(); node; node = left.shift()) {
+    for (let node = remaining.shift(); node; node = remaining.shift()) {
       const name = `${node.host}:${node.port}`;
       if (asked.has(name)) continue;
       asked.add(name);
       try {
-        this.#known = [node, ...(await this.#ask(node))];
+        this.#known = [node, ...(await this.#listNodesFromOwner(node))];
         return this.#optionsFor(node);
       } catch (error) {
         const [, host, port] = /^MOVED \d+ (.*):(\d+)$/.exec(messageOf(error)) ?? [];
-        if (port) left.unshift({ host: host || node.host, port: Number(port) });
+        if (port) remaining.unshift({ host: host || node.host, port: Number(port) });
         else cause = new Error(`${messageOf(error)} (node ${name} of the cluster)`);
       }
     }
     return cause;
   }
 
-  /** All nodes that this one names. Throws unless it has the slot. */
-  async #ask(node: Endpoint): Promise<Endpoint[]> {
+  /** Returns the cluster nodes that the given node knows. Throws unless that node owns the slot. */
+  async #listNodesFromOwner(node: Endpoint): Promise<Endpoint[]> {
     const options = this.#optionsFor(node);
     const redis = new Redis({
       ...options,
@@ -108,8 +132,8 @@ class Nodes {
       cause = error;
     });
     try {
-      await askForSlot(redis);
-      // some users may not ask this
+      await probeSlot(redis);
+      // The Redis user may lack permission for CLUSTER SLOTS.
       const ranges = await redis.cluster('SLOTS').catch(() => []);
       return ranges.flatMap(([, , ...nodes]) =>
         nodes.map(([host, port]) => ({ host: host || node.host, port })),
@@ -121,7 +145,10 @@ class Nodes {
     }
   }
 
-  /** A node that is known by its IP address has the certificate of the name that the user gave. */
+  /**
+   * Returns the connection options for a node. If only its IP address is known, its TLS certificate is
+   * checked against the host name that the user gave.
+   */
   #optionsFor({ host, port }: Endpoint): ServerOptions {
     return {
       ...this.#given,

@@ -1,4 +1,4 @@
-/** The side of a worker: takes pieces from the queue, computes them on its threads, and sends the results back. */
+/** The worker's side of the job queue: takes jobs, runs them on a thread pool, and sends back the results. */
 import { hostname } from 'node:os';
 import { extname } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -19,103 +19,118 @@ import { EXPIRES, FULL, keys, type PieceOutcome, type QueuedPiece, type WorkModu
 interface ServeOptions {
   readonly address: QueueAddress;
   readonly threads: number;
-  /** For files of users; undefined: it runs none. */
+  /** The directory in which to unpack users' files. If undefined, the worker does not run users' code. */
   readonly folder: string | undefined;
   readonly modules: WorkModules;
-  /** For errors. */
+  /** The origin of the address, for error messages. */
   readonly where: string;
   readonly stop: AbortSignal;
   say(line: string): void;
 }
 
-/** A worker that has died or stands still loses its pieces to others after this time. */
-const LOCK: Ms = 10_000;
-const LOOK_FOR_LOST: Ms = 5000;
-/** So many workers that ended with the same piece were killed by it. */
-const MOST_LOST = 5;
-const ANNOUNCE_EVERY: Ms = 5000;
-/** Inputs of runs that are going on. */
-const KEPT_INPUTS = 4;
+/** The lock duration of a job. If a worker dies or stalls for this long, other workers take over its jobs. */
+const LOCK_DURATION_MS: Ms = 10_000;
+const STALLED_CHECK_INTERVAL_MS: Ms = 5000;
+/**
+ * Once this many workers have died while running the same job, the job is assumed to be the cause and fails.
+ */
+const MAX_STALLS_PER_JOB = 5;
+const REGISTER_INTERVAL_MS: Ms = 5000;
+/** The number of inputs of recent runs that a worker keeps in memory. */
+const MAX_CACHED_INPUTS = 4;
 
-/** Works until `stop`. Returns the number of pieces that it has computed. */
+/** Processes jobs until `stop` is aborted. Returns the number of completed jobs. */
 export async function serve(options: ServeOptions): Promise<number> {
   const { address, threads, folder, modules, stop, say, where } = options;
   const redis = await connect(address, where, stop, say);
   const trusts = folder !== undefined;
-  const me = { name: `${hostname()}:${process.pid}`, ...thisBuild(), threads, trusts };
+  const workerInfo = { name: `${hostname()}:${process.pid}`, ...thisBuild(), threads, trusts };
   const pool = new Piscina<PieceTask, Uint8Array>({
     filename: new URL(`./thread${extname(import.meta.url)}`, import.meta.url).href,
     workerData: { modules, folder } satisfies ThreadData,
     minThreads: threads,
     maxThreads: threads,
   });
-  const inputs = new Inputs(redis);
+  const inputs = new InputCache(redis);
   let computed = 0;
-  let isTold = false;
+  let hasReportedFull = false;
   const sayFull = (): void => {
-    if (!isTold) say(`${address.shown} is out of memory; waiting for space`);
-    isTold = true;
+    if (!hasReportedFull) say(`${address.shown} is out of memory; waiting for space`);
+    hasReportedFull = true;
   };
-  const outcomeOf = async ({ kind, input: hash, piece }: QueuedPiece): Promise<Uint8Array | undefined> => {
+  const runJob = async ({ kind, input: hash, piece }: QueuedPiece): Promise<Uint8Array | undefined> => {
     const input = await inputs.get(hash);
-    return input && pool.run({ kind, hash, input, piece }).catch(failed);
+    return input && pool.run({ kind, hash, input, piece }).catch(encodeFailure);
   };
   const compute = async ({ data, stalledCounter }: Job<QueuedPiece>): Promise<void> => {
-    // nobody waits for it any more
+    // Skip the job if its run has ended.
     if ((await redis.exists(keys.run(data.run))) === 0) return;
-    const outcome = stalledCounter < MOST_LOST ? await outcomeOf(data) : failed(killing());
+    const outcome =
+      stalledCounter < MAX_STALLS_PER_JOB ? await runJob(data) : encodeFailure(workersDiedError());
     await sendResult(redis, data, outcome, sayFull);
     if (outcome) computed++;
   };
-  const workers = [false, ...(trusts ? [true] : [])].map((trusted) => {
-    const worker = new Worker<QueuedPiece>(keys.queue(me.build, trusted), compute, {
+  const startWorker = (trusted: boolean): Worker<QueuedPiece> => {
+    const worker = new Worker<QueuedPiece>(keys.queue(workerInfo.build, trusted), compute, {
       ...sharedOptions(redis),
       concurrency: threads,
-      lockDuration: LOCK,
-      stalledInterval: LOOK_FOR_LOST,
-      maxStalledCount: MOST_LOST + 1,
+      lockDuration: LOCK_DURATION_MS,
+      stalledInterval: STALLED_CHECK_INTERVAL_MS,
+      maxStalledCount: MAX_STALLS_PER_JOB + 1,
     });
     worker.on('error', (error) => {
       if (isFull(error)) sayFull();
     });
     return worker;
-  });
+  };
+  const workers = [startWorker(false)];
+  if (trusts) workers.push(startWorker(true));
   tellBreaks(redis, address, (line) => {
     if (!stop.aborted) say(line);
   });
-  say(`${me.name} is waiting for jobs at ${address.shown}, with ${pluralize(threads, 'thread')}`);
+  say(`${workerInfo.name} is waiting for jobs at ${address.shown}, with ${pluralize(threads, 'thread')}`);
   try {
     while (!stop.aborted) {
-      // a server that is away would hold up the end
+      // Skip the renewal while the server is unreachable, because queued commands would delay shutdown.
       if (redis.status === 'ready')
-        void Promise.all([announce(redis, me), keepQueues(redis, workers)]).catch(
+        void Promise.all([announce(redis, workerInfo), keepQueues(redis, workers)]).catch(
           () => 'the server is full, and runs will find this worker later',
         );
-      await wait(ANNOUNCE_EVERY, undefined, { signal: stop }).catch(() => undefined);
+      await wait(REGISTER_INTERVAL_MS, undefined, { signal: stop }).catch(() => undefined);
     }
   } finally {
-    await Promise.allSettled([redis.del(keys.worker(me.name)), keepQueues(redis, workers)]);
-    // what is being computed is finished and sent
+    await Promise.allSettled([redis.del(keys.worker(workerInfo.name)), keepQueues(redis, workers)]);
+    // Closing a BullMQ worker waits until its running jobs have finished and sent their results.
     await Promise.allSettled(workers.map((worker) => worker.close()));
-    // first this, because nobody needs to hear of pieces that end here
+    // Disconnect first, so that jobs that die with the pool are not reported as failures.
     redis.disconnect();
     await pool.destroy();
   }
   return computed;
 }
 
-/** Such as a thread without memory. It would be the same elsewhere. */
-function failed(error: unknown): Uint8Array {
+/**
+ * Encodes an error, such as a thread running out of memory, as the job's outcome. The job is not retried,
+ * because it would fail on other workers too.
+ */
+function encodeFailure(error: unknown): Uint8Array {
   return pack({ failure: asFlatlineError(error).details } satisfies PieceOutcome, 'an error');
 }
 
-function killing(): FlatlineError {
-  return new FlatlineError('workers-unavailable', `${MOST_LOST} workers died while processing the same job`, {
-    fix: 'give the workers more memory, or run without --workers',
-  });
+function workersDiedError(): FlatlineError {
+  return new FlatlineError(
+    'workers-unavailable',
+    `${MAX_STALLS_PER_JOB} workers died while processing the same job`,
+    {
+      fix: 'give the workers more memory, or run without --workers',
+    },
+  );
 }
 
-/** @param outcome packed; undefined asks for the input */
+/**
+ * Sends a job's outcome to its run, and retries while the server is out of memory.
+ * @param outcome the encoded outcome, or undefined to ask the run to resend the input
+ */
 async function sendResult(
   redis: Redis,
   { run, number }: QueuedPiece,
@@ -134,7 +149,7 @@ async function sendResult(
       return;
     } catch (error) {
       if (!isFull(error) && !/EXECABORT/.test(messageOf(error))) throw error;
-      // the run takes results out
+      // The server is out of memory. Wait for the run to free some by collecting results.
       sayFull();
       await push(FULL).catch(() => 'not even for this');
       await wait(500);
@@ -143,31 +158,34 @@ async function sendResult(
   }
 }
 
-/** What runs sent ahead of their pieces. Threads share its memory. */
-class Inputs {
+/**
+ * An LRU cache of the inputs that runs send ahead of their jobs. The inputs are in memory that all threads
+ * share.
+ */
+class InputCache {
   readonly #redis: Redis;
-  readonly #known = new Map<string, Promise<Uint8Array | undefined>>();
+  readonly #byHash = new Map<string, Promise<Uint8Array | undefined>>();
 
   constructor(redis: Redis) {
     this.#redis = redis;
   }
 
   get(hash: string): Promise<Uint8Array | undefined> {
-    const known = this.#known.get(hash) ?? this.#fetch(hash);
-    this.#known.delete(hash);
-    this.#known.set(hash, known);
-    if (this.#known.size > KEPT_INPUTS) this.#known.delete(this.#known.keys().next().value!);
-    return known;
+    const input = this.#byHash.get(hash) ?? this.#fetch(hash);
+    this.#byHash.delete(hash);
+    this.#byHash.set(hash, input);
+    if (this.#byHash.size > MAX_CACHED_INPUTS) this.#byHash.delete(this.#byHash.keys().next().value!);
+    return input;
   }
 
   async #fetch(hash: string): Promise<Uint8Array | undefined> {
-    const found = await this.#redis.getBuffer(keys.input(hash));
-    if (!found) {
-      this.#known.delete(hash);
+    const bytes = await this.#redis.getBuffer(keys.input(hash));
+    if (!bytes) {
+      this.#byHash.delete(hash);
       return undefined;
     }
-    const shared = new Uint8Array(new SharedArrayBuffer(found.length));
-    shared.set(found);
+    const shared = new Uint8Array(new SharedArrayBuffer(bytes.length));
+    shared.set(bytes);
     return shared;
   }
 }

@@ -1,18 +1,24 @@
-/** What a server says about itself. It is asked with INFO, because managed servers forbid CONFIG. */
+/** Reads a Redis server's version and configuration. It uses INFO, because managed servers forbid CONFIG. */
 import type { Redis } from 'ioredis';
 
 export interface ServerInfo {
-  /** Of Redis. Valkey and others name the one that they can replace. */
+  /** The Redis version. Valkey and other servers report the Redis version that they are compatible with. */
   readonly version: string | undefined;
   readonly isCluster: boolean;
-  /** The policy by which it deletes keys when it is full; undefined if it keeps them. */
+  /**
+   * The `maxmemory-policy` by which the server evicts keys when it is full. Undefined if the server never
+   * evicts keys.
+   */
   readonly eviction: string | undefined;
 }
 
-/** The first number of the oldest Redis that BullMQ supports. */
+/** The major version of the oldest Redis that BullMQ supports. */
 export const OLDEST_REDIS = 5;
 
-/** Of a server that forbids INFO too, nothing is known. */
+/**
+ * Queries the server with INFO. If the server forbids that command, the version and eviction policy are
+ * undefined.
+ */
 export async function askServer(redis: Redis): Promise<ServerInfo> {
   return readInfo(await redis.info().catch(() => ''));
 }
@@ -20,7 +26,8 @@ export async function askServer(redis: Redis): Promise<ServerInfo> {
 export function readInfo(text: string): ServerInfo {
   const field = (name: string): string | undefined => new RegExp(`^${name}:(\\S+)`, 'm').exec(text)?.[1];
   const policy = field('maxmemory_policy');
-  // without a limit it is never full; some managed servers have one, and do not name it
+  // A server with maxmemory 0 never fills up. A missing maxmemory proves nothing, because some managed
+  // servers hide their limit.
   const keepsKeys = policy === 'noeviction' || field('maxmemory') === '0';
   return {
     version: field('redis_version'),

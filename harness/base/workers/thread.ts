@@ -1,4 +1,4 @@
-/** A thread of a worker. */
+/** The entry point of a worker's threads, which run the jobs. */
 import { workerData } from 'node:worker_threads';
 import { asFlatlineError, FlatlineError } from '../util/errors.ts';
 import { pack, unpack } from './packet.ts';
@@ -7,7 +7,7 @@ import type { BeginWork, PieceOutcome, SentInput, WorkKind, WorkModules } from '
 
 export interface PieceTask {
   readonly kind: WorkKind;
-  /** Of the input. */
+  /** The hash of `input`, which identifies it across jobs. */
   readonly hash: string;
   readonly input: Uint8Array;
   readonly piece: string;
@@ -15,41 +15,41 @@ export interface PieceTask {
 
 export interface ThreadData {
   readonly modules: WorkModules;
-  /** For files of users; undefined: it runs none. */
+  /** The directory in which to unpack users' files. If undefined, the worker does not run users' code. */
   readonly folder: string | undefined;
 }
 
 const { modules, folder } = workerData as ThreadData;
 
-interface Begun {
+interface PreparedWork {
   readonly name: string;
   readonly files: UnpackedFiles | undefined;
   readonly work: ReturnType<BeginWork<unknown, unknown, unknown>>;
 }
 
-/** The last one: a run sends many pieces with the same input. */
-let begun: Begun | undefined;
+/** The work for the most recent input. It is cached because a run sends many jobs with the same input. */
+let prepared: PreparedWork | undefined;
 
-/** Returns the packed outcome. */
+/** Runs one job, and returns its encoded result or error. */
 export default async function compute({ kind, hash, input, piece }: PieceTask): Promise<Uint8Array> {
   const packed = (outcome: PieceOutcome): Uint8Array => pack(outcome, 'a result');
   try {
     const name = `${kind} ${hash}`;
-    if (begun?.name !== name) {
-      begun?.files?.remove();
-      begun = begin(name, kind, unpack(input) as SentInput);
+    if (prepared?.name !== name) {
+      prepared?.files?.remove();
+      prepared = prepareWork(name, kind, unpack(input) as SentInput);
     }
-    const { files } = begun;
-    const work = await begun.work;
-    const given = unpack(Buffer.from(piece, 'base64'));
-    const value = await work(files ? files.received(given) : given);
+    const { files } = prepared;
+    const work = await prepared.work;
+    const job = unpack(Buffer.from(piece, 'base64'));
+    const value = await work(files ? files.received(job) : job);
     return packed({ value: files ? files.sent(value) : value });
   } catch (error) {
     return packed({ failure: asFlatlineError(error).details });
   }
 }
 
-function begin(name: string, kind: WorkKind, { input, files: sent }: SentInput): Begun {
+function prepareWork(name: string, kind: WorkKind, { input, files: sent }: SentInput): PreparedWork {
   const module = modules[kind];
   if (module === undefined)
     throw new FlatlineError('unsupported', `this worker cannot process "${kind}" jobs`, {

@@ -1,75 +1,85 @@
-/** Detectors and patterns that users have written travel with all files that they import, to workers that run them. */
+/**
+ * Sends the user's detector and protocol files, with everything that they import, to the workers that run
+ * them.
+ */
 import { mkdtempSync, readFileSync, realpathSync, rmSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { FlatlineError } from '../util/errors.ts';
 import { writeFiles } from '../util/files.ts';
 
-/** Contents by path, relative to the folder that has them all. */
+/** The user's source files, as they are sent to workers. */
 export interface UserFiles {
-  /** Where they are on the machine of the run. */
+  /** The common parent directory of the files, on the machine that started the run. */
   readonly folder: string;
+  /** The contents of each file, keyed by its path relative to `folder`. */
   readonly contents: Readonly<Record<string, string>>;
 }
 
 const IMPORT = /\b(?:from|import|require)\s*\(?\s*['"]([^'"\n]+)['"]/g;
-const MOST_LENGTH = 10 * 2 ** 20;
+const MAX_TOTAL_CHARACTERS = 10 * 2 ** 20;
 
 const NO_FILES: UserFiles = { folder: '/', contents: {} };
 
-/** These files of the user, if any worker runs them; undefined if they must stay on this machine. */
+/**
+ * Collects the user's files and their imports for sending to workers. Returns undefined if the work must run
+ * locally, because no worker accepts users' code or the files cannot be sent.
+ */
 export function travelling(
   { trust }: { readonly trust: boolean },
   paths: readonly string[],
 ): UserFiles | undefined {
   if (paths.length === 0) return NO_FILES;
   if (!trust || paths.some((path) => !/\.[cm]?[jt]s$/.test(path) || !isAbsolute(path))) return undefined;
-  return withImports(paths);
+  return readWithImports(paths);
 }
 
-/** Undefined if they need anything else that only this machine has, such as a package, or a file that they read. */
-function withImports(paths: readonly string[]): UserFiles | undefined {
-  const found = new Map<string, string>();
-  const open = [...new Set(paths)];
+/**
+ * Reads the files and their transitive imports. Returns undefined if they are too large, or import anything
+ * other than `flatline` and relative files, such as a package or `node:fs`.
+ */
+function readWithImports(paths: readonly string[]): UserFiles | undefined {
+  const contentsByPath = new Map<string, string>();
+  const unread = [...new Set(paths)];
   let length = 0;
-  for (let path = open.pop(); path !== undefined; path = open.pop()) {
-    if (found.has(path)) continue;
+  for (let path = unread.pop(); path !== undefined; path = unread.pop()) {
+    if (contentsByPath.has(path)) continue;
     const text = readFileSync(path, 'utf8');
     length += text.length;
-    if (length > MOST_LENGTH) return undefined;
-    found.set(path, text);
+    if (length > MAX_TOTAL_CHARACTERS) return undefined;
+    contentsByPath.set(path, text);
     for (const [, module] of text.matchAll(IMPORT)) {
       if (module === 'flatline') continue;
       const file = resolve(dirname(path), module!);
       if (!module!.startsWith('.') || !statSync(file, { throwIfNoEntry: false })?.isFile()) return undefined;
-      open.push(file);
+      unread.push(file);
     }
   }
-  const folder = commonFolder([...found.keys()]);
+  const folder = commonFolder([...contentsByPath.keys()]);
   return {
     folder,
-    contents: Object.fromEntries([...found].map(([path, text]) => [relative(folder, path), text])),
+    contents: Object.fromEntries([...contentsByPath].map(([path, text]) => [relative(folder, path), text])),
   };
 }
 
 function commonFolder(paths: readonly string[]): string {
   const parts = paths.map((path) => dirname(path).split(sep));
   const [first] = parts;
-  const same = first!.findIndex((part, i) => parts.some((other) => other[i] !== part));
-  return (same < 0 ? first! : first!.slice(0, same)).join(sep) || sep;
+  const firstDifference = first!.findIndex((part, i) => parts.some((other) => other[i] !== part));
+  return (firstDifference < 0 ? first! : first!.slice(0, firstDifference)).join(sep) || sep;
 }
 
-/** The files of one run on the machine of a worker. */
+/** The user's files for one run, written to a temporary directory on the worker. */
 export class UnpackedFiles {
-  readonly #theirs: string;
+  readonly #runFolder: string;
   readonly #folder: string;
 
-  /** @param parent for their folder, which is a new one */
+  /** @param parent the directory in which to create a new directory for the files */
   constructor({ folder, contents }: UserFiles, parent: string) {
-    this.#theirs = folder;
+    this.#runFolder = folder;
     this.#folder = realpathSync(mkdtempSync(join(parent, 'files-')));
     for (const [name, text] of Object.entries(contents)) {
       const path = resolve(this.#folder, name);
-      if (!path.startsWith(this.#folder + sep)) throw refused(name);
+      if (!path.startsWith(this.#folder + sep)) throw untrustedFileError(name);
       writeFiles(this.#folder, { [name]: text });
     }
   }
@@ -78,14 +88,14 @@ export class UnpackedFiles {
     rmSync(this.#folder, { recursive: true, force: true });
   }
 
-  /** Paths of the run become paths here. */
+  /** Rewrites the paths in a value from the run's machine to this worker's copies. */
   received<T>(value: T): T {
-    return moved(value, this.#theirs, this.#folder) as T;
+    return replacePathPrefix(value, this.#runFolder, this.#folder) as T;
   }
 
-  /** And back. */
+  /** Rewrites the paths in a value from this worker's copies back to the run's machine. */
   sent<T>(value: T): T {
-    return moved(value, this.#folder, this.#theirs) as T;
+    return replacePathPrefix(value, this.#folder, this.#runFolder) as T;
   }
 
   has(path: string): boolean {
@@ -93,24 +103,30 @@ export class UnpackedFiles {
   }
 }
 
-/** Replaces the start of all paths in plain data. Typed arrays stay as they are. */
-function moved(value: unknown, from: string, to: string): unknown {
+/** Replaces a directory prefix in every string of a plain data structure. Typed arrays are left unchanged. */
+function replacePathPrefix(value: unknown, from: string, to: string): unknown {
   if (typeof value === 'string') return value.replaceAll(from + sep, to + sep);
-  if (Array.isArray(value)) return value.map((one) => moved(one, from, to));
+  if (Array.isArray(value)) return value.map((item) => replacePathPrefix(item, from, to));
   if (typeof value !== 'object' || value === null || Object.getPrototypeOf(value) !== Object.prototype)
     return value;
-  return Object.fromEntries(Object.entries(value).map(([key, one]) => [key, moved(one, from, to)]));
+  return Object.fromEntries(
+    Object.entries(value).map(([key, field]) => [key, replacePathPrefix(field, from, to)]),
+  );
 }
 
-/** A run may name only files that it has sent. Anything else on this machine is not its business. */
+/**
+ * Throws if a job refers to a file that its run did not send. A run must not access other files on the
+ * worker.
+ */
 export function refuseForeign(
   named: readonly ({ readonly file?: string | undefined } | undefined)[],
   files: UnpackedFiles | undefined,
 ): void {
-  for (const one of named) if (one?.file !== undefined && !files?.has(one.file)) throw refused(one.file);
+  for (const entry of named)
+    if (entry?.file !== undefined && !files?.has(entry.file)) throw untrustedFileError(entry.file);
 }
 
-function refused(file: string): FlatlineError {
+function untrustedFileError(file: string): FlatlineError {
   return new FlatlineError('unsupported', `this worker is not allowed to run ${file}`, {
     fix: 'start the worker with --trust, but only if you trust everyone who can reach the queue',
   });

@@ -1,81 +1,88 @@
-/** What a run and its workers say to each other. */
+/** The messages and Redis keys through which a run and its workers communicate. */
 import type { ErrorDetails } from '../util/errors.ts';
 import type { UnpackedFiles, UserFiles } from './user-files.ts';
 
-/** What workers can compute. */
+/** The kinds of job that workers can run. */
 export type WorkKind = 'simulate' | 'replay' | 'advise';
 
-/** The module for each kind of work. No run can name another one. */
+/** The URL of the module for each kind of job. A run cannot make a worker load any other module. */
 export type WorkModules = Readonly<Partial<Record<WorkKind, string>>>;
 
 /**
- * A module for one kind of work exports it as `begin`. The input travels once; many pieces follow. Both are plain data, like the results.
- * It must refuse all files that are not in `files`.
+ * The function that a job module exports as `begin`. It receives the shared input once, and returns the
+ * handler for the jobs that follow. Inputs, jobs and results are plain data. The module must reject any file
+ * that is not in `files`.
  */
 export type BeginWork<I, P, R> = (
   input: I,
   files: UnpackedFiles | undefined,
-) => Promise<(piece: P) => Promise<R>>;
+) => Promise<(job: P) => Promise<R>>;
 
-/** What travels as the input. */
+/** The input that all jobs of a batch share, with the user's files that they need. */
 export interface SentInput {
   readonly input: unknown;
   readonly files: UserFiles | undefined;
 }
 
-/** A piece in the queue. */
+/** A job as it is stored in the queue. */
 export interface QueuedPiece {
-  /** Which run waits for it. */
+  /** The ID of the run that is waiting for the job's result. */
   readonly run: string;
   readonly number: number;
   readonly kind: WorkKind;
-  /** Hash of the input. */
+  /** The hash of the shared input, which is stored under its own key. */
   readonly input: string;
-  /** The packed piece, in base64. */
+  /** The job's encoded payload, in base64. */
   readonly piece: string;
 }
 
-/** Instead of a result: the server has no room for one. */
+/** A worker sends this marker in place of a result when the server has no memory for the result. */
 export const FULL = Buffer.from('full');
 
-/** A result is the number of its piece and this, packed. Without this, the worker asks for the input. */
+/**
+ * The value or error of a job. A worker replies with the job's number followed by the encoded outcome, or
+ * with the number alone to request the input.
+ */
 export type PieceOutcome = { readonly value: unknown } | { readonly failure: ErrorDetails };
 
 export interface WorkerInfo {
-  /** Of its machine, and its process. */
+  /** The worker's host name and process ID, as in `host:1234`. */
   readonly name: string;
   readonly version: string;
-  /** Hash of its code. */
+  /** The hash of the worker's flatline code. */
   readonly build: string;
   readonly threads: number;
-  /** Whether it runs files of users. */
+  /** Whether the worker runs users' files, which `--trust` enables. */
   readonly trusts: boolean;
 }
 
-/** A cluster puts keys with the same text in braces into one slot. BullMQ's scripts need that, because they use several keys at once. */
+/**
+ * Redis Cluster stores keys with the same hash tag (the text in braces) in one slot. BullMQ's scripts require
+ * that, because they access several keys at once.
+ */
 const PREFIX = 'flatline:{work}';
 
-/** Names in Redis. All but the queues expire. */
+/** The names of the Redis keys and queues. The keys expire unless they are renewed. */
 export const keys = {
   prefix: PREFIX,
   worker: (name: string): string => `${PREFIX}:worker:${name}`,
-  /** Their names. */
+  /** The set of all registered workers' names. */
   workers: `${PREFIX}:workers`,
-  /** Exists as long as the run waits for results. */
+  /** A key that exists for as long as the run is waiting for results. */
   run: (run: string): string => `${PREFIX}:run:${run}`,
   results: (run: string): string => `${PREFIX}:results:${run}`,
   input: (hash: string): string => `${PREFIX}:input:${hash}`,
-  /** Workers with other code have other queues, so they never get a piece that they would compute differently. */
+  /** Each build has its own queues, so a worker never receives a job that it would compute differently. */
   queue: (build: string, trusted: boolean): string => `${build}${trusted ? '-trusted' : ''}`,
 };
 
-/** Where workers up to version 0.3 say that they are there. */
+/** The keys under which workers of version 0.3 or older register. */
 export const earlierKeys = {
   worker: (name: string): string => `flatline:worker:${name}`,
   workers: 'flatline:workers',
 };
 
-/** What nobody asks for any more is gone after this time. */
+/** The time after which each kind of key expires unless it is renewed, in milliseconds. */
 export const EXPIRES = {
   worker: 15_000,
   run: 60_000,
@@ -84,19 +91,19 @@ export const EXPIRES = {
   queue: 86_400_000,
 } as const;
 
-/** Workers elsewhere, for computations that can use them. They never load the queue themselves. */
+/** The interface through which computations use remote workers without importing the queue implementation. */
 export interface RemoteWorkers {
-  /** Of all workers together. */
+  /** The total number of threads of all workers. */
   readonly threads: number;
-  /** Whether some of them run files of users. */
+  /** Whether at least one worker runs users' files. */
   readonly trust: boolean;
   /**
-   * Sends the input. Pieces follow, and run in any order.
-   * @param files of the user, which only some workers run
+   * Sends the shared input, and returns a runner for the jobs that use it. The jobs may run in any order.
+   * @param files the user's files, which only trusting workers run
    */
   begin<I, P, R>(kind: WorkKind, input: I, files?: UserFiles): Promise<RemoteWork<P, R>>;
 }
 
 export interface RemoteWork<P, R> {
-  run(piece: P): Promise<R>;
+  run(job: P): Promise<R>;
 }

@@ -1,6 +1,9 @@
-/** Splits JSON objects that follow one another, as `curl … >> answer.json` leaves them. */
+/** Splits concatenated JSON documents, as produced by repeated `curl … >> answer.json`. */
 
-/** Text after the last complete object is a document too, so that parsing it fails. */
+/**
+ * Returns the top-level JSON documents in a text. Trailing text is returned as a last document, so that
+ * parsing reports it as an error.
+ */
 export function splitDocuments(text: string): string[] {
   const documents: string[] = [];
   let start = 0;

@@ -1,4 +1,4 @@
-/** Gets the metrics of a system from Prometheus or a file, and says what they show. */
+/** Loads a system's metrics from Prometheus or from a file, and derives a recommendation from them. */
 import { existsSync } from 'node:fs';
 import type { Ms } from '../../../base/model.ts';
 import type { Reading } from '../../../base/unread.ts';
@@ -30,9 +30,12 @@ import { MOST_BYTES, readSeries, tooLarge } from './read.ts';
 import { type Access, type PrometheusServer, serverAt } from './server.ts';
 
 export interface PrometheusRequest extends Access {
-  /** An address or a file. */
+  /** The URL of a Prometheus server or a /metrics endpoint, or the path of a saved response. */
   readonly prometheus: string;
-  /** Default: the one in the settings file that has metrics. */
+  /**
+   * The system whose metrics to read (default: the only system in the settings file that has Prometheus
+   * metrics).
+   */
   readonly system?: string | undefined;
   readonly settings?: string | undefined;
   readonly reading?: Reading | undefined;
@@ -43,21 +46,21 @@ export interface PrometheusRequest extends Access {
 
 export async function askPrometheus(request: PrometheusRequest) {
   const { settings, reading } = request;
-  const written = request.system ?? systemWithMetrics(settings);
-  const { name, system, values, today, settingsFile } = await systemToday(written, settings, { reading });
+  const systemSpec = request.system ?? inferSystemWithMetrics(settings);
+  const { name, system, values, today, settingsFile } = await systemToday(systemSpec, settings, { reading });
   const { metrics } = system;
   if (!metrics)
     throw new FlatlineError('unsupported', `--prometheus does not support ${system.title}`, {
       where: 'flag --prometheus',
-      fix: `the supported systems are ${withMetrics().join(' and ')}. For other systems, pass a log or a trace`,
+      fix: `the supported systems are ${listSystemsWithMetrics().join(' and ')}. For other systems, pass a log or a trace`,
     });
   const targets = parseTargets(request.targets ?? []);
   checkTargets(targets);
-  const asked = { metrics, matchers: parseLabels(request.labels ?? ''), last: request.last ?? WEEK };
-  const { source, series } = await seriesFrom(request, asked);
+  const selection = { metrics, matchers: parseLabels(request.labels ?? ''), last: request.last ?? WEEK };
+  const { source, series } = await loadSeries(request, selection);
   const result: PrometheusResult = {
     ...adviseFromSeries({
-      name: Object.keys(values).length > 0 ? written : name,
+      name: Object.keys(values).length > 0 ? systemSpec : name,
       system,
       today,
       metrics,
@@ -70,40 +73,40 @@ export async function askPrometheus(request: PrometheusRequest) {
   return { result, system };
 }
 
-function withMetrics(): string[] {
+function listSystemsWithMetrics(): string[] {
   return Object.keys(systems).filter((name) => systems[name]!.metrics);
 }
 
-function systemWithMetrics(settings: string | undefined): string {
-  const found = settings === undefined ? [] : systemsInFile(settings).flat();
-  const [only, another] = withMetrics().filter((name) => found.includes(name));
+function inferSystemWithMetrics(settings: string | undefined): string {
+  const inFile = settings === undefined ? [] : systemsInFile(settings).flat();
+  const [only, another] = listSystemsWithMetrics().filter((name) => inFile.includes(name));
   if (only !== undefined && another === undefined) return only;
   throw new FlatlineError('missing-value', '--prometheus needs --system', {
     where: 'flag --prometheus',
-    fix: `add ${withMetrics()
+    fix: `add ${listSystemsWithMetrics()
       .map((name) => `--system ${name}`)
       .join(' or ')}`,
   });
 }
 
-interface Asked {
+interface SeriesSelection {
   readonly metrics: SystemMetrics;
-  /** Those of the user. */
+  /** The label matchers that the user passed with `--labels`. */
   readonly matchers: readonly Matcher[];
   readonly last: Ms;
 }
 
-async function seriesFrom(
+async function loadSeries(
   request: PrometheusRequest,
-  asked: Asked,
+  selection: SeriesSelection,
 ): Promise<{ source: string; series: Series[] }> {
-  const { prometheus: written, last } = request;
-  const isFile = existsSync(written) || !/:\/\/|@|^[\w.-]+:\d+(\/|$)/.test(written);
+  const { prometheus: location, last } = request;
+  const isFile = existsSync(location) || !/:\/\/|@|^[\w.-]+:\d+(\/|$)/.test(location);
   const server = isFile
     ? undefined
-    : serverAt(written.includes('://') ? written : `http://${written}`, request);
-  const source = server?.address ?? written;
-  if (server && !server.isProcess) return { source, series: await queried(server, asked) };
+    : serverAt(location.includes('://') ? location : `http://${location}`, request);
+  const source = server?.address ?? location;
+  if (server && !server.isProcess) return { source, series: await querySeries(server, selection) };
   if (last !== undefined)
     throw new FlatlineError(
       'conflicting-options',
@@ -113,48 +116,56 @@ async function seriesFrom(
         fix: 'remove --last',
       },
     );
-  const queries = seriesNames(asked.metrics).map((name) => queryOf(name, asked));
+  const queries = seriesNames(selection.metrics).map((name) => buildQuery(name, selection));
   const fix = `save the responses like this:${curlCommands(queries)}`;
-  if (!server && sizeOf(written) > MOST_BYTES) throw tooLarge(written);
-  const all = server
+  if (!server && sizeOf(location) > MOST_BYTES) throw tooLarge(location);
+  const allSeries = server
     ? await server.ask('')
-    : readSeries(readText(written, 'Prometheus response').text, written, fix);
-  return { source, series: chosen(all, asked, source, fix) };
+    : readSeries(readText(location, 'Prometheus response').text, location, fix);
+  return { source, series: selectSeries(allSeries, selection, source, fix) };
 }
 
-function queryOf(name: string, { metrics, matchers, last }: Asked): string {
+function buildQuery(name: string, { metrics, matchers, last }: SeriesSelection): string {
   return samplesQuery(name, [...ownLabels(metrics), ...matchers], last);
 }
 
-async function queried(server: PrometheusServer, asked: Asked): Promise<Series[]> {
-  const { metrics, matchers, last } = asked;
-  const own = ownLabels(metrics);
+async function querySeries(server: PrometheusServer, selection: SeriesSelection): Promise<Series[]> {
+  const { metrics, matchers, last } = selection;
+  const systemMatchers = ownLabels(metrics);
   const groups = (names: readonly string[], labels: readonly Matcher[]): Promise<Series[]> =>
-    askForEach(
+    queryEachMetric(
       server,
       names,
       (name) => `count by (${apartOf(metrics).join(',')}) (${selectorOf(name, labels)})`,
     );
-  // before a query for all containers of a cluster keeps Prometheus busy
-  const current = await groups(seriesNames(metrics), [...own, ...matchers]);
-  refuseSeveral(current, metrics, server.address);
-  // the server's own time, so that all metrics cover the same period
+  // Check for ambiguity with a cheap count first, because querying every container of a cluster keeps
+  // Prometheus busy.
+  const current = await groups(seriesNames(metrics), [...systemMatchers, ...matchers]);
+  rejectSeveralGroups(current, metrics, server.address);
+  // Evaluate every query at one timestamp from the server, so that all metrics cover the same period.
   const time = current[0]?.samples[0]?.[0];
-  const answers = await askForEach(server, seriesNames(metrics), (name) => queryOf(name, asked), time);
+  const answers = await queryEachMetric(
+    server,
+    seriesNames(metrics),
+    (name) => buildQuery(name, selection),
+    time,
+  );
   const series = answers.filter(({ samples }) => samples.length > 0);
-  if (series.length > 0) return chosen(series, { ...asked, matchers: [] }, server.address, SCRAPE);
-  const others = matchers.length > 0 ? await groups(seriesNames(metrics), own) : [];
-  if (others.length > 0) throw noneWithLabels(others, metrics, server.address);
-  if ((await groups(Object.keys(metrics.histograms), own)).length > 0) throw onlyNative(server.address);
+  if (series.length > 0)
+    return selectSeries(series, { ...selection, matchers: [] }, server.address, SCRAPE_FIX);
+  const others = matchers.length > 0 ? await groups(seriesNames(metrics), systemMatchers) : [];
+  if (others.length > 0) throw noMatchingSeriesError(others, metrics, server.address);
+  if ((await groups(Object.keys(metrics.histograms), systemMatchers)).length > 0)
+    throw nativeHistogramsError(server.address);
   throw new FlatlineError(
     'not-enough-data',
     `Prometheus has no samples from the last ${formatDuration(last)} for ${seriesNames(metrics).join(', ')}`,
-    { where: server.address, fix: SCRAPE },
+    { where: server.address, fix: SCRAPE_FIX },
   );
 }
 
-/** Sends one query for each metric name, one after another. */
-async function askForEach(
+/** Sends one query per metric name, sequentially, and returns all resulting series. */
+async function queryEachMetric(
   server: PrometheusServer,
   names: readonly string[],
   queryFor: (name: string) => string,
@@ -165,40 +176,47 @@ async function askForEach(
   return answers.flat();
 }
 
-const SCRAPE =
+const SCRAPE_FIX =
   'check that Prometheus scrapes these metrics and does not drop them (see docs/prometheus.md). If scraping began only minutes ago, add --last 1h';
 
-/** The series of the system, which must be raw counters of a single cluster or container. */
-function chosen(all: readonly Series[], { metrics, matchers }: Asked, where: string, fix: string): Series[] {
+/** Selects the system's series. Throws unless they are raw counters from a single cluster or container. */
+function selectSeries(
+  allSeries: readonly Series[],
+  { metrics, matchers }: SeriesSelection,
+  where: string,
+  fix: string,
+): Series[] {
   const names = seriesNames(metrics);
-  const own = having(
-    all.filter(({ name, samples }) => names.includes(name) && samples.length > 0),
+  const systemSeries = filterSeries(
+    allSeries.filter(({ name, samples }) => names.includes(name) && samples.length > 0),
     ownLabels(metrics),
   );
   const invalid = (what: string): FlatlineError => new FlatlineError('invalid-file', what, { where, fix });
-  if (own.length === 0) {
-    if (all.some(({ name }) => Object.hasOwn(metrics.histograms, name))) throw onlyNative(where);
-    if (all.some(({ name }) => name === '')) throw invalid(COMPUTED);
+  if (systemSeries.length === 0) {
+    if (allSeries.some(({ name }) => Object.hasOwn(metrics.histograms, name)))
+      throw nativeHistogramsError(where);
+    if (allSeries.some(({ name }) => name === '')) throw invalid(DERIVED_VALUES_MESSAGE);
     throw invalid(
-      `the input has ${all.length === 0 ? 'no series' : `none of ${names.map((name) => selectorOf(name, ownLabels(metrics))).join(', ')}`}`,
+      `the input has ${allSeries.length === 0 ? 'no series' : `none of ${names.map((name) => selectorOf(name, ownLabels(metrics))).join(', ')}`}`,
     );
   }
-  const series = having(own, matchers);
-  if (series.length === 0) throw noneWithLabels(own, metrics, where);
+  const series = filterSeries(systemSeries, matchers);
+  if (series.length === 0) throw noMatchingSeriesError(systemSeries, metrics, where);
   if (series.some(({ samples }) => samples.some(([, count]) => !Number.isInteger(count) || count < 0)))
-    throw invalid(COMPUTED);
-  refuseSeveral(series, metrics, where);
+    throw invalid(DERIVED_VALUES_MESSAGE);
+  rejectSeveralGroups(series, metrics, where);
   return series;
 }
 
-const COMPUTED = 'these values are derived, as by rate() or sum(), but flatline needs the raw counters';
+const DERIVED_VALUES_MESSAGE =
+  'these values are derived, as by rate() or sum(), but flatline needs the raw counters';
 
-function having(all: readonly Series[], matchers: readonly Matcher[]): Series[] {
+function filterSeries(allSeries: readonly Series[], matchers: readonly Matcher[]): Series[] {
   const tests = matchers.map(matching);
-  return all.filter((one) => tests.every((test) => test(one)));
+  return allSeries.filter((series) => tests.every((test) => test(series)));
 }
 
-function refuseSeveral(series: readonly Series[], metrics: SystemMetrics, where: string): void {
+function rejectSeveralGroups(series: readonly Series[], metrics: SystemMetrics, where: string): void {
   const choices = choicesIn(series, metrics);
   if (choices.length > 1)
     throw new FlatlineError(
@@ -211,15 +229,19 @@ function refuseSeveral(series: readonly Series[], metrics: SystemMetrics, where:
     );
 }
 
-function noneWithLabels(others: readonly Series[], metrics: SystemMetrics, where: string): FlatlineError {
-  const choices = choicesIn(others, metrics).filter((one) => one !== '');
+function noMatchingSeriesError(
+  others: readonly Series[],
+  metrics: SystemMetrics,
+  where: string,
+): FlatlineError {
+  const choices = choicesIn(others, metrics).filter((choice) => choice !== '');
   return new FlatlineError('not-enough-data', 'no series has samples with these labels', {
     where,
     fix: choices.length > 0 ? `use one of:${choicesText(choices)}` : 'remove --labels',
   });
 }
 
-function onlyNative(where: string): FlatlineError {
+function nativeHistogramsError(where: string): FlatlineError {
   return new FlatlineError(
     'unsupported',
     'these are native histograms, but flatline reads only classic histograms',

@@ -1,4 +1,4 @@
-/** What flatline asks Prometheus, and which series it means. */
+/** Builds PromQL queries, and parses and applies label matchers. */
 import type { Ms } from '../../../base/model.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { shellQuoted } from '../../../base/util/escape.ts';
@@ -13,63 +13,79 @@ export interface Matcher {
 
 const MATCHER = /\s*([a-z_]\w*)\s*(=~|!~|!=|=)\s*(?:"((?:[^"\\]|\\.)*)"|'([^']*)'|([^,"'\s]*))\s*(?:,|$)/giy;
 
-/** As in PromQL, where braces and quotes may be left out. */
+/**
+ * Parses label matchers in PromQL syntax, such as `namespace=shop,pod=~api-.*`. Braces and quotes are
+ * optional.
+ */
 export function parseLabels(written: string): Matcher[] {
   const text = written.trim().replace(/^\{(.*)\}$/s, '$1');
-  const found = [...text.matchAll(MATCHER)];
-  if (found.map(([whole]) => whole).join('') !== text)
-    throw wrongLabels(`cannot parse the labels "${written}"`);
-  return found.map(([, label, operator, quoted, single, bare]) => {
+  const matches = [...text.matchAll(MATCHER)];
+  if (matches.map(([whole]) => whole).join('') !== text)
+    throw invalidLabelsError(`cannot parse the labels "${written}"`);
+  return matches.map(([, label, operator, quoted, single, bare]) => {
     if (label === 'le' || label === 'result')
-      throw wrongLabels(`cannot filter on ${label}: flatline needs all of its values`);
+      throw invalidLabelsError(`cannot filter on ${label}: flatline needs all of its values`);
     const value = quoted?.replaceAll(/\\(["\\])/g, '$1') ?? single ?? bare!;
     return { label: label!, operator: operator!, value };
   });
 }
 
-function wrongLabels(what: string): FlatlineError {
+function invalidLabelsError(what: string): FlatlineError {
   return new FlatlineError('invalid-value', what, {
     where: 'flag --labels',
     fix: "write them like this: --labels 'namespace=shop,pod=~api-.*'",
   });
 }
 
-/** What Prometheus does, for series in files. */
+/**
+ * Returns a predicate that applies a label matcher as Prometheus would. Used for series that were read from a
+ * file.
+ */
 export function matching({ label, operator, value }: Matcher): (series: Series) => boolean {
-  const pattern = operator.endsWith('~') ? wholeText(value) : undefined;
-  return ({ labels: { [label]: own = '' } }) =>
-    (pattern?.test(own) ?? own === value) !== operator.startsWith('!');
+  const pattern = operator.endsWith('~') ? compileAnchored(value) : undefined;
+  return ({ labels: { [label]: actual = '' } }) =>
+    (pattern?.test(actual) ?? actual === value) !== operator.startsWith('!');
 }
 
-function wholeText(pattern: string): RegExp {
+function compileAnchored(pattern: string): RegExp {
   try {
     return new RegExp(`^(?:${pattern})$`);
   } catch {
-    throw wrongLabels(`"${pattern}" is not a valid regular expression`);
+    throw invalidLabelsError(`"${pattern}" is not a valid regular expression`);
   }
 }
 
+/** Returns matchers for the fixed labels that identify a system's series. */
 export function ownLabels({ labels = {} }: SystemMetrics): Matcher[] {
   return Object.entries(labels).map(([label, value]) => ({ label, operator: '=', value }));
 }
 
-/** One metric by its name: Google's Managed Service for Prometheus refuses a regular expression on `__name__`. */
+/**
+ * Formats the selector for one metric, as in `name{label="value"}`. Each metric is selected by its exact
+ * name, because Google's Managed Service for Prometheus rejects a regular expression on `__name__`.
+ */
 export function selectorOf(name: string, matchers: readonly Matcher[]): string {
   const labels = matchers.map(({ label, operator, value }) => label + operator + JSON.stringify(value));
   return labels.length > 0 ? `${name}{${labels.join(',')}}` : name;
 }
 
-/** A week has a sample every five minutes. Counters lose nothing by that, and all samples of etcd would be over 100 MB. */
-const SAMPLES = 2016;
+/**
+ * The number of samples to request per series: one every five minutes for a week. Downsampling loses no
+ * counter increments, and the raw samples of etcd would exceed 100 MB.
+ */
+const SAMPLES_PER_SERIES = 2016;
 
-/** The last real sample of each step. The newest step is left out, because only some of its buckets may have arrived. */
+/**
+ * Builds a query for the last raw sample in each step of the period. The newest step is skipped, because only
+ * some of its histogram buckets may have arrived.
+ */
 export function samplesQuery(name: string, matchers: readonly Matcher[], last: Ms): string {
   const seconds = Math.ceil(last / 1000);
-  const step = `${Math.ceil(seconds / SAMPLES)}s`;
+  const step = `${Math.ceil(seconds / SAMPLES_PER_SERIES)}s`;
   return `last_over_time(${selectorOf(name, matchers)}[${step}])[${seconds}s:${step}] offset ${step}`;
 }
 
-/** Commands that save the answers to these queries in one file, each on a line of its own. */
+/** Formats one curl command per query, each on its own line. Together they save all responses in one file. */
 export function curlCommands(queries: readonly string[]): string {
   const commands = queries.map((query, i) => {
     const data = shellQuoted(`query=${query}`);
@@ -78,29 +94,45 @@ export function curlCommands(queries: readonly string[]): string {
   return commands.join('');
 }
 
-/** Series that differ in these are of different clusters, or copies that would count twice. */
-const APART = ['cluster', 'job', 'namespace', 'service', 'prometheus', 'prometheus_replica', 'replica'];
+/**
+ * Series that differ in one of these labels come from different clusters, or are replicas that would be
+ * counted twice.
+ */
+const GROUPING_LABELS = [
+  'cluster',
+  'job',
+  'namespace',
+  'service',
+  'prometheus',
+  'prometheus_replica',
+  'replica',
+];
 
+/** Returns the labels that separate groups of series that must not be summed. */
 export function apartOf({ apart = [] }: SystemMetrics): string[] {
-  return [...APART, ...apart];
+  return [...GROUPING_LABELS, ...apart];
 }
 
-const MOST_CHOICES = 10;
+const MAX_LISTED_CHOICES = 10;
 
-/** For `--labels`, one for each group of series that can have settings of its own. */
+/** Returns one `--labels` value for each group of series that could have its own settings. */
 export function choicesIn(series: readonly Series[], metrics: SystemMetrics): string[] {
   const differing = apartOf(metrics).filter(
-    (one) => new Set(series.map(({ labels }) => labels[one])).size > 1,
+    (label) => new Set(series.map(({ labels }) => labels[label])).size > 1,
   );
-  const names = differing.length > 0 ? differing : apartOf(metrics).filter((one) => series[0]?.labels[one]);
-  const written = (value = ''): string => (/^[^,"'\s]*$/.test(value) ? value : JSON.stringify(value));
-  const all = series.map(({ labels }) => names.map((one) => `${one}=${written(labels[one])}`).join(','));
-  return [...new Set(all)].sort();
+  const names =
+    differing.length > 0 ? differing : apartOf(metrics).filter((label) => series[0]?.labels[label]);
+  const quote = (value = ''): string => (/^[^,"'\s]*$/.test(value) ? value : JSON.stringify(value));
+  const choices = series.map(({ labels }) =>
+    names.map((label) => `${label}=${quote(labels[label])}`).join(','),
+  );
+  return [...new Set(choices)].sort();
 }
 
 export function choicesText(choices: readonly string[]): string {
-  const shown = choices.slice(0, MOST_CHOICES).map((one) => `\n  --labels ${shellQuoted(one)}`);
+  const shown = choices.slice(0, MAX_LISTED_CHOICES).map((choice) => `\n  --labels ${shellQuoted(choice)}`);
   return (
-    shown.join('') + (choices.length > MOST_CHOICES ? `\n  and ${choices.length - MOST_CHOICES} more` : '')
+    shown.join('') +
+    (choices.length > MAX_LISTED_CHOICES ? `\n  and ${choices.length - MAX_LISTED_CHOICES} more` : '')
   );
 }

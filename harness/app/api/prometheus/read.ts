@@ -1,9 +1,9 @@
-/** Reads series: an answer of the API of Prometheus, or the text that a process offers at /metrics. */
+/** Parses series from a Prometheus API response, or from the text that a process exposes at /metrics. */
 import { FlatlineError } from '../../../base/util/errors.ts';
 import type { Series } from '../../../judge/tuning/prometheus/counters.ts';
 import { splitDocuments } from './documents.ts';
 
-/** Of an answer or a file, which is read at once. */
+/** The size limit for a response or a saved file, which is read into memory in one piece. */
 export const MOST_BYTES = 100e6;
 
 export function tooLarge(where: string): FlatlineError {
@@ -13,18 +13,21 @@ export function tooLarge(where: string): FlatlineError {
   });
 }
 
-/** @returns series without samples too, such as native histograms */
-export function readSeries(written: string, where: string, fix: string): Series[] {
-  const text = written.trim();
+/**
+ * Parses an API response or /metrics output. The result includes series without samples, such as native
+ * histograms.
+ */
+export function readSeries(input: string, where: string, fix: string): Series[] {
+  const text = input.trim();
   const invalid = (what: string): FlatlineError => new FlatlineError('invalid-file', what, { where, fix });
   if (text === '') throw invalid('expected a Prometheus response, but the input is empty');
   if (text.startsWith('<')) throw invalid('expected a Prometheus response, but got a web page');
-  const series = /^[{[]/.test(text) ? fromAnswers(text, invalid) : fromMetrics(text);
+  const series = /^[{[]/.test(text) ? parseApiResponses(text, invalid) : parseMetricsText(text);
   if (series) return series;
   throw invalid('this is neither a Prometheus API response nor /metrics output');
 }
 
-interface ApiAnswer {
+interface ApiResponse {
   readonly status?: unknown;
   readonly error?: unknown;
   readonly isPartial?: unknown;
@@ -32,7 +35,7 @@ interface ApiAnswer {
   readonly data?: { readonly result?: unknown };
 }
 
-function parsed(text: string): ApiAnswer | undefined {
+function tryParseJson(text: string): ApiResponse | undefined {
   try {
     return JSON.parse(text) ?? undefined;
   } catch {
@@ -40,47 +43,52 @@ function parsed(text: string): ApiAnswer | undefined {
   }
 }
 
-/** Why Prometheus refused a query, if it says so. */
+/** Returns the error message in the response to a rejected query, or undefined if there is none. */
 export function refusalIn(text: string): string | undefined {
-  const error = parsed(text)?.error;
+  const error = tryParseJson(text)?.error;
   return typeof error === 'string' ? error : undefined;
 }
 
-/** A file has one answer, or one for each metric name. */
-function fromAnswers(text: string, invalid: (what: string) => FlatlineError): Series[] | undefined {
-  const answers: Series[][] = [];
+/** Parses a text that holds either one API response, or one response per metric name. */
+function parseApiResponses(text: string, invalid: (what: string) => FlatlineError): Series[] | undefined {
+  const seriesByResponse: Series[][] = [];
   const seen = new Set<string>();
   for (const document of splitDocuments(text)) {
-    const series = fromApi(document, invalid);
+    const series = parseApiResponse(document, invalid);
     if (!series) return undefined;
     const keys = series.map(({ name, labels }) => JSON.stringify([name, Object.entries(labels).sort()]));
     const repeated = series.find(({ name }, i) => name !== '' && seen.has(keys[i]!));
     if (repeated) throw invalid(`${repeated.name} appears in two responses and would be counted twice`);
     for (const key of keys) seen.add(key);
-    answers.push(series);
+    seriesByResponse.push(series);
   }
-  return answers.flat();
+  return seriesByResponse.flat();
 }
 
-function fromApi(text: string, invalid: (what: string) => FlatlineError): Series[] | undefined {
-  const answer = parsed(text);
-  if (!answer) throw invalid('this JSON is malformed or truncated');
-  if (answer.status === 'error') throw invalid(`Prometheus rejected the query: ${String(answer.error)}`);
-  // Thanos and VictoriaMetrics answer without the stores that are down
-  const [warning] = Array.isArray(answer.warnings) ? answer.warnings : [];
-  if (answer.isPartial === true || warning !== undefined)
+function parseApiResponse(text: string, invalid: (what: string) => FlatlineError): Series[] | undefined {
+  const response = tryParseJson(text);
+  if (!response) throw invalid('this JSON is malformed or truncated');
+  if (response.status === 'error') throw invalid(`Prometheus rejected the query: ${String(response.error)}`);
+  // Thanos and VictoriaMetrics return partial results when some of their stores are down.
+  const [warning] = Array.isArray(response.warnings) ? response.warnings : [];
+  if (response.isPartial === true || warning !== undefined)
     throw invalid(`this response may be incomplete: ${String(warning ?? 'isPartial is set')}`);
-  const result = answer.data?.result;
-  if (!Array.isArray(result) || !result.every((one) => one?.metric instanceof Object)) return undefined;
+  const result = response.data?.result;
+  if (!Array.isArray(result) || !result.every((entry) => entry?.metric instanceof Object)) return undefined;
   return result.map(
     ({ metric: { __name__: name = '', ...labels }, value, values = value ? [value] : [] }) => {
-      if (!Array.isArray(values) || !values.every((one) => Array.isArray(one) && Number.isFinite(one[0])))
+      if (
+        !Array.isArray(values) ||
+        !values.every((sample) => Array.isArray(sample) && Number.isFinite(sample[0]))
+      )
         throw invalid(`the samples of ${name} are not [timestamp, value] pairs`);
       const samples = values.map(([at, count]): [number, number] => [Math.round(1000 * at), Number(count)]);
       return {
         name: String(name),
-        labels: Object.fromEntries(Object.entries(labels).map(([label, own]) => [label, String(own)])),
-        // NaN marks the end of a series
+        labels: Object.fromEntries(
+          Object.entries(labels).map(([label, labelValue]) => [label, String(labelValue)]),
+        ),
+        // Prometheus marks the end of a series with NaN.
         samples: samples.filter(([, count]) => !Number.isNaN(count)).sort(([a], [b]) => a - b),
       };
     },
@@ -90,18 +98,21 @@ function fromApi(text: string, invalid: (what: string) => FlatlineError): Series
 const LINE =
   /^\s*([a-z_:][\w:]*)(?:\{((?:[^"}]|"(?:[^"\\]|\\.)*")*)\})?\s+([-+]?[\d.]+(?:e[-+]?\d+)?)(?:\s|$)/i;
 const LABEL = /\b(\w+)="((?:[^"\\]|\\.)*)"/g;
-/** No series of a histogram has more. */
-const LONGEST_LINE = 10_000;
+/** Longer lines are skipped, because no histogram series is that long. */
+const MAX_LINE_LENGTH = 10_000;
 
-function fromMetrics(text: string): Series[] | undefined {
+function parseMetricsText(text: string): Series[] | undefined {
   const seen = new Map<string, number>();
   const series = text.split(/\r\n?|\n/).flatMap((line): Series[] => {
-    const [, name, written = '', value] = (line.length < LONGEST_LINE && LINE.exec(line)) || [];
+    const [, name, labelText = '', value] = (line.length < MAX_LINE_LENGTH && LINE.exec(line)) || [];
     if (name === undefined) return [];
-    // the texts of several processes can follow one another
-    const process = (seen.get(name + written) ?? 0) + 1;
-    seen.set(name + written, process);
-    const labels = Object.fromEntries(Array.from(written.matchAll(LABEL), ([, label, own]) => [label, own]));
+    // The file may concatenate the output of several processes, so a repeated series belongs to the next
+    // process.
+    const process = (seen.get(name + labelText) ?? 0) + 1;
+    seen.set(name + labelText, process);
+    const labels = Object.fromEntries(
+      Array.from(labelText.matchAll(LABEL), ([, label, labelValue]) => [label, labelValue]),
+    );
     return [{ name, labels: { ...labels, __process__: String(process) }, samples: [[0, Number(value)]] }];
   });
   return series.length > 0 ? series : undefined;

@@ -1,4 +1,6 @@
-/** Asks the Prometheus that the user names, and nobody else. */
+/**
+ * An HTTP client for Prometheus. It contacts only the server that the user names, and follows no redirects.
+ */
 import type { Ms } from '../../../base/model.ts';
 import { basicAuthorization, type Login, parseAddress } from '../../../base/secrets/address.ts';
 import { secretHider } from '../../../base/secrets/hide.ts';
@@ -11,24 +13,29 @@ import { MOST_BYTES, readSeries, refusalIn, tooLarge } from './read.ts';
 export const TOKEN = 'FLATLINE_PROMETHEUS_TOKEN';
 
 export interface PrometheusServer {
-  /** Without its login and parameters. */
+  /** The server's URL, without credentials or query parameters. */
   readonly address: string;
-  /** It is a process with its /metrics, which answers the same to every query. */
+  /**
+   * True if the URL is the /metrics endpoint of a process, which returns the same response to every query.
+   */
   readonly isProcess: boolean;
-  /** @param time since 1970, at which the query is evaluated (default: now) */
+  /**
+   * Runs a PromQL query.
+   * @param time the evaluation time, in ms since the Unix epoch (default: now)
+   */
   ask(query: string, time?: Ms): Promise<Series[]>;
 }
 
 export interface Access {
   readonly token?: string | undefined;
   readonly signal?: AbortSignal | undefined;
-  /** For each answer (default: as long as Prometheus works on a query). */
+  /** The timeout for each response (default: 2 minutes, which is Prometheus's own query timeout). */
   readonly patience?: Ms;
 }
 
-/** What people copy from their browser or their scripts, behind the address itself. */
-const PAGE = /(?:\/(?:graph|query|api\/v1(?:\/query(?:_range)?)?))?\/*$/;
-const ADDRESS =
+/** Matches the UI or API path that follows the base URL when users copy it from a browser or a script. */
+const UI_OR_API_SUFFIX = /(?:\/(?:graph|query|api\/v1(?:\/query(?:_range)?)?))?\/*$/;
+const URL_FIX =
   'pass the Prometheus URL, including any path prefix, such as http://localhost:9090 or http://mimir:8080/prometheus';
 
 export function serverAt(
@@ -37,16 +44,16 @@ export function serverAt(
 ): PrometheusServer {
   const { login, withoutLogin, rest } = parseAddress(written, 'flag --prometheus');
   const url = URL.parse(withoutLogin);
-  // no path of Prometheus has an @, so the start of a password was taken for host and port
+  // No Prometheus path contains an @. If this path does, the start of a password was parsed as host and port.
   if (!url || !/^https?:$/.test(url.protocol) || rest.includes('@'))
     throw new FlatlineError('invalid-value', 'this is not a valid http:// or https:// URL', {
       where: 'flag --prometheus',
-      fix: `${ADDRESS}. In a password, write / as %2F, # as %23 and ? as %3F`,
+      fix: `${URL_FIX}. In a password, write / as %2F, # as %23 and ? as %3F`,
     });
-  const authorization = authorizationOf(login, token.trim());
+  const authorization = buildAuthorizationHeader(login, token.trim());
   const hide = secretHider([written, authorization ?? ''], { [TOKEN]: token.trim() });
   const isProcess = /\/metrics(\/probes)?$/.test(url.pathname);
-  const address = url.origin + url.pathname.replace(PAGE, '');
+  const address = url.origin + url.pathname.replace(UI_OR_API_SUFFIX, '');
   const failure = (what: string, fix: string): FlatlineError =>
     new FlatlineError('network-unavailable', hide(what), { where: address, fix });
   return {
@@ -58,29 +65,29 @@ export function serverAt(
       if (time !== undefined) parameters.set('time', String(time / 1000));
       const timeout = AbortSignal.timeout(patience);
       try {
-        const answer = await fetch(`${address}${isProcess ? '' : '/api/v1/query'}?${parameters}`, {
+        const response = await fetch(`${address}${isProcess ? '' : '/api/v1/query'}?${parameters}`, {
           redirect: 'manual',
           signal: AbortSignal.any(signal ? [signal, timeout] : [timeout]),
           ...(authorization && { headers: { authorization } }),
         });
-        const text = await textOf(answer, address);
-        if (answer.ok) return readSeries(text, address, ADDRESS);
-        throw failure(...refusalOf(answer, text, authorization !== undefined));
+        const text = await readBody(response, address);
+        if (response.ok) return readSeries(text, address, URL_FIX);
+        throw failure(...describeHttpError(response, text, authorization !== undefined));
       } catch (error) {
         if (error instanceof FlatlineError)
           throw FlatlineError.from({ ...error.details, message: hide(error.message) });
         signal?.throwIfAborted();
         if (timeout.aborted)
-          throw failure(`Prometheus did not respond within ${formatDuration(patience)}`, LESS);
-        throw failure(...unreachable(error));
+          throw failure(`Prometheus did not respond within ${formatDuration(patience)}`, NARROW_QUERY_FIX);
+        throw failure(...describeConnectionError(error));
       }
     },
   };
 }
 
-const LESS = 'narrow the query with --labels or --last 1d';
+const NARROW_QUERY_FIX = 'narrow the query with --labels or --last 1d';
 
-function authorizationOf(login: Login | undefined, token: string): string | undefined {
+function buildAuthorizationHeader(login: Login | undefined, token: string): string | undefined {
   if (login?.user || login?.password) return basicAuthorization(login);
   if (token === '') return undefined;
   const bare = token.replace(/^Bearer /i, '');
@@ -91,7 +98,7 @@ function authorizationOf(login: Login | undefined, token: string): string | unde
   });
 }
 
-async function textOf({ body }: Response, address: string): Promise<string> {
+async function readBody({ body }: Response, address: string): Promise<string> {
   const parts: Uint8Array[] = [];
   let size = 0;
   for await (const part of body ?? []) {
@@ -104,7 +111,7 @@ async function textOf({ body }: Response, address: string): Promise<string> {
 
 type Problem = [what: string, fix: string];
 
-function refusalOf({ status, headers, url }: Response, text: string, hasLogin: boolean): Problem {
+function describeHttpError({ status, headers, url }: Response, text: string, hasLogin: boolean): Problem {
   const to = status < 400 ? URL.parse(headers.get('location') ?? '', url) : null;
   if (to)
     return [
@@ -125,14 +132,14 @@ function refusalOf({ status, headers, url }: Response, text: string, hasLogin: b
   if (why !== undefined)
     return [
       `Prometheus rejected the query (${status}): ${why}`,
-      status === 400 ? 'check --labels. Prometheus must be 2.26 or newer' : LESS,
+      status === 400 ? 'check --labels. Prometheus must be 2.26 or newer' : NARROW_QUERY_FIX,
     ];
   return status >= 500 || status === 429
-    ? [`Prometheus is unavailable (${status})`, `try again, or ${LESS}`]
-    : [`found no Prometheus API at this URL (${status})`, ADDRESS];
+    ? [`Prometheus is unavailable (${status})`, `try again, or ${NARROW_QUERY_FIX}`]
+    : [`found no Prometheus API at this URL (${status})`, URL_FIX];
 }
 
-function unreachable(error: unknown): Problem {
+function describeConnectionError(error: unknown): Problem {
   const cause = ((error as Error).cause ?? error) as NodeJS.ErrnoException;
   return [
     `cannot reach Prometheus: ${messageOf(cause) || cause.code}`,

@@ -1,11 +1,11 @@
-/** What `flatline worker` can compute. A run names the kind of its work, never a module. */
+/** Lists the kinds of job that `flatline worker` can run. A run sends only the kind, never a module path. */
 import { extname } from 'node:path';
 import type { WorkModules } from '../../../base/workers/work.ts';
 
-const moduleOf = (name: string): string =>
+const moduleUrl = (name: string): string =>
   new URL(`./${name}${extname(import.meta.url)}`, import.meta.url).href;
 
 export const modules: WorkModules = {
-  simulate: moduleOf('simulate'),
-  replay: moduleOf('replay'),
+  simulate: moduleUrl('simulate'),
+  replay: moduleUrl('replay'),
 };

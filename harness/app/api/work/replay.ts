@@ -1,4 +1,4 @@
-/** Replays settings on the heartbeats of a recording elsewhere. */
+/** The worker job that replays a trace through detector configurations. */
 
 import { refuseForeign } from '../../../base/workers/user-files.ts';
 import type { BeginWork } from '../../../base/workers/work.ts';

@@ -1,4 +1,4 @@
-/** Simulates trials of a run elsewhere, and scores them. */
+/** The worker job that simulates and scores trials of a run. */
 
 import { refuseForeign } from '../../../base/workers/user-files.ts';
 import type { BeginWork } from '../../../base/workers/work.ts';
@@ -13,15 +13,15 @@ import {
 export const begin: BeginWork<SimulationInput, SimulatedPiece, unknown> = async (input, files) => {
   const plan = input.followUp as ScoringPlan | undefined;
   const groups = input.groups as SummingPlan | undefined;
-  for (const one of [plan, groups])
-    refuseForeign(one?.candidates.flatMap((candidate) => [candidate, candidate.pattern]) ?? [], files);
+  for (const sentPlan of [plan, groups])
+    refuseForeign(sentPlan?.candidates.flatMap((candidate) => [candidate, candidate.pattern]) ?? [], files);
   const followUp = plan && followUpWith(plan);
   const startSum = groups && (await groupSums(groups));
-  return (piece) => {
+  return (job) => {
     refuseForeign(
-      piece.plans.map(({ pattern }) => pattern),
+      job.plans.map(({ pattern }) => pattern),
       files,
     );
-    return simulatePiece(piece, followUp, startSum);
+    return simulatePiece(job, followUp, startSum);
   };
 };
