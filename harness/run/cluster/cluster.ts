@@ -1,4 +1,4 @@
-/** What faults can do to a cluster, and which cluster can do it. */
+/** The interface through which faults act on a cluster, and the faults that each kind of cluster supports. */
 import type {
   Capability,
   ClusterKind,
@@ -11,64 +11,85 @@ import type {
 } from '../../base/model.ts';
 import { HOUR } from '../../base/util/units.ts';
 
-/** Injects faults into nodes and links. Each method resolves when its effect has begun, with a function that ends it. */
+/**
+ * Injects faults into nodes and links. Each method resolves once the fault has taken effect, with a function
+ * that reverts the fault.
+ */
 export interface Cluster {
   /**
-   * Kills a node. `Undo` restarts it as a new incarnation.
-   * @param silent peers must not see closed sockets
-   * @param grace asks the node to end, and kills it after that time (default: at once)
+   * Kills a node. The returned `Undo` restarts the node as a new incarnation.
+   * @param silent Whether to hide the closing of the node's sockets from its peers, as in a host failure.
+   * @param grace Time for a graceful shutdown before the node is killed. By default, the node is killed at
+   * once.
    */
   kill(node: NodeId, silent: boolean, grace?: Ms): Promise<Undo>;
-  /** Kills one process of a node, by its name. What flatline started itself starts again with `Undo`. */
+  /**
+   * Kills one named process of a node. The returned `Undo` restarts the process only if flatline started it.
+   */
   killProcess(node: NodeId, process: string): Promise<Undo>;
-  /** Stops a whole process, and later continues it. */
+  /** Freezes the node's whole process until the returned `Undo` is called. */
   pause(node: NodeId): Promise<Undo>;
-  /** Blocks a node's event loop for this long. It ends by itself, and `Undo` waits for that. */
+  /**
+   * Blocks a node's event loop for `length`. The stall ends by itself, so the returned `Undo` only waits for
+   * its end.
+   */
   stall(node: NodeId, length: Ms): Promise<Undo>;
-  /** Keeps cores of the host busy. */
+  /** Puts CPU load on the given number of the host's cores. */
   busy(cores: number): Promise<Undo>;
-  /** Adds an impairment to links. */
+  /** Adds a network impairment, such as latency or loss, to the given links. */
   impairment(links: readonly Link[], impairment: Impairment): Promise<Undo>;
-  /** Adds work to each message and timer of a node. The distribution `law` gives its length. */
+  /**
+   * Adds a random processing delay to each message and timer of a node.
+   * @param law The probability distribution of the delay, in the syntax of `parseDistribution`.
+   */
   slow(node: NodeId, law: string): Promise<Undo>;
-  /** Changes a node's clock as the plan says; see `clockOf`. */
+  /** Applies the clock fault that the trial plan specifies for a node. See `clockOf`. */
   clock(node: NodeId): Promise<Undo>;
-  /** Who leads now. Only real systems have leaders. */
+  /** Returns the current leader, if one is known. Only real systems have leaders. */
   leader?(): NodeId | undefined;
 }
 
-/** Ends an effect; resolves when it has ended. */
+/** Reverts an injected fault, and resolves once its effect has ended. */
 export type Undo = () => Promise<void>;
 
-/** Heartbeats of a link that can wait at once on transport oneshot. Beyond that, the oldest is dropped. */
+/**
+ * Maximum number of heartbeats in flight on one link with the `oneshot` transport. Beyond this limit, the
+ * oldest heartbeat is dropped.
+ */
 export const MOST_WAITING = 2048;
 
-/** What a cluster can do, and how large a scenario can be. */
+/** The faults that a kind of cluster supports, and its limits on the size of a scenario. */
 export interface Capabilities {
   readonly cluster: ClusterKind;
-  /** Why the cluster lacks a capability on a transport; undefined if it has it. */
+  /**
+   * Returns the reason why the cluster does not support a capability on this transport, or undefined if the
+   * capability is supported.
+   */
   refuses(capability: Capability, transport: Transport): string | undefined;
   readonly mostNodes: number;
-  /** Limit for all trials of a scenario together. */
+  /** Maximum total duration of all trials of a scenario. */
   readonly mostTime: Ms;
 }
 
-/** Why a cluster lacks a capability; undefined if it has it. */
+/**
+ * Returns the reason why a cluster does not support a capability, or undefined if the capability is
+ * supported.
+ */
 export type Refuses = (capability: Capability) => string | undefined;
 
-const ONE_PROCESS =
+const SINGLE_PROCESS_REASON =
   'flatline’s own nodes have only one process; use the crash fault, or start a real system with --system';
 
 export const LIVE: Capabilities = {
   cluster: 'live',
   refuses(capability, transport) {
-    if (capability === 'process') return ONE_PROCESS;
+    if (capability === 'process') return SINGLE_PROCESS_REASON;
     const reason = SIMULATED_ONLY[capability];
     if (reason) return `${reason}; use --simulate`;
     if (capability === 'pause' && process.platform === 'win32') {
       return 'Windows cannot pause a process; use the stall fault, or --simulate';
     }
-    return refusedByTcp(capability, transport);
+    return findTcpLimitation(capability, transport);
   },
   mostNodes: 201,
   mostTime: 24 * HOUR,
@@ -77,20 +98,23 @@ export const LIVE: Capabilities = {
 export const SIMULATED: Capabilities = {
   cluster: 'simulated',
   refuses: (capability, transport) =>
-    capability === 'process' ? ONE_PROCESS : refusedByTcp(capability, transport),
+    capability === 'process' ? SINGLE_PROCESS_REASON : findTcpLimitation(capability, transport),
   mostNodes: 100_000,
   mostTime: 8_760_000 * HOUR,
 };
 
-/** The relay between members works on packets, so links can do whatever simulated ones can. */
+/**
+ * Capabilities of a cluster that runs a real system. Its relay works on individual packets, so it supports
+ * every link fault that the simulator does.
+ */
 export const REAL: Capabilities = {
   cluster: 'real',
-  refuses: (capability) => NOT_REAL[capability],
+  refuses: (capability) => UNSUPPORTED_BY_REAL_SYSTEMS[capability],
   mostNodes: 250,
   mostTime: 24 * HOUR,
 };
 
-const NOT_REAL: { readonly [capability in Capability]?: string } = {
+const UNSUPPORTED_BY_REAL_SYSTEMS: { readonly [capability in Capability]?: string } = {
   stall:
     'flatline cannot block a thread in a real system; use the pause fault, which stops the whole process',
   slow: 'flatline cannot add random processing delays to a real system; use the pause or busy fault',
@@ -103,7 +127,7 @@ export const clusters: Readonly<Record<ClusterKind, Capabilities>> = {
   real: REAL,
 };
 
-/** What a cluster must be able to do for an effect. */
+/** Returns the capabilities that a cluster needs in order to inject a fault effect. */
 export function capabilitiesFor(effect: Effect): Capability[] {
   switch (effect.kind) {
     case 'down':
@@ -113,7 +137,7 @@ export function capabilitiesFor(effect: Effect): Capability[] {
     case 'stalled':
       return ['stall'];
     case 'impairment':
-      return capabilitiesForImpairment(effect.impairment);
+      return listImpairmentCapabilities(effect.impairment);
     case 'process':
     case 'busy':
     case 'slow':
@@ -122,7 +146,7 @@ export function capabilitiesFor(effect: Effect): Capability[] {
   }
 }
 
-function capabilitiesForImpairment({
+function listImpairmentCapabilities({
   delay,
   jitter,
   loss,
@@ -135,7 +159,7 @@ function capabilitiesForImpairment({
   others satisfies Record<string, never>;
   return [
     ...(delay || jitter ? (['delay'] as const) : []),
-    // losing everything works on one TCP connection; anything less is decided per heartbeat
+    // Total loss works on a single TCP connection, but partial loss must be decided per heartbeat.
     ...(loss ? [loss === 1 ? ('drop' as const) : ('loss' as const)] : []),
     ...(cut ? [cut] : []),
     ...(rate ? (['bandwidth'] as const) : []),
@@ -157,8 +181,11 @@ const SIMULATED_ONLY: { readonly [capability in Capability]?: string } = {
   clock: 'a live process cannot have its own clock, because all processes share the host’s clock',
 };
 
-/** What TCP rules out. Simulated links behave like TCP too. */
-function refusedByTcp(capability: Capability, transport: Transport): string | undefined {
+/**
+ * Returns the reason why TCP makes a capability impossible on this transport, or undefined if it is possible.
+ * Simulated links follow the same rules.
+ */
+function findTcpLimitation(capability: Capability, transport: Transport): string | undefined {
   if (capability === 'loss' && transport === 'stream') {
     return 'the stream transport cannot lose individual heartbeats, because TCP retransmits them; use transport oneshot, or burst-loss with lossGood 0% and lossBad 100%';
   }

@@ -4,32 +4,32 @@ import type { FaultChange } from '../../trace/trace.ts';
 import type { Cluster, Undo } from './cluster.ts';
 
 /**
- * Applies the fault events of a plan to a cluster, live or simulated, at their times. Resolves at the end of the plan or
- * when `stop` is aborted; rejects when the cluster fails. Faults that last to the end are not undone.
- * @param changed called when an effect has begun or ended
+ * Applies the fault events of a trial plan to a cluster at their scheduled times. Resolves when the plan ends
+ * or `stop` is aborted, and rejects if the cluster fails. Faults that last until the end are not reverted.
+ * @param onChange Called after a fault has begun or ended.
  */
 export function injectFaults(
   plan: Pick<TrialPlan, 'faultEvents' | 'end'>,
   cluster: Cluster,
   clock: Clock,
   stop: AbortSignal,
-  changed: (change: FaultChange) => void,
+  onChange: (change: FaultChange) => void,
 ): Promise<void> {
   return new Promise((resolve, reject) => {
     const cancels: (() => void)[] = [];
-    const underway = new Set<Promise<void>>();
-    let over = false;
+    const pendingChanges = new Set<Promise<void>>();
+    let isOver = false;
     const end = (settle: () => void): void => {
-      over = true;
+      isOver = true;
       settle();
     };
     const finish = (error?: unknown): void => {
       for (const cancel of cancels) cancel();
-      stop.removeEventListener('abort', aborted);
+      stop.removeEventListener('abort', onAbort);
       if (error !== undefined) end(() => reject(error));
-      else void Promise.allSettled(underway).then(() => end(resolve));
+      else void Promise.allSettled(pendingChanges).then(() => end(resolve));
     };
-    const aborted = (): void => finish();
+    const onAbort = (): void => finish();
     const apply = async (
       faultEvent: number,
       change: FaultChange['change'],
@@ -38,29 +38,30 @@ export function injectFaults(
     ): Promise<void> => {
       const before = clock.now();
       await act();
-      if (!over) changed({ faultEvent, change, before, after: clock.now(), ...(struck && { struck }) });
+      if (!isOver) onChange({ faultEvent, change, before, after: clock.now(), ...(struck && { struck }) });
     };
     const track = ({ effect }: FaultEvent, work: Promise<void>): void => {
-      work.then(() => underway.delete(work), finish);
-      // do not wait for a stalled node at the end: if it is paused as well, it never answers
-      if (!blocksEventLoop(effect)) underway.add(work);
+      work.then(() => pendingChanges.delete(work), finish);
+      // Stalls are not awaited at the end of the trial, because a stalled node that is also paused never
+      // responds.
+      if (!blocksEventLoop(effect)) pendingChanges.add(work);
     };
     plan.faultEvents.forEach((faultEvent, index) => {
       let undo: Undo | undefined;
       let beginning: Promise<void> = Promise.resolve();
       const begin = (): void => {
-        const { leaderInsteadOf: planned } = faultEvent;
-        const leader = planned === undefined ? undefined : cluster.leader?.();
+        const { leaderInsteadOf: plannedNode } = faultEvent;
+        const leader = plannedNode === undefined ? undefined : cluster.leader?.();
         const actual = leader
-          ? { ...faultEvent, effect: movedTo(leader, faultEvent.effect, planned!) }
+          ? { ...faultEvent, effect: movedTo(leader, faultEvent.effect, plannedNode!) }
           : faultEvent;
         const act = async (): Promise<void> => {
-          undo = await start(cluster, actual, plan.end);
+          undo = await startFault(cluster, actual, plan.end);
         };
         beginning = apply(index, 'began', act, leader);
         track(faultEvent, beginning);
       };
-      // beginning may take longer than the fault lasts
+      // Injecting a fault can take longer than the fault lasts, so the revert waits for the injection.
       const end = (): void =>
         track(
           faultEvent,
@@ -71,11 +72,11 @@ export function injectFaults(
     });
     cancels.push(clock.at(plan.end, () => finish()));
     if (stop.aborted) finish();
-    else stop.addEventListener('abort', aborted, { once: true });
+    else stop.addEventListener('abort', onAbort, { once: true });
   });
 }
 
-function start(cluster: Cluster, { effect, from, until }: FaultEvent, end: Ms): Promise<Undo> {
+function startFault(cluster: Cluster, { effect, from, until }: FaultEvent, end: Ms): Promise<Undo> {
   switch (effect.kind) {
     case 'down':
       return cluster.kill(effect.node, effect.silent ?? false, effect.grace);

@@ -1,17 +1,23 @@
-/** Runs the programs that install other programs. */
+/** Runs package managers and compilers to install the programs that a run needs. */
 import { execa } from 'execa';
 import { makeFolder } from '../../base/util/files.ts';
 import { INSTALL_TIMEOUT_MS } from '../../base/util/install-folder.ts';
 
-/** Receives a line before something is installed, and the work that it announces. A text that this ends with is shown. */
+/**
+ * Announces an installation to the user. `work` is the installation in progress. If `work` resolves with a
+ * string, that string is shown too.
+ */
 export type InstallLog = (line: string, work: Promise<unknown>) => void;
 
-/** Runs a program that installs another one. Rejects with the last line that it wrote. */
+/**
+ * Runs an installer command, such as `pip install`. On failure, rejects with the last line of the command's
+ * output.
+ */
 export async function runInstaller(
   [program, ...args]: readonly [string, ...string[]],
   { folder, env, stop }: { folder: string; env?: Record<string, string>; stop?: AbortSignal | undefined },
 ): Promise<void> {
-  const done = await execa(program, args, {
+  const result = await execa(program, args, {
     cwd: folder,
     ...(env && { env }),
     timeout: INSTALL_TIMEOUT_MS,
@@ -20,10 +26,11 @@ export async function runInstaller(
     all: true,
     reject: false,
   });
-  if (done.failed) throw new Error(done.all.trim().split('\n').at(-1) || done.shortMessage || 'it failed');
+  if (result.failed)
+    throw new Error(result.all.trim().split('\n').at(-1) || result.shortMessage || 'it failed');
 }
 
-/** Builds a program into a folder; Go verifies its checksums. */
+/** Builds a Go program into a directory with `go install`, which verifies the module checksums. */
 export async function goInstall(
   go: string,
   target: string,

@@ -7,15 +7,18 @@ import type { Heartbeat } from './push.ts';
 
 export interface LoadedCandidate {
   readonly candidate: Candidate;
-  /** Absent for candidates that are only replayed. */
+  /**
+   * The loaded detector. Undefined for a candidate that does not run live and is only replayed after the
+   * trial.
+   */
   readonly definition: DetectorDefinition | undefined;
 }
 
 interface Peer {
-  /** Its index in journals. */
+  /** The index that identifies the peer in journal records. */
   readonly index: number;
   readonly id: NodeId;
-  /** See DetectorContext. */
+  /** The phase of periodic checks on this link, in [0, 1). See `DetectorContext.phase`. */
   readonly phase: number;
 }
 
@@ -23,16 +26,19 @@ interface ObserverContext {
   readonly clock: Clock;
   readonly journal: Pick<JournalWriter, 'write'>;
   readonly interval: Ms;
-  /** Called before a deadline is handled, to detect that this process was late itself. */
+  /**
+   * Called before an expired deadline is handled, so that the node can first check whether it was stalled
+   * itself.
+   */
   readonly awake: () => void;
   readonly candidates: readonly LoadedCandidate[];
-  /** A detector threw an error. It is not called again for that peer. */
+  /** Called when a detector throws. That detector is then disabled for this peer. */
   failed(candidate: Candidate, peer: NodeId, error: unknown): void;
 }
 
 /**
- * All candidates on one observer, for all of its peers, with real timers: the opinions an application on this node
- * would get.
+ * Runs every candidate detector against every peer of one observer, using real timers. The resulting opinions
+ * are the ones that an application on this node would see.
  */
 export class Observer {
   readonly #peers = new Map<number, { filter: FreshnessFilter; monitors: TimedMonitor[] }>();
@@ -59,7 +65,10 @@ export class Observer {
     for (const monitor of monitors) monitor.heard(message, at, freshness === 'restarted');
   }
 
-  /** This process did not run in that time. Called before anything that was due meanwhile. */
+  /**
+   * Tells the detectors that this process did not run between `from` and `until`. Must be called before any
+   * timer or heartbeat from that period is handled.
+   */
   stalled(from: Ms, until: Ms): void {
     for (const { monitors } of this.#peers.values()) {
       for (const monitor of monitors) monitor.stalled(from, until);
@@ -68,8 +77,8 @@ export class Observer {
 }
 
 /**
- * One candidate for one peer. Heartbeats do not move the timer: if it fires before the current deadline, it is set
- * again.
+ * Runs one candidate detector for one peer. A heartbeat that postpones the deadline does not reset the timer.
+ * Instead, a timer that fires too early is set again.
  */
 class TimedMonitor {
   readonly #context: ObserverContext;
@@ -77,8 +86,8 @@ class TimedMonitor {
   readonly #failed: (error: unknown) => void;
   #timer: { at: Ms; cancel: () => void } | undefined;
   #arrival: Ms = 0;
-  #byTimer = false;
-  #broken = false;
+  #isHandlingTimer = false;
+  #hasFailed = false;
 
   constructor(
     context: ObserverContext,
@@ -92,8 +101,9 @@ class TimedMonitor {
     this.#monitor = new Monitor(
       () => definition.create(candidate.params, { interval, phase }),
       (exact, opinion) => {
-        const flag = opinion === 'trust' ? VOICE.trust : this.#byTimer ? VOICE.suspect : VOICE.overdue;
-        const at = this.#byTimer ? clock.now() : this.#arrival;
+        const flag =
+          opinion === 'trust' ? VOICE.trust : this.#isHandlingTimer ? VOICE.suspect : VOICE.overdue;
+        const at = this.#isHandlingTimer ? clock.now() : this.#arrival;
         journal.write({ kind: KIND.opinions, flag, peer, seq: index, at, other: exact });
       },
     );
@@ -112,41 +122,41 @@ class TimedMonitor {
   }
 
   stalled(from: Ms, until: Ms): void {
-    // opinions due before the stall count as if their timers had fired
-    this.#byTimer = true;
+    // Deadlines that passed before the stall are recorded as if their timers had fired.
+    this.#isHandlingTimer = true;
     this.#run(() => this.#monitor.stalled(from, until));
-    this.#byTimer = false;
+    this.#isHandlingTimer = false;
   }
 
-  /** Runs code of the detector. After an error, it is not called again. */
+  /** Calls into the detector and sets the timer again. A detector that has thrown is never called again. */
   #run(call: () => void): void {
-    if (this.#broken) return;
+    if (this.#hasFailed) return;
     try {
       call();
     } catch (error) {
-      this.#broken = true;
+      this.#hasFailed = true;
       this.#failed(error);
       return;
     }
-    this.#arm();
+    this.#armTimer();
   }
 
-  #arm(): void {
+  #armTimer(): void {
     const { deadline, trusts } = this.#monitor;
     if (!trusts || deadline === Number.POSITIVE_INFINITY) return;
     if (this.#timer) {
       if (this.#timer.at <= deadline) return;
       this.#timer.cancel();
     }
-    this.#timer = { at: deadline, cancel: this.#context.clock.at(deadline, () => this.#fired()) };
+    this.#timer = { at: deadline, cancel: this.#context.clock.at(deadline, () => this.#onTimer()) };
   }
 
-  #fired(): void {
+  #onTimer(): void {
     this.#timer = undefined;
     this.#context.awake();
-    this.#byTimer = true;
+    this.#isHandlingTimer = true;
     this.#monitor.expire(this.#context.clock.now());
-    this.#byTimer = false;
-    this.#arm();
+    this.#isHandlingTimer = false;
+    this.#armTimer();
   }
 }

@@ -1,26 +1,32 @@
-/** How real processes are killed, paused and started again, whether they are ours or those of a product. */
+/** Kills, pauses and restarts operating-system processes, for both flatline's own nodes and real systems. */
 import type { Undo } from './cluster.ts';
 
 interface Processes<Id> {
   signal(node: Id, name: 'SIGSTOP' | 'SIGCONT'): void;
-  /** Starts a killed one again. */
+  /** Restarts a killed node. */
   restart(node: Id): Promise<void>;
 }
 
 export class ProcessFaults<Id> {
   readonly #processes: Processes<Id>;
-  /** Killed and not restarted yet. */
+  /** Nodes that were killed and have not been restarted yet. */
   readonly #down = new Set<Id>();
-  /** How many faults pause a node. */
+  /** The number of active pause faults on each node. */
   readonly #pauses = new Map<Id, number>();
-  /** The last change of each node. The next one waits for it, for example until a node has restarted. */
-  readonly #changes = new Map<Id, Promise<unknown>>();
+  /**
+   * The latest operation on each node. The next operation waits for it, for example until a restart is
+   * complete.
+   */
+  readonly #lastOperations = new Map<Id, Promise<unknown>>();
 
   constructor(processes: Processes<Id>) {
     this.#processes = processes;
   }
 
-  /** @param end ends the process. It may return what has to happen before the restart. */
+  /**
+   * Kills a node, and resolves with a function that restarts it.
+   * @param end Terminates the process. May return a step that must complete before the restart.
+   */
   kill(node: Id, end: () => Promise<Undo | undefined>): Promise<Undo> {
     return this.inTurn(node, async () => {
       const prepare = await end();
@@ -28,29 +34,30 @@ export class ProcessFaults<Id> {
       return () =>
         this.inTurn(node, async () => {
           await prepare?.();
-          // if restarting is slow, two crashes may be followed by two restarts: one is enough
+          // If restarts are slow, two crashes can be followed by two restarts in a row. Only the first is
+          // needed.
           if (this.#down.delete(node)) await this.#processes.restart(node);
         });
     });
   }
 
   pause(node: Id): Promise<Undo> {
-    const hold = (change: 1 | -1) => async (): Promise<void> => {
-      const held = this.#pauses.get(node) ?? 0;
-      this.#pauses.set(node, held + change);
-      if (held === 0) this.#processes.signal(node, 'SIGSTOP');
-      if (held + change === 0) this.#processes.signal(node, 'SIGCONT');
+    const adjustPauseCount = (change: 1 | -1) => async (): Promise<void> => {
+      const pauseCount = this.#pauses.get(node) ?? 0;
+      this.#pauses.set(node, pauseCount + change);
+      if (pauseCount === 0) this.#processes.signal(node, 'SIGSTOP');
+      if (pauseCount + change === 0) this.#processes.signal(node, 'SIGCONT');
     };
     return this.inTurn(node, async () => {
-      await hold(1)();
-      return () => this.inTurn(node, hold(-1));
+      await adjustPauseCount(1)();
+      return () => this.inTurn(node, adjustPauseCount(-1));
     });
   }
 
-  /** Changes a node after all earlier changes. */
+  /** Runs an operation on a node after all earlier operations on that node have settled. */
   inTurn<T>(node: Id, act: () => Promise<T>): Promise<T> {
-    const turn = (this.#changes.get(node) ?? Promise.resolve()).then(act);
-    this.#changes.set(
+    const turn = (this.#lastOperations.get(node) ?? Promise.resolve()).then(act);
+    this.#lastOperations.set(
       node,
       turn.catch(() => undefined),
     );

@@ -1,11 +1,14 @@
-/** Programs of this machine. */
+/** Finds executables on this machine. */
 import { access, constants } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 
-/** What the names of programs end with. */
+/** The file extension of executables on this platform. */
 export const PROGRAM_SUFFIX = process.platform === 'win32' ? '.exe' : '';
 
-/** @param folders where to look, in order (default: those of the PATH) */
+/**
+ * Returns the path of an executable, or undefined if it is not found.
+ * @param folders The directories to search, in order. Defaults to the PATH.
+ */
 export async function which(
   program: string,
   folders: readonly string[] = (process.env['PATH'] ?? '').split(delimiter),
@@ -13,11 +16,11 @@ export async function which(
   const file = `${program}${PROGRAM_SUFFIX}`;
   for (const folder of folders.filter(Boolean)) {
     const path = join(folder, file);
-    const runs = await access(path, constants.X_OK).then(
+    const isExecutable = await access(path, constants.X_OK).then(
       () => true,
       () => false,
     );
-    if (runs) return path;
+    if (isExecutable) return path;
   }
   return undefined;
 }

@@ -1,32 +1,35 @@
-/** Journals which writes a client finds when it looks for them. */
+/** Records in a journal which writes a client finds when it reads the data back. */
 import type { Ms } from '../../base/model.ts';
 import { type JournalWriter, KIND } from '../../trace/journal.ts';
 
 export class ReadBack {
   readonly #journal: Pick<JournalWriter, 'write'>;
-  /** What was there when somebody looked last. */
-  readonly #there = new Set<number>();
+  /** The sequence numbers of the writes that the latest read returned. */
+  readonly #present = new Set<number>();
 
   constructor(journal: Pick<JournalWriter, 'write'>) {
     this.#journal = journal;
   }
 
-  /** Whether the last reading found this write. */
+  /** Returns whether the latest read returned this write. */
   has(seq: number): boolean {
-    return this.#there.has(seq);
+    return this.#present.has(seq);
   }
 
-  /** @param at when it began to look */
+  /**
+   * Records the writes that have appeared or disappeared since the previous read.
+   * @param at The time at which the read began.
+   */
   found(numbers: readonly number[], at: Ms): void {
     const stored = new Set(numbers);
     for (const seq of stored) {
-      if (!this.#there.has(seq)) this.#journal.write({ kind: KIND.readBack, seq, at });
-      this.#there.add(seq);
+      if (!this.#present.has(seq)) this.#journal.write({ kind: KIND.readBack, seq, at });
+      this.#present.add(seq);
     }
-    for (const seq of this.#there) {
+    for (const seq of this.#present) {
       if (stored.has(seq)) continue;
       this.#journal.write({ kind: KIND.readBack, flag: 1, seq, at });
-      this.#there.delete(seq);
+      this.#present.delete(seq);
     }
     this.#journal.write({ kind: KIND.readBack, at });
   }

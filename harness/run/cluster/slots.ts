@@ -1,10 +1,10 @@
-/** A limited number of slots, given out in the order of requests. */
+/** A counting semaphore that grants its slots in FIFO order. */
 export class Slots {
   readonly #size: () => number;
   #used = 0;
   readonly #waiting: { count: number; start: () => void }[] = [];
 
-  /** @param size a function if it changes with time */
+  /** @param size The number of slots, or a function that returns it if the number changes over time. */
   constructor(size: number | (() => number)) {
     this.#size = typeof size === 'number' ? () => size : size;
   }
@@ -14,8 +14,8 @@ export class Slots {
   }
 
   /**
-   * Waits for free slots, and holds them while it works.
-   * @param count more than there are means all
+   * Waits until `count` slots are free, and holds them while `work` runs.
+   * @param count The number of slots to acquire, capped at the total number.
    */
   async use<T>(count: number, work: () => Promise<T>): Promise<T> {
     const taken = Math.min(count, this.size);

@@ -1,49 +1,55 @@
-/** How a product's client writes and reads, whether flatline has started the cluster or somebody else. */
+/** Writes to and reads from a real system through its client, whether or not flatline started the cluster. */
 import type { Ask, Member, SystemClient } from '../../catalogue/systems/run/shared/define.ts';
 
 /**
- * A client stays with its member until a write fails. A write that begins while another one waits is that of a new client, which finds its own
- * way: one that stayed with a silent leader would only measure its patience.
- * @param find gets another number each time, so that it can begin with another member
+ * Creates a writer that keeps using the same node until a write fails. A write that starts while another is
+ * pending acts as a new client and looks up a node again, because sticking with an unresponsive leader would
+ * only measure the client's timeout.
+ * @param find Looks up the node to write to. Each call gets a new number, so that it can start with a
+ * different node.
  */
-export function staying<Place>(
-  find: (turn: number) => Promise<Place>,
-): (write: (to: Place) => Promise<void>) => Promise<void> {
-  let free: Place | undefined;
+export function staying<Target>(
+  find: (turn: number) => Promise<Target>,
+): (write: (to: Target) => Promise<void>) => Promise<void> {
+  let idleTarget: Target | undefined;
   let searches = 0;
   return async (write) => {
-    let to = free;
-    free = undefined;
+    let to = idleTarget;
+    idleTarget = undefined;
     to ??= await find(searches++);
     await write(to);
-    free = to;
+    idleTarget = to;
   };
 }
 
-/** @param quickly asks where to write */
+/**
+ * Creates a function that writes a number to the cluster.
+ * @param askQuickly Sends the requests that look up the node to write to.
+ */
 export function writesOf(
   client: SystemClient,
   members: readonly Member[],
   ask: Ask,
-  quickly: Ask = ask,
+  askQuickly: Ask = ask,
 ): (number: number) => Promise<void> {
-  const stay = staying((turn) => client.find(inTurn(members, turn), quickly));
-  return (number) => stay((to) => client.write(number, to, ask));
+  const withStickyTarget = staying((turn) => client.find(inTurn(members, turn), askQuickly));
+  return (number) => withStickyTarget((to) => client.write(number, to, ask));
 }
 
 /**
- * Reads from the newest leader, or else where a new client would: an old one may still write to a member that the others have replaced.
- * The result takes `quickly` to ask all members, so that a silent one does not delay the read.
+ * Creates a function that reads back all stored numbers. It reads from the newest leader, or else from the
+ * node that a new client would choose, because an existing client may still be using a deposed leader. The
+ * function queries the nodes with `askQuickly`, so that an unresponsive node does not delay the read.
  */
 export function readsOf(
   client: SystemClient,
   members: readonly Member[],
-): (ask: Ask, quickly: Ask) => Promise<readonly number[]> {
+): (ask: Ask, askQuickly: Ask) => Promise<readonly number[]> {
   let failures = 0;
-  return async (ask, quickly) => {
+  return async (ask, askQuickly) => {
     try {
-      const all = inTurn(members, failures);
-      const from = await (client.findNewest?.(all, quickly) ?? client.find(all, ask));
+      const rotated = inTurn(members, failures);
+      const from = await (client.findNewest?.(rotated, askQuickly) ?? client.find(rotated, ask));
       return await client.read(from, ask);
     } catch (error) {
       failures++;
@@ -52,7 +58,8 @@ export function readsOf(
   };
 }
 
-export function inTurn<T>(members: readonly T[], turn: number): T[] {
-  const first = turn % members.length;
-  return [...members.slice(first), ...members.slice(0, first)];
+/** Returns a copy of the list, rotated left by `offset` positions. */
+export function inTurn<T>(items: readonly T[], offset: number): T[] {
+  const first = offset % items.length;
+  return [...items.slice(first), ...items.slice(0, first)];
 }

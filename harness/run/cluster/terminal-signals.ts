@@ -1,19 +1,25 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Ms } from '../../base/model.ts';
 
-/** What a terminal sends to all processes of a command. */
+/** The signals that a terminal sends to a command's whole process group. */
 export const TERMINAL_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
-/** They also strike a process that is just being started with `detached`, because it has not left the terminal's group yet. */
+/**
+ * Returns whether a signal is one that a terminal sends. These signals can also kill a `detached` child
+ * during startup, before it has left the terminal's process group.
+ */
 export function isFromTerminal(signal: string | undefined): boolean {
-  return TERMINAL_SIGNALS.some((one) => one === signal);
+  return TERMINAL_SIGNALS.some((terminalSignal) => terminalSignal === signal);
 }
 
-/** On a busy machine, flatline can learn of its own signal so much later than of the end of a child. */
-const LATEST: Ms = 1000;
+/** On a busy machine, flatline can receive its own signal up to this long after it sees a child exit. */
+const MAX_SIGNAL_DELAY_MS: Ms = 1000;
 
-/** Whether Ctrl-C is the reason why a process has not started. */
+/**
+ * Waits briefly for `stop`, and returns whether it was aborted. Callers use this to tell whether Ctrl-C is
+ * the reason why a child process failed to start.
+ */
 export async function isInterrupted(stop: AbortSignal): Promise<boolean> {
-  await sleep(LATEST, undefined, { signal: stop }).catch(() => undefined);
+  await sleep(MAX_SIGNAL_DELAY_MS, undefined, { signal: stop }).catch(() => undefined);
   return stop.aborted;
 }

@@ -1,4 +1,7 @@
-/** What live and simulated runs of trials share: the request, progress, and rounds that may end early. */
+/**
+ * The request type that all trial runners share, and the loop that runs trials in rounds to allow early
+ * stopping.
+ */
 import type { Candidate, EarlyStopCheck, PlannedTrials } from '../../base/model.ts';
 import type { Progress } from '../../base/progress.ts';
 import type { RemoteWorkers } from '../../base/workers/work.ts';
@@ -11,54 +14,64 @@ export interface TrialRequest {
     readonly id: string;
     readonly title: string;
     readonly candidates: readonly Candidate[];
-    /** See `PlannedScenario`. */
+    /**
+     * The factor by which the scenario's times were stretched to give a real system time to detect faults.
+     * Defaults to 1.
+     */
     readonly stretched?: number;
-    /** The command that runs the scenario again. */
+    /** The command line that reruns the scenario. */
     readonly again: string;
-    /** Decides whether the trials so far are enough. */
+    /** The early-stopping check, which decides whether the trials so far are enough. */
     readonly look?: EarlyStopCheck | undefined;
-    /** Simulated only. */
+    /**
+     * Extra work that the simulating thread can do on each finished trial, such as scoring. Only simulated
+     * runs use it.
+     */
     readonly followUp?: FollowUp | undefined;
     /**
-     * Takes each trial when it is over, in any order, with the result of the follow-up. Returns trials whose heartbeats nobody may read any
-     * more, because their memory is used again.
+     * Receives each finished trial, in any order, with the result of its follow-up. Returns the trials whose
+     * heartbeat buffers can be reused. The heartbeats of those trials must not be read afterwards.
      */
     record(trial: RecordedTrial, followedUp?: unknown): readonly RecordedTrial[];
-    /** For workers elsewhere: they record and add up groups of trials, so that this process has little to do for each. */
+    /**
+     * Lets remote workers record and aggregate whole groups of trials, which leaves this process little work
+     * per trial.
+     */
     readonly groups?: {
-      /** What they need to add up trials. Plain data. */
+      /** Plain data that tells the workers how to aggregate trials. */
       readonly plan: unknown;
-      /** Whether this process needs a trial itself. */
+      /** Returns whether this process needs the trial itself, so that an aggregate is not enough. */
       needsTrials(trialIndex: number): boolean;
-      /** Whether this process still keeps trials one by one, and not only their sums. */
+      /** Returns whether this process still keeps individual trials in addition to their aggregates. */
       isEarly(): boolean;
       record(group: RecordedGroup): void;
     };
   })[];
-  /** How many trials may run at once; by default, as many as the machine can handle. */
+  /** Maximum number of concurrent trials. Defaults to as many as the machine can handle. */
   readonly jobs: number | undefined;
-  /** Simulated only: they run the trials, instead of threads of this process. */
+  /** Remote workers that run the trials instead of local threads. Only simulated runs use them. */
   readonly workers?: RemoteWorkers | undefined;
   readonly stop: AbortSignal;
   readonly progress: Progress;
-  /** Called before the first trial, with the program that carries the heartbeats. */
+  /** Called before the first trial with the engine that carries the heartbeats, such as Toxiproxy. */
   begin(engine: TracedRun['engine']): void;
 }
 
 /**
- * Runs trials in rounds that end after 1, 2, 4, 8, … trials, and calls `look` after each. Doubling keeps the total cost
- * of these checks below twice that of the last one. Each round waits for the check, so the number of trials does not
- * depend on how many run at once.
- * @param look returns true if no more trials are needed; without it, all trials are one round
- * @param halted whether the run was stopped
+ * Runs trials in rounds that end after 1, 2, 4, 8, … trials, and checks after each round whether to stop
+ * early. Doubling keeps the total cost of the checks below twice the cost of the last check. Each round waits
+ * for the check, so the number of trials does not depend on concurrency.
+ * @param shouldStopEarly Returns true if no more trials are needed. If undefined, all trials run in one
+ * round.
+ * @param isHalted Returns whether the run was stopped.
  */
 export async function inRounds<P>(
   trials: readonly P[],
-  look: EarlyStopCheck | undefined,
-  halted: () => boolean,
+  shouldStopEarly: EarlyStopCheck | undefined,
+  isHalted: () => boolean,
   runRound: (round: readonly P[]) => Promise<unknown>,
 ): Promise<void> {
-  if (!look) {
+  if (!shouldStopEarly) {
     await runRound(trials);
     return;
   }
@@ -67,6 +80,6 @@ export async function inRounds<P>(
     const until = 2 ** (round - 1);
     await runRound(trials.slice(completed, until));
     completed = until;
-    if (completed >= trials.length || halted() || (await look(completed, round))) return;
+    if (completed >= trials.length || isHalted() || (await shouldStopEarly(completed, round))) return;
   }
 }

@@ -1,8 +1,11 @@
-/** Estimates the size of payloads that a pattern sends without declaring one, which `bytes_sent` leaves out. */
+/**
+ * Estimates the size of payloads that a protocol sends without declaring their size. `bytes_sent` omits these
+ * bytes.
+ */
 
-/** So many payloads are all measured. */
+/** The number of payloads that are measured exactly before sampling begins. */
 const EXACT_PAYLOADS = 1000;
-/** Then one in so many is. A prime, so that it does not fall in step with the rounds of a pattern. */
+/** The sampling period, in payloads. A prime avoids aliasing with the rounds of a protocol. */
 const SAMPLE_EVERY = 61;
 const NUMBER_BYTES = 8;
 
@@ -10,28 +13,34 @@ export class UndeclaredBytes {
   readonly #headerBytes: number;
   #payloads = 0;
 
-  /** @param headerBytes `heartbeat.bytes` of the scenario, which is taken to cover a payload of up to that size */
+  /**
+   * @param headerBytes The scenario's `heartbeat.bytes`, which is assumed to cover a payload of up to that
+   * size.
+   */
   constructor(headerBytes: number) {
     this.#headerBytes = headerBytes;
   }
 
-  /** What one message adds to the estimate, given the arguments of `send`. */
+  /**
+   * Returns the number of bytes that one message adds to the estimate. Takes the arguments of
+   * `PatternNode.send`.
+   */
   of(kind: string, payload: unknown, bytes: number): number {
     if (payload === undefined || (bytes > 0 && kind !== 'batch')) return 0;
     const isExact = ++this.#payloads <= EXACT_PAYLOADS;
     if (!isExact && this.#payloads % SAMPLE_EVERY !== 0) return 0;
-    // a batch declares only what its parts declare
+    // A batch's declared size covers only the parts that declare a size, so each part is checked.
     const parts = bytes > 0 && Array.isArray(payload) ? payload : [{ payload, bytes }];
     let excess = 0;
     for (const part of parts) {
-      if (part?.bytes === 0) excess += Math.max(0, sizeOf(part.payload) - this.#headerBytes);
+      if (part?.bytes === 0) excess += Math.max(0, estimateBytes(part.payload) - this.#headerBytes);
     }
     return isExact ? excess : excess * SAMPLE_EVERY;
   }
 }
 
-/** The size of plain data in a binary encoding without framing. */
-function sizeOf(payload: unknown): number {
+/** Estimates the size of plain data in bytes, assuming a binary encoding without framing. */
+function estimateBytes(payload: unknown): number {
   const seen = new Set<object>();
   const pending = [payload];
   let size = 0;

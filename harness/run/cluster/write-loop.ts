@@ -1,30 +1,38 @@
 /**
- * The client of `run --system` and of `outage`: it writes on schedule, and journals what became of each write.
+ * The write client of `run --system` and `outage`. It writes on a fixed schedule and records each outcome in
+ * a journal.
  *
- * With several writes at once, one that hangs cannot hide that others succeed again (“coordinated omission”): that tells when anybody can write.
- * With one, it is a program that waits for each answer: that tells for how long such a program cannot write.
+ * With concurrent writes, a hung write cannot hide that later writes succeed (coordinated omission), so the
+ * result shows when any client can write again. With one write at a time, the result shows how long a
+ * blocking client is unable to write.
  */
 import type { Clock, Ms } from '../../base/model.ts';
 import { type JournalWriter, KIND } from '../../trace/journal.ts';
 import { SHORTEST_OUTAGE } from '../../trace/writes.ts';
 
-interface WriteLoopOrder {
+interface WriteLoopOptions {
   readonly clock: Clock;
   readonly journal: Pick<JournalWriter, 'write'>;
-  /** The number of the first write. */
+  /** The sequence number of the first write. Defaults to 1. */
   readonly first?: number;
-  /** From one number to the next, so that no two clients write the same (default: 1). */
+  /**
+   * The increment between sequence numbers, which keeps several clients from writing the same number.
+   * Defaults to 1.
+   */
   readonly step?: number;
-  /** Time from one write to the next. */
+  /** The interval between writes. */
   readonly pace: Ms;
-  /** How long the client waits for an answer (default: until `write` gives up). */
+  /** The timeout of each write. By default, the loop waits until `write` itself gives up. */
   readonly patience?: Ms;
-  /** How many writes may hang. One more costs memory and processes, and says nothing new. With 1, the next write waits for the answer. */
+  /**
+   * Maximum number of pending writes. More writes cost memory and processes without adding information. With
+   * 1, each write waits for the previous response.
+   */
   readonly atOnce: number;
-  /** Resolves when the number is stored, and rejects if it is not. */
+  /** Writes a number. Resolves if the write is acknowledged, and rejects otherwise. */
   write(number: number, stop: AbortSignal): Promise<void>;
-  /** Called after each write, with the reason if it failed. */
-  done?(write: FinishedWrite, why?: unknown): void;
+  /** Called after each write, with the error if the write failed. */
+  done?(write: FinishedWrite, error?: unknown): void;
 }
 
 export interface FinishedWrite {
@@ -34,41 +42,47 @@ export interface FinishedWrite {
   readonly isStored: boolean;
 }
 
-interface Waiting {
+interface PendingWrite {
   readonly began: Ms;
   giveUp(): void;
   forget(): void;
 }
 
-/** Time from one write to the next, where a write needs no process of its own. */
+/** The interval between writes for clients that do not start a process per write. */
 export const PACE: Ms = 20;
-/** Of the writes that hang, the first ones are kept: they tell how long a patient client is stuck. */
-const KEPT = 4;
+/**
+ * How many of the oldest hung writes are never evicted for new writes. They show how long a client with a
+ * long timeout stays blocked.
+ */
+const PROTECTED_OLDEST_WRITES = 4;
 
 export class WriteLoop {
-  readonly #order: WriteLoopOrder;
-  /** By number, the oldest first. */
-  readonly #waiting = new Map<number, Waiting>();
+  readonly #options: WriteLoopOptions;
+  /** Pending writes by sequence number, oldest first. */
+  readonly #waiting = new Map<number, PendingWrite>();
   #number: number;
   #cancel: () => void = () => undefined;
 
-  constructor(order: WriteLoopOrder) {
-    this.#order = order;
-    this.#number = order.first ?? 1;
+  constructor(options: WriteLoopOptions) {
+    this.#options = options;
+    this.#number = options.first ?? 1;
   }
 
   start(): void {
-    this.#next(this.#order.clock.now());
+    this.#scheduleWrite(this.#options.clock.now());
   }
 
-  /** When the oldest write began that nobody has answered yet. */
+  /** The start time of the oldest pending write, or undefined if no write is pending. */
   get waitingSince(): Ms | undefined {
     return this.#waiting.values().next().value?.began;
   }
 
-  /** What has only just begun is forgotten: nobody knows what would have become of it. */
+  /**
+   * Stops writing. Long-pending writes count as timed out. Writes that have only just started are discarded,
+   * because their outcome is unknown.
+   */
   stop(): void {
-    const { clock } = this.#order;
+    const { clock } = this.#options;
     for (const [seq, { began, giveUp, forget }] of this.#waiting) {
       if (clock.now() - began > SHORTEST_OUTAGE) giveUp();
       else forget();
@@ -77,29 +91,30 @@ export class WriteLoop {
     this.#cancel();
   }
 
-  #next(due: Ms): void {
-    const { clock, pace, atOnce } = this.#order;
-    // a process that stood still does not catch up: a burst would be no schedule
-    const goOn = (): void => this.#next(Math.max(due + pace, clock.now()));
+  #scheduleWrite(due: Ms): void {
+    const { clock, pace, atOnce } = this.#options;
+    // Writes missed while this process was stalled are skipped, because a burst would distort the schedule.
+    const scheduleNextWrite = (): void => this.#scheduleWrite(Math.max(due + pace, clock.now()));
     this.#cancel = clock.at(due, () => {
-      if (atOnce > 1) goOn();
-      this.#write(atOnce > 1 ? undefined : goOn);
+      if (atOnce > 1) scheduleNextWrite();
+      this.#write(atOnce > 1 ? undefined : scheduleNextWrite);
     });
   }
 
   #write(then?: () => void): void {
-    const { clock, journal, step = 1, patience, atOnce, write, done } = this.#order;
-    if (this.#waiting.size >= atOnce) [...this.#waiting.values()][Math.min(KEPT, atOnce - 1)]!.giveUp();
+    const { clock, journal, step = 1, patience, atOnce, write, done } = this.#options;
+    if (this.#waiting.size >= atOnce)
+      [...this.#waiting.values()][Math.min(PROTECTED_OLDEST_WRITES, atOnce - 1)]!.giveUp();
     const seq = this.#number;
     this.#number += step;
     const began = clock.now();
     const stop = new AbortController();
-    const end = (flag: 0 | 1 | 2, why?: unknown): void => {
+    const end = (flag: 0 | 1 | 2, error?: unknown): void => {
       if (!this.#waiting.delete(seq)) return;
       cancel?.();
       const at = clock.now();
       journal.write({ kind: KIND.wrote, flag, seq, at, other: began });
-      done?.({ seq, began, at, isStored: flag === 1 }, why);
+      done?.({ seq, began, at, isStored: flag === 1 }, error);
       then?.();
     };
     const giveUp = (): void => {

@@ -1,9 +1,9 @@
-/** Processes that keep cores of the host busy. */
+/** Starts child processes that put CPU load on the host. */
 import { execaNode } from 'execa';
 import { entry } from '../../../base/util/host.ts';
 
 interface Burner {
-  /** undefined if it could not start. */
+  /** The process ID, or undefined if the process failed to start. */
   readonly pid: number | undefined;
   end(): Promise<void>;
 }
@@ -14,7 +14,7 @@ export function startBurner(): Burner {
     stdio: 'ignore',
     reject: false,
     killSignal: 'SIGKILL',
-    // Ctrl-C in a terminal must not end it before the run does
+    // Detaching keeps Ctrl-C in a terminal from killing the process before the run has ended.
     detached: true,
   });
   return {

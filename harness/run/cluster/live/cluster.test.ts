@@ -40,10 +40,10 @@ test('faults of a restarting node wait until it is up, and keep their order', as
 
 test('a node that crashes twice before its restart is restarted once', async () => {
   const { log, up, cluster } = slowNodes();
-  const one = await cluster.kill('n1');
-  const other = await cluster.kill('n1');
+  const undoFirst = await cluster.kill('n1');
+  const undoSecond = await cluster.kill('n1');
   up();
-  await Promise.all([one(), other()]);
+  await Promise.all([undoFirst(), undoSecond()]);
   expect(log).toEqual(['kill', 'kill', 'start', 'go']);
 });
 

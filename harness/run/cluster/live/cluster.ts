@@ -14,10 +14,10 @@ import type { NetworkLink } from './network.ts';
 import type { NodeProcesses } from './processes.ts';
 import type { Reaper } from './reaper.ts';
 
-/** The part of NodeProcesses that faults need. */
+/** The methods of `NodeProcesses` that fault injection needs. */
 type Nodes = Pick<NodeProcesses, 'kill' | 'start' | 'go' | 'signal' | 'stall'>;
 
-/** A link and its active impairments. Changes are made one after another. */
+/** A link and its active impairments. `last` is the latest change, which the next change waits for. */
 interface LiveLink {
   readonly link: Link;
   readonly network: NetworkLink;
@@ -44,7 +44,7 @@ export class LiveCluster implements Cluster {
     this.#faults = new ProcessFaults({
       signal: (node, name) => nodes.signal(node, name),
       restart: async (node) => {
-        await this.#hideEnd(node, false);
+        await this.#hideDisconnects(node, false);
         await nodes.start(node);
         await nodes.go(node, origin);
       },
@@ -54,10 +54,13 @@ export class LiveCluster implements Cluster {
     }
   }
 
-  /** Always silent: nodes judge messages alone, and no observer sees that its peer's connections were closed. */
+  /**
+   * Kills a node. Live crashes are always silent: detectors see only messages, and the observer never sees
+   * the peer's connections close.
+   */
   kill(node: NodeId): Promise<Undo> {
     return this.#faults.kill(node, async () => {
-      await this.#hideEnd(node, true);
+      await this.#hideDisconnects(node, true);
       this.#nodes.kill(node);
       return undefined;
     });
@@ -73,7 +76,8 @@ export class LiveCluster implements Cluster {
 
   async stall(node: NodeId, length: Ms): Promise<Undo> {
     const { began, ended } = await this.#faults.inTurn(node, () => this.#nodes.stall(node, length));
-    // do not wait in turn: a paused node answers late, and its continuation must not wait for that
+    // Wait outside the node's operation queue: a paused node responds late, and resuming it must not be
+    // blocked.
     await began;
     return () => ended;
   }
@@ -96,42 +100,45 @@ export class LiveCluster implements Cluster {
 
   async impairment(links: readonly Link[], impairment: Impairment): Promise<Undo> {
     const affected = links.map((link) => this.#links.get(linkName(link))!);
-    // a copy, because two fault events may share the same object
+    // Copy the impairment, because two fault events may share one object and the set compares by identity.
     const added = { ...impairment };
     const change = (act: (link: LiveLink) => void) => async () => {
       for (const link of affected) act(link);
-      await Promise.all(affected.map(refresh));
+      await Promise.all(affected.map(applyImpairments));
     };
     await change((link) => link.impairments.add(added))();
     return change((link) => link.impairments.delete(added));
   }
 
   slow(): Promise<Undo> {
-    return impossible('slow');
+    return rejectUnsupported('slow');
   }
 
   clock(): Promise<Undo> {
-    return impossible('clock');
+    return rejectUnsupported('clock');
   }
 
-  async #hideEnd(node: NodeId, isHidden: boolean): Promise<void> {
-    const sending = [...this.#links.values()].filter(({ link }) => link.from === node);
-    await Promise.all(sending.map(({ network }) => network.hideEnd(isHidden)));
+  async #hideDisconnects(node: NodeId, isHidden: boolean): Promise<void> {
+    const outgoingLinks = [...this.#links.values()].filter(({ link }) => link.from === node);
+    await Promise.all(outgoingLinks.map(({ network }) => network.hideEnd(isHidden)));
   }
 
-  /** Ends the processes that keep cores busy. */
+  /** Stops any CPU burners that are still running. */
   async close(): Promise<void> {
     await Promise.all([...this.#burners].map((end) => end()));
   }
 }
 
-/** The scenario was rejected earlier; see LIVE in ../cluster.ts. */
-function impossible(what: Capability): Promise<never> {
-  return Promise.reject(new Error(`not supported in a live run: ${what}`));
+/**
+ * Rejects a fault that live runs do not support. Scenario validation normally catches this first, using
+ * `LIVE`.
+ */
+function rejectUnsupported(capability: Capability): Promise<never> {
+  return Promise.reject(new Error(`not supported in a live run: ${capability}`));
 }
 
-/** Applies all impairments that are active when the change is made. */
-function refresh(link: LiveLink): Promise<unknown> {
+/** Queues an update that applies the link's combined impairments, as they are when the update runs. */
+function applyImpairments(link: LiveLink): Promise<unknown> {
   const change = link.last.then(() => link.network.set(addImpairments(link.impairments)));
   link.last = change.catch(() => undefined);
   return change;

@@ -1,24 +1,24 @@
-/** What the live cluster needs from the network between nodes. Toxiproxy implements it. */
+/** The interface to the network between live nodes. Toxiproxy implements it. */
 import type { Capability, Impairment, Transport } from '../../../base/model.ts';
 
 export interface LinkRequest {
-  /** Letters, digits and dashes. Shown by the engine’s own tools. */
+  /** The link's name, as the engine's own tools display it. May contain letters, digits and dashes. */
   readonly name: string;
   /** The observer’s local port. */
   readonly upstream: number;
   readonly transport: Transport;
-  /** What the trial will do to this link; nothing else is set up. */
+  /** The kinds of fault that the trial will inject into this link. Only these are set up. */
   readonly needs: ReadonlySet<Capability>;
 }
 
-/** One directed link. Changes apply to all connections once the promise resolves. */
+/** One directed link. A change applies to all of the link's connections once its promise resolves. */
 export interface NetworkLink {
   /** The local port that the sender connects to. */
   readonly port: number;
   set(impairment: Impairment): Promise<void>;
   /**
-   * Hides from the observer that a killed sender’s connections were closed: only missing heartbeats may reveal a
-   * crash.
+   * Sets whether the observer is kept from seeing a killed sender's connections close. Only missing
+   * heartbeats may reveal a crash.
    */
   hideEnd(hidden: boolean): Promise<void>;
 }
@@ -26,22 +26,22 @@ export interface NetworkLink {
 /** The links of one trial, in the order of the requests. */
 interface Network {
   readonly links: readonly NetworkLink[];
-  /** Removes the links and frees their ports; never rejects. */
+  /** Removes the links and frees their ports. Never rejects. */
   close(): Promise<void>;
 }
 
 export interface NetworkEngine {
-  /** For example `toxiproxy 2.12.0`. */
+  /** The engine's name and version, as in `toxiproxy 2.12.0`. */
   readonly name: string;
-  /** How it was found, for example `PATH: /usr/bin/toxiproxy-server`. */
+  /** Where the engine was found, as in `PATH: /usr/bin/toxiproxy-server`. */
   readonly origin: string;
   open(requests: readonly LinkRequest[]): Promise<Network>;
-  /** Resolves with the reason when the engine has ended; never rejects. */
+  /** Resolves with the reason if the engine dies. Never rejects. */
   readonly died: Promise<string>;
   close(): Promise<void>;
 }
 
-/** The network engine ended or does not respond. Everything measured since is invalid. */
+/** The network engine has exited or stopped responding, which invalidates all later measurements. */
 export class EngineDied extends Error {
   constructor(reason: string, options?: ErrorOptions) {
     super(reason, options);

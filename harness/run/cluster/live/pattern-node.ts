@@ -1,4 +1,4 @@
-/** A real node that does what a heartbeat pattern says, with real timers and connections. */
+/** A live node that runs a protocol, such as SWIM, with real timers and TCP connections. */
 import { deserialize, serialize } from 'node:v8';
 import type { Ms, OpinionState } from '../../../base/model.ts';
 import { Rng } from '../../../base/stats/random.ts';
@@ -32,16 +32,16 @@ export class LivePeer implements PatternNode {
   readonly #lag: LagProbe;
   readonly #undeclared: UndeclaredBytes;
   readonly #senders = new Map<NodeNumber, Sender>();
-  /** Numbers of the kinds of messages that it has sent. */
-  readonly #kinds = new Map<string, number>();
-  /** How many messages it has sent to each node. */
-  readonly #counts: number[];
-  /** Only of peers that it does not trust. */
+  /** Maps each message kind that this node has sent to its numeric ID in the journal. */
+  readonly #kindIds = new Map<string, number>();
+  /** The number of messages sent to each node, indexed by node number. */
+  readonly #sentCounts: number[];
+  /** This node's opinion of each peer that it does not trust. Trusted peers have no entry. */
   readonly #distrusted = new Map<NodeNumber, OpinionState>();
-  /** Empty until it has started: earlier messages are lost. */
+  /** The protocol's message handlers. Empty before `start`, so earlier messages are dropped. */
   #handlers: Handlers = {};
-  /** The message that it handles, and when it arrived. */
-  #handled!: { readonly from: NodeNumber; readonly message: Heartbeat; readonly at: Ms };
+  /** The message that is currently being handled, and its arrival time. */
+  #currentMessage!: { readonly from: NodeNumber; readonly message: Heartbeat; readonly at: Ms };
   readonly #beats = new Beats();
   #schedule!: Schedule;
 
@@ -52,7 +52,7 @@ export class LivePeer implements PatternNode {
     this.#pattern = pattern;
     this.self = nodes.indexOf(self);
     this.size = nodes.length;
-    this.#counts = nodes.map(() => 0);
+    this.#sentCounts = nodes.map(() => 0);
     this.interval = interval;
     this.incarnation = incarnation;
     this.#journal = new JournalWriter(journal);
@@ -81,10 +81,10 @@ export class LivePeer implements PatternNode {
 
   received({ from, message, body }: Frame, at: Ms): void {
     this.#lag.checkStall(at);
-    const { kind, payload, number: seq } = deserialize(body) as Content;
+    const { kind, payload, number: seq } = deserialize(body) as FrameBody;
     const { incarnation } = message;
     this.#journal.write({ kind: KIND.arrived, peer: from, seq, incarnation, at });
-    this.#handled = { from, message, at };
+    this.#currentMessage = { from, message, at };
     this.#handlers[kind]?.(from, payload as never);
   }
 
@@ -111,12 +111,12 @@ export class LivePeer implements PatternNode {
 
   every(interval: Ms, call: () => void): void {
     let due = this.#schedule.first(interval, this.now(), () => this.random());
-    const turn = (): void => {
+    const tick = (): void => {
       due = this.#schedule.next(due, interval, this.now());
-      this.#at(due, turn);
+      this.#at(due, tick);
       call();
     };
-    this.#at(due, turn);
+    this.#at(due, tick);
   }
 
   send(to: NodeNumber, kind: string, payload?: unknown, bytes = 0): void {
@@ -124,12 +124,12 @@ export class LivePeer implements PatternNode {
     const sentAt = this.now();
     const seq = this.#schedule.seqAt(sentAt);
     const message = { kind: 'heartbeat', seq, sentAt, incarnation } as const;
-    const number = this.#counts[to]!++;
-    const body = serialize({ kind, payload, number } satisfies Content);
-    // as in a simulation, this counts the bytes that the pattern states; real frames can be larger
+    const number = this.#sentCounts[to]!++;
+    const body = serialize({ kind, payload, number } satisfies FrameBody);
+    // As in a simulation, count the size that the protocol declares. The actual frame can be larger.
     const size = this.#config.frameBytes + bytes;
     const frame = encodeFrame({ from: this.self, message, body }, size);
-    const flag = this.#numberOf(kind);
+    const flag = this.#getKindId(kind);
     const other = this.#undeclared.of(kind, payload, bytes);
     this.#journal.write({
       kind: KIND.sent,
@@ -146,7 +146,7 @@ export class LivePeer implements PatternNode {
   }
 
   heard(peer: NodeNumber, beat?: Beat): void {
-    const { from, message, at } = this.#handled;
+    const { from, message, at } = this.#currentMessage;
     const { seq, incarnation } = beat ?? this.#beats.next(peer, from, message);
     this.#journal.write({ kind: KIND.heard, peer, seq, incarnation, at, other: message.sentAt });
   }
@@ -166,20 +166,20 @@ export class LivePeer implements PatternNode {
     });
   }
 
-  #numberOf(kind: string): number {
-    const known = this.#kinds.get(kind);
-    if (known !== undefined) return known;
-    const number = this.#kinds.size;
-    this.#kinds.set(kind, number);
+  #getKindId(kind: string): number {
+    const existingId = this.#kindIds.get(kind);
+    if (existingId !== undefined) return existingId;
+    const number = this.#kindIds.size;
+    this.#kindIds.set(kind, number);
     this.#journal.name(number, kind, this.now());
     return number;
   }
 }
 
-/** What the body of a frame holds. */
-interface Content {
+/** The content of a frame's body. */
+interface FrameBody {
   readonly kind: string;
   readonly payload: unknown;
-  /** Counts the messages to this receiver. */
+  /** The message's sequence number, counted separately for each receiver. */
   readonly number: number;
 }

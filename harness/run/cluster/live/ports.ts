@@ -1,27 +1,33 @@
-/** Finds free ports outside the range that the system uses for outgoing connections. */
+/** Finds free TCP ports outside the operating system's ephemeral port range. */
 import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { FlatlineError } from '../../../base/util/errors.ts';
 
-const FIRST = 20_000;
-const LAST = 29_999;
+const FIRST_PORT = 20_000;
+const LAST_PORT = 29_999;
 
-/** The system’s own range is 32768–60999 on Linux and 49152–65535 elsewhere, unless configured otherwise. */
-async function usableRange(): Promise<{ first: number; last: number }> {
+/**
+ * Returns a port range that avoids the ephemeral ports. By default, those are 32768–60999 on Linux and
+ * 49152–65535 elsewhere.
+ */
+async function findUsableRange(): Promise<{ first: number; last: number }> {
   const text = await readFile('/proc/sys/net/ipv4/ip_local_port_range', 'utf8').catch(() => '');
   const [low, high] = text.trim().split(/\s+/).map(Number);
-  if (!low || !high || low > LAST || high < FIRST) return { first: FIRST, last: LAST };
-  // the system uses our default range too: take a range next to its own
-  if (low - FIRST > 1000) return { first: FIRST, last: low - 1 };
+  if (!low || !high || low > LAST_PORT || high < FIRST_PORT) return { first: FIRST_PORT, last: LAST_PORT };
+  // The ephemeral range overlaps the default range, so pick a range next to it.
+  if (low - FIRST_PORT > 1000) return { first: FIRST_PORT, last: low - 1 };
   if (low > 12_000) return { first: 10_000, last: low - 1 };
   return { first: Math.min(high + 1, 64_000), last: 65_000 };
 }
 
-/** Lends ports. Each run starts at a different one, so that concurrent runs rarely collide. */
+/**
+ * Allocates ports from a range. Each run starts at a different offset, so that concurrent runs rarely
+ * collide.
+ */
 export class Ports {
   readonly #first: number;
   readonly #count: number;
-  readonly #lent = new Set<number>();
+  readonly #reserved = new Set<number>();
   readonly #isFree: typeof isFree;
   #next: number;
 
@@ -33,18 +39,18 @@ export class Ports {
   }
 
   static async open(): Promise<Ports> {
-    const { first, last } = await usableRange();
+    const { first, last } = await findUsableRange();
     return new Ports(first, last);
   }
 
-  /** Lends a port that was free a moment ago. Another process may still take it first. */
+  /** Reserves a port that was free a moment ago. Another process may still bind it first. */
   async take(): Promise<number> {
-    for (let looked = 0; looked < this.#count; looked++) {
+    for (let attempts = 0; attempts < this.#count; attempts++) {
       const port = this.#first + (this.#next++ % this.#count);
-      if (this.#lent.has(port)) continue;
-      this.#lent.add(port);
+      if (this.#reserved.has(port)) continue;
+      this.#reserved.add(port);
       if (await this.#isFree(port)) return port;
-      this.#lent.delete(port);
+      this.#reserved.delete(port);
     }
     throw new FlatlineError(
       'network-unavailable',
@@ -53,20 +59,20 @@ export class Ports {
     );
   }
 
-  /** Call this when nothing listens on the port any more. */
+  /** Returns a port to the pool. Call this only after the listener has closed. */
   giveBack(port: number): void {
-    this.#lent.delete(port);
+    this.#reserved.delete(port);
   }
 }
 
-/** Checks a sample of ports; for `doctor`. */
+/** Probes `count` evenly spaced ports and counts the free ones, for `flatline doctor`. */
 export async function countFree(
   count: number,
 ): Promise<{ first: number; last: number; free: number; asked: number }> {
-  const { first, last } = await usableRange();
+  const { first, last } = await findUsableRange();
   const step = Math.max(1, Math.floor((last - first) / count));
-  const candidates = Array.from({ length: count }, (_, i) => first + i * step);
-  const free = await Promise.all(candidates.map(isFree));
+  const samplePorts = Array.from({ length: count }, (_, i) => first + i * step);
+  const free = await Promise.all(samplePorts.map(isFree));
   return { first, last, free: free.filter(Boolean).length, asked: count };
 }
 

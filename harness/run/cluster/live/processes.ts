@@ -10,14 +10,13 @@ import { entry } from '../../../base/util/host.ts';
 import type { FromNode, NodeConfig, ToNode } from './messages.ts';
 import type { Reaper } from './reaper.ts';
 
-/** Time limits for a node to start and to stop. */
-const START_LIMIT: Ms = 30_000;
-const STOP_LIMIT: Ms = 3000;
-const LAST_MESSAGE_DELAY: Ms = 200;
-/** Starting more processes at once slows all of them down, and delays faults of running trials. */
-const STARTS_AT_ONCE = Math.min(4, availableParallelism());
-/** Processes whose clocks differ by more than this do not share one. */
-const CLOCK_LIMIT: Ms = 1;
+const START_TIMEOUT_MS: Ms = 30_000;
+const STOP_TIMEOUT_MS: Ms = 3000;
+const LAST_MESSAGE_DELAY_MS: Ms = 200;
+/** Starting more processes at once slows all of them down, and delays the faults of running trials. */
+const MAX_CONCURRENT_STARTS = Math.min(4, availableParallelism());
+/** If a node's clock differs from the harness's by more than this, the two do not share a monotonic clock. */
+const MAX_CLOCK_OFFSET_MS: Ms = 1;
 
 interface DetectorFailure {
   readonly candidate: string;
@@ -26,39 +25,41 @@ interface DetectorFailure {
   readonly message: string;
 }
 
-type ConfigOf = (life: Pick<NodeConfig, 'self' | 'incarnation' | 'journal'>) => NodeConfig;
+type NodeConfigFactory = (identity: Pick<NodeConfig, 'self' | 'incarnation' | 'journal'>) => NodeConfig;
 
 export class NodeProcesses {
   readonly #folder: string;
   readonly #reaper: Reaper;
-  readonly #configOf: ConfigOf;
+  readonly #createConfig: NodeConfigFactory;
   readonly #children = new Map<NodeId, { child: NodeProcess; incarnation: number }>();
-  /** Processes that are stopped on purpose. */
+  /** Processes that are being stopped on purpose, so their exit is not a failure. */
   readonly #stopping = new WeakSet<NodeProcess>();
   #closing = false;
   readonly detectorFailures: DetectorFailure[] = [];
   #fail: (failure: FlatlineError) => void = () => undefined;
-  /** Rejects when a node ends unexpectedly or fails; never resolves. */
+  /** Rejects when a node fails or exits unexpectedly. Never resolves. */
   readonly failure: Promise<never>;
 
-  constructor(folder: string, reaper: Reaper, configOf: ConfigOf) {
+  constructor(folder: string, reaper: Reaper, createConfig: NodeConfigFactory) {
     this.#folder = folder;
     this.#reaper = reaper;
-    this.#configOf = configOf;
+    this.#createConfig = createConfig;
     this.failure = new Promise((_, reject) => {
       this.#fail = reject;
     });
     this.failure.catch(() => undefined);
   }
 
-  /** Starts all nodes, a few at a time, until one fails. Resolves when all are ready. */
+  /**
+   * Starts all nodes, a few at a time, and resolves when all are ready. Starts no more nodes after a failure.
+   */
   async startAll(nodes: readonly NodeId[]): Promise<void> {
     const waiting = [...nodes];
     const worker = async (): Promise<void> => {
       for (let node = waiting.shift(); node !== undefined; node = waiting.shift()) await this.start(node);
     };
     await Promise.all(
-      Array.from({ length: STARTS_AT_ONCE }, () =>
+      Array.from({ length: MAX_CONCURRENT_STARTS }, () =>
         worker().catch((error: unknown) => {
           waiting.length = 0;
           throw error;
@@ -70,38 +71,38 @@ export class NodeProcesses {
   /** Starts a node, or restarts it as its next incarnation. */
   async start(node: NodeId): Promise<void> {
     const previous = this.#children.get(node);
-    // the observer’s port is free once the previous process has ended
+    // The observer's port is not free until the previous process has exited.
     await previous?.child.ended;
     if (this.#closing) throw new Error(`cannot start node ${node}: the trial is over`);
     const incarnation = (previous?.incarnation ?? -1) + 1;
     const name = join(this.#folder, `${node}.${incarnation}`);
     const child = new NodeProcess(`${name}.log`, this.#reaper, (message) => this.#onMessage(node, message));
     this.#children.set(node, { child, incarnation });
-    void child.ended.then(async (how) => {
-      // the message that says why may arrive after the process has ended
-      await new Promise((resolve) => setTimeout(resolve, LAST_MESSAGE_DELAY));
+    void child.ended.then(async (exitReason) => {
+      // The IPC message that explains the exit may arrive after the exit event.
+      await new Promise((resolve) => setTimeout(resolve, LAST_MESSAGE_DELAY_MS));
       if (this.#stopping.has(child)) return;
       this.#fail(
-        new FlatlineError('invalid-run', `node ${node} exited unexpectedly (${how})`, {
+        new FlatlineError('invalid-run', `node ${node} exited unexpectedly (${exitReason})`, {
           where: `${name}.log`,
         }),
       );
     });
-    const config = this.#configOf({ self: node, incarnation, journal: `${name}.journal` });
+    const config = this.#createConfig({ self: node, incarnation, journal: `${name}.journal` });
     const before = process.hrtime.bigint();
     const answer = child.next('ready', 'port-taken', 'failed');
-    // if the process has ended, the answer says how
+    // A send error can be ignored: if the process has exited, `answer` reports why.
     void child.send({ kind: 'configure', config }).catch(() => undefined);
-    const ready = await within(START_LIMIT, `node ${node} did not start`, answer);
+    const ready = await withTimeout(START_TIMEOUT_MS, `node ${node} did not start`, answer);
     if (ready.kind === 'port-taken') {
       this.#stopping.add(child);
       throw new PortTaken(ready.port);
     }
     if (ready.kind === 'failed') {
       this.#stopping.add(child);
-      throw failureOf(node, ready);
+      throw nodeFailedError(node, ready);
     }
-    if (ready.kind === 'ready') checkClock(node, before, ready.now);
+    if (ready.kind === 'ready') assertSharedClock(node, before, ready.now);
   }
 
   async go(node: NodeId, origin: bigint): Promise<void> {
@@ -118,7 +119,10 @@ export class NodeProcesses {
     this.#child(node).signal(name);
   }
 
-  /** Resolves when the message is sent. If the node ends first, both promises resolve too. */
+  /**
+   * Tells a node to stall, and resolves once the request is sent. `began` and `ended` track the stall, and
+   * also resolve if the node exits first.
+   */
   async stall(node: NodeId, length: Ms): Promise<{ began: Promise<void>; ended: Promise<void> }> {
     const child = this.#child(node);
     const next = (kind: 'stalling' | 'stalled'): Promise<void> =>
@@ -132,7 +136,7 @@ export class NodeProcesses {
     return { began, ended };
   }
 
-  /** Asks all nodes to stop, then kills those that have not. */
+  /** Asks all nodes to stop, then kills any that have not stopped in time. */
   async stopAll(): Promise<void> {
     this.#closing = true;
     await Promise.all(
@@ -140,7 +144,7 @@ export class NodeProcesses {
         this.#stopping.add(child);
         const sent = child.send({ kind: 'stop' }).catch(() => undefined);
         const stopped = Promise.all([sent, child.ended]);
-        await within(STOP_LIMIT, '', stopped).catch(() => undefined);
+        await withTimeout(STOP_TIMEOUT_MS, '', stopped).catch(() => undefined);
         if (child.pid > 0) child.signal('SIGKILL');
         await child.ended;
       }),
@@ -155,11 +159,11 @@ export class NodeProcesses {
     if (message.kind === 'detector-failed') {
       const { candidate, peer, message: text } = message;
       this.detectorFailures.push({ candidate, node, peer, message: text });
-    } else if (message.kind === 'failed') this.#fail(failureOf(node, message));
+    } else if (message.kind === 'failed') this.#fail(nodeFailedError(node, message));
   }
 }
 
-/** Another process took the observer’s port after it was chosen. */
+/** Another process bound the observer's port after flatline had chosen it. */
 export class PortTaken extends Error {
   constructor(port: number) {
     super(`port ${port} is in use`);
@@ -167,18 +171,22 @@ export class PortTaken extends Error {
   }
 }
 
-function failureOf(node: NodeId, failed: Extract<FromNode, { kind: 'failed' }>): FlatlineError {
+function nodeFailedError(node: NodeId, failed: Extract<FromNode, { kind: 'failed' }>): FlatlineError {
   if (failed.details) return FlatlineError.from(failed.details);
-  const full = diskFull(Object.assign(new Error(`node ${node}: ${failed.message}`), { code: failed.code }));
-  return full ?? new FlatlineError('internal', `node ${node} failed: ${failed.message}`);
+  const diskFullError = diskFull(
+    Object.assign(new Error(`node ${node}: ${failed.message}`), { code: failed.code }),
+  );
+  return diskFullError ?? new FlatlineError('internal', `node ${node} failed: ${failed.message}`);
 }
 
-/** Checks that the node’s clock reading lies between two of our own. */
-function checkClock(node: NodeId, before: bigint, theirs: bigint): void {
+/**
+ * Throws unless the node's clock reading lies between two readings that the harness took before and after it.
+ */
+function assertSharedClock(node: NodeId, before: bigint, nodeTime: bigint): void {
   const after = process.hrtime.bigint();
-  const early = Number(before - theirs) / 1e6;
-  const late = Number(theirs - after) / 1e6;
-  if (early < CLOCK_LIMIT && late < CLOCK_LIMIT) return;
+  const early = Number(before - nodeTime) / 1e6;
+  const late = Number(nodeTime - after) / 1e6;
+  if (early < MAX_CLOCK_OFFSET_MS && late < MAX_CLOCK_OFFSET_MS) return;
   throw new FlatlineError(
     'host-unsuitable',
     `the clock of node ${node} is off by ${formatDuration(Math.max(early, late))}`,
@@ -186,11 +194,11 @@ function checkClock(node: NodeId, before: bigint, theirs: bigint): void {
   );
 }
 
-async function within<T>(limit: Ms, what: string, work: Promise<T>): Promise<T> {
+async function withTimeout<T>(limit: Ms, failureText: string, work: Promise<T>): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<never>((_, reject) => {
     timer = setTimeout(
-      () => reject(new FlatlineError('host-unsuitable', `${what} within ${formatDuration(limit)}`)),
+      () => reject(new FlatlineError('host-unsuitable', `${failureText} within ${formatDuration(limit)}`)),
       limit,
     );
   });
@@ -201,17 +209,17 @@ async function within<T>(limit: Ms, what: string, work: Promise<T>): Promise<T> 
   }
 }
 
-/** A node’s process. */
+/** The child process of one incarnation of a node. */
 class NodeProcess {
   readonly pid: number;
-  /** Resolves when the process has ended, with its exit code or signal and the end of its log. */
+  /** Resolves when the process has exited, with its exit code or signal and the tail of its log. */
   readonly ended: Promise<string>;
   readonly #send: (message: ToNode) => Promise<void>;
   readonly #waiting = new Set<{ kinds: readonly FromNode['kind'][]; resolve: (message: FromNode) => void }>();
 
   /**
-   * @param log file for its stderr
-   * @param onMessage called for messages that `next` does not wait for
+   * @param log The file that receives the process's stderr.
+   * @param onMessage Called for each message that no call of `next` is waiting for.
    */
   constructor(log: string, reaper: Reaper, onMessage: (message: FromNode) => void) {
     const file = openLog(log);
@@ -221,9 +229,9 @@ class NodeProcess {
       stdout: 'ignore',
       stderr: file,
       reject: false,
-      // a paused process ignores SIGTERM
+      // A paused process does not react to SIGTERM.
       killSignal: 'SIGKILL',
-      // a terminal signals all processes of its group, and the harness decides when nodes end
+      // A terminal signals its whole process group, but only the harness decides when nodes exit.
       detached: true,
     });
     this.pid = child.pid ?? -1;
@@ -233,9 +241,9 @@ class NodeProcess {
     this.ended = child.then((result) => {
       reaper.forget(this.pid);
       file.destroy();
-      const how = result.signal ? `signal ${result.signal}` : `exit code ${result.exitCode ?? '?'}`;
-      const last = readFileSync(log, 'utf8').trim();
-      return last ? `${how}: ${last.slice(-2000)}` : how;
+      const exitReason = result.signal ? `signal ${result.signal}` : `exit code ${result.exitCode ?? '?'}`;
+      const logText = readFileSync(log, 'utf8').trim();
+      return logText ? `${exitReason}: ${logText.slice(-2000)}` : exitReason;
     });
   }
 
@@ -243,16 +251,16 @@ class NodeProcess {
     await this.#send(message);
   }
 
-  /** Resolves with the next message of one of these kinds; rejects if the process ends first. */
+  /** Resolves with the next message of one of these kinds. Rejects if the process exits first. */
   async next(...kinds: FromNode['kind'][]): Promise<FromNode> {
     const message = new Promise<FromNode>((resolve) => this.#waiting.add({ kinds, resolve }));
-    const ended = this.ended.then((how) => {
-      throw new Error(`the process exited (${how})`);
+    const ended = this.ended.then((exitReason) => {
+      throw new Error(`the process exited (${exitReason})`);
     });
     return Promise.race([message, ended]);
   }
 
-  /** Sends a signal. If the process has ended, nothing happens. */
+  /** Sends a signal to the process. Does nothing if the process has exited. */
   signal(name: 'SIGKILL' | 'SIGSTOP' | 'SIGCONT'): void {
     try {
       process.kill(this.pid, name);
@@ -275,12 +283,15 @@ class NodeProcess {
         if (waiting.length === 0) onMessage(message);
       }
     } catch {
-      // the channel closed because the process ended
+      // The IPC channel closed because the process exited.
     }
   }
 }
 
-/** A log file that a child process writes to directly. A pipe that nobody reads would fill up and block the child. */
+/**
+ * Opens a log file that a child process can write to directly. An unread pipe would fill up and block the
+ * child.
+ */
 export function openLog(path: string): WriteStream {
   return createWriteStream('', { fd: openSync(path, 'a') });
 }

@@ -1,4 +1,7 @@
-/** A real node that sends heartbeats to its observers. Observers run all detectors. */
+/**
+ * A live node that sends periodic heartbeats to its observers. If the node is an observer, it also runs all
+ * detectors.
+ */
 import type { Candidate, Ms, NodeId } from '../../../base/model.ts';
 import { isReplayed } from '../../../judge/candidates/kinds.ts';
 import { JournalWriter, KIND } from '../../../trace/journal.ts';
@@ -9,13 +12,14 @@ import type { PushConfig } from './messages.ts';
 import { encodeFrame, type Frame, type Sender, senderTo } from './transport.ts';
 
 export async function loadDetectors(candidates: readonly Candidate[]): Promise<LoadedCandidate[]> {
-  // nodes that only send start in a third of the time without them
+  // A node that only sends starts in a third of the time if it skips the import below.
   if (candidates.length === 0) return [];
   const { loadDetector } = await import('../../../judge/candidates/load.ts');
   return Promise.all(
     candidates.map(async (candidate) => ({
       candidate,
-      // detectors that are programs run after the trial: waiting for their answers would delay the observer
+      // External-program detectors are replayed after the trial, because waiting for them would delay the
+      // observer.
       definition: isReplayed(candidate) ? undefined : await loadDetector(candidate),
     })),
   );
@@ -25,14 +29,14 @@ export class PushNode {
   readonly #config: PushConfig;
   readonly #clock: LiveClock;
   readonly #journal: JournalWriter;
-  readonly #indexOf: ReadonlyMap<NodeId, number>;
+  readonly #indexByNode: ReadonlyMap<NodeId, number>;
   readonly #senders = new Map<NodeId, Sender>();
-  readonly #machine: Push;
+  readonly #scheduler: Push;
   readonly #observer: Observer;
   readonly #lag: LagProbe;
   #cancelWake: () => void = () => undefined;
 
-  /** @param failed called when a detector threw an error */
+  /** @param failed Called when a detector throws. */
   constructor(
     config: PushConfig,
     clock: LiveClock,
@@ -42,13 +46,17 @@ export class PushNode {
     this.#config = config;
     this.#clock = clock;
     this.#journal = new JournalWriter(config.journal);
-    this.#indexOf = new Map(config.nodes.map((id, i) => [id, i]));
+    this.#indexByNode = new Map(config.nodes.map((id, i) => [id, i]));
     for (const { to, port } of config.audience) {
-      const peer = this.#indexOf.get(to)!;
+      const peer = this.#indexByNode.get(to)!;
       const opened = (): void => this.#journal.write({ kind: KIND.opened, peer, at: clock.now() });
       this.#senders.set(to, senderTo(port, config.transport, opened));
     }
-    const peers = config.hears.map(({ from: id, phase }) => ({ index: this.#indexOf.get(id)!, id, phase }));
+    const peers = config.hears.map(({ from: id, phase }) => ({
+      index: this.#indexByNode.get(id)!,
+      id,
+      phase,
+    }));
     const { interval } = config;
     this.#lag = new LagProbe(clock, this.#journal, interval, (from, until) =>
       this.#observer.stalled(from, until),
@@ -58,22 +66,23 @@ export class PushNode {
       { clock, journal: this.#journal, interval, awake, candidates, failed },
       peers,
     );
-    this.#machine = new Push(this.#context());
+    this.#scheduler = new Push(this.#context());
   }
 
   start(): void {
     const now = this.#clock.now();
     this.#journal.write({ kind: KIND.began, at: now });
-    // an observer may sleep long and must notice its own lateness; senders wake up for each heartbeat
+    // An observer may be idle for long, so it needs a probe to detect its own stalls. Senders wake up for
+    // each heartbeat anyway.
     if (this.#config.listen !== undefined) this.#lag.start();
     this.#lag.recordUsage();
-    this.#machine.start(now);
+    this.#scheduler.start(now);
   }
 
   received({ from, message }: Frame, at: Ms): void {
     const sender = this.#config.nodes[from];
-    const expected = this.#config.hears.some(({ from: id }) => id === sender);
-    if (sender !== undefined && expected) this.#heard(sender, message, at);
+    const isMonitored = this.#config.hears.some(({ from: id }) => id === sender);
+    if (sender !== undefined && isMonitored) this.#heard(sender, message, at);
   }
 
   #context(): PushContext {
@@ -85,7 +94,7 @@ export class PushNode {
         this.#cancelWake();
         this.#cancelWake = this.#clock.at(at, () => {
           this.#lag.checkLag(at);
-          this.#machine.woken(this.#clock.now());
+          this.#scheduler.woken(this.#clock.now());
         });
       },
       send: (seq) => {
@@ -97,7 +106,7 @@ export class PushNode {
   #heard(from: NodeId, message: Heartbeat, at: Ms): void {
     this.#lag.checkStall(at);
     const { seq, incarnation, sentAt } = message;
-    const peer = this.#indexOf.get(from)!;
+    const peer = this.#indexByNode.get(from)!;
     this.#journal.write({ kind: KIND.heard, peer, seq, incarnation, at, other: sentAt });
     this.#observer.heard(peer, message, at);
   }
@@ -106,8 +115,8 @@ export class PushNode {
     const { self, incarnation, frameBytes } = this.#config;
     const sentAt = this.#clock.now();
     const message = { kind: 'heartbeat', seq, sentAt, incarnation } as const;
-    const frame = encodeFrame({ from: this.#indexOf.get(self)!, message }, frameBytes);
-    const peer = this.#indexOf.get(to)!;
+    const frame = encodeFrame({ from: this.#indexByNode.get(self)!, message }, frameBytes);
+    const peer = this.#indexByNode.get(to)!;
     this.#journal.write({ kind: KIND.sent, peer, seq, incarnation, size: frameBytes, at: sentAt });
     this.#senders.get(to)!.send(frame);
   }

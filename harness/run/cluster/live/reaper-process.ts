@@ -1,4 +1,7 @@
-/** Program of the reaper: kills the processes that it watches, and removes their data, when the harness ends without warning. */
+/**
+ * The entry point of the reaper process. If the harness dies unexpectedly, the reaper kills the registered
+ * processes and removes the registered directories.
+ */
 import { rmSync } from 'node:fs';
 
 export type Command =
@@ -9,8 +12,8 @@ export type Command =
 
 const pids = new Set<number>();
 const folders = new Set<string>();
-/** A process that was killed may still write for a moment. */
-const REMOVAL = { recursive: true, force: true, maxRetries: 10, retryDelay: 200 } as const;
+/** Removal is retried, because a killed process may keep writing for a moment. */
+const REMOVE_OPTIONS = { recursive: true, force: true, maxRetries: 10, retryDelay: 200 } as const;
 
 process.on('message', (command: Command) => {
   if (command === 'end') process.exit(0);
@@ -23,10 +26,10 @@ process.on('disconnect', () => {
     try {
       process.kill(pid, 'SIGKILL');
     } catch {
-      // it has ended already
+      // The process has already exited.
     }
   }
-  for (const folder of folders) rmSync(folder, REMOVAL);
+  for (const folder of folders) rmSync(folder, REMOVE_OPTIONS);
   process.exit(0);
 });
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => undefined);

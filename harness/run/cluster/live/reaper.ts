@@ -4,12 +4,13 @@ import { isFromTerminal } from '../terminal-signals.ts';
 import type { Command } from './reaper-process.ts';
 
 /**
- * Kills the processes of a run if the harness is killed, even by SIGKILL. A small process of its own watches them.
+ * A handle to a small watchdog process that kills a run's child processes if the harness dies, even by
+ * SIGKILL.
  */
 export interface Reaper {
   watch(pid: number): void;
   forget(pid: number): void;
-  /** Removes a folder then, which the run removes itself otherwise. */
+  /** Registers a directory to remove if the harness dies. Normally, the run removes the directory itself. */
   remove(folder: string): void;
   close(): Promise<void>;
 }
@@ -26,13 +27,13 @@ export async function startReaper(): Promise<Reaper> {
   try {
     await child.getOneMessage();
   } catch (error) {
-    // a moment later, it would have ignored the signal
+    // A terminal signal killed the reaper before it had installed its signal handlers, so try again.
     if (isFromTerminal((await child).signal)) return startReaper();
     throw error;
   }
-  const tell = async (command: Command): Promise<void> => child.sendMessage(command);
-  // the run can continue without a reaper
-  const send = (command: Command): void => void tell(command).catch(() => undefined);
+  const sendOrReject = async (command: Command): Promise<void> => child.sendMessage(command);
+  // Send errors are ignored, because the run can continue without a reaper.
+  const send = (command: Command): void => void sendOrReject(command).catch(() => undefined);
   return {
     watch: (pid) => send({ watch: pid }),
     forget: (pid) => send({ forget: pid }),

@@ -1,4 +1,4 @@
-/** Runs live trials, as many at once as the cores can handle. */
+/** Runs live trials, as many at once as the CPU cores can handle. */
 import { availableParallelism } from 'node:os';
 import { strikesHost } from '../../../base/effects.ts';
 import type { TrialPlan } from '../../../base/model.ts';
@@ -20,8 +20,10 @@ interface LiveRequest extends TrialRequest {
 }
 
 /**
- * @param folder folder of the run
- * @returns what ended the whole run early; a failure of a single trial is reported with that trial
+ * Runs the trials of all scenarios on live processes.
+ * @param folder The run's directory.
+ * @returns The fatal error that ended the run early, if any. The failure of a single trial is reported with
+ * that trial.
  */
 export async function runLiveTrials(
   request: LiveRequest,
@@ -60,36 +62,36 @@ async function runAll(
       const end = await runTrial(plan, planned.candidates, folder, { ...resources, stop }, started);
       progress.ended(name, end.how);
     } catch (error) {
-      const fatal = fatalOf(error, runFolder);
-      // a fatal error is reported once, with the run
+      const fatal = toFatalError(error, runFolder);
+      // A fatal error is reported once for the whole run, not for each trial.
       progress.ended(name, 'failed', fatal ? undefined : messageOf(error));
       failure ??= fatal;
       if (fatal) fatalError.abort();
     }
   };
   const slots = new Slots(jobs ?? NODES_PER_CORE * availableParallelism());
-  /** With `--jobs`, a trial takes one slot; otherwise, one per node. */
-  const slotsOf = ({ nodes, faultEvents }: TrialPlan): number => {
-    // a trial that keeps the host busy runs alone
+  /** Returns how many semaphore slots a trial takes: one with `--jobs`, and otherwise one per node. */
+  const countSlots = ({ nodes, faultEvents }: TrialPlan): number => {
+    // A trial that puts CPU load on the host must run alone.
     if (faultEvents.some(({ effect }) => strikesHost(effect))) return slots.size;
     return jobs === undefined ? nodes.length : 1;
   };
-  // reading journals and scoring compute a lot, which would disturb running trials
-  const alone = <T>(work: () => Promise<T>): Promise<T> => slots.use(slots.size, work);
+  // Reading journals and scoring are CPU-heavy, and would disturb the timing of running trials.
+  const runExclusively = <T>(work: () => Promise<T>): Promise<T> => slots.use(slots.size, work);
   await Promise.all(
     scenarios.map((planned) => {
       const { id, trials, planOf, look, record } = planned;
       const schedule = (plan: TrialPlan): Promise<void> =>
-        slots.use(slotsOf(plan), async () => {
+        slots.use(countSlots(plan), async () => {
           if (!stop.aborted) await runOne(planned, plan);
         });
       return inRounds(
         trials,
-        look && ((...at) => alone(async () => !stop.aborted && (await look(...at)))),
+        look && ((...args) => runExclusively(async () => !stop.aborted && (await look(...args)))),
         () => stop.aborted,
         async (round) => {
           await Promise.all(round.map(planOf).map(schedule));
-          await alone(async () => {
+          await runExclusively(async () => {
             for (const trialIndex of round) {
               const folder = liveTrialFolder(runFolder, id, trialIndex);
               if (isLiveTrial(folder)) record(readLiveTrial(folder));
@@ -102,15 +104,18 @@ async function runAll(
   return failure;
 }
 
-/** An error that ends the whole run; undefined if it concerns a single trial. */
-function fatalOf(error: unknown, folder: string): FlatlineError | undefined {
+/** Returns the error if it must end the whole run, or undefined if it affects only one trial. */
+function toFatalError(error: unknown, folder: string): FlatlineError | undefined {
   if (error instanceof EngineDied) {
     const fix = 'repeat the run; its trace is kept, but marked as invalid';
     return new FlatlineError('invalid-run', error.message, { where: folder, fix, cause: error });
   }
-  const known = asFlatlineError(error, folder);
-  return known.exit === EXIT.invalid ? undefined : known;
+  const flatlineError = asFlatlineError(error, folder);
+  return flatlineError.exit === EXIT.invalid ? undefined : flatlineError;
 }
 
-/** With ten heartbeats per second, this many processes use about a sixth of a core, and their timers stay precise. */
+/**
+ * At ten heartbeats per second, this many node processes use about a sixth of a core, and their timers stay
+ * precise.
+ */
 const NODES_PER_CORE = 16;

@@ -1,4 +1,4 @@
-/** Measures how precisely this host can time heartbeats; for `doctor`. */
+/** Measures how precisely this host can time heartbeats, for `flatline doctor`. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -18,15 +18,15 @@ export interface Spread {
 }
 
 export interface Examination {
-  /** How late timers fire. */
+  /** How long after their due time timers fire. */
   readonly timerLateness: Spread;
-  /** How long the idle event loop is blocked. */
+  /** The event-loop delay of an idle process. */
   readonly loopLag: Spread;
-  /** Round trip over loopback, 64 bytes. */
+  /** The round-trip time of 64 bytes over loopback. */
   readonly loopback: Spread;
-  /** The same through Toxiproxy; absent without it. */
+  /** The round-trip time of 64 bytes through Toxiproxy. Absent if Toxiproxy is unavailable. */
   readonly proxied?: Spread;
-  /** How long it takes to change a link. */
+  /** The time that Toxiproxy takes to change a link's latency. Absent if Toxiproxy is unavailable. */
   readonly change?: Spread;
   readonly ports: {
     readonly first: number;
@@ -36,36 +36,39 @@ export interface Examination {
   };
 }
 
-/** @param stop rejects with its reason when aborted */
+/**
+ * Measures timer precision, loopback latency and port availability. Rejects with the abort reason if `stop`
+ * is aborted.
+ */
 export async function examine(toxiproxy: Toxiproxies | undefined, stop: AbortSignal): Promise<Examination> {
   const loop = monitorEventLoopDelay({ resolution: 1 });
   loop.enable();
-  const lateness = await timerLateness(300, stop);
+  const lateness = await measureTimerLateness(300, stop);
   loop.disable();
-  // the monitor includes its own period of 1 ms
+  // The measured delay includes the monitor's own 1 ms period, so subtract it.
   const lag = (percentile: number): Ms => Math.max(0, loop.percentile(percentile) / 1e6 - 1);
-  const direct = await withEcho((port) => roundTrips(port, 300, stop));
-  const through = toxiproxy && (await throughProxy(toxiproxy, stop));
+  const direct = await withEchoServer((port) => measureRoundTrips(port, 300, stop));
+  const proxyTimings = toxiproxy && (await measureProxy(toxiproxy, stop));
   return {
     timerLateness: lateness,
     loopLag: { p50: lag(50), p99: lag(99), max: Math.max(0, loop.max / 1e6 - 1) },
     loopback: direct,
-    ...through,
+    ...proxyTimings,
     ports: await countFree(200),
   };
 }
 
-async function timerLateness(count: number, signal: AbortSignal): Promise<Spread> {
+async function measureTimerLateness(count: number, signal: AbortSignal): Promise<Spread> {
   const late: Ms[] = [];
   for (let i = 0; i < count; i++) {
     const since = performance.now();
     await sleep(5, undefined, { signal });
     late.push(Math.max(0, performance.now() - since - 5));
   }
-  return spreadOf(late);
+  return computePercentiles(late);
 }
 
-async function throughProxy(
+async function measureProxy(
   toxiproxy: Toxiproxies,
   stop: AbortSignal,
 ): Promise<{ proxied: Spread; change: Spread }> {
@@ -74,11 +77,11 @@ async function throughProxy(
   try {
     const engine = await openToxiproxy(toxiproxy, await Ports.open(), reaper, folder);
     try {
-      return await withEcho(async (upstream) => {
+      return await withEchoServer(async (upstream) => {
         const needs = new Set(['delay'] as const);
         const { links } = await engine.open([{ name: 'doctor', upstream, transport: 'stream', needs }]);
         const [link] = links;
-        const proxied = await roundTrips(link!.port, 300, stop);
+        const proxied = await measureRoundTrips(link!.port, 300, stop);
         const changes: Ms[] = [];
         for (let i = 0; i < 50; i++) {
           stop.throwIfAborted();
@@ -86,7 +89,7 @@ async function throughProxy(
           await link!.set({ delay: i % 2 });
           changes.push(performance.now() - since);
         }
-        return { proxied, change: spreadOf(changes) };
+        return { proxied, change: computePercentiles(changes) };
       });
     } finally {
       await engine.close();
@@ -97,8 +100,8 @@ async function throughProxy(
   }
 }
 
-/** Runs a server that returns what it receives. */
-async function withEcho<T>(use: (port: number) => Promise<T>): Promise<T> {
+/** Runs a TCP echo server on loopback while `use` runs. */
+async function withEchoServer<T>(use: (port: number) => Promise<T>): Promise<T> {
   const sockets = new Set<Socket>();
   const server = createServer({ noDelay: true }, (socket) => {
     sockets.add(socket);
@@ -114,27 +117,28 @@ async function withEcho<T>(use: (port: number) => Promise<T>): Promise<T> {
   }
 }
 
-async function roundTrips(port: number, count: number, signal: AbortSignal): Promise<Spread> {
+async function measureRoundTrips(port: number, count: number, signal: AbortSignal): Promise<Spread> {
   const socket = connect({ port, host: '127.0.0.1', noDelay: true });
   const times: Ms[] = [];
   try {
     await new Promise((resolve, reject) => socket.once('connect', resolve).once('error', reject));
     for (let i = 0; i < count; i++) {
       const since = performance.now();
-      const back = new Promise((resolve) => socket.once('data', resolve));
+      const echoed = new Promise((resolve) => socket.once('data', resolve));
       socket.write(Buffer.alloc(64, 1));
-      await back;
+      await echoed;
       times.push(performance.now() - since);
       await sleep(1, undefined, { signal });
     }
   } finally {
     socket.destroy();
   }
-  return spreadOf(times);
+  return computePercentiles(times);
 }
 
-function spreadOf(values: readonly Ms[]): Spread {
+function computePercentiles(values: readonly Ms[]): Spread {
   const sorted = [...values].sort((a, b) => a - b);
-  const at = (share: number): Ms => sorted[Math.min(sorted.length - 1, Math.floor(share * sorted.length))]!;
-  return { p50: at(0.5), p99: at(0.99), max: sorted.at(-1)! };
+  const quantile = (fraction: number): Ms =>
+    sorted[Math.min(sorted.length - 1, Math.floor(fraction * sorted.length))]!;
+  return { p50: quantile(0.5), p99: quantile(0.99), max: sorted.at(-1)! };
 }

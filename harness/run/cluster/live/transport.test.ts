@@ -33,7 +33,7 @@ prop.prop([stream, fc.array(fc.integer({ min: 1, max: 90 }), { minLength: 1, max
   'decodes all frames, however the stream is cut into pieces',
   ({ sent, size }, lengths) => {
     const decoder = new FrameDecoder();
-    const bytes = Buffer.concat(sent.map((one) => encodeFrame(one, size)));
+    const bytes = Buffer.concat(sent.map((frame) => encodeFrame(frame, size)));
     expect(pieces(bytes, lengths).flatMap((piece) => decoder.push(piece))).toEqual(sent);
   },
 );
@@ -41,7 +41,7 @@ prop.prop([stream, fc.array(fc.integer({ min: 1, max: 90 }), { minLength: 1, max
 prop.prop([stream, fc.nat(), fc.integer({ min: 1, max: 150 })])(
   'loses only the frames that a missing piece touches',
   ({ sent, size }, position, length) => {
-    const bytes = Buffer.concat(sent.map((one) => encodeFrame(one, size)));
+    const bytes = Buffer.concat(sent.map((frame) => encodeFrame(frame, size)));
     const from = position % bytes.length;
     const until = Math.min(bytes.length, from + length);
     const decoder = new FrameDecoder();
@@ -49,11 +49,11 @@ prop.prop([stream, fc.nat(), fc.integer({ min: 1, max: 150 })])(
     const touched = (i: number): boolean => i * size < until && (i + 1) * size > from;
     for (const whole of sent.filter((_, i) => !touched(i))) expect(heard).toContainEqual(whole);
     // two cut bodies of zeros can make a complete one
-    for (const one of heard) expect(sent).toContainEqual(one);
+    for (const frame of heard) expect(sent).toContainEqual(frame);
   },
 );
 
-const one: Frame = {
+const frame: Frame = {
   from: 1,
   message: { kind: 'heartbeat', seq: 7, incarnation: 0, sentAt: 1.5 },
   body: Buffer.alloc(100 - HEADER),
@@ -61,13 +61,13 @@ const one: Frame = {
 
 test('returns a frame when its last byte has arrived', () => {
   const decoder = new FrameDecoder();
-  const bytes = encodeFrame(one, 100);
+  const bytes = encodeFrame(frame, 100);
   expect(decoder.push(bytes.subarray(0, 99))).toEqual([]);
-  expect(decoder.push(bytes.subarray(99))).toEqual([one]);
+  expect(decoder.push(bytes.subarray(99))).toEqual([frame]);
 });
 
 test('a frame is as large as its body needs', () => {
-  expect(encodeFrame(one, 64)).toHaveLength(100);
+  expect(encodeFrame(frame, 64)).toHaveLength(100);
 });
 
 test.each([
@@ -75,8 +75,8 @@ test.each([
   ['body', 80],
 ])('ignores noise and frames with a wrong %s', (_, place) => {
   const decoder = new FrameDecoder();
-  const broken = encodeFrame(one, 100);
+  const broken = encodeFrame(frame, 100);
   broken[place]! ^= 1;
   const noise = Buffer.from('GET / HTTP/1.1\r\n');
-  expect(decoder.push(Buffer.concat([noise, broken, encodeFrame(one, 100)]))).toEqual([one]);
+  expect(decoder.push(Buffer.concat([noise, broken, encodeFrame(frame, 100)]))).toEqual([frame]);
 });

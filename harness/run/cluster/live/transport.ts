@@ -1,4 +1,4 @@
-/** Messages over TCP: how nodes send and receive them, and their bytes. */
+/** Sends and receives the messages of live nodes over TCP. */
 import { connect, createServer, type Socket } from 'node:net';
 import { crc32 } from 'node:zlib';
 import type { Ms, Transport } from '../../../base/model.ts';
@@ -6,9 +6,9 @@ import { MOST_WAITING } from '../cluster.ts';
 import type { Heartbeat } from '../push.ts';
 
 const HOST = '127.0.0.1';
-/** Connections that may wait while the node is paused. The system may allow fewer. */
+/** The listen backlog: how many connections can queue while the node is paused. The kernel may cap it. */
 const BACKLOG = 4096;
-/** Bytes that may wait in a connection before heartbeats are dropped. */
+/** Heartbeats are dropped while a connection has this many unsent bytes. */
 const MAX_QUEUED_BYTES = 1 << 20;
 
 export interface Sender {
@@ -16,15 +16,17 @@ export interface Sender {
 }
 
 /**
- * Opens no connection before the first message.
- * @param port of the link’s proxy
- * @param opened called for each lasting connection
+ * Creates a sender for one link. No connection is opened before the first message.
+ * @param port The local port of the link's proxy.
+ * @param opened Called whenever the `stream` transport opens a connection.
  */
 export function senderTo(port: number, transport: Transport, opened: () => void): Sender {
   return transport === 'oneshot' ? new OneShotSender(port) : new StreamSender(port, opened);
 }
 
-/** Notes the time of arrival before it decodes anything. */
+/**
+ * Listens on a loopback port and passes each frame to `received`. The arrival time is taken before decoding.
+ */
 export function listen(port: number, received: (frame: Frame, at: Ms) => void, now: () => Ms): Promise<void> {
   const server = createServer({ noDelay: true }, (socket) => {
     const decoder = new FrameDecoder();
@@ -32,7 +34,7 @@ export function listen(port: number, received: (frame: Frame, at: Ms) => void, n
       const at = now();
       for (const frame of decoder.push(chunk)) received(frame, at);
     });
-    // a closed connection says nothing about its sender; only messages do
+    // Connection errors are ignored, because only messages count as evidence about the sender.
     socket.on('error', () => undefined);
   });
   return new Promise((resolve, reject) => {
@@ -41,10 +43,13 @@ export function listen(port: number, received: (frame: Frame, at: Ms) => void, n
   });
 }
 
-/** A connection per heartbeat, like a health check. Heartbeats are lost independently, and jitter reorders them. */
+/**
+ * Opens one connection per heartbeat, like a health check. Heartbeats are lost independently, and jitter can
+ * reorder them.
+ */
 class OneShotSender implements Sender {
   readonly #port: number;
-  readonly #waiting = new Set<Socket>();
+  readonly #openSockets = new Set<Socket>();
 
   constructor(port: number) {
     this.#port = port;
@@ -52,24 +57,27 @@ class OneShotSender implements Sender {
 
   send(frame: Buffer): void {
     const socket = connect({ port: this.#port, host: HOST, noDelay: true });
-    this.#waiting.add(socket);
-    // a refused or reset connection is a lost heartbeat, which the observer’s record shows
+    this.#openSockets.add(socket);
+    // A refused or reset connection is a lost heartbeat, which shows up in the observer's journal.
     socket.on('error', () => undefined);
-    socket.on('close', () => this.#waiting.delete(socket));
+    socket.on('close', () => this.#openSockets.delete(socket));
     socket.resume();
     socket.end(frame);
-    // limits memory while the link holds heartbeats
-    if (this.#waiting.size > MOST_WAITING) this.#waiting.values().next().value?.destroy();
+    // Dropping the oldest connection bounds memory while the link holds heartbeats back.
+    if (this.#openSockets.size > MOST_WAITING) this.#openSockets.values().next().value?.destroy();
   }
 }
 
-/** One lasting connection. After it breaks, the next heartbeat opens another. */
+/**
+ * Sends all heartbeats over one persistent connection. If the connection breaks, the next heartbeat opens
+ * another.
+ */
 class StreamSender implements Sender {
   readonly #port: number;
   readonly #opened: () => void;
   #socket: Socket | undefined;
 
-  /** @param opened called for each new connection */
+  /** @param opened Called for each new connection. */
   constructor(port: number, opened: () => void) {
     this.#port = port;
     this.#opened = opened;
@@ -94,28 +102,29 @@ class StreamSender implements Sender {
 
 const MAGIC = 0xf1a7;
 const HEADER_BYTES = 32;
-/** Larger ones are too slow to decode. */
-const MOST_BYTES = 1 << 24;
+/** Larger frames are too slow to decode. */
+const MAX_FRAME_BYTES = 1 << 24;
 
 export interface Frame {
   /** Index of the sending node. */
   readonly from: number;
   readonly message: Heartbeat;
-  /** What follows the header, with zeros up to the size of the frame. */
+  /** The bytes after the header, zero-padded to the size of the frame. */
   readonly body: Buffer;
 }
 
 /**
- * magic u16, from u16, length u32, seq u32, incarnation u32, sent at f64, checksum of the body u32, checksum of all that u32, body.
- * @param size of the whole frame, at least 32; larger if the body needs more
+ * Encodes a frame. The little-endian layout is: magic u16, from u16, length u32, seq u32, incarnation u32,
+ * sentAt f64, CRC-32 of the body u32, CRC-32 of the preceding header bytes u32, body.
+ * @param size The minimum size of the whole frame in bytes. The frame grows if the header and body need more.
  */
 export function encodeFrame(
   { from, message, body }: Omit<Frame, 'body'> & { body?: Buffer },
   size: number,
 ): Buffer {
   const length = Math.max(size, HEADER_BYTES + (body?.length ?? 0));
-  if (length > MOST_BYTES)
-    throw new RangeError(`a message of ${length} bytes is too large (at most ${MOST_BYTES})`);
+  if (length > MAX_FRAME_BYTES)
+    throw new RangeError(`a message of ${length} bytes is too large (at most ${MAX_FRAME_BYTES})`);
   const frame = Buffer.alloc(length);
   body?.copy(frame, HEADER_BYTES);
   frame.writeUInt16LE(MAGIC, 0);
@@ -130,8 +139,8 @@ export function encodeFrame(
 }
 
 /**
- * Finds frames in the chunks of a connection. Toxiproxy may drop any chunk, so a frame may be cut anywhere: magic, length and
- * checksums find the next one.
+ * Extracts frames from the chunks of a connection. Toxiproxy may drop any chunk and so truncate a frame
+ * anywhere. The decoder then resynchronises using the magic number, length and checksums.
  */
 export class FrameDecoder {
   #rest: Buffer = Buffer.alloc(0);
@@ -144,12 +153,12 @@ export class FrameDecoder {
       const end = at + bytes.readUInt32LE(at + 4);
       const body = bytes.subarray(at + HEADER_BYTES, end);
       if (end <= bytes.length && bytes.readUInt32LE(at + 24) === crc32(body)) {
-        frames.push(frameAt(bytes, at, body));
+        frames.push(decodeFrameAt(bytes, at, body));
         at = findHeader(bytes, end);
         continue;
       }
       const next = findHeader(bytes, at + 1);
-      // the rest of the frame may still arrive, unless another frame has begun
+      // Wait for the rest of the frame, unless another frame has already begun.
       if (end > bytes.length && next + HEADER_BYTES > bytes.length) break;
       at = next;
     }
@@ -158,7 +167,10 @@ export class FrameDecoder {
   }
 }
 
-/** The next place with a header, or with the beginning of one at the end of the bytes. */
+/**
+ * Returns the offset of the next valid header. If there is none, returns the offset of the trailing bytes
+ * that could still become a header.
+ */
 function findHeader(bytes: Buffer, from: number): number {
   let at = from;
   while (at + HEADER_BYTES <= bytes.length && !isHeader(bytes, at)) at++;
@@ -171,7 +183,7 @@ function isHeader(bytes: Buffer, at: number): boolean {
   );
 }
 
-function frameAt(bytes: Buffer, at: number, body: Buffer): Frame {
+function decodeFrameAt(bytes: Buffer, at: number, body: Buffer): Frame {
   return {
     from: bytes.readUInt16LE(at + 2),
     message: {

@@ -3,22 +3,25 @@ import { connect as connectWithTls } from 'node:tls';
 import type { Ms } from '../../../base/model.ts';
 import type { Ask, Endpoint, Say } from '../../../catalogue/systems/run/shared/define.ts';
 
-/** @param limit how long an answer may take, or a whole conversation */
-export function askWithin(limit: Ms): Ask {
+/**
+ * Creates the `Ask` function through which a system's client sends TCP requests.
+ * @param timeout The time limit for one request, or for a whole `talk` conversation.
+ */
+export function askWithin(timeout: Ms): Ask {
   const talk = <T>(to: Endpoint, turns: (say: Say) => Promise<T>): Promise<T> =>
     new Promise((resolve, reject) => {
-      const place = `${to.address}:${to.port}`;
-      const socket = openTo(to);
-      const heard = new Conversation(socket, place);
+      const address = `${to.address}:${to.port}`;
+      const socket = connectToEndpoint(to);
+      const conversation = new Conversation(socket, address);
       const end = (settle: () => void): void => {
         clearTimeout(timer);
         socket.destroy();
         settle();
       };
       const fail = (error: unknown): void => end(() => reject(error as Error));
-      const timer = setTimeout(() => fail(new Error(`${place} did not answer in time`)), limit);
+      const timer = setTimeout(() => fail(new Error(`${address} did not answer in time`)), timeout);
       socket.once('error', fail);
-      turns((request, isWhole) => heard.say(request, isWhole)).then(
+      turns((request, isWhole) => conversation.say(request, isWhole)).then(
         (result) => end(() => resolve(result)),
         fail,
       );
@@ -28,45 +31,52 @@ export function askWithin(limit: Ms): Ask {
   return Object.assign(ask, { talk });
 }
 
-/** Members that flatline starts have certificates of their own, which nobody else knows. */
-function openTo({ address: host, port, tls }: Endpoint): Socket {
+/**
+ * Opens a TCP or TLS connection. Certificates are verified only for `trusted` endpoints, because the nodes
+ * that flatline starts use certificates that no authority knows.
+ */
+function connectToEndpoint({ address: host, port, tls }: Endpoint): Socket {
   if (!tls) return connect({ host, port });
-  const check = tls === 'trusted' ? {} : { rejectUnauthorized: false };
-  return connectWithTls({ host, port, ...(isIP(host) === 0 && { servername: host }), ...check });
+  const tlsOptions = tls === 'trusted' ? {} : { rejectUnauthorized: false };
+  return connectWithTls({ host, port, ...(isIP(host) === 0 && { servername: host }), ...tlsOptions });
 }
 
-/** What the other side says, until it is whole. */
+/** Sends requests over one socket, and buffers each response until it is complete. */
 class Conversation {
   readonly #socket: Socket;
-  readonly #place: string;
-  #parts: Buffer[] = [];
+  readonly #address: string;
+  #chunks: Buffer[] = [];
   #hasEnded = false;
-  #look: () => void = () => undefined;
+  #checkResponse: () => void = () => undefined;
 
-  constructor(socket: Socket, place: string) {
+  constructor(socket: Socket, address: string) {
     this.#socket = socket;
-    this.#place = place;
-    socket.on('data', (part) => {
-      this.#parts.push(part);
-      this.#look();
+    this.#address = address;
+    socket.on('data', (chunk) => {
+      this.#chunks.push(chunk);
+      this.#checkResponse();
     });
     socket.once('end', () => {
       this.#hasEnded = true;
-      this.#look();
+      this.#checkResponse();
     });
   }
 
-  /** @param isWhole (default: the other side closes the connection) */
+  /**
+   * Sends a request and resolves with the response.
+   * @param isWhole Returns whether the response is complete. By default, it is complete when the server
+   * closes the connection.
+   */
   say(request: string | Uint8Array, isWhole?: (answer: Uint8Array) => boolean): Promise<Uint8Array> {
     return new Promise((resolve, reject) => {
-      this.#parts = [];
-      this.#look = () => {
-        const answer = Buffer.concat(this.#parts);
+      this.#chunks = [];
+      this.#checkResponse = () => {
+        const answer = Buffer.concat(this.#chunks);
         if (isWhole ? answer.length > 0 && isWhole(answer) : this.#hasEnded) resolve(answer);
-        else if (this.#hasEnded) reject(new Error(`${this.#place} closed the connection`));
+        else if (this.#hasEnded) reject(new Error(`${this.#address} closed the connection`));
       };
       this.#socket.write(request);
-      this.#look();
+      this.#checkResponse();
     });
   }
 }

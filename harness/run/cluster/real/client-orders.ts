@@ -1,25 +1,28 @@
-/** How the processes of a product's clients get their orders, and when they end. */
+/** The IPC protocol that configures, starts and stops the client processes of a real system. */
 import { loadSystem } from '../../../catalogue/systems/model/load.ts';
 import type { SystemClient } from '../../../catalogue/systems/run/shared/define.ts';
 
 export interface ClientProcess {
-  /** When time 0 is. */
+  /** Resolves with time 0 of the trial, as a reading of `process.hrtime.bigint()`. */
   readonly origin: Promise<bigint>;
-  /** Whether it should end. */
+  /** Whether the parent has told this process to stop. */
   readonly isOver: boolean;
-  /** Resolves then. */
+  /** Resolves when the parent tells this process to stop. */
   readonly over: Promise<void>;
   tell(what: 'ready'): void;
 }
 
-/** Call it once. The process ends when `work` has. */
+/**
+ * Runs `work` when the parent sends the config, and exits the process once `work` resolves. Call this once
+ * per process.
+ */
 export function takeOrders<O extends { readonly system: string }>(
-  work: (client: SystemClient, order: O, me: ClientProcess) => Promise<void>,
+  work: (client: SystemClient, order: O, control: ClientProcess) => Promise<void>,
 ): void {
   const origin = Promise.withResolvers<bigint>();
   const over = Promise.withResolvers<void>();
   let isOver = false;
-  const me: ClientProcess = {
+  const control: ClientProcess = {
     origin: origin.promise,
     over: over.promise,
     get isOver() {
@@ -34,22 +37,25 @@ export function takeOrders<O extends { readonly system: string }>(
     } else if ('origin' in order) origin.resolve(BigInt(order.origin));
     else
       void loadSystem(order.system, '.')
-        .then(({ system }) => work(checked(system.run!.client!), order, me))
+        .then(({ system }) => work(withPromiseChecks(system.run!.client!), order, control))
         .then(() => process.exit(0));
   });
 }
 
-function checked(client: SystemClient): SystemClient {
+function withPromiseChecks(client: SystemClient): SystemClient {
   return {
     ...client,
-    find: (...given) => promised('find', client.find(...given)),
-    write: (...given) => promised('write', client.write(...given)),
-    read: (...given) => promised('read', client.read(...given)),
+    find: (...args) => requirePromise('find', client.find(...args)),
+    write: (...args) => requirePromise('write', client.write(...args)),
+    read: (...args) => requirePromise('read', client.read(...args)),
   };
 }
 
-/** A write that nobody can wait for would always count as stored. What is wrong ends the trial, and this process with it. */
-function promised<T>(name: keyof SystemClient, result: Promise<T>): Promise<T> {
+/**
+ * Returns `result` if it is a promise. Otherwise reports the method to the parent, which ends the trial and
+ * this process. A write that cannot be awaited would always count as acknowledged.
+ */
+function requirePromise<T>(name: keyof SystemClient, result: Promise<T>): Promise<T> {
   if (typeof (result as Partial<Promise<T>> | undefined)?.then === 'function') return result;
   process.send!(name);
   return new Promise(() => undefined);

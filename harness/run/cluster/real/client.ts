@@ -1,4 +1,7 @@
-/** A client of the product, on a machine that no fault strikes. It writes all the time, and journals what became of it. */
+/**
+ * The entry point of a write client for a real system. The client runs in a network namespace that no fault
+ * targets, writes continuously, and records each outcome in a journal.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Ms } from '../../../base/model.ts';
 import type { Member, SystemClient } from '../../../catalogue/systems/run/shared/define.ts';
@@ -10,27 +13,34 @@ import { askWithin } from './ask.ts';
 import { type ClientProcess, takeOrders } from './client-orders.ts';
 
 export interface ClientOrder {
-  /** Its name, or the path of its file. */
+  /** The system's name, or the path of the file that defines it. */
   readonly system: string;
   readonly members: readonly Member[];
   readonly journal: string;
-  /** How long it waits for an answer. */
+  /** The client's request timeout. */
   readonly patience: Ms;
-  /** The number of its first write, and the step to the next one: no two clients write the same. */
+  /**
+   * The sequence number of the first write. Later writes add `step`, so that no two clients write the same
+   * number.
+   */
   readonly first: number;
   readonly step: number;
 }
 
-/** A product that cannot be written to in this time may never be. */
-const FIRST_WRITE_LIMIT: Ms = 30_000;
+/** A system that accepts no write within this time may never become writable. */
+const FIRST_WRITE_TIMEOUT_MS: Ms = 30_000;
 
-takeOrders<ClientOrder>(writeAlways);
+takeOrders<ClientOrder>(writeContinuously);
 
-async function writeAlways(client: SystemClient, order: ClientOrder, me: ClientProcess): Promise<void> {
-  const { members, journal: path, patience, first, step } = order;
-  await writeOnce(client, order, me);
-  me.tell('ready');
-  const clock = new LiveClock(await me.origin);
+async function writeContinuously(
+  client: SystemClient,
+  config: ClientOrder,
+  control: ClientProcess,
+): Promise<void> {
+  const { members, journal: path, patience, first, step } = config;
+  await performFirstWrite(client, config, control);
+  control.tell('ready');
+  const clock = new LiveClock(await control.origin);
   const journal = new JournalWriter(path);
   const loop = new WriteLoop({
     clock,
@@ -38,25 +48,28 @@ async function writeAlways(client: SystemClient, order: ClientOrder, me: ClientP
     first: first + step,
     step,
     pace: PACE,
-    // as `SystemClient` promises
+    // `SystemClient` guarantees that only one write is pending at a time.
     atOnce: 1,
     write: writesOf(client, members, askWithin(patience)),
   });
   loop.start();
-  await me.over;
+  await control.over;
   loop.stop();
   journal.close();
 }
 
-/** Time 0 is after the first write: what a client needs to start is no outage. */
-async function writeOnce(
+/**
+ * Retries the first write until it succeeds or times out. This happens before time 0, so that client startup
+ * does not count as downtime.
+ */
+async function performFirstWrite(
   client: SystemClient,
   { members, first }: ClientOrder,
-  me: ClientProcess,
+  control: ClientProcess,
 ): Promise<void> {
-  const write = writesOf(client, members, askWithin(FIRST_WRITE_LIMIT));
-  const late = performance.now() + FIRST_WRITE_LIMIT;
-  while (!me.isOver && performance.now() < late) {
+  const write = writesOf(client, members, askWithin(FIRST_WRITE_TIMEOUT_MS));
+  const deadline = performance.now() + FIRST_WRITE_TIMEOUT_MS;
+  while (!control.isOver && performance.now() < deadline) {
     try {
       return await write(first);
     } catch {

@@ -5,27 +5,27 @@ import { ProcessFaults } from '../process-faults.ts';
 import type { Members } from './members.ts';
 import type { RealNetwork } from './network.ts';
 
-/** The part of Members that faults need. */
-type Killable = Pick<Members, 'all' | 'kill' | 'killProcess' | 'restart' | 'signal' | 'stop'> &
+/** The members of `Members` that fault injection needs. */
+type NodeControls = Pick<Members, 'all' | 'kill' | 'killProcess' | 'restart' | 'signal' | 'stop'> &
   Partial<Pick<Members, 'leader'>>;
 
-/** Injects faults into the processes of a product and the network between them. */
+/** Injects faults into the processes of a real system and the network between them. */
 export class RealCluster implements Cluster {
-  readonly #members: Killable;
+  readonly #members: NodeControls;
   readonly #network: RealNetwork;
   readonly #faults: ProcessFaults<number>;
 
-  constructor(members: Killable, network: RealNetwork) {
+  constructor(members: NodeControls, network: RealNetwork) {
     this.#members = members;
     this.#network = network;
     this.#faults = new ProcessFaults(members);
   }
 
   kill(node: NodeId, silent: boolean, grace?: Ms): Promise<Undo> {
-    const member = this.#numberOf(node);
+    const member = this.#getNodeNumber(node);
     return this.#faults.kill(member, async () => {
       const heal = silent ? await this.#network.isolate(member) : undefined;
-      // the fault has begun when the member is asked to end
+      // The fault begins as soon as the node is told to stop, so its exit is only awaited before the restart.
       const ended = grace === undefined ? this.#members.kill(member) : this.#members.stop(member, grace);
       return async () => {
         await heal?.();
@@ -35,34 +35,36 @@ export class RealCluster implements Cluster {
   }
 
   async killProcess(node: NodeId, process: string): Promise<Undo> {
-    return this.#members.killProcess(this.#numberOf(node), process);
+    return this.#members.killProcess(this.#getNodeNumber(node), process);
   }
 
   pause(node: NodeId): Promise<Undo> {
-    return this.#faults.pause(this.#numberOf(node));
+    return this.#faults.pause(this.#getNodeNumber(node));
   }
 
   impairment(links: readonly Link[], impairment: Impairment): Promise<Undo> {
-    const between = links.map(({ from, to }) => [this.#numberOf(from), this.#numberOf(to)] as const);
-    return this.#network.impair(between, impairment);
+    const numberedLinks = links.map(
+      ({ from, to }) => [this.#getNodeNumber(from), this.#getNodeNumber(to)] as const,
+    );
+    return this.#network.impair(numberedLinks, impairment);
   }
 
-  /** They end with the sandbox at the latest. */
+  /** Starts one CPU burner per core. The burners need no reaper, because they die with the sandbox. */
   async busy(cores: number): Promise<Undo> {
     const burners = Array.from({ length: cores }, startBurner);
     return async () => void (await Promise.all(burners.map(({ end }) => end())));
   }
 
   stall(_node: NodeId, _length: Ms): Promise<Undo> {
-    return impossible('stall');
+    return rejectUnsupported('stall');
   }
 
   slow(): Promise<Undo> {
-    return impossible('slow');
+    return rejectUnsupported('slow');
   }
 
   clock(): Promise<Undo> {
-    return impossible('clock');
+    return rejectUnsupported('clock');
   }
 
   leader(): NodeId | undefined {
@@ -70,12 +72,15 @@ export class RealCluster implements Cluster {
     return leader === undefined ? undefined : all[leader - 1]!.name;
   }
 
-  #numberOf(node: NodeId): number {
+  #getNodeNumber(node: NodeId): number {
     return this.#members.all.find(({ name }) => name === node)!.number;
   }
 }
 
-/** The scenario was rejected earlier; see REAL in ../cluster.ts. */
-function impossible(what: Capability): Promise<never> {
-  return Promise.reject(new Error(`not supported with a real system: ${what}`));
+/**
+ * Rejects a fault that real systems do not support. Scenario validation normally catches this first, using
+ * `REAL`.
+ */
+function rejectUnsupported(capability: Capability): Promise<never> {
+  return Promise.reject(new Error(`not supported with a real system: ${capability}`));
 }

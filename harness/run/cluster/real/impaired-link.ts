@@ -1,63 +1,70 @@
-/** What an impaired link does to single packets. */
+/** Applies delay, loss, bandwidth limits and other impairments to the individual packets of a link. */
 import type { Clock, Impairment, Ms } from '../../../base/model.ts';
 import { type Distribution, parseDistribution } from '../../../base/stats/distributions.ts';
 import type { Rng } from '../../../base/stats/random.ts';
 import { protocolOf, TCP } from './packet.ts';
 import { carriesData, refusals, resets } from './refusal.ts';
 
-/** Packets that can wait at once, for whatever reason. Beyond that, new ones are lost, as in a router. */
+/** Maximum number of packets that a link holds at once. Further packets are dropped, as in a router. */
 export const MOST_PACKETS = 4096;
-/** Bytes that can wait for their turn on a slow link. */
+/** Maximum number of bytes that can queue on a bandwidth-limited link. */
 export const MOST_QUEUED = 1 << 20;
 
-interface Waiting {
+interface QueuedPacket {
   readonly packet: Buffer;
-  /** Infinity while it is held back. */
+  /** The delivery time, or Infinity while the link holds packets back. */
   due: Ms;
 }
 
 /**
- * A link keeps the order of packets, as a cable and the queues along it do: real jitter comes from queues, and TCP would take
- * overtaken packets for lost ones. So a packet arrives no earlier than those before it. Only random delays of single packets (the fault
- * `reorder`) let others overtake.
+ * A link that preserves packet order, as a cable and its queues do: real jitter comes from queueing, and TCP
+ * would treat reordering as loss. Only the `reorder` fault, which delays individual packets, changes the
+ * order.
  */
 export class ImpairedLink {
   readonly #clock: Clock;
   readonly #random: Rng;
   readonly #deliver: (packet: Buffer) => void;
-  readonly #laws = new Map<string, Distribution>();
+  readonly #distributions = new Map<string, Distribution>();
   #impairment: Impairment = {};
-  /** In the order of arrival. */
-  #waiting: Waiting[] = [];
+  /** The packets that await in-order delivery, oldest first. */
+  #waiting: QueuedPacket[] = [];
   #cancel: (() => void) | undefined;
-  /** Packets on a way of their own. */
-  #astray = 0;
-  /** When the last packet has passed a slow link. */
+  /** The number of duplicated or reordered packets in flight, which bypass the ordered queue. */
+  #unorderedCount = 0;
+  /** The time at which the last queued packet clears the bandwidth limit. */
   #busyUntil: Ms = 0;
 
-  /** @param deliver called with each packet that leaves the link, and with answers to the sender */
+  /**
+   * @param deliver Called with each packet that leaves the link, and with replies to the sender, such as TCP
+   * resets.
+   */
   constructor(clock: Clock, random: Rng, deliver: (packet: Buffer) => void) {
     this.#clock = clock;
     this.#random = random;
     this.#deliver = deliver;
   }
 
-  /** Packets that wait never wait longer than new ones would, so everything arrives in a burst when the link heals. */
+  /**
+   * Changes the impairment. Queued packets never wait longer than new packets would, so they arrive in a
+   * burst when the link heals.
+   */
   set(impairment: Impairment): void {
     this.#impairment = impairment;
     const { cut, delay = 0, jitter = 0, rate = Infinity, draws = [] } = impairment;
     if (cut === 'refuse') this.#waiting = [];
-    let passed = this.#clock.now();
-    for (const one of cut === 'hold' ? [] : this.#waiting) {
-      passed += one.packet.length / rate;
-      // a delay that was drawn is the packet's own
-      if (draws.length === 0 || one.due === Infinity) one.due = Math.min(one.due, passed + delay + jitter);
+    let transmittedAt = this.#clock.now();
+    for (const queued of cut === 'hold' ? [] : this.#waiting) {
+      transmittedAt += queued.packet.length / rate;
+      // While random delays are active, a packet keeps the delay that was drawn for it.
+      if (draws.length === 0 || queued.due === Infinity)
+        queued.due = Math.min(queued.due, transmittedAt + delay + jitter);
     }
-    this.#busyUntil = Math.min(this.#busyUntil, passed);
+    this.#busyUntil = Math.min(this.#busyUntil, transmittedAt);
     this.#release();
   }
 
-  /** The packet is complete, with its checksum. */
+  /** Sends a packet through the link. The packet's checksum must already be filled in. */
   take(packet: Buffer): void {
     const { cut, reset, loss = 0, draws = [] } = this.#impairment;
     if (cut === 'drop') return;
@@ -65,33 +72,33 @@ export class ImpairedLink {
       for (const answer of refusals(packet)) this.#deliver(answer);
       return;
     }
-    // a datagram has no connection to reset: it is lost like the data of one
+    // A datagram has no connection to reset, so it is dropped, like TCP data.
     if (reset && (protocolOf(packet) !== TCP || carriesData(packet))) {
       for (const answer of resets(packet)) this.#deliver(answer);
       return;
     }
     if (loss > 0 && this.#random.float() < loss) return;
-    let inOrder = 0;
-    let alone = 0;
+    let orderedDelay = 0;
+    let reorderDelay = 0;
     for (const { adds, share, law } of draws) {
       if (this.#random.float() >= share) continue;
-      const time = this.#law(law).sample(this.#random);
-      if (adds === 'copy') this.#sendAstray(packet, this.#delay() + time);
-      else if (share < 1) alone += time;
-      else inOrder += time;
+      const time = this.#getDistribution(law).sample(this.#random);
+      if (adds === 'copy') this.#sendUnordered(packet, this.#sampleDelay() + time);
+      else if (share < 1) reorderDelay += time;
+      else orderedDelay += time;
     }
-    if (alone > 0) this.#sendAstray(packet, this.#delay() + inOrder + alone);
-    else this.#queue(packet, inOrder);
+    if (reorderDelay > 0) this.#sendUnordered(packet, this.#sampleDelay() + orderedDelay + reorderDelay);
+    else this.#queue(packet, orderedDelay);
   }
 
-  #queue(packet: Buffer, more: Ms): void {
+  #queue(packet: Buffer, extraDelay: Ms): void {
     const now = this.#clock.now();
     const { cut, rate = Infinity } = this.#impairment;
     const queued = this.#busyUntil > now ? (this.#busyUntil - now) * rate : 0;
     if (queued > MOST_QUEUED || this.#isFull()) return;
-    // kilobytes per second are bytes per millisecond
+    // `rate` is in kB/s, which equals bytes per millisecond.
     this.#busyUntil = Math.max(now, this.#busyUntil) + packet.length / rate;
-    const earliest = this.#busyUntil + this.#delay() + more;
+    const earliest = this.#busyUntil + this.#sampleDelay() + extraDelay;
     const due = cut === 'hold' ? Infinity : Math.max(earliest, this.#waiting.at(-1)?.due ?? 0);
     if (due <= now) {
       this.#deliver(packet);
@@ -101,31 +108,31 @@ export class ImpairedLink {
     if (this.#waiting.length === 1) this.#release();
   }
 
-  #sendAstray(packet: Buffer, after: Ms): void {
+  #sendUnordered(packet: Buffer, after: Ms): void {
     if (this.#isFull()) return;
-    this.#astray++;
+    this.#unorderedCount++;
     this.#clock.at(this.#clock.now() + after, () => {
-      this.#astray--;
+      this.#unorderedCount--;
       this.#deliver(packet);
     });
   }
 
   #isFull(): boolean {
-    return this.#waiting.length + this.#astray >= MOST_PACKETS;
+    return this.#waiting.length + this.#unorderedCount >= MOST_PACKETS;
   }
 
-  #delay(): Ms {
+  #sampleDelay(): Ms {
     const { delay = 0, jitter = 0 } = this.#impairment;
     return jitter === 0 ? delay : Math.max(0, delay + jitter * (2 * this.#random.float() - 1));
   }
 
-  #law(text: string): Distribution {
-    const known = this.#laws.get(text) ?? parseDistribution(text);
-    this.#laws.set(text, known);
-    return known;
+  #getDistribution(text: string): Distribution {
+    const distribution = this.#distributions.get(text) ?? parseDistribution(text);
+    this.#distributions.set(text, distribution);
+    return distribution;
   }
 
-  /** Delivers what is due, and comes back for the rest. */
+  /** Delivers the packets that are due, and sets a timer for the next packet. */
   #release(): void {
     this.#cancel?.();
     const now = this.#clock.now();

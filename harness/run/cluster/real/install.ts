@@ -1,4 +1,7 @@
-/** Finds or installs the programs of a real system. This comes before the sandbox, which has no way out. */
+/**
+ * Finds or installs the programs of a real system. This happens before the sandbox starts, because the
+ * sandbox has no internet access.
+ */
 import { access, constants, readdir, readFile, realpath, writeFile } from 'node:fs/promises';
 import { dirname, isAbsolute, join } from 'node:path';
 import { execa } from 'execa';
@@ -15,31 +18,38 @@ import { isBefore, isVersion } from './versions.ts';
 
 export interface FoundProgram {
   readonly program: string;
-  /** As it says itself; undefined if it does not. */
+  /** The program's version, or undefined if it is unknown. */
   readonly version: string | undefined;
-  /** Where it was found. */
+  /** The path at which the program was found. */
   readonly origin: string;
-  /** Where members find it. */
+  /** The directory to add to the nodes' PATH. */
   readonly folder: string;
-  /** Where other programs of the same package are, if that is another folder. */
+  /**
+   * The directory with the package's other programs. Present if a symlink puts them somewhere other than
+   * `folder`.
+   */
   readonly others?: string;
 }
 
-/** What an installation leaves in its folder. */
+/** The content of the stamp file that marks an installation as complete. */
 interface Stamp {
   readonly version: string;
   readonly how: string;
-  /** The part of the folder that has the program. */
+  /** The subdirectory of the installation that contains the executables. */
   readonly programs: string;
 }
 
-/** What a system needs of this machine. */
+/** A program that a system needs, together with the system's title for messages. */
 export interface WantedProgram {
   readonly title: string;
   readonly needed: NeededProgram;
 }
 
-/** @param version of its main program, such as `7.2` (default: any that is there) */
+/**
+ * Lists the programs that a system needs.
+ * @param version The version of the main program, such as `7.2`. By default, any installed version is
+ * accepted.
+ */
 export function wantedBy(system: System, version?: string): readonly WantedProgram[] {
   const { title } = system;
   return programsOf(system).map((needed, i) => {
@@ -50,52 +60,63 @@ export function wantedBy(system: System, version?: string): readonly WantedProgr
         where: `@${version}`,
         fix: `put that version on the PATH, and omit @${version}`,
       });
-    rejectOlder(title, needed, version, `@${version}`);
+    rejectOutdatedVersion(title, needed, version, `@${version}`);
     return { title, needed: { ...needed, version, isPinned: true } };
   });
 }
 
-/** Finds the programs of a system, or installs them. The main one comes first. */
+/** Finds or installs each program, and returns them in the given order, with the main program first. */
 export async function provisionPrograms(
-  all: readonly WantedProgram[],
+  wantedPrograms: readonly WantedProgram[],
   log: InstallLog,
   stop?: AbortSignal,
 ): Promise<FoundProgram[]> {
   const found: FoundProgram[] = [];
-  for (const one of all) {
-    const known = await findProgram(one);
-    if (!known) await install(one, await requireInstaller(one), log, stop);
-    found.push(known ?? (await findProgram(one))!);
+  for (const wanted of wantedPrograms) {
+    const existing = await findProgram(wanted);
+    if (!existing) await install(wanted, await requireInstaller(wanted), log, stop);
+    found.push(existing ?? (await findProgram(wanted))!);
   }
   return found;
 }
 
-/** The user's own program comes first, unless somebody named another version. */
+/**
+ * Looks for a program on this machine, then in flatline's cache. The user's own installation wins unless a
+ * different version was requested.
+ */
 export async function findProgram({ title, needed }: WantedProgram): Promise<FoundProgram | undefined> {
   if (needed.maven) {
     await requireJava(title);
     return fromCache(needed);
   }
-  const own = await fromPath(needed);
-  if (own && needed.isPinned && !isVersion(own.version, needed.version!)) return fromCache(needed);
-  if (own) rejectOlder(title, needed, own.version, own.origin);
-  return own ?? fromCache(needed);
+  const installed = await fromPath(needed);
+  if (installed && needed.isPinned && !isVersion(installed.version, needed.version!))
+    return fromCache(needed);
+  if (installed) rejectOutdatedVersion(title, needed, installed.version, installed.origin);
+  return installed ?? fromCache(needed);
 }
 
-/** What `provisionPrograms` would do if it found nothing. Rejects if it could do nothing. */
+/**
+ * Returns the installer for a missing program. Rejects with instructions for the user if flatline cannot
+ * install the program.
+ */
 export async function requireInstaller({ title, needed }: WantedProgram): Promise<Installer> {
   const { program, version, debian } = needed;
-  if (!isSource(needed)) {
-    const byHand = 'install the program, or give its absolute path in run.start()';
-    throw missing(title, program, debian === undefined ? byHand : packageOf(debian));
+  if (!isInstallable(needed)) {
+    const manualFix = 'install the program, or give its absolute path in run.start()';
+    throw missingProgramError(title, program, debian === undefined ? manualFix : formatAptCommand(debian));
   }
   const installer = await installerOf(needed);
   if ('make' in installer) return installer;
-  const byFlatline = `install ${installer.missing}, which flatline then uses to install ${program} ${version}`;
-  throw missing(title, program, debian === undefined ? byFlatline : `${packageOf(debian)}, or ${byFlatline}`);
+  const installerFix = `install ${installer.missing}, which flatline then uses to install ${program} ${version}`;
+  throw missingProgramError(
+    title,
+    program,
+    debian === undefined ? installerFix : `${formatAptCommand(debian)}, or ${installerFix}`,
+  );
 }
 
-function isSource(needed: NeededProgram): needed is ProgramSource {
+function isInstallable(needed: NeededProgram): needed is ProgramSource {
   return [needed.conda, needed.go, needed.pypi, needed.maven].some((source) => source !== undefined);
 }
 
@@ -127,35 +148,36 @@ async function install(
 async function fromPath(needed: NeededProgram): Promise<FoundProgram | undefined> {
   const { program } = needed;
   const path = isAbsolute(program) ? program : ((await which(program)) ?? (await fromOtherFolders(needed)));
-  const runs =
+  const isExecutable =
     path !== undefined &&
     (await access(path, constants.X_OK).then(
       () => true,
       () => false,
     ));
-  if (!runs) return undefined;
-  const version = needed.version === undefined ? undefined : await versionOf(path, needed);
-  const [folder, others] = [path, await realpath(path)].map((one) => dirname(one)) as [string, string];
+  if (!isExecutable) return undefined;
+  const version = needed.version === undefined ? undefined : await readVersion(path, needed);
+  const folder = dirname(path);
+  const others = dirname(await realpath(path));
   return { program, version, origin: path, folder, ...(others !== folder && { others }) };
 }
 
-/** Ordinary users of Debian have no `sbin` on their PATH, where it installs servers. */
-const SERVERS = ['/usr/sbin', '/usr/local/sbin'];
-const VERSION = '<version>';
+/** Debian installs servers in `sbin` directories, which are not on the PATH of ordinary users. */
+const SBIN_FOLDERS = ['/usr/sbin', '/usr/local/sbin'];
+const VERSION_PLACEHOLDER = '<version>';
 
 async function fromOtherFolders({ program, beside = '' }: NeededProgram): Promise<string | undefined> {
-  const [before = '', after = ''] = beside.split(VERSION);
+  const [before = '', after = ''] = beside.split(VERSION_PLACEHOLDER);
   const versions = after === '' ? [] : await readdir(before).catch(() => []);
   const newestFirst = versions.toSorted((a, b) => (isBefore(a, b) ? 1 : -1));
-  const folders = [...newestFirst.map((version) => join(before, version, after)), ...SERVERS];
+  const folders = [...newestFirst.map((version) => join(before, version, after)), ...SBIN_FOLDERS];
   return which(program, folders);
 }
 
-async function versionOf(path: string, { program, asked }: NeededProgram): Promise<string | undefined> {
+async function readVersion(path: string, { program, asked }: NeededProgram): Promise<string | undefined> {
   const [name, ...args] = asked ?? [program, '--version'];
   const options = { timeout: 30_000, stdin: 'ignore', all: true, reject: false } as const;
-  const { all } = await execa(join(dirname(path), name!), args, options);
-  return /\d+(?:\.\d+)+/.exec(all)?.[0];
+  const { all: output } = await execa(join(dirname(path), name!), args, options);
+  return /\d+(?:\.\d+)+/.exec(output)?.[0];
 }
 
 async function fromCache(needed: NeededProgram): Promise<FoundProgram | undefined> {
@@ -169,13 +191,16 @@ async function fromCache(needed: NeededProgram): Promise<FoundProgram | undefine
   if (folder === undefined) return undefined;
   const { programs } = JSON.parse(await readFile(join(folder, STAMP), 'utf8')) as Stamp;
   const origin = join(folder, programs, program);
-  // `7.2` is 7.2.11
-  const exact = needed.isPinned ? await versionOf(origin, needed) : undefined;
+  // A requested version such as `7.2` may have installed 7.2.11, so ask the program for its exact version.
+  const exact = needed.isPinned ? await readVersion(origin, needed) : undefined;
   return { program, version: exact ?? version, origin, folder: join(folder, programs) };
 }
 
-/** Their logs would be misread, so results would be wrong. */
-function rejectOlder(
+/**
+ * Throws if a version is older than the oldest supported version. flatline would misread its logs and report
+ * wrong results.
+ */
+function rejectOutdatedVersion(
   title: string,
   { program, oldest }: NeededProgram,
   version: string | undefined,
@@ -193,14 +218,15 @@ function rejectOlder(
 }
 
 async function requireJava(title: string): Promise<void> {
-  if (!(await which('java'))) throw missing(title, 'java', packageOf('default-jre-headless'));
+  if (!(await which('java')))
+    throw missingProgramError(title, 'java', formatAptCommand('default-jre-headless'));
 }
 
-function packageOf(debian: string): string {
+function formatAptCommand(debian: string): string {
   return `sudo apt-get install ${debian}`;
 }
 
-function missing(title: string, program: string, fix: string): FlatlineError {
+function missingProgramError(title: string, program: string, fix: string): FlatlineError {
   return new FlatlineError('program-unavailable', `cannot start ${title}: ${program} is missing`, {
     where: 'PATH',
     fix,

@@ -1,21 +1,21 @@
-/** Ways to get a program without root: conda-forge, Go, PyPI and Maven. */
+/** Installs programs without root, from conda-forge, Go modules, PyPI or Maven. */
 import { chmod, mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ProgramSource } from '../../../catalogue/systems/run/shared/define.ts';
 import { goInstall, runInstaller } from '../installing.ts';
 import { which } from '../programs.ts';
 
-/** What flatline would do to install a program. */
+/** A way to install one program. */
 export interface Installer {
-  /** As `micromamba create …`. */
+  /** The command to show the user, as in `micromamba create …`. */
   readonly how: string;
-  /** What it costs the user. */
+  /** The download size or build time to show the user, as in "12 MB". */
   readonly effort: string;
-  /** Resolves with the part of the folder that has the program. */
+  /** Installs the program into `folder`, and resolves with the subdirectory that contains the executables. */
   make(folder: string, stop?: AbortSignal): Promise<string>;
 }
 
-/** The program that installs it, if it is missing, as people call it. */
+/** Names the package manager that is needed but not installed, such as "Maven". */
 interface MissingInstaller {
   readonly missing: string;
 }
@@ -37,10 +37,10 @@ async function fromPypi(
     how: `${python} -m venv, and pip install ${names.join(' ')}`,
     effort: `${megabytes} MB`,
     async make(folder, stop) {
-      const own = join(folder, 'python');
-      await runInstaller([python, '-m', 'venv', own], { folder, stop });
+      const venv = join(folder, 'python');
+      await runInstaller([python, '-m', 'venv', venv], { folder, stop });
       const options = ['--disable-pip-version-check', '--no-cache-dir', '--quiet'];
-      await runInstaller([join(own, 'bin', 'pip'), 'install', ...options, ...names], { folder, stop });
+      await runInstaller([join(venv, 'bin', 'pip'), 'install', ...options, ...names], { folder, stop });
       return join('python', 'bin');
     },
   };
@@ -52,14 +52,14 @@ async function fromConda(
 ): Promise<Installer | MissingInstaller> {
   const tool = (await which('micromamba')) ?? (await which('mamba')) ?? (await which('conda'));
   if (tool === undefined) return { missing: 'micromamba' };
-  const wanted = ['--override-channels', '-c', 'conda-forge', `${name}=${version}`];
+  const packageArgs = ['--override-channels', '-c', 'conda-forge', `${name}=${version}`];
   return {
-    how: `${tool} create ${wanted.join(' ')}`,
+    how: `${tool} create ${packageArgs.join(' ')}`,
     effort: `${megabytes} MB`,
     async make(folder, stop) {
-      // the downloads, which only other environments would need
+      // The package cache is removed afterwards, because only other environments could use it.
       const packages = join(folder, 'packages');
-      const command = [tool, 'create', '--yes', '-p', join(folder, 'conda'), ...wanted] as const;
+      const command = [tool, 'create', '--yes', '-p', join(folder, 'conda'), ...packageArgs] as const;
       await runInstaller(command, { folder, env: { CONDA_PKGS_DIRS: packages }, stop });
       await rm(packages, { recursive: true, force: true });
       return join('conda', 'bin');
@@ -84,7 +84,10 @@ async function fromGo(
   };
 }
 
-/** Makes a program that is Java with these packages. */
+/**
+ * Creates an installer that downloads the Maven packages and writes a script that runs `java` with them on
+ * the class path.
+ */
 async function fromMaven(
   { program, megabytes }: ProgramSource,
   names: readonly string[],
@@ -95,7 +98,7 @@ async function fromMaven(
     how: `${maven} dependency:copy-dependencies (${names.join(', ')})`,
     effort: `${megabytes} MB`,
     async make(folder, stop) {
-      await writeFile(join(folder, 'pom.xml'), projectWith(names));
+      await writeFile(join(folder, 'pom.xml'), renderPom(names));
       const options = ['--batch-mode', '--quiet', '-Dstyle.color=never', `-DoutputDirectory=lib`];
       await runInstaller([maven, 'dependency:copy-dependencies', ...options], { folder, stop });
       await mkdir(join(folder, 'bin'));
@@ -107,7 +110,7 @@ async function fromMaven(
   };
 }
 
-function projectWith(names: readonly string[]): string {
+function renderPom(names: readonly string[]): string {
   const packages = names.map((name) => {
     const [group, artifact, version] = name.split(':');
     return `<dependency><groupId>${group}</groupId><artifactId>${artifact}</artifactId><version>${version}</version></dependency>`;

@@ -1,19 +1,24 @@
-/** Changes addresses, routes and rules of the sandbox through programs of iproute2. */
+/** Changes the sandbox's addresses, routes and rules with the `ip` command of iproute2. */
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { execa } from 'execa';
 import { requireSandbox } from './sandbox.ts';
 
-/** Its answer says that the commands before it are in force. */
-const ASK = 'rule show pref 0';
-const ANSWER = /^0:\s.*\n/m;
+/**
+ * A query that is appended to each batch. Its output confirms that the preceding commands have been applied.
+ */
+const SYNC_COMMAND = 'rule show pref 0';
+const SYNC_RESPONSE = /^0:\s.*\n/m;
 
-/** Runs commands in another namespace. */
+/** Runs `ip` commands in the given network namespace. */
 export async function ipIn(namespace: string, commands: readonly string[]): Promise<void> {
   requireSandbox();
-  await execa('ip', ['-n', namespace, '-batch', '-'], { input: lines(commands) });
+  await execa('ip', ['-n', namespace, '-batch', '-'], { input: joinLines(commands) });
 }
 
-/** One `ip` process that stays open, because a new one takes ten times as long as its work. */
+/**
+ * A long-lived `ip -batch` process. Starting a new process would take ten times as long as running the
+ * commands.
+ */
 export class Ip {
   readonly #child: ChildProcessWithoutNullStreams;
   readonly #waiting: { resolve(): void; reject(error: Error): void }[] = [];
@@ -22,7 +27,7 @@ export class Ip {
 
   constructor() {
     requireSandbox();
-    // errors and answers in one pipe stay in order
+    // Merging stderr into stdout keeps errors in order with the responses.
     this.#child = spawn('sh', ['-c', 'exec ip -force -batch - 2>&1']);
     this.#child.stdout.setEncoding('utf8').on('data', (text: string) => this.#read(text));
     this.#child.stdin.on('error', () => undefined);
@@ -30,12 +35,12 @@ export class Ip {
     this.#child.on('exit', () => this.#fail('the process exited'));
   }
 
-  /** Resolves when all of them are in force. */
+  /** Runs `ip` commands, and resolves when all of them have been applied. */
   run(commands: readonly string[]): Promise<void> {
     if (commands.length === 0) return Promise.resolve();
     return new Promise((resolve, reject) => {
       this.#waiting.push({ resolve, reject });
-      this.#child.stdin.write(lines([...commands, ASK]));
+      this.#child.stdin.write(joinLines([...commands, SYNC_COMMAND]));
     });
   }
 
@@ -46,7 +51,7 @@ export class Ip {
 
   #read(text: string): void {
     this.#output += text;
-    for (let answer = ANSWER.exec(this.#output); answer; answer = ANSWER.exec(this.#output)) {
+    for (let answer = SYNC_RESPONSE.exec(this.#output); answer; answer = SYNC_RESPONSE.exec(this.#output)) {
       const errors = this.#output.slice(0, answer.index).trim();
       this.#output = this.#output.slice(answer.index + answer[0].length);
       const { resolve, reject } = this.#waiting.shift()!;
@@ -55,12 +60,12 @@ export class Ip {
     }
   }
 
-  #fail(why: string): void {
+  #fail(reason: string): void {
     if (this.#closing) return;
-    for (const { reject } of this.#waiting.splice(0)) reject(new Error(`ip: ${why} ${this.#output}`));
+    for (const { reject } of this.#waiting.splice(0)) reject(new Error(`ip: ${reason} ${this.#output}`));
   }
 }
 
-function lines(commands: readonly string[]): string {
+function joinLines(commands: readonly string[]): string {
   return `${commands.join('\n')}\n`;
 }

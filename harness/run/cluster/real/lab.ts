@@ -1,10 +1,13 @@
-/** The first process of a sandbox. It runs one trial, and everything ends with it. */
+/**
+ * The entry point of the lab, which is the main process of a sandbox. The lab runs one trial, and all other
+ * processes in the sandbox die with it.
+ */
 import { asFlatlineError } from '../../../base/util/errors.ts';
 import type { FromLab, ToLab } from './messages.ts';
 import { runLabTrial } from './trial.ts';
 
 const stop = new AbortController();
-const tell = (message: FromLab): void => void process.send?.(message);
+const sendToHarness = (message: FromLab): void => void process.send?.(message);
 
 process.on('message', (message: ToLab) => {
   if (message.kind === 'stop') {
@@ -12,12 +15,12 @@ process.on('message', (message: ToLab) => {
     return;
   }
   const { plan, folder, programs } = message;
-  const started = (): void => tell({ kind: 'started' });
-  const say = (line: string): void => tell({ kind: 'log', line });
+  const started = (): void => sendToHarness({ kind: 'started' });
+  const say = (line: string): void => sendToHarness({ kind: 'log', line });
   runLabTrial({ plan, folder, programs, stop: stop.signal, started, say }).then(
-    (how) => tell({ kind: 'ended', how }),
-    (error: unknown) => tell({ kind: 'failed', error: asFlatlineError(error, folder).details }),
+    (how) => sendToHarness({ kind: 'ended', how }),
+    (error: unknown) => sendToHarness({ kind: 'failed', error: asFlatlineError(error, folder).details }),
   );
 });
 process.on('disconnect', () => process.exit(0));
-tell({ kind: 'ready' });
+sendToHarness({ kind: 'ready' });

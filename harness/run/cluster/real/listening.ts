@@ -1,17 +1,23 @@
-/** Finds the server among the members of a real system, from the socket tables of Linux. */
+/** Finds which node of a real system is the server, using the Linux socket tables in /proc. */
 import { readFileSync } from 'node:fs';
 import type { RealNetwork } from './network.ts';
 
 const TABLES = ['tcp', 'tcp6', 'udp', 'udp6'] as const;
 type Table = (typeof TABLES)[number];
 
-/** Socket states of /proc/net: TCP_LISTEN, and TCP_CLOSE for a UDP socket that takes datagrams from anybody. */
+/**
+ * Socket states in /proc/net: TCP_LISTEN for a listening TCP socket, and TCP_CLOSE for an unconnected UDP
+ * socket.
+ */
 const TCP_LISTENING = '0A';
 const UDP_UNCONNECTED = '07';
-/** 127.0.0.0/8 and ::1, in the byte order of /proc/net on little-endian machines. */
+/** Matches 127.0.0.0/8 and ::1, in the byte order that /proc/net uses on little-endian machines. */
 const LOOPBACK = /^(?:(?:0{16}FFFF0000)?[0-9A-F]{6}7F|0{24}01000000)$/;
 
-/** The only member that accepts connections; undefined if several do, or none. */
+/**
+ * Returns the number of the only node that accepts connections, or undefined if there is not exactly one such
+ * node.
+ */
 export function findServer(network: Pick<RealNetwork, 'members' | 'pids'>): number | undefined {
   const members = Array.from({ length: network.members }, (_, i) => i + 1);
   const servers = members.filter((member) => {
@@ -21,16 +27,19 @@ export function findServer(network: Pick<RealNetwork, 'members' | 'pids'>): numb
   return servers.length === 1 ? servers[0] : undefined;
 }
 
-/** Whether a socket table has a socket that other machines can reach first. */
+/** Returns whether a socket table contains a listening socket that is reachable from other hosts. */
 export function acceptsPeers(table: Table, text: string): boolean {
-  const open = table.startsWith('tcp') ? TCP_LISTENING : UDP_UNCONNECTED;
+  const listeningState = table.startsWith('tcp') ? TCP_LISTENING : UDP_UNCONNECTED;
   return text.split('\n').some((line) => {
     const [, local = '', , state] = line.trim().split(/\s+/);
-    return state === open && !LOOPBACK.test(local.split(':')[0]!);
+    return state === listeningState && !LOOPBACK.test(local.split(':')[0]!);
   });
 }
 
-/** Empty if the kernel lacks IPv6, or the process has ended. */
+/**
+ * Reads a process's socket table. Returns an empty string if the process has exited, or if the kernel lacks
+ * IPv6.
+ */
 function readTable(pid: number, table: Table): string {
   try {
     return readFileSync(`/proc/${pid}/net/${table}`, 'utf8');

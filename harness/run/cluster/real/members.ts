@@ -1,4 +1,4 @@
-/** The processes of a product: starts them, reads what they write, and puts opinions into journals. */
+/** Starts and stops the nodes of a real system, parses their logs, and records their opinions in journals. */
 import type { ChildProcess } from 'node:child_process';
 import { appendFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
@@ -17,29 +17,32 @@ import { processesOf } from '../../../catalogue/systems/run/shared/processes.ts'
 import { type JournalRecord, JournalWriter, KIND, OPINIONS } from '../../../trace/journal.ts';
 import type { RealNetwork } from './network.ts';
 
-/** Java on a busy machine needs minutes. */
-const START_LIMIT: Ms = 300_000;
-/** After so long, people want to know what the run waits for. */
-const PATIENCE: Ms = 30_000;
-/** Of a process that ended by itself, for the error. */
-const LAST_LINES = 3;
-const LONGEST_LINE = 300;
-/** The last lines may come after the end. Children of a process can keep its output open, so they may also never end. */
-const LAST_WORDS: Ms = 500;
+/** The timeout is long because Java can take minutes to start on a busy machine. */
+const START_TIMEOUT_MS: Ms = 300_000;
+/** If a node is not ready after this time, the user is told what the run is waiting for. */
+const SLOW_START_NOTICE_MS: Ms = 30_000;
+/** The number of output lines that the error quotes when a process exits unexpectedly. */
+const MAX_QUOTED_LINES = 3;
+const MAX_QUOTED_LINE_CHARS = 300;
+/**
+ * How long to wait for remaining output after a process exits. The wait is bounded, because child processes
+ * can keep the pipes open forever.
+ */
+const OUTPUT_DRAIN_TIMEOUT_MS: Ms = 500;
 
 interface MembersSetup {
-  /** By number of the member, from 1. */
+  /** The node IDs, in order. Node numbers start at 1. */
   readonly nodes: readonly NodeId[];
   readonly system: System;
   readonly values: Values;
-  /** Of the trial. */
+  /** The trial's directory. */
   readonly folder: string;
-  /** Folders with programs. */
+  /** The directories to search for executables before the PATH. */
   readonly programs: readonly string[];
   readonly network: RealNetwork;
-  /** Nobody waits for members then. */
+  /** Aborting this signal ends any wait for nodes to become ready. */
   readonly stop: AbortSignal;
-  /** Tells the user what the run waits for. */
+  /** Shows the user a message about what the run is waiting for. */
   say(line: string): void;
 }
 
@@ -52,22 +55,27 @@ export class Members {
   readonly all: readonly Member[];
   readonly #setup: MembersSetup;
   readonly #opinions: MemberOpinions;
-  /** Processes that end on purpose. */
-  readonly #ending = new WeakSet<ChildProcess>();
+  /** Processes that are being stopped on purpose, so their exit is not a failure. */
+  readonly #stopping = new WeakSet<ChildProcess>();
   readonly #processes = new Map<number, StartedProcess[]>();
   readonly #journals = new Map<number, JournalWriter>();
   readonly #incarnations = new Map<number, number>();
-  /** What each member thinks of the others, by observer: a journal may begin later. */
+  /**
+   * The peers that each observer does not trust. This is kept in memory because the observer's journal may
+   * open later.
+   */
   readonly #distrusted = new Map<number, Map<number, OpinionState>>();
-  /** Since when members judge nobody. */
+  /** For each node whose failure detection is currently suspended, the time at which the suspension began. */
   readonly #blindSince = new Map<number, Ms>();
-  /** The peers that each member's current journal names as reported. */
+  /** For each node, the peers for which its current journal already has a `reported` record. */
   readonly #reported = new Map<number, Set<number>>();
   #leader: number | undefined;
   #controller: number | undefined;
   #clock: Clock | undefined;
   #fail: (error: unknown) => void = () => undefined;
-  /** Rejects when a process ends by itself, or when nothing can be written; never resolves. */
+  /**
+   * Rejects when a process exits unexpectedly, or when a log or journal cannot be written. Never resolves.
+   */
   readonly failure: Promise<never>;
 
   constructor(setup: MembersSetup) {
@@ -91,63 +99,69 @@ export class Members {
   }
 
   /**
-   * From now on, opinions are recorded.
-   * @param server the only member that accepts connections
+   * Opens the journals and starts recording opinions.
+   * @param server The number of the only node that accepts connections, if there is such a node.
    */
   go(clock: Clock, server?: number): void {
     this.#clock = clock;
-    for (const { number } of this.all) this.#begin(number);
+    for (const { number } of this.all) this.#openJournal(number);
     if (this.#leader !== undefined) this.leads(this.#leader);
-    if (this.#controller !== undefined) this.#controls(this.#controller);
+    if (this.#controller !== undefined) this.#recordController(this.#controller);
     if (server !== undefined) this.#journal(server, { kind: KIND.serves, at: this.#now() });
   }
 
-  /** Who leads now, unless it is down or nobody knows. */
+  /** The number of the current leader, or undefined if the leader is unknown or down. */
   get leader(): number | undefined {
     return this.#leader !== undefined && this.#journals.has(this.#leader) ? this.#leader : undefined;
   }
 
-  /** @param who as a client found out, or the log says */
-  leads(who: number, observer: number = who): void {
-    // a member that is ending may still say that it leads
+  /** Records that a node is the leader, as discovered by a client or reported in the log of `observer`. */
+  leads(nodeNumber: number, observer: number = nodeNumber): void {
+    // A node that is shutting down may still claim to be the leader.
     if (this.#clock && !this.#journals.has(observer)) return;
-    this.#leader = who;
-    this.#journal(observer, { kind: KIND.leads, peer: who - 1, at: this.#now() });
+    this.#leader = nodeNumber;
+    this.#journal(observer, { kind: KIND.leads, peer: nodeNumber - 1, at: this.#now() });
   }
 
-  #controls(who: number, observer: number = who): void {
-    this.#controller = who;
-    this.#journal(observer, { kind: KIND.controls, peer: who - 1, at: this.#now() });
+  #recordController(nodeNumber: number, observer: number = nodeNumber): void {
+    this.#controller = nodeNumber;
+    this.#journal(observer, { kind: KIND.controls, peer: nodeNumber - 1, at: this.#now() });
   }
 
   signal(member: number, name: 'SIGSTOP' | 'SIGCONT'): void {
     this.#setup.network.signal(member, name);
   }
 
-  /** Writes what is still going on into the journals. */
+  /** Ends the trial's recording by writing any ongoing suspensions of failure detection to the journals. */
   end(): void {
-    for (const member of this.#blindSince.keys()) this.#seesAgain(member);
+    for (const member of this.#blindSince.keys()) this.#endBlindPeriod(member);
   }
 
-  /** Why the logs say nothing of any peer; undefined if they do. */
+  /**
+   * An error that explains why no log line yielded an opinion about a peer, or undefined if at least one line
+   * did.
+   */
   get silence(): FlatlineError | undefined {
     if (this.#opinions.hasAny) return undefined;
     const { stranger } = this.#opinions;
-    const why =
+    const reason =
       stranger === undefined
         ? 'no log line matched a `suspect` pattern. Either the patterns are wrong, or the nodes never formed a cluster'
         : `the log names the peer “${printable(stranger)}”, which is neither the name nor the address of a node`;
-    return new FlatlineError('invalid-run', `nodes crashed, but ${why}; see ${this.#logOf(this.all[0]!)}`);
+    return new FlatlineError(
+      'invalid-run',
+      `nodes crashed, but ${reason}; see ${this.#getLogPath(this.all[0]!)}`,
+    );
   }
 
   kill(member: number): void {
-    this.#leave(member)?.journal.close();
+    this.#markDown(member)?.journal.close();
     this.#setup.network.signal(member, 'SIGKILL');
   }
 
   /**
-   * Kills one of its processes, which others may start again, as Patroni does with PostgreSQL.
-   * @returns starts again what nobody else does
+   * Kills one named process of a node. A supervisor may restart the process, as Patroni does with PostgreSQL.
+   * @returns A function that restarts the killed processes that flatline itself had started.
    */
   killProcess(member: number, name: string): () => Promise<void> {
     const { network } = this.#setup;
@@ -157,17 +171,22 @@ export class Members {
         'invalid-run',
         `no process named ${name} is running on ${this.all[member - 1]!.name}`,
       );
-    const own = (this.#processes.get(member) ?? []).filter(({ child }) => pids.includes(child.pid!));
-    for (const { child } of own) this.#ending.add(child);
+    const startedByFlatline = (this.#processes.get(member) ?? []).filter(({ child }) =>
+      pids.includes(child.pid!),
+    );
+    for (const { child } of startedByFlatline) this.#stopping.add(child);
     for (const pid of pids) network.kill(pid);
     return async () => {
-      for (const { process } of own) await this.#launch(this.all[member - 1]!, process);
+      for (const { process } of startedByFlatline) await this.#launch(this.all[member - 1]!, process);
     };
   }
 
-  /** Asks its programs to end, as an administrator does. Resolves when they have, or were killed after `grace`. */
+  /**
+   * Shuts a node down gracefully with SIGTERM. Resolves when its processes have exited, or have been killed
+   * after `grace`.
+   */
   async stop(member: number, grace: Ms): Promise<void> {
-    const left = this.#leave(member);
+    const left = this.#markDown(member);
     if (!left) return;
     const ended = left.children.flatMap((child) => {
       const end = new Promise((resolve) => child.once('exit', resolve));
@@ -179,13 +198,16 @@ export class Members {
     left.journal.close();
   }
 
-  /** From now on, it may end, and what it thinks does not count. Undefined if it has left before. */
-  #leave(
+  /**
+   * Marks a node as going down: its exit is expected, and its opinions are no longer recorded. Returns
+   * undefined if the node has no open journal.
+   */
+  #markDown(
     member: number,
   ): { readonly children: readonly ChildProcess[]; readonly journal: JournalWriter } | undefined {
     const children = (this.#processes.get(member) ?? []).map(({ child }) => child);
-    for (const child of children) this.#ending.add(child);
-    this.#seesAgain(member);
+    for (const child of children) this.#stopping.add(child);
+    this.#endBlindPeriod(member);
     const journal = this.#journals.get(member);
     this.#journals.delete(member);
     return journal && { children, journal };
@@ -195,85 +217,85 @@ export class Members {
     this.#distrusted.delete(member);
     this.#blindSince.delete(member);
     this.#opinions.forget(member);
-    // the others may hear from it before it is ready
-    this.#begin(member);
+    // Open the journal first, because peers may hear from the node before it is ready.
+    this.#openJournal(member);
     await this.#start(this.all[member - 1]!);
   }
 
-  /** Starts its processes one after another. */
-  async #start(me: Member): Promise<void> {
+  /** Starts a node's processes one after another. */
+  async #start(member: Member): Promise<void> {
     const { system, values } = this.#setup;
-    mkdirSync(me.folder, { recursive: true });
-    this.#processes.set(me.number, []);
-    for (const process of processesOf(system, me, this.all, values)) await this.#launch(me, process);
+    mkdirSync(member.folder, { recursive: true });
+    this.#processes.set(member.number, []);
+    for (const process of processesOf(system, member, this.all, values)) await this.#launch(member, process);
   }
 
-  async #launch(me: Member, process: MemberProcess): Promise<void> {
+  async #launch(member: Member, process: MemberProcess): Promise<void> {
     const { command, files = {}, environment, ready } = process;
     for (const [name, text] of Object.entries(files)) {
-      const path = join(me.folder, name);
+      const path = join(member.folder, name);
       mkdirSync(dirname(path), { recursive: true });
-      // products change their files, and need them again
+      // Existing files are kept, because systems rewrite their own files and need them after a restart.
       if (!existsSync(path)) writeFileSync(path, text);
     }
     const { programs, network, stop, say } = this.#setup;
     const path = [...programs, env['PATH']].join(delimiter);
-    const child = network.spawn(me.number, command, {
-      cwd: me.folder,
+    const child = network.spawn(member.number, command, {
+      cwd: member.folder,
       env: { ...env, PATH: path, ...environment },
       stdio: ['ignore', 'pipe', 'pipe'],
     });
-    this.#processes.get(me.number)!.push({ child, process });
-    const log = this.#logOf(me);
-    const last: string[] = [];
+    this.#processes.get(member.number)!.push({ child, process });
+    const log = this.#getLogPath(member);
+    const lastLines: string[] = [];
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     const giveUp = (): void => resolve();
     stop.addEventListener('abort', giveUp, { once: true });
     const closed = new Promise<void>((resolve) => child.once('close', () => resolve()));
-    const ended = async (how: string): Promise<void> => {
-      if (this.#ending.has(child)) {
+    const ended = async (exitReason: string): Promise<void> => {
+      if (this.#stopping.has(child)) {
         resolve();
         return;
       }
-      await Promise.race([closed, sleep(LAST_WORDS)]);
-      const words = last.length > 0 ? `: ${last.join(' | ')}` : ' with no output';
+      await Promise.race([closed, sleep(OUTPUT_DRAIN_TIMEOUT_MS)]);
+      const outputTail = lastLines.length > 0 ? `: ${lastLines.join(' | ')}` : ' with no output';
       const error = new FlatlineError(
         'invalid-run',
-        `${command[0]} on ${me.name} exited unexpectedly (${how})${words}; see ${log}`,
+        `${command[0]} on ${member.name} exited unexpectedly (${exitReason})${outputTail}; see ${log}`,
       );
       reject(error);
       this.#fail(error);
     };
     child.once('error', (error) => void ended(messageOf(error)));
     child.once('exit', (code, signal) => void ended(signal ? `signal ${signal}` : `exit code ${code}`));
-    const handle = (line: string): void => {
-      const text = printable(stripVTControlCharacters(line).trim()).slice(0, LONGEST_LINE);
-      if (text !== '') last.push(text);
-      if (last.length > LAST_LINES) last.shift();
+    const handleLine = (line: string): void => {
+      const text = printable(stripVTControlCharacters(line).trim()).slice(0, MAX_QUOTED_LINE_CHARS);
+      if (text !== '') lastLines.push(text);
+      if (lastLines.length > MAX_QUOTED_LINES) lastLines.shift();
       try {
         appendFileSync(log, `${line}\n`);
-        this.#hear(me.number, line);
+        this.#handleLogLine(member.number, line);
       } catch (error) {
         this.#fail(error);
       }
       if (ready.test(line)) resolve();
     };
-    for (const stream of [child.stdout!, child.stderr!]) createInterface(stream).on('line', handle);
+    for (const stream of [child.stdout!, child.stderr!]) createInterface(stream).on('line', handleLine);
     const timer = setTimeout(
       () =>
         reject(
           new FlatlineError(
             'host-unsuitable',
-            `${me.name} did not start within ${formatDuration(START_LIMIT)}: no log line matched ${ready}`,
+            `${member.name} did not start within ${formatDuration(START_TIMEOUT_MS)}: no log line matched ${ready}`,
             { where: log, fix: 'check the `ready` pattern against this log' },
           ),
         ),
-      START_LIMIT,
+      START_TIMEOUT_MS,
     );
     const notice = setTimeout(() => {
       const state = this.#clock ? 'is still restarting after a fault' : 'is not ready yet';
-      say(`${me.name} ${state}: no log line matches ${ready}; see ${log}`);
-    }, PATIENCE);
+      say(`${member.name} ${state}: no log line matches ${ready}; see ${log}`);
+    }, SLOW_START_NOTICE_MS);
     await promise.finally(() => {
       clearTimeout(timer);
       clearTimeout(notice);
@@ -281,53 +303,59 @@ export class Members {
     });
   }
 
-  #logOf({ name }: Member): string {
+  #getLogPath({ name }: Member): string {
     return join(this.#setup.folder, `${name}.log`);
   }
 
-  #hear(observer: number, line: string): void {
+  #handleLogLine(observer: number, line: string): void {
     const leader = this.#opinions.leader(observer, line);
     if (leader !== undefined) this.leads(leader, observer);
     const controller = this.#opinions.controller(observer, line);
-    if (controller !== undefined) this.#controls(controller, observer);
-    this.#noticeBlindness(observer, line);
+    if (controller !== undefined) this.#recordController(controller, observer);
+    this.#trackBlindPeriod(observer, line);
     for (const { about, state } of this.#opinions.hear(observer, line)) {
-      const known = this.#distrusted.get(observer) ?? new Map<number, OpinionState>();
-      this.#distrusted.set(observer, known);
-      if (state === 'trust') known.delete(about);
-      else known.set(about, state);
-      this.#write(observer, about, state);
+      const distrusted = this.#distrusted.get(observer) ?? new Map<number, OpinionState>();
+      this.#distrusted.set(observer, distrusted);
+      if (state === 'trust') distrusted.delete(about);
+      else distrusted.set(about, state);
+      this.#recordOpinion(observer, about, state);
     }
     this.#journalReported(observer);
   }
 
-  /** A line such as "n2 connected" changes no opinion, but shows who watches whom. */
+  /**
+   * Records the peers that a node's log has mentioned. A line such as "n2 connected" changes no opinion, but
+   * shows that the node monitors n2.
+   */
   #journalReported(observer: number): void {
-    const known = this.#reported.get(observer);
-    if (!known) return;
+    const journaledPeers = this.#reported.get(observer);
+    if (!journaledPeers) return;
     for (const about of this.#opinions.reportedBy(observer)) {
-      if (!known.has(about))
+      if (!journaledPeers.has(about))
         this.#journal(observer, { kind: KIND.reported, peer: about - 1, at: this.#now() });
-      known.add(about);
+      journaledPeers.add(about);
     }
   }
 
-  #noticeBlindness(observer: number, line: string): void {
+  #trackBlindPeriod(observer: number, line: string): void {
     const { blind } = this.#setup.system.run!;
     if (!blind) return;
-    if (blind.to.test(line)) this.#seesAgain(observer);
+    if (blind.to.test(line)) this.#endBlindPeriod(observer);
     else if (blind.from.test(line) && !this.#blindSince.has(observer))
       this.#blindSince.set(observer, this.#now());
   }
 
-  /** Or it has ended. */
-  #seesAgain(member: number): void {
+  /**
+   * Records the end of a period in which a node's failure detection was suspended. Also called when the node
+   * or the trial ends.
+   */
+  #endBlindPeriod(member: number): void {
     const since = this.#blindSince.get(member);
     this.#blindSince.delete(member);
     if (since !== undefined) this.#journal(member, { kind: KIND.blind, at: this.#now(), other: since });
   }
 
-  #write(observer: number, about: number, state: OpinionState): void {
+  #recordOpinion(observer: number, about: number, state: OpinionState): void {
     const flag = OPINIONS.indexOf(state);
     this.#journal(observer, { kind: KIND.thinks, flag, peer: about - 1, at: this.#now() });
   }
@@ -340,7 +368,7 @@ export class Members {
     return Math.max(0, this.#clock?.now() ?? 0);
   }
 
-  #begin(member: number): void {
+  #openJournal(member: number): void {
     const incarnation = this.#incarnations.get(member) ?? 0;
     this.#incarnations.set(member, incarnation + 1);
     const name = `${this.all[member - 1]!.name}.${incarnation}.journal`;
@@ -350,7 +378,8 @@ export class Members {
     journal.write({ kind: KIND.began, at });
     for (const { number } of this.all)
       if (number !== member) journal.write({ kind: KIND.watches, peer: number - 1, at });
-    for (const [about, state] of this.#distrusted.get(member) ?? []) this.#write(member, about, state);
+    for (const [about, state] of this.#distrusted.get(member) ?? [])
+      this.#recordOpinion(member, about, state);
     this.#reported.set(member, new Set());
     this.#journalReported(member);
   }

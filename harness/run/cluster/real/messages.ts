@@ -1,4 +1,4 @@
-/** What the harness and the lab tell each other. */
+/** IPC messages between the harness and the lab, which is the process that runs a trial inside a sandbox. */
 import type { TrialPlan } from '../../../base/model.ts';
 import type { ErrorDetails } from '../../../base/util/errors.ts';
 
@@ -6,19 +6,19 @@ export type ToLab =
   | {
       readonly kind: 'run';
       readonly plan: TrialPlan;
-      /** Of the trial. The lab writes journals and logs there. */
+      /** The trial's directory, where the lab writes journals and logs. */
       readonly folder: string;
-      /** Folders with the programs of the product, which are searched before the PATH. */
+      /** The directories with the system's executables, which are searched before the PATH. */
       readonly programs: readonly string[];
     }
-  /** End the trial now, and keep what is recorded. */
+  /** Tells the lab to end the trial now and keep what has been recorded. */
   | { readonly kind: 'stop' };
 
 export type FromLab =
   | { readonly kind: 'ready' }
   /** The trial has reached time 0. */
   | { readonly kind: 'started' }
-  /** For the user. */
+  /** A progress message to show the user. */
   | { readonly kind: 'log'; readonly line: string }
   | { readonly kind: 'ended'; readonly how: 'complete' | 'interrupted' }
   | { readonly kind: 'failed'; readonly error: ErrorDetails };

@@ -1,4 +1,7 @@
-/** The network of a real cluster: a router, and a namespace for each member. All of it is inside a sandbox, and ends with that. */
+/**
+ * The network of a real system's cluster: a router, and one network namespace per node. The network exists
+ * only inside a sandbox, and disappears with it.
+ */
 import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process';
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
@@ -15,35 +18,44 @@ import { RELAY_TABLE, Relay } from './relay.ts';
 import { requireSandbox } from './sandbox.ts';
 
 const ROUTER = '10.0.0.254';
-const MOST_MEMBERS = 250;
+const MAX_NODES = 250;
 
-/** One direction between two members, by their numbers. */
-type MemberLink = readonly [from: number, to: number];
+/** A directed link, given as a pair of node numbers. */
+type NodeLink = readonly [from: number, to: number];
 
-/** What the kernel does with packets of a link. */
-type Way = 'direct' | 'relay' | 'cut';
+/**
+ * How the kernel handles a link's packets: it forwards them directly, sends them through the relay, or drops
+ * them.
+ */
+type Routing = 'direct' | 'relay' | 'cut';
 
-const RULES: Readonly<Record<Exclude<Way, 'direct'>, string>> = {
+const RULE_ACTIONS: Readonly<Record<Exclude<Routing, 'direct'>, string>> = {
   cut: 'blackhole',
   relay: `lookup ${RELAY_TABLE}`,
 };
-const PLACES: Readonly<Record<Exclude<Way, 'direct'>, number>> = { cut: 100, relay: 200 };
+const RULE_PRIORITIES: Readonly<Record<Exclude<Routing, 'direct'>, number>> = { cut: 100, relay: 200 };
 
 interface LinkState {
   readonly impairments: Set<Impairment>;
-  way: Way;
+  way: Routing;
 }
 
-/** Members have the numbers from 1. One more, `client`, is for programs that no fault strikes. */
+/**
+ * A virtual network of nodes that are numbered from 1. The extra number `client` is for programs that no
+ * fault targets.
+ */
 export class RealNetwork {
   readonly members: number;
   readonly client: number;
   readonly #ip: Ip;
-  /** An error if links can only be cut here. */
+  /**
+   * The packet relay, or the error that explains why this host has none. Without a relay, links can only be
+   * partitioned.
+   */
   readonly #relay: Relay | FlatlineError;
   readonly #links = new Map<string, LinkState>();
-  /** Changes are made one after another. */
-  #last: Promise<unknown> = Promise.resolve();
+  /** The latest change, which the next change waits for. */
+  #lastChange: Promise<unknown> = Promise.resolve();
 
   private constructor(members: number, ip: Ip, relay: Relay | FlatlineError) {
     this.members = members;
@@ -52,15 +64,18 @@ export class RealNetwork {
     this.#relay = relay;
   }
 
-  /** @param random decides what links lose and how long they delay */
+  /**
+   * Creates the namespaces and routes for `members` nodes and the client.
+   * @param random The source of randomness for packet loss and delays.
+   */
   static async create(members: number, random: Rng): Promise<RealNetwork> {
     requireSandbox();
-    if (!(members >= 1 && members <= MOST_MEMBERS)) throw new RangeError(`cannot connect ${members} members`);
+    if (!(members >= 1 && members <= MAX_NODES)) throw new RangeError(`cannot connect ${members} members`);
     const numbers = Array.from({ length: members + 1 }, (_, i) => i + 1);
-    // before devices exist, because they inherit it
+    // Disable reverse-path filtering before creating devices, because they inherit the value.
     for (const name of ['all', 'default']) writeFileSync(`/proc/sys/net/ipv4/conf/${name}/rp_filter`, '0');
     writeFileSync('/proc/sys/net/ipv4/ip_forward', '1');
-    await nameHosts(members);
+    await mountHostsFile(members);
     const ip = new Ip();
     await ip.run([
       'link set lo up',
@@ -69,7 +84,7 @@ export class RealNetwork {
         `link add v${i} type veth peer name eth0 netns m${i}`,
         `addr add ${ROUTER}/32 dev v${i}`,
         `link set v${i} up`,
-        `route add ${addressOf(i)}/32 dev v${i}`,
+        `route add ${formatNodeAddress(i)}/32 dev v${i}`,
       ]),
     ]);
     await Promise.all(
@@ -77,7 +92,7 @@ export class RealNetwork {
         ipIn(`m${i}`, [
           'link set lo up',
           'link set eth0 up',
-          `addr add ${addressOf(i)}/32 dev eth0`,
+          `addr add ${formatNodeAddress(i)}/32 dev eth0`,
           `route add default via ${ROUTER} dev eth0 onlink`,
         ]),
       ),
@@ -92,29 +107,34 @@ export class RealNetwork {
   }
 
   address(member: number): string {
-    return addressOf(member);
+    return formatNodeAddress(member);
   }
 
-  /** Starts a program as a member. It is an ordinary user there, because some products refuse root. */
+  /**
+   * Starts a program in a node's namespace. The program runs as an ordinary user, because some systems refuse
+   * to run as root.
+   */
   spawn(member: number, command: readonly string[], options: SpawnOptions = {}): ChildProcess {
     const user = ['unshare', '--user', '--map-user=1000', '--map-group=1000'];
     return spawn('nsenter', [`--net=/run/netns/m${member}`, ...user, ...command], options);
   }
 
-  /** All processes of a member, with those that its programs started. */
+  /** Returns the IDs of all processes in a node's namespace, including child processes. */
   pids(member: number): number[] {
-    const own = statSync(`/run/netns/m${member}`).ino;
+    const namespaceInode = statSync(`/run/netns/m${member}`).ino;
     return readdirSync('/proc')
-      .filter((name) => /^\d+$/.test(name) && networkOf(name) === own)
+      .filter((name) => /^\d+$/.test(name) && readNamespaceInode(name) === namespaceInode)
       .map(Number);
   }
 
-  /** By the name of its program, or else by a word of its command line. */
+  /**
+   * Returns whether `name` is the base name of a process's executable, or of any word on its command line.
+   */
   isCalled(pid: number, name: string): boolean {
     try {
       const [program = '', ...words] = readFileSync(`/proc/${pid}/cmdline`, 'utf8').split(/[\0 ]/);
-      const isCalled = (word: string): boolean => basename(word).replace(/:$/, '') === name;
-      return isCalled(program) || words.some(isCalled);
+      const matchesName = (word: string): boolean => basename(word).replace(/:$/, '') === name;
+      return matchesName(program) || words.some(matchesName);
     } catch {
       return false;
     }
@@ -124,85 +144,89 @@ export class RealNetwork {
     try {
       process.kill(pid, 'SIGKILL');
     } catch {
-      // it has ended
+      // The process has already exited.
     }
   }
 
-  /** Sends a signal to all processes of a member, also to those that start meanwhile. */
+  /** Sends a signal to all processes of a node, including any that start while the signal is being sent. */
   signal(member: number, name: NodeJS.Signals): void {
-    const told = new Set<number>();
+    const signalledPids = new Set<number>();
     for (;;) {
-      const others = this.pids(member).filter((pid) => !told.has(pid));
+      const others = this.pids(member).filter((pid) => !signalledPids.has(pid));
       if (others.length === 0) return;
       for (const pid of others) {
-        told.add(pid);
+        signalledPids.add(pid);
         try {
           process.kill(pid, name);
         } catch {
-          // it has ended
+          // The process has already exited.
         }
       }
     }
   }
 
-  /** Drops all packets of these links without a word. */
-  cut(links: readonly MemberLink[]): Promise<Undo> {
+  /** Silently drops all packets on the given links. */
+  cut(links: readonly NodeLink[]): Promise<Undo> {
     return this.impair(links, { cut: 'drop' });
   }
 
-  /** Throws if this machine cannot impair links in that way. */
+  /** Throws if the impairment needs the packet relay and this host cannot provide it. */
   requireFor(impairment: Impairment): void {
-    if (this.#relay instanceof FlatlineError && wayOf(impairment) === 'relay') throw this.#relay;
+    if (this.#relay instanceof FlatlineError && chooseRouting(impairment) === 'relay') throw this.#relay;
   }
 
-  /** Cuts a member off from everybody, also from the client. */
+  /** Partitions a node from all other nodes and from the client. */
   isolate(member: number): Promise<Undo> {
     const others = Array.from({ length: this.client }, (_, i) => i + 1).filter((other) => other !== member);
     return this.cut(others.flatMap((other) => [[member, other] as const, [other, member] as const]));
   }
 
-  /** Adds an impairment to links. Several of one link add up. */
-  async impair(links: readonly MemberLink[], impairment: Impairment): Promise<Undo> {
+  /** Adds an impairment to the given links. Multiple impairments on one link are combined. */
+  async impair(links: readonly NodeLink[], impairment: Impairment): Promise<Undo> {
     this.requireFor(impairment);
-    // a copy, because two fault events may share the same object
+    // Copy the impairment, because two fault events may share one object and the set compares by identity.
     const added = { ...impairment };
     await this.#change(links, ({ impairments }) => impairments.add(added));
     return () => this.#change(links, ({ impairments }) => impairments.delete(added));
   }
 
-  /** The members go on, until the sandbox ends. */
+  /** Closes the relay and the `ip` process. The nodes keep running until the sandbox exits. */
   close(): Promise<void> {
     if (this.#relay instanceof Relay) this.#relay.close();
     this.#ip.close();
     return Promise.resolve();
   }
 
-  #change(links: readonly MemberLink[], act: (state: LinkState) => void): Promise<void> {
-    const change = this.#last.then(() => this.#ip.run(links.flatMap((link) => this.#rulesFor(link, act))));
-    this.#last = change.catch(() => undefined);
+  #change(links: readonly NodeLink[], act: (state: LinkState) => void): Promise<void> {
+    const change = this.#lastChange.then(() =>
+      this.#ip.run(links.flatMap((link) => this.#updateLink(link, act))),
+    );
+    this.#lastChange = change.catch(() => undefined);
     return change;
   }
 
-  #rulesFor([from, to]: MemberLink, act: (state: LinkState) => void): string[] {
-    const route = `${addressOf(from)} ${addressOf(to)}`;
+  #updateLink([from, to]: NodeLink, act: (state: LinkState) => void): string[] {
+    const route = `${formatNodeAddress(from)} ${formatNodeAddress(to)}`;
     const state = this.#links.get(route) ?? { impairments: new Set(), way: 'direct' };
     this.#links.set(route, state);
     act(state);
     const impairment = addImpairments(state.impairments);
     const before = state.way;
-    state.way = wayOf(impairment);
+    state.way = chooseRouting(impairment);
     if (state.way !== 'cut' && this.#relay instanceof Relay) this.#relay.set(route, impairment);
     if (state.way === before) return [];
-    const rule = (way: Way, change: 'add' | 'del'): string[] =>
+    const rule = (way: Routing, change: 'add' | 'del'): string[] =>
       way === 'direct'
         ? []
-        : [`rule ${change} pref ${PLACES[way]} from ${addressOf(from)} to ${addressOf(to)} ${RULES[way]}`];
+        : [
+            `rule ${change} pref ${RULE_PRIORITIES[way]} from ${formatNodeAddress(from)} to ${formatNodeAddress(to)} ${RULE_ACTIONS[way]}`,
+          ];
     return [...rule(state.way, 'add'), ...rule(before, 'del')];
   }
 }
 
-/** Undefined if the process has ended. */
-function networkOf(pid: string): number | undefined {
+/** Returns the inode of a process's network namespace, or undefined if the process has exited. */
+function readNamespaceInode(pid: string): number | undefined {
   try {
     return statSync(`/proc/${pid}/ns/net`).ino;
   } catch {
@@ -210,20 +234,26 @@ function networkOf(pid: string): number | undefined {
   }
 }
 
-function addressOf(member: number): string {
+function formatNodeAddress(member: number): string {
   return `10.0.0.${member}`;
 }
 
-function wayOf({ cut, loss = 0, delay, jitter, rate, reset, draws }: Impairment): Way {
+function chooseRouting({ cut, loss = 0, delay, jitter, rate, reset, draws }: Impairment): Routing {
   if (cut === 'drop' || (loss === 1 && cut !== 'refuse')) return 'cut';
   return cut || loss || delay || jitter || rate || reset || draws ? 'relay' : 'direct';
 }
 
-/** Gives members the names n1, n2 … for products that insist on names. Only the sandbox sees the file. */
-async function nameHosts(members: number): Promise<void> {
-  const names = Array.from({ length: members }, (_, i) => `${addressOf(i + 1)} n${i + 1}`);
-  // Java asks for the name of the machine
-  const own = `127.0.0.1 localhost ${hostname()}`;
-  writeFileSync('/run/hosts', [own, ...names, `${addressOf(members + 1)} client`, ''].join('\n'));
+/**
+ * Maps the host names n1, n2, … to the nodes, for systems that require names. The hosts file is visible only
+ * inside the sandbox.
+ */
+async function mountHostsFile(members: number): Promise<void> {
+  const names = Array.from({ length: members }, (_, i) => `${formatNodeAddress(i + 1)} n${i + 1}`);
+  // Java resolves the machine's own host name, so that name needs an entry too.
+  const localhostLine = `127.0.0.1 localhost ${hostname()}`;
+  writeFileSync(
+    '/run/hosts',
+    [localhostLine, ...names, `${formatNodeAddress(members + 1)} client`, ''].join('\n'),
+  );
   await execa('mount', ['--bind', '/run/hosts', '/etc/hosts']);
 }

@@ -35,7 +35,7 @@ test.skipIf(process.platform !== 'linux' || !(await which('python3')))(
           for (const { about, state } of opinions.hear(me.number, line)) {
             const said = `${me.name}: ${state} n${about}`;
             heard.push(said);
-            for (const one of waiting) if (one.line === said) one.resolve();
+            for (const waiter of waiting) if (waiter.line === said) waiter.resolve();
           }
         });
       });

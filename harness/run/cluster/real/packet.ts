@@ -1,51 +1,51 @@
-/** Reads and completes IPv4 packets with TCP or UDP in them. */
+/** Reads IPv4 packets that carry TCP or UDP, and fills in their checksums. */
 
 export const TCP = 6;
 export const UDP = 17;
 export const ICMP = 1;
 
-const SOURCE = 12;
-const TARGET = 16;
-/** Where the checksum is, from the beginning of the TCP or UDP header. */
-const CHECKSUM_AT: Readonly<Record<number, number>> = { [TCP]: 16, [UDP]: 6 };
+const SOURCE_OFFSET = 12;
+const DESTINATION_OFFSET = 16;
+/** The offset of the checksum field within the TCP or UDP header, by protocol number. */
+const CHECKSUM_OFFSETS: Readonly<Record<number, number>> = { [TCP]: 16, [UDP]: 6 };
 
 export function protocolOf(packet: Buffer): number {
   return packet[9]!;
 }
 
-/** `10.0.0.1 10.0.0.2`: source and target. */
+/** Returns a packet's source and destination addresses, as in `10.0.0.1 10.0.0.2`. */
 export function routeOf(packet: Buffer): string {
-  return `${addressAt(packet, SOURCE)} ${addressAt(packet, TARGET)}`;
+  return `${readAddress(packet, SOURCE_OFFSET)} ${readAddress(packet, DESTINATION_OFFSET)}`;
 }
 
 export function headerLength(packet: Buffer): number {
   return (packet[0]! & 15) * 4;
 }
 
-/** Whether it is a part of a larger packet. */
+/** Returns whether a packet is a fragment of a larger IP packet. */
 export function isFragment(packet: Buffer): boolean {
   return (packet.readUInt16BE(6) & 0x3fff) !== 0;
 }
 
 /**
- * Writes the checksum that the kernel left out: between virtual devices it leaves that to a network card, which does not exist.
- * Fragments are complete.
+ * Fills in the TCP or UDP checksum. On virtual devices, the kernel offloads the checksum to a network card
+ * that does not exist. Fragments already have their checksum.
  */
 export function fillChecksum(packet: Buffer): void {
   const protocol = protocolOf(packet);
-  const field = CHECKSUM_AT[protocol];
+  const field = CHECKSUM_OFFSETS[protocol];
   if (field === undefined || isFragment(packet)) return;
   const start = headerLength(packet);
   const end = packet.readUInt16BE(2);
   packet.writeUInt16BE(0, start + field);
   let sum = protocol + end - start;
-  // the addresses count too
-  for (let at = SOURCE; at < SOURCE + 8; at += 2) sum += packet.readUInt16BE(at);
-  // 0 would mean that there is none
+  // The checksum also covers the source and destination addresses (the pseudo-header).
+  for (let at = SOURCE_OFFSET; at < SOURCE_OFFSET + 8; at += 2) sum += packet.readUInt16BE(at);
+  // A checksum of 0 would mean "no checksum", so it is sent as 0xffff.
   packet.writeUInt16BE(checksum(packet, start, end, sum) || 0xffff, start + field);
 }
 
-/** The checksum of the internet (RFC 1071). */
+/** Computes the Internet checksum (RFC 1071). */
 export function checksum(bytes: Buffer, start: number, end: number, sum = 0): number {
   let total = sum;
   for (let at = start; at < end - 1; at += 2) total += (bytes[at]! << 8) | bytes[at + 1]!;
@@ -54,6 +54,6 @@ export function checksum(bytes: Buffer, start: number, end: number, sum = 0): nu
   return ~total & 0xffff;
 }
 
-function addressAt(packet: Buffer, at: number): string {
+function readAddress(packet: Buffer, at: number): string {
   return `${packet[at]}.${packet[at + 1]}.${packet[at + 2]}.${packet[at + 3]}`;
 }

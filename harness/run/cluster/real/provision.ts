@@ -1,4 +1,6 @@
-/** Everything that a run with real systems needs of this machine. It is found or installed before anything starts. */
+/**
+ * Checks the sandbox and finds or installs the programs for a run with real systems, before any trial starts.
+ */
 import type { PatternUse, PlannedScenario } from '../../../base/model.ts';
 import { loadSystem } from '../../../catalogue/systems/model/load.ts';
 import type { TracedRun } from '../../../trace/trace.ts';
@@ -8,9 +10,9 @@ import { type FoundProgram, provisionPrograms, wantedBy } from './install.ts';
 import { sandboxProblem } from './sandbox-problem.ts';
 
 export interface Programs {
-  /** What the products in these trials are, with their versions. */
+  /** Returns the names, versions and paths of the programs that these systems use. */
   engineOf(patterns: readonly PatternUse[]): TracedRun['engine'];
-  /** Where the members of a product find their programs. */
+  /** Returns the directories that contain a system's executables. */
   foldersOf(pattern: PatternUse): readonly string[];
 }
 
@@ -21,30 +23,42 @@ export async function provisionProducts(
 ): Promise<Programs> {
   const problem = await sandboxProblem();
   if (problem) throw (await isInterrupted(stop)) ? stop.reason : problem;
-  const found = new Map<string, readonly FoundProgram[]>();
+  const programsBySystem = new Map<string, readonly FoundProgram[]>();
   for (const { pattern } of scenarios.flatMap(({ candidates }) => candidates)) {
-    if (!pattern?.isProduct || found.has(keyOf(pattern))) continue;
+    if (!pattern?.isProduct || programsBySystem.has(formatSystemKey(pattern))) continue;
     const { system } = await loadSystem(pattern.file ?? pattern.name, '.');
-    found.set(keyOf(pattern), await provisionPrograms(wantedBy(system, pattern.version), log, stop));
+    programsBySystem.set(
+      formatSystemKey(pattern),
+      await provisionPrograms(wantedBy(system, pattern.version), log, stop),
+    );
     stop.throwIfAborted();
   }
   return {
     foldersOf: (pattern) => [
-      ...new Set(found.get(keyOf(pattern))!.flatMap(({ folder, others = folder }) => [folder, others])),
+      ...new Set(
+        programsBySystem
+          .get(formatSystemKey(pattern))!
+          .flatMap(({ folder, others = folder }) => [folder, others]),
+      ),
     ],
     engineOf(patterns) {
-      const keys = new Set(patterns.filter(({ isProduct }) => isProduct).map(keyOf));
-      const own = [...keys].flatMap((key) => found.get(key)!);
-      const named = own.map(({ program, version }) => [program, version].filter(Boolean).join(' '));
+      const keys = new Set(patterns.filter(({ isProduct }) => isProduct).map(formatSystemKey));
+      const usedPrograms = [...keys].flatMap((key) => programsBySystem.get(key)!);
+      const namesWithVersions = usedPrograms.map(({ program, version }) =>
+        [program, version].filter(Boolean).join(' '),
+      );
       return {
-        name: [...new Set(named)].join(', '),
-        origin: [...new Set(own.map(({ origin }) => origin))].join(', '),
+        name: [...new Set(namesWithVersions)].join(', '),
+        origin: [...new Set(usedPrograms.map(({ origin }) => origin))].join(', '),
       };
     },
   };
 }
 
-/** Built-in systems have a name, others a file. */
-function keyOf({ name, file, version = '' }: PatternUse): string {
+/**
+ * Returns a key that identifies a system and its version. Built-in systems are identified by name, and others
+ * by file.
+ */
+function formatSystemKey({ name, file, version = '' }: PatternUse): string {
   return `${file ?? name}@${version}`;
 }

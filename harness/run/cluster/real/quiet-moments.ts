@@ -1,11 +1,14 @@
 import type { FaultEvent, Ms } from '../../../base/model.ts';
 
-/** Enough to read what a client has written. */
-const BEFORE: Ms = 500;
+/** How long before a fault a read starts. This is enough time to read back what a client has written. */
+const READ_LEAD_MS: Ms = 500;
 
-/** Just before each fault that begins while no other one is at work. */
+/**
+ * Returns the times at which to read writes back: shortly before each fault, provided that no other fault is
+ * active then.
+ */
 export function quietMoments(faultEvents: readonly Pick<FaultEvent, 'from' | 'until'>[]): Ms[] {
-  const moments = new Set(faultEvents.map(({ from }) => from - BEFORE));
+  const moments = new Set(faultEvents.map(({ from }) => from - READ_LEAD_MS));
   return [...moments]
     .filter((at) => at > 0 && !faultEvents.some(({ from, until }) => from <= at && at < until))
     .sort((a, b) => a - b);

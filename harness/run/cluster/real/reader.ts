@@ -1,5 +1,6 @@
 /**
- * Looks which writes are there. It is a process of its own, because reading many numbers takes long, and nobody could write meanwhile.
+ * The entry point of the process that reads writes back. Reading many values is slow, so it runs in a
+ * separate process where it cannot block the writers.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Ms } from '../../../base/model.ts';
@@ -12,50 +13,50 @@ import { askWithin } from './ask.ts';
 import { type ClientProcess, takeOrders } from './client-orders.ts';
 
 export interface ReaderOrder {
-  /** Its name, or the path of its file. */
+  /** The system's name, or the path of the file that defines it. */
   readonly system: string;
   readonly members: readonly Member[];
   readonly journal: string;
-  /** When to look, besides the end. */
+  /** The times at which to read during the trial. A final read always follows at the end. */
   readonly quiet: readonly Ms[];
 }
 
-const READ_LIMIT: Ms = 10_000;
-/** Before the end, the next fault may come first. */
-const QUICK_READ_LIMIT: Ms = 1000;
-/** The part of a limit in which members have to say who leads. */
-const FIND_SHARE = 0.25;
-const PAUSE: Ms = 20;
+const FINAL_READ_TIMEOUT_MS: Ms = 10_000;
+/** Reads during the trial have a short timeout, because the next fault is about to start. */
+const QUICK_READ_TIMEOUT_MS: Ms = 1000;
+/** The fraction of a read's timeout within which the nodes must report who the leader is. */
+const FIND_LEADER_FRACTION = 0.25;
+const RETRY_DELAY_MS: Ms = 20;
 
 takeOrders<ReaderOrder>(readAll);
 
 async function readAll(
   client: SystemClient,
   { members, journal: path, quiet }: ReaderOrder,
-  me: ClientProcess,
+  control: ClientProcess,
 ): Promise<void> {
-  me.tell('ready');
-  const clock = new LiveClock(await me.origin);
+  control.tell('ready');
+  const clock = new LiveClock(await control.origin);
   const journal = new JournalWriter(path);
   const readings = new ReadBack(journal);
-  const stored = readsOf(client, members);
-  const read = async (limit: Ms): Promise<void> => {
+  const readStored = readsOf(client, members);
+  const read = async (timeout: Ms): Promise<void> => {
     const at = clock.now();
-    readings.found(await stored(askWithin(limit), askWithin(limit * FIND_SHARE)), at);
+    readings.found(await readStored(askWithin(timeout), askWithin(timeout * FIND_LEADER_FRACTION)), at);
   };
   for (const moment of client.readsOnce ? [] : quiet) {
-    await Promise.race([sleep(Math.max(0, moment - clock.now())), me.over]);
-    if (me.isOver) break;
-    await read(QUICK_READ_LIMIT).catch(() => undefined);
+    await Promise.race([sleep(Math.max(0, moment - clock.now())), control.over]);
+    if (control.isOver) break;
+    await read(QUICK_READ_TIMEOUT_MS).catch(() => undefined);
   }
-  await me.over;
-  const late = clock.now() + READ_LIMIT;
-  while (clock.now() < late) {
+  await control.over;
+  const deadline = clock.now() + FINAL_READ_TIMEOUT_MS;
+  while (clock.now() < deadline) {
     try {
-      await read(READ_LIMIT);
+      await read(FINAL_READ_TIMEOUT_MS);
       break;
     } catch {
-      await sleep(PAUSE);
+      await sleep(RETRY_DELAY_MS);
     }
   }
   journal.close();

@@ -1,6 +1,7 @@
 /**
- * Impairs single IP packets, with an ordinary UDP socket and no native code. The kernel wraps each packet for the device `relay` into a
- * VXLAN datagram (8 bytes of VXLAN, 14 of Ethernet, then the packet), and unwraps what comes back.
+ * Impairs individual IP packets, using an ordinary UDP socket and no native code. The kernel wraps each
+ * packet for the `relay` device in a VXLAN datagram (8 bytes of VXLAN, 14 of Ethernet, then the packet), and
+ * unwraps the datagrams that this process sends back.
  */
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
@@ -11,26 +12,32 @@ import { ImpairedLink } from './impaired-link.ts';
 import { type Ip, ipIn } from './ip.ts';
 import { fillChecksum, routeOf } from './packet.ts';
 
-const PORT = 4789;
-const OURS = '10.255.1.1';
-const KERNELS = '10.255.1.2';
-/** Hardware addresses of the device, and of the neighbour that it believes to send to. */
-const DEVICE = '02:00:00:00:00:01';
-const NEIGHBOUR = '02:00:00:00:00:02';
-const IPV4 = 0x0800;
-/** Network 1; to the device, from its neighbour; IPv4. */
-const ENVELOPE = Buffer.from(`0800000000000100${DEVICE}${NEIGHBOUR}0800`.replaceAll(':', ''), 'hex');
-/** Packets can arrive faster than this process reads them. The kernel may allow less. */
+const VXLAN_PORT = 4789;
+const RELAY_ADDRESS = '10.255.1.1';
+const KERNEL_ADDRESS = '10.255.1.2';
+/** The MAC addresses of the VXLAN device and of the fictitious neighbour that the device sends to. */
+const DEVICE_MAC = '02:00:00:00:00:01';
+const NEIGHBOUR_MAC = '02:00:00:00:00:02';
+const ETHERTYPE_IPV4 = 0x0800;
+/**
+ * The VXLAN and Ethernet headers of a returned packet: network ID 1, from the neighbour to the device,
+ * EtherType IPv4.
+ */
+const ENVELOPE = Buffer.from(`0800000000000100${DEVICE_MAC}${NEIGHBOUR_MAC}0800`.replaceAll(':', ''), 'hex');
+/**
+ * The receive buffer is large because packets can arrive faster than this process reads them. The kernel may
+ * cap it.
+ */
 const BUFFER_BYTES = 1 << 22;
 
-/** The routing table that leads to it. */
+/** The ID of the kernel routing table that sends packets to the relay. */
 export const RELAY_TABLE = 200;
 
 export class Relay {
   readonly #socket: Socket;
   readonly #clock: Clock;
   readonly #random: Rng;
-  /** By `from to`, as addresses. */
+  /** The impaired links, keyed by source and destination address as `routeOf` formats them. */
   readonly #links = new Map<string, ImpairedLink>();
 
   private constructor(socket: Socket, clock: Clock, random: Rng) {
@@ -41,35 +48,38 @@ export class Relay {
   }
 
   static async open(ip: Ip, clock: Clock, random: Rng): Promise<Relay> {
-    // the kernel's end is in a namespace of its own, because VXLAN refuses to send to its own host
+    // The kernel's tunnel endpoint needs its own namespace, because VXLAN refuses to send to its own host.
     await ip.run([
       'netns add relay',
       'link add relay0 type veth peer name relay1 netns relay',
-      `addr add ${OURS}/30 dev relay0`,
+      `addr add ${RELAY_ADDRESS}/30 dev relay0`,
       'link set relay0 mtu 1600 up',
     ]);
     await ipIn('relay', [
-      `addr add ${KERNELS}/30 dev relay1`,
+      `addr add ${KERNEL_ADDRESS}/30 dev relay1`,
       'link set relay1 mtu 1600 up',
-      `link add relay address ${DEVICE} type vxlan id 1 local ${KERNELS} remote ${OURS} dstport ${PORT} nolearning`,
+      `link add relay address ${DEVICE_MAC} type vxlan id 1 local ${KERNEL_ADDRESS} remote ${RELAY_ADDRESS} dstport ${VXLAN_PORT} nolearning`,
       `link set relay netns ${process.pid}`,
     ]).catch((error: unknown) => {
-      throw /Unknown device type/.test(messageOf(error)) ? noVxlan() : error;
+      throw /Unknown device type/.test(messageOf(error)) ? vxlanMissingError() : error;
     });
     await ip.run([
-      // one segment at a time: the kernel would hand over packets of up to 64 kB
+      // Limit GSO to one segment, or the kernel would hand over packets of up to 64 kB.
       'link set relay mtu 1500 gso_max_segs 1 up',
-      `neigh add 10.255.0.1 lladdr ${NEIGHBOUR} dev relay nud permanent`,
+      `neigh add 10.255.0.1 lladdr ${NEIGHBOUR_MAC} dev relay nud permanent`,
       `route add default via 10.255.0.1 dev relay onlink table ${RELAY_TABLE}`,
       'rule add pref 50 iif relay lookup main',
     ]);
     const socket = createSocket({ type: 'udp4', recvBufferSize: BUFFER_BYTES });
-    socket.bind(PORT, OURS);
+    socket.bind(VXLAN_PORT, RELAY_ADDRESS);
     await once(socket, 'listening');
     return new Relay(socket, clock, random);
   }
 
-  /** @param route as `routeOf` gives it */
+  /**
+   * Sets the impairment of a link.
+   * @param route The source and destination addresses, as `routeOf` formats them.
+   */
   set(route: string, impairment: Impairment): void {
     let link = this.#links.get(route);
     if (!link) {
@@ -84,8 +94,8 @@ export class Relay {
   }
 
   #receive(datagram: Buffer): void {
-    // the device also says hello to IPv6
-    if (datagram.readUInt16BE(ENVELOPE.length - 2) !== IPV4) return;
+    // The device also sends IPv6 traffic of its own, which is ignored.
+    if (datagram.readUInt16BE(ENVELOPE.length - 2) !== ETHERTYPE_IPV4) return;
     const packet = datagram.subarray(ENVELOPE.length);
     const link = this.#links.get(routeOf(packet));
     fillChecksum(packet);
@@ -94,11 +104,11 @@ export class Relay {
   }
 
   #send(packet: Buffer): void {
-    this.#socket.send([ENVELOPE, packet], PORT, KERNELS, () => undefined);
+    this.#socket.send([ENVELOPE, packet], VXLAN_PORT, KERNEL_ADDRESS, () => undefined);
   }
 }
 
-function noVxlan(): FlatlineError {
+function vxlanMissingError(): FlatlineError {
   return new FlatlineError(
     'sandbox-unavailable',
     'this kernel has no VXLAN, so partitions are the only network fault available',

@@ -1,4 +1,4 @@
-/** Runs trials with real systems, each in a sandbox of its own, and simulates those of their models. */
+/** Runs each trial of a real system in its own sandbox, and simulates the trials of the systems' models. */
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { clusterFor, type Ms, type TrialPlan } from '../../../base/model.ts';
@@ -22,29 +22,30 @@ import type { Programs } from './provision.ts';
 import { startInSandbox } from './sandbox.ts';
 
 /**
- * @param folder folder of the run
- * @returns what ended the whole run early; a failure of a single trial is reported with that trial
+ * Runs the trials of all scenarios against real systems.
+ * @returns The fatal error that ended the run early, if any. The failure of a single trial is reported with
+ * that trial.
  */
 export async function runRealTrials(
   request: TrialRequest & { readonly programs: Programs; readonly keepLogs?: boolean | undefined },
   runFolder: string,
 ): Promise<{ readonly failure: FlatlineError | undefined }> {
   const { scenarios, jobs, stop: userStop, progress, begin, programs, keepLogs } = request;
-  const atOnce = jobs ?? availableParallelism();
-  announce(request, atOnce);
-  const all = scenarios.flatMap(({ candidates }) => candidates);
-  begin(programs.engineOf(all.flatMap(({ pattern }) => pattern ?? [])));
+  const concurrency = jobs ?? availableParallelism();
+  logTimeEstimate(request, concurrency);
+  const allCandidates = scenarios.flatMap(({ candidates }) => candidates);
+  begin(programs.engineOf(allCandidates.flatMap(({ pattern }) => pattern ?? [])));
   const fatalError = new AbortController();
   const stop = AbortSignal.any([userStop, fatalError.signal]);
   let failure: FlatlineError | undefined;
-  const slots = new Slots(atOnce);
+  const slots = new Slots(concurrency);
   const reaper = await startReaper();
   await Promise.all(
     scenarios.map((planned) => {
       const { id, trials, planOf, look, record } = planned;
       const runOne = async (plan: TrialPlan, folder: string): Promise<void> => {
         const name = trialNameOf(planned, plan);
-        // the data of a product can be large, and nobody reads it later
+        // A system's data directories can be large, and are not needed after the trial.
         for (const { id: node } of plan.nodes) reaper.remove(join(folder, node));
         try {
           progress.ended(
@@ -55,11 +56,11 @@ export async function runRealTrials(
             }),
           );
         } catch (error) {
-          const known = asFlatlineError(error, runFolder);
-          const isFatal = known.exit !== EXIT.invalid;
+          const flatlineError = asFlatlineError(error, runFolder);
+          const isFatal = flatlineError.exit !== EXIT.invalid;
           progress.ended(name, 'failed', isFatal ? undefined : messageOf(error));
           if (!isFatal) return;
-          failure ??= known;
+          failure ??= flatlineError;
           fatalError.abort();
         }
       };
@@ -69,24 +70,26 @@ export async function runRealTrials(
         look,
         () => stop.aborted,
         async (round) => {
-          const first = Promise.withResolvers<void>();
+          const firstTrialStarted = Promise.withResolvers<void>();
           const plans = round.map(planOf);
-          const running = plans.filter(isProduct).map(async (plan) => {
+          const running = plans.filter(usesRealSystem).map(async (plan) => {
             const folder = liveTrialFolder(runFolder, id, plan.trialIndex);
             await slots.use(1, async () => {
               if (stop.aborted) return;
               hasBegun = true;
-              first.resolve();
+              firstTrialStarted.resolve();
               await runOne(plan, folder);
             });
             if (!isLiveTrial(folder)) return;
             if (keepLogs) keepLogsOf(folder);
             record(readLiveTrial(folder));
           });
-          await Promise.race([first.promise, Promise.all(running)]);
-          const models = plans.filter((plan) => !isProduct(plan));
-          // after a stop, models without a product beside them would look like its result
-          if (hasBegun || !stop.aborted) for (const plan of models) record(await modelTrial(plan, stop));
+          await Promise.race([firstTrialStarted.promise, Promise.all(running)]);
+          const models = plans.filter((plan) => !usesRealSystem(plan));
+          // If the run stopped before any real trial began, skip the models, whose results could pass for the
+          // system's.
+          if (hasBegun || !stop.aborted)
+            for (const plan of models) record(await simulateModelTrial(plan, stop));
           await Promise.all(running);
         },
       );
@@ -96,15 +99,15 @@ export async function runRealTrials(
   return { failure };
 }
 
-/** A product needs so long until its members are ready and know one another. */
-const PREPARATION: Ms = 20_000;
+/** The estimated time for a system's nodes to start and discover each other. */
+const ESTIMATED_STARTUP_MS: Ms = 20_000;
 
-/** How long the run takes, and why. */
-function announce({ scenarios, progress }: TrialRequest, atOnce: number): void {
+/** Logs the estimated duration of the run, and which scenarios were stretched. */
+function logTimeEstimate({ scenarios, progress }: TrialRequest, concurrency: number): void {
   const lengths = scenarios.flatMap(({ trials, planOf }) =>
-    trials.map(planOf).flatMap(({ pattern, end }) => (pattern?.isProduct ? end + PREPARATION : [])),
+    trials.map(planOf).flatMap(({ pattern, end }) => (pattern?.isProduct ? end + ESTIMATED_STARTUP_MS : [])),
   );
-  const length = Math.max(greatest(lengths), sum(lengths) / atOnce);
+  const length = Math.max(greatest(lengths), sum(lengths) / concurrency);
   progress.log(`estimated time: ${formatDurationMinutesSeconds(length)} (real systems run in real time)`);
   for (const { title, stretched = 1 } of scenarios)
     if (stretched > 1)
@@ -113,14 +116,17 @@ function announce({ scenarios, progress }: TrialRequest, atOnce: number): void {
       );
 }
 
-const isProduct = ({ pattern }: TrialPlan): boolean => clusterFor('real', pattern) === 'real';
+const usesRealSystem = ({ pattern }: TrialPlan): boolean => clusterFor('real', pattern) === 'real';
 
-/** Virtual time takes moments. */
-function modelTrial(plan: TrialPlan, stop: AbortSignal): Promise<RecordedTrial> {
+/** Simulates the trial of a model. Progress is not reported, because a simulation takes only moments. */
+function simulateModelTrial(plan: TrialPlan, stop: AbortSignal): Promise<RecordedTrial> {
   return simulate(plan, { stopped: () => stop.aborted, reached: () => undefined });
 }
 
-/** Throws after everything recorded so far has been saved. */
+/**
+ * Runs a trial in a new sandbox. If the trial fails, everything recorded so far is saved before this function
+ * throws.
+ */
 async function runInLab(
   plan: TrialPlan,
   folder: string,
@@ -132,7 +138,7 @@ async function runInLab(
   writePlan(folder, plan);
   const log = openLog(join(folder, 'lab.log'));
   const lab = startInSandbox(entry('lab', import.meta.url), log);
-  // without `async`, it would throw at once if the lab has ended
+  // `async` turns the synchronous error that `sendMessage` throws after the lab has exited into a rejection.
   const send = async (message: ToLab): Promise<void> => lab.sendMessage(message as never);
   const halt = (): void => void send({ kind: 'stop' }).catch(() => undefined);
   stop.addEventListener('abort', halt, { once: true });

@@ -1,12 +1,12 @@
-/** Why a machine cannot make a sandbox, and what to do about it. */
+/** Diagnoses why a host cannot create a sandbox, and suggests a fix. */
 import { existsSync, readFileSync } from 'node:fs';
 import { execa } from 'execa';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { which } from '../programs.ts';
 import { sandboxCommand } from './sandbox.ts';
 
-/** What a sandbox needs, and the packages of Debian that have it. */
-const PROGRAMS: Readonly<Record<string, string>> = {
+/** The programs that a sandbox needs, each with the Debian package that provides it. */
+const PACKAGE_BY_PROGRAM: Readonly<Record<string, string>> = {
   ip: 'iproute2',
   mount: 'mount',
   nsenter: 'util-linux',
@@ -14,36 +14,41 @@ const PROGRAMS: Readonly<Record<string, string>> = {
   unshare: 'util-linux',
 };
 
-const CONTAINER = 'this container does not allow namespaces';
-const PRIVILEGED = 'start the container with `docker run --privileged`';
-const ELSEWHERE = 'use a Linux host that you control, a virtual machine, or `docker run --privileged`';
+const CONTAINER_REASON = 'this container does not allow namespaces';
+const PRIVILEGED_FIX = 'start the container with `docker run --privileged`';
+const OTHER_HOST_FIX = 'use a Linux host that you control, a virtual machine, or `docker run --privileged`';
 
-/** What may forbid a sandbox. */
+/** The facts about a host that can explain why it forbids sandboxes. */
 export interface Restrictions {
   readonly isRoot: boolean;
   readonly inContainer: boolean;
-  /** A setting of the kernel, such as `user/max_user_namespaces`; undefined if this kernel does not have it. */
+  /**
+   * Reads a sysctl, such as `user/max_user_namespaces`. Returns undefined if this kernel does not have it.
+   */
   setting(name: string): string | undefined;
 }
 
-/** Tries whether this machine can make a sandbox, which takes a moment. Undefined if it can. */
+/**
+ * Tries to create a sandbox, which takes a moment. Returns an error that explains a failure, or undefined on
+ * success.
+ */
 export async function sandboxProblem(): Promise<FlatlineError | undefined> {
   if (process.platform !== 'linux')
-    return problem('Linux namespaces are required', process.platform, ELSEWHERE);
-  const found = await Promise.all(
-    Object.keys(PROGRAMS).map(async (name) => [name, await which(name)] as const),
+    return sandboxError('Linux namespaces are required', process.platform, OTHER_HOST_FIX);
+  const programPaths = await Promise.all(
+    Object.keys(PACKAGE_BY_PROGRAM).map(async (name) => [name, await which(name)] as const),
   );
-  const missing = found.filter(([, path]) => path === undefined).map(([name]) => name);
+  const missing = programPaths.filter(([, path]) => path === undefined).map(([name]) => name);
   if (missing.length > 0) {
-    const packages = [...new Set(missing.map((name) => PROGRAMS[name]!))];
+    const packages = [...new Set(missing.map((name) => PACKAGE_BY_PROGRAM[name]!))];
     const verb = missing.length > 1 ? 'are' : 'is';
-    return problem(
+    return sandboxError(
       `${missing.join(' and ')} ${verb} missing`,
       'PATH',
       `sudo apt-get install ${packages.join(' ')}`,
     );
   }
-  // as members start
+  // Test a nested user namespace too, because every node runs in its own.
   const command = ['unshare', '--user', '--map-user=1000', '--map-group=1000', 'true'];
   const [program, ...args] = sandboxCommand(command);
   const { exitCode, stderr, shortMessage } = await execa(program, args, {
@@ -66,43 +71,48 @@ const thisMachine: Restrictions = {
   },
 };
 
-/** @param output what the programs that make a sandbox said */
+/**
+ * Returns an error with the likely cause of a failure to create a sandbox, and a fix.
+ * @param output The error output of the sandbox command.
+ */
 export function explain(output: string, { isRoot, inContainer, setting }: Restrictions): FlatlineError {
-  const full = ['user', 'net', 'mnt', 'pid'].find((kind) => setting(`user/max_${kind}_namespaces`) === '0');
-  if (full !== undefined)
-    return forbidding('namespaces are disabled on this host', `user.max_${full}_namespaces`, 10_000);
+  const disabledKind = ['user', 'net', 'mnt', 'pid'].find(
+    (kind) => setting(`user/max_${kind}_namespaces`) === '0',
+  );
+  if (disabledKind !== undefined)
+    return sysctlError('namespaces are disabled on this host', `user.max_${disabledKind}_namespaces`, 10_000);
   if (/unrecognized option|invalid option/.test(output))
-    return problem(
+    return sandboxError(
       'the util-linux tools are too old, or are the BusyBox versions',
       firstLine(output),
       'install a current util-linux (Alpine Linux: apk add util-linux util-linux-misc)',
     );
-  if (inContainer) return problem(CONTAINER, firstLine(output), PRIVILEGED);
+  if (inContainer) return sandboxError(CONTAINER_REASON, firstLine(output), PRIVILEGED_FIX);
   if (!isRoot && setting('kernel/apparmor_restrict_unprivileged_userns') === '1')
-    return forbidding(
+    return sysctlError(
       'AppArmor blocks unprivileged user namespaces',
       'kernel.apparmor_restrict_unprivileged_userns',
       0,
     );
   if (!isRoot && setting('kernel/unprivileged_userns_clone') === '0')
-    return forbidding(
+    return sysctlError(
       'unprivileged user namespaces are disabled on this host',
       'kernel.unprivileged_userns_clone',
       1,
     );
-  // a container without the usual signs of one
+  // A denied mount indicates a container that lacks the usual marker files.
   if (/^mount: .*(denied|not permitted)/im.test(output))
-    return problem(CONTAINER, firstLine(output), PRIVILEGED);
-  return problem('this host does not allow namespaces', firstLine(output), ELSEWHERE);
+    return sandboxError(CONTAINER_REASON, firstLine(output), PRIVILEGED_FIX);
+  return sandboxError('this host does not allow namespaces', firstLine(output), OTHER_HOST_FIX);
 }
 
-/** A setting of the kernel is the reason. */
-function forbidding(why: string, setting: string, value: number): FlatlineError {
-  return problem(why, setting, `sudo sysctl -w ${setting}=${value}`);
+/** Creates the error for a sysctl that forbids sandboxes, with the command that changes it. */
+function sysctlError(reason: string, sysctl: string, value: number): FlatlineError {
+  return sandboxError(reason, sysctl, `sudo sysctl -w ${sysctl}=${value}`);
 }
 
-function problem(why: string, where: string, fix: string): FlatlineError {
-  return new FlatlineError('sandbox-unavailable', `cannot create a sandbox for real systems: ${why}`, {
+function sandboxError(reason: string, where: string, fix: string): FlatlineError {
+  return new FlatlineError('sandbox-unavailable', `cannot create a sandbox for real systems: ${reason}`, {
     where,
     fix,
   });

@@ -1,28 +1,32 @@
 /**
- * A sandbox is a part of this machine with processes, mounts and a network of its own, and no way out. It needs no root. All in it
- * ends with the process that started it, even by SIGKILL.
+ * Creates sandboxes: sets of Linux namespaces with their own processes, mounts and isolated network. A
+ * sandbox needs no root. Everything in it dies with the process that started it, even if that process gets
+ * SIGKILL.
  */
 import { readFileSync, readlinkSync, type WriteStream } from 'node:fs';
 import { execa } from 'execa';
 
-/** Exists only inside, and names the sandbox's network. */
-const MARK = '/run/flatline-sandbox';
-const OWN_NETWORK = '/proc/self/ns/net';
+/**
+ * A marker file that exists only inside a sandbox, and contains the ID of the sandbox's network namespace.
+ */
+const MARKER_FILE = '/run/flatline-sandbox';
+const NETWORK_NAMESPACE_LINK = '/proc/self/ns/net';
 
-const SET_UP = [
+const SETUP_SCRIPT = [
   'mount -t proc proc /proc',
   'mount -t tmpfs tmpfs /run',
   'mkdir /run/netns',
-  `readlink ${OWN_NETWORK} > ${MARK}`,
-  // no `exec`: the shell stays the first process, because Node.js would leave orphans that have ended as zombies
+  `readlink ${NETWORK_NAMESPACE_LINK} > ${MARKER_FILE}`,
+  // Without `exec`, the shell stays PID 1. Node.js as PID 1 would not reap orphans, which would remain as
+  // zombies.
   '"$@"; exit $?',
 ].join(' && ');
 
-/** Runs a command as the first process of a new sandbox. */
+/** Returns the command line that runs `command` in a new sandbox. */
 export function sandboxCommand(command: readonly string[]): [program: string, ...args: string[]] {
   const namespaces = ['--user', '--map-root-user', '--net', '--mount', '--pid'];
   return [
-    // `unshare --kill-child` alone survives the end of whoever started it
+    // With `unshare --kill-child` alone, the sandbox would outlive its parent process.
     ...(['setpriv', '--pdeathsig', 'KILL'] as const),
     'unshare',
     ...namespaces,
@@ -30,17 +34,18 @@ export function sandboxCommand(command: readonly string[]): [program: string, ..
     '--kill-child',
     'sh',
     '-c',
-    SET_UP,
+    SETUP_SCRIPT,
     'sandbox',
     ...command,
   ];
 }
 
 /**
- * Starts a module of flatline as the first process of a new sandbox, with IPC. End it by SIGKILL: no other signal reaches the first
- * process. Call it on the main thread, because the sandbox ends with the thread that started it.
- * @param module path of a file: TypeScript in the repository, JavaScript in the package
- * @param log where its output goes
+ * Starts a flatline module in a new sandbox, with an IPC channel. Stop it with SIGKILL, because no other
+ * signal reaches PID 1. Call this on the main thread, because the sandbox dies with the thread that started
+ * it.
+ * @param module The module's path: a TypeScript file in the repository, or a JavaScript file in the package.
+ * @param log The destination of stdout and stderr.
  */
 export function startInSandbox(module: string, log: WriteStream | 'inherit' = 'inherit') {
   const options = process.execArgv.filter((option) => !option.startsWith('--inspect'));
@@ -52,12 +57,15 @@ export function startInSandbox(module: string, log: WriteStream | 'inherit' = 'i
     stderr: log,
     reject: false,
     killSignal: 'SIGKILL',
-    // Ctrl-C in a terminal must not end it before the run does
+    // Detaching keeps Ctrl-C in a terminal from killing the sandbox before the run has ended.
     detached: true,
   });
 }
 
-/** Everything that changes addresses, rules or mounts calls this first: outside, it would change this machine. */
+/**
+ * Throws outside a sandbox. Code that changes addresses, rules or mounts must call this first, so that it
+ * never changes the host.
+ */
 export function requireSandbox(): void {
   if (!isInSandbox())
     throw new Error('refusing to run outside a sandbox: this code changes the network and /etc/hosts');
@@ -65,7 +73,7 @@ export function requireSandbox(): void {
 
 function isInSandbox(): boolean {
   try {
-    return readFileSync(MARK, 'utf8').trim() === readlinkSync(OWN_NETWORK);
+    return readFileSync(MARKER_FILE, 'utf8').trim() === readlinkSync(NETWORK_NAMESPACE_LINK);
   } catch {
     return false;
   }

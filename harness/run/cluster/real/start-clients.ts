@@ -1,4 +1,4 @@
-/** Starts the clients of a product, in a place of the network that no fault strikes. */
+/** Starts the write and read clients of a real system, in a network namespace that no fault targets. */
 import { join } from 'node:path';
 import type { Ms } from '../../../base/model.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
@@ -12,30 +12,33 @@ import type { RealNetwork } from './network.ts';
 import type { ReaderOrder } from './reader.ts';
 
 interface StartedClients {
-  /** Resolves when all have written for the first time. */
+  /** Resolves when all clients are ready. A writer is ready after its first write. */
   readonly ready: Promise<unknown>;
-  /** From now on, they journal what they write. */
+  /** Tells the clients when time 0 is, which starts their recording. */
   go(origin: bigint): void;
-  /** If no log has said who leads, it is the member that a client would write to. */
+  /** If no log has named a leader yet, records the node that a client would write to as the leader. */
   findLeader(): Promise<void>;
-  /** Rejects when one of them ends by itself; never resolves. */
+  /** Rejects when a client fails or exits unexpectedly. Never resolves. */
   readonly failure: Promise<never>;
-  /** Resolves when somebody has read what is left of the writes. */
+  /** Stops the writers, and resolves after the reader's final read. */
   end(): Promise<void>;
 }
 
 interface ClientsSetup extends Pick<ReaderOrder, 'system' | 'quiet'> {
-  /** Absent if there is nothing to write. */
+  /** The system's client, or undefined if the system does not support writes. */
   readonly client: SystemClient | undefined;
-  /** Of the trial. */
+  /** The trial's directory. */
   readonly folder: string;
-  /** One client for each. Figures and thresholds are those of the first (default: `ANSWER_LIMIT`, and the product's usual client). */
+  /**
+   * The request timeouts, with one writer for each. Metrics and thresholds use the first writer. Defaults to
+   * `DEFAULT_REQUEST_TIMEOUT_MS`, plus the timeout of the system's usual client.
+   */
   readonly patience: readonly Ms[] | undefined;
 }
 
-/** A client that waits for longer would notice later that another member has taken over. */
-const ANSWER_LIMIT: Ms = 500;
-const FIND_LIMIT: Ms = 2000;
+/** A client with a longer timeout would be slower to detect that another node has taken over. */
+const DEFAULT_REQUEST_TIMEOUT_MS: Ms = 500;
+const FIND_LEADER_TIMEOUT_MS: Ms = 2000;
 
 export function startClients(
   members: Members,
@@ -44,18 +47,18 @@ export function startClients(
 ): StartedClients {
   if (!client) {
     const failure = new Promise<never>(() => undefined);
-    const nothing = async (): Promise<void> => undefined;
-    return { ready: nothing(), go: () => undefined, findLeader: nothing, failure, end: nothing };
+    const noop = async (): Promise<void> => undefined;
+    return { ready: noop(), go: () => undefined, findLeader: noop, failure, end: noop };
   }
   const common = { system, members: members.all };
-  const patiences = patience ?? [ANSWER_LIMIT, ...(client.usual ? [client.usual.patience] : [])];
-  const writers = patiences.map((limit, i) =>
+  const timeouts = patience ?? [DEFAULT_REQUEST_TIMEOUT_MS, ...(client.usual ? [client.usual.patience] : [])];
+  const writers = timeouts.map((timeout, i) =>
     startProcess<ClientOrder>(network, 'client', {
       ...common,
-      journal: join(folder, i === 0 ? CLIENT_JOURNAL : patientJournal(limit)),
-      patience: limit,
+      journal: join(folder, i === 0 ? CLIENT_JOURNAL : patientJournal(timeout)),
+      patience: timeout,
       first: i + 1,
-      step: patiences.length,
+      step: timeouts.length,
     }),
   );
   const reader = startProcess<ReaderOrder>(network, 'reader', {
@@ -63,25 +66,25 @@ export function startClients(
     journal: join(folder, READER_JOURNAL),
     quiet,
   });
-  const all = [...writers, reader];
-  const failure = Promise.race(all.map((one) => one.failure));
+  const children = [...writers, reader];
+  const failure = Promise.race(children.map((child) => child.failure));
   failure.catch(() => undefined);
   return {
-    ready: Promise.all(all.map((one) => one.ready)),
+    ready: Promise.all(children.map((child) => child.ready)),
     go: (origin) => {
-      for (const one of all) one.send({ origin: String(origin) });
+      for (const child of children) child.send({ origin: String(origin) });
     },
     async findLeader() {
       if (members.leader !== undefined) return;
-      const found = await Promise.resolve()
-        .then(() => client.find(members.all, askWithin(FIND_LIMIT)))
+      const endpoint = await Promise.resolve()
+        .then(() => client.find(members.all, askWithin(FIND_LEADER_TIMEOUT_MS)))
         .catch(() => undefined);
-      const leader = members.all.find(({ address }) => address === found?.address);
+      const leader = members.all.find(({ address }) => address === endpoint?.address);
       if (leader) members.leads(leader.number);
     },
     failure,
     async end() {
-      await Promise.all(writers.map((one) => one.end()));
+      await Promise.all(writers.map((child) => child.end()));
       await reader.end();
     },
   };
@@ -90,7 +93,7 @@ export function startClients(
 function startProcess<O extends ClientOrder | ReaderOrder>(
   network: RealNetwork,
   program: 'client' | 'reader',
-  order: O,
+  config: O,
 ) {
   const options = process.execArgv.filter((option) => !option.startsWith('--inspect'));
   const child = network.spawn(
@@ -98,7 +101,7 @@ function startProcess<O extends ClientOrder | ReaderOrder>(
     [process.execPath, ...options, entry(program, import.meta.url)],
     { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] },
   );
-  child.send(order);
+  child.send(config);
   let isOver = false;
   const ended = new Promise<void>((resolve) => child.once('exit', () => resolve()));
   const ready = Promise.withResolvers<void>();
@@ -110,17 +113,17 @@ function startProcess<O extends ClientOrder | ReaderOrder>(
       }
       reject(
         new FlatlineError('invalid-file', `the system’s client.${String(name)}() did not return a promise`, {
-          where: order.system,
+          where: config.system,
           fix: `declare it as async ${String(name)}(…) { … }`,
         }),
       );
     }),
   );
-  const early = ended.then((): Promise<never> => {
+  const unexpectedExit = ended.then((): Promise<never> => {
     if (isOver) return new Promise(() => undefined);
     throw new Error(`the system’s ${program} process exited unexpectedly`);
   });
-  const failure = Promise.race([misused, early]);
+  const failure = Promise.race([misused, unexpectedExit]);
   failure.catch(() => undefined);
   return {
     ready: ready.promise,

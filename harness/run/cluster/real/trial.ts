@@ -1,4 +1,6 @@
-/** Runs one trial inside the lab: starts the product, injects the faults of the plan, and records what happens. */
+/**
+ * Runs one trial inside the sandbox: starts the system, injects the planned faults, and records what happens.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { nodeCrashedBy, strikesLinks } from '../../../base/effects.ts';
 import type { Ms, TrialPlan } from '../../../base/model.ts';
@@ -18,23 +20,23 @@ import { RealNetwork } from './network.ts';
 import { quietMoments } from './quiet-moments.ts';
 import { startClients } from './start-clients.ts';
 
-/** From the last preparations until time 0. */
-const LEAD: Ms = 100;
-const SETTLE: Ms = 5000;
-const FORM_LIMIT: Ms = 30_000;
+/** The delay between the end of the preparations and time 0. */
+const START_DELAY_MS: Ms = 100;
+const DEFAULT_SETTLE_MS: Ms = 5000;
+const FORM_CLUSTER_TIMEOUT_MS: Ms = 30_000;
 
-interface LabTrial {
+interface SandboxTrialOptions {
   readonly plan: TrialPlan;
   readonly folder: string;
   readonly programs: readonly string[];
   readonly stop: AbortSignal;
   /** Called at time 0. */
   started(): void;
-  /** Tells the user what the trial waits for. */
+  /** Shows the user a message about what the trial is waiting for. */
   say(line: string): void;
 }
 
-/** The processes go on afterwards: they end with the sandbox. */
+/** Runs one trial of a real system. Its processes are left running, because they die with the sandbox. */
 export async function runLabTrial({
   plan,
   folder,
@@ -42,7 +44,7 @@ export async function runLabTrial({
   stop,
   started,
   say,
-}: LabTrial): Promise<'complete' | 'interrupted'> {
+}: SandboxTrialOptions): Promise<'complete' | 'interrupted'> {
   let clock: LiveClock | undefined;
   const finish = (how: TrialEnd['how'], failure?: unknown): void =>
     writeEnd(folder, {
@@ -62,14 +64,14 @@ export async function runLabTrial({
     const members = new Members({ nodes, system, values, folder, programs, network, stop, say });
     const prepare = async (): Promise<void> => {
       await members.startAll();
-      await system.run!.form?.(members.all, values, askWithin(FORM_LIMIT));
-      await sleep(system.run!.settle ?? SETTLE, undefined, { signal: stop });
+      await system.run!.form?.(members.all, values, askWithin(FORM_CLUSTER_TIMEOUT_MS));
+      await sleep(system.run!.settle ?? DEFAULT_SETTLE_MS, undefined, { signal: stop });
     };
     const aborted = new Promise<void>((resolve) => {
       if (stop.aborted) resolve();
       else stop.addEventListener('abort', () => resolve(), { once: true });
     });
-    await Promise.race([prepare().catch(unlessStopped(stop)), members.failure, aborted]);
+    await Promise.race([prepare().catch(rethrowUnlessStopped(stop)), members.failure, aborted]);
     if (stop.aborted) {
       finish('interrupted');
       return 'interrupted';
@@ -83,7 +85,7 @@ export async function runLabTrial({
     });
     await Promise.race([clients.ready, clients.failure, members.failure, aborted]);
     const server = system.run!.judges === 'all' ? undefined : findServer(network);
-    const origin = process.hrtime.bigint() + BigInt(LEAD * 1e6);
+    const origin = process.hrtime.bigint() + BigInt(START_DELAY_MS * 1e6);
     clock = new LiveClock(origin);
     members.go(clock, server);
     clients.go(origin);
@@ -96,7 +98,7 @@ export async function runLabTrial({
     members.end();
     await clients.end();
     const hasCrashes = plan.faultEvents.some(({ effect }) => nodeCrashedBy(effect) !== undefined);
-    // patterns of built-in systems are known to match, so their silence is a result
+    // The log patterns of built-in systems are known to match, so for them a silent log is a valid result.
     if (how === 'complete' && file !== undefined && hasCrashes && members.silence) throw members.silence;
     finish(how);
     return how;
@@ -111,7 +113,7 @@ export async function runLabTrial({
   }
 }
 
-function unlessStopped(stop: AbortSignal): (error: unknown) => void {
+function rethrowUnlessStopped(stop: AbortSignal): (error: unknown) => void {
   return (error) => {
     if (!stop.aborted) throw error;
   };

@@ -1,13 +1,17 @@
-/** Versions such as `7.2` and `7.2.11`, which programs print. */
+/** Compares dotted version numbers, such as `7.2` and `7.2.11`. */
 
-/** Whether it is that version, or one of its patches. */
+/** Returns whether `version` equals `wanted` or refines it, as `7.2.11` refines `7.2`. */
 export function isVersion(version: string | undefined, wanted: string): boolean {
   return version === wanted || version?.startsWith(`${wanted}.`) === true;
 }
 
-/** `7.2` is not before 7.2.11, because it stands for all of them. */
+/**
+ * Returns whether `version` is older than `other`. `7.2` is not older than `7.2.11`, because it stands for
+ * all 7.2 releases.
+ */
 export function isBefore(version: string, other: string): boolean {
-  const [a, b] = [version, other].map((text) => text.split('.').map(Number)) as [number[], number[]];
-  const at = a.findIndex((part, i) => part !== (b[i] ?? 0));
-  return at !== -1 && a[at]! < (b[at] ?? 0);
+  const parts = version.split('.').map(Number);
+  const otherParts = other.split('.').map(Number);
+  const firstDifference = parts.findIndex((part, i) => part !== (otherParts[i] ?? 0));
+  return firstDifference !== -1 && parts[firstDifference]! < (otherParts[firstDifference] ?? 0);
 }

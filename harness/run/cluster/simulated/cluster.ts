@@ -14,31 +14,33 @@ import type { SimulatedNetwork } from './network.ts';
 import type { SimulatedNode } from './node.ts';
 import { type ActiveImpairments, randomImpairments } from './randomness.ts';
 
-/** The work of a slow node for each message and each timer. */
-function slowWork(law: string): RandomImpairment {
+/** Describes a slow node's processing time as a random delay on every message and timer. */
+function createProcessingDelay(law: string): RandomImpairment {
   return { adds: 'delay', share: 1, law };
 }
 
-/** The faults that slow a node or change its clock, by node. */
+/** Groups the plan's slow-node and clock faults by node. */
 export function timingFaultsIn({ faultEvents }: TrialPlan): ReadonlyMap<NodeId, readonly FaultEvent[]> {
-  const striking = faultEvents.flatMap((faultEvent) => {
+  const timingFaults = faultEvents.flatMap((faultEvent) => {
     const { effect } = faultEvent;
     return slowsNode(effect) || changesClock(effect) ? [{ node: effect.node, faultEvent }] : [];
   });
   return new Map(
-    [...Map.groupBy(striking, ({ node }) => node)].map(([node, own]) => [
+    [...Map.groupBy(timingFaults, ({ node }) => node)].map(([node, nodeFaults]) => [
       node,
-      own.map(({ faultEvent }) => faultEvent),
+      nodeFaults.map(({ faultEvent }) => faultEvent),
     ]),
   );
 }
 
-/** All such work that the faults of a node cause; undefined if it is never slow. */
+/**
+ * Collects the processing delays that a node's faults can cause. Returns undefined if the node is never slow.
+ */
 export function slowWorkIn(faultEvents: readonly FaultEvent[]): ActiveImpairments | undefined {
   return randomImpairments(
     faultEvents.flatMap((faultEvent) => {
       const { effect } = faultEvent;
-      return slowsNode(effect) ? [{ faultEvent, draw: slowWork(effect.law) }] : [];
+      return slowsNode(effect) ? [{ faultEvent, draw: createProcessingDelay(effect.law) }] : [];
     }),
   );
 }
@@ -49,7 +51,7 @@ export class SimulatedCluster implements Cluster {
   readonly #network: SimulatedNetwork;
   readonly #host: Host;
   readonly #slow = new Map<NodeId, Set<RandomImpairment>>();
-  /** Nodes that are restarting. Other faults of a node wait until it is up. */
+  /** The nodes that are restarting. Further faults on such a node wait until it is up. */
   readonly #starting = new Map<NodeId, Promise<void>>();
 
   constructor(nodes: ReadonlyMap<NodeId, SimulatedNode>, network: SimulatedNetwork, host: Host) {
@@ -74,7 +76,10 @@ export class SimulatedCluster implements Cluster {
     };
   }
 
-  /** Only models of real systems get this far. They send heartbeats, whatever else of the system has ended. */
+  /**
+   * Does nothing. Only models of real systems get this fault, and a model keeps sending heartbeats when
+   * another process of the system dies.
+   */
   async killProcess(): Promise<Undo> {
     return async () => undefined;
   }
@@ -101,7 +106,7 @@ export class SimulatedCluster implements Cluster {
   }
 
   async slow(id: NodeId, law: string): Promise<Undo> {
-    const added = slowWork(law);
+    const added = createProcessingDelay(law);
     const active = this.#slow.get(id) ?? new Set();
     this.#slow.set(id, active);
     const change = (act: () => void): void => {
@@ -113,12 +118,13 @@ export class SimulatedCluster implements Cluster {
   }
 
   async clock(): Promise<Undo> {
-    // timers need to know clock changes in advance, so node clocks are computed from the plan
+    // There is nothing to do here: timers must know of clock changes in advance, so node clocks are computed
+    // from the plan.
     return async () => undefined;
   }
 
   async impairment(links: readonly Link[], impairment: Impairment): Promise<Undo> {
-    // a copy, because two fault events may share the same object
+    // Copy the impairment, because two fault events may share one object and the set compares by identity.
     const added = { ...impairment };
     this.#network.add(links, added);
     return async () => this.#network.remove(links, added);

@@ -54,16 +54,16 @@ async function hashesWith(jobs: number): Promise<Record<string, string>> {
 }
 
 test('any number of threads gives the same trace and the same result', async () => {
-  const one = await hashesWith(1);
-  expect(Object.keys(one)).toEqual(['result', join(sep, 'traces', 'mix.fltrace')]);
-  for (const threads of [2, 3]) expect(await hashesWith(threads)).toEqual(one);
+  const singleThreadHashes = await hashesWith(1);
+  expect(Object.keys(singleThreadHashes)).toEqual(['result', join(sep, 'traces', 'mix.fltrace')]);
+  for (const threads of [2, 3]) expect(await hashesWith(threads)).toEqual(singleThreadHashes);
 });
 
 test('another seed gives other heartbeats', async () => {
   const plans = [1, 2].map((seed) => planned({}, seed).plans[0]!);
-  const [one, other] = await Promise.all(plans.map((plan) => simulated(plan)));
+  const [singleThreadHashes, other] = await Promise.all(plans.map((plan) => simulated(plan)));
   const link = plans[0]!.links[0]!;
-  expect(columnsOf(one!, link)).not.toEqual(columnsOf(other!, link));
+  expect(columnsOf(singleThreadHashes!, link)).not.toEqual(columnsOf(other!, link));
 });
 
 function completed(...faults: FaultInput[]): Promise<RecordedTrial> {

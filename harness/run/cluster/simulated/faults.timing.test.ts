@@ -59,15 +59,15 @@ describe('distributions of delay', () => {
 
   test('on transport stream, a late heartbeat delays those behind it', async () => {
     const law = 'exponential:mean=20ms';
-    const [one, stream] = await Promise.all([
+    const [observation, stream] = await Promise.all([
       completed([{ fault: 'latency', law }]),
       completed([{ fault: 'latency', law }], { heartbeat: { interval: '10ms', transport: 'stream' } }),
     ]);
     const seqs = (trial: RecordedTrial) => [...heardIn(trial).seq];
     expect(seqs(stream)).toEqual(seqs(stream).toSorted((a, b) => a - b));
-    expect(seqs(one)).not.toEqual(seqs(one).toSorted((a, b) => a - b));
+    expect(seqs(observation)).not.toEqual(seqs(observation).toSorted((a, b) => a - b));
     // each arrives with the latest of all before it
-    const own = new Map(seqs(one).map((seq, i) => [seq, heardIn(one).at[i]!]));
+    const own = new Map(seqs(observation).map((seq, i) => [seq, heardIn(observation).at[i]!]));
     let latest = 0;
     seqs(stream).forEach((seq, i) => {
       latest = Math.max(latest, own.get(seq) ?? latest);

@@ -1,4 +1,6 @@
-/** The machine that all simulated nodes share. */
+/**
+ * Models the machine that all simulated nodes share: its CPU contention, and the time that a restart takes.
+ */
 import type { Ms, NodeId, TrialPlan } from '../../../base/model.ts';
 import { type Distribution, parseDistribution } from '../../../base/stats/distributions.ts';
 import type { Rng } from '../../../base/stats/random.ts';
@@ -19,20 +21,20 @@ export class Host {
     this.#end = end;
   }
 
-  /** Mean time that a node waits for the processor now. */
+  /** Returns the mean time that a node currently waits for the CPU. */
   readonly wait = (): Ms => WAIT_PER_CORE * this.#busyCores;
 
-  /** Changes the number of busy cores. */
+  /** Adds to the number of busy cores. A negative value frees cores. */
   busy(cores: number): void {
     this.#busyCores += cores;
   }
 
-  /** Resolves when a restarted node is up; undefined if it is up at once. */
+  /** Returns a promise that resolves when a restarting node is up, or undefined if restarts take no time. */
   restarted(id: NodeId): Promise<void> | undefined {
     if (this.#restart.mean === 0) return undefined;
     const now = this.#queue.now();
-    // the stream is named by time, so that other faults of the node do not change it
+    // The random stream is keyed by the current time, so that the node's other faults do not affect it.
     const at = later(now, this.#restart.sample(this.#random.fork('restart', id, now)));
-    return new Promise((up) => this.#queue.at(Math.min(at, this.#end), up));
+    return new Promise((resolve) => this.#queue.at(Math.min(at, this.#end), resolve));
   }
 }

@@ -1,15 +1,15 @@
-/** What waits while a node is slow or paused, and whether it is. */
+/** Queues the messages that a simulated node cannot handle yet, because it is slow or paused. */
 import type { Ms } from '../../../base/model.ts';
 import { later, QueuedEvent, type VirtualTime, wholeMicros } from './event-queue.ts';
 
 /** A message that a node cannot handle yet. */
 export interface WaitingMessage {
   handle(): void;
-  /** The node ended before. */
+  /** Called instead of `handle` if the node dies, or the trial ends, before the message is handled. */
   drop(): void;
 }
 
-/** The messages that a node has received and not handled yet, in order, one at a time. */
+/** The messages that a node has received but not yet handled. They are handled one at a time, in order. */
 export class Inbox {
   readonly #queue: VirtualTime;
   readonly #isPaused: () => boolean;
@@ -23,8 +23,9 @@ export class Inbox {
   }
 
   /**
-   * @param ready the node cannot start on it earlier
-   * @param work how long handling it takes
+   * Queues a message.
+   * @param ready The earliest time at which the node can start on the message.
+   * @param work The time needed to process the message.
    */
   take(message: WaitingMessage, ready: Ms, work: Ms): void {
     const pending = new PendingMessage(this, message, ready, work);
@@ -33,23 +34,23 @@ export class Inbox {
   }
 
   /**
-   * Reserves the time for some work.
-   * @returns when it will be finished
+   * Reserves processing time on the node, after any work that is already reserved.
+   * @returns The time at which the work will be finished.
    */
   schedule(ready: Ms, work: Ms): Ms {
     this.busyUntil = wholeMicros(Math.max(ready, this.busyUntil) + work);
     return this.busyUntil;
   }
 
-  /** The node runs again. It repeats what was interrupted, then handles what waited, all after `from`. */
+  /** Reschedules all waiting messages after a pause, starting at `from`. Interrupted work starts over. */
   resume(from: Ms): void {
     this.busyUntil = from;
-    for (const one of this.#waiting) this.#queue.put(this.schedule(one.ready, one.work), one);
+    for (const pending of this.#waiting) this.#queue.put(this.schedule(pending.ready, pending.work), pending);
   }
 
   finished(pending: PendingMessage): void {
     if (this.#isPaused()) return;
-    // messages are handled in order
+    // Messages are handled in order, so the finished message is the first in the list.
     this.#waiting.shift();
     pending.message.handle();
   }
@@ -84,50 +85,59 @@ class PendingMessage extends QueuedEvent {
   }
 }
 
-/** Whether a node is paused or stalled. Several faults may stop it at once; it resumes when the last one ends. */
+/**
+ * Tracks whether a node is paused or stalled. If several faults overlap, the node resumes when the last fault
+ * ends.
+ */
 export class PauseState {
   readonly #queue: VirtualTime;
   readonly #resumed: (since: Ms, byStall: boolean) => void;
-  #pauses = 0;
+  #pauseCount = 0;
   #stall: { readonly over: QueuedEvent; readonly ended: () => void } | undefined;
-  /** Stalls that were ordered while the process could not run. They follow one another as soon as it resumes. */
+  /**
+   * Stalls that were requested while the process was not running. They run one after another once it resumes.
+   */
   #waitingStalls: { readonly begin: () => void; readonly drop: () => void }[] = [];
   #byStall = false;
-  #from: Ms = 0;
+  #frozenSince: Ms = 0;
 
-  /** @param resumed called when the node runs again: since when it had not, and whether its own thread was blocked */
+  /**
+   * @param resumed Called when the node runs again, with the time at which it stopped and whether a stall was
+   * involved.
+   */
   constructor(queue: VirtualTime, resumed: (since: Ms, byStall: boolean) => void) {
     this.#queue = queue;
     this.#resumed = resumed;
   }
 
   get isPaused(): boolean {
-    return this.#pauses > 0 || this.#stall !== undefined;
+    return this.#pauseCount > 0 || this.#stall !== undefined;
   }
 
   pause(): void {
     this.#freeze();
-    this.#pauses++;
+    this.#pauseCount++;
   }
 
   resume(): void {
-    if (this.#pauses === 0) return;
-    if (this.#pauses === 1 && this.#stall === undefined) this.#waitingStalls.shift()?.begin();
-    this.#pauses--;
+    if (this.#pauseCount === 0) return;
+    if (this.#pauseCount === 1 && this.#stall === undefined) this.#waitingStalls.shift()?.begin();
+    this.#pauseCount--;
     this.#thaw();
   }
 
   /**
-   * @param began called when the stall begins
-   * @param ended called when it is over
+   * Stalls the node for `length`. If the node is already paused or stalled, the stall starts afterwards.
+   * @param began Called when the stall begins.
+   * @param ended Called when the stall ends.
    */
   stall(length: Ms, began: () => void, ended: () => void): void {
     const begin = (): void => {
       this.#freeze();
       this.#byStall = true;
-      const over = new StallOver(() => {
+      const over = new StallEndEvent(() => {
         ended();
-        const next = this.#pauses === 0 ? this.#waitingStalls.shift() : undefined;
+        const next = this.#pauseCount === 0 ? this.#waitingStalls.shift() : undefined;
         if (next) next.begin();
         else this.#stall = undefined;
         this.#thaw();
@@ -144,7 +154,7 @@ export class PauseState {
     else begin();
   }
 
-  /** The process was killed: all pauses and stalls are over. */
+  /** Ends all pauses and stalls, because the process was killed. */
   reset(): void {
     for (const { drop } of this.#waitingStalls.splice(0)) drop();
     if (this.#stall) {
@@ -152,24 +162,24 @@ export class PauseState {
       this.#stall.ended();
     }
     this.#stall = undefined;
-    this.#pauses = 0;
+    this.#pauseCount = 0;
     this.#byStall = false;
   }
 
   #freeze(): void {
     if (this.isPaused) return;
-    this.#from = this.#queue.now();
+    this.#frozenSince = this.#queue.now();
   }
 
   #thaw(): void {
     if (this.isPaused) return;
     const byStall = this.#byStall;
     this.#byStall = false;
-    this.#resumed(this.#from, byStall);
+    this.#resumed(this.#frozenSince, byStall);
   }
 }
 
-class StallOver extends QueuedEvent {
+class StallEndEvent extends QueuedEvent {
   readonly #over: () => void;
 
   constructor(over: () => void) {

@@ -1,21 +1,21 @@
-/** The links of a simulated cluster, and what faults do to them. */
+/** Holds the links of a simulated cluster, and applies impairments to them. */
 import type { Impairment, Link, NodeId, TrialPlan } from '../../../base/model.ts';
 import { addImpairments } from '../../../catalogue/faults/define.ts';
 import type { SimulatedLink } from './link.ts';
 
-interface ImpairedLink {
+interface LinkEntry {
   readonly carrier: SimulatedLink;
-  /** Those that are active. */
+  /** The impairments that are currently active on the link. */
   readonly impairments: Set<Impairment>;
 }
 
-/** Nodes are numbered as in the plan. */
+/** The links between simulated nodes, created on demand. A node's number is its index in the trial plan. */
 export class SimulatedNetwork {
   readonly #numbers: ReadonlyMap<NodeId, number>;
   readonly #build: (link: Link) => SimulatedLink;
   readonly #nodes: TrialPlan['nodes'];
-  /** By `from * nodes + to`. */
-  readonly #links = new Map<number, ImpairedLink>();
+  /** The links, keyed by `from * nodeCount + to`. */
+  readonly #links = new Map<number, LinkEntry>();
 
   constructor({ nodes }: Pick<TrialPlan, 'nodes'>, build: (link: Link) => SimulatedLink) {
     this.#nodes = nodes;
@@ -23,17 +23,20 @@ export class SimulatedNetwork {
     this.#build = build;
   }
 
-  /** Creates a link, unless it exists. */
+  /** Returns the simulated link, and creates it first if necessary. */
   create(link: Link): SimulatedLink {
-    return this.#get(link).carrier;
+    return this.#getOrCreate(link).carrier;
   }
 
-  /** The link between two nodes; undefined if none was created, because no fault has struck it yet. */
+  /**
+   * Returns the link between two nodes, or undefined if it has not been created because no fault has affected
+   * it yet.
+   */
   between(from: number, to: number): SimulatedLink | undefined {
     return this.#links.size === 0 ? undefined : this.#links.get(from * this.#nodes.length + to)?.carrier;
   }
 
-  /** The same, but creates it. */
+  /** Returns the link between two nodes, and creates it first if necessary. */
   connected(from: number, to: number): SimulatedLink {
     return this.between(from, to) ?? this.create({ from: this.#nodes[from]!.id, to: this.#nodes[to]!.id });
   }
@@ -48,19 +51,19 @@ export class SimulatedNetwork {
 
   #change(links: readonly Link[], act: (impairments: Set<Impairment>) => void): void {
     for (const link of links) {
-      const { carrier, impairments } = this.#get(link);
+      const { carrier, impairments } = this.#getOrCreate(link);
       act(impairments);
       carrier.set(addImpairments(impairments));
     }
   }
 
-  #get(link: Link): ImpairedLink {
+  #getOrCreate(link: Link): LinkEntry {
     const key = this.#numbers.get(link.from)! * this.#nodes.length + this.#numbers.get(link.to)!;
-    let known = this.#links.get(key);
-    if (!known) {
-      known = { carrier: this.#build(link), impairments: new Set() };
-      this.#links.set(key, known);
+    let entry = this.#links.get(key);
+    if (!entry) {
+      entry = { carrier: this.#build(link), impairments: new Set() };
+      this.#links.set(key, entry);
     }
-    return known;
+    return entry;
   }
 }

@@ -1,4 +1,4 @@
-/** A simulated node that does what a heartbeat pattern says. */
+/** A simulated node that runs a protocol, such as SWIM. */
 import type { Ms, NodeId, OpinionState } from '../../../base/model.ts';
 import type { Distribution } from '../../../base/stats/distributions.ts';
 import type { Rng } from '../../../base/stats/random.ts';
@@ -21,22 +21,27 @@ import type { ActiveImpairments } from './randomness.ts';
 
 export interface PatternEnvironment extends NodeEnvironment {
   readonly recorder: PatternRecorder;
-  /** All nodes, by number. */
+  /** All nodes, indexed by node number. */
   readonly peers: readonly SimulatedPeer[];
-  /** The link that a message must take; undefined if it only needs the normal delay. */
+  /** Returns the link that a message must pass through, or undefined if only the base latency applies. */
   link(from: NodeNumber, to: NodeNumber): SimulatedLink | undefined;
-  /** The random impairments that links may ever have; undefined if there are none. */
+  /** All random impairments that links may have during the trial, or undefined if there are none. */
   readonly draws: ActiveImpairments | undefined;
-  /** The normal delay of a link. */
+  /** The distribution of a link's base latency. */
   readonly delay: Distribution;
-  /** How late timers fire. */
+  /** The distribution of the delay with which timers fire. */
   readonly lag: Distribution;
-  /** Of each message, in addition to its payload. */
+  /** The size of each message in bytes, excluding its payload. */
   readonly headerBytes: number;
   readonly undeclared: UndeclaredBytes;
-  /** Whether the pattern has opinions of its own, so that no detector needs to know what nodes hear. */
+  /**
+   * Whether the protocol forms its own opinions. If so, received heartbeats are not recorded for detectors.
+   */
   readonly decides: boolean;
-  /** Called when it is known what became of a message: `at` is when the receiver handled it; undefined if it was lost. */
+  /**
+   * Called once a message's fate is known. `at` is the time at which the receiver handled the message, or
+   * undefined if it was lost.
+   */
   message?(message: {
     readonly from: NodeNumber;
     readonly to: NodeNumber;
@@ -47,25 +52,28 @@ export interface PatternEnvironment extends NodeEnvironment {
 }
 
 export class SimulatedPeer extends SimulatedNode implements PatternNode {
-  /** No fault ever strikes this node. This spares most nodes of a large cluster a closer look at each event. */
+  /**
+   * Whether no fault ever affects this node. Most nodes of a large cluster can then take a fast path for each
+   * event.
+   */
   readonly isCalm: boolean;
   readonly self: NodeNumber;
   readonly interval: Ms;
   #handlers: Handlers = {};
-  /** The message that it handles. */
-  #handled!: Letter;
-  /** For the pattern, the delays of its messages and its timers. */
+  /** The message that is currently being handled. */
+  #currentMessage!: PatternMessage;
+  /** The random stream for the protocol itself, and for the delays of its messages and timers. */
   readonly #random: Rng;
   readonly #environment: PatternEnvironment;
-  #life!: Life;
+  #incarnationState!: IncarnationState;
   readonly size: number;
   readonly #offset: Ms;
   readonly #work: ActiveImpairments | undefined;
   readonly #create: (node: PatternNode) => Handlers;
-  /** For faults, which must not change the numbers of anything else. */
+  /** A separate random stream for faults, so that faults do not change any other random numbers. */
   readonly #faultRandom: Rng;
   #beats: Beats | undefined;
-  /** Only of peers that it does not trust. */
+  /** This node's opinion of each peer that it does not trust. Trusted peers have no entry. */
   #distrusted = new Map<NodeNumber, OpinionState>();
 
   constructor(
@@ -94,7 +102,7 @@ export class SimulatedPeer extends SimulatedNode implements PatternNode {
     super.start();
     this.#distrusted = new Map();
     const schedule = new Schedule(this.interval, this.#offset, this.now());
-    this.#life = { incarnation: this.incarnation, schedule, reading: (at) => this.reading(at) };
+    this.#incarnationState = { incarnation: this.incarnation, schedule, reading: (at) => this.reading(at) };
     this.#handlers = this.#create(this);
   }
 
@@ -103,7 +111,7 @@ export class SimulatedPeer extends SimulatedNode implements PatternNode {
     this.inbox.clear();
   }
 
-  // What the pattern sees.
+  // The methods below are the `PatternNode` API, which the protocol calls.
 
   now(): Ms {
     const now = this.queue.now();
@@ -134,9 +142,9 @@ export class SimulatedPeer extends SimulatedNode implements PatternNode {
   }
 
   every(interval: Ms, call: () => void): void {
-    let due = this.#life.schedule.first(interval, this.now(), () => this.random());
+    let due = this.#incarnationState.schedule.first(interval, this.now(), () => this.random());
     const timer = new Timer(this, () => {
-      due = this.#life.schedule.next(due, interval, this.now());
+      due = this.#incarnationState.schedule.next(due, interval, this.now());
       this.wakeAt(due, timer);
       call();
     });
@@ -149,7 +157,7 @@ export class SimulatedPeer extends SimulatedNode implements PatternNode {
     const size = headerBytes + bytes;
     recorder.sent(now, kind, size);
     recorder.undeclaredBytes += undeclared.of(kind, payload, bytes);
-    const letter = new Letter(peers[to]!, this.self, this.#life, kind, payload, now);
+    const letter = new PatternMessage(peers[to]!, this.self, this.#incarnationState, kind, payload, now);
     if (recorder.messages) letter.number = recorder.messages.sent(this.self, to, this.incarnation, now);
     const travel = delay.sample(this.#random);
     const link = this.#environment.link(this.self, to);
@@ -162,12 +170,12 @@ export class SimulatedPeer extends SimulatedNode implements PatternNode {
     link.carry(parcel, random.float(), draws?.numbersNow(random));
   }
 
-  heard(peer: NodeNumber, given?: Beat): void {
-    // nobody reads it
+  heard(peer: NodeNumber, explicitBeat?: Beat): void {
+    // A protocol that forms its own opinions has no detector that would read this record.
     if (this.#environment.decides) return;
-    const { from, sentAt, beat } = this.#handled;
+    const { from, sentAt, beat } = this.#currentMessage;
     this.#beats ??= new Beats();
-    const { seq, incarnation } = given ?? this.#beats.next(peer, from, beat);
+    const { seq, incarnation } = explicitBeat ?? this.#beats.next(peer, from, beat);
     this.#environment.recorder.heard(this.self, peer, this.queue.now(), sentAt, seq, incarnation);
   }
 
@@ -178,40 +186,40 @@ export class SimulatedPeer extends SimulatedNode implements PatternNode {
     this.#environment.recorder.thought(this.queue.now(), this.self, peer, state);
   }
 
-  // What the simulation does.
+  // The methods below are called by the simulator.
 
-  /** A message reached this node. */
-  arrived(letter: Letter): void {
+  /** Receives a message, and handles, queues or drops it depending on the node's state. */
+  arrived(letter: PatternMessage): void {
     if (this.isCalm) {
       this.handle(letter);
       return;
     }
-    // its connection ended with the life of the receiver
+    // The message is lost, because its connection ended with the receiver's previous incarnation.
     if (!this.alive || letter.sentAt < this.since) {
       this.lost(letter);
       return;
     }
     const now = this.queue.now();
     const wait = this.#environment.wait();
-    const still = this.pauseState.isPaused;
+    const isPaused = this.pauseState.isPaused;
     const work = this.#work === undefined ? 0 : this.#work.delay(this.#work.numbersNow(this.#faultRandom));
-    const ready = still || wait === 0 ? now : now + this.#faultRandom.exponential(wait);
-    // the usual case
-    if (!still && work === 0 && ready <= now && this.inbox.busyUntil <= now) this.handle(letter);
+    const ready = isPaused || wait === 0 ? now : now + this.#faultRandom.exponential(wait);
+    // Usually nothing delays the message, so it skips the inbox.
+    if (!isPaused && work === 0 && ready <= now && this.inbox.busyUntil <= now) this.handle(letter);
     else this.inbox.take(letter, ready, work);
   }
 
-  lost(letter: Letter): void {
+  lost(letter: PatternMessage): void {
     this.#environment.message?.({ ...letter.route, at: undefined });
   }
 
-  handle(letter: Letter): void {
+  handle(letter: PatternMessage): void {
     const { recorder, decides, message } = this.#environment;
     const { messages } = recorder;
     message?.({ ...letter.route, at: this.queue.now() });
     const { from, kind, payload } = letter;
     messages?.arrived(from, this.self, letter.life.incarnation, letter.number, this.queue.now());
-    if (!decides) this.#handled = letter;
+    if (!decides) this.#currentMessage = letter;
     this.#handlers[kind]?.(from, payload as never);
   }
 
@@ -230,9 +238,10 @@ export class SimulatedPeer extends SimulatedNode implements PatternNode {
   }
 }
 
-// There are millions of timers and messages. So they have few fields, and no base class, which would take more time than all they do.
+// A trial creates millions of timers and messages. The classes below therefore have few fields and no base
+// class, which would cost more time than all their other work.
 
-/** A timer ends with the life of its node. */
+/** A protocol's timer. It fires only in the incarnation that created it. */
 class Timer implements NodeTimer, PatternTimer {
   at: Ms = 0;
   ticket = 0;
@@ -268,30 +277,40 @@ class Timer implements NodeTimer, PatternTimer {
   }
 }
 
-/** What others may need to know of the sender of a message later: one life of a node. */
-interface Life {
+/** The state of one incarnation of a sender, which receivers may need after the sender has restarted. */
+interface IncarnationState {
   readonly incarnation: number;
   readonly schedule: Schedule;
-  /** The time on its own clock. */
+  /** Converts true time to the time on the sender's clock. */
   reading(at: Ms): Ms;
 }
 
-/** A message of a pattern. It is an event at its arrival, unless a link carries it. */
-class Letter implements QueuedEvent, WaitingMessage {
+/**
+ * A protocol message. The message is also the event of its own arrival, unless a link carries it in a
+ * `Parcel`.
+ */
+class PatternMessage implements QueuedEvent, WaitingMessage {
   at: Ms = 0;
   ticket = 0;
   before: QueuedEvent | undefined = undefined;
   after: QueuedEvent | undefined = undefined;
   readonly to: SimulatedPeer;
   readonly from: NodeNumber;
-  readonly life: Life;
+  readonly life: IncarnationState;
   readonly kind: string;
   readonly payload: unknown;
   readonly sentAt: Ms;
-  /** In the log of messages. */
+  /** The message's number in the recorder's message log. */
   number = 0;
 
-  constructor(to: SimulatedPeer, from: NodeNumber, life: Life, kind: string, payload: unknown, sentAt: Ms) {
+  constructor(
+    to: SimulatedPeer,
+    from: NodeNumber,
+    life: IncarnationState,
+    kind: string,
+    payload: unknown,
+    sentAt: Ms,
+  ) {
     this.to = to;
     this.from = from;
     this.life = life;
@@ -300,7 +319,7 @@ class Letter implements QueuedEvent, WaitingMessage {
     this.sentAt = sentAt;
   }
 
-  /** Which heartbeat of the sender it is. */
+  /** The incarnation and sequence number of this message when it counts as a heartbeat of the sender. */
   get beat(): Beat {
     const { incarnation, schedule, reading } = this.life;
     return { incarnation, seq: schedule.seqAt(reading(this.sentAt)) };
@@ -328,12 +347,12 @@ class Letter implements QueuedEvent, WaitingMessage {
   }
 }
 
-/** A message while a link carries it. */
+/** A protocol message in flight on a simulated link. */
 export class Parcel extends Flight {
-  readonly letter: Letter;
+  readonly letter: PatternMessage;
   readonly bytes: number;
 
-  constructor(link: SimulatedLink, letter: Letter, travel: Ms, chance: number, bytes: number) {
+  constructor(link: SimulatedLink, letter: PatternMessage, travel: Ms, chance: number, bytes: number) {
     super(link, letter.number, letter.sentAt, letter.life.incarnation, travel, chance);
     this.letter = letter;
     this.bytes = bytes;
@@ -344,7 +363,7 @@ export class Parcel extends Flight {
   }
 }
 
-/** What happens to messages and connections on a link. */
+/** Forwards the events of a link, such as arrivals and losses, to the receiving protocol node. */
 export class Delivery implements LinkCallbacks {
   readonly #to: SimulatedPeer;
   readonly #opened: (at: Ms) => void;

@@ -15,7 +15,7 @@ test('a listener hears of every message, and whether it arrived', async () => {
     phases: [{ name: 'only', for: '10s', faults: [cut] }],
   });
   const heard: { from: number; to: number; sentAt: number; at: number | undefined }[] = [];
-  const message = (one: (typeof heard)[number]) => void heard.push(one);
+  const message = (delivered: (typeof heard)[number]) => void heard.push(delivered);
   const plan = { ...plans[0]!, pattern: patterns[0]! };
   const { traffic } = await simulatePattern(plan, await loadPattern(patterns[0]!), patterns[0]!.params, {
     ...undisturbed,

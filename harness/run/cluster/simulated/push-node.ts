@@ -1,4 +1,7 @@
-/** A simulated node that sends heartbeats to its observers, and records what it hears. */
+/**
+ * A simulated node that sends periodic heartbeats to its observers, and records the heartbeats that it
+ * receives.
+ */
 import type { Ms, NodeId } from '../../../base/model.ts';
 import type { TrialRecorder } from '../../../trace/trial-recorder.ts';
 import { type Heartbeat, Push, type PushContext } from '../push.ts';
@@ -8,24 +11,27 @@ import { Copy, type Flight, type Incoming } from './link.ts';
 import { type NodeEnvironment, type NodeTimer, type NodeTiming, SimulatedNode } from './node.ts';
 import type { ActiveImpairments, SlotNumberSource, SlotRandom } from './randomness.ts';
 
-/** Random numbers for its timers, by slot of its schedule. */
+/** The random streams for a node's timers, indexed by heartbeat slot. */
 interface TimerRandomness {
-  /** How late they fire; undefined if they are on time. */
+  /** The delay with which timers fire, or undefined if they fire on time. */
   readonly late: SlotRandom | undefined;
-  /** How long they wait for the processor, as a multiple of the mean; undefined if no fault keeps the host busy. */
+  /**
+   * How long timers wait for the CPU, as a multiple of the mean wait. Undefined if no fault keeps the host
+   * busy.
+   */
   readonly wait: SlotRandom | undefined;
-  /** How long the node works on them; undefined if it is never slow. */
+  /** The numbers for the processing time of timers. Undefined if the node is never slow. */
   readonly work: SlotNumberSource | undefined;
 }
 
-/** Follows an observer while the trial runs. Tests use it. */
+/** Hooks that let a test follow an observer while the trial runs. */
 export interface Witness {
   heard(from: NodeId, message: Heartbeat, at: Ms): void;
-  /** The node did not run in that time. */
+  /** Called when the node detects that it did not run between `from` and `until`. */
   froze(from: Ms, until: Ms): void;
-  /** The node runs again, and overdue timers fire. */
+  /** Called when the node resumes, before its overdue timers fire. */
   awake(): void;
-  /** The node crashed. */
+  /** Called when the node crashes. */
   gone(): void;
 }
 
@@ -35,16 +41,16 @@ interface PushEnvironment extends NodeEnvironment {
 }
 
 export class SimulatedPushNode extends SimulatedNode {
-  /** To its observers. */
+  /** One sender for each observer of this node. */
   readonly outgoing: HeartbeatSender[] = [];
-  /** Links from the nodes that it observes. */
+  /** The links from the peers that this node monitors. */
   readonly incoming: Incoming[] = [];
   readonly #environment: PushEnvironment;
   readonly #offset: Ms;
   readonly #work: ActiveImpairments | undefined;
   readonly #random: TimerRandomness;
-  readonly #wake: Wake;
-  #machine!: Push;
+  readonly #timer: HeartbeatTimer;
+  #scheduler!: Push;
   #witness: Witness | undefined;
 
   constructor(
@@ -59,29 +65,32 @@ export class SimulatedPushNode extends SimulatedNode {
     this.#offset = offset;
     this.#work = timing.work;
     this.#random = random;
-    this.#wake = new Wake(this, () => this.#machine.woken(this.reading(this.queue.now())));
+    this.#timer = new HeartbeatTimer(this, () => this.#scheduler.woken(this.reading(this.queue.now())));
   }
 
   override start(): void {
     this.#catchUp();
     super.start();
     const { recorder, witness } = this.#environment;
-    for (const one of this.incoming) one.observation = recorder.startObservation(one.link, this.since);
+    for (const incomingLink of this.incoming)
+      incomingLink.observation = recorder.startObservation(incomingLink.link, this.since);
     this.#witness = witness?.(this);
-    this.#machine = new Push(this.#context());
-    this.#machine.start(this.reading(this.since));
+    this.#scheduler = new Push(this.#context());
+    this.#scheduler.start(this.reading(this.since));
   }
 
   override kill(): void {
     this.end();
-    this.queue.cancel(this.#wake);
+    this.queue.cancel(this.#timer);
     this.#witness?.gone();
     super.kill();
     for (const { link } of this.outgoing) link.senderStopped();
     for (const { carrier } of this.incoming) carrier.observerStopped();
   }
 
-  /** Completes the recording of this incarnation. Nobody saw the messages that it has not handled. */
+  /**
+   * Completes the recording of this incarnation. Messages that are still in the inbox are recorded as unseen.
+   */
   end(): void {
     this.#catchUp();
     this.inbox.clear();
@@ -91,31 +100,32 @@ export class SimulatedPushNode extends SimulatedNode {
       this.#environment.recorder.ended(observation, now, this.froze);
   }
 
-  /** Handles everything that was sent and received before now. */
+  /** Processes all overdue sends and arrivals of this node. */
   #catchUp(): void {
     this.queue.catchUp();
     for (const { carrier } of this.incoming) carrier.catchUp();
   }
 
-  /** A heartbeat reached this node. */
+  /** Receives a heartbeat, and handles, queues or drops it depending on the node's state. */
   arrived(from: Incoming, flight: Flight): void {
     if (!this.alive || flight.sentAt < this.since) {
-      this.#unseen(from, flight);
+      this.#recordUnseen(from, flight);
       return;
     }
     const now = flight.at;
     const work = flight.work === undefined ? 0 : this.#work!.delay(flight.work);
-    const still = this.pauseState.isPaused;
-    const ready = still || flight.wait === 0 ? now : now + flight.wait * this.#environment.wait();
-    // the usual case
-    if (!still && work === 0 && ready <= now && this.inbox.busyUntil <= now) this.#heard(from, flight, now);
+    const isPaused = this.pauseState.isPaused;
+    const ready = isPaused || flight.wait === 0 ? now : now + flight.wait * this.#environment.wait();
+    // Usually nothing delays the heartbeat, so it skips the inbox.
+    if (!isPaused && work === 0 && ready <= now && this.inbox.busyUntil <= now)
+      this.#recordHeard(from, flight, now);
     else {
-      const handle = (): void => this.#heard(from, flight, this.queue.now());
-      this.inbox.take({ handle, drop: () => this.#unseen(from, flight) }, ready, work);
+      const handle = (): void => this.#recordHeard(from, flight, this.queue.now());
+      this.inbox.take({ handle, drop: () => this.#recordUnseen(from, flight) }, ready, work);
     }
   }
 
-  /** Nothing can change that it hears the heartbeat then. */
+  /** Records, at send time, a heartbeat that is certain to be received at time `at`. */
   hears({ observation }: Incoming, seq: number, sentAt: Ms, at: Ms, incarnation: number): void {
     this.#environment.recorder.heard(observation, seq, sentAt, at, incarnation);
   }
@@ -128,13 +138,13 @@ export class SimulatedPushNode extends SimulatedNode {
     else recorder.lost(observation, seq, sentAt);
   }
 
-  protected override latenessOf({ slot }: Wake): Ms {
+  protected override latenessOf({ slot }: HeartbeatTimer): Ms {
     const { late, wait } = this.#random;
     const mean = wait === undefined ? 0 : this.#environment.wait();
     return (late === undefined ? 0 : late.at(slot)) + (mean === 0 ? 0 : mean * wait!.at(slot));
   }
 
-  protected override workOn({ slot }: Wake, work: ActiveImpairments): Ms | undefined {
+  protected override workOn({ slot }: HeartbeatTimer, work: ActiveImpairments): Ms | undefined {
     return this.outgoing.length > 0 ? work.delay(this.#random.work!.at(slot)) : undefined;
   }
 
@@ -147,12 +157,12 @@ export class SimulatedPushNode extends SimulatedNode {
     super.catchUp(after);
   }
 
-  #unseen({ link }: Incoming, flight: Flight): void {
+  #recordUnseen({ link }: Incoming, flight: Flight): void {
     if (!(flight instanceof Copy)) this.#environment.recorder.unseen(link, flight.seq, flight.sentAt);
   }
 
-  #heard({ link, observation }: Incoming, { seq, sentAt, incarnation }: Flight, at: Ms): void {
-    // the recording has true time; clocks are known from the plan
+  #recordHeard({ link, observation }: Incoming, { seq, sentAt, incarnation }: Flight, at: Ms): void {
+    // The trace stores true time, because each node's clock can be reconstructed from the plan.
     this.#environment.recorder.heard(observation, seq, sentAt, at, incarnation);
     this.#witness?.heard(link.from, { kind: 'heartbeat', seq, sentAt, incarnation }, at);
   }
@@ -163,8 +173,8 @@ export class SimulatedPushNode extends SimulatedNode {
       interval,
       offset: this.#offset,
       wake: (at) => {
-        this.#wake.slot = Math.round((at - this.#offset) / interval);
-        this.wakeAt(at, this.#wake);
+        this.#timer.slot = Math.round((at - this.#offset) / interval);
+        this.wakeAt(at, this.#timer);
       },
       send: (seq, slot) => {
         for (const link of this.outgoing) link.send(seq, this.incarnation, slot);
@@ -173,9 +183,9 @@ export class SimulatedPushNode extends SimulatedNode {
   }
 }
 
-/** The timer of a node. */
-class Wake extends QueuedEvent implements NodeTimer {
-  /** That it is set for. */
+/** The timer that wakes a node for its next heartbeat. */
+class HeartbeatTimer extends QueuedEvent implements NodeTimer {
+  /** The heartbeat slot that the timer is set for. */
   slot = 0;
   isWorkDone = false;
   readonly fire: () => void;

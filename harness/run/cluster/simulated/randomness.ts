@@ -1,35 +1,48 @@
-/** Random numbers by slot of a schedule, so that a fault does not change the random numbers of anything else. */
+/**
+ * Random numbers that are indexed by heartbeat slot, so that a fault does not change the random numbers of
+ * anything else.
+ */
 import type { FaultEvent, Ms, RandomImpairment } from '../../../base/model.ts';
 import { type Distribution, parseDistribution } from '../../../base/stats/distributions.ts';
 import type { Rng } from '../../../base/stats/random.ts';
 
-/** An upper bound for random times, longer than any trial. */
-const NEVER: Ms = 1e13;
+/** The cap on random delays, which is longer than any trial. */
+const MAX_RANDOM_DELAY_MS: Ms = 1e13;
 
-/** For each kind of impairment: whether it applies, uniform in [0, 1), and its size, as a standard normal number. */
+/**
+ * Two random numbers for each kind of impairment: a uniform number in [0, 1) that decides whether it applies,
+ * and a standard normal number that decides its size.
+ */
 export type SlotNumbers = Float64Array;
 
-interface Kind {
+interface ImpairmentKind {
   readonly name: string;
   readonly law: Distribution;
 }
 
-/** The random impairments that a plan has for a link or a node, and which of them are active. */
+/**
+ * The random impairments that a plan contains for one link or node, and which of them are currently active.
+ */
 export class ActiveImpairments {
-  readonly #kinds: readonly Kind[];
+  readonly #kinds: readonly ImpairmentKind[];
   #active: { readonly draw: RandomImpairment; readonly kind: number }[] = [];
 
-  /** @param kinds one that may be active several times at once is listed as often */
-  constructor(kinds: readonly Kind[]) {
+  /**
+   * @param kinds All kinds of impairment. A kind that can be active `n` times at once is listed `n` times.
+   */
+  constructor(kinds: readonly ImpairmentKind[]) {
     this.#kinds = kinds;
   }
 
-  /** The same kinds for another link, none of them active. */
+  /** Returns a copy for another link, with the same kinds and no active impairments. */
   fresh(): ActiveImpairments {
     return new ActiveImpairments(this.#kinds);
   }
 
-  /** Each kind has its own random stream, so that none changes the numbers of another. */
+  /**
+   * Creates a source of per-slot random numbers. Each kind has its own stream, so that no kind affects
+   * another.
+   */
   numbersFrom(random: Rng): SlotNumberSource {
     const names = this.#kinds.map(({ name }) => name);
     return new SlotNumberSource(
@@ -37,7 +50,7 @@ export class ActiveImpairments {
     );
   }
 
-  /** Numbers for each kind, for messages that follow no schedule. */
+  /** Draws the numbers for each kind immediately, for messages that follow no schedule. */
   numbersNow(random: Rng): SlotNumbers {
     const numbers = new Float64Array(2 * this.#kinds.length);
     for (let i = 0; i < numbers.length; i += 2) {
@@ -48,42 +61,42 @@ export class ActiveImpairments {
   }
 
   set(draws: readonly RandomImpairment[]): void {
-    const free = this.#kinds.map(({ name }) => name as string | undefined);
+    const unassigned = this.#kinds.map(({ name }) => name as string | undefined);
     this.#active = draws.map((draw) => {
-      const kind = free.indexOf(nameOf(draw));
-      free[kind] = undefined;
+      const kind = unassigned.indexOf(formatKindName(draw));
+      unassigned[kind] = undefined;
       return { draw, kind };
     });
   }
 
-  /** The total of the random delays. */
+  /** Returns the sum of all active random delays. */
   delay(numbers: SlotNumbers): Ms {
     let sum = 0;
     for (const { draw, kind } of this.#active) {
-      if (draw.adds === 'delay') sum += this.#sizeOf(draw, kind, numbers) ?? 0;
+      if (draw.adds === 'delay') sum += this.#computeDelay(draw, kind, numbers) ?? 0;
     }
-    return Math.min(NEVER, sum);
+    return Math.min(MAX_RANDOM_DELAY_MS, sum);
   }
 
-  /** For each copy: how much later than the original it arrives. */
+  /** Returns, for each duplicate of a message, how long after the original it arrives. */
   copies(numbers: SlotNumbers): Ms[] {
     return this.#active.flatMap(({ draw, kind }) =>
-      draw.adds === 'copy' ? (this.#sizeOf(draw, kind, numbers) ?? []) : [],
+      draw.adds === 'copy' ? (this.#computeDelay(draw, kind, numbers) ?? []) : [],
     );
   }
 
-  #sizeOf({ share }: RandomImpairment, kind: number, numbers: SlotNumbers): Ms | undefined {
+  #computeDelay({ share }: RandomImpairment, kind: number, numbers: SlotNumbers): Ms | undefined {
     if (numbers[2 * kind]! >= share) return undefined;
-    return Math.min(NEVER, this.#kinds[kind]!.law.ofNormal(numbers[2 * kind + 1]!));
+    return Math.min(MAX_RANDOM_DELAY_MS, this.#kinds[kind]!.law.ofNormal(numbers[2 * kind + 1]!));
   }
 }
 
-/** Gives every slot its numbers for each kind, whether it is active or not. */
+/** Provides each slot's random numbers for every kind of impairment, whether or not that kind is active. */
 export class SlotNumberSource {
   readonly #applies: readonly SlotRandom[];
   readonly #sizes: readonly SlotRandom[];
 
-  /** @param streams one for each kind */
+  /** @param streams One random stream for each kind of impairment. */
   constructor(streams: readonly Rng[]) {
     this.#applies = streams.map((random) => new SlotRandom(random.fork('applies'), uniform));
     this.#sizes = streams.map((random) => new SlotRandom(random.fork('size'), normal));
@@ -100,7 +113,7 @@ export class SlotNumberSource {
   }
 }
 
-/** The random impairments of these fault events; undefined if there are none. */
+/** Collects the random impairments of the given fault events. Returns undefined if there are none. */
 export function randomImpairments(
   faultEvents: readonly {
     readonly faultEvent: Pick<FaultEvent, 'from' | 'until'>;
@@ -108,45 +121,58 @@ export function randomImpairments(
   }[],
 ): ActiveImpairments | undefined {
   if (faultEvents.length === 0) return undefined;
-  const kinds = [...Map.groupBy(faultEvents, ({ draw }) => nameOf(draw)).values()].flatMap((alike) => {
-    const most = maxOverlap(alike.map(({ faultEvent }) => faultEvent));
-    const { draw } = alike[0]!;
-    return Array.from({ length: most }, () => ({ name: nameOf(draw), law: parseDistribution(draw.law) }));
-  });
+  const kinds = [...Map.groupBy(faultEvents, ({ draw }) => formatKindName(draw)).values()].flatMap(
+    (sameKind) => {
+      const peakCount = countPeakOverlap(sameKind.map(({ faultEvent }) => faultEvent));
+      const { draw } = sameKind[0]!;
+      return Array.from({ length: peakCount }, () => ({
+        name: formatKindName(draw),
+        law: parseDistribution(draw.law),
+      }));
+    },
+  );
   return new ActiveImpairments(kinds);
 }
 
-/** Events that touch count as overlapping. */
-function maxOverlap(faultEvents: readonly Pick<FaultEvent, 'from' | 'until'>[]): number {
+/**
+ * Returns the largest number of fault events that are active at once. Events that touch count as overlapping.
+ */
+function countPeakOverlap(faultEvents: readonly Pick<FaultEvent, 'from' | 'until'>[]): number {
   const begins = faultEvents.map(({ from }) => from).sort((a, b) => a - b);
   const ends = faultEvents.map(({ until }) => until).sort((a, b) => a - b);
-  let most = 0;
-  let over = 0;
+  let peakCount = 0;
+  let endedCount = 0;
   begins.forEach((from, i) => {
-    while (ends[over]! < from) over++;
-    most = Math.max(most, i + 1 - over);
+    while (ends[endedCount]! < from) endedCount++;
+    peakCount = Math.max(peakCount, i + 1 - endedCount);
   });
-  return most;
+  return peakCount;
 }
 
-function nameOf({ adds, share, law }: RandomImpairment): string {
+function formatKindName({ adds, share, law }: RandomImpairment): string {
   return `${adds} ${share} ${law}`;
 }
 
-/** Slots that share a random stream. Finding a slot takes up to this many steps, and a new stream takes time too. */
+/**
+ * The number of slots that share a random stream. Larger blocks make seeking slower, and smaller blocks spend
+ * more time creating streams.
+ */
 const BLOCK_SIZE = 1024;
 
-/** One random number for each slot of a schedule, independent of which slots are used. Fastest in ascending order. */
+/**
+ * Provides one random number for each heartbeat slot, regardless of which other slots are read. Reading in
+ * ascending order is fastest.
+ */
 export class SlotRandom {
   readonly #random: Rng;
   readonly #draw: (random: Rng) => number;
   #block: Rng | undefined;
-  #number = 0;
-  /** The slot that the stream is at, and the end of its block. */
+  #blockIndex = 0;
+  /** The next slot of the current stream (`#next`), and the end of its block (`#end`). */
   #next = 0;
   #end = 0;
 
-  /** @param draw may use any amount of random numbers */
+  /** @param draw Draws one value, and may consume any amount of random numbers to do so. */
   constructor(random: Rng, draw: (random: Rng) => number) {
     this.#random = random;
     this.#draw = draw;
@@ -159,12 +185,12 @@ export class SlotRandom {
   }
 
   #seek(slot: number): void {
-    const number = Math.floor(slot / BLOCK_SIZE);
-    if (this.#block === undefined || number !== this.#number || slot < this.#next) {
-      this.#number = number;
-      this.#next = number * BLOCK_SIZE;
+    const blockIndex = Math.floor(slot / BLOCK_SIZE);
+    if (this.#block === undefined || blockIndex !== this.#blockIndex || slot < this.#next) {
+      this.#blockIndex = blockIndex;
+      this.#next = blockIndex * BLOCK_SIZE;
       this.#end = this.#next + BLOCK_SIZE;
-      this.#block = this.#random.fork(number);
+      this.#block = this.#random.fork(blockIndex);
     }
     for (; this.#next < slot; this.#next++) this.#draw(this.#block);
   }
@@ -178,7 +204,7 @@ export function normal(random: Rng): number {
   return random.normal();
 }
 
-/** With mean 1. */
+/** Draws from the exponential distribution with mean 1. */
 export function exponential(random: Rng): number {
   return random.exponential(1);
 }

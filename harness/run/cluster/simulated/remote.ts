@@ -1,4 +1,4 @@
-/** Simulates trials on workers elsewhere. */
+/** Simulates trials on remote workers. */
 import type { Candidate, TrialPlan } from '../../../base/model.ts';
 import type { ErrorDetails } from '../../../base/util/errors.ts';
 import { travelling, type UserFiles } from '../../../base/workers/user-files.ts';
@@ -11,48 +11,54 @@ import type { TrialRequest } from '../trials.ts';
 import { runTask, type TaskOutcome } from './task.ts';
 import { SIMULATOR } from './trial.ts';
 
-/** What all pieces of a scenario share. */
+/** The input that all remote jobs of a scenario share. */
 export interface SimulationInput {
-  /** Plans of the follow-up for each trial, and for groups of trials. */
+  /**
+   * The plain-data plans for the work after each trial (`followUp`), and for aggregating groups of trials
+   * (`groups`).
+   */
   readonly followUp: unknown;
   readonly groups: unknown;
 }
 
 export interface SimulatedPiece {
   readonly plans: readonly TrialPlan[];
-  /** Whether to add the trials up. */
+  /** Whether the worker should aggregate the trials. */
   readonly isGroup: boolean;
-  /** Whether the run still keeps trials one by one. */
+  /** Whether the run still keeps individual trials in addition to their aggregates. */
   readonly isEarly: boolean;
 }
 
 interface SimulatedTrials {
-  /** As `packTrials` writes them; absent if the first one failed. */
+  /** The finished trials, encoded by `packTrials`. Absent if the first trial failed. */
   readonly packed?: Uint8Array;
   readonly followedUp: readonly unknown[];
-  /** Instead of `followedUp`, if none of the trials failed. */
+  /** The aggregate of a group, which replaces `followedUp`. Present only if no trial failed. */
   readonly sums?: unknown;
-  /** Of the trial after them. */
+  /** The error of the trial that failed, which is the trial after those in `packed`. */
   readonly failure?: ErrorDetails;
 }
 
-/** On the side of the run. */
+/** Sends the trials of one scenario to remote workers, and decodes their results. */
 export class RemoteSimulation {
   readonly #work: Promise<RemoteWork<SimulatedPiece, SimulatedTrials>>;
   readonly #groups: TrialRequest['scenarios'][number]['groups'];
 
-  /** undefined if its heartbeat patterns must stay on this machine. Detectors that must stay judge the trials here. */
+  /**
+   * Creates a remote simulation, or returns undefined if the scenario's protocol files cannot be sent to
+   * workers. If only its detector files cannot be sent, the trials are scored locally.
+   */
   static for(
     workers: RemoteWorkers,
     { candidates, followUp, groups }: TrialRequest['scenarios'][number],
   ): RemoteSimulation | undefined {
-    const filesOf = (all: readonly (Candidate | Candidate['pattern'])[]): string[] =>
-      all.flatMap((one) => one?.file ?? []);
-    const patterns = filesOf(candidates.map(({ pattern }) => pattern));
-    const all = travelling(workers, [...patterns, ...filesOf(candidates)]);
-    if (all) return new RemoteSimulation(workers, followUp, groups, all);
-    const some = travelling(workers, patterns);
-    return some && new RemoteSimulation(workers, undefined, undefined, some);
+    const listFiles = (subjects: readonly (Candidate | Candidate['pattern'])[]): string[] =>
+      subjects.flatMap((subject) => subject?.file ?? []);
+    const patterns = listFiles(candidates.map(({ pattern }) => pattern));
+    const allFiles = travelling(workers, [...patterns, ...listFiles(candidates)]);
+    if (allFiles) return new RemoteSimulation(workers, followUp, groups, allFiles);
+    const patternFiles = travelling(workers, patterns);
+    return patternFiles && new RemoteSimulation(workers, undefined, undefined, patternFiles);
   }
 
   private constructor(
@@ -66,11 +72,14 @@ export class RemoteSimulation {
     this.#groups = groups;
   }
 
-  /** @param isGroup whether these trials are a group, as `groupSize` says */
+  /**
+   * Simulates trials on a worker.
+   * @param isGroup Whether the trials form one group, as defined by `groupSize`.
+   */
   async run(plans: readonly TrialPlan[], isGroup: boolean): Promise<readonly TaskOutcome[] | RecordedGroup> {
-    const addsUp = isGroup && this.#groups?.needsTrials(plans[0]!.trialIndex) === false;
-    const piece = { plans, isGroup: addsUp, isEarly: this.#groups?.isEarly() ?? true };
-    const { packed, followedUp, sums, failure } = await (await this.#work).run(piece);
+    const shouldAggregate = isGroup && this.#groups?.needsTrials(plans[0]!.trialIndex) === false;
+    const job = { plans, isGroup: shouldAggregate, isEarly: this.#groups?.isEarly() ?? true };
+    const { packed, followedUp, sums, failure } = await (await this.#work).run(job);
     if (sums !== undefined)
       return { trials: plans.map(({ trialIndex }) => trialIndex), packed: Buffer.from(packed!), sums };
     const outcomes: TaskOutcome[] = packed
@@ -80,7 +89,7 @@ export class RemoteSimulation {
   }
 }
 
-/** On the side of the worker. */
+/** Runs one simulation job. This function runs on the worker. */
 export async function simulatePiece(
   { plans, isGroup, isEarly }: SimulatedPiece,
   followUp: FollowUp | undefined,

@@ -1,4 +1,4 @@
-/** Consecutive trials of a scenario that one thread simulates. */
+/** A task is a batch of consecutive trials of one scenario, which one thread simulates. */
 import type { TrialPlan } from '../../../base/model.ts';
 import { asFlatlineError, type ErrorDetails } from '../../../base/util/errors.ts';
 import type { FollowUp, StartFollowUp } from '../../../trace/follow-up.ts';
@@ -8,35 +8,40 @@ import { simulate } from './simulate.ts';
 export interface Task {
   readonly plans: readonly TrialPlan[];
   readonly followUp: FollowUp | undefined;
-  /** Index of the first one in `SharedState.reached`. */
+  /** The index of the task's first trial in `SharedState.reached`. */
   readonly place: number;
-  /** Of earlier trials that are recorded and scored. */
+  /** Reusable buffers from earlier trials that have been recorded and scored. */
   readonly memory: readonly SharedArrayBuffer[];
   readonly shared: SharedState;
 }
 
 /** Memory that all threads share. */
 interface SharedState {
-  /** The first element is 1 when all threads must stop. */
+  /** A flag in element 0, which is set to 1 when all threads must stop. */
   readonly stop: Int32Array<SharedArrayBuffer>;
-  /** The first element is the number of tasks that are over but not recorded yet. */
+  /** A counter in element 0: the number of tasks that have finished but have not been recorded yet. */
   readonly unrecorded: Int32Array<SharedArrayBuffer>;
-  /** With more of them, the main thread cannot keep up. */
+  /** If more tasks than this are unrecorded, the main thread is falling behind. */
   readonly mostUnrecorded: number;
-  /** The virtual time that each trial has reached, ms. */
+  /** The virtual time that each trial has reached, in milliseconds. */
   readonly reached: Float64Array<SharedArrayBuffer>;
 }
 
-/** Without the plan, which the other side has. Errors are plain data, because they cross threads. */
+/**
+ * The result of one trial of a task. The plan is omitted because the receiver has it, and errors are plain
+ * data because they cross threads.
+ */
 export type TaskOutcome =
   | { readonly trial: Omit<RecordedTrial, 'plan'>; readonly followedUp: unknown }
   | { readonly failure: ErrorDetails };
 
-/** Stops at the first failure, and when all threads must stop. */
+/**
+ * Simulates the trials of a task in order. Stops at the first failure, or when the shared stop flag is set.
+ */
 export async function runTask({ plans, followUp, place, memory, shared }: Task): Promise<TaskOutcome[]> {
   const { stop, unrecorded, reached } = shared;
   const outcomes: TaskOutcome[] = [];
-  const follow = followUp && (await startFollowUp(followUp));
+  const runFollowUp = followUp && (await startFollowUp(followUp));
   for (const [i, plan] of plans.entries()) {
     if (Atomics.load(stop, 0) === 1) break;
     try {
@@ -48,7 +53,7 @@ export async function runTask({ plans, followUp, place, memory, shared }: Task):
         memory: memory[i],
       });
       const { plan: _, ...trial } = recorded;
-      outcomes.push({ trial, followedUp: follow?.(recorded) });
+      outcomes.push({ trial, followedUp: runFollowUp?.(recorded) });
     } catch (error) {
       outcomes.push({ failure: asFlatlineError(error).details });
       break;

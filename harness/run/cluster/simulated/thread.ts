@@ -1,26 +1,26 @@
-/** A thread that simulates trials. */
+/** The entry point of a worker thread that simulates trials. */
 import { runTask, type Task, type TaskOutcome } from './task.ts';
 
-let last: Promise<unknown> = Promise.resolve();
+let previousTask: Promise<unknown> = Promise.resolve();
 
-/** The next tasks arrive while this one is running, and wait for it. */
-export default function work(task: Task): Promise<TaskOutcome[]> {
-  const outcomes = last.then(() => run(task));
-  last = outcomes.catch(() => undefined);
+/** Runs tasks one at a time. Further tasks arrive while a task is running, and wait for their turn. */
+export default function enqueueTask(task: Task): Promise<TaskOutcome[]> {
+  const outcomes = previousTask.then(() => run(task));
+  previousTask = outcomes.catch(() => undefined);
   return outcomes;
 }
 
-/** How many more times the main thread has been behind than not. */
-let behind = 0;
-/** It is slow at first. */
-const MOST_BEHIND = 10;
+/** A counter that rises for each task that finds the main thread behind, and falls otherwise. */
+let backlogScore = 0;
+/** Some backlog is tolerated, because the main thread is slow at first. */
+const MAX_BACKLOG_SCORE = 10;
 
 /**
- * The main thread scores trials, unless it cannot keep up. If every thread did everything, the engine would compile all code for each of
- * them, which takes longer than a short run.
+ * Runs a task, and leaves scoring to the main thread unless that thread cannot keep up. If every thread
+ * scored trials, V8 would compile the scoring code in each thread, which takes longer than a short run.
  */
 function run(task: Task): Promise<TaskOutcome[]> {
   const { unrecorded, mostUnrecorded } = task.shared;
-  behind = Math.max(0, behind + (Atomics.load(unrecorded, 0) > mostUnrecorded ? 1 : -1));
-  return runTask(behind > MOST_BEHIND ? task : { ...task, followUp: undefined });
+  backlogScore = Math.max(0, backlogScore + (Atomics.load(unrecorded, 0) > mostUnrecorded ? 1 : -1));
+  return runTask(backlogScore > MAX_BACKLOG_SCORE ? task : { ...task, followUp: undefined });
 }

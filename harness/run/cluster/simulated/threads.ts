@@ -1,38 +1,41 @@
-/** Threads that simulate trials, while this one scores and records them. */
+/** The pool of worker threads that simulate trials while the main thread scores and records them. */
 import { availableParallelism } from 'node:os';
 import { extname } from 'node:path';
 import { Piscina } from 'piscina';
 import type { Task, TaskOutcome } from './task.ts';
 
-/** Tasks that a thread has at once, because the main thread may be too busy to send the next one. */
+/**
+ * The number of tasks that each thread is given at once, because the main thread may be too busy to send the
+ * next task in time.
+ */
 export const TASKS_PER_THREAD = 4;
 
-type Threads = Piscina<Task, TaskOutcome[]>;
+type ThreadPool = Piscina<Task, TaskOutcome[]>;
 
-let started: Threads | undefined;
+let prestartedPool: ThreadPool | undefined;
 
 /**
- * Starts a thread before it is known what to simulate: it loads the simulator while the run is planned.
- * @param jobs threads that may work at once, this one included
+ * Starts a worker thread early, so that it loads the simulator while the run is still being planned.
+ * @param jobs The maximum number of threads, including the main thread.
  */
 export function startThreads(jobs: number = availableParallelism()): void {
-  if (jobs > 1) started ??= createThreads(1, jobs - 1);
+  if (jobs > 1) prestartedPool ??= createThreadPool(1, jobs - 1);
 }
 
-/** Those that have started already, if there may be as many, or new ones. */
-export function takeThreads(count: number): Threads {
-  const early = started;
-  started = undefined;
-  if (early?.options.maxThreads === count) return early;
-  void early?.destroy();
-  return createThreads(count, count);
+/** Returns a pool of `count` threads. Reuses the pool from `startThreads` if its maximum size matches. */
+export function takeThreads(count: number): ThreadPool {
+  const pool = prestartedPool;
+  prestartedPool = undefined;
+  if (pool?.options.maxThreads === count) return pool;
+  void pool?.destroy();
+  return createThreadPool(count, count);
 }
 
-function createThreads(fewest: number, most: number): Threads {
+function createThreadPool(minThreads: number, maxThreads: number): ThreadPool {
   return new Piscina<Task, TaskOutcome[]>({
     filename: new URL(`./thread${extname(import.meta.url)}`, import.meta.url).href,
-    minThreads: fewest,
-    maxThreads: most,
+    minThreads,
+    maxThreads,
     concurrentTasksPerWorker: TASKS_PER_THREAD,
   });
 }

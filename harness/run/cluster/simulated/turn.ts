@@ -1,27 +1,32 @@
-/** Lets other work of this thread run, in Node and in a page. */
+/** Yields to the event loop, both in Node.js and in a browser. */
 
-/** A page has neither, so a message to itself takes their place. */
-const { setImmediate: immediately = post, process: own } = globalThis as {
+/** Browsers have neither `setImmediate` nor `process`, so a `MessageChannel` stands in for both. */
+const { setImmediate: immediately = postToSelf, process: nodeProcess } = globalThis as {
   setImmediate?: (callback: () => void) => unknown;
   process?: Pick<NodeJS.Process, 'nextTick'>;
 };
 
-/** Ends this turn: everything else that waits runs first. */
+/** Resolves in a later iteration of the event loop, after other pending work has run. */
 export function nextTurn(): Promise<void> {
   return new Promise((resolve) => void immediately(resolve));
 }
 
-/** Resolves when no other promise is left that can settle. In Node, that takes a fraction of the time of a turn. */
+/**
+ * Resolves once the microtask queue is empty. In Node.js, this is much faster than a full iteration of the
+ * event loop.
+ */
 export async function promisesSettled(): Promise<void> {
-  // before the first await, a callback would run too early
+  // Without this first `await`, the callback below could run before the pending microtasks.
   await Promise.resolve();
-  await new Promise<void>((resolve) => void (own ? own.nextTick(resolve) : post(resolve)));
+  await new Promise<void>(
+    (resolve) => void (nodeProcess ? nodeProcess.nextTick(resolve) : postToSelf(resolve)),
+  );
 }
 
 let channel: InstanceType<typeof MessageChannel> | undefined;
 const waiting: (() => void)[] = [];
 
-function post(callback: () => void): void {
+function postToSelf(callback: () => void): void {
   if (!channel) {
     channel = new MessageChannel();
     Object.assign(channel.port1, { onmessage: () => waiting.shift()?.() });

@@ -3,27 +3,32 @@ import { Toxiproxy } from 'toxiproxy-node-client';
 import { FlatlineError } from '../../../../base/util/errors.ts';
 import { EngineDied } from '../network.ts';
 
-/** A fault that begins later than this is not the fault of the scenario. */
-const FAULT_DEADLINE_MS = 2000;
-/** Before and after a trial nobody measures, and the machine may be busy. After this time, the server hangs: Toxiproxy 2.12.0 never recovers from that. */
-const DEADLINE_MS = 15_000;
-/** Toxiproxy’s error messages are short; anything longer is the page of another server. */
-const REASON_LENGTH = 200;
-/** Toxiproxy closes connections after a minute without calls. We close them earlier, so that no call is lost. */
-const IDLE_MS = 30_000;
+/** The timeout for injecting a fault. A fault that starts later than this no longer matches the scenario. */
+const FAULT_TIMEOUT_MS = 2000;
+/**
+ * The timeout for calls before and after a trial, when nothing is measured and the machine may be busy. A
+ * server that exceeds it has hung, and Toxiproxy 2.12.0 never recovers from that.
+ */
+const CALL_TIMEOUT_MS = 15_000;
+/** Toxiproxy's error messages are short, so a longer response is probably a page from some other server. */
+const MAX_REASON_CHARS = 200;
+/**
+ * Toxiproxy closes connections that are idle for a minute. Closing them earlier ensures that no call is lost.
+ */
+const IDLE_TIMEOUT_MS = 30_000;
 
 class ToxiproxyRefused extends Error {
   override readonly name = 'ToxiproxyRefused';
 }
 
 /**
- * Sends all calls to Toxiproxy over a few open connections, with a deadline. By itself, toxiproxy-node-client waits
- * for ever, loses error messages and opens a socket for each parallel call.
+ * Sends all Toxiproxy API calls over a few keep-alive connections, with a timeout. By default,
+ * toxiproxy-node-client waits forever, loses error messages and opens a socket for each concurrent call.
  */
 export class ToxiproxyControl {
   readonly client: Toxiproxy;
   readonly #url: URL;
-  readonly #agent = new Agent({ keepAlive: true, maxSockets: 16, timeout: IDLE_MS });
+  readonly #agent = new Agent({ keepAlive: true, maxSockets: 16, timeout: IDLE_TIMEOUT_MS });
 
   constructor(url: string) {
     this.#url = new URL(url);
@@ -32,7 +37,7 @@ export class ToxiproxyControl {
       const text = await this.#call(method, new URL(path).pathname, body);
       return { data: text === '' ? undefined : (JSON.parse(text) as never) };
     };
-    // the type has private members, so a cast is needed
+    // The API type has private members, so a cast is needed.
     this.client.api = {
       get: call('GET'),
       post: call('POST'),
@@ -40,7 +45,10 @@ export class ToxiproxyControl {
     } as unknown as Toxiproxy['api'];
   }
 
-  /** The version of the server; undefined if it is not Toxiproxy. Rejects if nothing answers. */
+  /**
+   * Returns the server's version, or undefined if the server is not Toxiproxy. Rejects if there is no
+   * response.
+   */
   async version(): Promise<string | undefined> {
     try {
       const { version } = JSON.parse(await this.#call('GET', '/version')) as { version?: unknown };
@@ -55,7 +63,7 @@ export class ToxiproxyControl {
     return this.#call('PATCH', `/proxies/${proxy}`, { enabled });
   }
 
-  /** Applies to all connections, old and new, once this resolves. */
+  /** Updates a toxic. Once the promise resolves, the change applies to both existing and new connections. */
   update(proxy: string, toxic: string, change: { toxicity?: number; attributes?: object }): Promise<string> {
     return this.#call('PATCH', `/proxies/${proxy}/toxics/${toxic}`, change);
   }
@@ -65,11 +73,11 @@ export class ToxiproxyControl {
   }
 
   async #call(method: string, path: string, body?: unknown): Promise<string> {
-    if (method !== 'PATCH') return this.#send(method, path, body, DEADLINE_MS);
+    if (method !== 'PATCH') return this.#send(method, path, body, CALL_TIMEOUT_MS);
     try {
-      return await this.#send(method, path, body, FAULT_DEADLINE_MS);
+      return await this.#send(method, path, body, FAULT_TIMEOUT_MS);
     } catch (error) {
-      // if it still answers, only this trial is lost
+      // If the server still responds, only this trial is invalid, and the run can continue.
       if (!(error instanceof EngineDied) || (await this.version()) === undefined) throw error;
       const fix = 'run fewer trials at once with --jobs 1, or use --simulate';
       throw new FlatlineError('invalid-run', `a fault was injected too late: ${error.message}`, {
@@ -105,15 +113,15 @@ export class ToxiproxyControl {
             const status = incoming.statusCode ?? 0;
             if (status < 300) resolve(text);
             else {
-              const reason = text.trim().slice(0, REASON_LENGTH);
+              const reason = text.trim().slice(0, MAX_REASON_CHARS);
               reject(new ToxiproxyRefused(`Toxiproxy ${method} ${path}: ${status} ${reason}`));
             }
           });
         },
       );
       outgoing.on('error', (error) => {
-        const slow = error.name === 'TimeoutError' || error.name === 'AbortError';
-        const why = slow ? `no response within ${deadline} ms` : error.message;
+        const isTimeout = error.name === 'TimeoutError' || error.name === 'AbortError';
+        const why = isTimeout ? `no response within ${deadline} ms` : error.message;
         reject(new EngineDied(`Toxiproxy ${method} ${path}: ${why}`, { cause: error }));
       });
       outgoing.end(data);

@@ -46,7 +46,7 @@ test.skipIf(!hasGo)(
     // the next run finds it in the cache
     vi.stubEnv('PATH', temporaryFolder());
     expect((await provisionToxiproxy(silent)).origin).toMatch(/^cache: .*\(go install .*@v2\.12\.0\)$/);
-    for (const path of new Set(both.map((one) => one.path))) {
+    for (const path of new Set(both.map((installed) => installed.path))) {
       writeFileSync(path, Buffer.concat([readFileSync(path), Buffer.from('x')]));
     }
     await expect(cachedBinary()).rejects.toThrow('has changed since it was installed');

@@ -12,45 +12,49 @@ import { goInstall as build, type InstallLog } from '../../installing.ts';
 import { PROGRAM_SUFFIX, which } from '../../programs.ts';
 import { ToxiproxyControl } from './client.ts';
 
-/** A running server, or a program to start; `origin` says how it was found. */
+/**
+ * The URL of a running Toxiproxy server, or the path of a binary to start. `origin` describes where it was
+ * found.
+ */
 export type Toxiproxies = { readonly origin: string } & (
   | { readonly url: string }
   | { readonly binary: string }
 );
 
 /**
- * Finds Toxiproxy, or installs it. Uses TOXIPROXY_URL or TOXIPROXY_BIN if set, and fails if that does not work.
- * @param log receives a line before anything is installed, and the work that it announces
- * @param stop rejects with its reason when aborted, and leaves no partial files
+ * Finds or installs Toxiproxy. If TOXIPROXY_URL or TOXIPROXY_BIN is set, it must work: there is no fallback.
+ * @param log Announces an installation to the user.
+ * @param stop Cancels the installation. The promise then rejects with the abort reason, and no partial files
+ * remain.
  */
 export async function provisionToxiproxy(log: InstallLog, stop?: AbortSignal): Promise<Toxiproxies> {
   const { TOXIPROXY_URL: url, TOXIPROXY_BIN: binary } = process.env;
   if (url) return fromUrl(url);
-  if (binary) return fromVariable(binary);
-  const tried: string[] = [];
-  for (const [name, way] of [
+  if (binary) return fromBinaryPath(binary);
+  const failures: string[] = [];
+  for (const [name, locate] of [
     ['PATH', fromPath],
     ['cache', cachedBinary],
-    // takes seconds, and Go needs minutes
+    // Downloading comes first because it takes seconds, whereas building with Go takes minutes.
     ['download', downloadRelease],
     ['go install', goInstall],
   ] as const) {
     try {
-      const { path, how } = await way(log, stop);
+      const { path, how } = await locate(log, stop);
       return { binary: path, origin: how };
     } catch (error) {
       stop?.throwIfAborted();
-      tried.push(`${name}: ${messageOf(error)}`);
+      failures.push(`${name}: ${messageOf(error)}`);
     }
   }
-  throw notFound(tried);
+  throw notFoundError(failures);
 }
 
 async function fromUrl(url: string): Promise<Toxiproxies> {
   const fix = `start toxiproxy-server ${TOXIPROXY_VERSION} there, or unset TOXIPROXY_URL to let flatline find one`;
-  const shown = secretHider([url])(url);
+  const redactedUrl = secretHider([url])(url);
   if (!URL.canParse(url) || new URL(url).protocol !== 'http:') {
-    throw new FlatlineError('toxiproxy-unavailable', `"${shown}" is not an http URL`, {
+    throw new FlatlineError('toxiproxy-unavailable', `"${redactedUrl}" is not an http URL`, {
       where: 'TOXIPROXY_URL',
       fix,
     });
@@ -61,17 +65,17 @@ async function fromUrl(url: string): Promise<Toxiproxies> {
     if (version !== TOXIPROXY_VERSION) {
       throw new FlatlineError(
         'toxiproxy-unavailable',
-        `the server at ${shown} is ${describeVersion(version)}`,
+        `the server at ${redactedUrl} is ${describeVersion(version)}`,
         {
           where: 'TOXIPROXY_URL',
           fix,
         },
       );
     }
-    return { url, origin: `TOXIPROXY_URL: ${shown}` };
+    return { url, origin: `TOXIPROXY_URL: ${redactedUrl}` };
   } catch (error) {
     if (error instanceof Error && error.name === 'FlatlineError') throw error;
-    throw new FlatlineError('toxiproxy-unavailable', `no response from ${shown}: ${messageOf(error)}`, {
+    throw new FlatlineError('toxiproxy-unavailable', `no response from ${redactedUrl}: ${messageOf(error)}`, {
       where: 'TOXIPROXY_URL',
       fix,
       cause: error,
@@ -91,7 +95,7 @@ async function fromPath(): Promise<{ path: string; how: string }> {
   return { path, how: `PATH: ${path}` };
 }
 
-async function fromVariable(binary: string): Promise<Toxiproxies> {
+async function fromBinaryPath(binary: string): Promise<Toxiproxies> {
   const fix = `set TOXIPROXY_BIN to the path of toxiproxy-server ${TOXIPROXY_VERSION}, or unset it to let flatline find one`;
   const version = await programVersion(binary).catch((error: unknown) => {
     throw new FlatlineError('toxiproxy-unavailable', `cannot run ${binary}: ${messageOf(error)}`, {
@@ -113,10 +117,10 @@ function describeVersion(version: string | undefined): string {
   return version === undefined ? 'not Toxiproxy' : `Toxiproxy ${version}, not ${TOXIPROXY_VERSION}`;
 }
 
-function notFound(tried: readonly string[]): Error {
+function notFoundError(failures: readonly string[]): Error {
   const release = `https://github.com/Shopify/toxiproxy/releases/tag/v${TOXIPROXY_VERSION}`;
   return new FlatlineError('toxiproxy-unavailable', `cannot find or install Toxiproxy ${TOXIPROXY_VERSION}`, {
-    where: `tried\n${tried.map((line) => `  ${line}`).join('\n')}`,
+    where: `tried\n${failures.map((line) => `  ${line}`).join('\n')}`,
     fix: [
       'do one of these:',
       `  TOXIPROXY_URL=http://127.0.0.1:8474   use a running server (docker run --net=host ghcr.io/shopify/toxiproxy:${TOXIPROXY_VERSION})`,
@@ -129,57 +133,62 @@ function notFound(tried: readonly string[]): Error {
 }
 
 /**
- * The version that the program prints; undefined if it prints none. Rejects if it does not run. Builds without a
- * version print `git`.
+ * Returns the version that a Toxiproxy binary prints, or undefined if it prints none. Unversioned builds
+ * print `git`. Rejects if the binary cannot run.
  */
 export async function programVersion(binary: string): Promise<string | undefined> {
   const { stdout } = await execa(binary, ['-version'], { timeout: 5000, stdin: 'ignore' });
   return /version\s+(\S+)/.exec(stdout)?.[1];
 }
 
-/** The version that all results are measured with. 2.13.0 loses data while a receiver is paused. */
+/**
+ * The Toxiproxy version that all results are measured with. Version 2.13.0 loses data while a receiver is
+ * paused.
+ */
 export const TOXIPROXY_VERSION = '2.12.0';
 
-interface Installed {
+interface InstalledBinary {
   readonly path: string;
   readonly how: string;
 }
 
 const MODULE = 'github.com/Shopify/toxiproxy/v2';
 const RELEASE_URL = `https://github.com/Shopify/toxiproxy/releases/download/v${TOXIPROXY_VERSION}`;
-const DOWNLOAD_LIMIT_MS = 120_000;
-/** Some networks drop packets without a word. */
-const ANSWER_LIMIT_MS = 10_000;
+const DOWNLOAD_TIMEOUT_MS = 120_000;
+/** The timeout for the download's response headers. Some networks drop packets silently. */
+const RESPONSE_TIMEOUT_MS = 10_000;
 
 /** SHA-256 of the release binaries, as Shopify's own Homebrew formula pins them. */
-const RELEASES: Readonly<Record<string, string>> = {
+const RELEASE_CHECKSUMS: Readonly<Record<string, string>> = {
   'linux-amd64': '556d891134a3c582dc1e1a3f7335fd55142e5965769855a00b944e13e48302fc',
   'linux-arm64': '53e770c1c3035b5a9f1bc629fce537db1f95f62b26f4ebe6e756afd701cf077c',
   'darwin-amd64': '9625bba4bd96117eedae49f982aba4c2f462b268dd406c9ff18186f9b1ef8afe',
   'darwin-arm64': 'aa299966b52f16a8594f1cd0d1e9049dc2e8fe2c04a90c19860e2719b2b95d15',
 };
 
-/** Names the installed file. */
+/** The content of the stamp file, which records the installed binary's name, hash and origin. */
 interface Stamp {
   readonly file: string;
   readonly sha256: string;
   readonly how: string;
 }
 
-/** The binary that an earlier run installed, if it is unchanged. */
-export async function cachedBinary(): Promise<Installed> {
+/**
+ * Returns the binary that an earlier run installed. Rejects if the binary is missing or has been modified.
+ */
+export async function cachedBinary(): Promise<InstalledBinary> {
   const text = await readFile(join(toxiproxyFolder(), STAMP), 'utf8').catch(() => {
     throw new Error(`nothing in ${toxiproxyFolder()}`);
   });
   const { file, sha256, how } = JSON.parse(text) as Stamp;
   const path = join(toxiproxyFolder(), file);
-  const actual = sha256Of(await readFile(path));
+  const actual = computeSha256(await readFile(path));
   if (actual !== sha256) throw new Error(`${path} has changed since it was installed; installing it again`);
   return { path, how: `cache: ${path} (${how})` };
 }
 
-/** Builds the pinned version; Go verifies its checksums. */
-export async function goInstall(log: InstallLog, stop?: AbortSignal): Promise<Installed> {
+/** Builds the pinned Toxiproxy version with `go install`, which verifies the module checksums. */
+export async function goInstall(log: InstallLog, stop?: AbortSignal): Promise<InstalledBinary> {
   const go = await which('go');
   if (!go) throw new Error('Go is not on the PATH');
   return install(`go install ${MODULE}@v${TOXIPROXY_VERSION}`, 'one to four minutes', log, async (folder) => {
@@ -194,23 +203,23 @@ export async function downloadRelease(
   log: InstallLog,
   stop?: AbortSignal,
   from: string = RELEASE_URL,
-  patience: Ms = ANSWER_LIMIT_MS,
-): Promise<Installed> {
+  responseTimeout: Ms = RESPONSE_TIMEOUT_MS,
+): Promise<InstalledBinary> {
   const architecture = { x64: 'amd64', arm64: 'arm64' }[process.arch as string];
   const platform = `${process.platform}-${architecture}`;
-  const pinned = RELEASES[platform];
+  const pinned = RELEASE_CHECKSUMS[platform];
   if (!pinned) throw new Error(`no pinned release for ${process.platform} on ${process.arch}`);
   const url = `${from}/toxiproxy-server-${platform}`;
   const hasGo = (await which('go')) !== undefined;
   const announce: InstallLog = (line, work) =>
     log(line, hasGo ? work.catch(() => 'download failed; building with Go instead') : work);
   return install(`download ${url}`, '12 MB', announce, async (folder) => {
-    const silence = new AbortController();
+    const noResponse = new AbortController();
     const timer = setTimeout(
-      () => silence.abort(new Error(`no response within ${patience / 1000} s`)),
-      patience,
+      () => noResponse.abort(new Error(`no response within ${responseTimeout / 1000} s`)),
+      responseTimeout,
     );
-    const limits = [silence.signal, AbortSignal.timeout(DOWNLOAD_LIMIT_MS)];
+    const limits = [noResponse.signal, AbortSignal.timeout(DOWNLOAD_TIMEOUT_MS)];
     const signal = AbortSignal.any(stop ? [stop, ...limits] : limits);
     const response = await fetch(url, { signal })
       .catch((error: Error) => {
@@ -220,7 +229,7 @@ export async function downloadRelease(
       .finally(() => clearTimeout(timer));
     if (!response.ok) throw new Error(`${url}: HTTP ${response.status}`);
     const bytes = Buffer.from(await response.arrayBuffer());
-    if (sha256Of(bytes) !== pinned)
+    if (computeSha256(bytes) !== pinned)
       throw new Error(`${url} does not match the pinned SHA-256, so the download was discarded`);
     const path = join(folder, 'download');
     await writeFile(path, bytes);
@@ -229,16 +238,16 @@ export async function downloadRelease(
 }
 
 /**
- * Creates the binary in a temporary folder, checks that it runs, and moves it into the cache. Two runs may do this at
- * once.
- * @param effort what it costs the user
+ * Creates the binary in a temporary directory, checks its version, and moves it into the cache. Concurrent
+ * runs can do this safely.
+ * @param effort The download size or build time to show the user, as in "12 MB".
  */
 async function install(
   how: string,
   effort: string,
   log: InstallLog,
   make: (folder: string) => Promise<string>,
-): Promise<Installed> {
+): Promise<InstalledBinary> {
   const cache = toxiproxyFolder();
   return inNewFolder(cache, 'making', async (folder) => {
     const making = make(folder);
@@ -246,18 +255,18 @@ async function install(
       `installing Toxiproxy ${TOXIPROXY_VERSION} to inject network faults (first use only, ${effort})\n  ${how}`,
       making,
     );
-    const made = await making;
-    await chmod(made, 0o755);
-    const version = await programVersion(made);
+    const binaryPath = await making;
+    await chmod(binaryPath, 0o755);
+    const version = await programVersion(binaryPath);
     if (version !== TOXIPROXY_VERSION)
       throw new Error(`the installed program has version ${version ?? 'unknown'}`);
-    // the name depends on the content, so that two installations at once cannot mix binary and stamp
-    const sha256 = sha256Of(await readFile(made));
+    // The file name contains the hash, so that concurrent installations cannot mismatch a binary and a stamp.
+    const sha256 = computeSha256(await readFile(binaryPath));
     const file = `toxiproxy-server-${sha256.slice(0, 12)}${PROGRAM_SUFFIX}`;
     const path = join(cache, file);
     const stamp = join(folder, 'stamp');
     await writeFile(stamp, JSON.stringify({ file, sha256, how } satisfies Stamp));
-    await rename(made, path);
+    await rename(binaryPath, path);
     await rename(stamp, join(cache, STAMP));
     return { path, how };
   });
@@ -267,6 +276,6 @@ export function toxiproxyFolder(): string {
   return cacheFolder(`toxiproxy-${TOXIPROXY_VERSION}`);
 }
 
-function sha256Of(bytes: Buffer): string {
+function computeSha256(bytes: Buffer): string {
   return createHash('sha256').update(bytes).digest('hex');
 }

@@ -4,19 +4,22 @@ import { DAY } from '../../../../base/util/units.ts';
 import type { LinkRequest, NetworkLink } from '../network.ts';
 import type { ToxiproxyControl } from './client.ts';
 
-/** Longer than any run: heartbeats are held until the delay changes, and then arrive in order. */
+/**
+ * A delay longer than any run. It holds heartbeats until the delay is changed, and they then arrive in order.
+ */
 const FOREVER_MS = DAY;
 
 /**
- * A proxy with all toxics that the trial needs. They are added while the proxy is disabled, and only changed later:
- * adding or removing toxics on a working proxy closes connections and can hang the server.
+ * A link backed by a Toxiproxy proxy. All toxics that the trial needs are added while the proxy is disabled,
+ * and are only updated afterwards: adding or removing toxics on an active proxy closes connections and can
+ * hang the server.
  */
 export class ToxiproxyLink implements NetworkLink {
   readonly #control: ToxiproxyControl;
   readonly #proxy: ServerProxy;
   readonly #toxics: ReadonlySet<string>;
   readonly port: number;
-  #sent = new Map<string, string>();
+  #lastUpdates = new Map<string, string>();
   #enabled = true;
 
   private constructor(
@@ -31,7 +34,10 @@ export class ToxiproxyLink implements NetworkLink {
     this.port = port;
   }
 
-  /** @param port to listen on; if it is in use, the server answers with status 500 */
+  /**
+   * Creates the proxy and its toxics.
+   * @param port The port to listen on. If it is in use, the server responds with status 500.
+   */
   static async open(control: ToxiproxyControl, request: LinkRequest, port: number): Promise<ToxiproxyLink> {
     const proxy = await control.client.createProxy({
       name: request.name,
@@ -39,7 +45,7 @@ export class ToxiproxyLink implements NetworkLink {
       upstream: `127.0.0.1:${request.upstream}`,
       enabled: false,
     });
-    const toxics = toxicsFor(request);
+    const toxics = listToxics(request);
     try {
       for (const toxic of toxics) await proxy.addToxic(toxic);
       await control.enable(request.name, true);
@@ -51,19 +57,19 @@ export class ToxiproxyLink implements NetworkLink {
   }
 
   async set(impairment: Impairment): Promise<void> {
-    // LIVE in ../../cluster.ts refuses scenarios with `draws`
+    // `draws` is ignored here, because `LIVE` rejects scenarios that need random per-message impairments.
     const { delay = 0, jitter = 0, loss = 0, cut, rate, reset, draws, ...others } = impairment;
     others satisfies Record<string, never>;
-    const held = cut === 'hold';
+    const isHeld = cut === 'hold';
     await this.#update('rst', { toxicity: reset ? 1 : 0 });
     await this.#update(
       'bandwidth',
       rate === undefined ? { toxicity: 0 } : { toxicity: 1, attributes: { rate } },
     );
     await this.#update('cut', { toxicity: cut === 'drop' ? 1 : loss });
-    // Toxiproxy takes whole milliseconds only
-    const latency = held ? FOREVER_MS : Math.round(delay);
-    await this.#update('lat', { attributes: { latency, jitter: held ? 0 : Math.round(jitter) } });
+    // Toxiproxy accepts only whole milliseconds.
+    const latency = isHeld ? FOREVER_MS : Math.round(delay);
+    await this.#update('lat', { attributes: { latency, jitter: isHeld ? 0 : Math.round(jitter) } });
     await this.#enable(cut !== 'refuse');
   }
 
@@ -75,13 +81,16 @@ export class ToxiproxyLink implements NetworkLink {
     await this.#proxy.remove();
   }
 
-  /** Sends only real changes, because each update decides again which connections a toxic affects. */
+  /**
+   * Updates a toxic unless its values are unchanged, because each update randomly reselects the connections
+   * that the toxic affects.
+   */
   async #update(toxic: string, change: { toxicity?: number; attributes?: object }): Promise<void> {
     if (!this.#toxics.has(toxic)) return;
     const update = JSON.stringify(change);
-    if (this.#sent.get(toxic) === update) return;
+    if (this.#lastUpdates.get(toxic) === update) return;
     await this.#control.update(this.#proxy.name, toxic, change);
-    this.#sent.set(toxic, update);
+    this.#lastUpdates.set(toxic, update);
   }
 
   async #enable(enabled: boolean): Promise<void> {
@@ -92,21 +101,21 @@ export class ToxiproxyLink implements NetworkLink {
 }
 
 /**
- * The toxics between sender and observer, in order. A toxic that blocks comes before those it must not block; `cut`
- * comes before `lat`, so that heartbeats already on their way still arrive.
+ * Lists the toxics of a link, in order from sender to observer. A blocking toxic precedes any toxic that it
+ * must not block. `cut` precedes `lat`, so that heartbeats already in flight still arrive.
  */
-function toxicsFor({ needs, transport }: LinkRequest): ICreateToxicBody<object>[] {
+function listToxics({ needs, transport }: LinkRequest): ICreateToxicBody<object>[] {
   const toxic = (name: string, type: string, toxicity: number, attributes: object) =>
     ({ name, type, stream: 'upstream', toxicity, attributes }) as ICreateToxicBody<object>;
-  const cuts = needs.has('drop') || needs.has('loss');
-  const delays = needs.has('delay') || needs.has('hold');
+  const needsDrop = needs.has('drop') || needs.has('loss');
+  const needsDelay = needs.has('delay') || needs.has('hold');
   return [
     ...(needs.has('reset') ? [toxic('rst', 'reset_peer', 0, { timeout: 0 })] : []),
     ...(needs.has('bandwidth') ? [toxic('bandwidth', 'bandwidth', 0, { rate: 1_000_000 })] : []),
     ...(needs.has('kill') && transport === 'stream'
       ? [toxic('fin', 'slow_close', 0, { delay: FOREVER_MS })]
       : []),
-    ...(cuts ? [toxic('cut', 'timeout', 0, { timeout: 0 })] : []),
-    ...(delays ? [toxic('lat', 'latency', 1, { latency: 0, jitter: 0 })] : []),
+    ...(needsDrop ? [toxic('cut', 'timeout', 0, { timeout: 0 })] : []),
+    ...(needsDelay ? [toxic('lat', 'latency', 1, { latency: 0, jitter: 0 })] : []),
   ];
 }
