@@ -1,22 +1,26 @@
-/** Helpers for arrays: extremes, median, binary search, samples, sums. */
+/** Array helpers: minimum and maximum, median, binary search, downsampling and sums. */
 
 /**
- * The maximum of any number of values; `Math.max(...values)` overflows the stack at some hundred thousand. −Infinity if empty.
+ * Returns the largest value, or −Infinity for an empty array. Unlike `Math.max(...values)`, this does not
+ * overflow the stack at a few hundred thousand values.
  */
 export function greatest(values: readonly number[]): number {
-  return values.reduce((most, value) => Math.max(most, value), Number.NEGATIVE_INFINITY);
+  return values.reduce((max, value) => Math.max(max, value), Number.NEGATIVE_INFINITY);
 }
 
-/** The minimum of any number of values. Infinity if empty. */
+/** Returns the smallest value, or Infinity for an empty array. */
 export function least(values: readonly number[]): number {
-  return values.reduce((fewest, value) => Math.min(fewest, value), Number.POSITIVE_INFINITY);
+  return values.reduce((min, value) => Math.min(min, value), Number.POSITIVE_INFINITY);
 }
 
-/** The median, of two middle values the upper one; undefined if empty. Hoare's quickselect, in linear time. */
+/**
+ * Returns the median, or undefined for an empty array. With an even count, the upper of the two middle values
+ * is returned. Uses Hoare's quickselect, which takes linear time on average.
+ */
 export function median(values: readonly number[]): number | undefined {
   if (values.length === 0) return undefined;
   const list = Float64Array.from(values);
-  const wanted = Math.floor(list.length / 2);
+  const medianIndex = Math.floor(list.length / 2);
   let low = 0;
   let high = list.length - 1;
   while (low < high) {
@@ -31,11 +35,11 @@ export function median(values: readonly number[]): number | undefined {
       list[i++] = list[j]!;
       list[j--] = other;
     }
-    if (wanted <= j) high = j;
-    else if (wanted >= i) low = i;
+    if (medianIndex <= j) high = j;
+    else if (medianIndex >= i) low = i;
     else break;
   }
-  return list[wanted];
+  return list[medianIndex];
 }
 
 /**
@@ -117,16 +121,19 @@ export function partitionPoint(length: number, isBefore: (index: number) => bool
   return low;
 }
 
-/** Evenly spread, with both ends and one that must stay. */
-export function thinned<T extends object>(all: readonly T[], most: number, kept?: T): readonly T[] {
-  if (all.length <= most) return all;
-  const step = (all.length - 1) / (most - 1);
-  const chosen = new Set(Array.from({ length: most }, (_, i) => all[Math.round(i * step)]!));
-  if (kept !== undefined && !chosen.has(kept)) {
+/**
+ * Returns at most `maxCount` evenly spaced items in their original order, including the first and the last.
+ * If the `required` item is not selected, it replaces the second selected item.
+ */
+export function thinned<T extends object>(items: readonly T[], maxCount: number, required?: T): readonly T[] {
+  if (items.length <= maxCount) return items;
+  const step = (items.length - 1) / (maxCount - 1);
+  const chosen = new Set(Array.from({ length: maxCount }, (_, i) => items[Math.round(i * step)]!));
+  if (required !== undefined && !chosen.has(required)) {
     chosen.delete([...chosen][1]!);
-    chosen.add(kept);
+    chosen.add(required);
   }
-  return all.filter((one) => chosen.has(one));
+  return items.filter((item) => chosen.has(item));
 }
 
 /**

@@ -1,19 +1,26 @@
-/** Time in blocks, which are the independent observations of rates. */
+/**
+ * Observed time divided into blocks. False positives cluster, so confidence intervals of rates treat the
+ * blocks, not single events, as the independent samples.
+ */
 
 /**
- * What happened in consecutive blocks of time, over all pairs of a trial. Each list has one amount per block. Only neighbours within a
- * stretch are joined.
+ * Totals for an uninterrupted series of time blocks, summed over all observer–peer pairs of a trial. Each
+ * array has one entry per block. Adjacent blocks may be merged within a series, but never across two series.
  */
 export interface Stretch {
+  /** The number of false positives in each block. */
   readonly count: readonly number[];
+  /** The time for which live peers were observed in each block, in ms. */
   readonly observedTime: readonly number[];
+  /** The time for which live peers were suspected in each block, in ms. */
   readonly suspected: readonly number[];
-  /** The part of it in which the link let heartbeats through (default: all of it). */
+  /** The part of `suspected` during which the link was not partitioned. Defaults to all of `suspected`. */
   readonly suspectedReachable?: readonly number[];
-  /** The part of the observed time that is the same for all candidates (default: all of it). */
+  /** The part of `observedTime` that is the same for all candidates. Defaults to all of `observedTime`. */
   readonly sharedTime?: readonly number[];
 }
 
+/** Counts the time blocks that contain any observed time. */
 export function observedBlocks(stretches: readonly Stretch[]): number {
   let blocks = 0;
   for (const { observedTime } of stretches) for (const time of observedTime) if (time > 0) blocks++;

@@ -1,6 +1,6 @@
 /**
- * Distributions of delays. As text, a distribution is its name and parameters, such as `lognormal:median=20ms,sigma=0.5`; a
- * duration alone is a constant.
+ * Probability distributions of delays. In text, a distribution is a name with parameters, such as
+ * `lognormal:median=20ms,sigma=0.5`. A bare duration, such as `20ms`, is a constant delay.
  */
 
 import * as z from 'zod';
@@ -12,54 +12,64 @@ import { partitionPoint, upperBound } from './arrays.ts';
 import { deviationsOfPhi, logUpperTail, phiOfDeviations } from './normal.ts';
 import type { Rng } from './random.ts';
 
-/** Milliseconds. */
+/** A duration in milliseconds. */
 type Ms = number;
 
-interface Shape {
+interface DistributionFunctions {
   readonly mean: Ms;
-  /** ms². Infinity if it does not exist, like the mean. */
+  /** The variance in ms². Like `mean`, it is Infinity if the tail is too heavy for it to exist. */
   readonly variance: number;
-  /** Pr(D > x). */
+  /** Returns the probability that a delay exceeds `x` (the survival function). */
   tail(x: Ms): number;
   /**
-   * The delay with the same rank as z in the standard normal distribution. It turns correlated normal numbers into correlated
-   * delays.
+   * Maps a standard normal value `z` to the delay at the same quantile. This turns correlated normal values
+   * into correlated delays.
    */
   ofNormal(z: number): Ms;
   sample(random: Rng): Ms;
 }
 
-export interface Distribution extends Shape {
+/** A probability distribution of delays, with the name and parameters that define it. */
+export interface Distribution extends DistributionFunctions {
   readonly name: DistributionName;
-  /** Times are in milliseconds. */
+  /** The parameter values by name. Durations are in milliseconds. */
   readonly params: Readonly<Record<string, number>>;
-  /** What `parseDistribution` reads. */
+  /** The distribution as text that `parseDistribution` accepts, such as `exponential:mean=20ms`. */
   readonly text: string;
 }
 
-interface Param {
+interface DistributionParam {
   readonly unit: 'ms' | 'number';
+  /** The description of the parameter in help texts and the reference. */
   readonly effect: string;
-  /** Values must be above 0, not only at least 0. */
+  /** Set if the value must be strictly positive. Without this key, 0 is allowed too. */
   readonly above?: 0;
 }
 
+/**
+ * A family of distributions, such as log-normal: its parameters, and a factory for given parameter values.
+ */
 export interface DistributionKind<P extends string = string> {
+  /** A one-sentence description of the family for help texts and the reference. */
   readonly why: string;
-  readonly params: Readonly<Record<P, Param>>;
-  /** Takes any number of quantiles instead, such as `p50=20ms`. */
-  readonly quantiles?: Param;
-  /** Throws RangeError if the parameters contradict each other. */
-  create(params: Readonly<Record<P, number>>): Shape;
+  readonly params: Readonly<Record<P, DistributionParam>>;
+  /** Set if the family takes any number of quantiles, such as `p50=20ms`, instead of fixed parameters. */
+  readonly quantiles?: DistributionParam;
+  /**
+   * Creates the distribution with these parameter values. Throws a RangeError if the values contradict each
+   * other.
+   */
+  create(params: Readonly<Record<P, number>>): DistributionFunctions;
 }
 
-const time = (effect: string): Param => ({ unit: 'ms', effect });
-const positiveTime = (effect: string): Param => ({ unit: 'ms', effect, above: 0 });
-const positive = (effect: string): Param => ({ unit: 'number', effect, above: 0 });
+const time = (effect: string): DistributionParam => ({ unit: 'ms', effect });
+const positiveTime = (effect: string): DistributionParam => ({ unit: 'ms', effect, above: 0 });
+const positive = (effect: string): DistributionParam => ({ unit: 'number', effect, above: 0 });
 const define = <P extends string>(definition: DistributionKind<P>): DistributionKind<P> => definition;
 
 const upperTail = (z: number): number => Math.exp(logUpperTail(z));
 
+/** The built-in families of delay distributions, by name. */
 export const distributions = {
   constant: define({
     why: 'A fixed delay.',
@@ -95,21 +105,22 @@ export const distributions = {
     create({ mean: centre, sd }) {
       const z0 = -centre / sd;
       const above = upperTail(z0);
-      // inverse Mills ratio: truncation moves the mean by this many standard deviations
+      // The inverse Mills ratio: truncation moves the mean by this many standard deviations.
       const mills = Math.exp(-0.5 * z0 * z0) / Math.sqrt(2 * Math.PI) / above;
-      const cut = phiOfDeviations(z0);
+      const truncationPhi = phiOfDeviations(z0);
       return {
         mean: centre + sd * mills,
         variance: sd * sd * (1 + z0 * mills - mills * mills),
         tail: (x) => (x < 0 ? 1 : upperTail((x - centre) / sd) / above),
         ofNormal(z) {
-          const y = above > 1 - 1e-12 ? z : deviationsOfPhi(phiOfDeviations(z) + cut);
+          const y = above > 1 - 1e-12 ? z : deviationsOfPhi(phiOfDeviations(z) + truncationPhi);
           return Math.max(0, centre + sd * y);
         },
         sample(random) {
           for (;;) {
             const value = centre + sd * random.normal();
-            // at least half of them are
+            // Rejection sampling ends quickly: the mean is not negative, so at least half of all draws are
+            // accepted.
             if (value >= 0) return value;
           }
         },
@@ -167,7 +178,7 @@ export const distributions = {
     params: {},
     quantiles: time('Quantiles such as p50 or p99.9. p0 (minimum) and p100 (maximum) are required.'),
     create(params) {
-      const { mean, variance, tail, exceeded } = quantilesOf(params);
+      const { mean, variance, tail, exceeded } = interpolateQuantiles(params);
       return {
         mean,
         variance,
@@ -181,19 +192,22 @@ export const distributions = {
 
 type DistributionName = keyof typeof distributions;
 
-/** A distribution by name and parameters, in milliseconds. `shift` is added to every delay. */
+/**
+ * Creates a distribution from its name and parameters, with durations in milliseconds. The optional `shift`
+ * parameter is added to every delay.
+ */
 export function distributionOf(
   name: DistributionName,
-  { shift = 0, ...own }: Readonly<Record<string, number>>,
+  { shift = 0, ...familyParams }: Readonly<Record<string, number>>,
 ): Distribution {
   const definition: DistributionKind = distributions[name];
-  const { mean, variance, tail, ofNormal, sample } = definition.create(own);
-  const params = { ...own, ...(shift > 0 && { shift }) };
-  const settings = Object.entries(params).map(([param, value]) => {
-    const plain = definition.params[param]?.unit === 'number';
-    return `${param}=${plain ? value : formatDurationExact(value)}`;
+  const { mean, variance, tail, ofNormal, sample } = definition.create(familyParams);
+  const params = { ...familyParams, ...(shift > 0 && { shift }) };
+  const assignments = Object.entries(params).map(([param, value]) => {
+    const isUnitless = definition.params[param]?.unit === 'number';
+    return `${param}=${isUnitless ? value : formatDurationExact(value)}`;
   });
-  const named = { name, params, text: `${name}:${settings.join(',')}` };
+  const named = { name, params, text: `${name}:${assignments.join(',')}` };
   if (shift === 0) return { ...named, mean, variance, tail, ofNormal, sample };
   return {
     ...named,
@@ -205,56 +219,68 @@ export function distributionOf(
   };
 }
 
-const SHIFT = time('Added to each delay.');
+const SHIFT_PARAM = time('Added to each delay.');
 
-/** Thousands of trials use the same few distributions. */
-const parsed = new Map<string, Distribution>();
+/** Caches parsed distributions by their text, because thousands of trials use the same few distributions. */
+const distributionCache = new Map<string, Distribution>();
 
-/** @throws RangeError that says what is wrong, without the place */
+/**
+ * Parses a distribution such as `exponential:mean=20ms`, or a bare duration.
+ * @throws RangeError if the text is invalid. The message gives the problem but not its location in a file.
+ */
 export function parseDistribution(text: string): Distribution {
-  const distribution = parsed.get(text) ?? readDistribution(text);
-  parsed.set(text, distribution);
+  const distribution = distributionCache.get(text) ?? parseUncached(text);
+  distributionCache.set(text, distribution);
   return distribution;
 }
 
-function readDistribution(text: string): Distribution {
+function parseUncached(text: string): Distribution {
   const constant = parseDuration(text);
   if (constant !== undefined) return distributionOf('constant', { value: constant });
   const [, name = '', rest = ''] = /^\s*([^:]*?)\s*(?::(.*))?$/s.exec(text) ?? [];
   if (!Object.hasOwn(distributions, name)) {
-    const known = Object.keys(distributions);
+    const knownNames = Object.keys(distributions);
     throw new RangeError(
-      `unknown distribution "${name}"${didYouMean(name, known)} (use a duration, or one of: ${known.join(', ')})`,
+      `unknown distribution "${name}"${didYouMean(name, knownNames)} (use a duration, or one of: ${knownNames.join(', ')})`,
     );
   }
-  const { params: own, quantiles }: DistributionKind = distributions[name as DistributionName];
-  const shares = quantiles ? sharesIn(rest).map((share) => [share, quantiles] as const) : [];
-  const takes: Readonly<Record<string, Param>> = { ...own, ...Object.fromEntries(shares), shift: SHIFT };
-  const known = Object.keys(takes).map((param) => (param === 'shift' ? 'shift?' : param));
+  const { params: fixedParams, quantiles }: DistributionKind = distributions[name as DistributionName];
+  const quantileParams = quantiles
+    ? findQuantileNames(rest).map((quantileName) => [quantileName, quantiles] as const)
+    : [];
+  const acceptedParams: Readonly<Record<string, DistributionParam>> = {
+    ...fixedParams,
+    ...Object.fromEntries(quantileParams),
+    shift: SHIFT_PARAM,
+  };
+  const knownParams = Object.keys(acceptedParams).map((param) => (param === 'shift' ? 'shift?' : param));
   const params: Record<string, number> = {};
-  for (const [param, value] of readSettings(rest, known, name)) {
-    params[param] = read(value, takes[param]!, `${name}: ${param}`);
+  for (const [param, value] of readSettings(rest, knownParams, name)) {
+    params[param] = parseParamValue(value, acceptedParams[param]!, `${name}: ${param}`);
   }
   return distributionOf(name as DistributionName, params);
 }
 
-function sharesIn(settings: string): string[] {
-  const names = parseAssignments(settings).map(({ name }) => name);
-  return names.filter((name) => QUANTILE.test(name));
+function findQuantileNames(assignments: string): string[] {
+  const names = parseAssignments(assignments).map(({ name }) => name);
+  return names.filter((name) => QUANTILE_NAME.test(name));
 }
 
-function read(text: string, { unit, above }: Param, what: string): number {
+function parseParamValue(text: string, { unit, above }: DistributionParam, label: string): number {
   const value = unit === 'ms' ? parseDuration(text) : Number(text === '' ? Number.NaN : text);
   if (value === undefined || !Number.isFinite(value)) {
     throw new RangeError(
-      `${what} must be ${unit === 'ms' ? 'a duration such as 20ms' : 'a number'}, not "${text}"`,
+      `${label} must be ${unit === 'ms' ? 'a duration such as 20ms' : 'a number'}, not "${text}"`,
     );
   }
-  if (value < 0 || (above === 0 && value === 0)) throw new RangeError(`${what} must be above 0`);
+  if (value < 0 || (above === 0 && value === 0)) throw new RangeError(`${label} must be above 0`);
   return value;
 }
 
-/** Schema of a field such as `'exponential:mean=20ms'`. It stays text. */
+/**
+ * The schema of a field that holds a distribution, such as `'exponential:mean=20ms'`. The parsed value is the
+ * normalised text, not a distribution object.
+ */
 export const distributionText: z.ZodType<string, string> = z
   .string({ error: expectedNot('expected a distribution such as "exponential:mean=20ms", or a duration') })
   .transform((text, context) => {
@@ -268,13 +294,16 @@ export const distributionText: z.ZodType<string, string> = z
   })
   .meta({ unit: 'law', examples: ['20ms', 'exponential:mean=20ms', 'lognormal:median=20ms,sigma=0.5'] });
 
-// Distributions given by quantiles: they describe a sample in one line of text.
+// Empirical distributions are defined by quantiles, so one line of text can describe a measured sample.
 
-/** `p0` (minimum) to `p100` (maximum). */
-const QUANTILE: RegExp = /^p(?:100|\d{1,2}(?:\.\d{1,6})?)$/;
+/** Matches the name of a quantile parameter, from `p0` (the minimum) to `p100` (the maximum). */
+const QUANTILE_NAME: RegExp = /^p(?:100|\d{1,2}(?:\.\d{1,6})?)$/;
 
-/** Percentages to keep. They are finer at the end, because long delays cause suspicions. */
-const SHARES = [
+/**
+ * The percentiles that describe a sample. They are denser in the upper tail, because long delays cause
+ * suspicions.
+ */
+const SAMPLE_PERCENTILES = [
   ...Array.from({ length: 100 }, (_, percent) => percent),
   ...Array.from({ length: 9 }, (_, i) => (991 + i) / 10),
   ...Array.from({ length: 9 }, (_, i) => (9991 + i) / 100),
@@ -283,33 +312,37 @@ const SHARES = [
 ];
 
 /**
- * The distribution of a sample, as text. Its shares differ from those of the sample by 0.01 at most, and by less for long delays.
- * @param delays ms, at least 0, in any order
+ * Formats a sample of delays as the text of an `empirical` distribution. Its cumulative probabilities differ
+ * from the sample's by at most 0.01, and by less for long delays.
+ * @param delays non-negative delays in ms, in any order
  */
 export function empiricalDistribution(delays: Float64Array): string {
   if (delays.length === 0) throw new RangeError('empirical: the sample is empty');
   const sorted = delays.toSorted();
-  const settings = SHARES.map((percent) => {
+  const assignments = SAMPLE_PERCENTILES.map((percent) => {
     const rank = (percent / 100) * (sorted.length - 1);
     const below = Math.floor(rank);
     const low = sorted[below]!;
     const value = low + (rank - below) * ((sorted[below + 1] ?? low) - low);
     return `p${percent}=${Number(value.toFixed(3))}ms`;
   });
-  return `empirical:${settings.join(',')}`;
+  return `empirical:${assignments.join(',')}`;
 }
 
-interface Quantiles {
+interface QuantileInterpolation {
   readonly mean: number;
   readonly variance: number;
-  /** Pr(D > x). */
+  /** Returns the probability that a delay exceeds `x`. */
   tail(x: number): number;
-  /** The value that is exceeded with this probability. */
-  exceeded(chance: number): number;
+  /** Returns the delay that is exceeded with the given probability. This is the inverse of `tail`. */
+  exceeded(probability: number): number;
 }
 
-/** @param params values by name, such as p50 */
-function quantilesOf(params: Readonly<Record<string, number>>): Quantiles {
+/**
+ * Builds a distribution that interpolates linearly between quantiles.
+ * @param params delays by quantile name, such as `p50`
+ */
+function interpolateQuantiles(params: Readonly<Record<string, number>>): QuantileInterpolation {
   const knots = Object.entries(params)
     .map(([name, value]) => ({ name, above: 1 - Number(name.slice(1)) / 100, value }))
     .sort((a, b) => b.above - a.above);
@@ -322,32 +355,40 @@ function quantilesOf(params: Readonly<Record<string, number>>): Quantiles {
   if (knots[0]?.above !== 1 || knots.at(-1)!.above !== 0) {
     throw new RangeError('empirical: p0 (minimum) and p100 (maximum) are required');
   }
-  const aboves = Float64Array.from(knots, ({ above }) => above);
+  const tailProbabilities = Float64Array.from(knots, ({ above }) => above);
   const values = Float64Array.from(knots, ({ value }) => value);
   let mean = 0;
   let square = 0;
   for (let i = 1; i < values.length; i++) {
-    const share = aboves[i - 1]! - aboves[i]!;
+    const mass = tailProbabilities[i - 1]! - tailProbabilities[i]!;
     const low = values[i - 1]!;
     const high = values[i]!;
-    mean += (share * (low + high)) / 2;
-    square += (share * (low * low + low * high + high * high)) / 3;
+    mean += (mass * (low + high)) / 2;
+    square += (mass * (low * low + low * high + high * high)) / 3;
   }
   return {
     mean,
     variance: Math.max(0, square - mean * mean),
     tail(x) {
       if (x < values[0]!) return 1;
-      // the last of equal values, because a value equal to x does not exceed it
+      // If several quantiles equal `x`, use the last, because a delay equal to `x` does not exceed `x`.
       const i = Math.max(0, upperBound(values, x) - 1);
       if (i === values.length - 1) return 0;
-      return aboves[i]! - ((aboves[i]! - aboves[i + 1]!) * (x - values[i]!)) / (values[i + 1]! - values[i]!);
+      return (
+        tailProbabilities[i]! -
+        ((tailProbabilities[i]! - tailProbabilities[i + 1]!) * (x - values[i]!)) /
+          (values[i + 1]! - values[i]!)
+      );
     },
-    exceeded(chance) {
-      const knotsReached = partitionPoint(aboves.length, (at) => aboves[at]! >= chance);
+    exceeded(probability) {
+      const knotsReached = partitionPoint(
+        tailProbabilities.length,
+        (at) => tailProbabilities[at]! >= probability,
+      );
       const i = Math.min(values.length - 2, Math.max(0, knotsReached - 1));
-      const share = (chance - aboves[i + 1]!) / (aboves[i]! - aboves[i + 1]!);
-      return values[i + 1]! - share * (values[i + 1]! - values[i]!);
+      const fraction =
+        (probability - tailProbabilities[i + 1]!) / (tailProbabilities[i]! - tailProbabilities[i + 1]!);
+      return values[i + 1]! - fraction * (values[i + 1]! - values[i]!);
     },
   };
 }

@@ -1,46 +1,48 @@
-/** How often each time occurred, in bounded memory. */
+/** Frequency tables of durations, in bounded memory. */
 import type { Ms } from '../model.ts';
 
+/** A frequency table: `counts[i]` is how often the duration `times[i]` occurred. */
 export interface Frequencies {
-  /** In ascending order. */
+  /** The distinct durations, in ascending order. */
   readonly times: readonly Ms[];
   readonly counts: readonly number[];
-  /** There were too many different times, so they have only some digits. */
+  /** Set if the durations were rounded because the table had too many distinct values. */
   readonly rounded?: true;
 }
 
-/** With more different times, they are rounded. */
+/** A frequency table with more distinct durations than this rounds them, which bounds its memory. */
 export const MOST_EXACT = 10_000;
 
-/** Binary digits that are left then. So a time is wrong by at most 2^−13, or 0.012 %. */
-const DIGITS = 13;
+/** The significant bits that a rounded duration keeps. The relative error is at most 2^−13, or 0.012%. */
+const ROUNDED_SIGNIFICANT_BITS = 13;
 
-/** So many new times wait before they are sorted in. */
-const FEWEST_WAITING = 128;
+/** New durations are buffered until there are at least this many, and then merged into the sorted table. */
+const MIN_BUFFERED_TIMES = 128;
 
 /**
- * Neither the order of times nor that of parts matters: the result depends on nothing but how often each time occurred. A scenario has
- * hundreds of these, so times are in arrays of numbers, which take a fifth of the memory of a map.
+ * Builds a frequency table of durations. The result does not depend on the order in which durations or other
+ * tables are added. A scenario has hundreds of these tables, so they use typed arrays, which take a fifth of
+ * the memory of a map.
  */
 export class FrequencyTally {
-  /** In ascending order. */
+  /** The distinct durations, in ascending order. */
   #times = new Float64Array(0);
   #counts = new Float64Array(0);
-  readonly #waiting: { times: number[]; counts: number[] } = { times: [], counts: [] };
+  readonly #buffer: { times: number[]; counts: number[] } = { times: [], counts: [] };
   #rounded = false;
-  readonly #mostExact: number;
-  readonly #digits: number;
+  readonly #maxExactTimes: number;
+  readonly #significantBits: number;
 
-  constructor(mostExact: number = MOST_EXACT, digits: number = DIGITS) {
-    this.#mostExact = mostExact;
-    this.#digits = digits;
+  constructor(maxExactTimes: number = MOST_EXACT, significantBits: number = ROUNDED_SIGNIFICANT_BITS) {
+    this.#maxExactTimes = maxExactTimes;
+    this.#significantBits = significantBits;
   }
 
   add(time: Ms, count = 1): void {
-    const { times, counts } = this.#waiting;
-    times.push(this.#rounded ? rounded(time, this.#digits) : time);
+    const { times, counts } = this.#buffer;
+    times.push(this.#rounded ? roundToSignificantBits(time, this.#significantBits) : time);
     counts.push(count);
-    if (times.length >= Math.max(FEWEST_WAITING, this.#times.length / 4)) this.#sortIn();
+    if (times.length >= Math.max(MIN_BUFFERED_TIMES, this.#times.length / 4)) this.#flushBuffer();
   }
 
   join(other: Frequencies): void {
@@ -49,22 +51,22 @@ export class FrequencyTally {
   }
 
   get parts(): Frequencies {
-    this.#sortIn();
+    this.#flushBuffer();
     return { times: [...this.#times], counts: [...this.#counts], ...(this.#rounded && { rounded: true }) };
   }
 
-  #sortIn(): void {
-    const { times, counts } = this.#waiting;
+  #flushBuffer(): void {
+    const { times, counts } = this.#buffer;
     if (times.length === 0) return;
     const order = Uint32Array.from(times.keys()).sort((a, b) => times[a]! - times[b]!);
     const oldTimes = this.#times;
     const oldCounts = this.#counts;
-    const allTimes = new Float64Array(oldTimes.length + times.length);
-    const allCounts = new Float64Array(allTimes.length);
+    const mergedTimes = new Float64Array(oldTimes.length + times.length);
+    const mergedCounts = new Float64Array(mergedTimes.length);
     let last = -1;
     const put = (time: Ms, count: number): void => {
-      if (last < 0 || allTimes[last] !== time) allTimes[++last] = time;
-      allCounts[last]! += count;
+      if (last < 0 || mergedTimes[last] !== time) mergedTimes[++last] = time;
+      mergedCounts[last]! += count;
     };
     let old = 0;
     for (const i of order) {
@@ -73,27 +75,28 @@ export class FrequencyTally {
       put(times[i]!, counts[i]!);
     }
     for (; old < oldTimes.length; old++) put(oldTimes[old]!, oldCounts[old]!);
-    this.#times = allTimes.slice(0, last + 1);
-    this.#counts = allCounts.slice(0, last + 1);
+    this.#times = mergedTimes.slice(0, last + 1);
+    this.#counts = mergedCounts.slice(0, last + 1);
     times.length = 0;
     counts.length = 0;
-    if (!this.#rounded && this.#times.length > this.#mostExact) this.#round();
+    if (!this.#rounded && this.#times.length > this.#maxExactTimes) this.#round();
   }
 
   #round(): void {
-    this.#sortIn();
+    this.#flushBuffer();
     if (this.#rounded) return;
     const times = this.#times;
     const counts = this.#counts;
-    [this.#times, this.#counts] = [new Float64Array(0), new Float64Array(0)];
+    this.#times = new Float64Array(0);
+    this.#counts = new Float64Array(0);
     this.#rounded = true;
     times.forEach((time, i) => void this.add(time, counts[i]));
-    this.#sortIn();
+    this.#flushBuffer();
   }
 }
 
-function rounded(time: Ms, digits: number): Ms {
+function roundToSignificantBits(time: Ms, significantBits: number): Ms {
   if (time === 0) return 0;
-  const step = 2 ** (Math.floor(Math.log2(time)) + 1 - digits);
+  const step = 2 ** (Math.floor(Math.log2(time)) + 1 - significantBits);
   return step * Math.round(time / step);
 }

@@ -1,4 +1,5 @@
-// The web site gets only these: see harness/dev/site/small-jstat.ts.
+// Types for the jstat functions that flatline uses. The website bundles only these functions (see
+// harness/dev/site/small-jstat.ts).
 declare module 'jstat' {
   interface JStat {
     /** Inverse of the regularised lower incomplete gamma function: x with P(a, x) = p. */

@@ -1,21 +1,25 @@
 /**
- * How wrong a detector is about live peers, by the definitions of Chen, Toueg and Aguilera (2002). All that people read of it, in runs, recordings
- * and comparisons, comes from here: the observed time is that in which a suspicion would be wrong, summed over all pairs of nodes.
+ * The accuracy metrics of a failure detector, as defined by Chen, Toueg and Aguilera (2002). Runs, trace
+ * replays and comparisons all use these formulas. The observed time is the time in which a suspicion would be
+ * a false positive, summed over all observer–peer pairs.
  */
 import type { Ms } from '../model.ts';
 import { HOUR } from '../util/units.ts';
 
-/** False positives per hour (λ_M). */
+/** Returns the false-positive rate (λ_M) per hour of observed time. */
 export function hourlyRate(count: number, observedTime: Ms): number {
   return (count * HOUR) / observedTime;
 }
 
-/** The chance that a live peer is trusted at a random instant (P_A). */
+/** Returns the query accuracy (P_A): the probability that a live peer is trusted at a random instant. */
 export function accuracyOf(suspected: Ms, observedTime: Ms): number {
   return 1 - suspected / observedTime;
 }
 
-/** The mean time until a live peer is trusted again (T_M). */
+/**
+ * Returns the mean duration of a false positive (T_M), from the total suspected time and the number of false
+ * positives.
+ */
 export function durationOf(suspected: Ms, count: number): Ms {
   return suspected / count;
 }

@@ -7,7 +7,10 @@
  */
 export class RunningWindow {
   readonly #size: number;
-  /** Not a typed array: creating one takes longer than many trials. */
+  /**
+   * A ring buffer of the samples' offsets from the base value. It is a plain array, because allocating a
+   * typed array takes longer than many trials do.
+   */
   readonly #offsets: number[] = [];
   #count = 0;
   #base = 0;
@@ -44,7 +47,7 @@ export class RunningWindow {
     }
     if (++this.#next === this.#size) {
       this.#next = 0;
-      this.#resum();
+      this.#rebase();
     }
   }
 
@@ -59,19 +62,22 @@ export class RunningWindow {
     return Math.sqrt(Math.max(0, this.#squares / this.#count - mean * mean));
   }
 
-  /** Moves the base to the mean: otherwise an unusual first sample would cost precision forever. */
-  #resum(): void {
+  /**
+   * Moves the base value to the current mean and recomputes the sums. Without this, an unusual first sample
+   * would reduce the precision permanently.
+   */
+  #rebase(): void {
     const offsets = this.#offsets;
-    const moved = this.#sum / offsets.length;
+    const shift = this.#sum / offsets.length;
     let sum = 0;
     let squares = 0;
     for (let i = 0; i < offsets.length; i++) {
-      const offset = offsets[i]! - moved;
+      const offset = offsets[i]! - shift;
       offsets[i] = offset;
       sum += offset;
       squares += offset * offset;
     }
-    this.#base += moved;
+    this.#base += shift;
     this.#sum = sum;
     this.#squares = squares;
   }

@@ -7,9 +7,12 @@
 const LN10 = Math.LN10;
 const HALF_LN_2PI = 0.5 * Math.log(2 * Math.PI);
 
-/** ln P(Z > y) with a relative error of about 1e-12: a power series below 3, Laplace's continued fraction above. */
+/**
+ * Returns ln P(Z > y) for a standard normal Z, with a relative error of about 1e-12. Uses a power series for
+ * y below 3, and Laplace's continued fraction from 3 upwards.
+ */
 export function logUpperTail(y: number): number {
-  // the tail is nearly 1, so take it from the small one on the other side
+  // The probability is close to 1 here, so compute it from the small opposite tail to keep precision.
   if (y < -1) return Math.log1p(-Math.exp(logUpperTail(-y)));
   if (y < 3) return Math.log(0.5 - oddSeries(y));
   let fraction = y;
@@ -17,7 +20,7 @@ export function logUpperTail(y: number): number {
   return -0.5 * y * y - HALF_LN_2PI - Math.log(fraction);
 }
 
-/** pdf(y) · (y + y³/3 + y⁵/15 + …) = P(Z ≤ y) − 1/2. */
+/** Returns P(Z ≤ y) − 1/2 from the power series pdf(y) · (y + y³/3 + y⁵/15 + …). */
 function oddSeries(y: number): number {
   const square = y * y;
   let term = y;
@@ -41,7 +44,7 @@ export function phiOfDeviations(y: number): number {
 export function deviationsOfPhi(phi: number): number {
   let y = phi <= 1 ? 0 : Math.sqrt(2 * phi * LN10);
   for (let i = 0; i < 60; i++) {
-    // d(phi)/dy is the hazard pdf(y) / P(Z > y), divided by ln 10
+    // Newton's method: d(phi)/dy is the hazard pdf(y) / P(Z > y), divided by ln 10.
     const hazard = Math.exp(-0.5 * y * y - HALF_LN_2PI - logUpperTail(y));
     const step = Math.max(-2, Math.min(2, ((phi - phiOfDeviations(y)) * LN10) / hazard));
     y += step;
@@ -50,19 +53,23 @@ export function deviationsOfPhi(phi: number): number {
   return y;
 }
 
-// Akka and its ports approximate the tail by a logistic function: φ = log10(1 + exp(y·(A + B·y²))). The probability is within
-// 1.4e-4 of the true one, but far out it falls too fast: Akka's φ = 8 is a true φ of 7.06.
+// Akka and its ports approximate the normal tail with a logistic function: φ = log10(1 + exp(y·(A + B·y²))).
+// The probability is within 1.4e-4 of the true value, but it falls too fast in the far tail: Akka's φ = 8 is
+// a true φ of 7.06.
 const A = 1.5976;
 const B = 0.070566;
 
-/** Akka's φ level of y standard deviations. */
+/** Returns Akka's logistic approximation of φ at `y` standard deviations above the mean. */
 export function logisticPhi(y: number): number {
   const exponent = y * (A + B * y * y);
-  // log1p(exp(x)) without overflow
+  // This form of log1p(exp(x)) does not overflow for large x.
   return (Math.max(exponent, 0) + Math.log1p(Math.exp(-Math.abs(exponent)))) / Math.LN10;
 }
 
-/** The inverse of `logisticPhi`: the real root of B·y³ + A·y = ln(10^phi − 1), by Cardano's formula. */
+/**
+ * Returns the number of standard deviations at which `logisticPhi` equals `phi`. This is the real root of
+ * B·y³ + A·y = ln(10^phi − 1), by Cardano's formula.
+ */
 export function deviationsOfLogisticPhi(phi: number): number {
   const scaled = phi * Math.LN10;
   const right = scaled > 30 ? scaled + Math.log1p(-Math.exp(-scaled)) : Math.log(Math.expm1(scaled));

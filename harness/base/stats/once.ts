@@ -1,8 +1,8 @@
-/** Finds something once for each object, because others ask for it again and again. */
-export function oncePer<Of extends WeakKey, Found>(find: (of: Of) => Found): (of: Of) => Found {
-  const known = new WeakMap<Of, Found>();
-  return (of) => {
-    if (!known.has(of)) known.set(of, find(of));
-    return known.get(of) as Found;
+/** Memoizes a function of one object. The cache is a WeakMap, so it does not keep the objects alive. */
+export function oncePer<Key extends WeakKey, Value>(compute: (key: Key) => Value): (key: Key) => Value {
+  const cache = new WeakMap<Key, Value>();
+  return (key) => {
+    if (!cache.has(key)) cache.set(key, compute(key));
+    return cache.get(key) as Value;
   };
 }

@@ -1,79 +1,104 @@
-/** Is one side larger than the other? Tests of ratios, and Holm's correction for many of them. */
+/**
+ * Hypothesis tests for the ratio b / a of two measurements, and the Holm–Bonferroni correction for multiple
+ * tests.
+ */
 import jstat from 'jstat';
 import { sum } from './arrays.ts';
 import { type Bounds, deviationsOf, type Estimate, TAIL } from './intervals.ts';
 import { logUpperTail } from './normal.ts';
 import { detectionCurve, detectionQuantile, type Outcome, quantileInterval, type Views } from './survival.ts';
 
+/** A hypothesis test for the ratio b / a of two measurements, with its p-values and confidence interval. */
 export interface RatioTest {
-  /** b by a; Infinity where a has none. */
+  /** The observed ratio b / a. Infinity if only a is 0. */
   readonly ratio: number;
-  /** One-sided p-value: the chance of a ratio as large as this one if the true one is `ratio`. */
+  /**
+   * Returns the one-sided p-value of a ratio at least as large as the observed ratio, if the true ratio is
+   * `ratio`.
+   */
   large(ratio: number): number;
-  /** The same for a ratio as small as this one. */
+  /**
+   * Returns the one-sided p-value of a ratio at least as small as the observed ratio, if the true ratio is
+   * `ratio`.
+   */
   small(ratio: number): number;
-  /** Confidence interval with this chance of error on each side; null: no bound. */
+  /**
+   * Returns the confidence interval of the ratio, with error probability `tail` on each side. A null bound
+   * means that the side is unbounded.
+   */
   within(tail: number): Bounds;
 }
 
 /**
- * The ratio of two sums over units such as trials, blocks of time or crashes (Fieller's theorem).
+ * Tests the ratio of two sums over sampling units, such as trials, time blocks or crashes (Fieller's
+ * theorem).
  *
- * If θ is the true ratio, Σb − θ·Σa is 0 on average, and Student's t test applies to it. Units that both sides share are
- * tested by their differences b − θ·a, so bad network conditions that hit both cancel out; others by Welch's test. The interval holds every θ
- * that the test does not reject.
+ * If θ is the true ratio, Σb − θ·Σa has mean 0, so Student's t-test applies. Paired units are tested by their
+ * differences b − θ·a, which cancels network conditions that affected both sides. Unpaired units use Welch's
+ * test. The confidence interval contains every θ that the test does not reject.
  *
- * @param samples the same amounts in shorter and longer units. The least certain one counts, because events that belong
- * together can last longer than a unit.
+ * @param samples the same data, divided into units of different lengths. The largest p-value is used, because
+ * a burst of related events can last longer than one unit.
  */
 export function ratioTest(samples: readonly Amounts[]): RatioTest {
   const [{ a, b }] = samples as [Amounts];
   const ratio = sum(b) / sum(a);
-  const large = (at: number): number => Math.max(...samples.map((one) => chanceOf(one, at, 1)));
-  const small = (at: number): number => Math.max(...samples.map((one) => chanceOf(one, at, -1)));
-  return testWith(ratio, large, small);
+  const large = (at: number): number => Math.max(...samples.map((sample) => computePValue(sample, at, 1)));
+  const small = (at: number): number => Math.max(...samples.map((sample) => computePValue(sample, at, -1)));
+  return buildRatioTest(ratio, large, small);
 }
 
-/** The interval holds every ratio that the test does not reject. */
-function testWith(ratio: number, large: RatioTest['large'], small: RatioTest['small']): RatioTest {
+/**
+ * Builds a test from its two p-value functions. The confidence interval contains every ratio that neither
+ * function rejects.
+ */
+function buildRatioTest(ratio: number, large: RatioTest['large'], small: RatioTest['small']): RatioTest {
   return {
     ratio,
     large,
     small,
     within(tail) {
-      const centre = Math.min(FARTHEST, Math.max(-FARTHEST, Math.log(ratio)));
+      const centre = Math.min(MAX_LOG_RATIO, Math.max(-MAX_LOG_RATIO, Math.log(ratio)));
       return {
-        low: edge(centre, -FARTHEST, (at) => large(at) <= tail),
-        high: edge(centre, FARTHEST, (at) => small(at) <= tail),
+        low: findConfidenceBound(centre, -MAX_LOG_RATIO, (at) => large(at) <= tail),
+        high: findConfidenceBound(centre, MAX_LOG_RATIO, (at) => small(at) <= tail),
       };
     },
   };
 }
 
-/** What each side came to, by unit. */
+/**
+ * The two samples of a comparison, with one value for each sampling unit (a trial, a time block or a crash).
+ */
 export interface Amounts {
   readonly a: readonly number[];
   readonly b: readonly number[];
-  /** Whether a[i] and b[i] are of the same unit. */
+  /** Whether `a[i]` and `b[i]` were measured on the same sampling unit. */
   readonly paired: boolean;
 }
 
 /**
- * The t law is too optimistic where few units saw anything. An event falls on b with chance θ / (1 + θ), so m units that all
- * speak for b have the chance (θ / (1 + θ))^m, and no result of m units is less likely. With θ = 1 that is the sign test.
+ * Returns the one-sided p-value of the t-test for the hypothesis that b / a equals `ratio` (θ).
+ *
+ * The t distribution is too optimistic if few units contain any event, so the p-value has a floor. An event
+ * falls on side b with probability θ / (1 + θ), so m units all favour b with probability (θ / (1 + θ))^m, and
+ * no outcome of m units is less likely. For θ = 1, this floor is the sign test.
  */
-function chanceOf({ a, b, paired }: Amounts, ratio: number, side: 1 | -1): number {
-  const groups = paired ? [b.map((amount, i) => amount - ratio * a[i]!)] : [b, a.map((one) => -ratio * one)];
+function computePValue({ a, b, paired }: Amounts, ratio: number, side: 1 | -1): number {
+  const groups = paired
+    ? [b.map((amount, i) => amount - ratio * a[i]!)]
+    : [b, a.map((amount) => -ratio * amount)];
   if (groups.some(({ length }) => length < 2)) return 1;
-  const speaking = groups.flat().filter((difference) => difference !== 0).length;
-  const rarest = ((side === 1 ? ratio : 1) / (1 + ratio)) ** speaking;
+  const nonZeroUnits = groups.flat().filter((difference) => difference !== 0).length;
+  const minPValue = ((side === 1 ? ratio : 1) / (1 + ratio)) ** nonZeroUnits;
   const variances = groups.map(varianceOfSum);
   const variance = sum(variances);
   const total = side * sum(groups.flat());
-  if (variance === 0) return total > 0 ? rarest : 1;
-  // Welch and Satterthwaite; of one group n − 1
-  const freedom = variance ** 2 / sum(variances.map((one, i) => one ** 2 / (groups[i]!.length - 1)));
-  return Math.max(rarest, jstat.jStat.studentt.cdf(-total / Math.sqrt(variance), freedom));
+  if (variance === 0) return total > 0 ? minPValue : 1;
+  // The Welch–Satterthwaite degrees of freedom. For a single group, they reduce to n − 1.
+  const degreesOfFreedom =
+    variance ** 2 / sum(variances.map((groupVariance, i) => groupVariance ** 2 / (groups[i]!.length - 1)));
+  return Math.max(minPValue, jstat.jStat.studentt.cdf(-total / Math.sqrt(variance), degreesOfFreedom));
 }
 
 function varianceOfSum(values: readonly number[]): number {
@@ -81,21 +106,28 @@ function varianceOfSum(values: readonly number[]): number {
   return (sum(values.map((value) => (value - mean) ** 2)) * values.length) / (values.length - 1);
 }
 
-/** Ratios are searched between 10^−9 and 10^9. */
-const FARTHEST = Math.log(1e9);
-const HALVINGS = 40;
+/** The search for a confidence bound covers ratios from 10^−9 to 10^9. */
+const MAX_LOG_RATIO = Math.log(1e9);
+const RATIO_BISECTION_STEPS = 40;
 
 /**
- * The end of an interval, by bisection between a plausible and the farthest ratio (logarithms); null if that one is plausible
- * too.
+ * Finds one bound of a confidence interval by bisection between a plausible ratio and an extreme ratio, both
+ * given as logarithms. Returns null if the test does not reject the extreme ratio.
  */
-function edge(possible: number, far: number, isExcluded: (ratio: number) => boolean): number | null {
+function findConfidenceBound(
+  plausible: number,
+  extreme: number,
+  isExcluded: (ratio: number) => boolean,
+): number | null {
   const excluded = (at: number): boolean => isExcluded(Math.exp(at));
-  if (Number.isNaN(possible) || !excluded(far)) return null;
-  return Math.exp(bisect(possible, far, HALVINGS, excluded));
+  if (Number.isNaN(plausible) || !excluded(extreme)) return null;
+  return Math.exp(bisect(plausible, extreme, RATIO_BISECTION_STEPS, excluded));
 }
 
-/** Halves the range between an included and an excluded number `halvings` times, and returns its excluded end. */
+/**
+ * Bisects the range between an included and an excluded number `halvings` times, and returns the excluded
+ * end.
+ */
 function bisect(
   included: number,
   excluded: number,
@@ -112,87 +144,95 @@ function bisect(
   return outside;
 }
 
-/** Half the width of a 95 % interval, in standard errors. */
-const DEVIATIONS = deviationsOf(1 - TAIL);
+/** The half-width of a 95% confidence interval, in standard errors. */
+const Z_95 = deviationsOf(1 - TAIL);
 
-const LEAST_TAIL = 1e-7;
-const QUANTILE_HALVINGS = 30;
+const MIN_P_VALUE = 1e-7;
+const P_VALUE_BISECTION_STEPS = 30;
 
 /**
- * The ratio of two quantiles of detection time, b by a: each side has an interval from its own crashes, and MOVER turns the two
- * into one of the ratio, on a log scale (Zou and Donner, Stat. Med. 27, 2008). It takes the sides as independent, which is wide
- * for pairs. A bootstrap would be too narrow for p99.
- * @returns undefined where either side has no such quantile, or it is 0
+ * Tests the ratio b / a of two quantiles of detection time. Each side gets a confidence interval from its own
+ * crashes, and the MOVER method combines the two on a log scale (Zou and Donner, Stat. Med. 27, 2008). MOVER
+ * assumes independent sides, so the interval is conservative for paired data. A bootstrap interval would be
+ * too narrow for p99.
+ * @returns undefined if the quantile is unknown or 0 on either side
  */
 export function quantileTest(
   a: readonly Views<Outcome>[],
   b: readonly Views<Outcome>[],
-  share: number,
+  quantile: number,
 ): (RatioTest & { readonly a: number; readonly b: number }) | undefined {
   const curveA = detectionCurve(a);
   const curveB = detectionCurve(b);
-  const valueA = detectionQuantile(curveA, share);
-  const valueB = detectionQuantile(curveB, share);
+  const valueA = detectionQuantile(curveA, quantile);
+  const valueB = detectionQuantile(curveB, quantile);
   if (!valueA || !valueB) return undefined;
   const ratio = valueB / valueA;
   const within = (tail: number): Bounds => {
-    const boundsA = quantileInterval(curveA, share, tail);
-    const boundsB = quantileInterval(curveB, share, tail);
-    const bound = (side: 1 | -1, ofA: number | null, ofB: number | null): number | null =>
-      ofA && ofB ? ratio * Math.exp(side * Math.hypot(Math.log(ofA / valueA), Math.log(ofB / valueB))) : null;
+    const boundsA = quantileInterval(curveA, quantile, tail);
+    const boundsB = quantileInterval(curveB, quantile, tail);
+    const bound = (side: 1 | -1, boundA: number | null, boundB: number | null): number | null =>
+      boundA && boundB
+        ? ratio * Math.exp(side * Math.hypot(Math.log(boundA / valueA), Math.log(boundB / valueB)))
+        : null;
     return { low: bound(-1, boundsA.high, boundsB.low), high: bound(1, boundsA.low, boundsB.high) };
   };
   return {
     a: valueA,
     b: valueB,
     ratio,
-    // the p-value is the smallest chance of error at which the interval leaves out `at`
-    large: (at) => leastTail((tail) => (within(tail).low ?? 0) > at),
-    small: (at) => leastTail((tail) => (within(tail).high ?? Number.POSITIVE_INFINITY) < at),
+    // The p-value is the smallest error probability at which the confidence interval excludes `at`.
+    large: (at) => findSmallestTail((tail) => (within(tail).low ?? 0) > at),
+    small: (at) => findSmallestTail((tail) => (within(tail).high ?? Number.POSITIVE_INFINITY) < at),
     within,
   };
 }
 
-/** An estimate whose value is known. */
+/** An estimate whose value is not null. */
 export type Known = Estimate & { readonly value: number };
 
 /**
- * The ratio of two values of which nothing is known but their intervals, b by a. MOVER turns these into the error of b − θ·a (Zou
- * and Donner, Stat. Med. 27, 2008). It takes the sides as independent, which is wide for pairs.
+ * Tests the ratio b / a of two estimates, using only their confidence intervals. The MOVER method derives the
+ * standard error of b − θ·a from the intervals (Zou and Donner, Stat. Med. 27, 2008). MOVER assumes
+ * independent sides, so the test is conservative for paired data.
  */
 export function estimateTest(a: Known, b: Known): RatioTest {
   const error = ({ value }: Known, bound: number | null | undefined): number =>
-    bound === null ? Infinity : Math.abs((bound ?? value) - value) / DEVIATIONS;
-  const chance = (difference: number, deviation: number): number => {
+    bound === null ? Infinity : Math.abs((bound ?? value) - value) / Z_95;
+  const pValue = (difference: number, deviation: number): number => {
     if (deviation === 0) return difference > 0 ? 0 : 1;
     return Math.exp(logUpperTail(difference / deviation));
   };
-  return testWith(
+  return buildRatioTest(
     b.value / a.value,
-    (at) => chance(b.value - at * a.value, Math.hypot(error(b, b.low), at * error(a, a.high))),
-    (at) => chance(at * a.value - b.value, Math.hypot(error(b, b.high), at * error(a, a.low))),
+    (at) => pValue(b.value - at * a.value, Math.hypot(error(b, b.low), at * error(a, a.high))),
+    (at) => pValue(at * a.value - b.value, Math.hypot(error(b, b.high), at * error(a, a.low))),
   );
 }
 
-/** The smallest tail up to 0.5 at which it holds, by bisection on a log scale; 1 if there is none. */
-function leastTail(excludes: (tail: number) => boolean): number {
+/**
+ * Returns the smallest tail probability up to 0.5 for which `excludes` is true, or 1 if there is none. Uses
+ * bisection on a log scale.
+ */
+function findSmallestTail(excludes: (tail: number) => boolean): number {
   if (!excludes(0.5)) return 1;
-  if (excludes(LEAST_TAIL)) return LEAST_TAIL;
+  if (excludes(MIN_P_VALUE)) return MIN_P_VALUE;
   const isExcluded = (logTail: number): boolean => excludes(Math.exp(logTail));
-  return Math.exp(bisect(Math.log(LEAST_TAIL), Math.log(0.5), QUANTILE_HALVINGS, isExcluded));
+  return Math.exp(bisect(Math.log(MIN_P_VALUE), Math.log(0.5), P_VALUE_BISECTION_STEPS, isExcluded));
 }
 
 /**
- * Holm's correction for many tests (Scand. J. Stat. 6, 1979): adjusted p-values, in the order given. If only those up to α
- * count, the chance of even one false alarm is at most α, however the tests depend on each other.
+ * Returns Holm-adjusted p-values in the order given (Holm, Scand. J. Stat. 6, 1979). If only adjusted values
+ * up to α count as significant, the family-wise error rate is at most α, however the tests depend on each
+ * other.
  */
-export function holm(chances: readonly number[]): number[] {
-  const order = chances.map((_, i) => i).sort((i, j) => chances[i]! - chances[j]!);
-  const adjusted = new Array<number>(chances.length);
-  let least = 0;
+export function holm(pValues: readonly number[]): number[] {
+  const order = pValues.map((_, i) => i).sort((i, j) => pValues[i]! - pValues[j]!);
+  const adjusted = new Array<number>(pValues.length);
+  let runningMax = 0;
   for (const [rank, i] of order.entries()) {
-    least = Math.max(least, Math.min(1, (chances.length - rank) * chances[i]!));
-    adjusted[i] = least;
+    runningMax = Math.max(runningMax, Math.min(1, (pValues.length - rank) * pValues[i]!));
+    adjusted[i] = runningMax;
   }
   return adjusted;
 }

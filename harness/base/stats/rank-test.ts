@@ -1,14 +1,18 @@
-/** Compares two samples without assumptions about their distribution. */
+/** The Wilcoxon rank-sum test, which compares two samples without assuming a distribution. */
 import { sum } from './arrays.ts';
 import { logUpperTail } from './normal.ts';
 
-/** Above this many values in both samples together, the exact distribution would take seconds. */
+/**
+ * The largest combined sample size for which the p-value is exact. For larger samples, the exact distribution
+ * would take seconds to compute.
+ */
 const MAX_EXACT_SIZE = 100;
 
 /**
- * The two-sided p-value of the Wilcoxon rank-sum test (Wilcoxon 1945): exact up to 100 values, and by the normal approximation beyond. With three
- * against three it is never below 10 %.
- * @returns undefined if a sample is empty
+ * Returns the two-sided p-value of the Wilcoxon rank-sum test (Wilcoxon 1945). The p-value is exact for up to
+ * 100 values in total, and uses the normal approximation for more. With three values on each side, it is
+ * never below 0.1.
+ * @returns undefined if either sample is empty
  */
 export function rankTest(a: readonly number[], b: readonly number[]): number | undefined {
   if (a.length === 0 || b.length === 0) return undefined;
@@ -21,21 +25,27 @@ export function rankTest(a: readonly number[], b: readonly number[]): number | u
     : normalPValue(ranks, size, distance);
 }
 
-/** The rank sum of `b` minus its expectation: positive if the values of `b` tend to be larger. */
+/**
+ * Returns the rank sum of `b` minus its expected value. The result is positive if the values of `b` tend to
+ * be larger than those of `a`.
+ */
 export function rankShift(a: readonly number[], b: readonly number[]): number {
   const ranks = midRanks([...a, ...b]);
   return sum(ranks.slice(a.length)) - (b.length * (ranks.length + 1)) / 2;
 }
 
-/** Equal values share the mean of their ranks. */
+/** Returns the rank of each value. Tied values get the mean of their ranks. */
 function midRanks(values: readonly number[]): number[] {
   const sorted = values.toSorted((a, b) => (a === b ? 0 : a - b));
   return values.map((value) => (sorted.indexOf(value) + sorted.lastIndexOf(value)) / 2 + 1);
 }
 
-/** The share of all subsets of `size` ranks whose sum is at least `distance` from its expectation. */
+/**
+ * Returns the fraction of all subsets of `size` ranks whose sum is at least `distance` from the expected sum.
+ */
 function exactPValue(ranks: readonly number[], size: number, distance: number): number {
-  // subsets[k][s] counts subsets of k ranks whose doubled sum is s; doubling makes shared ranks whole
+  // `subsets[k][s]` counts the subsets of k ranks whose sum is s / 2. Sums are doubled so that tied ranks,
+  // such as 2.5, become integers.
   const maxSum = 2 * size * ranks.length;
   const subsets = Array.from({ length: size + 1 }, () => new Float64Array(maxSum + 1));
   subsets[0]![0] = 1;
@@ -51,7 +61,7 @@ function exactPValue(ranks: readonly number[], size: number, distance: number): 
   return sum(counts.filter((_, s) => Math.abs(s - expected) >= 2 * distance)) / sum(counts);
 }
 
-/** With the corrections for ties and for continuity. */
+/** Returns the p-value by the normal approximation, with tie and continuity corrections. */
 function normalPValue(ranks: readonly number[], size: number, distance: number): number {
   const n = ranks.length;
   const squares = sum(ranks.map((rank) => (rank - (n + 1) / 2) ** 2));

@@ -8,7 +8,7 @@ import { durationBounds, FEWEST_BLOCKS, rateEstimate, suspectedShare } from './r
 const blocks = (count: readonly number[]): Stretch => ({
   count,
   observedTime: count.map(() => 10),
-  suspected: count.map((one) => one / 2),
+  suspected: count.map((blockCount) => blockCount / 2),
 });
 
 test('independent false positives get the exact Poisson interval', () => {
@@ -55,11 +55,11 @@ test('too few blocks give no interval, and a share of time has none either', () 
 });
 
 test('a few false positives bound the length of others only from below, and fill their blocks at worst', () => {
-  const one = [blocks([0, 0, 0, 0, 1, 0, 0, 0, 0, 0])];
+  const singleSuspicion = [blocks([0, 0, 0, 0, 1, 0, 0, 0, 0, 0])];
   // 0.5 / the 97.5 % quantile of an exponential time with a mean of about 1
-  expect(durationBounds(one)).toEqual({ low: expect.closeTo(0.5 / 3.69, 1), high: null });
+  expect(durationBounds(singleSuspicion)).toEqual({ low: expect.closeTo(0.5 / 3.69, 1), high: null });
   // Clopper and Pearson's upper bound of 1 in 10
-  expect(suspectedShare(one).high).toBeCloseTo(0.445, 3);
+  expect(suspectedShare(singleSuspicion).high).toBeCloseTo(0.445, 3);
   const { low, high } = durationBounds([blocks(Array.from({ length: 60 }, (_, i) => i % 2))]);
   expect(low).toBeLessThan(0.5);
   expect(high).toBeLessThan(0.8);

@@ -1,14 +1,18 @@
 /**
- * Rates, shares of time and durations with 95 % intervals, from blocks of time.
+ * Estimates false-positive rates, suspected time and false-positive durations with 95% CIs, from blocks of
+ * time.
  *
- * False positives come in clusters: one outage causes many. So blocks of time are the independent observations, not events.
- * Every figure is a ratio R = Σx / Σy over n blocks, and all of them get their error in the same way:
+ * False positives come in clusters, because one outage causes many. The independent samples are therefore
+ * time blocks, not events. Every metric is a ratio R = Σx / Σy over n blocks, and its error is computed in
+ * three steps:
  *
- * 1. The residuals x − R·y add up to 0. Their sum has the variance n / (n − 1) · Σ(x − R·y)², however events depend on each
- *    other within a block (cluster-robust variance of a ratio: Cochran, Sampling Techniques, 3rd ed., ch. 6).
- * 2. A variance from few blocks is uncertain, so intervals use Student's t with n − 1 degrees of freedom (batch means).
- * 3. Clusters can be longer than a block. So neighbouring blocks are joined, again and again, and the largest error counts
- *    (blocking: Flyvbjerg and Petersen, J. Chem. Phys. 91, 1989).
+ * 1. The residuals x − R·y add up to 0. Their sum has the variance n / (n − 1) · Σ(x − R·y)², however events
+ *    depend on each other within a block (cluster-robust variance of a ratio: Cochran, Sampling Techniques,
+ *    3rd ed., ch. 6).
+ * 2. A variance from few blocks is uncertain, so intervals use Student's t with n − 1 degrees of freedom
+ *    (batch means).
+ * 3. A cluster can be longer than a block, so adjacent blocks are merged repeatedly and the largest error is
+ *    used (blocking: Flyvbjerg and Petersen, J. Chem. Phys. 91, 1989).
  */
 
 import jstat from 'jstat';
@@ -25,30 +29,34 @@ import {
 } from './intervals.ts';
 import { oncePer } from './once.ts';
 
-/** With fewer blocks there is no interval. */
+/**
+ * A rate gets a confidence interval only with at least this many time blocks. A judgement call: a lower limit
+ * would give short runs an interval, but from a very uncertain variance.
+ */
 export const FEWEST_BLOCKS = 8;
-/** With fewer blocks reports add a warning. */
+/** With fewer time blocks than this, reports warn that the confidence interval of a rate is approximate. */
 export const ENOUGH_BLOCKS = 30;
 
-/** How far a sum of residuals can be from 0. */
+/** The sampling error of a sum of residuals. */
 interface SumError {
-  /** Half the width of its 95 % interval. */
+  /** The half-width of the sum's 95% confidence interval. */
   readonly half: number;
   readonly variance: number;
-  /** How many blocks there are at the length that has the largest error. */
+  /** The number of blocks at the block length that gave the largest error. */
   readonly blocks: number;
 }
 
 /**
- * Steps 1 to 3 above; undefined if there are too few blocks.
- * @param stretches residuals by block, for each uninterrupted stretch of time
+ * Estimates the sampling error of a sum of per-block residuals. Adjacent blocks are merged repeatedly, and
+ * the largest error is returned (see the file header). Returns undefined if there are too few blocks.
+ * @param stretches the residual of each block, grouped by uninterrupted period of time
  */
 export function errorOfSum(stretches: readonly (readonly number[])[]): SumError | undefined {
   let worst: SumError | undefined;
-  for (let now = stretches; ; now = now.map(joinNeighbours)) {
+  for (let merged = stretches; ; merged = merged.map(joinNeighbours)) {
     let blocks = 0;
     let squares = 0;
-    for (const residuals of now) {
+    for (const residuals of merged) {
       blocks += residuals.length;
       for (const residual of residuals) squares += residual * residual;
     }
@@ -56,66 +64,84 @@ export function errorOfSum(stretches: readonly (readonly number[])[]): SumError 
     const variance = (squares * blocks) / (blocks - 1);
     const half = studentQuantile(blocks - 1) * Math.sqrt(variance);
     if (!worst || half > worst.half) worst = { half, variance, blocks };
-    if (now.every(({ length }) => length < 2)) return worst;
+    if (merged.every(({ length }) => length < 2)) return worst;
   }
 }
 
-/** Amounts of blocks that are twice as long. */
+/** Adds up each pair of adjacent values, which gives the totals for blocks of twice the length. */
 export function joinNeighbours(amounts: readonly number[]): number[] {
   const joined: number[] = [];
   for (let i = 0; i < amounts.length; i += 2) joined.push(amounts[i]! + (amounts[i + 1] ?? 0));
   return joined;
 }
 
-/** A trade-off curve asks for the same few quantiles thousands of times. */
-const quantiles = new Map<number, number>();
+/**
+ * Caches Student's t quantiles by degrees of freedom. A trade-off curve needs the same few quantiles
+ * thousands of times.
+ */
+const studentQuantileCache = new Map<number, number>();
 
-function studentQuantile(freedom: number): number {
-  const known = quantiles.get(freedom) ?? jstat.jStat.studentt.inv(1 - TAIL, freedom);
-  quantiles.set(freedom, known);
-  return known;
+function studentQuantile(degreesOfFreedom: number): number {
+  const quantile =
+    studentQuantileCache.get(degreesOfFreedom) ?? jstat.jStat.studentt.inv(1 - TAIL, degreesOfFreedom);
+  studentQuantileCache.set(degreesOfFreedom, quantile);
+  return quantile;
 }
 
+/** A false-positive rate per millisecond of observed time, with its 95% CI and how the CI was computed. */
 export interface RateEstimate extends Bounds {
   readonly value: number;
   readonly count: number;
-  /** The time in which events were counted. If there were none, only the trusted time. */
+  /**
+   * The time in which events were counted, in ms. If no event occurred, only the time in which peers were
+   * trusted is included.
+   */
   readonly observedTime: number;
-  /** How many events carry as much information as one independent event; null if there are too few blocks to tell. */
+  /**
+   * The design effect: the number of events that carry as much information as one independent event. Null if
+   * there are too few blocks to estimate it.
+   */
   readonly clustering: number | null;
   readonly method: 'unseen' | 'poisson' | 'clustered' | 'too few blocks';
-  /** Variance of the count divided by its mean: 1 for independent events. */
+  /** The variance of the count divided by its mean. The value is 1 for independent events. */
   readonly dispersion: number;
   readonly blocks: number;
 }
 
-/** Below this dispersion events pass as independent, and the exact Poisson interval is used. */
-const DISPERSION_LIMIT = 1.3;
-const NORMAL_QUANTILE = deviationsOf(1 - TAIL);
+/**
+ * Up to this dispersion (variance / mean), events are treated as independent and get the exact Poisson
+ * interval. A judgement call: a measured dispersion varies around 1 by chance, but a higher limit would
+ * overlook mild clustering.
+ */
+const MAX_POISSON_DISPERSION = 1.3;
+const Z_95 = deviationsOf(1 - TAIL);
 
 /**
- * False positives per unit of observed time. If they cluster, the interval is that of an overdispersed Poisson count: the exact
- * interval of count / clustering independent events, scaled back.
+ * Estimates the false positives per millisecond of observed time. If false positives cluster, the CI is that
+ * of an overdispersed Poisson count: the exact interval for `count / clustering` independent events, scaled
+ * back up.
  */
-export const rateEstimate: (stretches: readonly Stretch[]) => RateEstimate = oncePer(estimateRate);
+export const rateEstimate: (stretches: readonly Stretch[]) => RateEstimate = oncePer(computeBlockRate);
 
-function estimateRate(stretches: readonly Stretch[]): RateEstimate {
-  const { count, observedTime, suspected } = totalsOf(stretches);
+function computeBlockRate(stretches: readonly Stretch[]): RateEstimate {
+  const { count, observedTime, suspected } = sumBlocks(stretches);
   const value = count / observedTime;
   const blocks = observedBlocks(stretches);
   const plain = { value, count, observedTime, clustering: 1, dispersion: 1, blocks };
   if (count === 0) {
-    // a detector that already suspects cannot make a new false positive, so that time proves nothing
+    // A detector that already suspects a peer cannot raise a new false positive, so suspected time is no
+    // evidence of a low rate.
     const trusted = observedTime - suspected;
     const high = trusted > 0 ? unseenBound(trusted) : null;
     return { ...plain, observedTime: trusted, low: 0, high, method: 'unseen' };
   }
-  const error = errorOfSum(residualsOf(stretches, 'count', 'observedTime'));
+  const error = errorOfSum(computeResiduals(stretches, 'count', 'observedTime'));
   if (!error) return { ...plain, clustering: null, ...UNBOUNDED, method: 'too few blocks' };
   const dispersion = error.variance / count;
-  const clustered = dispersion > DISPERSION_LIMIT;
-  // the dispersion, raised by as much as Student's t is wider than the normal distribution
-  const clustering = clustered ? (error.half / NORMAL_QUANTILE) ** 2 / count : 1;
+  const clustered = dispersion > MAX_POISSON_DISPERSION;
+  // The design effect is the dispersion times the squared ratio of Student's t quantile to the normal
+  // quantile.
+  const clustering = clustered ? (error.half / Z_95) ** 2 / count : 1;
   const { low, high } = poissonInterval(count / clustering);
   return {
     value,
@@ -130,94 +156,115 @@ function estimateRate(stretches: readonly Stretch[]): RateEstimate {
   };
 }
 
-type Suspected = 'suspected' | 'suspectedReachable';
+type SuspectedTimeField = 'suspected' | 'suspectedReachable';
 
 /**
- * The share of observed time that was spent in suspicion: the rate of false positives times their mean duration. Its interval follows from
- * theirs, on a log scale (MOVER: Zou and Donner, Stat. Med. 27, 2008).
- * @param what all suspicions, or only the time outside partitions
+ * Returns the 95% CI for the fraction of observed time in which live peers were suspected. That fraction is
+ * the false-positive rate times the mean duration, so MOVER combines their two intervals on a log scale (Zou
+ * and Donner, Stat. Med. 27, 2008).
+ * @param field selects all suspected time, or only suspected time outside partitions
  */
-export function suspectedShare(stretches: readonly Stretch[], what: Suspected = 'suspected'): Bounds {
+export function suspectedShare(
+  stretches: readonly Stretch[],
+  field: SuspectedTimeField = 'suspected',
+): Bounds {
   const blocks = observedBlocks(stretches);
   if (blocks < FEWEST_BLOCKS) return UNBOUNDED;
-  const { count, observedTime, [what]: amount } = totalsOf(stretches);
-  const share = amount / observedTime;
+  const { count, observedTime, [field]: amount } = sumBlocks(stretches);
+  const fraction = amount / observedTime;
   const length = amount / count;
   const rate = rateEstimate(stretches);
-  const duration = durationBounds(stretches, what);
+  const duration = durationBounds(stretches, field);
   const factor = (rateFactor: number, durationFactor: number): number =>
     Math.exp(Math.hypot(Math.log(rateFactor), Math.log(durationFactor)));
   return {
-    low: rate.low && duration.low ? share / factor(rate.value / rate.low, length / duration.low) : 0,
+    low: rate.low && duration.low ? fraction / factor(rate.value / rate.low, length / duration.low) : 0,
     high:
       rate.high === null || duration.high === null
-        ? // at worst, a suspicion fills its block
-          shareBounds(blocksWith(what, stretches), blocks).high
-        : Math.min(1, share * factor(rate.high / rate.value, duration.high / length)),
+        ? // In the worst case, each suspicion fills its whole block.
+          shareBounds(countBlocksWithSuspicion(field, stretches), blocks).high
+        : Math.min(1, fraction * factor(rate.high / rate.value, duration.high / length)),
   };
 }
 
-function blocksWith(what: Suspected, stretches: readonly Stretch[]): number {
+function countBlocksWithSuspicion(field: SuspectedTimeField, stretches: readonly Stretch[]): number {
   let blocks = 0;
-  for (const stretch of stretches) for (const amount of amountsOf(stretch, what)) if (amount > 0) blocks++;
+  for (const stretch of stretches) for (const amount of amountsOf(stretch, field)) if (amount > 0) blocks++;
   return blocks;
 }
 
-/** Fewer independent false positives do not tell how long others last. */
-const FEWEST_LENGTHS = 3;
-/** Nor do a few more tell how much their lengths vary. So this many of exponential length count too. */
-const ASSUMED = 10;
+/** With fewer independent false positives than this, their mean duration gets no upper bound. */
+const MIN_EVENTS_FOR_DURATION_BOUND = 3;
+/**
+ * A few false positives do not show how much their durations vary, so the measured variance is blended with a
+ * prior of this many exponentially distributed durations.
+ */
+const PRIOR_DURATION_COUNT = 10;
 
-/** The mean duration of a false positive: that of as many exponential times as vary as much. */
-export function durationBounds(stretches: readonly Stretch[], what: Suspected = 'suspected'): Bounds {
-  const { count, [what]: amount } = totalsOf(stretches);
+/**
+ * Returns the 95% CI for the mean duration of a false positive. The mean is treated as gamma-distributed,
+ * like the mean of the number of exponential durations that would have the same relative error.
+ */
+export function durationBounds(
+  stretches: readonly Stretch[],
+  field: SuspectedTimeField = 'suspected',
+): Bounds {
+  const { count, [field]: amount } = sumBlocks(stretches);
   const { clustering } = rateEstimate(stretches);
   if (clustering === null || count === 0) return UNBOUNDED;
   if (amount === 0) return { low: 0, high: null };
-  const error = errorOfSum(residualsOf(stretches, what, 'count'))!;
+  const error = errorOfSum(computeResiduals(stretches, field, 'count'))!;
   const events = Math.max(1, count / clustering);
-  // squared relative errors
-  const measured = (error.half / NORMAL_QUANTILE / amount) ** 2;
-  const worth = 1 / Math.max(measured, (events * measured + ASSUMED / events) / (events + ASSUMED));
-  const total = (worth * amount) / count;
+  // `measured` and the prior are both squared relative errors.
+  const measured = (error.half / Z_95 / amount) ** 2;
+  const gammaShape =
+    1 /
+    Math.max(measured, (events * measured + PRIOR_DURATION_COUNT / events) / (events + PRIOR_DURATION_COUNT));
+  const total = (gammaShape * amount) / count;
   return {
-    low: total / gammaQuantile(1 - TAIL, worth),
-    high: events < FEWEST_LENGTHS ? null : total / gammaQuantile(TAIL, worth),
+    low: total / gammaQuantile(1 - TAIL, gammaShape),
+    high: events < MIN_EVENTS_FOR_DURATION_BOUND ? null : total / gammaQuantile(TAIL, gammaShape),
   };
 }
 
 /**
- * The lowest share of trusted time that is plausible if no suspicion was seen. At worst one suspicion fills its block, so this
- * is the exact lower bound of a proportion when n of n blocks are good: tail^(1/n) (Clopper and Pearson).
- * @param tail the chance of error
+ * Returns the lower confidence bound on query accuracy after `blocks` time blocks without any suspicion, or
+ * null for too few blocks. In the worst case a suspicion fills a whole block, so this is the Clopper–Pearson
+ * bound for n successes in n trials: tail^(1/n).
+ * @param tail the one-sided error probability
  */
 export function accuracyAfter(blocks: number, tail: number): number | null {
   return blocks < FEWEST_BLOCKS ? null : tail ** (1 / blocks);
 }
 
-type Amount = Exclude<keyof Stretch, 'sharedTime'>;
+type SummedField = Exclude<keyof Stretch, 'sharedTime'>;
 
-/** Blocks without observed time are left out. */
-function residualsOf(stretches: readonly Stretch[], x: Amount, y: Amount): number[][] {
-  const totals = totalsOf(stretches);
+/**
+ * Returns the residual x − R·y of each block, where R = Σx / Σy. Blocks without observed time are skipped.
+ */
+function computeResiduals(stretches: readonly Stretch[], x: SummedField, y: SummedField): number[][] {
+  const totals = sumBlocks(stretches);
   const ratio = totals[x] / totals[y];
   return stretches.map((stretch) => {
-    const own = amountsOf(stretch, x);
-    const other = amountsOf(stretch, y);
+    const xValues = amountsOf(stretch, x);
+    const yValues = amountsOf(stretch, y);
     const { observedTime } = stretch;
     const residuals: number[] = [];
     for (let i = 0; i < observedTime.length; i++)
-      if (observedTime[i]! > 0) residuals.push(own[i]! - ratio * other[i]!);
+      if (observedTime[i]! > 0) residuals.push(xValues[i]! - ratio * yValues[i]!);
     return residuals;
   });
 }
 
-/** Without partitions, all suspicions are outside them. */
-export function amountsOf(stretch: Stretch, what: keyof Stretch): readonly number[] {
-  return stretch[what] ?? (what === 'sharedTime' ? stretch.observedTime : stretch.suspected);
+/**
+ * Returns the per-block values of a field. If absent, `sharedTime` defaults to the observed time, and
+ * `suspectedReachable` to the suspected time.
+ */
+export function amountsOf(stretch: Stretch, field: keyof Stretch): readonly number[] {
+  return stretch[field] ?? (field === 'sharedTime' ? stretch.observedTime : stretch.suspected);
 }
 
-const totalsOf = oncePer((stretches: readonly Stretch[]): Readonly<Record<Amount, number>> => {
+const sumBlocks = oncePer((stretches: readonly Stretch[]): Readonly<Record<SummedField, number>> => {
   const totals = { count: 0, observedTime: 0, suspected: 0, suspectedReachable: 0 };
   for (const { count, observedTime, suspected, suspectedReachable = suspected } of stretches) {
     for (let i = 0; i < count.length; i++) {

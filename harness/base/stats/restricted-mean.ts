@@ -1,4 +1,7 @@
-/** Mean detection times, and how they vary between samples. */
+/**
+ * The restricted mean of detection times (the area under the survival curve up to a limit), and a fast way to
+ * recompute it for bootstrap resamples.
+ */
 import type { Ms } from '../model.ts';
 import { greatest } from './arrays.ts';
 import {
@@ -10,31 +13,37 @@ import {
   type Views,
 } from './survival.ts';
 
-/** What observers saw of events, in little space: for each view its time, its kind, and the number of the event. */
+/**
+ * Crash outcomes in compact, columnar form. A view is what one observer saw of one crash. `times`, `kinds`
+ * and `events` hold each view's detection time, outcome and crash index.
+ */
 export interface ViewList {
-  /** Number of events. */
+  /** The number of crashes, which is less than the number of views if a crash has several observers. */
   readonly count: number;
   readonly times: Float64Array;
   readonly kinds: Uint8Array;
   readonly events: Uint32Array;
-  /** For each event, where in the heartbeat period it was. */
+  /** For each crash, its position within the heartbeat period, as a fraction in [0, 1). */
   readonly shares: Float64Array;
 }
 
-const KINDS: readonly Outcome['kind'][] = ['censored', 'detected', 'missed'];
-export const DETECTED = KINDS.indexOf('detected');
+const OUTCOME_KINDS: readonly Outcome['kind'][] = ['censored', 'detected', 'missed'];
+/** The value in `ViewList.kinds` that marks a detected crash. */
+export const DETECTED = OUTCOME_KINDS.indexOf('detected');
 
+/** Packs the outcomes of crashes, grouped by crash, into typed arrays. */
 export function listOf(events: readonly Views<Outcome & Pick<CrashOutcome, 'share'>>[]): ViewList {
   const views = events.flat();
   return {
     count: events.length,
     times: Float64Array.from(views, ({ time }) => time),
-    kinds: Uint8Array.from(views, ({ kind }) => KINDS.indexOf(kind)),
-    events: Uint32Array.from(events.flatMap((seen, event) => seen.map(() => event))),
+    kinds: Uint8Array.from(views, ({ kind }) => OUTCOME_KINDS.indexOf(kind)),
+    events: Uint32Array.from(events.flatMap((eventViews, event) => eventViews.map(() => event))),
     shares: Float64Array.from(events, ([first]) => first?.share ?? 0),
   };
 }
 
+/** Concatenates columns of crash outcomes, renumbering the crashes so that their indices stay unique. */
 export function joinedLists(lists: readonly ViewList[]): ViewList {
   let count = 0;
   const events = lists.flatMap((list) => {
@@ -51,19 +60,28 @@ export function joinedLists(lists: readonly ViewList[]): ViewList {
   };
 }
 
-/** The mean; undefined without crashes. Those that took longer than any was observed count as that. */
+/**
+ * Returns the mean detection time, or undefined if there were no crashes. The mean is restricted: a detection
+ * time beyond the longest observed wait counts as that wait.
+ */
 export function meanOf(times: TimesByOutcome): Ms | undefined {
   const longest = longestIn(times);
   return longest === undefined ? undefined : areaAbove(curveOf(times, 1), longest);
 }
 
-/** The longest time that any crash was observed. */
+/**
+ * Returns the longest time that an observer waited after a crash, whether or not it detected the crash.
+ * Returns undefined if there were no crashes.
+ */
 export function longestIn(times: TimesByOutcome): Ms | undefined {
-  const longest = Object.values(times).flatMap((one) => one.times.at(-1) ?? []);
+  const longest = Object.values(times).flatMap((table) => table.times.at(-1) ?? []);
   return longest.length > 0 ? greatest(longest) : undefined;
 }
 
-/** Restricted mean detection time: the area above the curve up to `limit`, so that an undetected crash counts as `limit`. */
+/**
+ * Returns the restricted mean detection time: the area above the detection curve up to `limit`. A crash that
+ * is still undetected at `limit` counts as `limit`.
+ */
 export function areaAbove(curve: readonly IncidenceStep[], limit: Ms): Ms {
   let area = 0;
   let from = 0;
@@ -78,9 +96,12 @@ export function areaAbove(curve: readonly IncidenceStep[], limit: Ms): Ms {
 }
 
 /**
- * The same for samples of the events.
- * @param groups of events that a bootstrap draws together: event i is in group i % groups (default: each by itself)
- * @returns the mean of a sample that has each group so many times; a bootstrap asks for thousands of them
+ * Prepares a fast computation of the restricted mean detection time, because a bootstrap evaluates it for
+ * thousands of resamples.
+ * @param groups the number of groups that the bootstrap draws from. Crash `i` is in group `i % groups`. By
+ * default, each crash is its own group.
+ * @returns a function that takes how often each group was drawn, and returns the restricted mean of that
+ * resample
  */
 export function restrictedMean(
   list: ViewList,
@@ -88,16 +109,16 @@ export function restrictedMean(
   groups: number = list.count,
 ): (counts: Uint32Array) => Ms {
   if (list.kinds.every((kind) => kind === DETECTED) && list.times.every((time) => time <= limit))
-    return plainMean(list, groups);
+    return createPlainMeanStatistic(list, groups);
   const order = Uint32Array.from(list.times.keys()).sort((a, b) => list.times[a]! - list.times[b]!);
   const times = Float64Array.from(order, (view) => list.times[view]!);
   const owners = Uint32Array.from(order, (view) => list.events[view]! % groups);
   const kinds = Uint8Array.from(order, (view) => list.kinds[view]!);
   const sizes = new Uint32Array(groups);
   for (const owner of owners) sizes[owner]!++;
-  const sequences = detectionSequences({ times, kinds, owners }, limit, groups);
+  const sequences = findDetectionSequences({ times, kinds, owners }, limit, groups);
   return (counts) => {
-    let atRisk = sumOfProducts(counts, sizes);
+    let atRisk = dotProduct(counts, sizes);
     let undetected = 1;
     let mean = 0;
     let from = 0;
@@ -105,50 +126,54 @@ export function restrictedMean(
       const sequence = sequences.get(i);
       if (sequence) {
         i = sequence.next;
-        const found = sumOfProducts(counts, sequence.sizes);
-        if (found === 0) continue;
-        const each = undetected / atRisk;
+        const detections = dotProduct(counts, sequence.sizes);
+        if (detections === 0) continue;
+        const dropPerDetection = undetected / atRisk;
         mean +=
           undetected * (sequence.last - from) -
-          each * (found * sequence.last - sumOfProducts(counts, sequence.times));
+          dropPerDetection * (detections * sequence.last - dotProduct(counts, sequence.times));
         from = sequence.last;
-        undetected -= each * found;
-        atRisk -= found;
+        undetected -= dropPerDetection * detections;
+        atRisk -= detections;
         continue;
       }
       const time = times[i]!;
-      let found = 0;
+      let detections = 0;
       let ended = 0;
       for (; i < times.length && times[i] === time; i++) {
         const count = counts[owners[i]!]!;
-        if (kinds[i] === DETECTED) found += count;
+        if (kinds[i] === DETECTED) detections += count;
         else ended += count;
       }
-      if (found + ended === 0) continue;
+      if (detections + ended === 0) continue;
       mean += undetected * (time - from);
       from = time;
-      undetected -= undetected * (found / atRisk);
-      atRisk -= found + ended;
+      undetected -= undetected * (detections / atRisk);
+      atRisk -= detections + ended;
     }
     return mean + undetected * (limit - from);
   };
 }
 
-/** Detections without any other outcome between them. The curve falls by the same for each, so sums by group are enough. */
+/**
+ * A run of consecutive detections with no censored or missed crash between them. Each detection lowers the
+ * survival curve by the same amount, so per-group sums can replace the single values.
+ */
 interface DetectionSequence {
-  /** The index after it. */
+  /** The index of the first view after the sequence. */
   readonly next: number;
+  /** The detection time of the last view in the sequence. */
   readonly last: Ms;
-  /** By group: how many there are, and the sum of their times. */
+  /** The number of detections in each bootstrap group. `times` holds the sum of their detection times. */
   readonly sizes: Float64Array;
   readonly times: Float64Array;
 }
 
-/** Sums save time only for more detections than this. */
-const LONG_SEQUENCE = 1000;
+/** Per-group sums only save time for a sequence of at least this many detections. */
+const MIN_SEQUENCE_LENGTH = 1000;
 
-/** Long sequences, by the index of their first detection. */
-function detectionSequences(
+/** Finds the long sequences of consecutive detections, keyed by the index of their first detection. */
+function findDetectionSequences(
   {
     times,
     kinds,
@@ -160,12 +185,13 @@ function detectionSequences(
   const sequences = new Map<number, DetectionSequence>();
   for (let start = 0, end = 0; start < times.length; start = end + 1) {
     for (end = start; end < times.length && kinds[end] === DETECTED && times[end]! < limit; ) end++;
-    // what happened at the same time as another outcome belongs to that
+    // A detection at the same time as a censored or missed crash is processed with that crash, so exclude it
+    // from the sequence.
     let first = start;
     let next = end;
     while (first < end && times[first] === times[start - 1]) first++;
     while (next > first && times[next - 1] === times[end]) next--;
-    if (next - first < LONG_SEQUENCE) continue;
+    if (next - first < MIN_SEQUENCE_LENGTH) continue;
     const sequence = {
       next,
       last: times[next - 1]!,
@@ -181,19 +207,22 @@ function detectionSequences(
   return sequences;
 }
 
-function sumOfProducts(counts: Uint32Array, amounts: Float64Array | Uint32Array): number {
+function dotProduct(counts: Uint32Array, amounts: Float64Array | Uint32Array): number {
   let sum = 0;
   for (let i = 0; i < amounts.length; i++) sum += counts[i]! * amounts[i]!;
   return sum;
 }
 
-/** If every crash was detected, the restricted mean is the mean. */
-function plainMean({ times, events }: ViewList, groups: number): (counts: Uint32Array) => Ms {
+/**
+ * Returns a function that computes the ordinary mean of a resample. The ordinary mean equals the restricted
+ * mean if every crash was detected within the limit.
+ */
+function createPlainMeanStatistic({ times, events }: ViewList, groups: number): (counts: Uint32Array) => Ms {
   const views = new Float64Array(groups);
   const totals = new Float64Array(groups);
   events.forEach((event, view) => {
     views[event % groups]!++;
     totals[event % groups]! += times[view]!;
   });
-  return (counts) => sumOfProducts(counts, totals) / sumOfProducts(counts, views);
+  return (counts) => dotProduct(counts, totals) / dotProduct(counts, views);
 }

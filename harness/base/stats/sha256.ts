@@ -4,12 +4,15 @@ import { builtin } from '../util/builtin.ts';
 
 const crypto = builtin?.('node:crypto');
 
-/** Uses Node's native hash where there is one. Node returns a string in half the time that it takes to return a buffer. */
+/**
+ * Returns the SHA-256 digest of a text as a binary string. Uses Node's native hash if available, which
+ * returns a string in half the time that it takes to return a buffer.
+ */
 export const sha256: (text: string) => string = crypto
   ? (text) => crypto.hash('sha256', text, 'binary')
   : portableSha256;
 
-/** SHA-256 without Node's modules. Browsers have a native hash too, but only an asynchronous one. */
+/** Computes SHA-256 in plain JavaScript. Browsers have a native hash too, but its API is asynchronous. */
 export function portableSha256(text: string): string {
   const digest = nobleSha256(new TextEncoder().encode(text));
   return String.fromCharCode(...digest);

@@ -1,16 +1,25 @@
-/** What is gained because crashes are spread evenly over the heartbeat period. */
+/**
+ * The variance reduction that comes from spreading crashes evenly over the heartbeat period (systematic
+ * sampling).
+ */
 import type { Ms } from '../model.ts';
 import { deviationsOf, effectiveNumber, TAIL } from './intervals.ts';
 import { DETECTED, type ViewList } from './restricted-mean.ts';
 
 /**
- * How many random crashes tell as much as one of these about the share that is detected within `time`. The later a crash in the heartbeat
- * period, the sooner its detection. So most of the variation of random crashes is that of their instants, which even spreading removes.
+ * Returns how many randomly timed crashes carry as much information as one evenly spread crash, for the
+ * fraction of crashes detected within `time`. The result is at least 1.
  *
- * - What is left shows between crashes that follow one another in the period (successive differences: Wolter, Introduction to Variance
- *   Estimation, 2nd ed., ch. 8).
- * - Instants that are less even than planned can change the share by at most their discrepancy (Koksma's inequality).
- * @param unseen share of crashes that could have been detected at once, although none of these was
+ * The later a crash falls in the heartbeat period, the sooner it is detected. Most of the variance of random
+ * crashes therefore comes from their timing, which even spreading removes. The remaining error has two parts:
+ *
+ * - Variance, estimated from crashes that are adjacent in the period (successive differences: Wolter,
+ *   Introduction to Variance Estimation, 2nd ed., ch. 8).
+ * - Crash times that are less even than planned, which change the fraction by at most their discrepancy
+ *   (Koksma's inequality).
+ *
+ * @param unseen the fraction of crashes that could hit an already suspected peer, if no crash in the sample
+ * did
  */
 export function gainBySpread(
   { count, times, kinds, events, shares }: ViewList,
@@ -21,7 +30,8 @@ export function gainBySpread(
   const detected = new Float64Array(count);
   events.forEach((event, view) => {
     const isDetected = kinds[view] === DETECTED;
-    // nobody knows when the others would have been detected
+    // The wait ended before `time` without a detection, so this view cannot tell whether the crash is
+    // detected by then.
     if (!isDetected && times[view]! < time) return;
     seen[event]!++;
     if (isDetected && times[view]! <= time) detected[event]!++;
@@ -31,26 +41,26 @@ export function gainBySpread(
     .sort((a, b) => shares[a]! - shares[b]!);
   const n = order.length;
   let views = 0;
-  let found = 0;
+  let detections = 0;
   for (const event of order) {
     views = views + seen[event]!;
-    found = found + detected[event]!;
+    detections = detections + detected[event]!;
   }
-  const share = found / views;
-  if (n < 2 || share === 0 || share === 1) return 1;
-  // a single change more or less is chance
+  const detectedFraction = detections / views;
+  if (n < 2 || detectedFraction === 0 || detectedFraction === 1) return 1;
+  // Start at 1, because one more or one fewer change between adjacent crashes can occur by chance.
   let squares = 1;
-  let unevenness = 0;
-  let last = 0;
+  let discrepancy = 0;
+  let previousResidual = 0;
   order.forEach((event, i) => {
-    const residual = detected[event]! - share * seen[event]!;
-    if (i > 0) squares += (residual - last) ** 2;
-    last = residual;
-    unevenness = Math.max(unevenness, Math.abs(shares[event]! - (i + 0.5) / n) - 0.5 / n);
+    const residual = detected[event]! - detectedFraction * seen[event]!;
+    if (i > 0) squares += (residual - previousResidual) ** 2;
+    previousResidual = residual;
+    discrepancy = Math.max(discrepancy, Math.abs(shares[event]! - (i + 0.5) / n) - 0.5 / n);
   });
-  const deviations = deviationsOf(1 - TAIL);
-  const half =
-    (deviations * Math.sqrt((squares * n) / (2 * (n - 1)))) / views + unevenness + unseen * (1 - share);
-  const worth = share * (1 - share) * (deviations / half) ** 2;
-  return Math.max(1, worth / effectiveNumber([...seen]));
+  const z = deviationsOf(1 - TAIL);
+  const halfWidth =
+    (z * Math.sqrt((squares * n) / (2 * (n - 1)))) / views + discrepancy + unseen * (1 - detectedFraction);
+  const effectiveSize = detectedFraction * (1 - detectedFraction) * (z / halfWidth) ** 2;
+  return Math.max(1, effectiveSize / effectiveNumber([...seen]));
 }

@@ -1,9 +1,10 @@
 /**
- * Detection times when not every crash was seen to be detected: curve, quantiles and mean.
+ * Survival analysis of detection times: the Kaplan–Meier curve and its quantiles.
  *
- * Leaving out undetected crashes would make detectors look faster than they are. So detection times are treated as survival
- * times. By definition (Chen, Toueg and Aguilera, 2002) a crash lasts. A restart or the end of the run does not depend on the detector, so
- * either only ends the wait: it censors the crash. How many crashes were too short is a figure of its own.
+ * Dropping undetected crashes would make detectors look faster than they are, so detection times are treated
+ * as survival times. By definition, a crash is permanent (Chen, Toueg and Aguilera, 2002). A restart or the
+ * end of the run does not depend on the detector, so either event right-censors the detection time. The
+ * number of crashes that ended too soon to be detected is a separate metric.
  */
 import type { Ms } from '../model.ts';
 import { partitionPoint, sum } from './arrays.ts';
@@ -11,85 +12,109 @@ import { type Frequencies, FrequencyTally } from './frequencies.ts';
 import { type Bounds, effectiveGroups, surelyAtLeast, surelyAtMost, TAIL } from './intervals.ts';
 import { Tallies } from './tally.ts';
 
+/** Whether and when one observer detected one crash. */
 export interface CrashOutcome {
-  /** Which crash of the trial: the node and its incarnation. */
+  /** Identifies the crash within its trial by node and incarnation, as in `n1.0`. */
   readonly crash: string;
-  /** `missed`: the node came back before it was suspected for good. `censored`: the run ended first. */
+  /**
+   * How the wait for a detection ended. `missed` means that the node restarted before it was permanently
+   * suspected, and `censored` means that the observation ended first.
+   */
   readonly kind: 'detected' | 'missed' | 'censored';
-  /** Chen's T_D, 0 if suspected already; for the others, how long was waited. */
+  /**
+   * The detection time (Chen's T_D), which is 0 if the peer was already suspected. For a missed or censored
+   * crash, this is how long the observer waited.
+   */
   readonly time: Ms;
-  /** Where in the heartbeat period it crashed, in [0, 1); results do not keep it. */
+  /** The position of the crash within the heartbeat period, in [0, 1). Stored results omit this field. */
   readonly share?: number;
-  /** The suspicion that lasted had begun before the crash. */
+  /** Whether the final suspicion had already begun when the peer crashed. */
   readonly already: boolean;
-  /** It was suspected after the crash and trusted again by a late heartbeat. */
+  /**
+   * Whether the observer suspected the peer after the crash, and then trusted it again because of a late
+   * heartbeat.
+   */
   readonly wavered: boolean;
-  /** The observer itself ended first, or the trial was stopped. */
+  /** Set if the wait ended because the observer itself went down or the trial was stopped early. */
   readonly observerEnded?: true;
 }
 
-/** What estimates need of it. */
+/** A possibly censored detection time: the fields of a crash outcome that survival analysis needs. */
 export type Outcome = Pick<CrashOutcome, 'kind' | 'time'>;
 
-/** What all observers saw of one event, such as a crash or a partition. They are not independent. */
+/**
+ * One entry for each observer of a single event, such as a crash or a partition. The entries are not
+ * statistically independent.
+ */
 export type Views<T> = readonly T[];
 
+/** One step of the cumulative detection curve. */
 export interface IncidenceStep {
   readonly time: Ms;
-  /** Share of crashes detected by then. */
+  /** The fraction of crashes detected by `time`. */
   readonly detected: number;
-  /** How many fully observed, independent crashes would tell this share as well (effective sample size). */
+  /**
+   * The effective sample size at this step: the number of independent, uncensored crashes that would estimate
+   * `detected` equally well.
+   */
   readonly worth: number;
 }
 
 /**
- * The share of crashes detected by a time, if all of them lasted: 1 − Kaplan and Meier's curve.
+ * Returns the fraction of crashes detected over time, assuming that no crashed node restarts. This is one
+ * minus the Kaplan–Meier survival curve.
  *
- * The effective sample size at a step is the number at risk / the share that is still waiting (Peto 1977; Dorey and Korn,
- * Stat. Med. 6, 1987). Observers of one crash count as one.
+ * The effective sample size at a step is the number at risk divided by the surviving fraction (Peto 1977;
+ * Dorey and Korn, Stat. Med. 6, 1987). All observers of one crash count as one sample.
  */
 export function detectionCurve(events: readonly Views<Outcome>[]): readonly IncidenceStep[] {
   const views = events.flat();
   return curveOf(detectionTimes(views), effectiveGroups(events) / views.length);
 }
 
-/** @param worth of one time: how many independent crashes would tell as much */
+/**
+ * Computes the cumulative detection curve (one minus Kaplan–Meier) from frequency tables of detection times.
+ * @param sampleWeight the number of independent crashes that one recorded time is equivalent to
+ */
 export function curveOf(
-  { detected: found, missed, censored }: TimesByOutcome,
-  worth: number,
+  { detected: detections, missed, censored }: TimesByOutcome,
+  sampleWeight: number,
 ): IncidenceStep[] {
   const steps: IncidenceStep[] = [];
-  let atRisk = sum([found, missed, censored].flatMap(({ counts }) => counts));
-  let waiting = 1;
+  let atRisk = sum([detections, missed, censored].flatMap(({ counts }) => counts));
+  let surviving = 1;
   let detected = 0;
-  let m = 0;
-  let c = 0;
-  found.times.forEach((time, f) => {
-    // who ended at this very time waited for so long
-    while (missed.times[m]! < time) atRisk -= missed.counts[m++]!;
-    while (censored.times[c]! < time) atRisk -= censored.counts[c++]!;
-    const now = found.counts[f]!;
-    detected += waiting * (now / atRisk);
-    steps.push({ time, detected, worth: (worth * atRisk) / waiting });
-    waiting *= 1 - now / atRisk;
-    atRisk -= now;
+  let missedIndex = 0;
+  let censoredIndex = 0;
+  detections.times.forEach((time, detectionIndex) => {
+    // A crash that is censored at exactly this time is still at risk, hence the strict comparison.
+    while (missed.times[missedIndex]! < time) atRisk -= missed.counts[missedIndex++]!;
+    while (censored.times[censoredIndex]! < time) atRisk -= censored.counts[censoredIndex++]!;
+    const detectedNow = detections.counts[detectionIndex]!;
+    detected += surviving * (detectedNow / atRisk);
+    steps.push({ time, detected, worth: (sampleWeight * atRisk) / surviving });
+    surviving *= 1 - detectedNow / atRisk;
+    atRisk -= detectedNow;
   });
   return steps;
 }
 
-/** How long observers waited for the detection of crashes, by how that ended. */
+/**
+ * Frequency tables of how long observers waited after a crash, one for each outcome: detected, missed or
+ * censored.
+ */
 export type TimesByOutcome = Readonly<Record<Outcome['kind'], Frequencies>>;
 
-const noTimes = () => ({
+const createEmptyTables = () => ({
   detected: new FrequencyTally(),
   missed: new FrequencyTally(),
   censored: new FrequencyTally(),
 });
 
-/** Adds up detection times. */
-export class DetectionTally extends Tallies<ReturnType<typeof noTimes>> {
+/** Accumulates detection times in one frequency table per outcome. */
+export class DetectionTally extends Tallies<ReturnType<typeof createEmptyTables>> {
   constructor() {
-    super(noTimes());
+    super(createEmptyTables());
   }
 
   add({ kind, time }: Outcome, count = 1): void {
@@ -97,53 +122,58 @@ export class DetectionTally extends Tallies<ReturnType<typeof noTimes>> {
   }
 }
 
+/** Builds one frequency table of waiting times for each outcome: detected, missed and censored. */
 export function detectionTimes(views: readonly Outcome[]): TimesByOutcome {
   const tally = new DetectionTally();
   for (const view of views) tally.add(view);
   return tally.parts;
 }
 
-export function sumOfTimes(all: readonly TimesByOutcome[]): TimesByOutcome {
-  if (all.length === 1) return all[0]!;
+export function sumOfTimes(tables: readonly TimesByOutcome[]): TimesByOutcome {
+  if (tables.length === 1) return tables[0]!;
   const tally = new DetectionTally();
-  for (const times of all) tally.join(times);
+  for (const times of tables) tally.join(times);
   return tally.parts;
 }
 
-/** The median; undefined if too few crashes were detected. */
+/** Returns the median detection time, or undefined if too few crashes were detected. */
 export function medianOf(times: TimesByOutcome): Ms | undefined {
   return quantileOfTimes(times, 0.5);
 }
 
-/** The time by which that share of crashes is detected; undefined if too few were. */
-export function quantileOfTimes(times: TimesByOutcome, share: number): Ms | undefined {
-  return detectionQuantile(curveOf(times, 1), share);
+/**
+ * Returns the time by which the given fraction of crashes is detected, or undefined if too few crashes were
+ * detected.
+ */
+export function quantileOfTimes(times: TimesByOutcome, fraction: number): Ms | undefined {
+  return detectionQuantile(curveOf(times, 1), fraction);
 }
 
-/** The time by which that share is detected; undefined if the curve does not reach it. */
-export function detectionQuantile(steps: readonly IncidenceStep[], share: number): Ms | undefined {
-  return steps.find(({ detected }) => detected >= share - 1e-12)?.time;
+/** Returns the time at which a detection curve reaches the given fraction, or undefined if it never does. */
+export function detectionQuantile(steps: readonly IncidenceStep[], fraction: number): Ms | undefined {
+  return steps.find(({ detected }) => detected >= fraction - 1e-12)?.time;
 }
 
 /**
- * Interval of a quantile: all times at which the curve may be at that share, by Clopper and Pearson's test (Brookmeyer and
- * Crowley, Biometrics 38, 1982). Without censoring its ends are order statistics. Too few crashes leave a side without bound:
- * null.
- * @param tail chance of error on each side
- * @param gain how many times as much a crash tells because crashes are spread evenly: see `gainBySpread`
+ * Returns the confidence interval for a quantile of detection time: all times at which the Clopper–Pearson
+ * test does not reject that the curve equals `fraction` (Brookmeyer and Crowley, Biometrics 38, 1982).
+ * Without censoring, the bounds are order statistics. A bound is null if there are too few crashes.
+ * @param tail the error probability on each side
+ * @param gain the factor by which evenly spread crashes increase the effective sample size (see
+ * `gainBySpread`)
  */
 export function quantileInterval(
   steps: readonly IncidenceStep[],
-  share: number,
+  fraction: number,
   tail: number = TAIL,
   gain = 1,
 ): Bounds {
   const high = partitionPoint(
     steps.length,
-    (i) => !surelyAtLeast(share, steps[i]!.detected, gain * steps[i]!.worth, tail),
+    (i) => !surelyAtLeast(fraction, steps[i]!.detected, gain * steps[i]!.worth, tail),
   );
   const low = partitionPoint(steps.length, (i) =>
-    surelyAtMost(share, i === 0 ? 0 : steps[i - 1]!.detected, gain * steps[i]!.worth, tail),
+    surelyAtMost(fraction, i === 0 ? 0 : steps[i - 1]!.detected, gain * steps[i]!.worth, tail),
   );
   return { low: steps[low - 1]?.time ?? null, high: steps[high]?.time ?? null };
 }

@@ -1,6 +1,12 @@
-/** Sums that several processes can add up in parts. */
+/**
+ * Mergeable accumulators: several threads or processes each tally part of the data, and their partial results
+ * are joined.
+ */
 
-/** A sum with rules of its own. `parts` is plain data, so that it can cross processes. */
+/**
+ * An accumulator with its own merge rule. `parts` is its state as plain data, which can be sent to another
+ * process and passed to `join`.
+ */
 interface Tally<P = unknown> {
   readonly parts: P;
   join(parts: P): void;
@@ -8,7 +14,10 @@ interface Tally<P = unknown> {
 
 type PartOf<T> = T extends Tally<infer P> ? P : T extends readonly Tally<infer P>[] ? readonly P[] : T;
 
-/** Numbers, lists, first answers and other tallies, by name. */
+/**
+ * A record of named accumulators that are merged together. A field can be a number, an array, a nested tally,
+ * or any other value, of which the first is kept.
+ */
 export class Tallies<T extends object> {
   readonly all: T;
 
@@ -17,38 +26,41 @@ export class Tallies<T extends object> {
   }
 
   get parts(): { readonly [K in keyof T]: PartOf<T[K]> } {
-    const partOf = (one: unknown): unknown => (isTally(one) ? one.parts : one);
-    const parts = Object.entries(this.all).map(([name, one]) => [
+    const toPlainData = (value: unknown): unknown => (isTally(value) ? value.parts : value);
+    const parts = Object.entries(this.all).map(([name, value]) => [
       name,
-      Array.isArray(one) ? one.map(partOf) : partOf(one),
+      Array.isArray(value) ? value.map(toPlainData) : toPlainData(value),
     ]);
     return Object.fromEntries(parts);
   }
 
-  /** @param parts what comes later: numbers are added, lists go on, and the first answer stays */
+  /**
+   * Merges in the state of a later tally. Numbers are added, arrays are appended and nested tallies are
+   * joined. Any other field keeps its first defined value.
+   */
   join(parts: this['parts']): void {
     const all = this.all as Record<string, unknown>;
     for (const [name, part] of Object.entries<unknown>(parts)) {
-      const own = all[name];
-      if (isTally(own)) own.join(part);
-      else if (typeof own === 'number') all[name] = own + (part as number);
-      else if (!Array.isArray(own)) all[name] = own ?? part;
-      else if (own.some(isTally)) own.forEach((one, i) => void one.join((part as unknown[])[i]));
-      else for (const one of part as unknown[]) own.push(one);
+      const current = all[name];
+      if (isTally(current)) current.join(part);
+      else if (typeof current === 'number') all[name] = current + (part as number);
+      else if (!Array.isArray(current)) all[name] = current ?? part;
+      else if (current.some(isTally)) current.forEach((tally, i) => void tally.join((part as unknown[])[i]));
+      else for (const item of part as unknown[]) current.push(item);
     }
   }
 }
 
-function isTally(one: unknown): one is Tally {
-  return typeof one === 'object' && one !== null && 'parts' in one;
+function isTally(value: unknown): value is Tally {
+  return typeof value === 'object' && value !== null && 'parts' in value;
 }
 
-/** The largest number of all. */
+/** A tally that keeps the maximum of all numbers joined into it. */
 export class Most implements Tally<number> {
   parts: number;
 
-  constructor(least: number) {
-    this.parts = least;
+  constructor(initial: number) {
+    this.parts = initial;
   }
 
   join(other: number): void {

@@ -3,21 +3,30 @@ import type { Check, ScenarioResult } from '../../base/result.ts';
 import { least } from '../../base/stats/arrays.ts';
 import { oncePer } from '../../base/stats/once.ts';
 
-/** Per link-hour. Three link-hours without a false positive are enough to show it. */
-const DEFAULT_BUDGET = 1;
+/**
+ * The default budget, in false positives per link-hour. A judgement call: by the rule of three, three
+ * link-hours without a false positive are enough to show that a configuration meets it.
+ */
+const DEFAULT_BUDGET_PER_LINK_HOUR = 1;
 
-/** The budget that was asked for, or else the strictest threshold on `false_positive_rate`, or else the default. */
+/**
+ * Returns the false-positive budget per link-hour: the requested budget if there is one, or else the
+ * strictest threshold on `false_positive_rate`, or else the default.
+ */
 export function budgetOf({ scenarios }: { readonly scenarios: readonly ScenarioResult[] }): number {
   const requested = scenarios.flatMap(({ budget }) => budget ?? []);
-  const limits = requested.length > 0 ? requested : scenarios.flatMap(rateLimitsIn);
-  return limits.length > 0 ? least(limits) : DEFAULT_BUDGET;
+  const limits = requested.length > 0 ? requested : scenarios.flatMap(findRateLimits);
+  return limits.length > 0 ? least(limits) : DEFAULT_BUDGET_PER_LINK_HOUR;
 }
 
-const rateLimitsIn = oncePer(({ checks }: ScenarioResult): readonly number[] => [
+const findRateLimits = oncePer(({ checks }: ScenarioResult): readonly number[] => [
   ...new Set(checks.filter(isBudgetCheck).map(({ measured }) => measured!.limit)),
 ]);
 
-/** A threshold that selects some detectors or one phase is no budget for the whole run. */
+/**
+ * Returns whether a check is a threshold on `false_positive_rate` that can serve as the budget of the whole
+ * run. A threshold that selects some detectors or one phase cannot.
+ */
 export function isBudgetCheck({ condition, phase, measured }: Check): boolean {
   return /^false_positive_rate\s*</.test(condition) && phase === null && (measured?.limit ?? 0) > 0;
 }

@@ -21,9 +21,9 @@ const candidatesOf = async (...timeouts: string[]) =>
   (await resolveCandidates([{ use: 'fixed', with: {}, grid: { timeout: timeouts } }], 100, '.')).candidates;
 
 async function scored(given: Partial<ScenarioInput>, ...timeouts: string[]) {
-  const one = plan(given);
-  const trial = await simulated(one);
-  const scenario = scenarioOf([one], await candidatesOf(...timeouts));
+  const trialPlan = plan(given);
+  const trial = await simulated(trialPlan);
+  const scenario = scenarioOf([trialPlan], await candidatesOf(...timeouts));
   const { result } = (await scoreScenario(scenario, () => sourceOf([trial])))!;
   return {
     warnings: result.warnings.filter(({ id }) => id === 'cliff').map(({ message }) => message),
@@ -67,10 +67,12 @@ test('moves deadlines of live detectors too, but not opinions that no deadline d
     { id: 'cliff', message: expect.stringMatching(/ 0 false positives instead of/) },
   ]);
 
-  const one = plan(lossy(5, '30s'));
-  const trial = await simulated(one);
+  const trialPlan = plan(lossy(5, '30s'));
+  const trial = await simulated(trialPlan);
   const [candidate] = await candidatesOf('200ms');
   const source = opinionsOf(candidate!, await loadDetector(candidate!), 0);
-  const decided = await scoreScenario(scenarioOf([one], [candidate!]), () => sourceOf([trial]), [source]);
+  const decided = await scoreScenario(scenarioOf([trialPlan], [candidate!]), () => sourceOf([trial]), [
+    source,
+  ]);
   expect(decided!.result.warnings).toEqual([]);
 });

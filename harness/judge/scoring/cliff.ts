@@ -1,4 +1,7 @@
-/** Finds settings that are on a cliff: slightly earlier or later deadlines change their false positives several-fold. */
+/**
+ * Finds configurations that are on a cliff, which means that a slightly shorter or longer timeout changes
+ * their false positives several-fold.
+ */
 import { type DetectorDefinition, movingDeadline } from '../../base/detector.ts';
 import type { Candidate, TrialPlan } from '../../base/model.ts';
 import { sum } from '../../base/stats/arrays.ts';
@@ -14,29 +17,47 @@ import type { Pair, PairOpinions } from './pairs.ts';
 import { scopeOf, scoreScope, type TrialScope } from './scope.ts';
 import { scoredPhases } from './truth.ts';
 
-/** Deadlines move by this share of the time since the heartbeat arrived. */
+/**
+ * The fraction by which the cliff search shortens and lengthens each timeout. A judgement call: it stands for
+ * a change so small that a robust configuration should barely react.
+ */
 export const MOVED_BY = 0.03;
-/** Fewer false positives by this factor are a cliff. */
-const FACTOR = 3;
-/** Replaying more would take noticeable time. */
-const MOST_HEARTBEATS = 10_000;
+/**
+ * A configuration is on a cliff if the shifted timeout changes its false positives by more than this factor.
+ * A judgement call: a lower factor would flag ordinary sensitivity to the timeout.
+ */
+const MIN_CLIFF_FACTOR = 3;
+/**
+ * The cliff search replays at most this many heartbeats of a scenario, because more would slow the run
+ * noticeably.
+ */
+const MAX_REPLAYED_HEARTBEATS = 10_000;
 
+/**
+ * A configuration whose false positives change several-fold if its timeouts are slightly shorter or longer.
+ */
 export interface Cliff {
   readonly label: string;
   readonly falsePositives: number;
-  /** With deadlines that are later or earlier by `MOVED_BY`. */
+  /**
+   * The direction in which the deadlines were shifted (by `MOVED_BY`), and the number of false positives that
+   * resulted.
+   */
   readonly moved: { readonly deadlines: 'later' | 'earlier'; readonly falsePositives: number };
-  /** How many heartbeats were replayed; undefined if all were. */
+  /** The number of heartbeats that were replayed, or undefined if all heartbeats were replayed. */
   readonly sample: number | undefined;
 }
 
-/** Replays the first heartbeats of a scenario with moved deadlines. */
+/** Finds cliffs by replaying the first heartbeats of a scenario with slightly shorter and longer timeouts. */
 export class CliffSearch {
-  readonly #replays: readonly (MovedReplay | undefined)[];
+  readonly #replays: readonly (ShiftedDeadlineReplay | undefined)[];
   #heartbeats = 0;
   #complete = true;
 
-  /** @param sources of opinions that no deadline decides, by candidate */
+  /**
+   * @param sources for each candidate, an optional source of opinions that do not come from deadlines.
+   * Candidates with such a source are skipped.
+   */
   constructor(
     candidates: readonly Candidate[],
     definitions: readonly DetectorDefinition[],
@@ -45,37 +66,40 @@ export class CliffSearch {
     this.#replays = candidates.map((candidate, i) =>
       sources[i] || isProgram(candidate.file) || candidate.pattern
         ? undefined
-        : new MovedReplay(candidate, definitions[i]!),
+        : new ShiftedDeadlineReplay(candidate, definitions[i]!),
     );
   }
 
-  /** For trials that are not among the first. */
+  /** Records that some trials were not replayed, so that any cliff is reported as based on a sample. */
   leaveOut(): void {
     this.#complete = false;
   }
 
-  /** @param see called only for the first trials */
-  add(trial: RecordedTrial, see: () => PairOpinions): void {
-    const most = shareOf(trial.plan);
-    if (most === 0) {
+  /**
+   * Replays as much of a trial as the heartbeat limit allows.
+   * @param getOpinions called only if part of the trial is replayed
+   */
+  add(trial: RecordedTrial, getOpinions: () => PairOpinions): void {
+    const maxHeartbeats = shareOf(trial.plan);
+    if (maxHeartbeats === 0) {
       this.#complete = false;
       return;
     }
-    const { pairs, opinionOf } = see();
-    const sample = sampleOf(pairs, most);
-    const isCut = sample[0] !== pairs[0];
-    this.#complete &&= sample.length === pairs.length && !isCut;
+    const { pairs, opinionOf } = getOpinions();
+    const sample = takeLeadingPairs(pairs, maxHeartbeats);
+    const isTruncated = sample[0] !== pairs[0];
+    this.#complete &&= sample.length === pairs.length && !isTruncated;
     if (sample.length === 0) return;
     for (const { fresh } of sample) this.#heartbeats += fresh.at.length;
-    const until = isCut ? sample[0]!.fresh.at.at(-1)! : trial.end.end;
+    const until = isTruncated ? sample[0]!.fresh.at.at(-1)! : trial.end.end;
     const scope = scopeOf(trial, sample, intersection(scoredPhases(trial), [{ from: 0, until }]));
-    const uncut = pairs.slice(0, sample.length);
+    const untruncatedPairs = pairs.slice(0, sample.length);
     this.#replays.forEach((replay, i) => {
       replay?.add(
         trial,
         sample,
         scope,
-        uncut.flatMap((pair) => opinionOf(i, pair) ?? []),
+        untruncatedPairs.flatMap((pair) => opinionOf(i, pair) ?? []),
       );
     });
   }
@@ -89,24 +113,30 @@ export class CliffSearch {
   }
 }
 
-/** How many heartbeats to replay of a trial; 0: it is not among the first. It depends on nothing but the plan, so trials can be scored in any order. */
+/**
+ * Returns how many heartbeats of a trial the cliff search may replay, which is 0 for all but the first
+ * trials. The result depends only on the plan, so trials can be scored in any order.
+ */
 export function shareOf({ trialIndex, links, end, scenario }: TrialPlan): number {
   const planned = (links.length * end) / scenario.heartbeat.interval;
-  return Math.max(0, Math.floor(MOST_HEARTBEATS - trialIndex * planned));
+  return Math.max(0, Math.floor(MAX_REPLAYED_HEARTBEATS - trialIndex * planned));
 }
 
-/** The first pairs with at most so many heartbeats; if there are too many in the first pair, its first ones. */
-function sampleOf(pairs: readonly Pair[], most: number): Pair[] {
+/**
+ * Returns the leading pairs that together have at most `maxHeartbeats` heartbeats. If the first pair alone
+ * has more, returns that pair truncated.
+ */
+function takeLeadingPairs(pairs: readonly Pair[], maxHeartbeats: number): Pair[] {
   let heartbeats = 0;
   const sample = pairs.filter(({ fresh }) => {
     heartbeats += fresh.at.length;
-    return heartbeats <= most;
+    return heartbeats <= maxHeartbeats;
   });
   const [first] = pairs;
-  return sample.length > 0 || !first ? sample : [firstOf(first, most)];
+  return sample.length > 0 || !first ? sample : [truncatePair(first, maxHeartbeats)];
 }
 
-function firstOf({ fresh, ...pair }: Pair, count: number): Pair {
+function truncatePair({ fresh, ...pair }: Pair, count: number): Pair {
   const { at, seq, sentAt, starts, stalls } = fresh;
   const until = at[count - 1]!;
   return {
@@ -121,8 +151,8 @@ function firstOf({ fresh, ...pair }: Pair, count: number): Pair {
   };
 }
 
-/** One candidate as it is, and with earlier and later deadlines. */
-class MovedReplay {
+/** Counts the false positives of one candidate three times: with unchanged, earlier and later deadlines. */
+class ShiftedDeadlineReplay {
   readonly #candidate: Candidate;
   readonly #earlier: DetectorDefinition;
   readonly #later: DetectorDefinition;
@@ -131,8 +161,8 @@ class MovedReplay {
 
   constructor(candidate: Candidate, definition: DetectorDefinition) {
     this.#candidate = candidate;
-    this.#earlier = withMovedDeadlines(definition, 1 - MOVED_BY);
-    this.#later = withMovedDeadlines(definition, 1 + MOVED_BY);
+    this.#earlier = withScaledTimeouts(definition, 1 - MOVED_BY);
+    this.#later = withScaledTimeouts(definition, 1 + MOVED_BY);
   }
 
   add(trial: RecordedTrial, pairs: readonly Pair[], scope: TrialScope, opinions: readonly Timeline[]): void {
@@ -144,17 +174,17 @@ class MovedReplay {
           trial.end.end,
         ),
       );
-      return stretchesOf(scope, moved);
+      return scoreTimeBlocks(scope, moved);
     };
     const { asIs, earlier, later } = this.#stretches;
-    const now = stretchesOf(scope, opinions);
+    const unchanged = scoreTimeBlocks(scope, opinions);
     try {
-      asIs.push(...now);
+      asIs.push(...unchanged);
       earlier.push(...replay(this.#earlier));
-      // later deadlines cannot avoid what did not happen
-      later.push(...(countOf(now) === 0 ? now : replay(this.#later)));
+      // Later deadlines cannot add false positives, so skip that replay if there were none.
+      later.push(...(countFalsePositives(unchanged) === 0 ? unchanged : replay(this.#later)));
     } catch {
-      // the row of the detector reports that it throws
+      // The candidate's row already reports the error that its detector throws.
       this.#failed = true;
     }
   }
@@ -163,16 +193,24 @@ class MovedReplay {
     if (this.#failed) return undefined;
     const { asIs, earlier, later } = this.#stretches;
     const { label } = this.#candidate;
-    const falsePositives = countOf(asIs);
+    const falsePositives = countFalsePositives(asIs);
     if (isCliff(asIs, later))
-      return { label, falsePositives, moved: { deadlines: 'later', falsePositives: countOf(later) } };
+      return {
+        label,
+        falsePositives,
+        moved: { deadlines: 'later', falsePositives: countFalsePositives(later) },
+      };
     if (isCliff(earlier, asIs))
-      return { label, falsePositives, moved: { deadlines: 'earlier', falsePositives: countOf(earlier) } };
+      return {
+        label,
+        falsePositives,
+        moved: { deadlines: 'earlier', falsePositives: countFalsePositives(earlier) },
+      };
     return undefined;
   }
 }
 
-function withMovedDeadlines(definition: DetectorDefinition, factor: number): DetectorDefinition {
+function withScaledTimeouts(definition: DetectorDefinition, factor: number): DetectorDefinition {
   return {
     ...definition,
     create: (params, context) =>
@@ -180,23 +218,24 @@ function withMovedDeadlines(definition: DetectorDefinition, factor: number): Det
   };
 }
 
-function stretchesOf(scope: TrialScope, opinions: readonly Timeline[]): readonly Stretch[] {
+function scoreTimeBlocks(scope: TrialScope, opinions: readonly Timeline[]): readonly Stretch[] {
   const scores = scope.views.map((view, i) => scoreObservation(view, opinions[i]!));
   return scoreScope(scope, scores).stretches;
 }
 
-function countOf(stretches: readonly Stretch[]): number {
+function countFalsePositives(stretches: readonly Stretch[]): number {
   return sum(stretches.map(({ count }) => sum(count)));
 }
 
 /**
- * Later deadlines avoid some false positives and keep the others. So those that remain are a proportion, and it must surely be small.
- * @param more stretches with earlier deadlines than `fewer`
+ * Returns whether later deadlines remove most of the false positives. The false positives that remain are a
+ * proportion of the original count, and that proportion must be significantly below 1 / `MIN_CLIFF_FACTOR`.
+ * @param more the time blocks of a replay with earlier deadlines than `fewer`
  */
 function isCliff(more: readonly Stretch[], fewer: readonly Stretch[]): boolean {
-  const count = countOf(more);
-  const kept = countOf(fewer);
-  if (count <= FACTOR * kept) return false;
+  const count = countFalsePositives(more);
+  const remaining = countFalsePositives(fewer);
+  if (count <= MIN_CLIFF_FACTOR * remaining) return false;
   const { clustering } = rateEstimate(more);
-  return clustering !== null && surelyAtMost(1 / FACTOR, kept / count, count / clustering);
+  return clustering !== null && surelyAtMost(1 / MIN_CLIFF_FACTOR, remaining / count, count / clustering);
 }

@@ -1,14 +1,24 @@
-/** The false positives of a pair that a run counts, as reports and `explain` need them. */
+/**
+ * Lists the false positives that count for an observer–peer pair, in the form that reports and `explain`
+ * need.
+ */
 import type { Ms } from '../../base/model.ts';
 import type { Span } from '../../trace/timeline.ts';
 import type { FalsePositive, PairScore } from './observation.ts';
 
+/** A false positive that the truth policy does not excuse. */
 export interface CountedFalsePositive extends Pick<FalsePositive, 'at' | 'until' | 'persisted'> {
-  /** Set if it outlasted its allowance: from when the peer was up, reachable and suspected, until that ended. */
+  /**
+   * Set if the suspicion outlasted its allowance. The span starts when the suspected peer was up and
+   * reachable, and lasts until that state ended.
+   */
   readonly persistence?: Span;
 }
 
-/** In order. Suspicions that the truth policy excuses are not among them. */
+/**
+ * Returns the false positives of a pair in chronological order, without the suspicions that the truth policy
+ * excuses.
+ */
 export function countedFalsePositives(score: PairScore): CountedFalsePositive[] {
   return score.falsePositives
     .filter(({ excused }) => !excused)
@@ -19,9 +29,13 @@ export function countedFalsePositives(score: PairScore): CountedFalsePositive[] 
     });
 }
 
+/**
+ * Returns the span of the persistent suspicion that a false positive belongs to, or undefined if the
+ * suspicion ended within its allowance.
+ */
 export function persistenceOf({ at, persisted }: FalsePositive, { persistent }: PairScore): Span | undefined {
   const countsFrom = ({ since, overdue }: PairScore['persistent'][number]): Ms =>
     persisted ? overdue[0]!.from : since;
-  const found = persistent.find((suspicion) => countsFrom(suspicion) === at);
-  return found && { from: found.since, until: found.overdue.at(-1)!.until };
+  const match = persistent.find((suspicion) => countsFrom(suspicion) === at);
+  return match && { from: match.since, until: match.overdue.at(-1)!.until };
 }

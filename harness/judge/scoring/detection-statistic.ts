@@ -5,8 +5,9 @@ import type { Group } from './summary.ts';
 export type DetectionStatistic = 'p50' | 'p99';
 
 /**
- * p99 shows the tail, in which detectors differ most, but has no upper bound with fewer than 368 crashes. The replay of a recording has
- * a crash at every instant.
+ * Chooses between p99 and p50 for comparing detection times. p99 shows the tail, where detectors differ most,
+ * but its CI has no upper bound with fewer than 368 crashes. A trace replay always uses p99, because it
+ * assumes a crash at every instant.
  */
 export function detectionStatistic({
   cluster,

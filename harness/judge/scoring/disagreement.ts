@@ -1,4 +1,4 @@
-/** Compares the opinions that detectors formed live with those of a replay. */
+/** Checks that replaying a live trial reproduces the opinions that the detectors formed during the trial. */
 import type { DetectorDefinition } from '../../base/detector.ts';
 import type { Candidate, Ms } from '../../base/model.ts';
 import type { OpinionChange, RecordedTrial } from '../../trace/trace.ts';
@@ -6,25 +6,32 @@ import { suspicionsOf } from '../candidates/fresh.ts';
 import { changesOf, detectorFactory, opinionTimeline } from '../candidates/opinions.ts';
 import type { Pair } from './pairs.ts';
 
-/** How many changes of opinion happened only live, and how many only in the replay. */
+/** The number of opinion changes that occurred only in the live trial, and only in its replay. */
 export interface Disagreement {
   readonly liveOnly: number;
   readonly replayedOnly: number;
 }
 
-/** An observer may end before it notices a deadline this close to its end. */
-const END_MARGIN: Ms = 50;
-/** Both use the same clock readings, so they differ only by rounding. */
-const TOLERANCE: Ms = 1e-3;
+/**
+ * Opinion changes this close to the end of an observation are ignored, because the live observer may have
+ * exited before it acted on the deadline.
+ */
+const END_MARGIN_MS: Ms = 50;
+/**
+ * A live and a replayed opinion change match if they are this close. Both use the same clock readings, so
+ * they differ only by rounding.
+ */
+const MATCH_TOLERANCE_MS: Ms = 1e-3;
 
 /**
- * Live detectors and their replay get the same heartbeats, so their opinions must change at the same instants.
- * @param liveOf what the detector thought of a pair
+ * Counts the opinion changes that differ between a live trial and its replay. Both get the same heartbeats,
+ * so their opinions should change at the same instants.
+ * @param getLiveChanges returns the opinion changes of the live detector for a pair
  */
 export function disagreementIn(
   trial: RecordedTrial,
   pairs: readonly Pair[],
-  liveOf: (pair: Pair) => readonly OpinionChange[],
+  getLiveChanges: (pair: Pair) => readonly OpinionChange[],
   definition: DetectorDefinition,
   { params }: Candidate,
 ): Disagreement {
@@ -33,35 +40,39 @@ export function disagreementIn(
   if (trial.cluster === 'simulated' || trial.end.how === 'failed') return { liveOnly, replayedOnly };
   for (const pair of pairs) {
     const { observation, fresh } = pair;
-    const until = Math.min(trial.end.end, observation.until) - END_MARGIN;
+    const until = Math.min(trial.end.end, observation.until) - END_MARGIN_MS;
     const create = detectorFactory(trial, observation.link, definition, params);
     const replayed = changesOf(suspicionsOf(observation.link, fresh, create, until), fresh, until);
-    const [ofLive, ofReplay] = [liveOf(pair), replayed].map((changes) => exactFlips(changes, until));
-    const shared = countMatches(ofLive!, ofReplay!);
-    liveOnly += ofLive!.length - shared;
-    replayedOnly += ofReplay!.length - shared;
+    const liveTimes = toExactChangeTimes(getLiveChanges(pair), until);
+    const replayedTimes = toExactChangeTimes(replayed, until);
+    const shared = countMatches(liveTimes, replayedTimes);
+    liveOnly += liveTimes.length - shared;
+    replayedOnly += replayedTimes.length - shared;
   }
   return { liveOnly, replayedOnly };
 }
 
-/** When opinions changed by the detector's deadlines, however late that was noticed. */
-function exactFlips(changes: readonly OpinionChange[], until: Ms): readonly Ms[] {
+/**
+ * Returns the times of the opinion changes according to the detector's deadlines, ignoring how late the
+ * timers fired.
+ */
+function toExactChangeTimes(changes: readonly OpinionChange[], until: Ms): readonly Ms[] {
   const exact = changes.map((change) => ({ ...change, at: change.exact })).sort((a, b) => a.at - b.at);
   return opinionTimeline(exact, until).flips.filter((at) => at < until);
 }
 
-/** How many instants two sorted lists share. */
+/** Counts the times that appear in both sorted lists, within the tolerance. */
 function countMatches(a: readonly Ms[], b: readonly Ms[]): number {
   let count = 0;
   let i = 0;
   let k = 0;
   while (i < a.length && k < b.length) {
-    const apart = a[i]! - b[k]!;
-    if (Math.abs(apart) <= TOLERANCE) {
+    const difference = a[i]! - b[k]!;
+    if (Math.abs(difference) <= MATCH_TOLERANCE_MS) {
       count++;
       i++;
       k++;
-    } else if (apart < 0) i++;
+    } else if (difference < 0) i++;
     else k++;
   }
   return count;

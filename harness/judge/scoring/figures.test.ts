@@ -35,9 +35,9 @@ const late = (name: string, first: string) =>
 
 test('the typical detection is the median in the table, also over several scenarios and in any order', async () => {
   const scored = [await late('one', '2s'), await late('other', '2.03s')];
-  const results = scored.map((one) => one.result);
+  const results = scored.map((score) => score.result);
   const [pooled] = pool(scored) as [Pooled];
-  for (const given of [...results.map((one) => [one]), results, results.toReversed()]) {
+  for (const given of [...results.map((result) => [result]), results, results.toReversed()]) {
     const rows = given.length === 1 ? given[0]!.rows : pooled.rows;
     for (const setting of groupsOf(given)[0]!.settings) {
       const { metrics } = rows.find(({ label }) => label === setting.label)!;
@@ -58,7 +58,7 @@ test('a pooled row and its setting have one interval of the false-positive rate'
   };
   const scored = [await stalled('short', '100ms'), await stalled('long', '1s')];
   const [{ rows }] = pool(scored) as [Pooled];
-  const { settings } = groupsOf(scored.map((one) => one.result))[0]!;
+  const { settings } = groupsOf(scored.map((score) => score.result))[0]!;
   expect(rows.map(({ figures }) => figures.falsePositives)).toEqual([3, 0]);
   for (const [i, { figures, metrics }] of rows.entries()) {
     expect(metrics['false_positive_rate']).toMatchObject(figures.perHour);

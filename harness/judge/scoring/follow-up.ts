@@ -1,10 +1,14 @@
-/** Scores simulated trials on the threads that ran them. */
+/**
+ * Scores simulated trials on the worker threads that ran them. A follow-up is a function that a worker
+ * applies to each trial that it finishes.
+ */
 import type { PlannedScenario } from '../../base/model.ts';
 import type { FollowUp, GroupSum, StartFollowUp } from '../../trace/follow-up.ts';
 import type { JudgedScenario } from './aggregation/candidate-tally.ts';
 import { ScenarioTally, sumsOnly } from './aggregation/scenario-tally.ts';
 import { type ScoringPlan, scoringPlan, type TrialScore, TrialScorer } from './trial.ts';
 
+/** Returns the follow-up that makes worker threads score each trial of a scenario. */
 export function scoringFollowUp(planned: PlannedScenario): FollowUp {
   return followUpWith(scoringPlan(planned));
 }
@@ -13,13 +17,16 @@ export function followUpWith(plan: ScoringPlan): FollowUp {
   return { module: import.meta.url, plan };
 }
 
-/** Threads load it by the address of this file. */
+/**
+ * Creates the function that scores each finished trial. Worker threads import this export by the module URL
+ * of this file.
+ */
 export const followUp: StartFollowUp<ScoringPlan, TrialScore> = async (plan) => {
   const scorer = await TrialScorer.create(plan);
   return (trial) => scorer.score(trial);
 };
 
-/** What a process elsewhere needs to add up trials itself. Plain data. */
+/** Everything that a remote worker needs to score and aggregate trials itself, as serialisable data. */
 export interface SummingPlan extends ScoringPlan {
   readonly judged: JudgedScenario;
 }
@@ -30,8 +37,10 @@ export function summingPlan(planned: PlannedScenario): SummingPlan {
 }
 
 /**
- * Each call starts a new sum.
- * @returns a function that takes whether these trials may be among those that are kept one by one
+ * Loads the detectors of a plan and returns a factory of accumulators. Each accumulator scores and aggregates
+ * one group of trials.
+ * @returns the factory. Its `isEarly` argument says whether the group may be among the first trials, whose
+ * per-trial details are kept.
  */
 export async function groupSums({ judged, ...plan }: SummingPlan): Promise<(isEarly: boolean) => GroupSum> {
   const scorer = await TrialScorer.create(plan);

@@ -1,4 +1,4 @@
-/** The frontier of an interval sweep, as the finding that reports and programs read. */
+/** Converts the frontier of a heartbeat-interval sweep into the finding that reports and programs read. */
 import type { Finding, FrontierStep, ScenarioResult } from '../../base/result.ts';
 import { budgetOf } from './budget.ts';
 import { reliesOnThresholds } from './choice.ts';
@@ -6,13 +6,19 @@ import { detectionStatistic } from './detection-statistic.ts';
 import { type FrontierPoint, frontierOf, recommendedPoint, type Sweep, sweepsOf } from './frontier.ts';
 import type { Group } from './summary.ts';
 
-/** Puts the frontier before the findings of its main group. A sweep without any detection time has none. */
+/**
+ * Returns the `interval frontier` finding if `group` is the main group of a sweep. Returns an empty list for
+ * other groups, and for a sweep in which no interval has an eligible configuration.
+ */
 export function frontierFindings(group: Group, scenarios: readonly ScenarioResult[]): Finding[] {
   const sweep = sweepsOf(scenarios).find(({ main }) => main === group);
   return sweep ? describeFrontier(sweep) : [];
 }
 
-/** The groups of a run in the order of their findings: the main group of a sweep comes before its other intervals. */
+/**
+ * Orders the groups of a run for reporting, so that the main group of each sweep comes before the sweep's
+ * other intervals.
+ */
 export function mainGroupsFirst(groups: readonly Group[], scenarios: readonly ScenarioResult[]): Group[] {
   const sweeps = sweepsOf(scenarios);
   const ordered = groups.flatMap((group) => {
@@ -26,10 +32,11 @@ function describeFrontier(sweep: Sweep): Finding[] {
   const { title, main, groups } = sweep;
   const budget = budgetOf(main);
   const points = frontierOf(sweep, budget);
-  if (points.every(({ setting }) => setting === undefined)) return [];
+  if (points.every(({ setting: configuration }) => configuration === undefined)) return [];
   const recommended = recommendedPoint(points);
   const byThresholds = points.some(
-    ({ setting, verdict }) => verdict !== 'over budget' && setting && reliesOnThresholds(setting),
+    ({ setting: configuration, verdict }) =>
+      verdict !== 'over budget' && configuration && reliesOnThresholds(configuration),
   );
   const hasTails = groups.every((group) => detectionStatistic(group) === 'p99');
   return [
@@ -47,12 +54,30 @@ function describeFrontier(sweep: Sweep): Finding[] {
 }
 
 function toStep(point: FrontierPoint): FrontierStep {
-  const { interval, verdict, group, setting, rivals, observe, limitedBy, isDominated, exceededLimits } =
-    point;
+  const {
+    interval,
+    verdict,
+    group,
+    setting: configuration,
+    rivals,
+    observe,
+    limitedBy,
+    isDominated,
+    exceededLimits,
+  } = point;
   const { missing } = point;
   const step = { interval, group: group.title!, verdict, ...(missing.length > 0 && { missing }) };
-  if (!setting) return step;
-  const { label, typical, p99 = null, crashes, falsePositives, observedTime, perHour, traffic } = setting;
+  if (!configuration) return step;
+  const {
+    label,
+    typical,
+    p99 = null,
+    crashes,
+    falsePositives,
+    observedTime,
+    perHour,
+    traffic,
+  } = configuration;
   return {
     ...step,
     best: {

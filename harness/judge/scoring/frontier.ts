@@ -1,4 +1,7 @@
-/** What a shorter heartbeat interval buys: the fastest configuration within the budget at each interval, and its traffic. */
+/**
+ * The interval frontier: for each heartbeat interval of a sweep, the fastest configuration within the
+ * false-positive budget, and its traffic.
+ */
 import type { Ms } from '../../base/model.ts';
 import type { ScenarioResult } from '../../base/result.ts';
 import { oncePer } from '../../base/stats/once.ts';
@@ -6,33 +9,47 @@ import { budgetOf } from './budget.ts';
 import { checksOn, type Group, groupsOf, type Setting } from './summary.ts';
 import { type BudgetChoice, fastestWithin, isTrafficCheck } from './within-budget.ts';
 
-/** The same scenarios at several heartbeat intervals. */
+/** The results of running the same scenarios at several heartbeat intervals. */
 export interface Sweep {
-  /** The project or cluster, if the run has others. */
+  /** The name of the sweep's project or cluster. Undefined if the run contains nothing but this sweep. */
   readonly title: string | undefined;
-  /** One for each interval, the shortest first. */
+  /** One group of results for each heartbeat interval, shortest interval first. */
   readonly groups: readonly Group[];
   /** The group that the headline describes: the recommended interval, or else the scenarios' own, or else the first one listed. */
   readonly main: Group;
 }
 
+/** The fastest configuration within the false-positive budget at one heartbeat interval. */
 export interface FrontierPoint extends BudgetChoice {
   readonly interval: Ms;
   readonly group: Group;
-  /** Names of the scenarios that only other intervals have valid results of. With any, it is never `within budget`. */
+  /**
+   * The names of scenarios that have valid results at other intervals but not at this interval. If any are
+   * missing, the verdict is never `within budget`.
+   */
   readonly missing: readonly string[];
-  /** Names of the scenarios in which the next faster configuration exceeds the budget, the worst first. */
+  /**
+   * The names of the scenarios in which the next faster configuration exceeds the budget, highest rate first.
+   */
   readonly limitedBy: readonly string[];
-  /** A longer interval, with less traffic, detects crashes at least as fast within the budget. */
+  /**
+   * Whether a longer interval, which sends less traffic, detects crashes at least as fast within the budget.
+   */
   readonly isDominated: boolean;
-  /** Conditions of the thresholds on traffic that it does not pass. Absent without such thresholds. */
+  /**
+   * The conditions of the traffic thresholds that the configuration does not pass. Absent if there are no
+   * traffic thresholds.
+   */
   readonly exceededLimits?: readonly string[];
 }
 
-/** Empty unless the run had several intervals to compare. */
+/**
+ * Returns the heartbeat-interval sweeps of a run. The list is empty unless the run compared several
+ * intervals.
+ */
 export const sweepsOf = oncePer((scenarios: readonly ScenarioResult[]): readonly Sweep[] => {
-  const all = groupsOf(scenarios);
-  const swept = all.filter((group) => group.scenarios.every(({ sweep }) => sweep !== undefined));
+  const allGroups = groupsOf(scenarios);
+  const swept = allGroups.filter((group) => group.scenarios.every(({ sweep }) => sweep !== undefined));
   const byProject = Map.groupBy(swept, ({ scenarios: [first] }) => `${first!.cluster} ${first!.project}`);
   return [...byProject.values()]
     .filter((groups) => groups.length > 1)
@@ -41,41 +58,45 @@ export const sweepsOf = oncePer((scenarios: readonly ScenarioResult[]): readonly
       const recommended = recommendedPoint(frontierOf({ groups }, budgetOf(groups[0]!)));
       const preferred = [recommended?.interval, sweep!.written, ...sweep!.intervals];
       const [main] = preferred.flatMap((interval) =>
-        groups.filter((group) => intervalOf(group) === interval),
+        groups.filter((group) => getInterval(group) === interval),
       );
       return {
-        title: all.length > groups.length ? (project ?? cluster) : undefined,
-        groups: groups.toSorted((a, b) => intervalOf(a) - intervalOf(b)),
+        title: allGroups.length > groups.length ? (project ?? cluster) : undefined,
+        groups: groups.toSorted((a, b) => getInterval(a) - getInterval(b)),
         main: main ?? groups[0]!,
       };
     });
 });
 
-function intervalOf({ scenarios }: Group): Ms {
+function getInterval({ scenarios }: Group): Ms {
   return scenarios[0]!.interval;
 }
 
-/** One point for each group, in their order. A run without a sweep has a frontier of one point. */
+/**
+ * Returns one frontier point for each group, in the order of the groups. A run without a sweep has a single
+ * point.
+ */
 export function frontierOf({ groups }: Pick<Sweep, 'groups'>, budget: number): FrontierPoint[] {
-  const everyScenario = new Set(groups.flatMap(scenariosRunIn));
+  const everyScenario = new Set(groups.flatMap(listScenarioNames));
   const choices = groups.map((group) => {
     const choice = fastestWithin(group, budget);
-    const present = new Set(scenariosRunIn(group));
+    const present = new Set(listScenarioNames(group));
     const missing = [...everyScenario].filter((name) => !present.has(name));
-    // the scenario that is missing may be the one that rules it out
+    // A missing scenario could have ruled out the configuration, so the verdict stays undecided.
     const isUnproven = missing.length > 0 && choice.verdict === 'within budget';
     const verdict = isUnproven ? 'undecided' : choice.verdict;
-    return { ...choice, verdict, missing, group, interval: intervalOf(group) };
+    return { ...choice, verdict, missing, group, interval: getInterval(group) };
   });
   return choices.map((choice): FrontierPoint => {
-    const { setting, group, interval } = choice;
+    const { setting: configuration, group, interval } = choice;
     const cheaper = choices.filter((other) => other.interval > interval && other.verdict === 'within budget');
-    const trafficChecks = setting?.rows.flatMap(checksOn).filter(isTrafficCheck) ?? [];
+    const trafficChecks = configuration?.rows.flatMap(checksOn).filter(isTrafficCheck) ?? [];
     const exceeded = trafficChecks.filter(({ verdict }) => verdict !== 'pass');
     return {
       ...choice,
-      limitedBy: setting ? limitingScenarios(setting, group, budget) : [],
-      isDominated: setting !== undefined && cheaper.some((other) => other.setting!.mean! <= setting.mean!),
+      limitedBy: configuration ? findLimitingScenarios(configuration, group, budget) : [],
+      isDominated:
+        configuration !== undefined && cheaper.some((other) => other.setting!.mean! <= configuration.mean!),
       ...(trafficChecks.length > 0 && {
         exceededLimits: [...new Set(exceeded.map(({ condition }) => condition))],
       }),
@@ -83,25 +104,36 @@ export function frontierOf({ groups }: Pick<Sweep, 'groups'>, budget: number): F
   });
 }
 
-function scenariosRunIn({ settings }: Group): string[] {
-  return settings.flatMap(({ rows }) => rows.map(({ scenario }) => scenario.name));
+function listScenarioNames({ settings: configurations }: Group): string[] {
+  return configurations.flatMap(({ rows }) => rows.map(({ scenario }) => scenario.name));
 }
 
-/** The fastest point that passes the thresholds on traffic. Without such a threshold, nothing says how much traffic speed is worth. */
+/**
+ * Returns the fastest point that is within the budget and passes the traffic thresholds. Without a traffic
+ * threshold there is no recommendation, because the acceptable cost of speed is unknown.
+ */
 export function recommendedPoint(points: readonly FrontierPoint[]): FrontierPoint | undefined {
   return points
     .filter(({ verdict, exceededLimits }) => verdict === 'within budget' && exceededLimits?.length === 0)
     .toSorted((a, b) => a.setting!.mean! - b.setting!.mean! || b.interval - a.interval)[0];
 }
 
-/** Looks at the same detector first, because its next shorter timeout is what people would try. */
-function limitingScenarios(chosen: Setting, { settings }: Group, budget: number): string[] {
-  const faster = settings
+/**
+ * Returns the names of the scenarios in which the next faster configuration exceeds the budget, highest rate
+ * first. A configuration of the same detector is preferred, because users would try its next shorter timeout
+ * first.
+ */
+function findLimitingScenarios(
+  chosen: Setting,
+  { settings: configurations }: Group,
+  budget: number,
+): string[] {
+  const faster = configurations
     .filter(({ mean, modelOf }) => modelOf === undefined && mean !== null && mean < chosen.mean!)
     .toSorted((a, b) => b.mean! - a.mean!);
   const next = faster.find(({ detector }) => detector === chosen.detector) ?? faster[0];
-  const beyond = (next?.rows ?? [])
+  const overBudgetRows = (next?.rows ?? [])
     .filter(({ row }) => (row.figures.perHour.low ?? 0) > budget)
     .toSorted((a, b) => b.row.figures.perHour.value! - a.row.figures.perHour.value!);
-  return [...new Set(beyond.map(({ scenario }) => scenario.name))];
+  return [...new Set(overBudgetRows.map(({ scenario }) => scenario.name))];
 }

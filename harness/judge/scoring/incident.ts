@@ -1,4 +1,7 @@
-/** One silence of a peer: what each heartbeat before it allowed, what came, and why. Uses nothing but what an observer heard and what is known of its surroundings. */
+/**
+ * Explains one gap in a peer's heartbeats: the timeout after each preceding heartbeat, what arrived next, and
+ * the likely cause. Uses only the heartbeats that the observer received and the known pauses and partitions.
+ */
 import type { Detector } from '../../base/detector.ts';
 import type { Ms } from '../../base/model.ts';
 import { finite } from '../../base/result/values.ts';
@@ -9,33 +12,49 @@ import type { Span } from '../../trace/timeline.ts';
 import { newTally, Replay, type SenderLife } from '../candidates/replay.ts';
 import type { CountedFalsePositive } from './counted-false-positives.ts';
 
-/** What an observer heard of one life of a peer, and what happened meanwhile. */
+/**
+ * The heartbeats that an observer received from one incarnation of a peer, with the pauses and partitions
+ * during that time.
+ */
 export interface LifeStory extends SenderLife {
-  /** In order. */
+  /** The pauses and partitions that affected the link, in chronological order. */
   readonly met: readonly Met[];
-  /** How it ended. Absent if the observation ended first. */
+  /** How the peer's incarnation ended. Absent if the observation ended first. */
   readonly ending?: 'restarted' | 'gone';
-  /** Its heartbeats only stand for the life: a protocol decides by itself, or nothing was heard. */
+  /**
+   * Set if the heartbeats are placeholders, because the protocol makes its own decisions or no heartbeat
+   * arrived.
+   */
   readonly isImplied?: true;
-  /** Set if a pattern sends at an interval of its own. Sequence numbers then still count intervals of the scenario. */
+  /**
+   * The pattern's own heartbeat interval, if it overrides the scenario's. Sequence numbers still count the
+   * scenario's intervals.
+   */
   readonly ownInterval?: Ms;
-  /** By the clock, if pauses of the observer are no part of its time. */
+  /**
+   * Converts an observation time to clock time. The two differ if the observation's time excludes pauses of
+   * the observer.
+   */
   time?(at: Ms): Ms;
 }
 
-/** What a setting made of a life. */
+/** The deadlines and suspicions that a detector produced for one incarnation of a peer. */
 export interface JudgedLife {
-  /** After each heartbeat. */
+  /** The deadline that the detector returned after each heartbeat. */
   readonly deadlines: Float64Array;
-  /** In order. Suspicions that touch are one. */
+  /** The suspicions in chronological order. Adjacent suspicions are merged. */
   readonly suspicions: readonly Span[];
 }
 
+/**
+ * Replays the heartbeats of one peer incarnation through a detector, and records every deadline and
+ * suspicion.
+ */
 export function judgeLife(life: SenderLife, detector: Detector): JudgedLife {
   const deadlines = new Float64Array(life.at.length);
   const suspicions: { from: Ms; until: Ms }[] = [];
   let next = 0;
-  const noting: Detector = {
+  const recordingDetector: Detector = {
     ...(detector.overtaken && { overtaken: detector.overtaken.bind(detector) }),
     ...(detector.stalled && { stalled: detector.stalled.bind(detector) }),
     heartbeat: (at, seq, sentAt) => {
@@ -49,22 +68,25 @@ export function judgeLife(life: SenderLife, detector: Detector): JudgedLife {
     if (last?.until === from) last.until = until;
     else suspicions.push({ from, until });
   });
-  new Replay(noting, life).replay(0, life.at.length, tally);
+  new Replay(recordingDetector, life).replay(0, life.at.length, tally);
   return { deadlines, suspicions };
 }
 
-/** So many heartbeats are shown. */
-const SHOWN = 20;
+/** An incident shows at most this many heartbeats before the gap. */
+const MAX_SHOWN_HEARTBEATS = 20;
 
 interface Silence {
   readonly kind: Incident['kind'];
-  /** The heartbeat before it. */
+  /** The index of the last heartbeat before the gap. */
   readonly row: number;
-  /** When the peer was suspected, if that was not at the deadline. */
+  /** The time at which the peer was suspected, if that differs from the deadline. */
   readonly suspected?: Ms | undefined;
 }
 
-/** @param memory after so many heartbeats, the setting forgets a gap */
+/**
+ * Describes the gap after one heartbeat, with its cause and the heartbeats that led up to it.
+ * @param memory the number of heartbeats after which the detector forgets a gap
+ */
 export function incidentOf(
   life: LifeStory,
   { deadlines }: Pick<JudgedLife, 'deadlines'>,
@@ -73,9 +95,9 @@ export function incidentOf(
   memory?: number,
 ): Incident {
   const { at, link, ownInterval: interval = scenarioInterval } = life;
-  const first = Math.max(0, row - SHOWN + 1);
+  const first = Math.max(0, row - MAX_SHOWN_HEARTBEATS + 1);
   const heartbeats = Array.from({ length: row + 1 - first }, (_, i) =>
-    shownHeartbeat(life, deadlines, first + i),
+    describeHeartbeat(life, deadlines, first + i),
   );
   const { next: silence, deadline } = heartbeats.at(-1)!;
   const allowed = suspected === undefined ? deadline : wholeMicroseconds(suspected - at[row]!);
@@ -88,26 +110,28 @@ export function incidentOf(
     silence,
     interval,
     cause:
-      (kind === 'slow detection' ? learned(life, deadlines, row, memory) : undefined) ??
-      causeOf(life, row, allowed ?? Number.POSITIVE_INFINITY, interval),
+      (kind === 'slow detection' ? findLearnedGap(life, deadlines, row, memory) : undefined) ??
+      findGapCause(life, row, allowed ?? Number.POSITIVE_INFINITY, interval),
     heartbeats,
   };
 }
 
-/** The last heartbeat before a suspicion; -1 if there is none. */
+/** Returns the index of the last heartbeat before a suspicion, or -1 if there is none. */
 export function rowBefore(
   { at }: LifeStory,
   { deadlines }: Pick<JudgedLife, 'deadlines'>,
   suspected: Ms,
 ): number {
   let row = lowerBound(at, suspected) - 1;
-  // a heartbeat of the same instant ends the silence, as after a stall of the observer, unless it caused the suspicion
+  // A heartbeat that arrives at the instant of the suspicion ends the gap if the previous deadline had
+  // passed, as after a stall of the observer. If that deadline had not passed, the heartbeat itself caused
+  // the suspicion.
   if (row >= 0 && deadlines[row]! <= suspected) return row;
   while (at[row + 1] === suspected) row++;
   return row;
 }
 
-/** A false positive that the scoring of a run has found. */
+/** Builds the incident that explains a false positive found while scoring a run. */
 export function incidentOfFalsePositive(
   life: LifeStory,
   judged: Pick<JudgedLife, 'deadlines'>,
@@ -117,7 +141,7 @@ export function incidentOfFalsePositive(
   const row = life.isImplied ? -1 : rowBefore(life, judged, at);
   const incident =
     row < 0
-      ? incidentOfOpinion(life, { from: at, until }, life.ownInterval ?? interval)
+      ? buildProtocolIncident(life, { from: at, until }, life.ownInterval ?? interval)
       : incidentOf(life, judged, { kind: 'false positive', row, suspected: at }, interval);
   if (!persistence) return incident;
   const heard = lowerBound(life.at, persistence.until) - lowerBound(life.at, persistence.from);
@@ -132,13 +156,18 @@ export function incidentOfFalsePositive(
   };
 }
 
-/** How long before a protocol changes its opinion the reason may lie, in intervals. */
-const REASON = 5;
+/** The number of heartbeat intervals before a protocol's suspicion in which to look for the cause. */
+const CAUSE_LOOKBACK_INTERVALS = 5;
 
-/** A suspicion of a protocol that decides by itself. Nobody knows which heartbeats it heard. */
-function incidentOfOpinion(life: LifeStory, { from, until }: Span, interval: Ms): Incident {
-  const since = from - REASON * interval;
-  const [longest] = meetings(life, since, from).sort((a, b) => b.until - b.from - (a.until - a.from));
+/**
+ * Builds the incident for a suspicion by a protocol that makes its own decisions. The heartbeats that the
+ * protocol received are unknown, so the incident lists none.
+ */
+function buildProtocolIncident(life: LifeStory, { from, until }: Span, interval: Ms): Incident {
+  const since = from - CAUSE_LOOKBACK_INTERVALS * interval;
+  const [longest] = findOverlappingDisruptions(life, since, from).sort(
+    (a, b) => b.until - b.from - (a.until - a.from),
+  );
   return {
     kind: 'false positive',
     peer: life.link.from,
@@ -152,69 +181,89 @@ function incidentOfOpinion(life: LifeStory, { from, until }: Span, interval: Ms)
   };
 }
 
-function shownHeartbeat(life: LifeStory, deadlines: Float64Array, row: number): IncidentHeartbeat {
+function describeHeartbeat(life: LifeStory, deadlines: Float64Array, row: number): IncidentHeartbeat {
   const { at } = life;
   const from = at[row]!;
   const isLast = row + 1 === at.length;
   const until = isLast ? life.until : at[row + 1]!;
-  const met = meetings(life, from, Math.max(until, Math.min(deadlines[row]!, life.until))).map((one) => ({
-    ...one,
-    from: wholeMicroseconds(one.from - from),
-    until: wholeMicroseconds(one.until - from),
+  const met = findOverlappingDisruptions(
+    life,
+    from,
+    Math.max(until, Math.min(deadlines[row]!, life.until)),
+  ).map((disruption) => ({
+    ...disruption,
+    from: wholeMicroseconds(disruption.from - from),
+    until: wholeMicroseconds(disruption.until - from),
   }));
   return {
     at: wholeMicroseconds(from),
-    // a deadline in the past allows no silence at all
+    // A deadline in the past is reported as a timeout of 0.
     deadline: finite(wholeMicroseconds(Math.max(0, deadlines[row]! - from))),
     next: isLast ? null : wholeMicroseconds(until - from),
-    lost: isLast ? 0 : lostAfter(life, row),
+    lost: isLast ? 0 : countLostAfter(life, row),
     ...(met.length > 0 && { met }),
   };
 }
 
-/** Heartbeats that are missing between this one and the next. */
-function lostAfter({ seq, sentAt, ownInterval }: LifeStory, row: number): number {
+/** Returns the number of heartbeats missing between the heartbeat at `row` and the next that arrived. */
+function countLostAfter({ seq, sentAt, ownInterval }: LifeStory, row: number): number {
   if (ownInterval === undefined) return seq[row + 1]! - seq[row]! - 1;
   return Math.max(0, Math.round((sentAt[row + 1]! - sentAt[row]!) / ownInterval) - 1);
 }
 
-function meetings({ met }: LifeStory, from: Ms, until: Ms): Met[] {
-  return met.filter((one) => one.from < until && one.until > from);
+function findOverlappingDisruptions({ met }: LifeStory, from: Ms, until: Ms): Met[] {
+  return met.filter((disruption) => disruption.from < until && disruption.until > from);
 }
 
-/** Gaps up to so many intervals are as they should be. */
-const ORDINARY = 1.5;
+/** A gap of up to this many heartbeat intervals is normal, and is not attributed to a pause or partition. */
+const MAX_NORMAL_GAP_INTERVALS = 1.5;
 
-function causeOf(life: LifeStory, row: number, allowed: Ms, interval: Ms): IncidentCause {
+function findGapCause(life: LifeStory, row: number, allowed: Ms, interval: Ms): IncidentCause {
   const { at, sentAt, ending, until } = life;
   const from = at[row]!;
   const next = at[row + 1];
   const length = (next ?? until) - from;
-  // what lasted only a moment does not explain a silence
-  const enough = Math.max(0, (length - interval) / 2);
-  const overlap = (one: Met): Ms => Math.min(one.until, from + length) - Math.max(one.from, from);
-  const [longest] = meetings(life, from, from + length).sort((a, b) => overlap(b) - overlap(a));
-  if (longest && next !== undefined && overlap(longest) >= enough && length > ORDINARY * interval)
+  // A pause or partition explains the gap only if it covers at least half of the time beyond one interval.
+  const minOverlap = Math.max(0, (length - interval) / 2);
+  const overlap = (disruption: Met): Ms =>
+    Math.min(disruption.until, from + length) - Math.max(disruption.from, from);
+  const [longest] = findOverlappingDisruptions(life, from, from + length).sort(
+    (a, b) => overlap(b) - overlap(a),
+  );
+  if (
+    longest &&
+    next !== undefined &&
+    overlap(longest) >= minOverlap &&
+    length > MAX_NORMAL_GAP_INTERVALS * interval
+  )
     return longest;
   if (next === undefined) return { what: ending ?? 'gone' };
-  const count = lostAfter(life, row);
+  const count = countLostAfter(life, row);
   const by = wholeMicroseconds(length - interval);
-  if (count > 0) return stoodStill(life, row) ? { what: 'sent late', by } : { what: 'lost', count };
+  if (count > 0) return wasSenderPaused(life, row) ? { what: 'sent late', by } : { what: 'lost', count };
   if (allowed < interval) return { what: 'not due' };
   const sent = sentAt[row + 1]! - sentAt[row]!;
-  // without send times, those of the arrivals replace them
+  // If the trace has no send times, `sentAt` equals the arrival time, so a late sender cannot be told from a
+  // slow network.
   if (sentAt[row] === from && sentAt[row + 1] === next) return { what: 'late', by };
   return { what: sent - interval > by / 2 ? 'sent late' : 'carried late', by };
 }
 
-/** A heartbeat is off the schedule if it was sent later by so much of an interval, and by so many times what is usual. */
-const OFF = { part: 0.05, usual: 3 };
+/**
+ * A heartbeat is off schedule if it was sent late by more than `part` of an interval, and by more than
+ * `usual` times the largest recent deviation.
+ */
+const OFF_SCHEDULE = { part: 0.05, usual: 3 };
 
-/** Numbers are missing, but the next heartbeat was sent when none was due: the sender skipped them while it did not run. */
-function stoodStill({ at, seq, sentAt, time, ownInterval }: LifeStory, row: number): boolean {
-  const first = Math.max(0, row - SHOWN);
+/**
+ * Returns whether missing sequence numbers were skipped by a paused sender rather than lost. The sign of a
+ * pause is that the next heartbeat was sent off schedule.
+ */
+function wasSenderPaused({ at, seq, sentAt, time, ownInterval }: LifeStory, row: number): boolean {
+  const first = Math.max(0, row - MAX_SHOWN_HEARTBEATS);
   if (first === row || ownInterval !== undefined) return false;
-  // arrivals replace missing send times
+  // If the trace has no send times, `sentAt` equals the arrival time and says nothing about the sender's
+  // schedule.
   if (sentAt[row] === at[row] && sentAt[row + 1] === at[row + 1]) return false;
   const from = at[row]!;
   const next = at[row + 1]!;
@@ -223,11 +272,14 @@ function stoodStill({ at, seq, sentAt, time, ownInterval }: LifeStory, row: numb
   const late = (i: number): Ms => sentAt[i + 1]! - sentAt[i]! - interval * (seq[i + 1]! - seq[i]!);
   let usual = 0;
   for (let i = first; i < row; i++) usual = Math.max(usual, Math.abs(late(i)));
-  return late(row) > Math.max(OFF.part * interval, OFF.usual * usual);
+  return late(row) > Math.max(OFF_SCHEDULE.part * interval, OFF_SCHEDULE.usual * usual);
 }
 
-/** The longest gap that the setting still remembers, if it waited for less time before. */
-function learned(
+/**
+ * Blames a slow detection on the longest gap that the detector still remembers. Returns undefined unless the
+ * timeout was shorter before that gap.
+ */
+function findLearnedGap(
   { at }: LifeStory,
   deadlines: Float64Array,
   row: number,

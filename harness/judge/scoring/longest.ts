@@ -1,4 +1,4 @@
-/** The longest false positive of a candidate, with the heartbeats before it. */
+/** Tracks a candidate's longest false positive, together with the heartbeats that preceded it. */
 import type { DetectorDefinition } from '../../base/detector.ts';
 import type { Candidate, Ms } from '../../base/model.ts';
 import type { Incident, Row } from '../../base/result.ts';
@@ -11,21 +11,22 @@ import type { PairScore } from './observation.ts';
 import { pairOf } from './pairs.ts';
 import { type PeerStory, storiesOf, storyAt } from './stories.ts';
 
-/** A false positive in a trial. */
+/** The longest false positive of a trial, and the pair in which it occurred. */
 export interface LongestMistake extends CountedFalsePositive {
-  /** Index of the observation. */
+  /** The index of the observer–peer pair in the trial's observations. */
   readonly pair: number;
 }
 
-/** The longest of all pairs so far, with one more. */
+/** Returns the longest false positive among the previous longest and the false positives of one more pair. */
 export function longerMistake(
   before: LongestMistake | undefined,
   score: PairScore,
   pair: number,
 ): LongestMistake | undefined {
   let longest = before;
-  for (const one of countedFalsePositives(score))
-    if (one.until - one.at > (longest ? longest.until - longest.at : 0)) longest = { ...one, pair };
+  for (const falsePositive of countedFalsePositives(score))
+    if (falsePositive.until - falsePositive.at > (longest ? longest.until - longest.at : 0))
+      longest = { ...falsePositive, pair };
   return longest;
 }
 
@@ -34,7 +35,10 @@ interface LongestParts {
   readonly longest: Row['longest'];
 }
 
-/** Over all trials. Looks at heartbeats only when a longer one comes, which is rare after the first trials. */
+/**
+ * Tracks a candidate's longest false positive over all trials. Heartbeats are replayed only when a new
+ * maximum is found, which is rare after the first trials.
+ */
 export class LongestTally {
   readonly #candidate: Candidate;
   readonly #definition: DetectorDefinition;
@@ -46,15 +50,23 @@ export class LongestTally {
     this.#definition = definition;
   }
 
-  add(trial: RecordedTrial, mistake: LongestMistake | undefined): void {
-    // a program would take too long
-    if (!mistake || mistake.until - mistake.at <= this.#lasted || isProgram(this.#candidate.file)) return;
-    this.#lasted = mistake.until - mistake.at;
-    const story = storyAt(storiesOf(trial, pairOf(trial, trial.observations[mistake.pair]!)), mistake.at);
+  add(trial: RecordedTrial, falsePositive: LongestMistake | undefined): void {
+    // Detectors that run as external programs are skipped, because replaying them would take too long.
+    if (
+      !falsePositive ||
+      falsePositive.until - falsePositive.at <= this.#lasted ||
+      isProgram(this.#candidate.file)
+    )
+      return;
+    this.#lasted = falsePositive.until - falsePositive.at;
+    const history = storyAt(
+      storiesOf(trial, pairOf(trial, trial.observations[falsePositive.pair]!)),
+      falsePositive.at,
+    );
     this.longest = {
       trial: trial.plan.trialIndex,
       lasted: wholeMicroseconds(this.#lasted),
-      incident: this.#incident(story, mistake, trial.plan.scenario.heartbeat.interval),
+      incident: this.#incident(history, falsePositive, trial.plan.scenario.heartbeat.interval),
     };
   }
 
@@ -62,7 +74,7 @@ export class LongestTally {
     return { lasted: this.#lasted, longest: this.longest };
   }
 
-  /** @param parts of later trials */
+  /** Merges in the state of a tally that covers later trials. */
   join({ lasted, longest }: LongestParts): void {
     if (lasted > this.#lasted) {
       this.#lasted = lasted;
@@ -70,23 +82,27 @@ export class LongestTally {
     }
   }
 
-  #incident(story: PeerStory, mistake: LongestMistake, interval: Ms): Incident {
-    if (story.isImplied) return incidentOfFalsePositive(story, { deadlines: story.at }, mistake, interval);
-    const row = story.at.findLastIndex((one) => one <= mistake.at);
+  #incident(history: PeerStory, falsePositive: LongestMistake, interval: Ms): Incident {
+    if (history.isImplied)
+      return incidentOfFalsePositive(history, { deadlines: history.at }, falsePositive, interval);
+    const row = history.at.findLastIndex((arrival) => arrival <= falsePositive.at);
     const detector = this.#definition.create(this.#candidate.params, {
       interval,
-      ...(story.phase !== undefined && { phase: story.phase }),
+      ...(history.phase !== undefined && { phase: history.phase }),
     });
-    const judged = judgeLife(upTo(story, row + 2), story.adapt(detector));
-    return incidentOfFalsePositive(story, judged, mistake, interval);
+    const judged = judgeLife(truncateHistory(history, row + 2), history.adapt(detector));
+    return incidentOfFalsePositive(history, judged, falsePositive, interval);
   }
 }
 
-/** What comes later does not matter, and may be long. */
-function upTo(story: PeerStory, rows: number): PeerStory {
-  const { at, seq, sentAt } = story;
+/**
+ * Keeps only the first `rows` heartbeats. Later heartbeats do not affect the incident and could take long to
+ * replay.
+ */
+function truncateHistory(history: PeerStory, rows: number): PeerStory {
+  const { at, seq, sentAt } = history;
   return {
-    ...story,
+    ...history,
     at: at.subarray(0, rows),
     seq: seq.subarray(0, rows),
     sentAt: sentAt.subarray(0, rows),

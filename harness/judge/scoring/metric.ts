@@ -1,4 +1,7 @@
-/** What a row of the table of metrics can say, and what follows from it: figures in results, thresholds and targets. */
+/**
+ * The shape of a metric definition, and the functions that derive result columns, thresholds and targets from
+ * a definition.
+ */
 import type { Aggregate, LimitedMetric, Ms, Threshold } from '../../base/model.ts';
 import type { MetricInfo, PersistentSuspicions } from '../../base/result.ts';
 import type { Bounds, Estimate } from '../../base/stats/intervals.ts';
@@ -8,63 +11,107 @@ import type { TimedEvents } from './checks/censored.ts';
 import type { WhyUnmeasured } from './checks/unmeasured.ts';
 import type { ThresholdEstimate } from './checks/verdict.ts';
 
-/** A row of the table. Everything below `compute` is optional. Metrics of a whole scenario are in `overhead.ts`. */
+/**
+ * The definition of a per-candidate metric. Every field after `compute` is optional. Metrics of a whole
+ * scenario are in `overhead.ts`.
+ */
 export interface Metric extends Omit<MetricInfo, 'scope'> {
   /**
-   * An estimate without an interval is exact for this run, such as a count.
-   * @param aggregate only for a metric with `aggregates`
+   * Computes the metric from a candidate's evidence. An estimate without a CI, such as a count, is exact for
+   * this run.
+   * @param aggregate given only if the metric has `aggregates`
    */
   compute(evidence: Evidence, aggregate?: Aggregate): Estimate;
-  /** For a metric with a value for each event, such as a crash: the figures that results show. A threshold may use any quantile. */
+  /**
+   * The aggregates that results show, such as p50 and p99, if the metric has one value per event (such as a
+   * crash). A threshold may use any quantile.
+   */
   readonly aggregates?: Readonly<Partial<Record<AggregateId, ShownAggregate>>>;
-  /** Why it has no interval although it depends on chance. Its estimates say so. */
+  /**
+   * The reason why the metric has no CI although it is subject to chance. The reason is added to each
+   * estimate as a note.
+   */
   readonly unbounded?: string;
-  /** Also computed for each scored phase. */
+  /** Set if the metric is also computed for each scored phase. */
   readonly perPhase?: true;
-  /** How two results are compared. (default: by their intervals, and inconclusive without any; `false`: not at all) */
+  /**
+   * How `compare` tests this metric between two results, or `false` to skip it. By default, the CIs are
+   * compared, and the verdict is inconclusive without them.
+   */
   readonly compare?: PairedComparison | false;
-  /** Measures it for a threshold. (default: `compute`, with its 95 % interval scaled to the confidence of the threshold) */
+  /**
+   * Measures the metric for a threshold. Defaults to `compute`, with its 95% CI scaled to the threshold's
+   * confidence level.
+   */
   forThreshold?(evidence: Evidence, threshold: MeasuredThreshold): ThresholdEstimate;
-  /** For a time that a restart or the end of a trial can censor. */
+  /**
+   * Set if the metric is a time that a restart or the end of a trial can censor. Provides the timed events
+   * and the wording for messages about them.
+   */
   readonly timed?: { readonly words: TimedEvents; eventsIn(evidence: Evidence): Events };
-  /** It is computed from observed crashes, so a threshold fails if none of the planned crashes could be observed. */
+  /**
+   * Set if the metric is computed from observed crashes. A threshold on it fails if none of the planned
+   * crashes could be observed.
+   */
   readonly ofCrashes?: true;
-  /** Which kinds of run never measure it. (default: all measure it) */
+  /** Explains which kinds of run never measure the metric. Absent if every run measures it. */
   readonly whyUnmeasured?: WhyUnmeasured;
-  /** It describes writes. A threshold of a configuration applies only to systems that accept them. */
+  /**
+   * Set if the metric describes writes. A threshold from the config file then applies only to systems that
+   * accept writes.
+   */
   readonly ofWrites?: true;
-  /** It describes what only some subjects have. For the others, a threshold of a configuration has nothing to judge. */
+  /**
+   * Set if only some subjects have this metric. A threshold from the config file then has nothing to check
+   * for the other subjects.
+   */
   readonly ofSomeSubjects?: true;
-  /** It is only measured for whole trials, so a threshold with the tag `phase` fails. */
+  /** Set if the metric is measured only over whole trials, so a threshold with a `phase` tag fails. */
   readonly wholeTrials?: true;
-  /** Why a run that should have measured it has no value, and the remedy. (default: it had nothing to judge) */
+  /**
+   * The explanation and remedy to show if a run should have measured the metric but has no value. The default
+   * says that the run had nothing to check.
+   */
   readonly whyMissing?: string;
-  /** Another name that thresholds accept. */
+  /** An alternative metric name that thresholds accept. */
   readonly alias?: string;
-  /** The smallest sample with which a perfect detector keeps a threshold. (default: any) */
+  /**
+   * Returns the smallest sample with which a perfect detector would pass the threshold. If absent, any sample
+   * is enough.
+   */
   needs?(threshold: Threshold): RequiredSample;
-  /** The events that explain why a threshold failed. (default: none do) */
+  /**
+   * The kind of event to analyse for the likely cause when a threshold on this metric fails. If absent, no
+   * cause is given.
+   */
   readonly explainedBy?: 'false positives' | 'time in suspicion' | 'slow detections' | 'missed' | 'censored';
-  /** Thresholds may have the tag `cause`. */
+  /** Set if a threshold on this metric may filter by the `cause` tag. */
   readonly hasCause?: true;
-  /** Measures it on a recorded trace, for `tune --target` too. (default: a trace cannot provide it) */
-  replayed?(setting: ReplayedFigures, aggregate?: Aggregate): Estimate;
-  /** The same for a threshold or target. (default: `replayed`) */
-  replayedForThreshold?(setting: ReplayedFigures, threshold: MeasuredThreshold): ThresholdEstimate;
-  /** Why a trace cannot provide it. */
+  /**
+   * Computes the metric from a trace replay, which `tune --target` also uses. Absent if a trace cannot
+   * provide the metric.
+   */
+  replayed?(replay: ReplayedFigures, aggregate?: Aggregate): Estimate;
+  /** Computes the metric from a trace replay for a threshold or a target. Defaults to `replayed`. */
+  replayedForThreshold?(replay: ReplayedFigures, threshold: MeasuredThreshold): ThresholdEstimate;
+  /** The reason why a trace replay cannot provide this metric. */
   readonly notReplayed?: string;
 }
 
+/** The name of an aggregate as it appears in metric IDs, such as `mean` or `p99`. */
 export type AggregateId = 'mean' | `p${number}`;
 
 interface ShownAggregate extends Pick<Metric, 'perPhase' | 'compare'> {
-  /** (default: that of the metric, which must go on from “Median …”) */
+  /**
+   * The definition of this aggregate. Defaults to the metric's definition with a prefix such as "Median", so
+   * that text must read well after the prefix.
+   */
   readonly definition?: string;
 }
 
 /**
- * What a comparison takes from the trials of both sides: their detection times, undetected crashes, or amounts per observed time.
- * Sizes do not depend on chance, so a single figure of each side is enough.
+ * The per-trial data that a comparison of two results tests: detection times, undetected crashes, or amounts
+ * per observed time. Sizes are not subject to chance, so one value from each side is enough.
  */
 export type PairedComparison =
   | 'detection times'
@@ -73,110 +120,142 @@ export type PairedComparison =
   | 'time in suspicion'
   | 'sizes';
 
+/** The fields of a threshold that affect how its metric is measured. */
 export type MeasuredThreshold = Pick<Threshold, 'aggregate' | 'confidence'> &
   Partial<Pick<Threshold, 'tags'>>;
 
 interface RequiredSample {
   readonly of: keyof PlannedSample;
-  /** Absent for a count: it needs no minimum, but always passes if there is nothing to count. */
+  /**
+   * The minimum sample size. Absent for a count, which needs no minimum but always passes if there is nothing
+   * to count.
+   */
   readonly least?: number;
 }
 
-/** What the trials of a scenario will provide, according to their plans. */
+/** The amount of data that a scenario's trials will provide, according to their plans. */
 export interface PlannedSample {
-  /** Time in which a suspicion would be a false positive, over all pairs. */
+  /** The time in which a suspicion would be a false positive, summed over all pairs. */
   readonly observedTime: Ms;
-  /** Crashes that at least one observer can notice. */
+  /** The number of crashes that at least one observer can detect. */
   readonly crashes: number;
-  /** Crashes of nodes that restart. */
+  /** The number of crashes after which the node restarts. */
   readonly restarts: number;
   readonly partitions: number;
-  /** Pauses and stalls of nodes, and times when the host is busy. */
+  /** The number of node pauses, node stalls and periods in which the host is busy. */
   readonly stalls: number;
-  /** Independent blocks of time, which show how events cluster. */
+  /** The number of independent time blocks, from which the clustering of events is estimated. */
   readonly blocks: number;
 }
 
-/** What the replay of a recorded trace measures of a setting. */
+/** The values measured by replaying a trace with one configuration. */
 export interface ReplayedFigures {
   readonly falsePositives: number;
-  /** Per hour and pair. The interval takes clustering into account. */
+  /** False positives per link-hour. The CI accounts for clustering. */
   readonly rate: Estimate;
-  /** Live time; without false positives, only the time in which the peer was trusted. */
+  /**
+   * The time for which live peers were observed. If there were no false positives, only the time in which the
+   * peer was trusted is included.
+   */
   readonly observedTime: Ms;
-  /** Number of false positives that carry as much information as one independent event; null: too little data. */
+  /**
+   * The number of false positives that carry as much information as one independent event, or null if there
+   * is too little data.
+   */
   readonly clustering: number | null;
-  /** Share of live time in which the peer was trusted. */
+  /** The query accuracy: the fraction of observed time in which a live peer was trusted. */
   readonly accuracy: number;
-  /** Mean; null without any. */
+  /** The mean duration of a false positive, or null if there were none. */
   readonly falsePositiveDuration: Ms | null;
-  /** Absent without any, and for points of a curve, which does not look for them. */
+  /**
+   * The suspicions that outlasted their allowance. Absent if there were none, and for points of a trade-off
+   * curve, which skip this check.
+   */
   readonly persistent?: PersistentSuspicions;
-  /** Only for settings that were replayed with intervals. */
+  /** Confidence bounds. Present only if the replay was asked to compute CIs. */
   readonly bounds?: {
     readonly accuracy: Bounds;
     readonly falsePositiveDuration: Bounds;
-    /** How many times the longest silence fits into the scored time: so often, another one could have come. */
+    /**
+     * The scored time divided by the longest gap, which is the number of opportunities for another such gap.
+     */
     readonly chances: number;
   };
-  /** Of virtual crashes at every instant of the scored time. */
+  /** The detection times, assuming a crash at every instant of the scored time. */
   readonly detection: ReplayedDetection;
 }
 
+/** The detection times of a trace replay, which assumes a crash at every instant. */
 export interface ReplayedDetection {
   readonly mean: Ms | null;
   readonly p50: Ms | null;
   readonly p90: Ms | null;
   readonly p99: Ms | null;
-  /** Other quantiles, if a target needs them. */
+  /** Any other quantiles of detection time that a target needs, such as `p95`. */
   readonly [quantile: `p${number}`]: Ms | null;
-  /** Mean for crashes right after a heartbeat was sent, as papers plot it. */
+  /**
+   * The mean detection time for crashes immediately after a heartbeat was sent, which is the value that
+   * papers plot.
+   */
   readonly worst: Ms | null;
-  /** Only for settings that were replayed with intervals. */
+  /**
+   * The CI of each detection-time statistic, by name. Present only if the replay was asked to compute CIs.
+   */
   readonly intervals?: Readonly<Record<string, Bounds>>;
 }
 
-/** A figure that every candidate has in a result: a metric, or one of its aggregates. */
+/**
+ * A value that results report for every candidate: either a metric, or one aggregate of a metric, such as
+ * `detection_time_p99`.
+ */
 export interface DetectorMetric extends MetricInfo, Pick<Metric, 'perPhase' | 'compare'> {
   readonly scope: 'detector';
-  /** The row that it comes from. */
+  /** The metric definition from which this value is derived. */
   readonly metric: Metric;
   readonly aggregate?: Aggregate;
   compute(evidence: Evidence): Estimate;
 }
 
+/**
+ * Expands a metric definition into the values that results report: one for each aggregate, or the metric
+ * itself if it has no aggregates.
+ */
 export function figuresOf(metric: Metric): DetectorMetric[] {
   const { id, label, unit, better, definition, perPhase, compare } = metric;
   const shared = { unit, better, scope: 'detector', metric } as const;
   if (!metric.aggregates) {
-    const compute = (evidence: Evidence): Estimate => measured(metric, evidence);
-    const own = { ...(perPhase && { perPhase }), ...(compare !== undefined && { compare }) };
-    return [{ ...shared, id, label, definition, ...own, compute }];
+    const compute = (evidence: Evidence): Estimate => computeWithNote(metric, evidence);
+    const optionalFields = { ...(perPhase && { perPhase }), ...(compare !== undefined && { compare }) };
+    return [{ ...shared, id, label, definition, ...optionalFields, compute }];
   }
   return Object.entries(metric.aggregates).map(([name, shown]) => {
-    const aggregate = aggregateOf(name as AggregateId);
+    const aggregate = parseAggregateId(name as AggregateId);
     return {
       ...shared,
       id: `${id}_${name}`,
       label: `${label}, ${name}`,
-      definition: `${titleOf(aggregate)} ${definition[0]!.toLowerCase()}${definition.slice(1)}`,
+      definition: `${formatAggregateTitle(aggregate)} ${definition[0]!.toLowerCase()}${definition.slice(1)}`,
       ...(perPhase && { perPhase }),
       ...(compare !== undefined && { compare }),
       ...shown,
       aggregate,
-      compute: (evidence) => measured(metric, evidence, aggregate),
+      compute: (evidence) => computeWithNote(metric, evidence, aggregate),
     };
   });
 }
 
-function measured({ unbounded, compute }: Metric, evidence: Evidence, aggregate?: Aggregate): Estimate {
+function computeWithNote(
+  { unbounded, compute }: Metric,
+  evidence: Evidence,
+  aggregate?: Aggregate,
+): Estimate {
   const estimate = compute(evidence, aggregate);
   return unbounded === undefined || estimate.value === null
     ? estimate
     : { ...estimate, note: `no CI: ${unbounded}` };
 }
 
-/** What the scenario schema and the reference say about thresholds on this metric. */
+/** Returns what the scenario schema and the reference need to know about thresholds on a metric. */
 export function limitedMetric({
   definition,
   unit,
@@ -197,16 +276,16 @@ export function limitedMetric({
   };
 }
 
-/** `mean`, `p99` or `p99.9`, as in the names of figures. */
+/** Formats an aggregate as it appears in metric IDs: `mean`, `p99` or `p99.9`. */
 export function aggregateId(aggregate: Aggregate): AggregateId {
   return aggregate === 'avg' ? 'mean' : `p${Number((100 * aggregate.quantile).toPrecision(12))}`;
 }
 
-function aggregateOf(name: AggregateId): Aggregate {
+function parseAggregateId(name: AggregateId): Aggregate {
   return name === 'mean' ? 'avg' : { quantile: Number(`${name.slice(1)}e-2`) };
 }
 
-function titleOf(aggregate: Aggregate): string {
+function formatAggregateTitle(aggregate: Aggregate): string {
   if (aggregate === 'avg') return 'Mean';
   return aggregate.quantile === 0.5 ? 'Median' : `${aggregateId(aggregate).slice(1)}th percentile of the`;
 }

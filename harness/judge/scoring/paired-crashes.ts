@@ -1,52 +1,61 @@
-/** The same crashes, as two candidates noticed them. */
+/** Pairs the detection times that two candidates had for the same crashes, for paired tests. */
 import type { Row, ScenarioResult } from '../../base/result.ts';
 import { oncePer } from '../../base/stats/once.ts';
 import type { Amounts } from '../../base/stats/paired-tests.ts';
 import type { CrashOutcome, Views } from '../../base/stats/survival.ts';
 
-/** With so many trials, trials are the units of a test; with fewer, blocks of time or crashes are. */
+/**
+ * With at least this many trials, a test uses whole trials as its sampling units. With fewer, it uses time
+ * blocks or single crashes.
+ */
 export const ENOUGH_TRIALS = 20;
 
-/** What the observers of one candidate saw of one crash. */
+/** The outcome of one crash at each observer, for one candidate. */
 export interface Crash {
   readonly trial: number;
-  readonly views: Views<View>;
+  readonly views: Views<ObserverOutcome>;
 }
 
-type View = Pick<CrashOutcome, 'kind' | 'time' | 'observerEnded'>;
+type ObserverOutcome = Pick<CrashOutcome, 'kind' | 'time' | 'observerEnded'>;
 
-const VIEWS = {
+const OUTCOMES_BY_LETTER = {
   d: { kind: 'detected' },
   m: { kind: 'missed' },
   c: { kind: 'censored' },
   o: { kind: 'censored', observerEnded: true },
 } as const;
 
-/** By trial and name. */
+/** Decodes the crash outcomes that a row stores, keyed by trial index and crash name. */
 export function crashesOf(
-  { trials: shared }: Pick<ScenarioResult, 'trials'>,
-  { trials: own }: Pick<Row, 'trials'>,
+  { trials: scenarioTrials }: Pick<ScenarioResult, 'trials'>,
+  { trials: rowTrials }: Pick<Row, 'trials'>,
 ): Map<string, Crash> {
-  const { crashes } = own?.observed ?? shared;
-  const all = new Map<string, { trial: number; views: View[] }>();
-  for (const [trial, keys] of keysOf(crashes).entries()) {
+  const { crashes } = rowTrials?.observed ?? scenarioTrials;
+  const crashesByKey = new Map<string, { trial: number; views: ObserverOutcome[] }>();
+  for (const [trial, keys] of buildCrashKeys(crashes).entries()) {
     for (const [i, key] of keys.entries()) {
-      const letter = own!.outcomes[trial]![i] as keyof typeof VIEWS;
-      const view = { ...VIEWS[letter], time: own!.detection[trial]![i]! };
-      const crash = all.get(key);
+      const letter = rowTrials!.outcomes[trial]![i] as keyof typeof OUTCOMES_BY_LETTER;
+      const view = { ...OUTCOMES_BY_LETTER[letter], time: rowTrials!.detection[trial]![i]! };
+      const crash = crashesByKey.get(key);
       if (crash) crash.views.push(view);
-      else all.set(key, { trial, views: [view] });
+      else crashesByKey.set(key, { trial, views: [view] });
     }
   }
-  return all;
+  return crashesByKey;
 }
 
-/** All rows of a scenario have the same crashes. */
-const keysOf = oncePer((crashes: ScenarioResult['trials']['crashes']) =>
+/**
+ * Builds the map key of each crash. The keys are memoized because the rows of a scenario share one list of
+ * crashes.
+ */
+const buildCrashKeys = oncePer((crashes: ScenarioResult['trials']['crashes']) =>
   crashes.map((names, trial) => names.map((name) => `${trial} ${name}`)),
 );
 
-/** Detection times of crashes that every observer of both sides detected, and their sums by trial if there are many trials. */
+/**
+ * Pairs the detection times of the crashes that every observer detected on both sides. With enough trials,
+ * the test samples (`amounts`) are sums per trial rather than single crashes.
+ */
 export function timePairing(
   a: ReadonlyMap<string, Crash>,
   b: ReadonlyMap<string, Crash>,
@@ -55,23 +64,28 @@ export function timePairing(
   const times: [number, number][] = [];
   const byTrial = new Map<number, { a: number; b: number }>();
   for (const [key, crash] of a) {
-    const timeA = timeOf(crash);
-    const timeB = timeOf(b.get(key));
+    const timeA = averageDetectionTime(crash);
+    const timeB = averageDetectionTime(b.get(key));
     if (timeA === undefined || timeB === undefined) continue;
     times.push([timeA, timeB]);
-    const sofar = byTrial.get(crash.trial);
-    if (sofar) {
-      sofar.a += timeA;
-      sofar.b += timeB;
+    const trialSums = byTrial.get(crash.trial);
+    if (trialSums) {
+      trialSums.a += timeA;
+      trialSums.b += timeB;
     } else byTrial.set(crash.trial, { a: timeA, b: timeB });
   }
   const units =
-    trials >= ENOUGH_TRIALS ? [...byTrial.values()] : times.map(([ofA, ofB]) => ({ a: ofA, b: ofB }));
+    trials >= ENOUGH_TRIALS
+      ? [...byTrial.values()]
+      : times.map(([crashTimeA, crashTimeB]) => ({ a: crashTimeA, b: crashTimeB }));
   return { amounts: { a: units.map((unit) => unit.a), b: units.map((unit) => unit.b), paired: true }, times };
 }
 
-/** The mean over observers; undefined if one of them did not detect it. */
-function timeOf(crash: Crash | undefined): number | undefined {
+/**
+ * Returns the mean detection time over a crash's observers, or undefined if any observer did not detect the
+ * crash.
+ */
+function averageDetectionTime(crash: Crash | undefined): number | undefined {
   if (!crash) return undefined;
   let total = 0;
   for (const { kind, time } of crash.views) {

@@ -1,4 +1,7 @@
-/** Each observer with each of its peers: what it heard, and what was true. */
+/**
+ * Builds the observer–peer pairs of a trial. Each pair combines the heartbeats that the observer received
+ * with the ground truth.
+ */
 import type { Ms } from '../../base/model.ts';
 import { lookups } from '../../trace/lookups.ts';
 import { intersection, type Span, type Timeline } from '../../trace/timeline.ts';
@@ -11,14 +14,18 @@ import { type PairTruth, restartsIn, rewarmOf, truthOf } from './truth.ts';
 /** One observer and one of its peers, in one trial. */
 export interface Pair {
   readonly observation: Observation;
+  /** The heartbeats that the observer received, without stale heartbeats. */
   readonly fresh: Fresh;
   readonly truth: PairTruth;
 }
 
-/** What candidates thought of each pair in a trial. */
+/** The observer–peer pairs of a trial, with access to each candidate's opinions about them. */
 export interface PairOpinions {
   readonly pairs: readonly Pair[];
-  /** Replays that pair. undefined for a candidate with another heartbeat pattern. */
+  /**
+   * Replays a pair and returns the opinion timeline of the candidate at this index. Returns undefined if the
+   * candidate uses a different pattern than the trial.
+   */
   opinionOf(candidate: number, pair: Pair): Timeline | undefined;
 }
 
@@ -29,24 +36,33 @@ export function pairsOf(trial: RecordedTrial): Pair[] {
 export function pairOf(trial: RecordedTrial, observation: Observation): Pair {
   return {
     observation,
-    fresh: trial.plan.pattern?.counts ? impliedHeartbeats(trial, observation) : dropStale(observation),
+    fresh: trial.plan.pattern?.counts
+      ? createPlaceholderHeartbeats(trial, observation)
+      : dropStale(observation),
     truth: truthOf(trial, observation),
   };
 }
 
-/** How long before a protocol changes its opinion the reason may lie, in intervals. */
-const REASON = 5;
+/**
+ * A protocol is assumed to have last heard from a peer this many heartbeat intervals before suspecting it.
+ */
+const CAUSE_LOOKBACK_INTERVALS = 5;
 
 /**
- * A protocol that decides by itself does not say what it heard. It must have heard of a peer at the start of its life, and some time
- * before it suspected it.
+ * Creates placeholder heartbeats for a protocol that makes its own decisions and does not report what it
+ * received. There is one heartbeat at the start of each incarnation of the peer, and one shortly before each
+ * suspicion.
  */
-function impliedHeartbeats(trial: RecordedTrial, { link, from, until, opinions }: Observation): Fresh {
-  // a crash is scored only for observers that heard of that life
+function createPlaceholderHeartbeats(
+  trial: RecordedTrial,
+  { link, from, until, opinions }: Observation,
+): Fresh {
+  // A crash is scored only if the observer has a heartbeat from that incarnation, so omit crashes that this
+  // observer need not detect.
   const lives = lookups(trial)
     .node(link.from)
     .lives.filter((life) => !life.crashed || shouldDetect(trial, link, life));
-  const before = REASON * trial.plan.scenario.heartbeat.interval;
+  const before = CAUSE_LOOKBACK_INTERVALS * trial.plan.scenario.heartbeat.interval;
   const changes = opinions[0]!;
   const suspected = changes.flatMap(({ state, at }, i) =>
     state !== 'trust' && changes[i - 1]?.state === 'trust' ? [at - before] : [],
@@ -66,9 +82,15 @@ function impliedHeartbeats(trial: RecordedTrial, { link, from, until, opinions }
   return { at, seq: Uint32Array.from(at, (_, i) => i), sentAt: at, starts, stalls: [] };
 }
 
-/** Real systems need seconds to detect a crash, so its instant may be uncertain by this much. */
+/**
+ * A crash of a real system is scored only if its time is known to within this limit. A judgement call: real
+ * systems take seconds to detect a crash, so this much uncertainty is negligible.
+ */
 export const WIDEST_PRODUCT_BRACKET: Ms = 50;
 
+/**
+ * Builds everything that scoring needs to know about a pair, apart from opinions, for the given scored time.
+ */
 export function viewOf(trial: RecordedTrial, { fresh, truth }: Pair, scored: readonly Span[]): PairView {
   const { plan, end } = trial;
   const view = {

@@ -6,41 +6,50 @@ import type { Fresh } from '../candidates/fresh.ts';
 import { allowanceEnd } from './allowance.ts';
 import type { PairTruth } from './truth.ts';
 
-interface JudgedPair {
+interface PairScoringInput {
   readonly truth: PairTruth;
   readonly fresh: Fresh;
   readonly scored: readonly Span[];
 }
 
+/** The time spans of an observer–peer pair that determine whether a suspicion counts against the subject. */
 export interface PairTimes {
-  /** When both nodes were up. */
+  /** The spans in which both the observer and the peer were up. */
   readonly running: readonly Span[];
-  /** The part of it without any fault that explains a suspicion. */
+  /** The parts of `running` without any fault that would justify a suspicion. */
   readonly healthy: readonly Span[];
-  /** When the truth policy allows suspicions. */
+  /** The spans in which the scenario's truth policy allows suspicions. */
   readonly excused: readonly Span[];
   readonly observedTime: readonly Span[];
 }
 
+/** A suspicion of a live, reachable peer that outlasted its allowance. */
 export interface PersistentSuspicion {
-  /** Since when the peer was up, reachable and suspected. */
+  /** The time from which the peer was up, reachable and suspected. */
   readonly since: Ms;
-  /** The scored time after the allowance. Never empty. */
+  /** The scored spans in which the suspicion continued after the allowance had ended. Never empty. */
   readonly overdue: readonly Span[];
-  /** The observer never trusted the peer again, until one of them crashed or the trial ended. */
+  /** Whether the suspicion lasted until either node crashed or the trial ended. */
   readonly endless: boolean;
 }
 
-/** When nothing stands in the way of trust: both nodes are up and running, the link works, and the observer watches the peer. Each span starts a new allowance. */
-export function healthySpans({ truth }: JudgedPair, running: readonly Span[]): Span[] {
+/**
+ * Returns the spans in which nothing prevents trust: both nodes are up and not stalled, the link works, and
+ * the observer monitors the peer. Each span starts a new allowance.
+ */
+export function healthySpans({ truth }: PairScoringInput, running: readonly Span[]): Span[] {
   const { blocked, senderStalls, observerStalls, lacking = [], reconnecting = [] } = truth;
   const obstacles = union([...blocked, ...senderStalls, ...observerStalls, ...lacking, ...reconnecting]);
   return difference(truth.watched ? intersection(running, truth.watched) : running, obstacles);
 }
 
-/** @returns `pastAllowance` also has suspicions that outlasted a mere estimate and then ended, which are not persistent */
+/**
+ * Finds the suspicions of a healthy peer that outlasted their allowance.
+ * @returns the persistent suspicions, and all suspected time past an allowance. The latter includes
+ * suspicions that outlasted only an estimated allowance and then ended, which are not persistent.
+ */
 export function findPersistentSuspicions(
-  view: JudgedPair,
+  view: PairScoringInput,
   suspicions: readonly Span[],
   { running, healthy, excused }: PairTimes,
 ): { readonly persistent: PersistentSuspicion[]; readonly pastAllowance: Span[] } {
@@ -67,11 +76,11 @@ export function findPersistentSuspicions(
 }
 
 /**
- * The observed time in which the observer had not yet caught up with a restart or a heal, and was still within its allowance.
- * A suspicion then is no mistake.
+ * Returns the observed time in which the observer still suspected a peer after a restart or a healed
+ * partition, but was within its allowance. A suspicion in this time is not a false positive.
  */
 export function findAllowedTime(
-  view: JudgedPair,
+  view: PairScoringInput,
   suspicions: readonly Span[],
   time: PairTimes,
   pastAllowance: readonly Span[],
@@ -87,8 +96,16 @@ export function findAllowedTime(
   return difference(carriedOver, union([...pastAllowance, ...blocked, ...senderStalls, ...observerStalls]));
 }
 
-/** Whether a suspicion that lasts from `from` to `now` covers a restart of either node, or an unwatched or excused time. */
-function spansRecovery(from: Ms, now: Ms, { truth }: JudgedPair, { running, excused }: PairTimes): boolean {
+/**
+ * Returns whether a suspicion from `from` to `now` covers a restart of either node, or a period that was
+ * unmonitored or excused.
+ */
+function spansRecovery(
+  from: Ms,
+  now: Ms,
+  { truth }: PairScoringInput,
+  { running, excused }: PairTimes,
+): boolean {
   const index = lastStartedIndex(running, now);
   const hasRestarted = index > 0 || truth.observed.incarnation > 0;
   if (hasRestarted && from <= running[index]!.from) return true;
@@ -98,13 +115,19 @@ function spansRecovery(from: Ms, now: Ms, { truth }: JudgedPair, { running, excu
   return lastExcuse !== undefined && from < lastExcuse.until;
 }
 
-/** How often an observer suspected a peer when it recovered, and how often it then trusted the peer again. */
+/**
+ * How often a peer recovered while it was suspected (`expected`), and how often the observer then trusted it
+ * again (`seen`).
+ */
 interface ReadmissionCounts {
   readonly expected: number;
   readonly seen: number;
 }
 
-/** A subject can handle one kind of recovery and not the other: a restart gives it a new detector. */
+/**
+ * How often recovered peers were trusted again, counted separately after restarts and after healed faults. A
+ * subject can handle one case and not the other, because a restart gives it a new detector.
+ */
 export type Readmissions = Readonly<Record<'restart' | 'heal', ReadmissionCounts>>;
 
 export const NO_READMISSIONS: Readmissions = {
@@ -113,18 +136,19 @@ export const NO_READMISSIONS: Readmissions = {
 };
 
 export function countReadmissions(
-  { scored }: JudgedPair,
+  { scored }: PairScoringInput,
   opinion: Timeline,
   { running, healthy }: PairTimes,
 ): Readmissions {
   let counts = NO_READMISSIONS;
-  // the first span starts with the observer, which has no opinion to revise
+  // Skip the first healthy span: it begins when the observer starts, so there is no earlier suspicion to
+  // revise.
   for (let i = 1; i < healthy.length; i++) {
     const { from, until } = healthy[i]!;
     const isScored = from < (scored[lastStartedIndex(scored, from)]?.until ?? 0);
     if (!isScored || opinion.at(from) === 'trust') continue;
-    const isFirstOfLife = lastStartedIndex(running, from) > lastStartedIndex(running, healthy[i - 1]!.from);
-    const kind = isFirstOfLife ? 'restart' : 'heal';
+    const isAfterRestart = lastStartedIndex(running, from) > lastStartedIndex(running, healthy[i - 1]!.from);
+    const kind = isAfterRestart ? 'restart' : 'heal';
     const wasSeen = opinion.flipsUntil(until) > opinion.flipsUntil(from);
     const { expected, seen } = counts[kind];
     counts = { ...counts, [kind]: { expected: expected + 1, seen: seen + Number(wasSeen) } };

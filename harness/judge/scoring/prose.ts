@@ -1,4 +1,4 @@
-/** Observed time as messages write it in a sentence. */
+/** Formats observed time for use in messages. */
 import type { Ms } from '../../base/model.ts';
 import { pluralize } from '../../base/util/text.ts';
 import { HOUR, MINUTE, round } from '../../base/util/units.ts';
@@ -9,9 +9,9 @@ const LINK_UNITS = [
   [1000, 'second'],
 ] as const;
 
-/** Time observed, summed over links: `2.24 link-hours`, `1 link-minute`. */
+/** Formats an observed time that is summed over links, as in "2.24 link-hours" or "1 link-minute". */
 export function showLinkTime(observedTime: Ms): string {
-  const [size, unit] = LINK_UNITS.find(([least]) => observedTime >= least) ?? LINK_UNITS[2];
+  const [size, unit] = LINK_UNITS.find(([unitMs]) => observedTime >= unitMs) ?? LINK_UNITS[2];
   const amount = round(observedTime / size);
   return pluralize(amount, `link-${unit}`);
 }

@@ -1,42 +1,48 @@
-/** What faults that come at random could have done to a trial. A figure without false positives must allow for it. */
+/**
+ * Describes what randomly timed faults could have done in a trial. The CI of a run without false positives
+ * must allow for faults that happened not to occur.
+ */
 import type { FaultSpec, Ms, NodeId, TrialPlan } from '../../base/model.ts';
 import { oncePer } from '../../base/stats/once.ts';
 
-/** Their ends cause no false positives. */
-const CRASHES = ['crash', 'shutdown'];
+/** The faults that take a node down. They are ignored here because they cause no false positives. */
+const CRASH_FAULTS = ['crash', 'shutdown'];
 
-const randomFaults = oncePer(({ scenario }: TrialPlan): readonly FaultSpec[] => {
+const listRandomFaults = oncePer(({ scenario }: TrialPlan): readonly FaultSpec[] => {
   const scored = scenario.phases.filter(({ score }) => score);
   return [...scenario.background, ...scored.flatMap(({ faults }) => faults)].filter(
-    ({ fault, every }) => typeof every === 'object' && !CRASHES.includes(fault),
+    ({ fault, every }) => typeof every === 'object' && !CRASH_FAULTS.includes(fault),
   );
 });
 
-/** How long the longest of them lasts on average. */
+/** Returns the longest mean duration of any randomly timed fault, or 0 if there are no such faults. */
 export function randomFaultLength(plan: TrialPlan): Ms {
-  const lengths = randomFaults(plan).map(({ for: length = 0 }) =>
+  const lengths = listRandomFaults(plan).map(({ for: length = 0 }) =>
     typeof length === 'object' ? length.mean : length,
   );
   return Math.max(0, ...lengths);
 }
 
-/** The most pairs that a fault which did not come could have struck together. */
+/**
+ * Returns the largest number of pairs that one random fault could have affected at once, among the random
+ * faults that did not occur in this trial.
+ */
 export function pairsOfAbsentFaults(plan: TrialPlan): number {
-  const came = new Set(plan.faultEvents.map(({ fault }) => fault));
-  const absent = randomFaults(plan).filter(({ fault }) => !came.has(fault));
-  return Math.max(0, ...absent.map((spec) => pairsStruckBy(spec, plan)));
+  const occurred = new Set(plan.faultEvents.map(({ fault }) => fault));
+  const absent = listRandomFaults(plan).filter(({ fault }) => !occurred.has(fault));
+  return Math.max(0, ...absent.map((spec) => countAffectedPairs(spec, plan)));
 }
 
-function pairsStruckBy({ node, from, to }: FaultSpec, { nodes, links }: TrialPlan): number {
+function countAffectedPairs({ node, from, to }: FaultSpec, { nodes, links }: TrialPlan): number {
   const isNode = (name: string): boolean => nodes.some(({ id }) => id === name);
-  // the name of a group could be that of any node
-  const isStruck = (names: string | string[] | undefined, id: NodeId): boolean =>
+  // A name that is not a node ID is a group, which could contain any node.
+  const isTargeted = (names: string | string[] | undefined, id: NodeId): boolean =>
     names === undefined || [names].flat().some((name) => name === id || !isNode(name));
   if (node === undefined)
-    return links.filter((link) => isStruck(from, link.from) && isStruck(to, link.to)).length;
-  const struck = nodes.filter(({ id }) => isStruck(node, id));
+    return links.filter((link) => isTargeted(from, link.from) && isTargeted(to, link.to)).length;
+  const targeted = nodes.filter(({ id }) => isTargeted(node, id));
   return Math.max(
     0,
-    ...struck.map(({ id }) => links.filter((link) => link.from === id || link.to === id).length),
+    ...targeted.map(({ id }) => links.filter((link) => link.from === id || link.to === id).length),
   );
 }

@@ -1,11 +1,17 @@
-/** The heartbeat pattern and the interval with which a row ran. `-p push:interval=50ms` overrides the interval of the scenario. */
+/**
+ * Looks up the pattern and the heartbeat interval with which a row ran. A pattern can override the scenario's
+ * interval, as in `-p push:interval=50ms`.
+ */
 
 import type { Candidate, Ms, Scenario } from '../../base/model.ts';
 import { ownIntervalOf } from '../../base/pattern-interval.ts';
 import type { Row, ScenarioResult } from '../../base/result.ts';
 import { parseDuration } from '../../base/util/units.ts';
 
-/** What a result stores about the patterns of a scenario. Real systems name none. */
+/**
+ * Builds the fields that a result stores about a scenario's patterns. A scenario of real systems has no
+ * `patterns` field.
+ */
 export function describePatternUse(
   { heartbeat, topology }: Scenario,
   candidates: readonly Candidate[],
@@ -13,47 +19,57 @@ export function describePatternUse(
   const defaultsNotice = candidates.find(({ pattern }) => pattern?.defaultsNotice)?.pattern?.defaultsNotice;
   if (heartbeat.pattern.length === 0) return defaultsNotice === undefined ? {} : { defaultsNotice };
   const withPattern = candidates.filter(({ pattern }) => pattern !== undefined);
-  const patterns = [...Map.groupBy(withPattern, ({ pattern }) => pattern!.label).values()].map((own) => {
-    const pattern = own[0]!.pattern!;
-    const interval = ownIntervalOf(pattern) ?? heartbeat.interval;
-    return {
-      label: pattern.label,
-      name: pattern.name,
-      interval,
-      rows: own.map((candidate) => candidate.label),
-    };
-  });
+  const patterns = [...Map.groupBy(withPattern, ({ pattern }) => pattern!.label).values()].map(
+    (patternCandidates) => {
+      const pattern = patternCandidates[0]!.pattern!;
+      const interval = ownIntervalOf(pattern) ?? heartbeat.interval;
+      return {
+        label: pattern.label,
+        name: pattern.name,
+        interval,
+        rows: patternCandidates.map((candidate) => candidate.label),
+      };
+    },
+  );
   return { patterns, ...(topology.shape === 'star' && { writtenTopology: 'star' }) };
 }
 
 type RowLabel = Pick<Row, 'label'>;
 
-/** Undefined for real systems, whose interval flatline does not set. */
+/**
+ * Returns the heartbeat interval with which a row ran. Returns undefined for real systems, whose interval
+ * flatline does not set.
+ */
 export function heartbeatIntervalOf(scenario: ScenarioResult, row: RowLabel): Ms | undefined {
   if (scenario.cluster === 'real') return undefined;
-  return storedPatternOf(scenario, row)?.interval ?? intervalInLabel(scenario, row) ?? scenario.interval;
+  return (
+    findStoredPattern(scenario, row)?.interval ?? parseIntervalFromLabel(scenario, row) ?? scenario.interval
+  );
 }
 
-/** `push`, without parameters. */
+/** Returns the name of a row's pattern without its parameters, such as `push`. */
 export function patternNameOf(scenario: ScenarioResult, row: RowLabel): string {
-  return storedPatternOf(scenario, row)?.name ?? patternLabelOf(scenario, row).split(/[ +]/)[0]!;
+  return findStoredPattern(scenario, row)?.name ?? patternLabelOf(scenario, row).split(/[ +]/)[0]!;
 }
 
-/** `push interval=50ms`. Rows with the same pattern label share their trials, and so their traffic. */
+/**
+ * Returns the label of a row's pattern, such as `push interval=50ms`. Rows with the same pattern label share
+ * their trials, and therefore their traffic.
+ */
 export function patternLabelOf(scenario: ScenarioResult, row: RowLabel): string {
-  const stored = storedPatternOf(scenario, row);
+  const stored = findStoredPattern(scenario, row);
   if (stored) return stored.label;
   // In results of flatline 0.3.0 and earlier, the label of a row names its pattern only if the scenario has several.
   const hasSeveral = /, |\|/.test(scenario.pattern);
   return hasSeveral ? row.label : scenario.pattern.replace(/[:,]/g, ' ');
 }
 
-function storedPatternOf({ patterns }: ScenarioResult, { label }: RowLabel) {
+function findStoredPattern({ patterns }: ScenarioResult, { label }: RowLabel) {
   return patterns?.find(({ rows }) => rows.includes(label));
 }
 
-function intervalInLabel(scenario: ScenarioResult, row: RowLabel): Ms | undefined {
+function parseIntervalFromLabel(scenario: ScenarioResult, row: RowLabel): Ms | undefined {
   if (!scenario.pattern.includes('interval=')) return undefined;
-  const written = / interval=(\S+)/.exec(patternLabelOf(scenario, row))?.[1];
-  return written === undefined ? undefined : parseDuration(written);
+  const intervalText = / interval=(\S+)/.exec(patternLabelOf(scenario, row))?.[1];
+  return intervalText === undefined ? undefined : parseDuration(intervalText);
 }

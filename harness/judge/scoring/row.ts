@@ -1,4 +1,4 @@
-/** The row of a candidate in a result. */
+/** Builds a candidate's row in a result from its evidence. */
 import type { Ms } from '../../base/model.ts';
 import { NOTHING } from '../../base/result/values.ts';
 import type { Figures, Row } from '../../base/result.ts';
@@ -12,15 +12,18 @@ import type { ClusterEvidence } from './cluster.ts';
 import type { ReplayedFigures } from './metric.ts';
 import { detectorMetrics } from './metrics.ts';
 
-type PlainRow = Omit<Row, 'figures' | 'detectionTimes'>;
+type RowWithoutFigures = Omit<Row, 'figures' | 'detectionTimes'>;
 type RowName = Pick<Row, 'label' | 'detector' | 'title' | 'params' | 'modelOf'>;
 
-/** Without its figures, which come from other sources if it stands for several scenarios. */
+/**
+ * Builds a row without its headline estimates (`figures`). They are added separately, because a row that
+ * pools several scenarios gets them from other sources.
+ */
 export function plainRow(
   { label, detector, title, params, modelOf }: RowName,
   evidence: Evidence,
   phases: Row['phases'] = [],
-): PlainRow {
+): RowWithoutFigures {
   const { crashes, columns, cluster, persistent, longestPersistent } = evidence;
   return {
     label,
@@ -29,24 +32,27 @@ export function plainRow(
     params,
     phases,
     metrics: metricsOf(evidence, detectorMetrics),
-    detection: visibleSteps(curveIn(crashes)),
+    detection: keepVisibleSteps(curveIn(crashes)),
     crashes: crashes.count,
     views: crashes.views,
     ...(columns && { trials: columns.own }),
     ...(persistent.count > 0 && {
       persistent: { ...persistent, longest: wholeMicroseconds(longestPersistent) },
     }),
-    ...(cluster && { traffic: trafficOf(cluster) }),
+    ...(cluster && { traffic: computeTrafficRates(cluster) }),
     ...(cluster && cluster.failovers.length > 0 && { failovers: cluster.failovers }),
     ...(modelOf !== undefined && { modelOf }),
   };
 }
 
-/** Of a setting that was tried on a recording. Metrics that a recording cannot provide have no value. */
-export function recordedRow({ label, detector, title, params }: RowName, setting: ReplayedFigures): Row {
+/**
+ * Builds the row of a configuration that was replayed on a trace. Metrics that a trace cannot provide have no
+ * value.
+ */
+export function recordedRow({ label, detector, title, params }: RowName, replay: ReplayedFigures): Row {
   const metrics = detectorMetrics.map(({ id, metric, aggregate }) => [
     id,
-    metric.replayed?.(setting, aggregate) ?? NOTHING,
+    metric.replayed?.(replay, aggregate) ?? NOTHING,
   ]);
   return withFigures({
     label,
@@ -61,59 +67,74 @@ export function recordedRow({ label, detector, title, params }: RowName, setting
   });
 }
 
-/** @param crashes (default: a replay, which has a crash at every instant) */
-export function withFigures(row: PlainRow, crashes?: Crashes, outages?: Events): Row {
-  if (!crashes) return { ...row, figures: figuresOf(undefined, row) };
-  const writes = writesOf(row, outages);
+/**
+ * Completes a row with its headline estimates and detection times.
+ * @param crashes omit for a trace replay, which assumes a crash at every instant
+ */
+export function withFigures(row: RowWithoutFigures, crashes?: Crashes, outages?: Events): Row {
+  if (!crashes) return { ...row, figures: computeFigures(undefined, row) };
+  const writes = summariseWrites(row, outages);
   return {
     ...row,
-    figures: { ...figuresOf(crashes, row), ...(writes && { writes }) },
-    detectionTimes: inMicroseconds(crashes.times),
+    figures: { ...computeFigures(crashes, row), ...(writes && { writes }) },
+    detectionTimes: roundTimesForStorage(crashes.times),
   };
 }
 
-function writesOf({ metrics }: PlainRow, outages: Events | undefined): Figures['writes'] {
+function summariseWrites({ metrics }: RowWithoutFigures, outages: Events | undefined): Figures['writes'] {
   const { n: faults } = metrics['write_outages'] ?? {};
   if (!outages || faults === undefined) return undefined;
-  const [ended, unended] = [outages.times.detected, outages.times.censored].map(({ times, counts }) =>
-    times.flatMap((time, i) => Array.from({ length: counts[i]! }, () => wholeMicroseconds(time))),
-  ) as [Ms[], Ms[]];
+  const ended = expandFrequencies(outages.times.detected);
+  const unended = expandFrequencies(outages.times.censored);
   return { failed: [...ended, ...unended], unended, faults, lost: metrics['writes_lost']?.value ?? null };
 }
 
-function figuresOf(crashes: Crashes | undefined, { metrics, phases, ...row }: PlainRow): Figures {
-  const given = (id: string): number | null => metrics[id]?.value ?? null;
-  const timeOf = (id: string): Ms | null => microseconds(given(id));
-  const countOf = (id: string): number => given(id) ?? 0;
-  const traffic = given('bytes_sent');
-  const same = figuresIn(metrics);
-  const longest = microseconds(crashes?.times.detected.times.at(-1) ?? null);
-  // if few crashes were noticed, a suspicion from before is no detection
-  const slowest = same.typical === null && longest === 0 ? null : longest;
+/** Lists each duration of a frequency table as often as it occurred, rounded to whole microseconds. */
+function expandFrequencies({ times, counts }: Frequencies): Ms[] {
+  return times.flatMap((time, i) => Array.from({ length: counts[i]! }, () => wholeMicroseconds(time)));
+}
+
+function computeFigures(
+  crashes: Crashes | undefined,
+  { metrics, phases, ...row }: RowWithoutFigures,
+): Figures {
+  const getValue = (id: string): number | null => metrics[id]?.value ?? null;
+  const getTime = (id: string): Ms | null => roundNullableTime(getValue(id));
+  const getCount = (id: string): number => getValue(id) ?? 0;
+  const traffic = getValue('bytes_sent');
+  const metricFigures = figuresIn(metrics);
+  const longest = roundNullableTime(crashes?.times.detected.times.at(-1) ?? null);
+  // If too few crashes were detected for a median, a time of 0 only reflects an earlier suspicion and is not
+  // a real detection.
+  const slowest = metricFigures.typical === null && longest === 0 ? null : longest;
   const { count = 0, outlived = 0, noticed = 0 } = crashes ?? {};
-  // in a cluster, somebody should have watched every node
+  // In a cluster, every node should be monitored by some other node, so unobserved crashes count as
+  // undetected.
   const isCluster = row.traffic !== undefined;
-  const expected = !isCluster ? outlived : count + countOf('crashes_unobserved');
+  const expected = !isCluster ? outlived : count + getCount('crashes_unobserved');
   return {
-    ...same,
+    ...metricFigures,
     crashes: expected,
-    p99: timeOf('detection_time_p99'),
-    slowest: crashes ? slowest : timeOf('detection_time_p99'),
+    p99: getTime('detection_time_p99'),
+    slowest: crashes ? slowest : getTime('detection_time_p99'),
     unnoticed: expected - noticed,
     ...(isCluster && {
       cluster: {
-        knownToAll: timeOf('full_detection_p50'),
-        // a model sends no messages of the product
+        knownToAll: getTime('full_detection_p50'),
+        // A model does not send the real system's messages, so its traffic is unknown.
         traffic: row.modelOf === undefined ? traffic : null,
       },
     }),
     phases: phases.flatMap(({ phase, metrics: { detection_time_p50: median } }) =>
-      median?.n ? [{ phase, typical: microseconds(median.value) }] : [],
+      median?.n ? [{ phase, typical: roundNullableTime(median.value) }] : [],
     ),
   };
 }
 
-/** All that headlines, choices and charts take from metrics as they are. */
+/**
+ * Extracts the headline estimates that come directly from a row's metrics. Headlines, charts and the choice
+ * of a winner use them.
+ */
 export function figuresIn(
   metrics: Row['metrics'],
 ): Pick<
@@ -122,8 +143,8 @@ export function figuresIn(
 > {
   const { value = null, low = null, high = null } = metrics['false_positive_rate'] ?? {};
   return {
-    typical: microseconds(metrics['detection_time_p50']?.value ?? null),
-    mean: microseconds(metrics['detection_time_mean']?.value ?? null),
+    typical: roundNullableTime(metrics['detection_time_p50']?.value ?? null),
+    mean: roundNullableTime(metrics['detection_time_mean']?.value ?? null),
     falsePositives: metrics['false_positives']?.value ?? 0,
     suspectedWhileCut: metrics['false_positives_partition']?.value ?? 0,
     excused: metrics['excused_suspicions']?.value ?? 0,
@@ -132,41 +153,51 @@ export function figuresIn(
   };
 }
 
-/** With more times, a result has so many binary digits of each: they are wrong by at most 0.05 %. */
-const MOST_TIMES = 1000;
-const DIGITS = 11;
+/**
+ * If a row has more distinct detection times than this, they are rounded to 11 significant bits. The relative
+ * error is at most 0.05%.
+ */
+const MAX_UNROUNDED_STORED_TIMES = 1000;
+const STORED_SIGNIFICANT_BITS = 11;
 
-function inMicroseconds({ detected, missed, censored }: TimesByOutcome): TimesByOutcome {
-  return { detected: shorter(detected), missed: shorter(missed), censored: shorter(censored) };
+function roundTimesForStorage({ detected, missed, censored }: TimesByOutcome): TimesByOutcome {
+  return {
+    detected: roundTableForStorage(detected),
+    missed: roundTableForStorage(missed),
+    censored: roundTableForStorage(censored),
+  };
 }
 
-function shorter(given: Frequencies): Frequencies {
-  const tally = new FrequencyTally(MOST_TIMES, DIGITS);
-  if (given.rounded) {
-    tally.join(given);
+function roundTableForStorage(table: Frequencies): Frequencies {
+  const tally = new FrequencyTally(MAX_UNROUNDED_STORED_TIMES, STORED_SIGNIFICANT_BITS);
+  if (table.rounded) {
+    tally.join(table);
     return tally.parts;
   }
-  given.times.forEach((time, i) => void tally.add(wholeMicroseconds(time), given.counts[i]));
+  table.times.forEach((time, i) => void tally.add(wholeMicroseconds(time), table.counts[i]));
   return tally.parts;
 }
 
-function microseconds(time: Ms | null): Ms | null {
+function roundNullableTime(time: Ms | null): Ms | null {
   return time === null ? null : wholeMicroseconds(time);
 }
 
-/** Nobody sees smaller steps in a chart, and there may be thousands. */
-const SMALLEST_STEP = 1e-3;
+/**
+ * Steps of the detection curve below this fraction are dropped. They would be invisible in a chart, and there
+ * can be thousands of them.
+ */
+const MIN_VISIBLE_STEP_FRACTION = 1e-3;
 
-function visibleSteps(curve: readonly IncidenceStep[]): Row['detection'] {
+function keepVisibleSteps(curve: readonly IncidenceStep[]): Row['detection'] {
   let shown = 0;
   return curve.flatMap(({ time, detected }, i) => {
-    if (i < curve.length - 1 && detected - shown < SMALLEST_STEP - 1e-9) return [];
+    if (i < curve.length - 1 && detected - shown < MIN_VISIBLE_STEP_FRACTION - 1e-9) return [];
     shown = detected;
     return [{ time, detected }];
   });
 }
 
-function trafficOf({ traffic, upSeconds }: ClusterEvidence): Required<Row>['traffic'] {
+function computeTrafficRates({ traffic, upSeconds }: ClusterEvidence): Required<Row>['traffic'] {
   const rates = Object.entries(traffic).map(([kind, { messages, bytes }]) => [
     kind,
     { messages: messages / upSeconds, bytes: bytes / upSeconds },
@@ -178,7 +209,10 @@ export function metricsOf(evidence: Evidence, metrics: typeof detectorMetrics): 
   return Object.fromEntries(metrics.map((metric) => [metric.id, metric.compute(evidence)]));
 }
 
-/** A detector that threw gets no figures: those up to then would describe only a part of the run. */
+/**
+ * Builds the row of a detector that threw an error. The row has no values, because the data up to the error
+ * would describe only part of the run.
+ */
 export function brokenRow({ label, detector, title, params }: RowName, error: string): Row {
   const none: Estimate = { ...NOTHING, note: 'the detector threw an error' };
   return withFigures({

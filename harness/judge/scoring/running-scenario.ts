@@ -22,28 +22,34 @@ import { saveScore } from './saved.ts';
 import { ScenarioScorer } from './score.ts';
 import type { TrialScore } from './trial.ts';
 
-/** Simulated trials are scored at once. Live ones are scored later, because scoring takes time that their faults and heartbeats need. */
+/**
+ * Records and scores the trials of a scenario while it runs. Simulated trials are scored immediately. Live
+ * trials are scored later, because scoring would take CPU time away from their faults and heartbeats.
+ */
 export class RunningScenario {
   readonly #planned: PlannedScenario;
-  /** The folder of the run. */
+  /** The run's directory. */
   readonly #folder: string;
-  /** Until it has scored everything. */
+  /** Released once final scoring starts, to free its memory. */
   #scorer: ScenarioScorer | undefined;
   #scored: Promise<ScoredScenario | undefined> | undefined;
-  readonly #look: EarlyStopCheck | undefined;
+  readonly #checkEarlyStop: EarlyStopCheck | undefined;
   #engine: TracedRun['engine'] | undefined;
   #recorder: ScenarioRecorder | undefined;
   #earlyStop: EarlyStop | undefined;
   #failure: FlatlineError | undefined;
   #unscored: (RecordedTrial | RecordedGroup)[] = [];
-  /** From threads, by index of the trial. */
+  /** The scores that worker threads computed, by trial index. */
   readonly #scores = new Map<number, TrialScore>();
 
-  /** @param onEarlyStop called when a threshold ends the scenario (default: none does) */
+  /**
+   * @param onEarlyStop called when a failed threshold ends the scenario early. If undefined, the scenario
+   * never stops early.
+   */
   static async create(
     planned: PlannedScenario,
     folder: string,
-    onEarlyStop: ((cut: EarlyStop) => void) | undefined,
+    onEarlyStop: ((earlyStop: EarlyStop) => void) | undefined,
   ): Promise<RunningScenario> {
     return new RunningScenario(planned, folder, await ScenarioScorer.create(planned), onEarlyStop);
   }
@@ -52,19 +58,19 @@ export class RunningScenario {
     planned: PlannedScenario,
     folder: string,
     scorer: ScenarioScorer,
-    onEarlyStop: ((cut: EarlyStop) => void) | undefined,
+    onEarlyStop: ((earlyStop: EarlyStop) => void) | undefined,
   ) {
     this.#planned = planned;
     this.#folder = folder;
     this.#scorer = scorer;
     const check =
       onEarlyStop &&
-      watchThresholds(planned, scorer, (cut) => {
-        this.#earlyStop = cut;
-        this.#recorder!.endEarly(cut);
-        onEarlyStop(cut);
+      watchThresholds(planned, scorer, (earlyStop) => {
+        this.#earlyStop = earlyStop;
+        this.#recorder!.endEarly(earlyStop);
+        onEarlyStop(earlyStop);
       });
-    this.#look =
+    this.#checkEarlyStop =
       check &&
       (async (completed, look) => {
         this.#scoreAll();
@@ -72,17 +78,21 @@ export class RunningScenario {
       });
   }
 
-  /** For the cluster that runs the trials. */
+  /**
+   * Builds the request for the cluster that runs the trials, with callbacks that record and score each trial.
+   */
   request() {
-    // other threads do not have detectors that were passed as objects
+    // Worker threads cannot load a detector that was passed as an object, so such trials are scored on this
+    // thread.
     const { candidates } = this.#planned;
-    const follows = this.#isSimulated && !candidates.some(({ file }) => isObject(file));
-    const addsUp = follows && !this.#look && !candidates.some(({ pattern }) => pattern);
+    const canScoreOnWorkers = this.#isSimulated && !candidates.some(({ file }) => isObject(file));
+    const canAggregateOnWorkers =
+      canScoreOnWorkers && !this.#checkEarlyStop && !candidates.some(({ pattern }) => pattern);
     return {
       ...this.#planned,
-      look: this.#look,
-      followUp: follows ? scoringFollowUp(this.#planned) : undefined,
-      ...(addsUp && {
+      look: this.#checkEarlyStop,
+      followUp: canScoreOnWorkers ? scoringFollowUp(this.#planned) : undefined,
+      ...(canAggregateOnWorkers && {
         groups: {
           plan: summingPlan(this.#planned),
           needsTrials: (index: number) => shareOf(this.#planned.planOf(index)) > 0,
@@ -99,7 +109,7 @@ export class RunningScenario {
     this.#recorder = ScenarioRecorder.create(this.#folder, this.#planned, engine);
   }
 
-  /** Returns the error if the trace cannot be completed. */
+  /** Finishes writing the trace. Returns the error if the trace cannot be completed. */
   finish(): FlatlineError | undefined {
     if (this.#failure) return this.#failure;
     try {
@@ -111,7 +121,10 @@ export class RunningScenario {
     }
   }
 
-  /** undefined if the score is on disk, or if the trace must be scored as a whole. */
+  /**
+   * Returns the scenario's score. Resolves to undefined if the score was saved to disk, or if the trace still
+   * has to be scored as a whole.
+   */
   score(): Promise<ScoredScenario | undefined> {
     this.#scored ??= this.#scoreNow();
     return this.#scored;
@@ -125,7 +138,8 @@ export class RunningScenario {
     if (scorer.trialCount === 0) return undefined;
     const path = traceFile(this.#folder, this.#planned.id);
     const scored = await scorer.score(this.#engine!, this.#earlyStop, () => new ScenarioTrace(path).trials());
-    // scores of many long scenarios take more memory than the one that runs
+    // Keep the score on disk if possible: the scores of many long scenarios take more memory than the running
+    // scenario.
     return saveScore(this.#folder, scored) ? undefined : scored;
   }
 
@@ -133,16 +147,19 @@ export class RunningScenario {
     return this.#planned.cluster === 'simulated';
   }
 
-  /** Returns the trials that it has written and scored. */
+  /**
+   * Writes a trial or a group of trials to the trace, and returns the trials that were written and scored as
+   * a result.
+   */
   #record(trial: RecordedTrial | RecordedGroup, score: TrialScore | undefined): readonly RecordedTrial[] {
     if (score && 'plan' in trial) this.#scores.set(trial.plan.trialIndex, score);
     if (this.#isSimulated) checkHeap();
-    // people want to know why
+    // Keep the logs if a failed node was never replaced, because the user will want to find out why.
     if ('plan' in trial && failoversIn(trial).some(wasNeverReplaced))
       keepLogsOf(liveTrialFolder(this.#folder, this.#planned.id, trial.plan.trialIndex));
     try {
       const written = this.#recorder!.add(trial);
-      if (this.#isSimulated || this.#look) this.#unscored.push(...written);
+      if (this.#isSimulated || this.#checkEarlyStop) this.#unscored.push(...written);
     } catch (error) {
       throw this.#abandon(error);
     }
@@ -153,9 +170,12 @@ export class RunningScenario {
     return trials;
   }
 
-  /** Nothing more can come, so its memory should be free for the next scenarios. */
+  /**
+   * Whether every planned trial has been scored, so that the scenario's memory can be freed for the next
+   * scenarios.
+   */
   get #isComplete(): boolean {
-    return !this.#look && this.#scorer?.trialCount === this.#planned.trials.length;
+    return !this.#checkEarlyStop && this.#scorer?.trialCount === this.#planned.trials.length;
   }
 
   #scoreAll(): readonly RecordedTrial[] {
@@ -174,7 +194,10 @@ export class RunningScenario {
     return trials;
   }
 
-  /** What is on disk stays readable. */
+  /**
+   * Stops recording after a write error, and returns the error. The part of the trace that is already on disk
+   * stays readable.
+   */
   #abandon(error: unknown): FlatlineError {
     this.#recorder?.abandon();
     this.#failure = asFlatlineError(error, this.#folder);

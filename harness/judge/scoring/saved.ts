@@ -1,6 +1,6 @@
 /**
- * Scores of scenarios that are over, on disk until the run has a result: a run that is killed does not lose them, and nobody has to
- * compute them again.
+ * Saves the scores of finished scenarios to disk until the run has a result. If the run is killed, the scores
+ * survive and need not be computed again.
  */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,9 +16,12 @@ import type { ScoredScenario } from './aggregation/pool.ts';
 import { type LatenessParts, sumOfLateness } from './overhead/lateness.ts';
 import { withFigures } from './row.ts';
 
-/** As plain data, which keeps every digit. */
+/** A scenario's score as plain data, which is serialised without loss of precision. */
 interface SavedScore {
-  /** Scores of other versions are computed again from the trace. */
+  /**
+   * The flatline version and result schema that wrote the score. A score from another version is recomputed
+   * from the trace.
+   */
   readonly writtenBy: string;
   readonly result: ScenarioResult;
   readonly evidence: ReadonlyMap<
@@ -30,8 +33,8 @@ interface SavedScore {
 const writtenBy = (): string => `${version()} ${RESULT_SCHEMA}`;
 
 /**
- * Returns whether it is on disk.
- * @param folder of the run
+ * Saves a scenario's score, and returns whether the write succeeded.
+ * @param folder the run's directory
  */
 export function saveScore(folder: string, { result, evidence }: ScoredScenario): boolean {
   const saved: SavedScore = {
@@ -48,20 +51,23 @@ export function saveScore(folder: string, { result, evidence }: ScoredScenario):
     writeFiles(join(folder, SCORES), { [portableName(result.id)]: serialize(saved) });
     return true;
   } catch {
-    // such as a full disk: the trace has all that scoring needs
+    // A failed write, as on a full disk, is not fatal: the score can be recomputed from the trace.
     return false;
   }
 }
 
-/** A score takes up to so many times as much memory as on disk. */
-const GROWS = 3;
+/** A loaded score takes up to this many times its file size in memory. */
+const MEMORY_PER_FILE_BYTE = 3;
 
-/** undefined if there is none that this version can use. Throws if the heap is nearly full, because the scores of all scenarios are needed at once. */
+/**
+ * Loads a scenario's saved score, or returns undefined if there is none that this version can use. Throws if
+ * the heap is nearly full, because the scores of all scenarios must be in memory at once.
+ */
 export function savedScore(folder: string, id: string): ScoredScenario | undefined {
-  // versions up to 0.3 took every id as it was
+  // Versions up to 0.3 used the unescaped ID as the file name.
   const path = [portableName(id), id].map((name) => join(folder, SCORES, name)).find(existsSync);
   if (path === undefined) return undefined;
-  checkHeap(GROWS * (statSync(path, { throwIfNoEntry: false })?.size ?? 0));
+  checkHeap(MEMORY_PER_FILE_BYTE * (statSync(path, { throwIfNoEntry: false })?.size ?? 0));
   let saved: SavedScore;
   try {
     saved = deserialize(readFileSync(path)) as SavedScore;
@@ -71,12 +77,13 @@ export function savedScore(folder: string, id: string): ScoredScenario | undefin
   const { result } = saved;
   if (saved.writtenBy !== writtenBy()) {
     if (result.cluster !== 'recorded') return undefined;
-    // a recording is in no trace of the run
+    // The score of a trace replay cannot be recomputed, because the replayed trace is not stored with the
+    // run.
     return { result: { ...result, rows: result.rows.map((row) => withFigures(row)) }, evidence: new Map() };
   }
   const evidence = [...saved.evidence].map(
     ([label, { sums, lateness }]) =>
-      // pooled scenarios have random numbers of their own
+      // The random stream need not be restored, because pooling scenarios uses a separate stream.
       [
         label,
         { ...sums, lateness: sumOfLateness([{ parts: lateness }]), random: new Rng(result.seed) },

@@ -25,7 +25,9 @@ test.each([0, 1])('finds what a look at every instant finds, with %i quiet obser
   for (let seed = 0; seed < 200; seed++) {
     const seen = cluster(seed);
     const isSplit = (at: number, peer: string) => {
-      const up = seen.filter((one) => one.peer === peer && one.from <= at && at < one.until);
+      const up = seen.filter(
+        (observation) => observation.peer === peer && observation.from <= at && at < observation.until,
+      );
       const suspect = up.filter(({ opinion }) => opinion.at(at) === 'suspect');
       return suspect.length > 0 && suspect.length < up.length + quiet;
     };

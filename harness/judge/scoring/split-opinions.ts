@@ -1,27 +1,30 @@
-/** When the nodes of a cluster did not agree about a peer. They can change their minds a million times, so this sorts numbers, not objects. */
+/**
+ * Finds the periods in which the nodes of a cluster disagreed about a peer. Opinions can change a million
+ * times in a trial, so the code sorts arrays of numbers rather than objects.
+ */
 import type { Ms } from '../../base/model.ts';
 import { intersection, type Span, type Timeline } from '../../trace/timeline.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import type { Pair } from './pairs.ts';
 
 /**
- * When some of the nodes that watched a peer suspected it, and others did not.
- * @param opinions by pair
+ * Returns the spans in which some, but not all, of a peer's observers suspected that peer.
+ * @param opinions the opinion timeline of each pair, in the order of `pairs`
  */
 export function splitOpinions(
   { nodes, quietPairs }: RecordedTrial,
   pairs: readonly Pair[],
   opinions: readonly Timeline[],
 ): Span[] {
-  const split = new Edges();
-  for (const ofPeer of Map.groupBy(pairs.keys(), (i) => pairs[i]!.observation.link.from).values()) {
-    const observers = new Set(ofPeer.map((i) => pairs[i]!.observation.link.to));
-    // those without an observation trust the peer
-    const isWatchedByAll = pairs[ofPeer[0]!]!.truth.watched === undefined;
+  const split = new SpanEndpoints();
+  for (const pairIndices of Map.groupBy(pairs.keys(), (i) => pairs[i]!.observation.link.from).values()) {
+    const observers = new Set(pairIndices.map((i) => pairs[i]!.observation.link.to));
+    // Observers without a stored observation trusted the peer throughout.
+    const isWatchedByAll = pairs[pairIndices[0]!]!.truth.watched === undefined;
     const quiet = quietPairs !== undefined && isWatchedByAll ? nodes.length - 1 - observers.size : 0;
-    const suspicions = new Edges();
-    const lives = new Edges();
-    for (const i of ofPeer) {
+    const suspicions = new SpanEndpoints();
+    const lives = new SpanEndpoints();
+    for (const i of pairIndices) {
       const { truth, observation } = pairs[i]!;
       const { observed, watched } = truth;
       for (const { from, until } of watched ? intersection([observed], watched) : [observed]) {
@@ -30,20 +33,20 @@ export function splitOpinions(
           suspicions.add(span.from, span.until);
       }
     }
-    eachSpan(suspicions, lives, (suspect, up) => suspect > 0 && suspect < quiet + up, split.add);
+    sweepSpans(suspicions, lives, (suspect, up) => suspect > 0 && suspect < quiet + up, split.add);
   }
   const spans: Span[] = [];
-  eachSpan(
+  sweepSpans(
     split,
-    new Edges(),
+    new SpanEndpoints(),
     (peers) => peers > 0,
     (from, until) => spans.push({ from, until }),
   );
   return spans;
 }
 
-/** Spans that may overlap, in any order. */
-class Edges {
+/** The start and end times of spans that may overlap, in any order. */
+class SpanEndpoints {
   readonly starts: Ms[] = [];
   readonly ends: Ms[] = [];
 
@@ -53,45 +56,48 @@ class Edges {
   };
 }
 
-/** Finds, in order, when something holds for the numbers of open spans of two kinds. It must not hold without one of the first kind. */
-function eachSpan(
-  first: Edges,
-  second: Edges,
+/**
+ * Sweeps over two sets of spans, and reports in order each period in which `holds` is true for the numbers of
+ * open spans in the two sets. `holds` must be false whenever no span of the first set is open.
+ */
+function sweepSpans(
+  first: SpanEndpoints,
+  second: SpanEndpoints,
   holds: (first: number, second: number) => boolean,
-  found: (from: Ms, until: Ms) => void,
+  onSpan: (from: Ms, until: Ms) => void,
 ): void {
-  const one = new OpenSpans(first);
-  const other = new OpenSpans(second);
+  const firstOpen = new OpenSpanCounter(first);
+  const secondOpen = new OpenSpanCounter(second);
   let since: Ms | undefined;
-  while (one.next < Number.POSITIVE_INFINITY) {
-    const at = Math.min(one.next, other.next);
-    if (holds(one.countAt(at), other.countAt(at))) since ??= at;
+  while (firstOpen.next < Number.POSITIVE_INFINITY) {
+    const at = Math.min(firstOpen.next, secondOpen.next);
+    if (holds(firstOpen.countAt(at), secondOpen.countAt(at))) since ??= at;
     else if (since !== undefined) {
-      found(since, at);
+      onSpan(since, at);
       since = undefined;
     }
   }
 }
 
-/** Counts the spans that have begun and not ended, while time goes on. */
-class OpenSpans {
+/** Counts the spans that have started but not ended, as a sweep moves forward in time. */
+class OpenSpanCounter {
   readonly #starts: Float64Array;
   readonly #ends: Float64Array;
   #begun = 0;
   #ended = 0;
 
-  constructor({ starts, ends }: Edges) {
+  constructor({ starts, ends }: SpanEndpoints) {
     this.#starts = new Float64Array(starts).sort();
     this.#ends = new Float64Array(ends).sort();
   }
 
-  /** When the next one begins or ends. */
+  /** The next time at which a span starts or ends, or Infinity if all spans have ended. */
   get next(): Ms {
     const never = Number.POSITIVE_INFINITY;
     return Math.min(this.#starts[this.#begun] ?? never, this.#ends[this.#ended] ?? never);
   }
 
-  /** Call it with ascending times. */
+  /** Returns the number of spans that are open at `time`. Successive calls must pass ascending times. */
   countAt(time: Ms): number {
     while (this.#begun < this.#starts.length && this.#starts[this.#begun]! <= time) this.#begun++;
     while (this.#ended < this.#ends.length && this.#ends[this.#ended]! <= time) this.#ended++;

@@ -1,4 +1,4 @@
-/** What happened to each peer in a trial of a run, one life after the other. */
+/** Builds the history of each peer in a trial, one incarnation at a time, for explaining incidents. */
 import type { Detector } from '../../base/detector.ts';
 import type { Ms } from '../../base/model.ts';
 import { ownIntervalOf } from '../../base/pattern-interval.ts';
@@ -14,33 +14,55 @@ import { observedTimeOf } from './observation.ts';
 import { type Pair, viewOf } from './pairs.ts';
 import { scoredSpans } from './truth.ts';
 
+/**
+ * The history of one incarnation of a peer, with the context needed to replay it and to place it in its run
+ * or trace.
+ */
 export interface PeerStory extends LifeStory {
-  /** In a run, from 0. */
+  /** The zero-based trial index. Present only if the history comes from a run. */
   readonly trial?: number;
-  /** Since the start of the recording or run, if all trials followed one another. */
+  /**
+   * Converts an observation time to the time since the start of the trace or run, as if all trials ran back
+   * to back.
+   */
   time(at: Ms): Ms;
-  /** What ended the silence after the last heartbeat, and when, as `time` gives it. Absent in a run. */
+  /**
+   * What ended the gap after the last heartbeat, and when, on the scale of `time()`. Absent if the history
+   * comes from a run.
+   */
   readonly after?: {
     readonly what: 'heard again' | 'recording ended' | 'silent now';
     readonly until: Ms;
-    /** When its last heartbeat came, if that was not recorded. */
+    /** The arrival time of the peer's last heartbeat, if that heartbeat was not recorded. */
     readonly unrecorded?: Ms | undefined;
   };
-  /** When a watch stopped expecting heartbeats after its last one, as `time` gives it. */
+  /** The time at which `watch` stopped expecting more heartbeats from the peer, on the scale of `time()`. */
   readonly forgotten?: Ms;
-  /** Of all lives of the peer: silences that a watch told of as false positives, but did not record completely, and whether it had today's setting. */
+  /**
+   * The gaps that `watch` reported as false positives but did not record completely, over all incarnations of
+   * the peer. `byToday` says whether `watch` was using the current configuration at the time.
+   */
   readonly told?: readonly (Span & { readonly byToday: boolean })[];
-  /** Whether a suspicion that begins then would be wrong. In a run, scoring decides which ones count. */
+  /**
+   * Returns whether a suspicion that begins at this time would be a false positive. In a run, the scoring
+   * rules decide which suspicions count.
+   */
   isScored(at: Ms): boolean;
-  /** Whether detectors still learned then, so that a suspicion does not count, although people may ask about it. */
+  /**
+   * Returns whether detectors were still warming up at this time. A suspicion during the warm-up is not
+   * counted, but the user may still ask about it.
+   */
   isEarly?(at: Ms): boolean;
-  /** Of periodic checks, as drawn for the link. */
+  /** The phase offset of the detector's periodic checks, as drawn at random for this link. */
   readonly phase?: number;
-  /** With the clocks that the nodes had. */
+  /** Wraps a detector so that it sees the local clocks that the two nodes had. */
   adapt(detector: Detector): Detector;
 }
 
-/** Of one observer and one of its peers. In a run, flatline knows what really happened. Never empty. */
+/**
+ * Returns one history for each incarnation of a pair's peer, annotated with the pauses and partitions that
+ * really happened. The result is never empty.
+ */
 export function storiesOf(trial: RecordedTrial, pair: Pair): PeerStory[] {
   const { plan, end } = trial;
   const { clocks } = lookups(trial);
@@ -49,26 +71,26 @@ export function storiesOf(trial: RecordedTrial, pair: Pair): PeerStory[] {
   const view = viewOf(trial, pair, scoredSpans(trial));
   const { observedTime } = view.time ?? observedTimeOf(view);
   const crashes = truth.lives.filter(({ crashed }) => crashed).map(({ until }) => until);
-  const met = [
-    ...truth.observerStalls.map((one): Met => ({ what: 'observer paused', ...one })),
-    ...truth.senderStalls.map((one): Met => ({ what: 'peer paused', ...one })),
-    ...truth.blocked.map((one): Met => ({ what: 'link cut', ...one })),
+  const disruptions = [
+    ...truth.observerStalls.map((span): Met => ({ what: 'observer paused', ...span })),
+    ...truth.senderStalls.map((span): Met => ({ what: 'peer paused', ...span })),
+    ...truth.blocked.map((span): Met => ({ what: 'link cut', ...span })),
   ].sort((a, b) => a.from - b.from);
   const isUnheard = fresh.at.length === 0;
   const isImplied = isUnheard || plan.pattern?.counts !== undefined;
   const ownInterval = ownIntervalOf(plan.pattern);
-  const heard = isUnheard ? oneHeartbeatAt(observation.from) : fresh;
+  const heard = isUnheard ? createPlaceholderHeartbeat(observation.from) : fresh;
   return livesIn(link, heard, Math.min(end.end, observation.until)).map((life): PeerStory => {
     const hasCrashed = crashes.some((crash) => crash >= life.at[0]! && crash <= life.until);
     return {
       ...life,
       trial: plan.trialIndex,
       phase: checkPhase(plan, link),
-      met,
+      met: disruptions,
       ...(isImplied && { isImplied }),
       ...(ownInterval !== undefined && { ownInterval }),
       ...(hasCrashed && { ending: 'gone' }),
-      time: (own) => plan.trialIndex * plan.end + own,
+      time: (at) => plan.trialIndex * plan.end + at,
       isScored: (from) => observedTime.some((span) => span.from < from && from < span.until),
       adapt: (detector) =>
         clocks.length === 0
@@ -78,12 +100,15 @@ export function storiesOf(trial: RecordedTrial, pair: Pair): PeerStory[] {
   });
 }
 
-function oneHeartbeatAt(time: Ms): Fresh {
+function createPlaceholderHeartbeat(time: Ms): Fresh {
   const at = Float64Array.of(time);
   return { at, seq: Uint32Array.of(0), sentAt: at, starts: [0], stalls: [] };
 }
 
-/** The life that the observer had last heard of at that time, or else the first one. */
-export function storyAt(stories: readonly PeerStory[], time: Ms): PeerStory {
-  return stories.findLast(({ at }) => at[0]! <= time) ?? stories[0]!;
+/**
+ * Returns the history of the latest incarnation that the observer had heard from at `time`, or the first
+ * history if it had heard from none.
+ */
+export function storyAt(histories: readonly PeerStory[], time: Ms): PeerStory {
+  return histories.findLast(({ at }) => at[0]! <= time) ?? histories[0]!;
 }

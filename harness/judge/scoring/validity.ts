@@ -1,4 +1,4 @@
-/** Finds out whether a run is invalid: whether scoring is broken, or the machine was too slow. */
+/** Detects conditions that make a run invalid: broken scoring, or a machine that was too slow. */
 import type { Detector } from '../../base/detector.ts';
 import type { Scenario } from '../../base/model.ts';
 import { formatDurationAbbreviated } from '../../base/util/format-time.ts';
@@ -11,18 +11,19 @@ import { type PairScore, type PairView, scoreObservation } from './observation.t
 import type { Lateness } from './overhead/lateness.ts';
 import type { TrialScope } from './scope.ts';
 
-const NEVER: Detector = { heartbeat: () => Number.POSITIVE_INFINITY };
-const ALWAYS: Detector = { heartbeat: (at) => at };
+const NEVER_SUSPECTS: Detector = { heartbeat: () => Number.POSITIVE_INFINITY };
+const ALWAYS_SUSPECTS: Detector = { heartbeat: (at) => at };
 
 /**
- * Scores two controls: one detector that never suspects, and one that always does. If either gets any other result, scoring itself is
- * broken. The first trial has them on every link, and each later one on the next link.
+ * Checks the scoring code with two control detectors, one that never suspects and one that always suspects.
+ * Returns a description of the problem if either gets an unexpected score. The first trial checks every link,
+ * and each later trial checks one link in turn.
  */
 export function controlProblem(
   trial: RecordedTrial,
   { views }: Pick<TrialScope, 'views'>,
-  never = NEVER,
-  always = ALWAYS,
+  never = NEVER_SUSPECTS,
+  always = ALWAYS_SUSPECTS,
 ): string | undefined {
   const { trialIndex } = trial.plan;
   for (const [i, view] of views.entries()) {
@@ -37,15 +38,18 @@ export function controlProblem(
       );
       return scoreObservation(view, opinionTimeline(changes, end));
     };
-    const wrong = wrongWithNever(score(never), view) ?? wrongWithAlways(score(always));
-    if (wrong)
-      return `self-check failed in trial ${trial.plan.trialIndex + 1}, ${link.from} → ${link.to}: ${wrong}`;
+    const problem = checkNeverSuspectsScore(score(never), view) ?? checkAlwaysSuspectsScore(score(always));
+    if (problem)
+      return `self-check failed in trial ${trial.plan.trialIndex + 1}, ${link.from} → ${link.to}: ${problem}`;
   }
   return undefined;
 }
 
-/** Every detector suspects a peer until its first heartbeat, so that time does not count. */
-function wrongWithNever(score: PairScore, { fresh }: PairView): string | undefined {
+/**
+ * Checks the score of the control detector that never suspects. Time before the first heartbeat is ignored,
+ * because every detector suspects a peer until then.
+ */
+function checkNeverSuspectsScore(score: PairScore, { fresh }: PairView): string | undefined {
   const heard = fresh.at[0];
   if (heard === undefined) return undefined;
   const suspects = score.suspected.some(({ until }) => until > heard);
@@ -55,7 +59,7 @@ function wrongWithNever(score: PairScore, { fresh }: PairView): string | undefin
   return detected ? 'a detector that never suspects detected a crash' : undefined;
 }
 
-function wrongWithAlways({
+function checkAlwaysSuspectsScore({
   falsePositives,
   suspected,
   allowed,
@@ -70,16 +74,25 @@ function wrongWithAlways({
   return late ? 'a detector that always suspects detected a crash late' : undefined;
 }
 
-/** With fewer suspicions, a single late one would decide. */
-const FEWEST_SUSPICIONS = 10;
+/**
+ * Timer lateness is checked only with at least this many suspicions. With fewer, a single late suspicion
+ * could invalidate the run.
+ */
+const MIN_SUSPICIONS = 10;
 
-/** This share of suspicions may be late: some always are while other processes start, and medians do not change by them. */
-const MAY_BE_LATE = 0.25;
+/**
+ * The fraction of suspicions that may be late in a valid run. A judgement call: some suspicions are always
+ * late while other processes start, and this few do not change the medians.
+ */
+const MAX_LATE_FRACTION = 0.25;
 
-/** @param lateness of all suspicions in scored time */
+/**
+ * Returns a reason to invalidate the run if too many suspicions were raised late, or else an empty list.
+ * @param lateness the lateness of all suspicions in the scored time
+ */
 export function timerProblems(lateness: Lateness, { heartbeat, lateness: limit }: Scenario): string[] {
-  const late = lateness.at(1 - MAY_BE_LATE).value;
-  if (late === null || lateness.count < FEWEST_SUSPICIONS || late <= limit * heartbeat.interval) return [];
+  const late = lateness.at(1 - MAX_LATE_FRACTION).value;
+  if (late === null || lateness.count < MIN_SUSPICIONS || late <= limit * heartbeat.interval) return [];
   return [
     `late timers: 25% of suspicions were at least ${formatDurationAbbreviated(late)} late (over ${formatPercent(limit)} of the heartbeat interval). Use --jobs 1, an idle host or a longer interval`,
   ];

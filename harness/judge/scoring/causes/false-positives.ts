@@ -4,7 +4,7 @@ import { greatest, median, sum } from '../../../base/stats/arrays.ts';
 import { formatDurationAbbreviated } from '../../../base/util/format-time.ts';
 import { type Cause, type FailureContext, type FalsePositiveInContext, MOST } from './context.ts';
 
-/** The false positives that a check is about, weighted by number or by duration. */
+/** The set of false positives that a check covers. Subsets are weighted either by count or by duration. */
 export class FalsePositives {
   readonly all: readonly FalsePositiveInContext[];
   readonly context: FailureContext;
@@ -16,94 +16,103 @@ export class FalsePositives {
     this.#byDuration = byDuration;
   }
 
-  share(some: readonly FalsePositiveInContext[]): number {
-    return this.#weight(some) / this.#weight(this.all);
+  share(matching: readonly FalsePositiveInContext[]): number {
+    return this.#weight(matching) / this.#weight(this.all);
   }
 
-  /** `9 of 12 false positives`. */
-  countOf(some: readonly FalsePositiveInContext[]): string {
+  /** Formats the size of a subset, as in "9 of 12 false positives". */
+  countOf(matching: readonly FalsePositiveInContext[]): string {
     const count =
       this.all.length === 1
         ? 'the only false positive'
-        : `${some.length} of ${this.all.length} false positives`;
+        : `${matching.length} of ${this.all.length} false positives`;
     if (!this.#byDuration) return count;
-    return `${count} (${formatDurationAbbreviated(this.#weight(some))} of ${formatDurationAbbreviated(this.#weight(this.all))} in total)`;
+    return `${count} (${formatDurationAbbreviated(this.#weight(matching))} of ${formatDurationAbbreviated(this.#weight(this.all))} in total)`;
   }
 
-  /** The false positives that fit, if they are most of them. One that only persisted has no trigger, so it never fits. */
+  /**
+   * Returns the false positives that match, or undefined if they are not a large enough majority. A suspicion
+   * that counts only because it persisted has no trigger, so it never matches.
+   */
   most(
-    fits: (falsePositive: FalsePositiveInContext) => boolean,
+    matches: (falsePositive: FalsePositiveInContext) => boolean,
   ): readonly FalsePositiveInContext[] | undefined {
-    const some = this.all.filter((falsePositive) => !falsePositive.persisted && fits(falsePositive));
-    return some.length > 0 && this.share(some) >= MOST ? some : undefined;
+    const matching = this.all.filter((falsePositive) => !falsePositive.persisted && matches(falsePositive));
+    return matching.length > 0 && this.share(matching) >= MOST ? matching : undefined;
   }
 
-  #weight(some: readonly FalsePositiveInContext[]): number {
-    return this.#byDuration ? some.reduce((sum, { at, until }) => sum + until - at, 0) : some.length;
+  #weight(matching: readonly FalsePositiveInContext[]): number {
+    return this.#byDuration ? matching.reduce((sum, { at, until }) => sum + until - at, 0) : matching.length;
   }
 }
 
-/** Shown even if they are few: each is a bug of the detector, which no timeout cures. */
+/**
+ * The cause for suspicions that outlasted their allowance. It is reported even for a few cases, because each
+ * is a bug in the detector that no timeout can fix.
+ */
 export const persistence: Cause<FalsePositives> = {
   id: 'not-trusted-again',
   sentence: (falsePositives) => {
-    const some = falsePositives.all.filter(({ isPersistent }) => isPersistent);
-    if (some.length === 0) return undefined;
-    const longest = greatest(some.map(({ at, until }) => until - at));
-    return `in ${falsePositives.countOf(some)}, a reachable peer stayed suspected past the allowance (for up to ${formatDurationAbbreviated(longest)})`;
+    const matching = falsePositives.all.filter(({ isPersistent }) => isPersistent);
+    if (matching.length === 0) return undefined;
+    const longest = greatest(matching.map(({ at, until }) => until - at));
+    return `in ${falsePositives.countOf(matching)}, a reachable peer stayed suspected past the allowance (for up to ${formatDurationAbbreviated(longest)})`;
   },
 };
 
-/** What triggered them. The first one that explains most of them is shown. */
+/**
+ * The possible triggers of false positives. The first trigger that explains most of the false positives is
+ * reported.
+ */
 export const mechanisms: readonly Cause<FalsePositives>[] = [
   {
     id: 'observer-stalled',
     sentence: (falsePositives) => {
-      const some = falsePositives.most(({ byObserver }) => byObserver);
+      const matching = falsePositives.most(({ byObserver }) => byObserver);
       return (
-        some &&
-        `${falsePositives.countOf(some)} followed a pause of the observer itself, during which it received no heartbeats (wrapping the detector in pauseGuard prevents this)`
+        matching &&
+        `${falsePositives.countOf(matching)} followed a pause of the observer itself, during which it received no heartbeats (wrapping the detector in pauseGuard prevents this)`
       );
     },
   },
   {
     id: 'peer-stalled',
     sentence: (falsePositives) => {
-      const some = falsePositives.most(({ cause, byObserver }) => cause === 'stall' && !byObserver);
+      const matching = falsePositives.most(({ cause, byObserver }) => cause === 'stall' && !byObserver);
       return (
-        some &&
-        `${falsePositives.countOf(some)} occurred while the peer was paused for longer than the timeout (median ${timeoutOf(some)})`
+        matching &&
+        `${falsePositives.countOf(matching)} occurred while the peer was paused for longer than the timeout (median ${formatMedianTimeout(matching)})`
       );
     },
   },
   {
     id: 'after-partition',
     sentence: (falsePositives) => {
-      const some = falsePositives.most(
+      const matching = falsePositives.most(
         ({ cause, cut, at }) => cause === 'partition' && !!cut && cut.until <= at,
       );
-      if (!some) return undefined;
-      const after = greatest(some.map(({ at, cut }) => at - cut!.until));
-      return `${falsePositives.countOf(some)} occurred within ${formatDurationAbbreviated(after)} after a partition healed`;
+      if (!matching) return undefined;
+      const after = greatest(matching.map(({ at, cut }) => at - cut!.until));
+      return `${falsePositives.countOf(matching)} occurred within ${formatDurationAbbreviated(after)} after a partition healed`;
     },
   },
   {
     id: 'partition',
     sentence: (falsePositives) => {
-      const some = falsePositives.most(({ cause }) => cause === 'partition');
+      const matching = falsePositives.most(({ cause }) => cause === 'partition');
       return (
-        some &&
-        `${falsePositives.countOf(some)} occurred during a partition that outlasted the timeout (median ${timeoutOf(some)}). To allow them, set \`truth: { partitioned: suspect }\``
+        matching &&
+        `${falsePositives.countOf(matching)} occurred during a partition that outlasted the timeout (median ${formatMedianTimeout(matching)}). To allow them, set \`truth: { partitioned: suspect }\``
       );
     },
   },
   {
     id: 'late-timers',
     sentence: (falsePositives) => {
-      const some = falsePositives.most(({ lag, at, until }) => lag > 0 && lag >= until - at);
-      if (!some) return undefined;
-      const lag = greatest(some.map((falsePositive) => falsePositive.lag));
-      return `a busy host caused ${falsePositives.countOf(some)}: they were no longer than the observer’s event-loop lag (up to ${formatDurationAbbreviated(lag)})`;
+      const matching = falsePositives.most(({ lag, at, until }) => lag > 0 && lag >= until - at);
+      if (!matching) return undefined;
+      const lag = greatest(matching.map((falsePositive) => falsePositive.lag));
+      return `a busy host caused ${falsePositives.countOf(matching)}: they were no longer than the observer’s event-loop lag (up to ${formatDurationAbbreviated(lag)})`;
     },
   },
   {
@@ -111,20 +120,20 @@ export const mechanisms: readonly Cause<FalsePositives>[] = [
     sentence: (falsePositives) => {
       const { memory, warmingUp } = falsePositives.context;
       if (!memory || !Number.isFinite(memory) || warmingUp > 0.5) return undefined;
-      const some = falsePositives.most(({ heard }) => heard < memory);
-      if (!some) return undefined;
-      const heard = greatest(some.map((falsePositive) => falsePositive.heard));
-      return `${falsePositives.countOf(some)} occurred within ${heard} heartbeats of a node starting, before the detector had filled its ${memory}-heartbeat window`;
+      const matching = falsePositives.most(({ heard }) => heard < memory);
+      if (!matching) return undefined;
+      const heard = greatest(matching.map((falsePositive) => falsePositive.heard));
+      return `${falsePositives.countOf(matching)} occurred within ${heard} heartbeats of a node starting, before the detector had filled its ${memory}-heartbeat window`;
     },
   },
   {
     id: 'timeout-too-short',
     sentence: (falsePositives) => {
       const { interval } = falsePositives.context;
-      const some = falsePositives.most(({ cause, timeout }) => cause === 'clean' && timeout < interval);
+      const matching = falsePositives.most(({ cause, timeout }) => cause === 'clean' && timeout < interval);
       return (
-        some &&
-        `${falsePositives.countOf(some)} occurred because the timeout (median ${timeoutOf(some)}) was shorter than the ${formatDurationAbbreviated(interval)} heartbeat interval`
+        matching &&
+        `${falsePositives.countOf(matching)} occurred because the timeout (median ${formatMedianTimeout(matching)}) was shorter than the ${formatDurationAbbreviated(interval)} heartbeat interval`
       );
     },
   },
@@ -132,65 +141,72 @@ export const mechanisms: readonly Cause<FalsePositives>[] = [
     id: 'lost-in-a-row',
     sentence: (falsePositives) => {
       const { interval } = falsePositives.context;
-      const some = falsePositives.most(
+      const matching = falsePositives.most(
         ({ cause, lost, timeout }) => cause === 'clean' && lost > 0 && (lost + 1) * interval >= timeout,
       );
-      if (!some) return undefined;
-      const fewest = -greatest(some.map(({ lost }) => -lost));
-      const losses = fewest === 1 ? 'a lost heartbeat' : `${fewest} or more consecutive lost heartbeats`;
-      return `${falsePositives.countOf(some)} followed ${losses}. With a heartbeat every ${formatDurationAbbreviated(interval)}, the resulting gap outlasts the timeout (median ${timeoutOf(some)})`;
+      if (!matching) return undefined;
+      const minLost = -greatest(matching.map(({ lost }) => -lost));
+      const losses = minLost === 1 ? 'a lost heartbeat' : `${minLost} or more consecutive lost heartbeats`;
+      return `${falsePositives.countOf(matching)} followed ${losses}. With a heartbeat every ${formatDurationAbbreviated(interval)}, the resulting gap outlasts the timeout (median ${formatMedianTimeout(matching)})`;
     },
   },
   {
     id: 'delayed',
     sentence: (falsePositives) => {
-      const some = falsePositives.most(
+      const matching = falsePositives.most(
         ({ cause, lost, next }) => cause === 'clean' && lost === 0 && next?.sentBefore === true,
       );
-      if (!some) return undefined;
-      const delay = median(some.map(({ next }) => next!.delay))!;
-      return `${falsePositives.countOf(some)} occurred because the next heartbeat was delayed in transit (median ${formatDurationAbbreviated(delay)})`;
+      if (!matching) return undefined;
+      const delay = median(matching.map(({ next }) => next!.delay))!;
+      return `${falsePositives.countOf(matching)} occurred because the next heartbeat was delayed in transit (median ${formatDurationAbbreviated(delay)})`;
     },
   },
   {
     id: 'not-sent',
     sentence: (falsePositives) => {
       const { interval } = falsePositives.context;
-      const some = falsePositives.most(
+      const matching = falsePositives.most(
         ({ cause, lost, next, timeout }) =>
           cause === 'clean' && lost === 0 && next?.sentBefore === false && timeout > interval,
       );
       return (
-        some &&
-        `${falsePositives.countOf(some)} occurred because the peer sent no heartbeat for ${timeoutOf(some)} (median), although the interval is ${formatDurationAbbreviated(interval)}`
+        matching &&
+        `${falsePositives.countOf(matching)} occurred because the peer sent no heartbeat for ${formatMedianTimeout(matching)} (median), although the interval is ${formatDurationAbbreviated(interval)}`
       );
     },
   },
 ];
 
-/** Fewer may be in one place by chance. */
-const FEWEST = 4;
-/** False positives within this share of the time are one burst. */
-const BURST = 0.02;
+/**
+ * A burst, phase or node is blamed only for at least this many false positives. Fewer could be concentrated
+ * there by chance.
+ */
+const MIN_CONCENTRATED_FALSE_POSITIVES = 4;
+/** False positives that begin within this fraction of a link's observed time count as one burst. */
+const BURST_WINDOW_FRACTION = 0.02;
 
-/** Where most of them happened, unless most of the time was spent there. */
+/**
+ * Causes that say where false positives were concentrated: in a burst, a phase, a peer or an observer. A
+ * place that covers most of the observed time is not reported.
+ */
 export const places: readonly Cause<FalsePositives>[] = [
   {
     id: 'burst',
     sentence: (falsePositives) => {
       const { context } = falsePositives;
-      const all = falsePositives.all.filter(({ persisted }) => !persisted);
+      const triggered = falsePositives.all.filter(({ persisted }) => !persisted);
       const observedTime = sum(context.observedTime.values());
-      const within = Math.max(
-        BURST * (observedTime / (context.senders * context.observers)),
+      const windowMs = Math.max(
+        BURST_WINDOW_FRACTION * (observedTime / (context.senders * context.observers)),
         2 * context.interval,
       );
-      const most = [...Map.groupBy(all, ({ trial }) => trial).values()]
-        .map((inTrial) => densest(inTrial, within))
-        .reduce((best, one) => (one.length > best.length ? one : best), []);
-      if (most.length < FEWEST || falsePositives.share(most) < MOST) return undefined;
-      const span = most.at(-1)!.at - most[0]!.at;
-      return `${falsePositives.countOf(most)} occurred in a single ${formatDurationAbbreviated(span)} burst in trial ${most[0]!.trial + 1}`;
+      const largestBurst = [...Map.groupBy(triggered, ({ trial }) => trial).values()]
+        .map((inTrial) => findLargestBurst(inTrial, windowMs))
+        .reduce((best, burst) => (burst.length > best.length ? burst : best), []);
+      if (largestBurst.length < MIN_CONCENTRATED_FALSE_POSITIVES || falsePositives.share(largestBurst) < MOST)
+        return undefined;
+      const span = largestBurst.at(-1)!.at - largestBurst[0]!.at;
+      return `${falsePositives.countOf(largestBurst)} occurred in a single ${formatDurationAbbreviated(span)} burst in trial ${largestBurst[0]!.trial + 1}`;
     },
   },
   {
@@ -199,9 +215,9 @@ export const places: readonly Cause<FalsePositives>[] = [
       const { observedTime } = falsePositives.context;
       const whole = sum(observedTime.values());
       for (const [phase, time] of observedTime) {
-        const some = falsePositives.most((falsePositive) => falsePositive.phase === phase);
-        if (!some || some.length < FEWEST || time > whole / 2) continue;
-        return `${falsePositives.countOf(some)} occurred in phase "${phase}", which covers ${Math.round((100 * time) / whole)}% of the observed time`;
+        const matching = falsePositives.most((falsePositive) => falsePositive.phase === phase);
+        if (!matching || matching.length < MIN_CONCENTRATED_FALSE_POSITIVES || time > whole / 2) continue;
+        return `${falsePositives.countOf(matching)} occurred in phase "${phase}", which covers ${Math.round((100 * time) / whole)}% of the observed time`;
       }
       return undefined;
     },
@@ -213,9 +229,9 @@ export const places: readonly Cause<FalsePositives>[] = [
         const { senders, observers } = falsePositives.context;
         if ((role === 'sender' ? senders : observers) < 3) return undefined;
         for (const name of new Set(falsePositives.all.map((falsePositive) => falsePositive[role]))) {
-          const some = falsePositives.most((falsePositive) => falsePositive[role] === name);
-          if (!some || some.length < FEWEST) continue;
-          return `${falsePositives.countOf(some)} ${role === 'sender' ? `were suspicions of ${name}, one of ${senders} monitored peers` : `came from ${name}, one of ${observers} observers`}`;
+          const matching = falsePositives.most((falsePositive) => falsePositive[role] === name);
+          if (!matching || matching.length < MIN_CONCENTRATED_FALSE_POSITIVES) continue;
+          return `${falsePositives.countOf(matching)} ${role === 'sender' ? `were suspicions of ${name}, one of ${senders} monitored peers` : `came from ${name}, one of ${observers} observers`}`;
         }
         return undefined;
       },
@@ -223,14 +239,20 @@ export const places: readonly Cause<FalsePositives>[] = [
   ),
 ];
 
-/** The largest group that begins within the given time, in order. */
-function densest(inTrial: readonly FalsePositiveInContext[], within: Ms): readonly FalsePositiveInContext[] {
+/**
+ * Returns the largest set of false positives that all begin within a window of the given length, in
+ * chronological order.
+ */
+function findLargestBurst(
+  inTrial: readonly FalsePositiveInContext[],
+  windowMs: Ms,
+): readonly FalsePositiveInContext[] {
   const sorted = inTrial.toSorted((a, b) => a.at - b.at);
   let from = 0;
   let until = 0;
   let first = 0;
   for (let last = 0; last < sorted.length; last++) {
-    while (sorted[last]!.at - sorted[first]!.at >= within) first++;
+    while (sorted[last]!.at - sorted[first]!.at >= windowMs) first++;
     if (last + 1 - first > until - from) {
       from = first;
       until = last + 1;
@@ -239,6 +261,6 @@ function densest(inTrial: readonly FalsePositiveInContext[], within: Ms): readon
   return sorted.slice(from, until);
 }
 
-function timeoutOf(some: readonly FalsePositiveInContext[]): string {
-  return formatDurationAbbreviated(median(some.map(({ timeout }) => timeout))!);
+function formatMedianTimeout(matching: readonly FalsePositiveInContext[]): string {
+  return formatDurationAbbreviated(median(matching.map(({ timeout }) => timeout))!);
 }

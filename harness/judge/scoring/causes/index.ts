@@ -1,4 +1,7 @@
-/** Finds the likely cause of each failed or inconclusive check. To add a cause, add an entry to one of the lists. */
+/**
+ * Finds the likely cause of each failed or inconclusive check. To add a cause, add an entry to a list in
+ * `false-positives.ts` or `slow-detection.ts`.
+ */
 import type { Checks, Expectation, Threshold } from '../../../base/model.ts';
 import type { Check } from '../../../base/result.ts';
 import { greatest } from '../../../base/stats/arrays.ts';
@@ -11,6 +14,10 @@ export function needsCause({ verdict }: Check): boolean {
   return verdict === 'fail' || verdict === 'inconclusive';
 }
 
+/**
+ * Returns the checks with a `likely` cause added to each failed or inconclusive check for which the data
+ * shows a cause.
+ */
 export function addCauses(
   checks: readonly Check[],
   { thresholds, expectations }: Checks,
@@ -23,23 +30,25 @@ export function addCauses(
     const threshold = thresholds.find(isSource);
     const expectation = expectations.find(isSource);
     const likely = threshold
-      ? causeOfThreshold(threshold, context)
-      : expectation && causeOfExpectation(expectation, context);
+      ? explainThreshold(threshold, context)
+      : expectation && explainExpectation(expectation, context);
     return likely === undefined ? check : { ...check, likely };
   });
 }
 
-function causeOfThreshold({ metric, tags, value }: Threshold, context: FailureContext): string | undefined {
+function explainThreshold({ metric, tags, value }: Threshold, context: FailureContext): string | undefined {
   const { explainedBy } = metricNamed(metric);
   if (!explainedBy) return undefined;
   switch (explainedBy) {
     case 'false positives':
     case 'time in suspicion': {
-      const all = context.falsePositives.filter(
+      const relevant = context.falsePositives.filter(
         ({ excused, phase, cause }) =>
           !excused && phase === (tags.phase ?? phase) && cause === (tags.cause ?? cause),
       );
-      return causeOfFalsePositives(new FalsePositives(all, context, explainedBy === 'time in suspicion'));
+      return explainFalsePositives(
+        new FalsePositives(relevant, context, explainedBy === 'time in suspicion'),
+      );
     }
     case 'slow detections':
     case 'missed':
@@ -49,50 +58,58 @@ function causeOfThreshold({ metric, tags, value }: Threshold, context: FailureCo
       const slow = all.filter(({ kind, time }) =>
         limit === undefined ? kind === explainedBy : kind !== 'detected' || time > limit,
       );
-      return first(detectionCauses, { slow, all, limit, context });
+      return explainWithFirstCause(detectionCauses, { slow, all, limit, context });
     }
   }
 }
 
-function causeOfExpectation(
+function explainExpectation(
   { opinion, nodes, phase, from, until }: Expectation,
   context: FailureContext,
 ): string | undefined {
   if (opinion === 'trust') {
-    const all = context.falsePositives.filter(
+    const relevant = context.falsePositives.filter(
       (falsePositive) =>
         nodes.includes(falsePositive.sender) && falsePositive.until > from && falsePositive.at < until,
     );
-    return causeOfFalsePositives(new FalsePositives(all, context, false));
+    return explainFalsePositives(new FalsePositives(relevant, context, false));
   }
   const all = context.crashes.filter((crash) => nodes.includes(crash.sender) && crash.phase === phase);
   const slow = all.filter(({ kind, at, time }) => kind !== 'detected' || at + time > from);
   const limit = -greatest(slow.map(({ at }) => at - from));
-  return first(detectionCauses, { slow, all, limit: Number.isFinite(limit) ? limit : undefined, context });
+  return explainWithFirstCause(detectionCauses, {
+    slow,
+    all,
+    limit: Number.isFinite(limit) ? limit : undefined,
+    context,
+  });
 }
 
-function causeOfFalsePositives(falsePositives: FalsePositives): string | undefined {
+function explainFalsePositives(falsePositives: FalsePositives): string | undefined {
   if (falsePositives.all.length === 0) return undefined;
   const sentences = [
     persistence.sentence(falsePositives),
-    first(mechanisms, falsePositives),
-    first(places, falsePositives),
+    explainWithFirstCause(mechanisms, falsePositives),
+    explainWithFirstCause(places, falsePositives),
   ].filter((sentence) => sentence !== undefined);
   return sentences.length > 0 ? sentences.reduce(appendSentence) : undefined;
 }
 
-/** No cause starts with an identifier, so its first letter can be capitalised. */
+/**
+ * Appends a sentence and capitalises its first letter. That is safe because no cause starts with an
+ * identifier.
+ */
 function appendSentence(text: string, next: string): string {
   return `${text}. ${next[0]!.toUpperCase()}${next.slice(1)}`;
 }
 
-/** The sentence of the first cause that the figures show. */
-function first<Of extends FalsePositives | SlowDetections>(
-  causes: readonly Cause<Of>[],
-  of: Of,
+/** Returns the explanation of the first cause that the data supports. */
+function explainWithFirstCause<Events extends FalsePositives | SlowDetections>(
+  causes: readonly Cause<Events>[],
+  events: Events,
 ): string | undefined {
   for (const cause of causes) {
-    const sentence = cause.sentence(of);
+    const sentence = cause.sentence(events);
     if (sentence !== undefined) return sentence;
   }
   return undefined;

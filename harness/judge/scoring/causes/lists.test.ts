@@ -96,7 +96,7 @@ describe('causes of false positives', () => {
   ];
 
   test.each(cases)('%s must explain most of them, not half', (id, given, says) => {
-    const cause = all.find((one) => one.id === id)!;
+    const cause = all.find((entry) => entry.id === id)!;
     expect(cause.sentence(falsePositives(9, given))).toContain('9 of 9 false positives');
     expect(cause.sentence(falsePositives(9, given))).toMatch(says);
     const half = (i: number): Partial<FalsePositiveInContext> => (i % 2 === 0 ? given(i) : {});
@@ -146,7 +146,7 @@ describe('causes of slow detection', () => {
   const quick = Array.from({ length: 9 }, () => crash({ time: 100, phase: 'storm' }));
   const sentenceOf = (id: string, slow: readonly CrashInContext[], limit: number | undefined = 500) =>
     detectionCauses
-      .find((one) => one.id === id)!
+      .find((entry) => entry.id === id)!
       .sentence({ slow, all: [...slow, ...quick], limit, context });
   const cases: [id: string, given: Partial<CrashInContext>, says: RegExp, limit?: null][] = [
     [
