@@ -16,8 +16,9 @@ import { JournalWriter, KIND, OPINIONS } from '../../../trace/journal.ts';
 import { LagProbe, type LiveClock } from '../../../trace/record/clock.ts';
 import type { Heartbeat } from '../push.ts';
 import { UndeclaredBytes } from '../undeclared-bytes.ts';
+import { encodeFrame, type Frame } from './frames.ts';
 import type { PatternConfig } from './messages.ts';
-import { encodeFrame, type Frame, type Sender, senderTo } from './transport.ts';
+import { type Sender, senderTo } from './transport.ts';
 
 export class LivePeer implements PatternNode {
   readonly self: NodeNumber;

@@ -8,8 +8,9 @@ import { JournalWriter, KIND } from '../../../trace/journal.ts';
 import { LagProbe, type LiveClock } from '../../../trace/record/clock.ts';
 import { type LoadedCandidate, Observer } from '../observer.ts';
 import { type Heartbeat, Push, type PushContext } from '../push.ts';
+import { encodeFrame, type Frame } from './frames.ts';
 import type { PushConfig } from './messages.ts';
-import { encodeFrame, type Frame, type Sender, senderTo } from './transport.ts';
+import { type Sender, senderTo } from './transport.ts';
 
 export async function loadDetectors(candidates: readonly Candidate[]): Promise<LoadedCandidate[]> {
   // A node that only sends starts in a third of the time if it skips the import below.

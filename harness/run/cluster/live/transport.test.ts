@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { fc, prop } from '../../../dev/testing/scenarios.ts';
-import { encodeFrame, type Frame, FrameDecoder } from './transport.ts';
+import { encodeFrame, type Frame, FrameDecoder } from './frames.ts';
 
 const HEADER = 32;
 const message = fc.record({
