@@ -1,4 +1,7 @@
-/** Ctrl-C at the one moment in which it also strikes a child of flatline. Here, the child sends the signal to both. */
+/**
+ * Tests Ctrl-C at the only moment when it also reaches a child of flatline. Here, the child sends the signal
+ * to both processes.
+ */
 import { writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { expect, test } from 'vitest';

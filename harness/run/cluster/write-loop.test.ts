@@ -73,7 +73,8 @@ test.each([
   async (patience, expected, searches) => {
     const found = await failover(1, patience);
     expect(Math.abs(found.outage - expected)).toBeLessThanOrEqual(PACE);
-    // what clients of users rely on: one write after another, and a search at first and after each failure
+    // Users' clients rely on this: writes are sequential, and the node is looked up at the start and after
+    // each failure.
     expect(found).toMatchObject({ mostWaiting: 1, searches });
     expect(found.written.slice(0, 3)).toEqual([2, 5, 8]);
   },

@@ -1,4 +1,6 @@
-/** Heartbeat patterns in real processes. A busy machine may delay everything, so only a missed crash is an error. */
+/**
+ * Tests protocols in real processes. A busy machine may delay anything, so only a missed crash is an error.
+ */
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';

@@ -18,7 +18,7 @@ const stream = fc.integer({ min: HEADER, max: 200 }).chain((size) => {
   return fc.record({ size: fc.constant(size), sent: fc.array(frame, { minLength: 1, maxLength: 8 }) });
 });
 
-/** Cuts a stream into pieces of these lengths, repeatedly. */
+/** Splits a byte stream into chunks, cycling through the given lengths. */
 function pieces(bytes: Buffer, lengths: readonly number[]): Buffer[] {
   const cut: Buffer[] = [];
   for (let at = 0, i = 0; at < bytes.length; i++) {
@@ -48,7 +48,7 @@ prop.prop([stream, fc.nat(), fc.integer({ min: 1, max: 150 })])(
     const heard = [bytes.subarray(0, from), bytes.subarray(until)].flatMap((piece) => decoder.push(piece));
     const touched = (i: number): boolean => i * size < until && (i + 1) * size > from;
     for (const whole of sent.filter((_, i) => !touched(i))) expect(heard).toContainEqual(whole);
-    // two cut bodies of zeros can make a complete one
+    // Two truncated bodies of zeros can combine into a valid body.
     for (const frame of heard) expect(sent).toContainEqual(frame);
   },
 );

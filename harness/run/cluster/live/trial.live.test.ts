@@ -44,7 +44,7 @@ test('a trial whose port is in use starts again, and frees all ports and proxies
   expect(giveBack.mock.calls.flat().sort()).toEqual(lent.sort());
 });
 
-/** Each node gets SIGINT at once, as from a terminal before it has left the group. */
+/** Each node gets SIGINT at startup, as it would from a terminal before it has left the process group. */
 async function trialWithEarlySignal(isFromUser: boolean) {
   const { url } = await ownToxiproxy();
   const ports = await Ports.open();
@@ -57,7 +57,7 @@ async function trialWithEarlySignal(isFromUser: boolean) {
   });
   const user = new AbortController();
   const watch = (pid: number): void => process.kill(pid, 'SIGINT') && reaper.watch(pid);
-  // the harness learns of its own signal later than of the node's end
+  // The harness sees the node exit before it receives its own signal.
   const forget = (pid: number): void => {
     reaper.forget(pid);
     if (isFromUser) setImmediate(() => user.abort());

@@ -5,7 +5,7 @@ import { VirtualClock } from '../../../dev/testing/heartbeats.ts';
 import { tcpPacket, udpPacket } from '../../../dev/testing/packets.ts';
 import { ImpairedLink, MOST_PACKETS, MOST_QUEUED } from './impaired-link.ts';
 
-/** A link with what came out of it, and when. */
+/** Creates a link, and records which packets it delivers and when. */
 function linkWith(impairment: Impairment, seed = 1) {
   const clock = new VirtualClock();
   const arrivals: { data: string; at: Ms }[] = [];

@@ -13,7 +13,7 @@ import { sandboxProblem } from './sandbox-problem.ts';
 
 const problem = await sandboxProblem();
 const TRANSPORTS = ['udp', 'tcp'] as const;
-/** Enough to see that nothing arrives. */
+/** This wait is long enough to conclude that nothing arrives. */
 const BRIEF: Ms = 50;
 
 const count = ({ arrived }: Arrivals): number => arrived.length;
@@ -86,7 +86,7 @@ describe.skipIf(problem)(`a network of three members${problem ? `: ${problem.mes
     await expect.poll(async () => numbers(await network.look())).toEqual(inOrder(lost));
     const { delay } = (await network.look()).arrived[0]!;
     expect(delay).toBeGreaterThan(100 * (lost - 1));
-    // a busy machine reads it later
+    // A busy machine may read the packet late.
     expect(surelyRepeatedBefore(delay - 1000, 0)).toBeLessThan(cut);
   });
 
@@ -94,7 +94,7 @@ describe.skipIf(problem)(`a network of three members${problem ? `: ${problem.mes
     await network.impair([[1, 2]], { loss: 0.3 });
     await network.impair([[1, 3]], { delay: 1 });
     let arrived = 0;
-    // in batches that fit into every receive buffer
+    // Packets are sent in batches that fit into every receive buffer.
     for (let batch = 0; batch < 20; batch++) {
       await network.probe({ transport: 'udp', count: 25, every: 0, patience: 0 });
       await network.fence();
@@ -129,7 +129,7 @@ describe.skipIf(problem)(`a network of three members${problem ? `: ${problem.mes
     await network.crash(3, true);
     expect(await network.probe({ ...toThird, patience: 2 * BRIEF })).toEqual({ arrived: [] });
     await network.heal();
-    // the kernel of the machine is back, the process is not
+    // The node's kernel is reachable again, but its process is still down.
     expect((await network.probe({ ...toThird, from: 2 })).error).toBe('ECONNREFUSED');
     await network.probe({ transport: 'tcp', from: 2, to: 1 });
     await network.crash(1, false);

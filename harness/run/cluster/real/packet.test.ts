@@ -7,7 +7,7 @@ test('the example of RFC 1071 has its checksum', () => {
   expect(checksum(bytes, 0, bytes.length)).toBe(0xffff - 0xddf2);
 });
 
-/** What a receiver computes: 0 if the packet is whole. */
+/** Verifies a checksum as a receiver would. The result is 0 if the packet is intact. */
 function sumAtReceiver(packet: Buffer): number {
   const pseudo = Buffer.alloc(12);
   packet.copy(pseudo, 0, 12, 20);

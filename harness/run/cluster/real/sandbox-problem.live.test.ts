@@ -12,7 +12,7 @@ test.skipIf(problem)('a run with real systems says at once why this machine cann
   const folder = temporaryFolder();
   const bin = fileURLToPath(new URL('../../../app/cli/bin.ts', import.meta.url));
   const command = ['--conditions=flatline-source', bin, 'run', 'crash', '--system', 'redis-sentinel'];
-  // a machine within this one that forbids namespaces
+  // A nested environment stands in for a host that forbids namespaces.
   const forbid = 'echo 0 > /proc/sys/user/max_user_namespaces && exec "$@"';
   const { exitCode, stderr } = await execa(
     'unshare',

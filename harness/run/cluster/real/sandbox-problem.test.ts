@@ -8,7 +8,7 @@ const machine = (settings: Record<string, string>, more: Partial<Restrictions> =
   ...more,
 });
 
-// what the programs print on machines with these settings
+// These are the messages that the programs print on hosts with these kernel settings.
 test.each([
   [
     'a machine without user namespaces',

@@ -107,7 +107,7 @@ export async function runLabTrial({
     try {
       finish('failed', reason);
     } catch {
-      // the disk is full; the folder can still be recovered
+      // The disk is full, but the trial can still be recovered from its directory.
     }
     throw reason;
   }

@@ -1,4 +1,6 @@
-/** The same version, scenario and seed give the same bytes, whatever the number of threads. */
+/**
+ * Tests that one version, scenario and seed always give identical bytes, regardless of the number of threads.
+ */
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, sep } from 'node:path';

@@ -1,4 +1,4 @@
-/** What all simulated links share, whatever their transport. */
+/** Tests the behaviour that all simulated links share, regardless of transport. */
 import { describe, expect, test } from 'vitest';
 import type { Impairment, RandomImpairment } from '../../../base/model.ts';
 import type { VirtualTime } from './event-queue.ts';

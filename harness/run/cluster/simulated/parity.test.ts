@@ -1,4 +1,4 @@
-/** The network does the same to heartbeats with and without a pattern. */
+/** Tests that the network treats heartbeats identically with and without a protocol. */
 import { expect } from 'vitest';
 import { linkName } from '../../../base/model.ts';
 import { testParity } from '../../../dev/testing/clusters.ts';
@@ -10,7 +10,7 @@ import { type Refuses, SIMULATED } from '../cluster.ts';
 
 testParity('simulated', { count: 0, detection: 5 });
 
-/** Delays without a mean decide too much by chance. */
+/** Delay distributions without a mean make the results depend too much on chance. */
 const usual = anyScenario('100ms', '50ms').map((given) => ({
   ...given,
   simulated: { restart: given.simulated?.restart ?? '0ms' },

@@ -43,7 +43,7 @@ test.skipIf(!hasGo)(
     expect(lines).toEqual([expect.stringContaining('go install'), expect.stringContaining('go install')]);
     expect(readdirSync(toxiproxyFolder()).filter((name) => name.startsWith('making-'))).toEqual([]);
 
-    // the next run finds it in the cache
+    // The next run finds the binary in the cache.
     vi.stubEnv('PATH', temporaryFolder());
     expect((await provisionToxiproxy(silent)).origin).toMatch(/^cache: .*\(go install .*@v2\.12\.0\)$/);
     for (const path of new Set(both.map((installed) => installed.path))) {
@@ -57,7 +57,7 @@ test.skipIf(!hasGo)('an interrupted installation leaves no files', async () => {
   const interrupt = new AbortController();
   await expect(goInstall(() => interrupt.abort(), interrupt.signal)).rejects.toThrow();
   expect(readdirSync(toxiproxyFolder())).toEqual([]);
-  // and no other way is tried
+  // No other installation method is tried.
   vi.stubEnv('PATH', temporaryFolder());
   await expect(provisionToxiproxy(silent, interrupt.signal)).rejects.toThrow(/aborted/);
 });
