@@ -1,7 +1,7 @@
 /** A labelled block for each real system of a scenario. */
 import type { Result, Row } from '../../harness/base/result.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
-import type { Statement } from '../findings.ts';
+import type { Statement } from '../findings/statement.ts';
 import { type Block, text } from '../model.ts';
 import { detectionFacts, type SystemFact, sampleSizeNote, writeFacts } from '../system-facts.ts';
 

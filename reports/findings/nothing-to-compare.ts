@@ -1,0 +1,97 @@
+/** Describes why a run has no detection times to compare. */
+
+import type { Finding } from '../../harness/base/result.ts';
+import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
+import { pluralize } from '../../harness/base/util/text.ts';
+import type { BestGroup } from '../best.ts';
+import { fewOf, MOST_NAMES } from '../text.ts';
+import { incompleteIn, nameIn, wrongText } from './ruled-out.ts';
+import type { Statement } from './statement.ts';
+
+export type NothingToCompare = Extract<Finding, { readonly kind: 'nothing to compare' }>;
+
+export function nothingToCompare(
+  finding: NothingToCompare,
+  compared: BestGroup,
+  nameOf: (label: string) => string,
+): Omit<Statement, 'kind'> {
+  const { group, reason, crashes, settings, clean, candidates = [], within = 0, unwatched = [] } = finding;
+  const where = group === undefined ? '' : ` in ${group}`;
+  const more =
+    clean === 0
+      ? 'Every configuration had false positives.'
+      : `${clean} of ${pluralize(settings, 'configuration')} had no false positives.`;
+  switch (reason) {
+    case 'no crashes':
+      return {
+        text: `No node crashed${where}, so there are only false positives to compare.`,
+        ...(settings > 1 && { more }),
+      };
+    case 'crashes discarded':
+      return {
+        text: `No crash was scored${where}: this machine was too busy to time the crashes accurately.`,
+        more: 'Rerun on an idle machine, or with --jobs 1.',
+      };
+    case 'crashes unobserved':
+      return {
+        text: `No crash was scored${where}: no observer had received a heartbeat from the nodes that crashed.`,
+      };
+    case 'crashes unwatched':
+      return {
+        text: `Detection time was not measured${where}: every node that went down either shut down gracefully or had no observer.`,
+        more: 'To measure it, crash a node that other nodes monitor, such as the leader.',
+      };
+    case 'none noticed':
+      return { text: `No configuration detected a crash${where} (${crashes} injected).`, more };
+    case 'restarted first':
+    case 'ended first': {
+      const who =
+        candidates.length > MOST_NAMES
+          ? `any of the ${candidates.length} configurations`
+          : fewOf(candidates.map(nameOf), 'or');
+      const also =
+        unwatched.length > 0 &&
+        `With ${fewOf(unwatched.map(nameOf))}, the observers of these nodes had crashed too.`;
+      const [event, todo] =
+        reason === 'restarted first'
+          ? [
+              'Nodes restarted',
+              'Use a shorter timeout, or keep the nodes down longer: raise or remove the crash’s "for" in the scenario.',
+            ]
+          : [
+              'Trials ended',
+              'Check that a silent peer is eventually suspected, or leave more time after the crash.',
+            ];
+      return {
+        text: `${event} ${formatMeasuredSeconds(within)} after a crash${where}, before ${who} could detect it.`,
+        more: [also, todo].filter(Boolean).join(' '),
+      };
+    }
+    case 'watchers crashed':
+      return {
+        text: `Most crashes${where} could not be detected, because the nodes that monitor the crashed node had crashed too.`,
+        more: 'Crash fewer nodes at a time.',
+      };
+    case 'live peers suspected':
+      if (incompleteIn(compared).length > 0) return incomparableText(compared, where);
+      return {
+        text: `Every configuration suspected live peers most of the time${where}.`,
+        more: `Detection times are therefore meaningless.${clean === settings ? ' The table shows no false positives, because these suspicions began during the warm-up or a fault and were still within the time allowed for trusting a peer again.' : ''}`,
+      };
+    case 'all ruled out':
+      return {
+        text: `Every configuration was ruled out${where}: each one failed a check, kept live peers suspected, or is on a cliff.`,
+        more: 'On a cliff, a small change in the timeout changes the false-positive count several-fold.',
+      };
+  }
+}
+
+function incomparableText(group: BestGroup, where: string): Omit<Statement, 'kind'> {
+  const candidates = group.settings.filter(({ modelOf }) => modelOf === undefined).map(({ label }) => label);
+  const nameOf = (label: string): string => nameIn(group, label);
+  const reasons = wrongText([{ why: 'live peers suspected', candidates }], [], group, nameOf);
+  return {
+    text: `The configurations cannot be compared${where}: ${reasons}.`,
+    more: 'A configuration needs results in every scenario to be the best.',
+  };
+}

@@ -1,0 +1,63 @@
+/** Describes why configurations were ruled out. */
+
+import type { RuledOut } from '../../harness/base/result.ts';
+import { sumBy } from '../../harness/base/stats/arrays.ts';
+import type { BestGroup } from '../best.ts';
+import { namesOrCount } from '../failed-check.ts';
+
+interface Reason {
+  readonly why: RuledOut['why'] | 'incomplete';
+  readonly candidates: readonly string[];
+}
+
+const WRONG: Readonly<Record<Reason['why'], string>> = {
+  'false positives': 'had more false positives',
+  slower: 'detected crashes later',
+  'missed crashes': 'missed crashes',
+  'not measured': 'had no measurable detection time (add trials)',
+  'failed a check': 'failed a check',
+  'persistent suspicion': 'kept live peers suspected',
+  'on a cliff': 'proved too sensitive to a small change in the timeout',
+  'live peers suspected': 'suspected live peers most of the time',
+  incomplete: 'had no results in some scenarios',
+};
+
+/** The labels of configurations that skipped a scenario in which others ran, or threw an error in it. */
+export function incompleteIn({ settings }: BestGroup): string[] {
+  const ran = new Set(settings.flatMap(({ byScenario }) => [...byScenario.keys()]));
+  return settings.filter(({ byScenario }) => byScenario.size < ran.size).map(({ label }) => label);
+}
+
+/** A result has one value for both reasons why a configuration cannot be compared. */
+function reasonsOf({ why, candidates }: RuledOut, group: BestGroup): Reason[] {
+  if (why !== 'live peers suspected') return [{ why, candidates }];
+  const incomplete = incompleteIn(group);
+  const byReason = Map.groupBy(candidates, (label): Reason['why'] =>
+    incomplete.includes(label) ? 'incomplete' : why,
+  );
+  return [...byReason].map(([reason, labels]) => ({ why: reason, candidates: labels }));
+}
+
+/**
+ * `18 of 21 configurations had more false positives; phi 1 missed crashes`.
+ * @param left the settings that are not ruled out
+ */
+export function wrongText(
+  ruledOut: readonly RuledOut[],
+  left: readonly unknown[],
+  group: BestGroup,
+  nameOf: (label: string) => string,
+): string {
+  const count = left.length + sumBy(ruledOut, ({ candidates }) => candidates.length);
+  return ruledOut
+    .flatMap((one) => reasonsOf(one, group))
+    .map(({ why, candidates }) => {
+      const who = namesOrCount(candidates.map(nameOf), count);
+      return `${who} ${WRONG[why]}`;
+    })
+    .join('; ');
+}
+
+export function nameIn({ settings }: BestGroup, label: string): string {
+  return settings.find((setting) => setting.label === label)?.name ?? label;
+}

@@ -1,0 +1,59 @@
+/** Describes a run that is too short to choose the best configuration. */
+
+import type { Finding } from '../../harness/base/result.ts';
+import { formatDurationInWords, formatDurationRoundedUp } from '../../harness/base/util/format-time.ts';
+import { budgetOf } from '../../harness/judge/scoring/budget.ts';
+import { groupsOf } from '../../harness/judge/scoring/summary.ts';
+import { longerRun } from '../next-run.ts';
+import { showBudget } from '../quantities.ts';
+import { adviceCommand } from '../system-findings.ts';
+import { fewOf, MOST_NAMES } from '../text.ts';
+import { eachText, timeText } from './longer-run.ts';
+import { wrongText } from './ruled-out.ts';
+import type { Said, Statement } from './statement.ts';
+
+export type Undecided = Extract<Finding, { readonly kind: 'too short to choose' }>;
+
+/** What is known already, and the run that decides the rest. */
+export function undecided(
+  finding: Undecided,
+  result: Said,
+  nameOf: (label: string) => string,
+): Omit<Statement, 'kind'> {
+  const { group: title, open, settings: count, candidates = [], ruledOut = [] } = finding;
+  const { observe, next = 'simulate' } = finding;
+  const group = groupsOf(result.scenarios).find((one) => one.title === title)!;
+  const { scenarios, settings } = group;
+  const left = settings.filter(({ label }) => candidates.includes(label));
+  const where = title === undefined ? '' : ` in ${title}`;
+  const isMany = ruledOut.length === 0 && left.length > MOST_NAMES;
+  const names = candidates.map(nameOf);
+  const who = isMany ? `all ${left.length} configurations` : fewOf(names);
+  const state =
+    left.length === 0
+      ? `${open} of ${count} configurations could be the best`
+      : ruledOut.length > 0
+        ? `${who} could still be the best; ${wrongText(ruledOut, left, group, nameOf)}`
+        : left.some(({ falsePositives }) => falsePositives > 0)
+          ? `${isMany ? `any of ${left.length} configurations` : fewOf(names, 'or')} could be the best`
+          : `${who} ${left[0]!.crashes > 0 ? 'detected every crash, with no' : 'had no'} false positives`;
+  const text = `No winner yet${where}: ${state}.`;
+  if (group.cluster === 'real')
+    return {
+      text,
+      more: 'This run shows how fast each configuration is. Its false-positive rate depends on your network, so evaluate it with:',
+      command: adviceCommand(left),
+    };
+  const tooShort = `The run is too short to tell which configuration detects crashes fastest with at most ${showBudget(budgetOf(group))}.`;
+  const time = timeText(next, observe, scenarios, result);
+  // nobody should start what may take hours without a word
+  const command = time === '' ? undefined : longerRun(scenarios, candidates, observe);
+  if (command !== undefined) return { text, more: `${tooShort} Run longer to decide${time}:`, command };
+  const what = {
+    simulate: `${formatDurationRoundedUp(observe)} of simulation`,
+    observe: `${formatDurationRoundedUp(observe)} of real time`,
+    record: `${formatDurationInWords(observe)} of heartbeats${eachText(next, scenarios)}`,
+    merge: 'Merging all shards with flatline merge',
+  };
+  return { text, more: `${tooShort} ${what[next]} would decide it.` };
+}

@@ -1,0 +1,64 @@
+/** Describes the best configuration, or the closest one if none is within the false-positive budget. */
+
+import type { Finding } from '../../harness/base/result.ts';
+import { type BestFinding, type BestGroup, bestEvidence, bestHeadline, upperBoundText } from '../best.ts';
+import { type NoWinnerFinding, noWinnerEvidence, noWinnerHeadline } from '../no-winner.ts';
+import { fewOf } from '../text.ts';
+import { nameIn, wrongText } from './ruled-out.ts';
+import type { Statement } from './statement.ts';
+
+export function isBest(finding: Finding): finding is BestFinding {
+  return (
+    finding.kind === 'fastest without false positives' || finding.kind === 'fastest with few false positives'
+  );
+}
+
+export function bestText(finding: BestFinding, group: BestGroup): Omit<Statement, 'kind'> {
+  const { candidates, settings, ruledOut, typical, crashes } = finding;
+  const nameOf = (label: string): string => nameIn(group, label);
+  const names = candidates.map(nameOf);
+  if (settings === 1 && typical === 0 && crashes > 0) {
+    const where = finding.group === undefined ? '' : ` in ${finding.group}`;
+    return {
+      text: `${fewOf(names)} already suspected ${crashes === 1 ? 'the node' : 'most nodes'} that crashed${where}.`,
+      more: 'This run therefore does not measure detection time. Leave more time between the last fault and the crash.',
+    };
+  }
+  const subject = names.length === 1 ? 'It' : names[0]!;
+  const evidence = `${subject} ${bestEvidence(finding, group)}${whileSilent(finding)}.`;
+  return {
+    text: bestHeadline(finding, group, names, ruledOut && wrongText(ruledOut, candidates, group, nameOf)),
+    more: evidence + upperBoundText(finding, group) + truthText(finding, nameOf),
+  };
+}
+
+export function noWinnerText(finding: NoWinnerFinding, group: BestGroup): Omit<Statement, 'kind'> {
+  const nameOf = (label: string): string => nameIn(group, label);
+  return {
+    text: noWinnerHeadline(finding, group, finding.candidates.map(nameOf)),
+    more: noWinnerEvidence(finding, nameOf(finding.candidate)) + truthText(finding, nameOf),
+  };
+}
+
+/** Only where it decides who is the best, that some suspicions of live nodes are right. */
+function truthText(
+  { ifCounted }: Extract<Finding, { readonly typical: unknown }>,
+  nameOf: (label: string) => string,
+): string {
+  if (!ifCounted) return '';
+  const { allowed, candidates } = ifCounted;
+  const truth = allowed.map((state) => `${state}: suspect`).join(', ');
+  const winners = fewOf(candidates.map(nameOf));
+  return ` Suspecting a ${fewOf(allowed, 'or')} node is correct here (truth: ${truth}). If that counted as a false positive, ${winners} would win.`;
+}
+
+/** Which of the false positives came while a link let nothing through. */
+function whileSilent({
+  falsePositives: all,
+  suspectedWhileCut: cut = 0,
+}: {
+  readonly falsePositives: number;
+  readonly suspectedWhileCut?: number;
+}): string {
+  return cut === 0 ? '' : `, ${cut < all ? `${cut} of them ` : all > 1 ? 'all ' : ''}while the link was down`;
+}
