@@ -1,7 +1,10 @@
-/** Labels of settings, such as `phi threshold=8`. */
+/** Parses configuration labels, such as `phi threshold=8`. */
 import type { Candidate } from '../../base/model.ts';
 
-/** The name may have spaces, because a detector can be named after its file. Parameters are as written: `threshold=8`. */
+/**
+ * Splits a label into the detector's name and its parameters, such as `threshold=8`. The name can contain
+ * spaces, because a detector can be named after its file.
+ */
 export function partsOfLabel({
   label,
   detector,
@@ -9,8 +12,8 @@ export function partsOfLabel({
   readonly name: string;
   readonly params: readonly string[];
 } {
-  // this name may even look like a parameter
-  const known = detector !== undefined && `${label} `.startsWith(`${detector} `) ? detector : '';
-  const [name = '', ...params] = label.slice(known.length).split(/ (?=[^\s=]+=)/);
-  return { name: known + name, params };
+  // The detector's known name is removed first, because the name itself may look like a parameter.
+  const knownName = detector !== undefined && `${label} `.startsWith(`${detector} `) ? detector : '';
+  const [name = '', ...params] = label.slice(knownName.length).split(/ (?=[^\s=]+=)/);
+  return { name: knownName + name, params };
 }

@@ -4,7 +4,7 @@ import type { Opinion } from '../../base/model.ts';
 import { FreshnessFilter } from '../../trace/trace.ts';
 import { Monitor } from './monitor.ts';
 
-/** Suspects 10 after each heartbeat. */
+/** A detector with a fixed timeout of 10 ms. */
 const ten = (): Detector => ({ heartbeat: (at) => at + 10 });
 
 function createMonitor(create: () => Detector = ten) {
@@ -85,7 +85,7 @@ test('accepts only heartbeats with a newer sequence number or incarnation', () =
 test('a heartbeat that newer ones have overtaken is no copy', () => {
   const filter = new FreshnessFilter();
   const overtaken = (...heard: readonly (readonly [incarnation: number, seq: number])[]): boolean[] =>
-    heard.map((one) => filter.judge(...one) === 'stale' && filter.isOvertaken);
+    heard.map((heartbeat) => filter.judge(...heartbeat) === 'stale' && filter.isOvertaken);
   expect(overtaken([0, 5], [0, 8], [0, 7], [0, 7], [0, 5], [0, 8], [0, 6])).toEqual(
     // 7 and 6 come late, all others are copies
     [false, false, true, false, false, false, true],

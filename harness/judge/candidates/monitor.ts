@@ -3,9 +3,9 @@ import { type Link, linkName, type Ms, type Opinion, type TrialPlan } from '../.
 import { Rng } from '../../base/stats/random.ts';
 
 /**
- * One detector that watches one sender. It takes heartbeats and the current time, and reports each change of opinion.
- * It suspects until the first heartbeat. A suspicion starts exactly at the deadline, even if expire() is called later, so
- * live runs and replays give the same opinions.
+ * Runs one detector for one sender. Given heartbeats and the current time, it reports each change between
+ * trust and suspicion. The sender is suspected until its first heartbeat. A suspicion starts exactly at the
+ * deadline, even if `expire()` is called later, so that live runs and replays give the same opinions.
  */
 export class Monitor {
   readonly #create: () => Detector;
@@ -19,7 +19,7 @@ export class Monitor {
     this.#report = report;
   }
 
-  /** When suspicion starts unless a newer heartbeat arrives. */
+  /** The time at which the sender will be suspected unless a newer heartbeat arrives. */
   get deadline(): Ms {
     return this.#deadline;
   }
@@ -28,7 +28,7 @@ export class Monitor {
     return this.#trusts;
   }
 
-  /** The sender restarted: continue with a new detector. */
+  /** Discards the detector after the sender has restarted. The next heartbeat creates a new detector. */
   restart(): void {
     this.#detector = undefined;
   }
@@ -37,7 +37,7 @@ export class Monitor {
     this.expire(at);
     this.#detector ??= this.#create();
     const deadline = this.#detector.heartbeat(at, seq, sentAt);
-    // also undefined, which a detector without types may return
+    // The negated comparison catches NaN and also undefined, which an untyped detector may return.
     if (!(deadline >= Number.NEGATIVE_INFINITY))
       throw new RangeError(`the deadline after heartbeat ${seq} is not a number`);
     this.#deadline = deadline;
@@ -47,19 +47,22 @@ export class Monitor {
     this.#report(at, trusts ? 'trust' : 'suspect');
   }
 
-  /** A heartbeat that newer ones have overtaken. */
+  /** Passes a reordered heartbeat, which arrived after a newer one, to the detector. */
   overtaken(at: Ms, seq: number, sentAt: Ms): void {
     this.#detector?.overtaken?.(at, seq, sentAt);
   }
 
-  /** The observer was paused. A suspicion that was due earlier is reported; the detector may postpone one due during the pause. */
+  /**
+   * Handles a pause of the observer. A suspicion that was due before the pause is reported. The detector may
+   * postpone a deadline that fell within the pause.
+   */
   stalled(from: Ms, until: Ms): void {
     if (!this.#detector?.stalled) return;
     this.expire(from);
     this.#deadline = this.#detector.stalled(from, until);
   }
 
-  /** No heartbeat has arrived until `now`. */
+  /** Reports a suspicion if the deadline has passed by `now`. */
   expire(now: Ms): void {
     if (!this.#trusts || now < this.#deadline) return;
     this.#trusts = false;
@@ -67,7 +70,10 @@ export class Monitor {
   }
 }
 
-/** The `phase` of periodic checks on one link; see DetectorContext. */
+/**
+ * Derives from the seed the offset of a detector's periodic checks on one link. See `phase` in
+ * `DetectorContext`.
+ */
 export function checkPhase({ seed, scenario, trialIndex }: TrialPlan, link: Link): number {
   return new Rng(seed, scenario.name, 'checks', trialIndex, linkName(link)).float();
 }

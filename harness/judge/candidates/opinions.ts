@@ -1,6 +1,6 @@
 /**
- * Where the opinions of a candidate come from. Scoring asks a source, and does not care how it knows: from a detector that ran live, from a
- * replay, or from a protocol or a real system that decided for itself.
+ * Provides a candidate's opinions to scoring through one interface, whether they come from a detector that
+ * ran live, from a replay, or from a protocol or real system that detects failures itself.
  */
 import type { Detector, DetectorDefinition } from '../../base/detector.ts';
 import { blocksEventLoop, nodeStalledBy } from '../../base/effects.ts';
@@ -15,15 +15,16 @@ import { checkPhase } from './monitor.ts';
 import type { Replay } from './replay.ts';
 
 export interface OpinionSource {
-  /** The state that counts: as a detection after a crash, and as a false positive about a live peer. */
+  /** The state that is scored: as a detection after a crash, and as a false positive if the peer is alive. */
   readonly counts: 'suspect' | 'dead';
-  /** How the opinion about one peer changed, in order. Throws if the candidate failed. */
+  /** Returns the changes of opinion about one peer, in order. Throws if the candidate failed. */
   opinionsIn(trial: RecordedTrial, observation: Observation, fresh: Fresh): readonly OpinionChange[];
 }
 
 /**
- * @param index of the candidate in the trace
- * @param OwnReplay for this detector alone, which is faster (default: the one for all)
+ * Returns the source of a candidate's opinions: recorded opinions if it ran live, or else a replay.
+ * @param index The candidate's index in the trace.
+ * @param OwnReplay A copy of `Replay` for this detector alone, which is faster. Defaults to the shared class.
  */
 export function opinionsOf(
   candidate: Candidate,
@@ -32,7 +33,8 @@ export function opinionsOf(
   OwnReplay?: typeof Replay,
 ): OpinionSource {
   const counts = candidate.pattern?.counts;
-  // a pattern is alone in its trials
+  // A protocol that detects failures itself is the only candidate in its trials, so its opinions are at index
+  // 0.
   if (counts) return { counts, opinionsIn: (_trial, { opinions }) => opinions[0]! };
   return {
     counts: 'suspect',
@@ -43,7 +45,7 @@ export function opinionsOf(
   };
 }
 
-/** When a peer counts as suspected, without suspicions too short for anyone to notice. */
+/** Builds the timeline of when a peer counts as suspected. Suspicions shorter than `BLINK` are dropped. */
 export function opinionTimeline(
   changes: readonly OpinionChange[],
   end: Ms,
@@ -55,13 +57,16 @@ export function opinionTimeline(
     if (at > end || opinion === timeline.current) continue;
     const last = timeline.flips.at(-1);
     const blinked = opinion === 'trust' && last !== undefined && last <= at && last > at - BLINK;
-    // two flips at one instant cancel out
+    // Flipping back at the instant of the last flip cancels that flip.
     timeline.flip(blinked ? last : at);
   }
   return timeline;
 }
 
-/** Opinions that a detector would have had, also for live trials. */
+/**
+ * Replays a detector on an observation and returns the opinions that it would have had. Works for live trials
+ * too.
+ */
 export function replayOpinions(
   trial: RecordedTrial,
   observation: Observation,
@@ -78,22 +83,25 @@ export function replayOpinions(
   return delayByStandstills(changes, trial, observation, fresh, create);
 }
 
-/** Trust begins with the first heartbeat, unless the detector suspects the peer all the same. */
+/**
+ * Converts suspicion spans to opinion changes. Trust begins with the first heartbeat, unless a suspicion
+ * starts at that instant.
+ */
 export function changesOf(suspicions: readonly Span[], { at }: Fresh, end: Ms): OpinionChange[] {
   const changes: OpinionChange[] = [];
   const change = (state: OpinionChange['state'], when: Ms): void =>
     void changes.push({ state, at: when, exact: when, late: 0 });
-  const [heard] = at;
-  if (heard === undefined || heard > end) return changes;
-  if (suspicions[0]?.from !== heard) change('trust', heard);
+  const [firstArrival] = at;
+  if (firstArrival === undefined || firstArrival > end) return changes;
+  if (suspicions[0]?.from !== firstArrival) change('trust', firstArrival);
   for (const { from, until } of suspicions) {
-    if (from !== heard) change('suspect', from);
+    if (from !== firstArrival) change('suspect', from);
     if (until < end) change('trust', until);
   }
   return changes;
 }
 
-/** Creates detectors that watch a link, with the clocks of its two nodes. */
+/** Returns a factory of detectors for one link, which see time through the clocks of the link's two nodes. */
 export function detectorFactory(
   trial: RecordedTrial,
   link: Link,
@@ -103,7 +111,7 @@ export function detectorFactory(
   const { plan } = trial;
   const context = {
     interval: plan.scenario.heartbeat.interval,
-    // few detectors check periodically, and a random number from the seed takes a while
+    // The phase is computed lazily, because few detectors use it and seeding a random generator is slow.
     get phase() {
       return checkPhase(plan, link);
     },
@@ -115,17 +123,21 @@ export function detectorFactory(
   return () => onClocks(definition.create(params, context), observer, sender);
 }
 
-/** A time in which a fault kept an observer from running. */
+/** A period in which a pause or stall fault kept an observer from running. */
 interface Standstill {
   readonly from: Ms;
   readonly until: Ms;
-  /** After a blocked thread, timers run before messages are read. After a stopped process it is the other way round. */
+  /**
+   * Whether timers run before pending messages are read, as after a blocked event loop. After a stopped
+   * process, messages come first.
+   */
   readonly timersFirst: boolean;
 }
 
 /**
- * Delays suspicions as standstills of the observer would. A suspicion that falls due during a standstill is noticed at its end.
- * If a heartbeat is handled first, the suspicion counts from its deadline, like any other that is overdue.
+ * Delays suspicions as the observer's pauses and stalls would. A suspicion that is due during a standstill is
+ * raised when the standstill ends. If a heartbeat is handled first, the suspicion counts from its deadline,
+ * like any overdue suspicion.
  */
 function delayByStandstills(
   changes: readonly OpinionChange[],
@@ -134,7 +146,7 @@ function delayByStandstills(
   fresh: Fresh,
   create: () => Detector,
 ): readonly OpinionChange[] {
-  const standstills = standstillsOf(trial, link);
+  const standstills = findObserverStandstills(trial, link);
   if (standstills.length === 0) return changes;
   const hearsStalls = create().stalled !== undefined;
   const observed = lifeIn(lookups(trial).node(link.to), life);
@@ -142,16 +154,19 @@ function delayByStandstills(
     const { state, exact } = change;
     const during = standstills.findIndex(({ from, until }) => from < exact && exact <= until);
     if (state === 'trust' || during < 0) return [change];
-    const { at, overdue } = noticedAfter(standstills, during, fresh, hearsStalls);
+    const { at, overdue } = findDetectionAfterStandstill(standstills, during, fresh, hearsStalls);
     if (overdue) return [{ ...change, late: at - exact }];
-    // the observer or the trial ended first
+    // The suspicion is never raised if the observer's incarnation or the trial ends first.
     if (at >= Math.min(observed.until, trial.end.end)) return [];
     return [{ ...change, at, late: at - exact }];
   });
 }
 
-/** When a deadline that passed during a standstill is noticed. `overdue`: by a heartbeat instead of a timer. */
-function noticedAfter(
+/**
+ * Returns when the observer detects a deadline that passed during a standstill. `overdue` is true if a
+ * heartbeat reveals it rather than a timer.
+ */
+function findDetectionAfterStandstill(
   standstills: readonly Standstill[],
   during: number,
   fresh: Fresh,
@@ -162,22 +177,27 @@ function noticedAfter(
   if (fresh.at.includes(until)) return { at: until, overdue: true };
   const next = standstills[during + 1];
   if (next?.from !== until) return { at: until, overdue: false };
-  // The next standstill begins before any timer runs. In between, only a call of stalled() shows that a deadline has passed.
+  // The next standstill begins before any timer runs. Between the two, only a call to `stalled()` reveals
+  // that the deadline has passed.
   const noticed = hearsStalls && fresh.stalls.some(({ from }) => from === until);
   return noticed
     ? { at: next.until, overdue: false }
-    : noticedAfter(standstills, during + 1, fresh, hearsStalls);
+    : findDetectionAfterStandstill(standstills, during + 1, fresh, hearsStalls);
 }
 
-/** Overlapping ones are merged. Adjacent ones are not: deadlines may be noticed in between. */
-function standstillsOf(trial: RecordedTrial, link: Link): Standstill[] {
+/**
+ * Returns the observer's standstills in order. Overlapping standstills are merged, but adjacent ones are not,
+ * because a deadline may be detected between them.
+ */
+function findObserverStandstills(trial: RecordedTrial, link: Link): Standstill[] {
   const merged: { from: Ms; until: Ms; timersFirst: boolean }[] = [];
   const spans = lookups(trial)
     .onNode(link.to)
     .flatMap(({ faultEvent, ended }) => {
       const { effect, from } = trial.plan.faultEvents[faultEvent]!;
       if (nodeStalledBy(effect) === undefined) return [];
-      // a stall that is requested while the process is stopped begins as soon as the process continues
+      // A stall that is requested while the process is stopped begins only when the process resumes, so the
+      // recorded end is used.
       return [{ from, until: ended[1], timersFirst: blocksEventLoop(effect) }];
     });
   for (const span of spans.sort((a, b) => a.from - b.from)) {

@@ -1,18 +1,27 @@
-/** Heartbeats that newer ones have overtaken. Few detectors want them, and most links have none. */
+/**
+ * Reordered heartbeats: those that arrive after a newer heartbeat. They are stored separately because few
+ * detectors use them and most links have none.
+ */
 import type { Detector } from '../../base/detector.ts';
 import type { Ms } from '../../base/model.ts';
 
-/** In the order of their arrival. */
+/** The reordered heartbeats of one link, as columns in arrival order. */
 export interface Overtaken {
-  /** The row of the next heartbeat that counts. */
+  /** For each reordered heartbeat, the index of the next fresh heartbeat. */
   readonly before: Uint32Array;
   readonly seq: Uint32Array;
-  /** How much earlier than that row it arrived, and was sent: the times of rows may be moved. */
+  /**
+   * How many milliseconds before the next fresh heartbeat each one arrived. This and `sentEarlier` are
+   * relative because the times of fresh heartbeats may be shifted later.
+   */
   readonly arrivedEarlier: Float64Array;
   readonly sentEarlier: Float64Array;
 }
 
-/** Those between rows `from` and `to` (exclusive), as rows from 0. */
+/**
+ * Returns the reordered heartbeats between the fresh heartbeats `from` and `to` (exclusive), with indexes
+ * relative to `from`. Returns undefined if there are none.
+ */
 export function overtakenIn(
   { before, seq, arrivedEarlier, sentEarlier }: Overtaken,
   from: number,
@@ -30,31 +39,40 @@ export function overtakenIn(
   };
 }
 
-/** Gives them to a detector, each just before the next heartbeat that counts. */
+/** Delivers reordered heartbeats to a detector during a replay, each just before the next fresh heartbeat. */
 export class OvertakenFeed {
-  readonly #all: Overtaken;
-  readonly #hear: NonNullable<Detector['overtaken']>;
-  #given = 0;
-  /** The row before which the next one came; Infinity after the last one. A replay compares it with each row. */
+  readonly #heartbeats: Overtaken;
+  readonly #deliver: NonNullable<Detector['overtaken']>;
+  #deliveredCount = 0;
+  /**
+   * The index of the fresh heartbeat that the next reordered heartbeat precedes, or Infinity if none is left.
+   * The replay loop compares this with each index.
+   */
   next: number;
 
-  constructor(all: Overtaken, hear: NonNullable<Detector['overtaken']>) {
-    this.#all = all;
-    this.#hear = hear;
-    this.next = all.before[0]!;
+  constructor(heartbeats: Overtaken, deliver: NonNullable<Detector['overtaken']>) {
+    this.#heartbeats = heartbeats;
+    this.#deliver = deliver;
+    this.next = heartbeats.before[0]!;
   }
 
-  /** @param row that a detector hears next, with its times */
+  /**
+   * Delivers all reordered heartbeats that arrived before the fresh heartbeat at index `row`, whose times are
+   * `at` and `sentAt`.
+   */
   upTo(row: number, at: Ms, sentAt: Ms): void {
-    const { before, seq, arrivedEarlier, sentEarlier } = this.#all;
-    for (; this.next <= row; this.next = before[this.#given] ?? Number.POSITIVE_INFINITY) {
-      const i = this.#given++;
-      this.#hear(at - arrivedEarlier[i]!, seq[i]!, sentAt - sentEarlier[i]!);
+    const { before, seq, arrivedEarlier, sentEarlier } = this.#heartbeats;
+    for (; this.next <= row; this.next = before[this.#deliveredCount] ?? Number.POSITIVE_INFINITY) {
+      const i = this.#deliveredCount++;
+      this.#deliver(at - arrivedEarlier[i]!, seq[i]!, sentAt - sentEarlier[i]!);
     }
   }
 }
 
-/** undefined if there is nothing to give, or if the detector ignores it. */
+/**
+ * Returns a feed of reordered heartbeats, or undefined if there are none or the detector has no `overtaken`
+ * method.
+ */
 export function feedOf(
   { overtaken }: { readonly overtaken?: Overtaken | undefined },
   detector: Pick<Detector, 'overtaken'>,

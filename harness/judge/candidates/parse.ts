@@ -1,17 +1,18 @@
-/** Parses detectors as users write them, such as `phi:threshold=8`. */
+/** Parses detector specifications such as `phi:threshold=8`. */
 import { parseAssignments } from '../../base/util/assignments.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { shellQuoted } from '../../base/util/escape.ts';
 import { type CandidateSpec, SYSTEM } from './lineups.ts';
 
+/** How error messages refer to the `--detector` flag. */
 export const FLAG = 'flag --detector';
 
-/** Parses one detector of the flag --detector. */
+/** Parses one value of the `--detector` flag. */
 export function parseDetector(text: string): CandidateSpec {
   return parseSpec(text, FLAG);
 }
 
-// Windows paths and variants of systems contain a colon themselves
+// The name part can itself contain a colon: in a Windows drive letter, or before a system's variant.
 const DETECTOR = /^((?:[A-Za-z]:[\\/])?[^:]*)(?::(.*))?$/;
 const NAMED_SYSTEM = /^(system:(?:[A-Za-z]:[\\/])?[^:]*(?::[^:=]+(?=:|$))?)(?::(.*))?$/;
 
@@ -28,7 +29,7 @@ export function parseSpec(text: string, where: string): CandidateSpec {
     if (!name || value === undefined || value === '') {
       throw new FlatlineError('invalid-value', `expected param=value, not "${setting}"`, {
         where,
-        // `k=3,6` is what people write for several values
+        // Users often write `k=3,6` for several values, so the fix suggests `k=3|6`.
         fix:
           last !== '' && setting !== '' && !setting.includes('=')
             ? `to try several values, write ${shellQuoted(text.replaceAll(/,(?=[^=,]+(?:,|$))/g, '|'))}`
@@ -49,7 +50,9 @@ export function parseSpec(text: string, where: string): CandidateSpec {
   return { use, with: fixed, grid };
 }
 
-/** Numbers and booleans; the parameter itself parses anything else, such as a duration. */
+/**
+ * Converts numbers and booleans. Other text, such as a duration, is left for the parameter's schema to parse.
+ */
 function parseValue(text: string): unknown {
   if (text === 'true' || text === 'false') return text === 'true';
   return /^-?\d+(\.\d+)?(e-?\d+)?$/i.test(text) ? Number(text) : text;

@@ -1,4 +1,4 @@
-/** The heartbeat patterns that a scenario compares, and what is judged of each. */
+/** Resolves the protocols that a scenario compares, and derives the candidates to score for each. */
 import { resolve } from 'node:path';
 import type { Candidate, Ms, PatternUse } from '../../base/model.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
@@ -18,13 +18,14 @@ import { namesFile } from './resolve.ts';
 const PATH = ['heartbeat', 'pattern'] as const;
 
 interface ResolvedPatterns {
-  /** One for each combination of settings. */
+  /** One entry for each protocol and combination of its parameters. */
   readonly patterns: PatternUse[];
-  /** Why some are missing. */
+  /** Why protocols were skipped, such as a cluster that exceeds a protocol's node limit. */
   readonly leftOut: string[];
   readonly problems: Problem[];
 }
 
+/** Loads protocols by name or path, validates their parameters and expands their sweeps. */
 export async function resolvePatterns(
   written: readonly string[],
   folder: string,
@@ -32,23 +33,23 @@ export async function resolvePatterns(
 ): Promise<ResolvedPatterns> {
   const problems: Problem[] = [];
   const leftOut = new Set<string>();
-  const found: PatternUse[] = [];
+  const uses: PatternUse[] = [];
   for (const text of written) {
     const spec = parseDetector(text);
-    const known = await findPattern(spec.use, folder);
-    if ('message' in known) {
-      problems.push({ path: PATH, message: known.message });
+    const lookup = await findPattern(spec.use, folder);
+    if ('message' in lookup) {
+      problems.push({ path: PATH, message: lookup.message });
       continue;
     }
-    const { name, most } = known.pattern;
+    const { name, most } = lookup.pattern;
     if (cluster.size > most.nodes) leftOut.add(`${name} is limited to ${most.nodes} nodes: ${most.why}`);
-    else found.push(...usesOf(spec, known, cluster, problems));
+    else uses.push(...expandPatternUses(spec, lookup, cluster, problems));
   }
-  if (found.length === 0)
+  if (uses.length === 0)
     problems.push(...[...leftOut].map((message) => ({ path: ['topology', 'nodes'], message })));
-  const twice = found.find(({ label }, i) => found.findIndex((other) => other.label === label) !== i);
-  if (twice) problems.push({ path: PATH, message: `"${twice.label}" is listed twice` });
-  return { patterns: found, leftOut: [...leftOut], problems };
+  const duplicate = uses.find(({ label }, i) => uses.findIndex((other) => other.label === label) !== i);
+  if (duplicate) problems.push({ path: PATH, message: `"${duplicate.label}" is listed twice` });
+  return { patterns: uses, leftOut: [...leftOut], problems };
 }
 
 interface FoundPattern {
@@ -65,16 +66,16 @@ async function findPattern(use: string, folder: string): Promise<FoundPattern | 
     };
   }
   const file = resolve(folder, use);
-  const found = await importNamed(use, file, {
+  const imported = await importNamed(use, file, {
     kind: 'pattern',
     helper: 'definePattern',
     isValid: isPattern,
     load: () => loadPattern({ name: use, file }),
   });
-  return 'message' in found ? found : { pattern: found.value, file };
+  return 'message' in imported ? imported : { pattern: imported.value, file };
 }
 
-function usesOf(
+function expandPatternUses(
   spec: CandidateSpec,
   { pattern, file }: FoundPattern,
   cluster: PatternCluster,
@@ -99,7 +100,7 @@ function usesOf(
       return [];
     }
     const shown = Object.entries(settings).map(([param, value]) => `${param}=${String(value)}`);
-    // a file may have the name of a built-in pattern
+    // A custom protocol can have the same name as a built-in one, and is then labelled with its path.
     const isTaken = file !== undefined && Object.hasOwn(patterns, name);
     const label = [isTaken ? spec.use : name, ...shown].join(' ');
     const params = parsed.data as PatternUse['params'];
@@ -116,12 +117,18 @@ function usesOf(
   });
 }
 
-/** The detectors of a scenario with patterns that names none. */
+/**
+ * Returns the detector to use if a scenario has protocols but lists no detectors: a fixed timeout of ten
+ * intervals.
+ */
 export function detectorsFor(interval: Ms): CandidateSpec[] {
   return [{ use: 'fixed', with: { timeout: formatDuration(10 * interval) }, grid: {} }];
 }
 
-/** Patterns that decide by themselves are candidates. On any other, each detector is one. */
+/**
+ * Returns the candidates for a set of protocols. A protocol that detects failures itself is one candidate.
+ * Any other protocol gives one candidate per detector.
+ */
 export function candidatesOn(patterns: readonly PatternUse[], detectors: readonly Candidate[]): Candidate[] {
   return patterns.flatMap((pattern): Candidate[] => {
     const { label, name, params, counts } = pattern;
@@ -133,14 +140,16 @@ export function candidatesOn(patterns: readonly PatternUse[], detectors: readonl
           ? label
           : patterns.length === 1
             ? detector.label
-            : joined({ label, detector: name }, detector),
+            : joinLabels({ label, detector: name }, detector),
       pattern,
     }));
   });
 }
 
-/** `ring successors=2` and `fixed timeout=3s` are `ring+fixed successors=2 timeout=3s`. */
-function joined(...both: readonly [Parameters<typeof partsOfLabel>[0], Candidate]): string {
+/**
+ * Combines two labels: `ring successors=2` and `fixed timeout=3s` give `ring+fixed successors=2 timeout=3s`.
+ */
+function joinLabels(...both: readonly [Parameters<typeof partsOfLabel>[0], Candidate]): string {
   const parts = both.map(partsOfLabel);
   return [parts.map(({ name }) => name).join('+'), ...parts.flatMap(({ params }) => params)].join(' ');
 }

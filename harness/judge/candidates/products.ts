@@ -1,4 +1,7 @@
-/** Real systems to run: the product itself is one row of a report, and what the model says of it is the next. */
+/**
+ * Resolves the real systems that a run starts. Each gives two rows in the report: the real system, followed
+ * by its model.
+ */
 
 import { resolve } from 'node:path';
 import type { Candidate, ClusterKind, Ms, PatternUse } from '../../base/model.ts';
@@ -19,19 +22,23 @@ import { defaultsNotice, settingsNotices } from '../../catalogue/systems/setting
 import { SYSTEM } from './lineups.ts';
 import { resolveCandidates } from './resolve.ts';
 
-/** Systems from a flag, the configuration or code. */
+/** The real systems that the user requested with a flag, the config file or the API. */
 export interface WantedSystems {
-  /** Such as `redis-sentinel:down-after-milliseconds=5000`. */
+  /** The systems as the user wrote them, such as `redis-sentinel:down-after-milliseconds=5000`. */
   readonly written: readonly string[];
-  /** The path of a settings file, which holds for all of them (default: the default values). */
+  /** The path of a settings file that applies to all the systems. Without it, their defaults are used. */
   readonly settings?: string | undefined;
-  /** Files of systems are relative to it. */
+  /** The directory against which paths to custom system files are resolved. */
   readonly folder: string;
-  /** The flag, or the place in the configuration. */
+  /** The flag or config key that named the systems, for error messages. */
   readonly where: string;
 }
 
-/** @param folder by default the working directory, as for flags and code */
+/**
+ * Normalizes the requested systems, or returns undefined if there are none. Throws for a settings file
+ * without a system.
+ * @param folder Defaults to the working directory, which is right for flags and API calls.
+ */
 export function wantedSystems({
   written,
   settings,
@@ -49,7 +56,10 @@ export function wantedSystems({
   });
 }
 
-/** Products run in real time, and form opinions by themselves. */
+/**
+ * Throws if real systems are combined with simulation, detectors or protocols. A real system runs in real
+ * time and has its own failure detection.
+ */
 export function rejectWithSystems(
   { where, written }: WantedSystems,
   {
@@ -61,7 +71,7 @@ export function rejectWithSystems(
   if (cluster === 'simulated')
     throw new FlatlineError('conflicting-options', 'a real system cannot be simulated', {
       where,
-      fix: `run its model instead: --simulate ${written.map((one) => `-d ${shellQuoted(SYSTEM + one)}`).join(' ')}`,
+      fix: `run its model instead: --simulate ${written.map((system) => `-d ${shellQuoted(SYSTEM + system)}`).join(' ')}`,
     });
   if (detectors || patterns)
     throw new FlatlineError('conflicting-options', 'a real system uses its own failure detection', {
@@ -70,46 +80,47 @@ export function rejectWithSystems(
     });
 }
 
+/** The candidates and cluster requirements of the real systems in a run. */
 export interface Products {
   readonly candidates: readonly Candidate[];
-  /** Each has trials of its own. */
+  /** One entry for each real system and each model. Each entry runs in separate trials. */
   readonly patterns: readonly PatternUse[];
   readonly members: number;
-  /** Of the system with the most members. */
+  /** The title of the system that needs the most nodes. */
   readonly title: string;
-  /** Of the model of the slowest one: from a crash until another member has taken over. */
+  /** The longest worst-case failover time among the systems, as their models predict it. */
   readonly slowest: Ms;
-  /** About the settings file. */
+  /** Warnings about the settings file. */
   readonly warnings: readonly string[];
 }
 
 export async function resolveProducts(wanted: WantedSystems, reading: Reading = {}): Promise<Products> {
-  const all = await Promise.all(wanted.written.map((text) => productOf(text, wanted, reading)));
-  const labels = all.map(({ product }) => product.label);
-  const twice = labels.find((label, i) => labels.indexOf(label) !== i);
-  if (twice !== undefined)
-    throw new FlatlineError('conflicting-options', `"${twice}" is listed twice`, { where: wanted.where });
-  const candidates = all.flatMap(({ product, model }) => [product, model]);
-  const members = Math.max(...all.map(({ run }) => run.members));
+  const resolved = await Promise.all(wanted.written.map((text) => resolveRealSystem(text, wanted, reading)));
+  const labels = resolved.map(({ product }) => product.label);
+  const duplicate = labels.find((label, i) => labels.indexOf(label) !== i);
+  if (duplicate !== undefined)
+    throw new FlatlineError('conflicting-options', `"${duplicate}" is listed twice`, { where: wanted.where });
+  const candidates = resolved.flatMap(({ product, model }) => [product, model]);
+  const members = Math.max(...resolved.map(({ run }) => run.members));
   return {
     candidates,
-    // a killed run has the trials of models, because they come first
-    patterns: [...all.map(({ model }) => model), ...all.map(({ product }) => product)].map(
+    // The models come first, so that a run that is killed early still has their trials.
+    patterns: [...resolved.map(({ model }) => model), ...resolved.map(({ product }) => product)].map(
       ({ pattern }) => pattern!,
     ),
     members,
-    title: all.find(({ run }) => run.members === members)!.title,
-    slowest: Math.max(...all.map(({ slowest }) => slowest)),
-    warnings: all.flatMap(({ warnings }) => warnings),
+    title: resolved.find(({ run }) => run.members === members)!.title,
+    slowest: Math.max(...resolved.map(({ slowest }) => slowest)),
+    warnings: resolved.flatMap(({ warnings }) => warnings),
   };
 }
 
-async function productOf(text: string, { folder, settings }: WantedSystems, reading: Reading) {
+async function resolveRealSystem(text: string, { folder, settings }: WantedSystems, reading: Reading) {
   const { system: written, version } = startable(text);
-  const own = await systemToday(written, settings, { folder, reading });
-  const { name, system, today, settingsFile, values: given } = own;
+  const current = await systemToday(written, settings, { folder, reading });
+  const { name, system, today, settingsFile, values: given } = current;
   const { run } = system;
-  if (!run) throw notStartable(name, system);
+  if (!run) throw notStartableError(name, system);
   firstProcesses(system, today);
   const isBuiltIn = systems[name] === system;
   const file = isBuiltIn ? undefined : resolve(folder, written.replace(/:[^:=]+=.*$/, ''));
@@ -117,7 +128,7 @@ async function productOf(text: string, { folder, settings }: WantedSystems, read
   const values = Object.fromEntries(names.map((setting) => [setting, today[setting]!]));
   const shown = Object.entries(values).map(([setting, value]) => [
     setting,
-    shownValue(system, setting, value),
+    formatLabelValue(system, setting, value),
   ]);
   const label = [
     version === undefined ? name : `${name}@${version}`,
@@ -133,7 +144,7 @@ async function productOf(text: string, { folder, settings }: WantedSystems, read
     ...(file !== undefined && { file }),
     params: values,
     ...({ counts: 'suspect', isProduct: true, heartbeat } as const),
-    ...(!(run.log ?? system.log)?.lacksTrust && { allowance: allowanceOfSystem(slowest, interval) }),
+    ...(!(run.log ?? system.log)?.lacksTrust && { allowance: computeSystemAllowance(slowest, interval) }),
     ...(notice !== undefined && { defaultsNotice: notice }),
     ...(!run.client && { lacksClient: true as const }),
     ...(version !== undefined && { version }),
@@ -145,7 +156,7 @@ async function productOf(text: string, { folder, settings }: WantedSystems, read
   return {
     product,
     warnings: settingsNotices(settingsFile),
-    model: await modelOf(product, { name, file }, Object.fromEntries(shown), folder),
+    model: await buildModelCandidate(product, { name, file }, Object.fromEntries(shown), folder),
     run,
     title: system.title,
     slowest,
@@ -153,19 +164,23 @@ async function productOf(text: string, { folder, settings }: WantedSystems, read
 }
 
 /**
- * Redis Cluster keeps a failure for two node timeouts, and others take no longer to readmit a member than to replace it. The intervals
- * cover a reconnect and a few heartbeats.
+ * Returns the time that a system has to trust a node again. Redis Cluster keeps a failure flag for two node
+ * timeouts, and other systems take no longer to readmit a node than to replace it. The five intervals cover a
+ * reconnect and a few heartbeats.
  */
-function allowanceOfSystem(slowestFailover: Ms, interval: Ms): Ms {
+function computeSystemAllowance(slowestFailover: Ms, interval: Ms): Ms {
   return 2 * slowestFailover + 5 * interval;
 }
 
-function shownValue({ settings }: System, name: string, value: number): string {
+function formatLabelValue({ settings }: System, name: string, value: number): string {
   return settings[name]!.unit === 'number' ? String(value) : formatDurationExact(value);
 }
 
-/** The same as `-d system:…` in a simulation of the same scenario, where each member sends heartbeats to all others. */
-async function modelOf(
+/**
+ * Builds the candidate for a system's model. It is equivalent to `-d system:…` in a simulation of the same
+ * scenario, with each node sending heartbeats to all others.
+ */
+async function buildModelCandidate(
   { label, pattern }: Candidate,
   { name, file }: Pick<PatternUse, 'name'> & { readonly file: string | undefined },
   settings: Record<string, string>,
@@ -189,10 +204,10 @@ async function modelOf(
   };
 }
 
-function notStartable(name: string, { title }: System): FlatlineError {
-  const known = Object.keys(systems).filter((one) => systems[one]!.run);
+function notStartableError(name: string, { title }: System): FlatlineError {
+  const startableNames = Object.keys(systems).filter((systemName) => systems[systemName]!.run);
   return new FlatlineError('unsupported', `flatline cannot start ${title}`, {
     where: 'flag --system',
-    fix: `run its model instead: --simulate -d ${SYSTEM}${name}. flatline can start ${known.join(', ')}. To add another system, see ${guidePath('custom-systems.md')}`,
+    fix: `run its model instead: --simulate -d ${SYSTEM}${name}. flatline can start ${startableNames.join(', ')}. To add another system, see ${guidePath('custom-systems.md')}`,
   });
 }

@@ -1,4 +1,7 @@
-/** The worker of program-pipe.ts: sends lines to the program, and writes its answers to shared memory. */
+/**
+ * The worker thread behind program-pipe.ts. Sends request lines to the program and writes its responses to
+ * shared memory.
+ */
 import { spawn } from 'node:child_process';
 import type { Writable } from 'node:stream';
 import { parentPort, workerData } from 'node:worker_threads';
@@ -8,24 +11,25 @@ const { program, shared } = workerData as { program: string; shared: SharedArray
 const slots = new Int32Array(shared, 0, SLOT.count);
 const bytes = new Uint8Array(shared, SLOT.count * 4);
 
-/** Whether a question waits for an answer. */
-let waiting = false;
-/** Why the program no longer answers. */
-let ended: string | undefined;
+/** Whether a request is waiting for a response. */
+let isWaiting = false;
+/** Why the program can no longer respond. Undefined while it is running. */
+let endReason: string | undefined;
 let errorOutput = '';
 let incompleteLine = '';
 
 /**
- * Runs the program in a process group of its own, so that it ends together with the processes that it started. They also end when
- * flatline does, even if it was killed: nobody else has the other end of pipe 3.
+ * A shell script that starts the program with a watchdog, which kills the program's whole process group when
+ * pipe 3 closes. Only flatline holds the other end of that pipe, so the group ends even if flatline is
+ * killed.
  */
-const GUARDED = '(read _ <&3; kill -9 0) >/dev/null 2>&1 & exec "$0" 3<&-';
+const WATCHDOG_SCRIPT = '(read _ <&3; kill -9 0) >/dev/null 2>&1 & exec "$0" 3<&-';
 
 const stdio: ['pipe', 'pipe', 'pipe', 'pipe'] = ['pipe', 'pipe', 'pipe', 'pipe'];
 const child =
   process.platform === 'win32'
     ? spawn(program, [], { stdio })
-    : spawn('sh', ['-c', GUARDED, program], { stdio, detached: true });
+    : spawn('sh', ['-c', WATCHDOG_SCRIPT, program], { stdio, detached: true });
 child.on('exit', () => (child.stdio[3] as Writable).destroy());
 Atomics.store(slots, SLOT.pid, child.pid ?? 0);
 child.stderr.on('data', (chunk: Buffer) => {
@@ -33,43 +37,43 @@ child.stderr.on('data', (chunk: Buffer) => {
 });
 child.stdout.setEncoding('utf8');
 child.stdout.on('data', (chunk: string) => {
-  // readline would also split at U+2028
+  // Lines are split by hand, because readline would also split at U+2028.
   const lines = `${incompleteLine}${chunk}`.split('\n');
   incompleteLine = lines.pop()!;
   for (const line of lines) receive(line);
 });
-// writing to a program that has ended fails; the event 'close' reports it
+// Writing to a program that has exited fails. The 'close' event reports that, so the error is ignored here.
 child.stdin.on('error', () => undefined);
 child.on('error', (error) => end(`the program failed to start: ${error.message}`));
 child.on('close', (code, signal) => {
-  // what a shell answers if it cannot run a file
+  // A shell exits with 126 or 127 if it cannot execute the file.
   const started = code !== 126 && code !== 127;
   end(started ? `the program exited (${signal ?? `exit code ${code}`})` : 'the program failed to start');
 });
 
 parentPort!.on('message', (line: string) => {
-  if (ended !== undefined) answer(ended, STATE.ended);
+  if (endReason !== undefined) answer(endReason, STATE.ended);
   else {
-    waiting = true;
+    isWaiting = true;
     child.stdin.write(`${line}\n`);
   }
 });
 
 function receive(line: string): void {
-  if (!waiting) end(`the program wrote to standard output without a request: ${line.slice(0, 200)}`);
+  if (!isWaiting) end(`the program wrote to standard output without a request: ${line.slice(0, 200)}`);
   else if (Buffer.byteLength(line) > MAX_ANSWER_BYTES)
     end(`the program's response is longer than ${MAX_ANSWER_BYTES} bytes`);
   else {
-    waiting = false;
+    isWaiting = false;
     answer(line, STATE.answered);
   }
 }
 
-/** Answers this question and all later ones with the reason. */
+/** Fails the pending request and all later requests with the given reason. */
 function end(reason: string): void {
-  ended ??= errorOutput.trim() ? `${reason}: ${errorOutput.trim()}` : reason;
-  if (waiting) answer(ended, STATE.ended);
-  waiting = false;
+  endReason ??= errorOutput.trim() ? `${reason}: ${errorOutput.trim()}` : reason;
+  if (isWaiting) answer(endReason, STATE.ended);
+  isWaiting = false;
 }
 
 function answer(text: string, state: number): void {

@@ -44,7 +44,7 @@ const heard = (list: readonly Beat[]) => ({
 
 const link = { from: 'n1', to: 'observer' };
 
-/** What a detector thinks of these heartbeats. */
+/** Returns a detector's opinions for these heartbeats. */
 function replay(list: readonly Beat[], detector: () => Detector, stalls: readonly Span[] = []): Timeline {
   const fresh = dropStale({ heard: heard(list), stalls });
   return opinionTimeline(changesOf(suspicionsOf(link, fresh, detector, END), fresh, END), END);

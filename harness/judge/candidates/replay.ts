@@ -1,46 +1,65 @@
 /**
- * The loop that replays recorded heartbeats through a detector: the same opinions as live, without waiting or polling. Where
- * speed matters, each detector has a copy of this file (see `replayLoop`), so keep other code out of it.
+ * The hot loop that replays recorded heartbeats through a detector. It gives the same opinions as a live run,
+ * without waiting or polling. Where speed matters, each detector gets a separate copy of this module (see
+ * `replayLoop`), so keep other code out of it.
  */
 import { type Detector, FamilyDetector } from '../../base/detector.ts';
 import type { Link, Ms } from '../../base/model.ts';
 import { BLINK, type Span } from '../../trace/timeline.ts';
 import { feedOf, type Overtaken, type OvertakenFeed } from './overtaken.ts';
 
-/** What one observer heard of one life of a sender. A replay takes one after the other. */
+/**
+ * The heartbeats that one observer received from one incarnation of a sender. Each incarnation is replayed
+ * separately.
+ */
 export interface SenderLife {
   readonly link: Link;
   readonly at: Float64Array;
   readonly seq: Uint32Array;
   readonly sentAt: Float64Array;
-  /** Absent if there are none. */
+  /** The heartbeats that arrived after a newer one. Absent if none were reordered. */
   readonly overtaken?: Overtaken;
-  /** The number of its first row, if it is a part of a life (default: 0). */
+  /**
+   * The index of the first heartbeat within its incarnation, if this is only a slice of the incarnation.
+   * Defaults to 0.
+   */
   readonly first?: number;
-  /** End of the observed time. */
+  /** The time at which the observation of this incarnation ends. */
   readonly until: Ms;
-  /** Pauses of the observer, in order. */
+  /** The observer's pauses, in order. */
   readonly stalls: readonly Span[];
 }
 
-/** Sums of one detector over a block of time. Several lives of senders can add to it. */
+/**
+ * Running totals for one detector over a block of time. Replays of several incarnations can add to the same
+ * totals.
+ */
 export interface Tally {
   falsePositives: number;
   suspected: Ms;
   observedTime: Ms;
-  /** Total time of virtual crashes, and the integral of their detection times. */
+  /**
+   * The total length of the time in which virtual crashes occur. `detection` is the integral of their
+   * detection times over that time.
+   */
   crashTime: Ms;
   detection: number;
-  /** Number of heartbeats with a successor, and the sum of their deadlines, each relative to its send time. */
+  /**
+   * The number of heartbeats that have a successor. `bounds` is the sum of their deadlines, each relative to
+   * its send time.
+   */
   sendings: number;
   bounds: Ms;
-  /** Takes the detection times of virtual crashes at every instant; absent: no virtual crashes. */
+  /**
+   * Receives the detection times of virtual crashes, which assume a crash at every instant. If absent,
+   * virtual crashes are not scored.
+   */
   readonly times?: CrashTimes | undefined;
-  /** Takes each suspicion, in order. */
+  /** Called with the start and end of each suspicion, in order. */
   readonly suspicion?: ((from: Ms, until: Ms) => void) | undefined;
 }
 
-/** Detection times that are uniform on (end − length, end]. */
+/** Collects detection times that are uniformly distributed on (end − length, end]. */
 interface CrashTimes {
   add(end: Ms, spread: number, length: Ms): void;
 }
@@ -60,28 +79,29 @@ export function newTally(times?: CrashTimes, suspicion?: Tally['suspicion']): Ta
 }
 
 /**
- * The detector gives so many deadlines before any of them is judged. V8 makes faster code of two short loops than of a long one, and
- * uses it from the second call on. All data of both fits into the fastest cache.
+ * How many deadlines are computed before they are scored. V8 optimizes two short loops better than one long
+ * loop, and uses the optimized code from the second call on. A batch of this size fits in the L1 cache.
  */
-const TOGETHER = 256;
-const deadlines = new Float64Array(TOGETHER);
+const BATCH_SIZE = 256;
+const deadlines = new Float64Array(BATCH_SIZE);
 
+/** Replays the heartbeats of one sender incarnation through a detector, and scores its deadlines. */
 export class Replay {
   readonly #detector: Detector;
   readonly #life: SenderLife;
   #trusting = false;
-  /** When the latest suspicion began. */
+  /** The time at which the latest suspicion began. */
   #since: Ms = Number.NEGATIVE_INFINITY;
   #stall = 0;
   readonly #check: Ms;
   readonly #overtaken: OvertakenFeed | undefined;
-  /** Sums of one call of `replay`. */
+  /** The totals of the current call to `replay`. */
   #falsePositives = 0;
   #suspectedTime: Ms = 0;
 
   /**
-   * @param check time between checks of the deadline, for systems that look periodically. The figures are means over all ways in
-   * which checks can fall between heartbeats, so counts need not be whole. Detection times do not include the wait for the next check.
+   * @param check The time between deadline checks, for systems that poll. Results are averaged over all
+   * phases of the checks, so counts can be fractional. Detection times exclude the wait for the next check.
    */
   constructor(detector: Detector, life: SenderLife, check: Ms = 0) {
     this.#detector = detector;
@@ -91,25 +111,26 @@ export class Replay {
   }
 
   /**
-   * Replays heartbeats `from` to `to` (exclusive), each until the next one. They must follow those of the last call. Without a
-   * tally, they only warm up the detector. Throws if a deadline is not a number.
+   * Replays heartbeats `from` to `to` (exclusive), scoring the time from each to the next. The range must
+   * continue where the previous call ended. Without `into`, the heartbeats only warm up the detector. Throws
+   * if a deadline is not a number.
    */
   replay(from: number, to: number, into?: Tally): void {
     this.#falsePositives = 0;
     this.#suspectedTime = 0;
-    for (let first = from; first < to; first += TOGETHER) {
-      const end = Math.min(to, first + TOGETHER);
+    for (let first = from; first < to; first += BATCH_SIZE) {
+      const end = Math.min(to, first + BATCH_SIZE);
       if (this.#detector instanceof FamilyDetector && !this.#overtaken)
-        this.#hearFamily(this.#detector, first, end);
-      else this.#hear(this.#detector, first, end);
-      this.#judge(first, end, into);
+        this.#computeFamilyDeadlines(this.#detector, first, end);
+      else this.#computeDeadlines(this.#detector, first, end);
+      this.#scoreDeadlines(first, end, into);
     }
     if (!into) return;
     into.falsePositives += this.#falsePositives;
     into.suspected += this.#suspectedTime;
   }
 
-  #hearFamily({ state, margin }: FamilyDetector, from: number, to: number): void {
+  #computeFamilyDeadlines({ state, margin }: FamilyDetector, from: number, to: number): void {
     const { at, seq, sentAt } = this.#life;
     for (let k = from; k < to; k++) {
       state.heartbeat(at[k]!, seq[k]!, sentAt[k]!);
@@ -117,27 +138,27 @@ export class Replay {
     }
   }
 
-  #hear(detector: Detector, from: number, to: number): void {
+  #computeDeadlines(detector: Detector, from: number, to: number): void {
     const { at, seq, sentAt, stalls, first = 0 } = this.#life;
     const overtaken = this.#overtaken;
     for (let k = from; k < to; k++) {
       if (overtaken && overtaken.next <= first + k) overtaken.upTo(first + k, at[k]!, sentAt[k]!);
       const deadline = detector.heartbeat(at[k]!, seq[k]!, sentAt[k]!);
-      deadlines[k - from] = stalls.length > 0 ? this.#stalled(deadline, k) : deadline;
+      deadlines[k - from] = stalls.length > 0 ? this.#applyStalls(deadline, k) : deadline;
     }
   }
 
   /** Compares each deadline with the arrival of the next heartbeat. */
-  #judge(from: number, to: number, into?: Tally): void {
+  #scoreDeadlines(from: number, to: number, into?: Tally): void {
     const { at, seq, sentAt, until } = this.#life;
     const last = at.length - 1;
     const times = into?.times;
     const blink = BLINK;
-    // virtual crashes happen after every heartbeat
+    // Virtual crashes are scored after every heartbeat, so then no heartbeat can be skipped.
     const skippable = times ? from : Math.min(to, last);
     let trusting = this.#trusting;
     for (let k = from; k < to; k++) {
-      // nearly always, it trusts until the next heartbeat
+      // Fast path: almost always, the detector trusts the peer until the next heartbeat arrives.
       if (trusting) while (k < skippable && deadlines[k - from]! > at[k + 1]! - blink) k++;
       if (k === to) break;
       const arrival = at[k]!;
@@ -145,26 +166,32 @@ export class Replay {
       const due = next - blink;
       const deadline = deadlines[k - from]!;
       if (times && k < last) {
-        const noticed = deadline > arrival ? deadline : trusting ? arrival : this.#since;
-        crash(into, times, noticed - sentAt[k]!, deadline - sentAt[k]!, sentAt[k + 1]! - sentAt[k]!);
+        const detectedAt = deadline > arrival ? deadline : trusting ? arrival : this.#since;
+        addVirtualCrashes(
+          into,
+          times,
+          detectedAt - sentAt[k]!,
+          deadline - sentAt[k]!,
+          sentAt[k + 1]! - sentAt[k]!,
+        );
       }
-      // of several heartbeats at the same instant, only the last one counts
+      // If several heartbeats arrive at the same instant, only the last one's deadline counts.
       if ((trusting && deadline > due) || next === arrival) continue;
       if (Number.isNaN(deadline))
         throw new RangeError(`the deadline after heartbeat ${seq[k]} is not a number`);
       if (deadline > arrival) {
         trusting = deadline > due;
         if (trusting) continue;
-        this.#falsePositives += this.#noticed(next - deadline);
-        this.#suspectedTime += this.#suspected(next - deadline);
+        this.#falsePositives += this.#checkProbability(next - deadline);
+        this.#suspectedTime += this.#expectedSuspectedTime(next - deadline);
         this.#since = deadline;
         into?.suspicion?.(deadline, next);
       } else {
         if (trusting) {
-          this.#falsePositives += this.#noticed(next - arrival);
+          this.#falsePositives += this.#checkProbability(next - arrival);
           this.#since = arrival;
         }
-        this.#suspectedTime += trusting ? this.#suspected(next - arrival) : next - arrival;
+        this.#suspectedTime += trusting ? this.#expectedSuspectedTime(next - arrival) : next - arrival;
         trusting = false;
         into?.suspicion?.(arrival, next);
       }
@@ -172,32 +199,35 @@ export class Replay {
     this.#trusting = trusting;
   }
 
-  /** The chance that a check falls into a time after the deadline. */
-  #noticed(time: Ms): number {
+  /** Returns the probability that a periodic check falls within `time` after the deadline. */
+  #checkProbability(time: Ms): number {
     return time < this.#check ? time / this.#check : 1;
   }
 
-  /** The part of that time which follows the first check, on average. */
-  #suspected(time: Ms): Ms {
+  /** Returns the expected part of `time` that comes after the first periodic check. */
+  #expectedSuspectedTime(time: Ms): Ms {
     return time < this.#check ? (time * time) / (2 * this.#check) : time - this.#check / 2;
   }
 
-  /** The observer was paused: the detector may postpone a deadline that passed meanwhile. */
-  #stalled(deadline: Ms, k: number): Ms {
+  /**
+   * Tells the detector about the observer's pauses before the next heartbeat, and returns the deadline, which
+   * the detector may postpone.
+   */
+  #applyStalls(deadline: Ms, k: number): Ms {
     const { at, until: end, stalls } = this.#life;
     const arrival = at[k]!;
     const next = k + 1 < at.length ? at[k + 1]! : end;
     let now = deadline;
     for (; this.#stall < stalls.length && stalls[this.#stall]!.until <= next; this.#stall++) {
       const { from, until } = stalls[this.#stall]!;
-      const put = this.#detector.stalled?.(from, until);
-      if (put !== undefined && from < now && now > arrival) now = put;
+      const postponed = this.#detector.stalled?.(from, until);
+      if (postponed !== undefined && from < now && now > arrival) now = postponed;
     }
     return now;
   }
 }
 
-function crash(into: Tally, times: CrashTimes, end: Ms, bound: Ms, length: Ms): void {
+function addVirtualCrashes(into: Tally, times: CrashTimes, end: Ms, bound: Ms, length: Ms): void {
   into.sendings++;
   into.bounds += bound;
   if (!(length > 0)) return;
@@ -206,7 +236,7 @@ function crash(into: Tally, times: CrashTimes, end: Ms, bound: Ms, length: Ms): 
   times.add(end, 0, length);
 }
 
-/** Mean of a uniform distribution on (end − length, end], with values below 0 counted as 0. */
+/** Returns the mean of a uniform distribution on (end − length, end], with negative values counted as 0. */
 export function meanOf(end: Ms, length: Ms): Ms {
   if (end >= length) return end - length / 2;
   return end > 0 ? (end * end) / (2 * length) : 0;

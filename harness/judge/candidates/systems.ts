@@ -1,4 +1,4 @@
-/** Turns real systems, such as `system:akka`, into the detectors that model them. */
+/** Expands a system such as `system:akka` into the detector configurations that model it. */
 import type { Ms } from '../../base/model.ts';
 import { type ErrorDetails, messageOf } from '../../base/util/errors.ts';
 import { defaultsOf, type System, settingNamed, type Values } from '../../catalogue/systems/model/define.ts';
@@ -8,10 +8,10 @@ import { readValue } from '../../catalogue/systems/settings/check.ts';
 import { type CandidateSpec, combinations, SYSTEM } from './lineups.ts';
 
 interface SystemCandidate {
-  /** Without settings of the system, which are in the label. */
+  /** The spec as the user wrote it, without the system's settings, which appear in the label. */
   readonly written: CandidateSpec;
   readonly spec: CandidateSpec & { readonly label: string };
-  /** The names of all its settings, for messages. */
+  /** The names of all the system's settings, for error messages. */
   readonly settings: readonly string[];
 }
 
@@ -22,8 +22,9 @@ interface SystemProblem {
 }
 
 /**
- * One candidate for each combination of the system's own settings. If the heartbeat interval differs from that of the system, all
- * durations are scaled by the same factor, so the timeout stays the same number of intervals. `scale: 1` keeps the original durations.
+ * Returns one candidate spec for each combination of the system's settings. If the heartbeat interval differs
+ * from the system's, all durations are scaled by the same factor, so the timeout stays the same number of
+ * intervals. `scale: 1` keeps the original durations.
  */
 export async function systemCandidates(
   spec: CandidateSpec,
@@ -39,29 +40,33 @@ export async function systemCandidates(
   const { scale, ...params } = spec.with;
   if (scale !== undefined && !(typeof scale === 'number' && scale > 0))
     return { message: `expected a number above 0, not "${String(scale)}"`, key: 'scale' };
-  const [settings, others] = split(system, params);
-  const [settingsGrid, othersGrid] = split(system, spec.grid);
+  const [settings, others] = splitSettingsFromParams(system, params);
+  const [settingsGrid, othersGrid] = splitSettingsFromParams(system, spec.grid);
   const written = { ...spec, with: others, grid: othersGrid };
   const candidates: SystemCandidate[] = [];
-  for (const own of combinations({ with: settings, grid: settingsGrid })) {
-    const read = valuesOf(system, own);
+  for (const combination of combinations({ with: settings, grid: settingsGrid })) {
+    const read = valuesOf(system, combination);
     if ('message' in read) return read;
     const model = system.model(read.values);
     const factor = scale ?? interval / model.interval;
     const label = [
       spec.use,
       ...(factor === 1 ? [] : [`×${scale ?? Number(factor.toPrecision(3))}`]),
-      ...Object.entries(own).map(([name, value]) => `${name}=${String(value)}`),
+      ...Object.entries(combination).map(([name, value]) => `${name}=${String(value)}`),
     ].join(' ');
-    const all = { ...scaledParams(model, factor), ...others };
-    const known = Object.keys(system.settings);
-    candidates.push({ written, spec: { ...written, use: model.use, with: all, label }, settings: known });
+    const modelParams = { ...scaledParams(model, factor), ...others };
+    const settingNames = Object.keys(system.settings);
+    candidates.push({
+      written,
+      spec: { ...written, use: model.use, with: modelParams, label },
+      settings: settingNames,
+    });
   }
   return candidates;
 }
 
-/** The system's own settings, and parameters of its detector. */
-function split<T>(
+/** Splits parameters into the system's settings and the parameters of the detector that models it. */
+function splitSettingsFromParams<T>(
   system: System,
   params: Readonly<Record<string, T>>,
 ): [Record<string, T>, Record<string, T>] {
@@ -71,6 +76,10 @@ function split<T>(
   return [Object.fromEntries(settings), Object.fromEntries(others)];
 }
 
+/**
+ * Parses setting values and fills in the system's defaults. Returns a problem if a value or the combination
+ * is invalid.
+ */
 export function valuesOf(
   system: System,
   written: Readonly<Record<string, unknown>>,

@@ -1,20 +1,24 @@
-/** Where a program binds its variables, in Go, Java, JavaScript, TypeScript, Python and C#. */
+/** Finds where a program assigns its variables. Supports Go, Java, JavaScript, TypeScript, Python and C#. */
 import { escapePattern } from '../../../base/util/escape.ts';
 import { blank, type TextRange } from './entry.ts';
 
+/** A place in the source code that can give a variable a value. */
 export interface Binding {
-  /** Where the name of the variable starts. */
+  /** Offset of the variable's name. */
   readonly at: number;
-  /** Undefined for a parameter, `+=`, a pointer that a function can write to, and the like. */
+  /**
+   * The assigned expression. Undefined if the value is unknown, as for a function parameter, `+=`, or a
+   * pointer that is passed to a function.
+   */
   readonly value?: TextRange;
-  /** A keyword, a type or `:=` introduces the variable. */
+  /** Whether a keyword, a type or `:=` declares the variable here. */
   readonly isDeclaration?: boolean;
 }
 
 const STRING_OR_COMMENT =
   /"""[\s\S]{0,5000}?"""|"(?:[^"\\\n]|\\.){0,2000}"|'(?:[^'\\\n]|\\.){0,2000}'|\/\/[^\n]*|\/\*[\s\S]{0,5000}?\*\/|(?<!\S)#[^\n]*/g;
 
-/** Of the same length, without comments and without the content of strings. */
+/** Replaces comments and the contents of strings with spaces, so that offsets stay valid. */
 export function codeOf(text: string): string {
   return text.replaceAll(STRING_OR_COMMENT, (token) => {
     const spaces = token.replaceAll(/[^\r\n]+/g, blank);
@@ -24,7 +28,10 @@ export function codeOf(text: string): string {
 
 const MAX_EXPRESSION_LENGTH = 300;
 
-/** The expression that starts here: up to a comma, a semicolon, a closing bracket or the end of the statement. */
+/**
+ * Returns the range of the expression that starts at `from`. The expression ends at a comma, a semicolon, a
+ * closing bracket or the end of the statement.
+ */
 export function expressionAt(code: string, from: number): TextRange {
   const rest = code.slice(from, from + MAX_EXPRESSION_LENGTH);
   let depth = 0;
@@ -43,38 +50,44 @@ function isContinued(before: string, after: string): boolean {
   return /[*+?|\\]$/.test(before.trimEnd()) || /^\s*[*+?|/]+ /.test(after);
 }
 
-/** What is looked at on each side of a name. */
-const CONTEXT = 200;
+/** How many characters before and after a variable's name are inspected. */
+const CONTEXT_CHARS = 200;
 
-/** `= 5`, `:= 5`, and with a type: `: number = 5`, ` time.Duration = 5`. */
+/**
+ * Matches an assignment after a name: `= 5` and `:= 5`, or with a type, `: number = 5` and ` time.Duration =
+ * 5`.
+ */
 const ASSIGNED = /^(?:[ \t]*:[ \t]*[\w.[\]]+|[ \t]+[\w.]+)?[ \t]*(:?=)(?![=>])\s*/;
 const CHANGED = /^[ \t]*(?:(?:[-+*/%]|\|\||\?\?|<<|>>)=|\+\+|--)/;
 const IN_TUPLE = /^(?:[ \t]*,[ \t]*\w+)+[ \t]*:?=(?![=>])/;
-/** Modifiers and a type, or nothing, between the start of a statement and the name. */
+/** Captures the modifiers and the type, if any, between the start of a statement and a variable's name. */
 const STATEMENT_START = /(?:^|[\n;])[ \t]*((?:[\w.<>?[\]]+[ \t]+)*)$/;
 const CONDITION = /\b(?:if|else|for|while|case|return)\b/;
 
-/** Every place that can give the variable a value, in the order of the file. */
+/** Finds every place that can give the variable a value, in file order. */
 export function bindingsOf(code: string, name: string): Binding[] {
   const occurrences = code.matchAll(occurrencesOf(name));
   return Array.from(occurrences, ({ 0: { length }, index: at }): Binding[] => {
     const end = at + length;
-    const before = code.slice(Math.max(0, at - CONTEXT), at);
-    const after = code.slice(end, end + CONTEXT);
+    const before = code.slice(Math.max(0, at - CONTEXT_CHARS), at);
+    const after = code.slice(end, end + CONTEXT_CHARS);
     if (isParameter(before, after)) return [{ at }];
     const assigned = ASSIGNED.exec(after);
     if (!assigned) return isChanged(before, after) ? [{ at }] : [];
     const value = expressionAt(code, end + assigned[0].length);
     const [, modifiers] = STATEMENT_START.exec(before) ?? [];
     const isDeclaration = Boolean(modifiers) || assigned[1] === ':=' || isInGoGroup(code, at);
-    // a named argument, or a property in an initializer of C#
+    // Named arguments and properties in C# object initializers look like assignments, but bind no variable.
     if (!isDeclaration && isArgument(before, after, code[value.to])) return [];
     const isStatement = modifiers !== undefined && !CONDITION.test(modifiers);
     return [isStatement ? { at, value, isDeclaration } : { at }];
   }).flat();
 }
 
-/** Not the member of another object. */
+/**
+ * Returns a regex that matches the variable, also after `this.` or `self.`, but not as a member of another
+ * object.
+ */
 export function occurrencesOf(name: string): RegExp {
   return new RegExp(String.raw`(?<![\w$.])(?:this\.|self\.)?${escapePattern(name)}(?![\w$])`, 'g');
 }
@@ -88,14 +101,15 @@ function isArgument(before: string, after: string, next: string | undefined): bo
 }
 
 function isChanged(before: string, after: string): boolean {
-  // `flag.DurationVar(&lease, …)`, `int.TryParse(text, out lease)`
+  // A function can write to an argument, as in `flag.DurationVar(&lease, …)` or `int.TryParse(text, out
+  // lease)`.
   const isWrittenTo = /[(,]\s*(?:&|(?:out|ref)\s+)$/.test(before);
   const isUnpacked = /\b(?:const|let|var|import)\s*[{[][^=;}\]]*$/.test(before);
   const isInTuple = /(?:^|\n)[ \t]*(?:(?:var|if|\w+,)[ \t]*)*$/.test(before) && IN_TUPLE.test(after);
   return isWrittenTo || isUnpacked || CHANGED.test(after) || isInTuple;
 }
 
-/** Of a function or a loop. */
+/** Returns whether the name between `before` and `after` is a function parameter or a loop variable. */
 function isParameter(before: string, after: string): boolean {
   const isInSignature =
     /\b(?:function|def|func|constructor)\b(?:[ \t]*\([^()]*\))?[^()\n]*\((?:[^()]*[,{])?\s*$/.test(before);
@@ -110,29 +124,32 @@ function isParameter(before: string, after: string): boolean {
   return isInSignature || isOfArrow || hasTypeBefore || isOfMethod || isOfLoop;
 }
 
-/** `const ( … )` and `var ( … )`. */
+/** Returns whether the offset is inside a Go `const ( … )` or `var ( … )` group. */
 function isInGoGroup(code: string, at: number): boolean {
-  const before = code.slice(Math.max(0, at - 20 * CONTEXT), at);
+  const before = code.slice(Math.max(0, at - 20 * CONTEXT_CHARS), at);
   const opened = Math.max(before.lastIndexOf('const ('), before.lastIndexOf('var ('));
   return opened >= 0 && !/\n[ \t]*\)/.test(before.slice(opened));
 }
 
-/** In characters, from a local variable to its use. */
-const MAX_DISTANCE = 20_000;
+/** The furthest that a local variable's assignment may be from its use. */
+const MAX_USE_DISTANCE_CHARS = 20_000;
 
-/** Whether the assignment has run whenever the program gets to the use: its block is still open there. */
+/**
+ * Returns whether the assignment has always run when the program reaches the offset `use`. For a local
+ * variable, indentation must show that the assignment's block is still open there.
+ */
 export function reaches(code: string, { at, isDeclaration }: Binding, use: number): boolean {
   const lineStart = code.lastIndexOf('\n', at) + 1;
   const line = code.slice(lineStart, at);
   const indent = line.search(/\S|$/);
-  // constants and fields can stand anywhere in their file or class
+  // Global constants and fields can be declared anywhere in their file or class.
   const isField = /\b(?:static|private|public|protected|internal)\b/.test(line);
   const isGlobal = indent === 0 || isInGoGroup(code, at);
   if (isDeclaration && (isField || isGlobal)) return true;
-  if (at > use || use - at > MAX_DISTANCE) return false;
+  if (at > use || use - at > MAX_USE_DISTANCE_CHARS) return false;
   const lines = code
     .slice(at, use + 1)
     .split('\n')
     .slice(1);
-  return lines.every((one) => one.trim() === '' || one.search(/\S/) >= indent);
+  return lines.every((sourceLine) => sourceLine.trim() === '' || sourceLine.search(/\S/) >= indent);
 }

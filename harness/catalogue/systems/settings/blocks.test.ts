@@ -3,7 +3,7 @@ import { systems } from '../index.ts';
 import { readSettings } from './read.ts';
 import { changeSettings } from './write.ts';
 
-/** Each has two values of the first setting: 60 s, and below it 30 s. */
+/** Each program sets the first setting twice: to 60 s, and further down to 30 s. */
 test.each<[language: string, system: string, setting: string, text: string]>([
   [
     'Java',

@@ -1,22 +1,28 @@
-/** In programs, settings are options of a call, such as `new Worker('mail', send, { lockDuration: 60_000 })`. */
+/**
+ * Finds settings that a program passes as options of a call, such as `new Worker('mail', send, {
+ * lockDuration: 60_000 })`.
+ */
 import type { System } from '../model/define.ts';
 import type { Entries, FoundEntry } from './entries.ts';
 import type { Owner, TextRange } from './entry.ts';
 import { wordsOfNames } from './match.ts';
 import { mentionsOf } from './mentions.ts';
 
-/** Each call with its own settings, or undefined if this is no such program. */
+/**
+ * Returns an entry for each occurrence of `system.call` in the text, followed by the settings among its
+ * options. Returns undefined if the text has no such call.
+ */
 export function settingsOfCalls(system: System, text: string, read: Entries): FoundEntry[] | undefined {
   const { call, settings } = system;
   const names = Object.keys(settings).flatMap((name) => wordsOfNames(system, name));
-  const calls = call === undefined ? [] : callsIn(text, call);
+  const calls = call === undefined ? [] : findCalls(text, call);
   if (calls.length === 0) return undefined;
   const mentions = mentionsOf(text, names, { ...read, entries: [] });
-  return calls.flatMap((one): FoundEntry[] => {
-    const owner: readonly Owner[] = [{ kind: 'call', name: one.name }];
-    const inside = mentions.filter(({ from }) => one.from < from && from < one.to);
-    const place = { from: one.from, to: one.from };
-    const itself: FoundEntry = {
+  return calls.flatMap((callSite): FoundEntry[] => {
+    const owner: readonly Owner[] = [{ kind: 'call', name: callSite.name }];
+    const inside = mentions.filter(({ from }) => callSite.from < from && from < callSite.to);
+    const place = { from: callSite.from, to: callSite.from };
+    const callEntry: FoundEntry = {
       path: [call!],
       around: [],
       owner,
@@ -25,11 +31,11 @@ export function settingsOfCalls(system: System, text: string, read: Entries): Fo
       ...place,
       key: place,
       whole: place,
-      ...read.originOf(one.from),
+      ...read.originOf(callSite.from),
     };
-    // a comma is between them, as in JSON
+    // Options are separated by commas, so they are edited like JSON.
     return [
-      itself,
+      callEntry,
       ...inside.map(({ loose: _, ...entry }) => ({ ...entry, owner, syntax: 'json' as const })),
     ];
   });
@@ -38,8 +44,11 @@ export function settingsOfCalls(system: System, text: string, read: Entries): Fo
 const TEXT_OR_BRACKET =
   /'(?:[^'\\\n]|\\.)*'|"(?:[^"\\\n]|\\.)*"|`(?:[^`\\]|\\.)*`|\/\/[^\n]*|\/\*[\s\S]*?\*\/|[()]/g;
 
-/** @param call such as `new Worker` */
-function callsIn(text: string, call: string): (TextRange & { readonly name: string })[] {
+/**
+ * Finds the argument list of each call, and names the call after its first argument.
+ * @param call The callee, such as `new Worker`.
+ */
+function findCalls(text: string, call: string): (TextRange & { readonly name: string })[] {
   const start = new RegExp(
     String.raw`\b${call.replace(' ', String.raw`\s+`)}\s*(?:<[^()]{0,200}>)?\s*\(`,
     'g',

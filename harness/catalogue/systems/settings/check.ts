@@ -1,28 +1,31 @@
-/** What a system accepts, whether it is written in a file or on the command line. */
+/** Validates a system's settings, whether they come from a file or from the command line. */
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { formatDurationExact } from '../../../base/util/format-time.ts';
 import { defaultsOf, type System, type Values } from '../model/define.ts';
 import { modelProblem } from '../model/load.ts';
 import { bareOf, parseValue, shown } from './value.ts';
 
-/** Where a value was written, and the code of errors about it. */
-interface Place {
+/** Where a value came from, and the error code to use if the value is invalid. */
+interface ErrorContext {
   readonly code: 'invalid-file' | 'invalid-value';
   readonly where: string;
   readonly fix?: string | undefined;
 }
 
-/** The value of a setting as people write it. Throws if it is none, or if the system cannot run with it. */
+/**
+ * Parses a setting's value, such as `3s`. Throws if the text is malformed or the system cannot run with the
+ * value.
+ */
 export function readValue(
   system: System,
   name: string,
   text: string,
-  { code, where, fix }: Place,
+  { code, where, fix }: ErrorContext,
   bare = bareOf(system.settings[name]!) ?? 'ms',
 ): number {
   const value = parseValue(text.replace(/^(["'])(.*)\1$/, '$2'), bare);
   const written = shown(text);
-  const not = written === undefined ? '' : `, not ${written}`;
+  const actualSuffix = written === undefined ? '' : `, not ${written}`;
   const problem =
     value === undefined ? undefined : modelProblem(system.model({ ...defaultsOf(system), [name]: value }));
   const meaning = system.settings[name]!.off?.[text.trim().toLowerCase()];
@@ -37,35 +40,43 @@ export function readValue(
       min: 'a number of minutes',
       number: 'a number',
     }[unit === 'duration' ? unit : bare];
-    throw new FlatlineError(code, `${name} must be ${expected}${not}`, { where, fix });
+    throw new FlatlineError(code, `${name} must be ${expected}${actualSuffix}`, { where, fix });
   }
   if (!problem) return value;
-  throw new FlatlineError(code, `${name} ${problem.message.replace(/, not .*$/, '')}${not}`, { where });
+  throw new FlatlineError(code, `${name} ${problem.message.replace(/, not .*$/, '')}${actualSuffix}`, {
+    where,
+  });
 }
 
-/** Throws if the system does not accept these values together. */
-export function checkTogether(system: System, values: Values, { code, where, fix }: Place): void {
+/** Throws if the system rejects this combination of values. */
+export function checkTogether(system: System, values: Values, { code, where, fix }: ErrorContext): void {
   const problem = problemOf(system, values);
   if (problem === undefined) return;
   throw new FlatlineError(code, `${system.title} cannot run with these settings: ${problem}`, { where, fix });
 }
 
-/** Throws if peers are suspected between any two heartbeats, although the system accepts that. Nothing else about such values has a meaning. */
+/**
+ * Throws if the timeout expires before the next heartbeat is due. The system may accept such values, but it
+ * would suspect live peers in every gap, so no other result would be meaningful.
+ */
 export function checkSilence(system: System, values: Values, where: string): void {
-  const { holder, ...own } = system.model(values);
-  // the holder of a lease tries to renew it more often than others look
-  const hasty = [own, ...(holder ? [holder] : [])].find(
+  const { holder, ...observer } = system.model(values);
+  // A lease holder renews more often than the other nodes poll, so its timing is checked separately.
+  const tooShort = [observer, ...(holder ? [holder] : [])].find(
     ({ use, interval, with: { timeout } }) => use === 'fixed' && Number(timeout) <= interval,
   );
-  if (!hasty) return;
-  const [every, silence] = [hasty.interval, Number(hasty.with['timeout'])].map(formatDurationExact);
+  if (!tooShort) return;
+  const [intervalText, timeoutText] = [tooShort.interval, Number(tooShort.with['timeout'])].map(
+    formatDurationExact,
+  );
   throw new FlatlineError(
     'invalid-value',
-    `${system.title}: ${system.warning?.(values) ?? 'the timeout expires before the next heartbeat, so live peers are suspected'}\n  heartbeat interval ${every}, timeout ${silence}`,
+    `${system.title}: ${system.warning?.(values) ?? 'the timeout expires before the next heartbeat, so live peers are suspected'}\n  heartbeat interval ${intervalText}, timeout ${timeoutText}`,
     { where, fix: 'use a longer timeout or a shorter heartbeat interval' },
   );
 }
 
+/** Returns why the system cannot run with these values, or undefined if it can. */
 export function problemOf(system: System, values: Values): string | undefined {
   return system.problem?.(values) ?? modelProblem(system.model(values))?.message;
 }

@@ -1,4 +1,7 @@
-/** Which of several values is meant: those of one container, service, profile or master, or of one part of the file. */
+/**
+ * Selects which values apply when a file sets a setting more than once, for example for several containers,
+ * services, profiles or Sentinel masters.
+ */
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { shellQuoted } from '../../../base/util/escape.ts';
 import { didYouMean } from '../../../base/util/suggest.ts';
@@ -8,26 +11,30 @@ import type { Owner } from './entry.ts';
 import { type Match, startsName } from './match.ts';
 import { parseValue, shown } from './value.ts';
 
-/** Settings that belong together. */
+/** Matches that apply together and do not contradict each other. */
 interface Group {
   readonly owner: readonly Owner[];
   readonly home: string;
   readonly matches: readonly Match[];
-  /** For all profiles that do not set their own. */
+  /** Whether the group has no profile in a file that has profiles, and so provides their default values. */
   readonly isUsual?: boolean;
 }
 
 interface Chosen {
   readonly matches: readonly Match[];
-  /** Owners that set nothing, although they could. */
+  /** Names of the containers, masters or calls that could have these settings but set none. */
   readonly idle: readonly string[];
-  /** Whom the choice is about. */
+  /** The owner that the user selected. Absent if the user made no choice. */
   readonly owner?: readonly Owner[];
 }
 
 /**
- * @param choice a line, or the name of an owner or of a block; by default, there must be nothing to choose from
- * @param replaced other values have taken their place, but they can still be chosen, for what is beside them
+ * Returns the matches that the user's choice selects. Throws if the choice is unknown or leaves conflicting
+ * values.
+ * @param choice A line number, or the name of an owner or a block. Required if the file has conflicting
+ * values.
+ * @param replaced Matches that `--system` overrides. The user can still choose them, to select the settings
+ * next to them.
  */
 export function chosenIn(
   system: System,
@@ -43,39 +50,47 @@ export function chosenIn(
     readonly replaced: readonly Match[];
   },
 ): Chosen {
-  const found = groupsOf(matches);
-  const hasProfiles = found.some((group) => profileOf(group) !== undefined);
-  const groups = found.map((group) => ({ ...group, isUsual: hasProfiles && !profileOf(group) }));
-  const rivals = rivalsAmong(groups);
-  const idle = idleIn(system, entries, groups);
+  const baseGroups = groupMatches(matches);
+  const hasProfiles = baseGroups.some((group) => getProfileName(group) !== undefined);
+  const groups = baseGroups.map((group) => ({ ...group, isUsual: hasProfiles && !getProfileName(group) }));
+  const rivals = findConflictingGroups(groups);
+  const idle = findOwnersWithDefaults(system, entries, groups);
   if (choice === undefined) {
-    if (rivals.length > 0) throw severalValues(path, rivals, idle);
-    return { matches, idle: idle.map((group) => namesOf(group)[0]!) };
+    if (rivals.length > 0) throw conflictingValuesError(path, rivals, idle);
+    return { matches, idle: idle.map((group) => listSelectorNames(group)[0]!) };
   }
-  const all = [...groups, ...idle];
-  const named = all.filter((group) => isChosen(group, choice));
-  const chosen = named.length > 0 ? named : besideReplaced(groups, replaced, choice);
-  if (chosen.length === 0) throw unknownChoice(path, choice, all);
-  const left = rivalsAmong(chosen);
-  if (left.length > 0) throw severalValues(path, left, []);
-  const own = chosen.flatMap((group) => group.matches);
+  const selectable = [...groups, ...idle];
+  const named = selectable.filter((group) => isChosen(group, choice));
+  const chosen = named.length > 0 ? named : findGroupsBesideReplaced(groups, replaced, choice);
+  if (chosen.length === 0) throw unknownChoiceError(path, choice, selectable);
+  const remainingRivals = findConflictingGroups(chosen);
+  if (remainingRivals.length > 0) throw conflictingValuesError(path, remainingRivals, []);
+  const chosenMatches = chosen.flatMap((group) => group.matches);
   const [{ home, ...first }] = chosen as [Group];
-  // what nobody disputes is for all, and a profile changes only some settings of those without one
+  // Undisputed settings apply to every choice, and a profile inherits the settings that have no profile.
   const others = groups
-    .filter((group) => !haveOwnPrograms(group, first))
+    .filter((group) => !areSeparatePrograms(group, first))
     .filter(
-      (group) => !rivals.includes(group) || group.home === home || (profileOf(first) && !profileOf(group)),
+      (group) =>
+        !rivals.includes(group) || group.home === home || (getProfileName(first) && !getProfileName(group)),
     )
     .flatMap((group) => group.matches);
   return {
-    matches: [...own, ...others.filter(({ setting }) => !own.some((one) => one.setting === setting))],
+    matches: [
+      ...chosenMatches,
+      ...others.filter(({ setting }) => !chosenMatches.some((match) => match.setting === setting)),
+    ],
     idle: [],
     owner: first.owner,
   };
 }
 
-function besideReplaced(groups: readonly Group[], replaced: readonly Match[], choice: string): Group[] {
-  return groupsOf(replaced)
+function findGroupsBesideReplaced(
+  groups: readonly Group[],
+  replaced: readonly Match[],
+  choice: string,
+): Group[] {
+  return groupMatches(replaced)
     .filter((group) => isChosen(group, choice))
     .flatMap((group) => {
       const beside = groups.filter(({ home }) => home === group.home);
@@ -86,23 +101,25 @@ function besideReplaced(groups: readonly Group[], replaced: readonly Match[], ch
 function isChosen(group: Group, choice: string): boolean {
   if (/^\d+$/.test(choice))
     return group.matches.some(({ entry }) => !entry.file && entry.line === Number(choice));
-  return namesOf(group).some((name) => name.toLowerCase() === choice.toLowerCase());
+  return listSelectorNames(group).some((name) => name.toLowerCase() === choice.toLowerCase());
 }
 
-/** The same for all settings of a program, or of a block. */
+/** Returns an ID that is equal for all matches in the same program or block. */
 export function homeOf({ entry: { owner }, before }: Match): string {
   return JSON.stringify([owner, owner.some(isExclusive) ? [] : before.map((name) => name.toLowerCase())]);
 }
 
-/** Two values of the same setting are never in the same group, unless they are equal. */
-function groupsOf(matches: readonly Match[]): Group[] {
+/** Groups matches by scope. Conflicting values of a setting each get a separate group. */
+function groupMatches(matches: readonly Match[]): Group[] {
   const homes = Map.groupBy(matches, homeOf);
-  return [...homes].flatMap(([home, all]) => {
+  return [...homes].flatMap(([home, scopeMatches]) => {
     const isDisputed = (match: Match): boolean =>
-      all.some((other) => other.setting === match.setting && amountOf(other) !== amountOf(match));
-    const { owner } = all[0]!.entry;
-    const agreed = all.filter((match) => !isDisputed(match));
-    const parts = [agreed, ...all.filter(isDisputed).map((match) => [match])];
+      scopeMatches.some(
+        (other) => other.setting === match.setting && toComparableValue(other) !== toComparableValue(match),
+      );
+    const { owner } = scopeMatches[0]!.entry;
+    const agreed = scopeMatches.filter((match) => !isDisputed(match));
+    const parts = [agreed, ...scopeMatches.filter(isDisputed).map((match) => [match])];
     return parts.flatMap((part) => (part.length > 0 ? [{ owner, home, matches: part }] : []));
   });
 }
@@ -111,51 +128,61 @@ function isExclusive({ kind }: Owner): boolean {
   return kind !== 'profile' && kind !== 'object';
 }
 
-function profileOf({ owner }: Pick<Group, 'owner'>): string | undefined {
+function getProfileName({ owner }: Pick<Group, 'owner'>): string | undefined {
   return owner.find(({ kind }) => kind === 'profile')?.name;
 }
 
-/** Equal for `10s` and `10000` ms. */
-function amountOf({ entry, bare }: Match): string | number {
+/**
+ * Returns a value for comparison, so that `10s` equals `10000` ms. Text that cannot be parsed is returned as
+ * is.
+ */
+function toComparableValue({ entry, bare }: Match): string | number {
   return parseValue(entry.value, bare) ?? entry.value;
 }
 
-/** Groups that cannot all be meant, because they disagree. */
-function rivalsAmong(groups: readonly Group[]): readonly Group[] {
+/** Returns the groups that conflict with another group, so that the user must choose between them. */
+function findConflictingGroups(groups: readonly Group[]): readonly Group[] {
   const isRival = new Uint8Array(groups.length);
-  const known = groups.map((group) => {
-    const values = new Map(group.matches.map((match) => [match.setting, amountOf(match)]));
+  const summaries = groups.map((group) => {
+    const values = new Map(group.matches.map((match) => [match.setting, toComparableValue(match)]));
     return { group, values, text: JSON.stringify([...values].sort()) };
   });
-  // a manifest can have thousands of containers
-  known.forEach((one, i) => {
+  // A manifest can have thousands of containers, so this quadratic loop skips pairs as early as it can.
+  summaries.forEach((current, i) => {
     for (let j = 0; j < i; j++) {
       if (isRival[i]! + isRival[j]! === 2) continue;
-      const other = known[j]!;
-      if (one.text === other.text) continue;
-      const isDisputed = [...one.values].some(
+      const other = summaries[j]!;
+      if (current.text === other.text) continue;
+      const isDisputed = [...current.values].some(
         ([name, value]) => other.values.has(name) && other.values.get(name) !== value,
       );
-      // programs of their own, and a profile beside the settings without one, never share
-      if (isDisputed || apartFrom(one.group, other.group)) isRival[i] = isRival[j] = 1;
+      // Separate programs and different profiles conflict even if they have no setting in common.
+      if (isDisputed || areSeparateScopes(current.group, other.group)) isRival[i] = isRival[j] = 1;
     }
   });
   return groups.filter((_, i) => isRival[i]);
 }
 
-function apartFrom(one: Group, other: Group): boolean {
-  const arePrograms = [one, other].every(({ owner }) => owner.some(isExclusive));
-  return arePrograms ? haveOwnPrograms(one, other) : profileOf(one) !== profileOf(other);
+function areSeparateScopes(group: Group, other: Group): boolean {
+  const arePrograms = [group, other].every(({ owner }) => owner.some(isExclusive));
+  return arePrograms ? areSeparatePrograms(group, other) : getProfileName(group) !== getProfileName(other);
 }
 
-/** They belong to two containers, services, masters or calls. */
-function haveOwnPrograms(one: Pick<Group, 'owner'>, other: Pick<Group, 'owner'>): boolean {
-  const [first, second] = [one, other].map(({ owner }) => JSON.stringify(owner.filter(isExclusive)));
+/** Returns whether the groups belong to different containers, services, masters or calls. */
+function areSeparatePrograms(group: Pick<Group, 'owner'>, other: Pick<Group, 'owner'>): boolean {
+  const [first, second] = [group, other].map(({ owner }) => JSON.stringify(owner.filter(isExclusive)));
   return first !== '[]' && second !== '[]' && first !== second;
 }
 
-/** Containers that elect a leader and masters that are monitored, but with default values. */
-function idleIn(system: System, entries: readonly FoundEntry[], groups: readonly Group[]): Group[] {
+/**
+ * Finds the owners that use only default values: containers with leader election, monitored masters, and
+ * calls.
+ */
+function findOwnersWithDefaults(
+  system: System,
+  entries: readonly FoundEntry[],
+  groups: readonly Group[],
+): Group[] {
   const busy = new Set(groups.flatMap(({ owner }) => owner.map(({ name }) => name)));
   const idle = new Map<string, Group>();
   for (const { owner, path } of entries) {
@@ -171,39 +198,46 @@ function idleIn(system: System, entries: readonly FoundEntry[], groups: readonly
   return groups.length > 0 ? [...idle.values()] : [];
 }
 
-/** By which it can be chosen, the most specific one first. */
-function namesOf({ owner, matches, isUsual }: Group): string[] {
+/** Returns the names by which the user can select the group, most specific first. */
+function listSelectorNames({ owner, matches, isUsual }: Group): string[] {
   const blocks = owner.some(isExclusive) ? [] : (matches[0]?.before ?? []);
-  // Spring calls it so
+  // Spring uses the name "default" for settings without a profile.
   const usual = isUsual ? ['default'] : [];
   return [...owner.map(({ name }) => name).toReversed(), ...usual, ...blocks.toReversed()];
 }
 
-/** How to choose each of them: a name that no other one has, or a line. */
-function labelsOf(groups: readonly Group[]): string[] {
-  const all = groups.flatMap((group) => [...new Set(namesOf(group).map((name) => name.toLowerCase()))]);
-  const owners = Map.groupBy(all, (name) => name);
+/** Returns the label that selects each group: a unique name if the group has one, or else a line number. */
+function buildChoiceLabels(groups: readonly Group[]): string[] {
+  const names = groups.flatMap((group) => [
+    ...new Set(listSelectorNames(group).map((name) => name.toLowerCase())),
+  ]);
+  const owners = Map.groupBy(names, (name) => name);
   return groups.map((group) => {
-    const name = namesOf(group).find(
-      (one) => /^[^:/\\]*[^\d:/\\][^:/\\]*$/.test(one) && owners.get(one.toLowerCase())!.length === 1,
+    const name = listSelectorNames(group).find(
+      (groupName) =>
+        /^[^:/\\]*[^\d:/\\][^:/\\]*$/.test(groupName) && owners.get(groupName.toLowerCase())!.length === 1,
     );
     return name ?? String(group.matches[0]?.entry.line);
   });
 }
 
-const MOST_SHOWN = 30;
+const MAX_LISTED_CHOICES = 30;
 
-function severalValues(path: string, rivals: readonly Group[], idle: readonly Group[]): FlatlineError {
-  const all = [...rivals, ...idle];
-  const files = labelsOf(all).map((label) => shellQuoted(`${path}:${label}`));
+function conflictingValuesError(
+  path: string,
+  rivals: readonly Group[],
+  idle: readonly Group[],
+): FlatlineError {
+  const groups = [...rivals, ...idle];
+  const files = buildChoiceLabels(groups).map((label) => shellQuoted(`${path}:${label}`));
   const width = Math.max(...files.map((file) => file.length));
-  const lines = all.slice(0, MOST_SHOWN).map(({ matches }, i) => {
+  const lines = groups.slice(0, MAX_LISTED_CHOICES).map(({ matches }, i) => {
     const values = matches.map(
       ({ setting, entry }) => `${setting} ${shown(entry.value) ?? 'without a number'} (line ${entry.line})`,
     );
     return `  ${files[i]!.padEnd(width)}  ${values.join(', ') || 'default values'}`;
   });
-  if (all.length > MOST_SHOWN) lines.push(`  and ${all.length - MOST_SHOWN} more`);
+  if (groups.length > MAX_LISTED_CHOICES) lines.push(`  and ${groups.length - MAX_LISTED_CHOICES} more`);
   const settings = [...new Set(rivals.flatMap(({ matches }) => matches.map(({ setting }) => setting)))];
   return new FlatlineError(
     'invalid-file',
@@ -212,12 +246,13 @@ function severalValues(path: string, rivals: readonly Group[], idle: readonly Gr
   );
 }
 
-function unknownChoice(path: string, choice: string, groups: readonly Group[]): FlatlineError {
-  const known = labelsOf(groups);
-  const fix = known.length > 0 ? `use ${known.map((label) => `${path}:${label}`).join(', ')}` : `use ${path}`;
+function unknownChoiceError(path: string, choice: string, groups: readonly Group[]): FlatlineError {
+  const labels = buildChoiceLabels(groups);
+  const fix =
+    labels.length > 0 ? `use ${labels.map((label) => `${path}:${label}`).join(', ')}` : `use ${path}`;
   return new FlatlineError(
     'unknown-name',
-    `the settings file has no settings for "${choice}"${didYouMean(choice, known)}`,
+    `the settings file has no settings for "${choice}"${didYouMean(choice, labels)}`,
     { where: path, fix },
   );
 }

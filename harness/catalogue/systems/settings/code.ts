@@ -1,8 +1,11 @@
-/** Amounts as programs write them: `2 * 60 * 60`, `20 * time.Second`, `TimeSpan.FromSeconds(10)`, `Long('10000')`. */
+/**
+ * Parses numbers and durations in source code, such as `2 * 60 * 60`, `20 * time.Second`,
+ * `TimeSpan.FromSeconds(10)` and `Long('10000')`.
+ */
 
 interface CodeAmount {
   readonly amount: number;
-  /** A word such as `seconds`, if the program says one. */
+  /** The unit in lower case, such as `seconds`. Absent if the code names no unit. */
   readonly unit?: string;
   readonly before: string;
   readonly after: string;
@@ -10,23 +13,26 @@ interface CodeAmount {
 
 const AMOUNT = /^(\D*)(\d[\d_]*(?:\.\d+)?(?:\s*\*\s*\d[\d_]*(?:\.\d+)?)*)(\D*)$/;
 
-/** What is around a number, with its unit. */
+/** The supported notations, as the text before and after the number. A capture group holds the unit. */
 const FORMS: readonly (readonly [before: RegExp, after: RegExp])[] = [
   [/^$/, /^[lL]?$/],
   [/^$/, /^\s*\*\s*(?:\w+\.)?([A-Z]?[a-z]+)$/],
   [/^$/, /^\.([a-z]+)(?:\(\))?$/i],
-  // not `timeoutSeconds * 1000`, which has a variable
+  // Only `time.` constants match here: in `timeoutSeconds * 1000`, the name is a variable and not a unit.
   [/^time\.([A-Z][a-z]+)\s*\*\s*$/, /^$/],
   [/^[\w.: ]+\(\s*([a-z]+)\s?[=:]\s?$/, /^\s*\)$/],
   [/^[\w.: ]*?([A-Z]?[a-z]+)\(\s*["']?$/, /^[lL]?["']?\s*\)$/],
 ];
 
 /** Functions that only change the type of a number. */
-const TYPES = new Set(['int', 'integer', 'long', 'number', 'of', 'str', 'string']);
+const TYPE_CONVERSIONS = new Set(['int', 'integer', 'long', 'number', 'of', 'str', 'string']);
 
+/**
+ * Parses an expression such as `20 * time.Second` into its amount, its unit and the text around the number.
+ */
 export function amountInCode(text: string): CodeAmount | undefined {
   if (text.length > 80) return undefined;
-  // `time.Second` is one second
+  // A bare `time.Second` means one second.
   const [, before, number, after] = (AMOUNT.exec(/^time\.[A-Z][a-z]+$/.test(text) ? `1 * ${text}` : text) ??
     []) as (string | undefined)[];
   if (before === undefined || number === undefined || after === undefined) return undefined;
@@ -34,11 +40,11 @@ export function amountInCode(text: string): CodeAmount | undefined {
     const start = form[0].exec(before);
     const end = form[1].exec(after);
     if (!start || !end) continue;
-    const product = number.split('*').reduce((all, part) => all * Number(part.replaceAll('_', '')), 1);
-    // 1.1 * 3000 is not exactly 3300
+    const product = number.split('*').reduce((total, part) => total * Number(part.replaceAll('_', '')), 1);
+    // Rounding removes floating-point error: 1.1 * 3000 is not exactly 3300.
     const amount = Number(product.toPrecision(15));
     const unit = (start[1] ?? end[1])?.toLowerCase();
-    return { amount, before, after, ...(unit !== undefined && !TYPES.has(unit) && { unit }) };
+    return { amount, before, after, ...(unit !== undefined && !TYPE_CONVERSIONS.has(unit) && { unit }) };
   }
   return undefined;
 }

@@ -1,7 +1,7 @@
-/** Comments in settings files and programs, whatever their language. */
+/** Removes comments from settings files and source code in any language. */
 import { blank } from './entry.ts';
 
-/** Of the same length. */
+/** Replaces comments with spaces, so that offsets stay valid. */
 export function withoutComments(text: string): string {
   return (
     text
@@ -9,7 +9,8 @@ export function withoutComments(text: string): string {
         comment.replaceAll(/[^\n]/g, ' '),
       )
       .replaceAll(/(?:^|(?<=[\s,;"'`)\]}]))(?:#|\/\/|%%|REM\s)[^\r\n]*/gm, blank)
-      // after a word, `--` ends the flags of a command: `kubectl exec redis -- redis-cli …`
+      // After a word, `--` is not a comment but ends a command's flags, as in `kubectl exec redis --
+      // redis-cli …`.
       .replaceAll(/--(?<=(?:^|[,;"'`)\]}]|[\s=]\d{1,20})[ \t]{0,80}--)[ \t][^\r\n]*/gm, blank)
       .replaceAll(/^[ \t]*[;!%*][^\r\n]*/gm, blank)
   );

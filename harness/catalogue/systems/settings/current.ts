@@ -1,4 +1,4 @@
-/** A system as people write it, with the settings file that they have. */
+/** Resolves `--system` and `--settings` to a system and the values that it currently runs with. */
 import type { Reading } from '../../../base/unread.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { defaultsOf, type System, type Values } from '../model/define.ts';
@@ -10,46 +10,53 @@ import { readSettings } from './read.ts';
 import { rejectOtherSystem } from './recognize.ts';
 import { systemsIn } from './systems-in.ts';
 
+/** A system and the values that the user currently runs it with. */
 export interface SystemInUse {
-  /** As for `--system`. */
+  /** The system's name, as passed to `--system`. */
   readonly name: string;
   readonly system: System;
   readonly today: Values;
 }
 
-/** Each has the name of one system, or of several if only people can tell which one is meant. */
+/**
+ * Detects the systems that a settings file configures, and throws if there is none. Each inner array has one
+ * system name, or several if the file is ambiguous.
+ */
 export function systemsInFile(settings: string): string[][] {
   const { path } = fileAsWritten(settings);
-  const found = systemsIn(readSettingsFile(path).text, path);
-  if (found.length > 0) return found;
+  const detected = systemsIn(readSettingsFile(path).text, path);
+  if (detected.length > 0) return detected;
   throw new FlatlineError('missing-value', 'found no settings of a supported system in this file', {
     where: path,
     fix: 'name the system, such as --system akka (see: flatline list systems)',
   });
 }
 
-function initialNote({ file }: System, text: string): string[] {
+function buildInitialValuesNote({ file }: System, text: string): string[] {
   const { initial } = file ?? {};
   return initial?.found.test(text)
     ? [`${initial.why}. To see the effective values, run: ${initial.inForce}`]
     : [];
 }
 
-interface TodayOptions {
-  /** Files of systems are relative to it. */
+interface CurrentSettingsOptions {
+  /** The directory against which paths to custom system files are resolved. */
   readonly folder?: string;
-  /** For errors. */
+  /** Where the system was named, for error messages. */
   readonly where?: string;
   readonly reading?: Reading | undefined;
 }
 
-/** A system with the values that it has today. */
+/**
+ * Loads a system and its effective values. Values in `--system` override the settings file, which overrides
+ * the defaults.
+ */
 export async function systemToday(
   written: string,
   settings: string | undefined,
-  { folder = process.cwd(), where = 'flag --system', reading }: TodayOptions = {},
+  { folder = process.cwd(), where = 'flag --system', reading }: CurrentSettingsOptions = {},
 ) {
-  const { name, system: usual, values } = await systemAsWritten(written, folder, where);
+  const { name, system: baseSystem, values } = await systemAsWritten(written, folder, where);
   const { ignoreUnread, useDefaults } = reading ?? {};
   const source = settings === undefined ? undefined : fileAsWritten(settings);
   const file = source && {
@@ -57,18 +64,20 @@ export async function systemToday(
     beside: besideOf(source.path),
     ...readSettingsFile(source.path),
   };
-  const found = file && readSettings(usual, file.text, { ...file, given: values, ignoreUnread, useDefaults });
-  if (file && found) rejectOtherSystem(name, usual, { ...file, hasSettings: found.set.length > 0 });
-  const system = file ? asImplementedIn(usual, file.text, values) : usual;
-  const today: Values = found?.values ?? { ...defaultsOf(system), ...values };
+  const fileSettings =
+    file && readSettings(baseSystem, file.text, { ...file, given: values, ignoreUnread, useDefaults });
+  if (file && fileSettings)
+    rejectOtherSystem(name, baseSystem, { ...file, hasSettings: fileSettings.set.length > 0 });
+  const system = file ? asImplementedIn(baseSystem, file.text, values) : baseSystem;
+  const today: Values = fileSettings?.values ?? { ...defaultsOf(system), ...values };
   checkTogether(system, today, { code: 'invalid-value', where });
   const settingsFile = file &&
-    found && {
+    fileSettings && {
       path: file.path,
       ...(file.choice !== undefined && { choice: file.choice }),
-      set: found.set,
-      lines: found.lines,
-      notes: [...initialNote(system, file.text), ...found.notes],
+      set: fileSettings.set,
+      lines: fileSettings.lines,
+      notes: [...buildInitialValuesNote(system, file.text), ...fileSettings.notes],
       ...(Object.keys(values).length > 0 && { given: Object.keys(values) }),
     };
   return { name, system, values, today, file, settingsFile };

@@ -1,4 +1,7 @@
-/** Reads any settings file: also texts inside of values, such as JSON in YAML, HOCON in XML, or flags in a unit. */
+/**
+ * Parses a settings file of any format into entries, including documents nested in values, such as JSON in
+ * YAML, HOCON in XML or flags in a systemd unit.
+ */
 
 import { upperBound } from '../../../base/stats/arrays.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
@@ -10,59 +13,74 @@ import { resolved } from './references.ts';
 import { hasFlag, readFlags, wordsIn } from './syntax/flags.ts';
 import { readSyntax } from './syntax/index.ts';
 
+/** All key-value entries of a settings file. */
 export interface Entries {
   readonly entries: readonly FoundEntry[];
-  /** The line of a character. */
+  /** Maps a character offset to its line, and to its file if the line was included. */
   readonly originOf: (at: number) => LineOrigin;
-  /** The first line that is not valid. What comes after it may be missing. */
+  /** The line of the first syntax error, if any. Entries after that line may be missing. */
   readonly faultyLine?: number;
 }
 
+/** An entry together with its line, its nesting and any doubts about its value. */
 export interface FoundEntry extends Entry, LineOrigin {
-  /** The names of the value that has this one inside, such as those of a file in a ConfigMap. */
+  /**
+   * The path of the value in which this entry is nested, such as a file in a ConfigMap. Empty if not nested.
+   */
   readonly around: readonly string[];
-  /** Found by its name alone, in a text that no reader understands. */
+  /** Set if a text search for the name found the entry, rather than a parser. */
   readonly loose?: true;
-  /** Why this may not be the value in force. It follows the name of the setting: "has no effect here". */
+  /**
+   * Why this may not be the effective value. Messages put it after the setting's name, as in "has no effect
+   * here".
+   */
   readonly doubt?: string;
-  /** Why the characters of the value cannot be replaced. */
+  /** Why flatline cannot rewrite the value in place. Absent if it can. */
   readonly readOnly?: string;
 }
 
-const MOST = 200_000;
-const DEEPEST = 6;
+const MAX_ENTRIES = 200_000;
+const MAX_NESTING_DEPTH = 6;
 
-/** @param origins of each line, if files were put together */
+/**
+ * Parses the text of a settings file into entries.
+ * @param origins The source of each line, if included files were expanded into the text.
+ */
 export function readEntries(written: string, origins?: readonly LineOrigin[]): Entries {
-  const file = withoutWrapping(written);
-  const lineOf = linesOf(file);
+  const file = normalizeText(written);
+  const lineOf = createLineLookup(file);
   const originOf = (at: number): LineOrigin => origins?.[lineOf(at) - 1] ?? { line: lineOf(at) };
   const entries: FoundEntry[] = [];
 
-  /** Lists a value, and reads it once more if it is a text with settings. */
-  const list = (entry: Entry, at: number, around: readonly string[], depth: number): void => {
-    if (entries.length >= MOST)
-      throw new FlatlineError('too-large', `the settings file has more than ${MOST} values`, {
+  /** Adds an entry, and parses its value recursively if the value itself contains settings. */
+  const addEntry = (entry: Entry, at: number, around: readonly string[], depth: number): void => {
+    if (entries.length >= MAX_ENTRIES)
+      throw new FlatlineError('too-large', `the settings file has more than ${MAX_ENTRIES} values`, {
         fix: 'pass a smaller file that contains only the relevant settings',
       });
     const { path, owner, inherited, item } = entry;
     const place = {
       ...moved(entry, at),
       key: moved(entry.key, at),
-      whole: wholeOf(file, moved(entry.whole, at)),
+      whole: includeEscapedQuotes(file, moved(entry.whole, at)),
     };
     if (path.length > 0) entries.push({ ...entry, ...place, ...originOf(place.from), around });
     const text = file.slice(place.from, place.to);
-    if (depth >= DEEPEST || text.length < 3 || entry.unless !== undefined) return;
-    const plain = unescaped(text);
+    if (depth >= MAX_NESTING_DEPTH || text.length < 3 || entry.unless !== undefined) return;
+    const plain = unescapeInPlace(text);
     const outside = { owner, ...(inherited && { inherited }) };
-    if (isWholeText(plain)) readText(plain, place.from, outside, [...around, ...path], depth + 1);
+    if (isNestedDocument(plain)) readText(plain, place.from, outside, [...around, ...path], depth + 1);
     else
-      for (const inner of partsOf(plain)) {
+      for (const inner of parseInlineSettings(plain)) {
         if (inner.from === 0 && inner.to === plain.length) continue;
         const names = inner.path.length > 0 ? [...path, ...inner.path] : [];
         const isItem = item && inner.whole.to - inner.whole.from === plain.length;
-        list({ ...inner, ...outside, path: names, ...(isItem && { item }) }, place.from, around, depth + 1);
+        addEntry(
+          { ...inner, ...outside, path: names, ...(isItem && { item }) },
+          place.from,
+          around,
+          depth + 1,
+        );
       }
   };
 
@@ -75,9 +93,9 @@ export function readEntries(written: string, origins?: readonly LineOrigin[]): E
   ): number | undefined => {
     const { documents, fault } = readSyntax(text);
     for (const document of documents) {
-      const outside = [...owner, ...profileOf(document)];
+      const outside = [...owner, ...findSpringProfile(document)];
       for (const entry of resolved(document))
-        list({ ...inherited, ...entry, owner: [...outside, ...entry.owner] }, at, around, depth);
+        addEntry({ ...inherited, ...entry, owner: [...outside, ...entry.owner] }, at, around, depth);
     }
     return fault;
   };
@@ -86,8 +104,8 @@ export function readEntries(written: string, origins?: readonly LineOrigin[]): E
   const { rest, texts } = withoutLiterals(withoutPatches(file, patches));
   const fault = readText(rest, 0, { owner: [] }, [], 0);
   for (const { from, to, owner } of patches)
-    readText(unescaped(file.slice(from, to)), from, { owner, patch: 'merge' }, [], 1);
-  for (const { text, from } of texts) readText(unescaped(text), from, { owner: [] }, [], 1);
+    readText(unescapeInPlace(file.slice(from, to)), from, { owner, patch: 'merge' }, [], 1);
+  for (const { text, from } of texts) readText(unescapeInPlace(text), from, { owner: [] }, [], 1);
   return {
     entries,
     originOf,
@@ -95,28 +113,28 @@ export function readEntries(written: string, origins?: readonly LineOrigin[]): E
   };
 }
 
-/** The same text, in which each character keeps its place: with line feeds, and without what is around a copied text. */
-function withoutWrapping(written: string): string {
-  // line ends of old Macs
+/** Normalizes line endings and blanks out Markdown fences and margin characters. Offsets stay valid. */
+function normalizeText(written: string): string {
+  // Classic Mac OS ends lines with a bare carriage return.
   const text = written.includes('\n') ? written : written.replaceAll('\r', '\n');
   const copied = text.replaceAll(/^[ \t]*```[^\n`]*$/gm, (fence) => ' '.repeat(fence.length));
-  // a text in Scala or Kotlin has a margin
+  // Multi-line strings in Scala and Kotlin can start each line with a `|` margin.
   return /\.(?:strip|trim)Margin/.test(copied) ? copied.replaceAll(/^([ \t]*)\|/gm, '$1 ') : copied;
 }
 
-function linesOf(file: string): (at: number) => number {
+function createLineLookup(file: string): (at: number) => number {
   const starts = Array.from(file.matchAll(/\n/g), ({ index }) => index + 1);
   return (at) => upperBound(starts, at) + 1;
 }
 
-function isWholeText(text: string): boolean {
+function isNestedDocument(text: string): boolean {
   return /^\s*(?:\{[\s\S]*\}|<[\s\S]*>)\s*$/.test(text) || text.trim().includes('\n');
 }
 
-/** Flags and assignments in a line, such as `a=1;b=2`. */
-function partsOf(text: string): Entry[] {
+/** Parses the flags or assignments within a single-line value, such as `a=1;b=2`. */
+function parseInlineSettings(text: string): Entry[] {
   if (hasFlag(text)) return readFlags(wordsIn(text));
-  // the options of an address, such as amqp://host?heartbeat=30
+  // A URL can have settings in its query, as in amqp://host?heartbeat=30.
   const [address = '', scheme] = /^(\w+):\/\/[^\s?]*\?/.exec(text) ?? [];
   const rest = text.slice(address.length);
   if (!/^[\w.$/-]{1,200}\s{0,9}=(?!=)/.test(rest)) return [];
@@ -144,23 +162,30 @@ const ASSIGNMENT = /^([\w.$/-]+)(\s*=>?\s*)(.*\S)/g;
 const ASSIGNMENTS =
   /(?<![\w.$/-])([\w.$/-]+)(\s*=>?\s*)("[^"]*"|'[^']*'|[^;&\s,"']*(?:,(?![\w.-]+=)[^;&\s,"']*)*)/g;
 
-/** `spring.config.activate.on-profile`, or `spring.profiles` up to Spring Boot 2.3. */
-function profileOf(entries: readonly Entry[]): Owner[] {
-  const found = entries.find(({ path }) =>
+/**
+ * Returns a document's Spring profile, from `spring.config.activate.on-profile` or, up to Spring Boot 2.3,
+ * `spring.profiles`.
+ */
+function findSpringProfile(entries: readonly Entry[]): Owner[] {
+  const profileEntry = entries.find(({ path }) =>
     /^spring\.(?:config\.activate\.on-?profile|profiles)$/i.test(path.join('.')),
   );
-  return found ? [{ kind: 'profile', name: found.value }] : [];
+  return profileEntry ? [{ kind: 'profile', name: profileEntry.value }] : [];
 }
 
-/** Of the same length: quotes that are escaped in JSON, in a shell or in XML become plain ones, each beside the text that it is around. */
-function unescaped(text: string): string {
+/**
+ * Unescapes quotes, `\n` and `\t` from JSON, shell or XML text, and pads with spaces so that offsets stay
+ * valid. Each quote stays adjacent to the text that it encloses.
+ */
+function unescapeInPlace(text: string): string {
   let isOpen = false;
   return text.replaceAll(
     /((?:\\\\)*)\\(["'])|&(?:quot|#34);|\\[nt]/g,
     (written, deeper: string | undefined, quote = '"') => {
       if (written === '\\n') return ' \n';
       if (written === '\\t') return '  ';
-      // a quote in a text inside that text
+      // Extra backslashes mark a quote in a more deeply nested string, so only one level of escaping is
+      // removed.
       if (deeper)
         return `${blank(deeper).slice(deeper.length / 2)}${deeper.slice(deeper.length / 2)} ${quote}`;
       isOpen = !isOpen;
@@ -170,8 +195,8 @@ function unescaped(text: string): string {
   );
 }
 
-/** With the backslashes of its quotes. */
-function wholeOf(file: string, { from, to }: TextRange): TextRange {
+/** Extends a range so that it does not split an escaped quote from its backslash. */
+function includeEscapedQuotes(file: string, { from, to }: TextRange): TextRange {
   const isEscaped = file[from - 1] === '\\' && /["']/.test(file[from] ?? '');
   return {
     from: isEscaped ? from - 1 : from,

@@ -1,54 +1,67 @@
-/** What any settings file comes down to: values with their names and places. */
+/** The format-independent model of a settings file: values with their names and positions. */
 
-/** Characters, from the first one to the one after the last. */
+/** A range of character offsets. `from` is inclusive and `to` is exclusive. */
 export interface TextRange {
   readonly from: number;
   readonly to: number;
 }
 
-/** `from` and `to` are the characters of the value, without quotes. */
+/** One key-value pair of a settings file. `from` and `to` span the value, without quotes. */
 export interface Entry extends TextRange {
-  /** Names as written, from the outside in. One name can have several parts: `session.timeout.ms`. */
+  /** The keys that lead to the value, outermost first. A key can contain dots, as in `session.timeout.ms`. */
   readonly path: readonly string[];
-  /** As written, or what its references lead to. */
+  /** The value's text, with references resolved where possible. */
   readonly value: string;
-  /** The characters of the last name. */
+  /** The range of the last key in `path`. */
   readonly key: TextRange;
-  /** Name and value, with quotes and what is between them. */
+  /** The range of the whole pair: key, separator, value and quotes. */
   readonly whole: TextRange;
-  /** Whom it is for, from the outside in. */
+  /** The containers, services, profiles and so on that the entry applies to, outermost first. */
   readonly owner: readonly Owner[];
   readonly syntax: Syntax;
-  /** An item of a list, such as `- --lease-duration=15s`. */
+  /** Set if the entry is a list item, such as `- --lease-duration=15s`. */
   readonly item?: true;
-  /** It comes with a whole block that is defined elsewhere. */
+  /**
+   * Set if the entry comes from a block that is defined elsewhere, through a YAML alias or a HOCON reference.
+   */
   readonly inherited?: true;
-  /** It is part of a patch, which sets only this value (`field`), merges it with others (`merge`), or replaces its whole `block`. */
+  /**
+   * Set if the entry is part of a patch. The patch sets only this value (`field`), is merged with existing
+   * values (`merge`), or replaces the enclosing block (`block`).
+   */
   readonly patch?: 'field' | 'merge' | 'block';
-  /** A reference that replaces the value if it is set, such as `${?PAUSE}`. Without any other value, it is all there is. */
+  /**
+   * An optional reference, such as `${?PAUSE}`, that overrides the value if the variable is set. Equals
+   * `value` if the file gives no other value.
+   */
   readonly unless?: string;
 }
 
 type Syntax = 'yaml' | 'json' | 'braces' | 'lines' | 'words' | 'flags' | 'xml' | 'erlang';
 
+/** The part of a file that a setting applies to, such as a container or a Spring profile. */
 export interface Owner {
-  /** Containers, services, masters, peers and calls never share settings. Others do, unless both set the same one. */
+  /**
+   * Containers, services, masters, peers and calls never share settings. Profiles and objects share settings
+   * unless both set the same key.
+   */
   readonly kind: 'container' | 'service' | 'master' | 'peer' | 'call' | 'profile' | 'object';
   readonly name: string;
 }
 
-/** No setting is deeper than this, but a damaged file can be. */
-const DEEPEST = 100;
+/** No real setting is nested this deeply, but a malformed file can be. */
+const MAX_PATH_DEPTH = 100;
 
+/** Appends a key to a path, unless the path is already at the depth limit. */
 export function deeper(path: readonly string[], name: string): readonly string[] {
-  return path.length < DEEPEST ? [...path, name] : path;
+  return path.length < MAX_PATH_DEPTH ? [...path, name] : path;
 }
 
 export function moved({ from, to }: TextRange, by: number): TextRange {
   return { from: from + by, to: to + by };
 }
 
-/** Without spaces at its ends, and without quotes around all of it. */
+/** Narrows a range to exclude surrounding whitespace and enclosing quotes. */
 export function unquoted(text: string, { from, to }: TextRange): TextRange {
   const written = text.slice(from, to);
   const start = from + written.length - written.trimStart().length;
@@ -60,12 +73,15 @@ export function unquoted(text: string, { from, to }: TextRange): TextRange {
   return isQuoted ? { from: start + width, to: end - width } : { from: start, to: end };
 }
 
-/** Of the same length. */
+/** Returns as many spaces as the text has characters. */
 export function blank(text: string): string {
   return ' '.repeat(text.length);
 }
 
-/** Whether a name, a value and signs are all that is there. Anything else can be a password. */
+/**
+ * Returns whether the entry's text consists only of its key, its value and punctuation. Anything else could
+ * be a password, and must not be printed or copied.
+ */
 export function hasOnlySetting(text: string, { key, whole, from, to, syntax }: Entry): boolean {
   if (key.from < whole.from || key.to > from) return false;
   const [start, between, end] = [
@@ -73,7 +89,7 @@ export function hasOnlySetting(text: string, { key, whole, from, to, syntax }: E
     text.slice(key.to, from),
     text.slice(to, whole.to),
   ] as [string, string, string];
-  // `sentinel down-after-milliseconds mymaster 5000`
+  // Sentinel puts the master's name before the value: `sentinel down-after-milliseconds mymaster 5000`.
   if (syntax === 'words' && /^sentinel\s+$/i.test(start)) return /^\s+\S+\s+$/.test(between);
   return (
     /^(?:\\?["'{\s]*(?:-{1,2}D?)?|\{?\s*["']?(?:name|key)["']?\s*[:=]\s*["']?|<[\w:.-]+\s+(?:name|key)=["']|<[\w:.-]+>\s*<name>\s*)$/.test(
@@ -84,14 +100,14 @@ export function hasOnlySetting(text: string, { key, whole, from, to, syntax }: E
   );
 }
 
-/** Puts a text in the place of these characters. */
+/** An edit that replaces a range of characters with the text `by`. */
 export interface Edit extends TextRange {
   readonly by: string;
 }
 
-/** Adds a setting. */
+/** An edit that adds a setting to a file. */
 export interface AddingEdit extends Edit {
-  /** The part of `by` that is the setting itself. */
+  /** The added setting alone, without the separators and line breaks that `by` also inserts. */
   readonly text: string;
 }
 

@@ -1,8 +1,11 @@
-/** Values that a program takes from its environment, with what it uses instead: `${LOCK_MS:45000}`, `process.env.LOCK_MS || 45000`. */
+/**
+ * Recognizes values that come from an environment variable, such as `${LOCK_MS:45000}` or
+ * `process.env.LOCK_MS || 45000`.
+ */
 
-interface FromEnvironment {
+interface EnvironmentReference {
   readonly variable: string;
-  /** A number, as written. */
+  /** The numeric fallback that applies if the variable is unset, as written in the file. */
   readonly instead?: string;
 }
 
@@ -10,7 +13,8 @@ const REFERENCE = /^\$\{(?:env:(?=[^}]*:)|(?!env:))(\w[\w.-]*):[-=]?([^{}]*)\}$/
 const CODE =
   /(?:process\.env(?:\.|\[["'])|os\.environ(?:\.get\(|\[)["']|\b(?:get)?env\(["']|\bENV(?:\[|\.fetch\()["']|GetEnvironmentVariable\(")(\w+)/i;
 
-export function fromEnvironment(value: string): FromEnvironment | undefined {
+/** Returns the environment variable that a value reads and its fallback, or undefined if it reads none. */
+export function fromEnvironment(value: string): EnvironmentReference | undefined {
   const reference = REFERENCE.exec(value.trim());
   const code = reference ? null : CODE.exec(value);
   const variable = (reference ?? code)?.[1];

@@ -1,4 +1,4 @@
-/** The file that people name after `--settings`. */
+/** Reads the file that the user passes to `--settings`. */
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join } from 'node:path';
 import { readText } from '../../../base/util/files.ts';
@@ -14,7 +14,10 @@ export function readSettingsFile(path: string, kind = 'settings file'): ReturnTy
   return readText(path, kind, SIZE_LIMIT);
 }
 
-/** `deployment.yaml`, or with what is meant there: `deployment.yaml:csi-attacher`, `deployment.yaml:12`. */
+/**
+ * Splits a `--settings` argument into a path and an optional choice, as in `deployment.yaml:csi-attacher` or
+ * `deployment.yaml:12`.
+ */
 export function fileAsWritten(written: string): Pick<SettingsSource, 'path' | 'choice'> {
   const [, path = written, choice] = /^(.+):([^:/\\]+)$/.exec(written) ?? [];
   return choice !== undefined && !existsSync(written) && existsSync(path)
@@ -22,13 +25,18 @@ export function fileAsWritten(written: string): Pick<SettingsSource, 'path' | 'c
     : { path: written };
 }
 
-/** For what the file includes. Of a whole path, which is that of another machine, only the name counts. */
+/**
+ * Returns a reader for the files that a settings file includes. An absolute include path refers to another
+ * machine, so its base name is looked up next to the settings file.
+ */
 export function besideOf(path: string): ReadBeside {
   return (name) => {
-    const own = join(dirname(path), isAbsolute(name) ? basename(name) : name);
-    // HOCON may leave out the ending
-    const found = ['', '.conf', '.json', '.properties'].map((ending) => own + ending).find(isFile);
-    return found === undefined ? undefined : readSettingsFile(found, 'included file').text;
+    const localPath = join(dirname(path), isAbsolute(name) ? basename(name) : name);
+    // HOCON includes may omit the file extension.
+    const existingPath = ['', '.conf', '.json', '.properties']
+      .map((ending) => localPath + ending)
+      .find(isFile);
+    return existingPath === undefined ? undefined : readSettingsFile(existingPath, 'included file').text;
   };
 }
 

@@ -1,4 +1,4 @@
-/** The settings of a system that are in force in a file. */
+/** Locates the effective settings of a system in a settings file. */
 import type { Reading } from '../../../base/unread.ts';
 import type { System, Values } from '../model/define.ts';
 import { chosenIn } from './choose.ts';
@@ -10,32 +10,40 @@ import { blocksIn, type Match, matchesIn, nameOfSystem } from './match.ts';
 import { matchesOf } from './matches.ts';
 import { bareOf, parseValue, shown } from './value.ts';
 
+/** Where a settings file comes from and how to interpret it. */
 export interface SettingsSource extends Reading {
-  /** For messages. */
+  /** The file's path, as shown in messages. */
   readonly path: string;
-  /** Which of several values is meant: a line, or the name of a container, a service, a profile, a master or a block. */
+  /**
+   * Selects among conflicting values: a line number, or the name of a container, service, profile, master or
+   * block.
+   */
   readonly choice?: string | undefined;
-  /** Values that replace those of the file. */
+  /** Values from `--system`, which override the file's values. */
   readonly given?: Values | undefined;
-  /** Reads the files that it includes. */
+  /** Reads the files that the settings file includes. */
   readonly beside?: ReadBeside | undefined;
 }
 
+/** Where a file sets a system's settings, before their values are parsed. */
 export interface Found {
-  /** By setting. Several places have equal values. */
+  /**
+   * The matches of each setting, by setting name. A setting has several matches only if their values are
+   * equal.
+   */
   readonly places: ReadonlyMap<string, readonly Match[]>;
-  /** Settings that could be in force, but nobody can say with which value. */
+  /** Settings that may apply but whose value cannot be determined, by setting name. */
   readonly unclear: ReadonlyMap<string, Unclear>;
-  /** Owners that set nothing, although they could. */
+  /** Names of the containers, masters or calls that could have these settings but set none. */
   readonly idle: readonly string[];
-  /** Whom a choice is about. */
+  /** The owner that the user selected. Absent if the user made no choice. */
   readonly owner?: readonly Owner[] | undefined;
   readonly text: Entries;
-  /** With the files that it includes. */
+  /** The file's text with its included files expanded. */
   readonly wholeText: string;
-  /** The names and values that the reader understood, also those that are replaced or were not chosen. */
+  /** The ranges of all keys and values that were recognized, including overridden and unselected settings. */
   readonly used: readonly TextRange[];
-  /** Files that it includes and that are not there. */
+  /** Included files that could not be found. */
   readonly missing: readonly string[];
 }
 
@@ -46,24 +54,25 @@ interface Unclear {
 }
 
 export function findSettings(
-  usual: System,
+  baseSystem: System,
   written: string,
   { path, choice, given = {}, beside = () => undefined }: SettingsSource,
 ): Found {
   const { text, origins, missing } = withIncluded(written, beside);
-  const { system, entries, matches: read } = matchesOf(usual, text, readEntries(text, origins));
-  const own = ownFormat(system, text) ?? read;
-  const elsewhere = blocksIn(system, entries.entries).filter(
-    (block) => !own.some(({ setting, entry }) => setting === block.setting && entry.from > block.entry.from),
+  const { system, entries, matches: read } = matchesOf(baseSystem, text, readEntries(text, origins));
+  const directMatches = findWithCustomFormat(system, text) ?? read;
+  const referencedBlocks = blocksIn(system, entries.entries).filter(
+    (block) =>
+      !directMatches.some(({ setting, entry }) => setting === block.setting && entry.from > block.entry.from),
   );
-  const all = [
-    ...own.filter(({ setting }) => !elsewhere.some((block) => block.setting === setting)),
-    ...elsewhere,
+  const allMatches = [
+    ...directMatches.filter(({ setting }) => !referencedBlocks.some((block) => block.setting === setting)),
+    ...referencedBlocks,
   ];
   const isMeant = ({ isSure, entry }: Match): boolean =>
     isSure || (!entry.file && String(entry.line) === choice);
-  const sure = all.filter(isMeant);
-  const doubtful = all.filter((match) => !sure.some(({ setting }) => setting === match.setting));
+  const sure = allMatches.filter(isMeant);
+  const doubtful = allMatches.filter((match) => !sure.some(({ setting }) => setting === match.setting));
   const isGiven = ({ setting }: Match): boolean => given[setting] !== undefined;
   const chosen = chosenIn(
     system,
@@ -75,25 +84,25 @@ export function findSettings(
   const places = Map.groupBy(matches, ({ setting }) => setting);
   const unclear = new Map<string, Unclear>();
   for (const match of [...matches, ...doubtful]) {
-    const why = whyUnclear(system, match, isMeant(match));
+    const why = explainUnclearValue(system, match, isMeant(match));
     if (!why || unclear.has(match.setting)) continue;
     const { instead } = fromEnvironment(match.entry.value) ?? {};
-    const otherwise = instead === undefined ? undefined : parseValue(instead, match.bare);
-    const add = howToAdd(system, match.setting, otherwise);
+    const fallbackValue = instead === undefined ? undefined : parseValue(instead, match.bare);
+    const add = howToAdd(system, match.setting, fallbackValue);
     const fix = isMeant(match)
       ? add
       : `if this is the right setting, select it with --settings ${path}:${match.entry.line}. Otherwise, ${add}`;
     unclear.set(match.setting, { match, why, fix });
   }
   const used = [
-    ...all,
+    ...allMatches,
     ...matchesIn(system, entries.entries).filter(({ setting }) => places.has(setting)),
   ].flatMap(({ entry }) => [entry.key, entry]);
   const { idle, owner } = chosen;
   return { places, unclear, idle, owner, text: entries, wholeText: text, used, missing };
 }
 
-function whyUnclear(
+function explainUnclearValue(
   system: System,
   { entry, setting, name, bare }: Match,
   isMeant: boolean,
@@ -107,9 +116,9 @@ function whyUnclear(
   if (unless === value) return undefined;
   const meaning = system.settings[setting]!.off?.[value.trim().toLowerCase()];
   if (meaning !== undefined) return `${setting} is ${value.trim()}: ${meaning}`;
-  const outside = fromEnvironment(value);
-  if (outside) {
-    const { variable, instead } = outside;
+  const reference = fromEnvironment(value);
+  if (reference) {
+    const { variable, instead } = reference;
     const origin = shown(value) ?? `${variable} in the environment`;
     const otherwise = instead ? `: ${instead} applies only if ${variable} is unset` : '';
     return `${setting} comes from ${origin}${otherwise}`;
@@ -123,19 +132,22 @@ function whyUnclear(
   return undefined;
 }
 
-/** For a value that is not in the file. */
+/** Returns a hint on how to pass a setting's value with `--system` when the file does not provide it. */
 export function howToAdd(
   system: System,
   name: string,
-  usual: number = system.settings[name]!.default,
+  exampleValue: number = system.settings[name]!.default,
 ): string {
   const { unit } = system.settings[name]!;
-  const example = unit === 'number' ? String(usual) : `${usual / 1000}s`;
+  const example = unit === 'number' ? String(exampleValue) : `${exampleValue / 1000}s`;
   return `pass the effective value, as in --system ${nameOfSystem(system)}:${name}=${example}`;
 }
 
-/** A system of your own can bring code that finds its values. */
-function ownFormat({ file, settings }: System, text: string): Match[] | undefined {
+/**
+ * Finds settings with a custom system's own file format. Returns undefined if the system uses a built-in
+ * format.
+ */
+function findWithCustomFormat({ file, settings }: System, text: string): Match[] | undefined {
   if (!file || typeof file.format === 'string') return undefined;
   const { format } = file;
   return Object.entries(settings).flatMap(([setting, definition]): Match[] => {

@@ -1,34 +1,36 @@
-/** Puts the files that a settings file includes into the places where it does so. */
+/** Expands the include directives of a settings file in place. */
 import { FlatlineError } from '../../../base/util/errors.ts';
 
-/** Leaves room for manifests with the definitions of many custom resources. */
+/** The size limit of a settings file. Large enough for manifests with many custom resource definitions. */
 export const MAX_SETTINGS_BYTES = 10_000_000;
 
-/** Reads a file that another one names; undefined if it is not there. */
+/** Reads an included file by name. Returns undefined if the file does not exist. */
 export type ReadBeside = (name: string) => string | undefined;
 
+/** The file and line that a line of expanded text came from. */
 export interface LineOrigin {
   readonly line: number;
-  /** Unless it is the settings file itself. */
+  /** The name of the included file. Absent for lines of the settings file itself. */
   readonly file?: string;
 }
 
-interface WholeText {
+interface ExpandedText {
   readonly text: string;
-  /** Where each line of it comes from. */
+  /** The source of each line of `text`. */
   readonly origins: readonly LineOrigin[];
-  /** Files that are not there. */
+  /** Included files that could not be found. */
   readonly missing: readonly string[];
 }
 
-/** Of HOCON, Redis, MySQL and systemd. */
+/** Matches the include directives of HOCON, Redis, MySQL and systemd. */
 const INCLUDE =
   /^[ \t]*(?:!?include(?:dir)?[ \t]+(?:\w+\()*|EnvironmentFile=-?)["']?([^\s"'()=:]+)["')]*[ \t]*\r?$/;
 
-const DEEPEST = 5;
+const MAX_INCLUDE_DEPTH = 5;
 
-export function withIncluded(text: string, readBeside: ReadBeside): WholeText {
-  // a small file can include another one many times
+/** Replaces each include directive with the included file's text. Throws if the result is too large. */
+export function withIncluded(text: string, readBeside: ReadBeside): ExpandedText {
+  // The total size is limited, because a small file can include another file many times.
   let length = text.length;
   return expandIncludes(text, (name) => {
     const included = readBeside(name);
@@ -42,17 +44,17 @@ export function withIncluded(text: string, readBeside: ReadBeside): WholeText {
   });
 }
 
-function expandIncludes(text: string, readBeside: ReadBeside, file?: string, depth = 0): WholeText {
-  const parts = text.split('\n').map((written, i): WholeText => {
-    const own = {
+function expandIncludes(text: string, readBeside: ReadBeside, file?: string, depth = 0): ExpandedText {
+  const parts = text.split('\n').map((written, i): ExpandedText => {
+    const unexpanded = {
       text: written,
       origins: [{ line: i + 1, ...(file !== undefined && { file }) }],
       missing: [],
     };
     const [, name] = INCLUDE.exec(written) ?? [];
-    if (name === undefined) return own;
-    const included = depth < DEEPEST ? readBeside(name) : undefined;
-    if (included === undefined) return { ...own, missing: [name] };
+    if (name === undefined) return unexpanded;
+    const included = depth < MAX_INCLUDE_DEPTH ? readBeside(name) : undefined;
+    if (included === undefined) return { ...unexpanded, missing: [name] };
     return expandIncludes(included, readBeside, name, depth + 1);
   });
   return {

@@ -1,13 +1,16 @@
-/** The patches that a script gives to `kubectl patch`: as an argument, in a variable or in a here-document. */
+/**
+ * Finds the patches that a shell script passes to `kubectl patch`, as an argument, in a variable or in a
+ * here-document.
+ */
 import { blank, type Owner, type TextRange } from './entry.ts';
 
 export interface Patch extends TextRange {
-  /** The object that it changes. */
+  /** The Kubernetes object that the patch changes, preceded by its namespace if the command names one. */
   readonly owner: readonly Owner[];
 }
 
 const COMMAND = /^[^#\n]{0,200}?\b(?:kubectl|oc)\b((?:[^\n]|(?<=\\\r?)\n){0,300}?\s)patch(?=\s)/gm;
-/** A word of a shell: its quoted parts can have several lines. */
+/** Matches one shell word. Quoted parts can span several lines. */
 const WORD = /(?:[ \t]|[\\`]\r?\n)*((?:'[^']*'|"(?:[^"\\]|\\[\s\S])*"|\\[^\r\n]|[^\s'"\\;|&`])+)/y;
 const PATCH_FLAG = /^(?:--patch(?:=|$)|-p=?)/;
 const HEREDOC = /<<-?[ \t]*["']?(\w+)["']?[^\n]*\n/;
@@ -28,19 +31,19 @@ interface Word extends TextRange {
   readonly text: string;
 }
 
-/** In the order of the file. */
+/** Finds the body of each `kubectl patch` command in a script, in file order. */
 export function patchesIn(text: string): Patch[] {
   if (!/\spatch\s/.test(text)) return [];
   const commands = Array.from(text.matchAll(COMMAND)).slice(0, MAX_PATCHES);
   return commands.flatMap(({ 0: start, 1: options, index }) => {
-    const words = wordsFrom(text, index + start.length);
-    const range = payloadOf(text, words, index);
+    const words = readShellWords(text, index + start.length);
+    const range = findPatchBody(text, words, index);
     const written = [...options!.trim().split(/\s+/), ...words.map((word) => word.text)];
-    return range ? [{ ...range, owner: targetOf(written) }] : [];
+    return range ? [{ ...range, owner: parsePatchTarget(written) }] : [];
   });
 }
 
-/** Of the same length. */
+/** Replaces the patch bodies with spaces, so that offsets stay valid. */
 export function withoutPatches(text: string, patches: readonly Patch[]): string {
   return patches.reduce(
     (rest, { from, to }) =>
@@ -49,7 +52,7 @@ export function withoutPatches(text: string, patches: readonly Patch[]): string 
   );
 }
 
-function wordsFrom(text: string, from: number): Word[] {
+function readShellWords(text: string, from: number): Word[] {
   const words: Word[] = [];
   WORD.lastIndex = from;
   for (let match = WORD.exec(text); match && words.length < MAX_WORDS; match = WORD.exec(text)) {
@@ -59,9 +62,9 @@ function wordsFrom(text: string, from: number): Word[] {
   return words;
 }
 
-function payloadOf(text: string, words: readonly Word[], command: number): TextRange | undefined {
+function findPatchBody(text: string, words: readonly Word[], command: number): TextRange | undefined {
   const withHeredoc = words.find((word) => word.text.includes('<<'));
-  if (withHeredoc) return heredocFrom(text, withHeredoc.from);
+  if (withHeredoc) return findHeredocBody(text, withHeredoc.from);
   const at = words.findIndex((word) => PATCH_FLAG.test(word.text));
   const flag = words[at];
   if (!flag) return undefined;
@@ -69,16 +72,19 @@ function payloadOf(text: string, words: readonly Word[], command: number): TextR
   const argument = length < flag.text.length ? { from: flag.from + length, to: flag.to } : words[at + 1];
   if (!argument) return undefined;
   const [, variable] = /^"?\$\{?(\w+)\}?"?$/.exec(text.slice(argument.from, argument.to)) ?? [];
-  return variable === undefined ? insideQuotes(text, argument) : assignedText(text, variable, command);
+  return variable === undefined ? insideQuotes(text, argument) : findAssignedValue(text, variable, command);
 }
 
-/** Undefined unless the script assigns the variable once, above the command. */
-function assignedText(text: string, variable: string, command: number): TextRange | undefined {
+/**
+ * Returns the range of a shell variable's value, or undefined unless the script assigns the variable exactly
+ * once, before the command.
+ */
+function findAssignedValue(text: string, variable: string, command: number): TextRange | undefined {
   const [only, ...others] = text.matchAll(new RegExp(String.raw`(?<![\w$-])${variable}\+?=`, 'g'));
   if (!only || others.length > 0 || only.index > command) return undefined;
   const from = only.index + only[0].length;
-  if (/^"?\$\(cat\s*<</.test(text.slice(from, from + 20))) return heredocFrom(text, from);
-  const [word] = wordsFrom(text, from);
+  if (/^"?\$\(cat\s*<</.test(text.slice(from, from + 20))) return findHeredocBody(text, from);
+  const [word] = readShellWords(text, from);
   return word && insideQuotes(text, word);
 }
 
@@ -87,7 +93,7 @@ function insideQuotes(text: string, { from, to }: TextRange): TextRange | undefi
   return isQuoted ? { from: from + 1, to: to - 1 } : undefined;
 }
 
-function heredocFrom(text: string, at: number): TextRange | undefined {
+function findHeredocBody(text: string, at: number): TextRange | undefined {
   const start = HEREDOC.exec(text.slice(at, at + 500));
   if (!start) return undefined;
   const from = at + start.index + start[0].length;
@@ -95,8 +101,11 @@ function heredocFrom(text: string, at: number): TextRange | undefined {
   return length < 0 ? undefined : { from, to: from + length };
 }
 
-/** `-n web deployment shop` and `deploy/shop --namespace=web` are the same. */
-function targetOf(words: readonly string[]): Owner[] {
+/**
+ * Returns the object that a command patches. `-n web deployment shop` and `deploy/shop --namespace=web` give
+ * the same result.
+ */
+function parsePatchTarget(words: readonly string[]): Owner[] {
   const plain = words.filter(
     (word, i) => /^["']?[\w${]/.test(word) && !FLAGS_WITH_VALUE.has(words[i - 1] ?? ''),
   );

@@ -86,7 +86,7 @@ test.each([
   ['with escaped quotes', `oc patch dc shop -p ${JSON.stringify(JSON.stringify(merge(VALUES)))}\n`],
   ['in a variable', `PATCH='${pretty(BY_PATH)}'\nkubectl patch ds shop --type json -p "$PATCH"\n`],
   ['in a here-document', `kubectl patch ds shop --patch "$(cat <<EOF\n${pretty(merge(VALUES))}\nEOF\n)"\n`],
-  ['in several commands', BY_PATH.map((one) => command([one])).join('')],
+  ['in several commands', BY_PATH.map((operation) => command([operation])).join('')],
   ['in a JSON file', pretty(BY_PATH)],
   [
     'in a YAML file',

@@ -1,4 +1,6 @@
-/** Inspects what the settings reader did not use: numbers next to timing words, in any format. */
+/**
+ * Looks for settings that the parsers may have missed: unused numbers next to timing words, in any format.
+ */
 import type { Leftover } from '../../../base/unread.ts';
 import type { System } from '../model/define.ts';
 import { withoutComments } from './comments.ts';
@@ -9,21 +11,25 @@ import { type NamedNumber, quantitiesIn } from './quantities.ts';
 import { Resemblance } from './resemblance.ts';
 import { templateInsertsIn } from './template-inserts.ts';
 
+/** A line that looks like a timing setting but was not read. */
 export interface SettingLeftover extends Leftover {
-  /** The setting that it resembles most. */
+  /** The setting that the line resembles most, if any. */
   readonly setting: string | undefined;
 }
 
-/** One for each line: numbers in the order of the file, then what a template inserts. */
+/**
+ * Finds the lines that look like timing settings but were not read, with one result per line. Numbers come
+ * first, in file order, followed by template inserts.
+ */
 export function leftoversIn(system: System, found: Found, source: SettingsSource): SettingLeftover[] {
   const { wholeText, places, used } = found;
   const { path, given = {} } = source;
   const resemblance = new Resemblance(asWrittenIn(system, wholeText));
   const uncommented = withoutComments(wholeText);
   const quantities = [...quantitiesIn(uncommented)];
-  const isUsed = coverage(wholeText, used);
+  const isUsed = createRangeLookup(wholeText, used);
   const inForce = [...places.values()].flat();
-  const isInForce = coverage(
+  const isInForce = createRangeLookup(
     wholeText,
     inForce.map(({ entry }) => entry),
   );
@@ -34,7 +40,7 @@ export function leftoversIn(system: System, found: Found, source: SettingsSource
   const couldChangeAnswer = (settings: readonly string[], { amount, block }: NamedNumber): boolean => {
     if (settings.length === 0 || settings.some((setting) => setting in given)) return false;
     if (settings.some((setting) => !places.has(setting))) return true;
-    // a second value beside the one that was read may replace it
+    // A different value in the same block as a value that was read may override that value.
     return readBlocks.has(block) && amount !== undefined && !readAmounts.has(amount);
   };
 
@@ -59,7 +65,7 @@ export function leftoversIn(system: System, found: Found, source: SettingsSource
     const place = `${file}:${line}`;
     if (byLine.has(place) && (byLine.get(place)!.isDecisive || !isDecisive)) continue;
     const setting = settings.find((name) => !places.has(name)) ?? settings[0];
-    // the rest of the line can have a password
+    // Only the key and the number are reported, because the rest of the line could contain a password.
     byLine.set(place, { file, line, text: `${key}=${quantity.written}`, isDecisive, setting });
   }
   for (const { at, written, block } of templateInsertsIn(uncommented)) {
@@ -72,7 +78,7 @@ export function leftoversIn(system: System, found: Found, source: SettingsSource
 }
 
 /** Returns whether an offset is in one of the ranges. */
-function coverage(text: string, ranges: readonly TextRange[]): (at: number) => boolean {
+function createRangeLookup(text: string, ranges: readonly TextRange[]): (at: number) => boolean {
   const isCovered = new Uint8Array(text.length);
   for (const { from, to } of ranges) isCovered.fill(1, from, to);
   return (at) => isCovered[at] === 1;

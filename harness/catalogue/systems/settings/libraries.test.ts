@@ -80,7 +80,7 @@ test.each<[library: string, system: string, text: string, values: Values]>([
 ])('%s', (_, name, text, values) => {
   const read = readSettings(systems[name]!, text, { path: 'a' });
   expect(read.values).toMatchObject(values);
-  expect(read.set).toEqual(Object.keys(systems[name]!.settings).filter((one) => one in values));
+  expect(read.set).toEqual(Object.keys(systems[name]!.settings).filter((setting) => setting in values));
   const [setting, value] = Object.entries(values)[0]!;
   const changed = changeSettings(systems[name]!, text, { [setting]: 2 * value }, { path: 'a' });
   expect(changed.missing).toEqual([]);

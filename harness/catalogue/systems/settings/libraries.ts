@@ -1,30 +1,34 @@
-/** Programs and client libraries have settings under names of their own, or count in other units. */
+/**
+ * Adapts a system to the client library that a file uses. Libraries can have their own setting names, units
+ * and defaults.
+ */
 import { type Library, type System, type SystemSetting, type Values, withDefaults } from '../model/define.ts';
 import { withoutComments } from './comments.ts';
 
-const found = new WeakMap<System, Map<Library, System>>();
+const adaptedSystems = new WeakMap<System, Map<Library, System>>();
 
+/** Returns the system's client library that the text uses, if any. */
 export function libraryIn({ libraries = [] }: System, text: string): Library | undefined {
-  // a comment that mentions another client does not change the defaults
+  // A client that is only mentioned in a comment must not change the defaults.
   return libraries.find(
     ({ used, client }) => used.test(text) && (!client || used.test(withoutComments(text))),
   );
 }
 
-/** The system with the names and units that its settings have in this text. */
+/** Returns the system with the setting names and units of the library that the text uses. */
 export function asWrittenIn(system: System, text: string): System {
   const library = libraryIn(system, text);
   if (!library) return system;
-  const all = found.get(system) ?? new Map<Library, System>();
-  found.set(system, all);
-  const own = all.get(library) ?? withNames(system, library);
-  all.set(library, own);
-  return own;
+  const byLibrary = adaptedSystems.get(system) ?? new Map<Library, System>();
+  adaptedSystems.set(system, byLibrary);
+  const adapted = byLibrary.get(library) ?? withNames(system, library);
+  byLibrary.set(library, adapted);
+  return adapted;
 }
 
 function withNames(system: System, { names = {}, bare }: Library): System {
   const settings = Object.entries(system.settings).map(([name, setting]): [string, SystemSetting] => {
-    const added = Object.keys(names).filter((one) => names[one] === name);
+    const added = Object.keys(names).filter((alias) => names[alias] === name);
     const path = [...(setting.path.length > 0 ? setting.path : [name]), ...added];
     const isTime = setting.unit !== 'number' && bare !== undefined;
     return [name, { ...setting, path, ...(isTime && { unit: 'duration', bare }) }];
@@ -33,18 +37,20 @@ function withNames(system: System, { names = {}, bare }: Library): System {
 }
 
 /**
- * The system with the defaults, limits and causes of the client library that this text uses.
- * @param given values of `--system`: their settings stay, even if the library lacks them
+ * Returns the system with the defaults, limits and causes of the client library that the text uses.
+ * @param given Values from `--system`. These settings are kept even if the library lacks them.
  */
 export function asImplementedIn(system: System, text: string, given: Values = {}): System {
   const { client, defaults = {} } = libraryIn(system, text) ?? {};
   if (!client) return system;
   const { lacks = [], problem, ...facts } = client;
-  // earlier versions are those of the system's own client
-  const { earlier: _, ...own } = withDefaults(system, { title: system.title, ...facts }, defaults);
-  const settings = Object.entries(own.settings).filter(([name]) => !lacks.includes(name) || name in given);
+  // `earlier` describes old versions of the system's official client, so it does not apply to this library.
+  const { earlier: _, ...adapted } = withDefaults(system, { title: system.title, ...facts }, defaults);
+  const settings = Object.entries(adapted.settings).filter(
+    ([name]) => !lacks.includes(name) || name in given,
+  );
   return {
-    ...own,
+    ...adapted,
     settings: Object.fromEntries(settings),
     problem: (values) => system.problem?.(values) ?? problem?.(values),
   };

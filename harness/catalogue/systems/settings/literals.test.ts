@@ -22,7 +22,7 @@ test.each([
   const system = systems['akka']!;
   const { values, lines } = readSettings(system, text, { path: 'a' });
   expect(values).toMatchObject({ 'acceptable-heartbeat-pause': 10_000, threshold: 12 });
-  const line = text.split('\n').findIndex((one) => one.includes('10s')) + 1;
+  const line = text.split('\n').findIndex((textLine) => textLine.includes('10s')) + 1;
   expect(lines['acceptable-heartbeat-pause']).toEqual([line]);
   const changed = changeSettings(system, text, { 'acceptable-heartbeat-pause': 8000 }, { path: 'a' });
   expect(changed.text).toBe(text.replace('10s', '8s'));

@@ -1,33 +1,40 @@
-/** Texts of several lines in programs, which can be whole settings files: `ParseString(@"akka { … }")`. */
+/**
+ * Extracts multi-line string literals from source code. A literal can hold a whole settings file, as in
+ * `ParseString(@"akka { … }")`.
+ */
 import { blank, type TextRange } from './entry.ts';
 import { kindOf } from './syntax/index.ts';
 
-interface Program {
-  /** Of the same length, without these texts. */
+interface SplitSource {
+  /** The source code with the literals replaced by spaces, so that offsets stay valid. */
   readonly rest: string;
   readonly texts: readonly (TextRange & { readonly text: string })[];
 }
 
-/** `"a = 1\n" +` and the next line, also with the plus there, or without any. */
+/**
+ * Matches the join between string literals on consecutive lines, as in `"a = 1\n" +`. The plus can end the
+ * first line, start the second or be absent.
+ */
 const JOINT =
   /(?:\\n)?"[ \t]*\+[ \t]*\r?\n[ \t]*"|(?:\\n)?"[ \t]*\r?\n[ \t]*\+[ \t]*"|\\n"[ \t]*\r?\n[ \t]*"/g;
 
 const QUOTED = /(?<=[(=]\s{0,99}|\breturn )[$@rf]{0,2}("""|'''|`)([\s\S]*?)\1|@"([^"]*)"/g;
 const JOINED = /(?<=[(=]\s{0,99}|\breturn )"((?:[^"\\]|\\.)*)"/g;
 
-export function withoutLiterals(file: string): Program {
+/** Splits source code into its multi-line string literals and the remaining code. */
+export function withoutLiterals(file: string): SplitSource {
   const joined = file.replaceAll(JOINT, (joint) => joint.replaceAll(/[^\r\n]/g, ' '));
   const quoted = [...joined.matchAll(QUOTED), ...(joined === file ? [] : joined.matchAll(JOINED))];
-  const texts = quoted.flatMap(({ 0: all, index }) => {
-    const [start = ''] = /^[$@rf]*(?:"""|'''|["`])/.exec(all) ?? [];
-    const end = all.length - start.replace(/^[$@rf]*/, '').length;
-    const text = all.slice(start.length, end);
+  const texts = quoted.flatMap(({ 0: literal, index }) => {
+    const [start = ''] = /^[$@rf]*(?:"""|'''|["`])/.exec(literal) ?? [];
+    const end = literal.length - start.replace(/^[$@rf]*/, '').length;
+    const text = literal.slice(start.length, end);
     return text.includes('\n') ? [{ text, from: index + start.length, to: index + end }] : [];
   });
   if (texts.length === 0 || !/^(?:lines|braces)$/.test(kindOf(file))) return { rest: file, texts: [] };
   let at = 0;
   const parts = texts
-    .toSorted((one, other) => one.from - other.from)
+    .toSorted((a, b) => a.from - b.from)
     .flatMap(({ from, to, text }) => {
       if (from < at) return [];
       const before = joined.slice(at, from);

@@ -1,32 +1,33 @@
-/** Finds the settings of a system among the values of a file, however their names are written there. */
+/** Matches the entries of a file to a system's settings, regardless of how the keys are spelled. */
 
 import { systems } from '../index.ts';
 import type { System, SystemSetting } from '../model/define.ts';
 import type { FoundEntry } from './entries.ts';
 import { type Bare, bareOf } from './value.ts';
 
+/** An entry of a file that corresponds to one of a system's settings. */
 export interface Match {
-  /** The name of the setting, as the system's file in this repository has it. */
+  /** The setting's canonical name, as in the system's definition. */
   readonly setting: string;
   readonly entry: FoundEntry;
-  /** The name that matched. */
+  /** The name or alias of the setting that the entry matched. */
   readonly name: string;
-  /** False if a word before the name may make it something else, as in `group.max.session.timeout.ms`. */
+  /** False if a prefix may turn the key into a different setting, as in `group.max.session.timeout.ms`. */
   readonly isSure: boolean;
-  /** What a number without a unit means. Undefined if nobody can know. */
+  /** The unit of a number that is written without one. Undefined if the unit cannot be determined. */
   readonly bare: Bare | undefined;
-  /** Names of the blocks around it, and words before it in its own name, without those that say nothing. */
+  /** The enclosing blocks and the key's prefix words, without filler words such as `config`. */
   readonly before: readonly string[];
 }
 
-interface Name {
+interface ParsedName {
   readonly written: string;
-  /** Without a unit at the end. */
+  /** The words of the name, without a trailing unit. */
   readonly words: readonly string[];
   readonly unit: Bare | undefined;
 }
 
-/** At the end of a name. */
+/** Maps a word at the end of a key, such as `millis`, to the unit that it implies. */
 export const UNIT_WORDS: Readonly<Record<string, Bare>> = {
   ms: 'ms',
   millis: 'ms',
@@ -39,7 +40,10 @@ export const UNIT_WORDS: Readonly<Record<string, Bare>> = {
   minutes: 'min',
 };
 
-/** `a.b-c`, `a.b_c`, `aBC` and `A_B_C` have the same words. */
+/**
+ * Splits a key into lower-case words. `session.timeout-ms`, `sessionTimeoutMs` and `SESSION_TIMEOUT_MS` give
+ * the same words.
+ */
 export function wordsOf(name: string): string[] {
   return (
     name
@@ -49,9 +53,10 @@ export function wordsOf(name: string): string[] {
   );
 }
 
-export function nameOf(written: string, words: readonly string[] = wordsOf(written)): Name {
+/** Splits a key into its words and its trailing unit, if it has one. */
+export function nameOf(written: string, words: readonly string[] = wordsOf(written)): ParsedName {
   const unit = UNIT_WORDS[words.at(-1) ?? ''];
-  // of `timeoutSeconds`, too little would be left
+  // A two-word name such as `timeoutSeconds` keeps its unit word, because the rest would be too generic.
   return { written, words: unit && words.length > 2 ? words.slice(0, -1) : words, unit };
 }
 
@@ -59,19 +64,19 @@ export function endsWith(words: readonly string[], end: readonly string[]): bool
   return end.length <= words.length && end.every((word, i) => word === words[words.length - end.length + i]);
 }
 
-/** The words of all names that a setting has. */
+/** Returns the words of each name and alias of a setting. */
 export function wordsOfNames(system: System, setting: string): readonly (readonly string[])[] {
-  const { names } = knownTo(system).settings.find((one) => one.setting === setting)!;
+  const { names } = getNameIndex(system).settings.find((indexed) => indexed.setting === setting)!;
   return names.map(({ words }) => words);
 }
 
-/** In the order of the file. */
+/** Returns a match for each entry whose key names one of the system's settings, in file order. */
 export function matchesIn(system: System, entries: readonly FoundEntry[]): Match[] {
-  const known = knownTo(system);
+  const index = getNameIndex(system);
   return entries.flatMap((entry) => {
-    const written = writtenIn(entry);
-    if (entry.value === '' || !known.lastWords.has(written.words.at(-1)!)) return [];
-    return known.settings.flatMap(({ setting, definition, names }): Match[] => {
+    const written = parseEntryPath(entry);
+    if (entry.value === '' || !index.lastWords.has(written.words.at(-1)!)) return [];
+    return index.settings.flatMap(({ setting, definition, names }): Match[] => {
       const [best] = names
         .filter(({ words }) => endsWith(written.words, words))
         .sort(
@@ -81,31 +86,34 @@ export function matchesIn(system: System, entries: readonly FoundEntry[]): Match
         );
       const isClaimed = (others: readonly (readonly string[])[]): boolean =>
         others.some((other) => other.length > best!.words.length && endsWith(written.words, other));
-      if (!best || isClaimed(known.all.get(best.words.at(-1)!) ?? [])) return [];
-      const found = unitOf(entry, written, best, definition, known.prefixes);
+      if (!best || isClaimed(index.all.get(best.words.at(-1)!) ?? [])) return [];
+      const found = interpretMatch(entry, written, best, definition, index.prefixes);
       return found ? [{ setting, entry, name: best.written, ...found }] : [];
     });
   });
 }
 
-const written = new WeakMap<FoundEntry, Name>();
+const parsedPaths = new WeakMap<FoundEntry, ParsedName>();
 
-/** Large files have many names, and many systems look at them. */
-function writtenIn(entry: FoundEntry): Name {
-  const before = written.get(entry);
-  if (before) return before;
-  const found = nameOf('', entry.path.flatMap(wordsOf));
-  written.set(entry, found);
-  return found;
+/** Parses an entry's path. The result is cached, because a large file is matched against many systems. */
+function parseEntryPath(entry: FoundEntry): ParsedName {
+  const cached = parsedPaths.get(entry);
+  if (cached) return cached;
+  const parsed = nameOf('', entry.path.flatMap(wordsOf));
+  parsedPaths.set(entry, parsed);
+  return parsed;
 }
 
-/** Settings whose whole block comes from elsewhere, as in `failure-detector = ${base}`, unless they are set below it. */
+/**
+ * Returns a match for each setting whose enclosing block is an unresolved reference, as in `failure-detector
+ * = ${base}`. The caller drops those that the file sets further down.
+ */
 export function blocksIn(system: System, entries: readonly FoundEntry[]): Match[] {
   return entries
     .filter(({ value }) => /^(?:\$\{(?!\?)[^}]*\}|\{\{.*\}\})$/.test(value))
     .flatMap((entry) => {
       const written = entry.path.flatMap(wordsOf);
-      return knownTo(system).settings.flatMap(({ setting, names }): Match[] => {
+      return getNameIndex(system).settings.flatMap(({ setting, names }): Match[] => {
         const name = names.find(({ words }) =>
           words.some((_, i) => i > 1 && i < words.length && endsWith(written, words.slice(0, i))),
         );
@@ -116,25 +124,29 @@ export function blocksIn(system: System, entries: readonly FoundEntry[]): Match[
     });
 }
 
-/** What a number means there, and whether it is this setting at all. */
-function unitOf(
+/**
+ * Decides whether the entry really is this setting, and which unit a plain number has there. Returns
+ * undefined if the entry is something else.
+ */
+function interpretMatch(
   { path, around, syntax }: FoundEntry,
-  written: Name,
-  { words, unit, written: name }: Name,
+  written: ParsedName,
+  { words, unit, written: name }: ParsedName,
   definition: SystemSetting,
   prefixes: ReadonlySet<string>,
 ): Pick<Match, 'isSure' | 'bare' | 'before'> | undefined {
   const hasCutUnit = written.unit !== undefined && words.at(-1) !== wordsOf(path.at(-1)!).at(-1);
-  const { inKey, blocks } = beforeName(path, words.length + (hasCutUnit ? 1 : 0));
+  const { inKey, blocks } = splitNamePrefix(path, words.length + (hasCutUnit ? 1 : 0));
   const isOwn = (word: string): boolean => prefixes.has(word);
-  // `kafka.consumers.orders.session.timeout.ms` has a name in it, but `kafka.group.max.session.timeout.ms` is a limit
+  // A prefix can contain a user-chosen name, as in `kafka.consumers.orders.session.timeout.ms`, but a word
+  // such as `max` in `kafka.group.max.session.timeout.ms` makes the key a limit.
   const isNamed = (word: string): boolean => isOwn(word) && !FILLERS.includes(word);
-  const isSure = inKey.every(isOwn) || (inKey.some(isNamed) && !inKey.some((word) => LIMITS.has(word)));
+  const isSure = inKey.every(isOwn) || (inKey.some(isNamed) && !inKey.some((word) => LIMIT_WORDS.has(word)));
   const outside = [...around, ...blocks, ...inKey];
-  const before = outside.filter((one) => !wordsOf(one).every((word) => FILLERS.includes(word)));
+  const before = outside.filter((outerName) => !wordsOf(outerName).every((word) => FILLERS.includes(word)));
   const found = { isSure, before };
-  // a single word says nothing in the middle of something else
-  // without the label of the block, as in `vrrp_instance VI_1`
+  // A one-word name is too generic to match inside an unrelated block. A block's label, such as `VI_1` in
+  // `vrrp_instance VI_1`, is ignored.
   const [block = ''] = blocks.at(-1)?.split(' ') ?? [];
   const isAtTop =
     syntax === 'flags' || blocks.length === 0 || isOwn(wordsOf(block).at(-1) ?? '') || inKey.some(isNamed);
@@ -142,14 +154,18 @@ function unitOf(
   if (definition.unit === 'number') return { ...found, bare: 'number' };
   if (written.unit || !unit || words.length === wordsOf(name).length)
     return { ...found, bare: written.unit ?? unit ?? bareOf(definition) };
-  // the name has lost its unit: `server.servlet.session.timeout` is not about Kafka
+  // A key without the unit suffix needs more evidence: `server.servlet.session.timeout` is not a Kafka
+  // setting.
   return outside.length === 0 || outside.flatMap(wordsOf).some(isNamed)
     ? { ...found, bare: undefined }
     : undefined;
 }
 
-/** What is before a name: words in the key in which it begins, as in `broker.session.timeout.ms`, and the blocks around that. */
-function beforeName(
+/**
+ * Returns what precedes a setting's name in a path: the prefix words in the same key, such as `broker` in
+ * `broker.session.timeout.ms`, and the enclosing blocks.
+ */
+function splitNamePrefix(
   path: readonly string[],
   length: number,
 ): { inKey: readonly string[]; blocks: readonly string[] } {
@@ -157,7 +173,8 @@ function beforeName(
   for (let i = path.length - 1; i >= 0; i--) {
     const words = wordsOf(path[i]!);
     if (words.length >= rest) {
-      // in `options.probeTimeout`, the name is that of a part, and what is before it is a block
+      // In `options.probeTimeout`, the name fits in the last dotted part, so the earlier parts count as
+      // blocks.
       const parts = path[i]!.split('.');
       const part = wordsOf(parts.at(-1)!);
       const isPart = length > 1 && part.length >= rest;
@@ -171,30 +188,30 @@ function beforeName(
   return { inKey: [], blocks: [] };
 }
 
-interface Known {
+interface NameIndex {
   readonly settings: readonly {
     readonly setting: string;
     readonly definition: SystemSetting;
-    readonly names: readonly Name[];
+    readonly names: readonly ParsedName[];
   }[];
   readonly lastWords: ReadonlySet<string>;
-  /** Words that may come before a name. */
+  /** Words that may precede a setting's name without changing its meaning. */
   readonly prefixes: ReadonlySet<string>;
-  /** Names of settings of all systems, by their last word. A longer one claims its values. */
+  /** The setting names of all systems, by last word. If several names match a key, the longest wins. */
   readonly all: ReadonlyMap<string, readonly (readonly string[])[]>;
 }
 
-/** Words that say nothing about whose setting it is. */
+/** Words in a key that do not indicate which system or component the setting belongs to. */
 export const FILLERS = wordsOf(
   'args cfg conf config default env extra force opts options override overrides properties property set setting settings spring with',
 );
-const LIMITS = new Set(['least', 'longest', 'max', 'maximum', 'min', 'minimum', 'most', 'shortest']);
+const LIMIT_WORDS = new Set(['least', 'longest', 'max', 'maximum', 'min', 'minimum', 'most', 'shortest']);
 
-const known = new WeakMap<System, Known>();
+const nameIndexes = new WeakMap<System, NameIndex>();
 
-function knownTo(system: System): Known {
-  const before = known.get(system);
-  if (before) return before;
+function getNameIndex(system: System): NameIndex {
+  const cached = nameIndexes.get(system);
+  if (cached) return cached;
   const key = nameOfSystem(system);
   const [family = ''] = key.split(':');
   const settings = Object.entries(system.settings).map(([setting, definition]) => ({
@@ -205,7 +222,7 @@ function knownTo(system: System): Known {
   const all = [system, ...Object.values(systems)]
     .flatMap((other) => Object.entries(other.settings))
     .flatMap(([setting, definition]) => namesOf(setting, definition).map((name) => nameOf(name).words));
-  const found: Known = {
+  const index: NameIndex = {
     settings,
     lastWords: new Set(settings.flatMap(({ names }) => names.map(({ words }) => words.at(-1)!))),
     prefixes: new Set(
@@ -213,39 +230,48 @@ function knownTo(system: System): Known {
     ),
     all: Map.groupBy(all, (words) => words.at(-1)!),
   };
-  known.set(system, found);
-  return found;
+  nameIndexes.set(system, index);
+  return index;
 }
 
-/** As after `--system`. */
+/** Returns the name that selects the system in `--system`, or its title if it is not built in. */
 export function nameOfSystem(system: System): string {
   return Object.keys(systems).find((name) => systems[name]!.title === system.title) ?? system.title;
 }
 
-/** A name with dots is complete. Others count only at their places, if they have any. */
+/**
+ * Returns the names under which a setting can appear in a file. The canonical name counts only if it is
+ * dotted, and so fully qualified, or if the setting has no `path`.
+ */
 export function namesOf(setting: string, { path, formerly = [] }: SystemSetting): readonly string[] {
   return [...(path.length === 0 || setting.includes('.') ? [setting] : []), ...path, ...formerly];
 }
 
-/** Settings with almost the same name, such as `leader_check.timeout` for `follower_check.timeout`. Nobody should think that they were read. */
+/**
+ * Finds entries whose key differs from a setting's name by one word, such as `leader_check.timeout` for
+ * `follower_check.timeout`. The user might wrongly assume that these were read.
+ */
 export function similarIn(system: System, entries: readonly FoundEntry[]): FoundEntry[] {
-  const names = knownTo(system).settings.flatMap((one) => one.names.map(({ words }) => words));
+  const names = getNameIndex(system).settings.flatMap((indexed) => indexed.names.map(({ words }) => words));
   return entries.filter(({ path }) => {
     const written = path.flatMap(wordsOf);
     return names.some((words) => {
-      const own = written.slice(-words.length);
-      const different = words.flatMap((word, i) => (word === own[i] ? [] : [i]));
+      const lastWords = written.slice(-words.length);
+      const different = words.flatMap((word, i) => (word === lastWords[i] ? [] : [i]));
       return words.length > 3 && different.length === 1 && different[0] !== words.length - 1;
     });
   });
 }
 
-/** Whether this is the beginning of a name of several words: `leader-elect`, but not `leader-elect-lease-duration`. */
+/**
+ * Returns whether a multi-word key is a proper prefix of a setting's name. `leader-elect` is, but
+ * `leader-elect-lease-duration` is not.
+ */
 export function startsName(system: System, written: string): boolean {
   const words = wordsOf(written);
   return (
     words.length > 1 &&
-    knownTo(system).settings.some(({ names }) =>
+    getNameIndex(system).settings.some(({ names }) =>
       names.some(
         (name) => name.words.length > words.length && words.every((word, i) => word === name.words[i]),
       ),

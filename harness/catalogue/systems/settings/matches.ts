@@ -1,4 +1,4 @@
-/** All values of a system in a text, before anybody has chosen among them. */
+/** Collects every value that a text gives a system's settings, before the user's choice is applied. */
 import type { System } from '../model/define.ts';
 import { type BlockOf, blocksIn, inOwnBlocks } from './blocks.ts';
 import { settingsOfCalls } from './calls.ts';
@@ -11,24 +11,32 @@ import { parseValue } from './value.ts';
 import { shorthandsIn, withVariables } from './variables.ts';
 
 interface Matches {
-  /** With the names and units that its settings have in this text. */
+  /** The system with the setting names and units of the library that the text uses. */
   readonly system: System;
-  /** What they were found among. */
+  /** The entries that were searched for matches. */
   readonly entries: Entries;
   readonly matches: readonly Match[];
 }
 
-export function matchesOf(usual: System, text: string, read: Entries): Matches {
-  const system = asWrittenIn(usual, text);
+/** Finds all matches for a system's settings in parsed entries, call options and source code. */
+export function matchesOf(baseSystem: System, text: string, read: Entries): Matches {
+  const system = asWrittenIn(baseSystem, text);
   const options = settingsOfCalls(system, text, read);
   if (!options)
-    return { system, entries: read, matches: effective(system, text, ownMatches(system, text, read)) };
+    return {
+      system,
+      entries: read,
+      matches: dropOverriddenFallbacks(system, text, findMatchesInText(system, text, read)),
+    };
   const entries = { entries: options, originOf: read.originOf };
   return { system, entries, matches: withVariables(text, matchesIn(system, options), [], read.originOf) };
 }
 
-/** Without general values that a specific one replaces, and with a doubt on those that the client library ignores. */
-function effective(system: System, text: string, matches: readonly Match[]): Match[] {
+/**
+ * Drops fallback settings that a more specific setting overrides, and adds a `doubt` to settings that the
+ * client library ignores.
+ */
+function dropOverriddenFallbacks(system: System, text: string, matches: readonly Match[]): Match[] {
   const { ignores = {} } = libraryIn(system, text) ?? {};
   const isFallback = ({ setting, name }: Match): boolean => system.settings[setting]!.fallback?.name === name;
   const specific = new Set(matches.filter((match) => !isFallback(match)).map(({ setting }) => setting));
@@ -44,62 +52,72 @@ function effective(system: System, text: string, matches: readonly Match[]): Mat
   });
 }
 
-function ownMatches(system: System, text: string, entries: Entries): Match[] {
+function findMatchesInText(system: System, text: string, entries: Entries): Match[] {
   const blockOf = blocksIn(text);
-  const read = withoutOuter(inForce(matchesIn(system, entries.entries), blockOf))
+  const read = dropEnclosingMatches(keepLastDefinitions(matchesIn(system, entries.entries), blockOf))
     .filter(({ entry }) => hasPlainName(entry))
-    .map((match) => tidied(text, match));
+    .map((match) => trimMatchValue(text, match));
   const missing = Object.keys(system.settings).filter(
     (name) => !read.some(({ setting }) => setting === name),
   );
   const unread = missing.flatMap((name) => wordsOfNames(system, name));
   const isClient = libraryIn(system, text) !== undefined;
   const format = system.file?.format;
-  // what looks like HOCON can be `const options = { heartbeat: 50 }`
+  // Text that parses as HOCON may be source code, such as `const options = { heartbeat: 50 }`.
   const isOwn = ({ syntax }: FoundEntry): boolean =>
     syntax !== 'braces' || format === 'hocon' || format === 'hcl';
-  const known = isClient ? [] : entries.entries.filter(isOwn);
-  const mentions = mentionsOf(text, unread, { ...entries, entries: known });
+  const parsedEntries = isClient ? [] : entries.entries.filter(isOwn);
+  const mentions = mentionsOf(text, unread, { ...entries, entries: parsedEntries });
   const mentioned = matchesIn(system, mentions).flatMap((match): Match[] => {
-    // a single word says enough only beside the library that has it
+    // A one-word name is convincing only if the text uses a client library of the system.
     const isEnough = isClient || wordsOf(match.name).length > 1;
     return isEnough ? [match] : isOption(text, match) ? [{ ...match, isSure: false }] : [];
   });
   const others = missing.flatMap((name) => {
-    const all = mentioned.filter(({ setting }) => setting === name);
-    return all.some(isReadable) ? all.filter(isReadable) : all.slice(0, 1);
+    const settingMentions = mentioned.filter(({ setting }) => setting === name);
+    return settingMentions.some(isReadable)
+      ? settingMentions.filter(isReadable)
+      : settingMentions.slice(0, 1);
   });
-  const named = namedInCode(system, text, entries).filter(({ name }) => isClient || wordsOf(name).length > 1);
+  const named = findNamesInCode(system, text, entries).filter(
+    ({ name }) => isClient || wordsOf(name).length > 1,
+  );
   return [...inOwnBlocks(withVariables(text, [...read, ...others], named, entries.originOf), blockOf)];
 }
 
-/** Every place that names a setting, whatever its value is. */
-function namedInCode(system: System, text: string, entries: Entries): Match[] {
+/** Finds every place in source code that names a setting, whatever its value is. */
+function findNamesInCode(system: System, text: string, entries: Entries): Match[] {
   const names = Object.keys(system.settings).flatMap((name) => wordsOfNames(system, name));
-  // elsewhere, `&` ends a value, as in a URL
+  // Go's address operator is blanked out, because `&` otherwise ends a value, as in a URL.
   const withoutPointers = text.replaceAll(/(?<=[:=(,][ \t]{0,40})&(?=\w)/g, ' ');
   const mentions = mentionsOf(withoutPointers, names, { ...entries, entries: [] });
-  const known = new Set(mentions.map(({ key }) => key.to));
+  const mentionedKeyEnds = new Set(mentions.map(({ key }) => key.to));
   const shorthands = libraryIn(system, text) ? shorthandsIn(text, entries.originOf) : [];
-  return matchesIn(system, [...mentions, ...shorthands.filter(({ key }) => !known.has(key.to))]);
+  return matchesIn(system, [...mentions, ...shorthands.filter(({ key }) => !mentionedKeyEnds.has(key.to))]);
 }
 
 function isReadable({ entry, bare }: Match): boolean {
   return parseValue(entry.value, bare) !== undefined;
 }
 
-/** Whether it has a number in a list of a program, as in `{ host: 'a', heartbeat: 50 }`. */
+/**
+ * Returns whether the match is a numeric option in an object or argument list, as in `{ host: 'a', heartbeat:
+ * 50 }`.
+ */
 function isOption(text: string, match: Match): boolean {
   const { key, value } = match.entry;
   const before = text.slice(Math.max(0, key.from - 200), key.from);
   return /[[({,]\s*["']?$/.test(before) && /\d/.test(value) && isReadable(match);
 }
 
-/** `PERIOD=--node-monitor-period=5s` has the setting twice: only the inner one has the value. */
-function withoutOuter(matches: readonly Match[]): Match[] {
+/**
+ * Drops matches that contain another match of the same setting. In `PERIOD=--node-monitor-period=5s`, only
+ * the inner match holds the value.
+ */
+function dropEnclosingMatches(matches: readonly Match[]): Match[] {
   const outer = new Set<Match>();
-  for (const same of Map.groupBy(matches, ({ setting }) => setting).values()) {
-    const sorted = same.toSorted((a, b) => a.entry.from - b.entry.from || b.entry.to - a.entry.to);
+  for (const occurrences of Map.groupBy(matches, ({ setting }) => setting).values()) {
+    const sorted = occurrences.toSorted((a, b) => a.entry.from - b.entry.from || b.entry.to - a.entry.to);
     sorted.forEach((match, i) => {
       const next = sorted[i + 1]?.entry;
       if (next && next.to <= match.entry.to) outer.add(match);
@@ -108,8 +126,8 @@ function withoutOuter(matches: readonly Match[]): Match[] {
   return matches.filter((match) => !outer.has(match));
 }
 
-/** Without what closes the block around the value, as in `{ "timeout": 10 }, // s`. */
-function tidied(text: string, match: Match): Match {
+/** Trims trailing punctuation from a value that cannot be parsed with it, as in `{ "timeout": 10 }, // s`. */
+function trimMatchValue(text: string, match: Match): Match {
   const { entry, bare } = match;
   if (parseValue(entry.value, bare) !== undefined || text.slice(entry.from, entry.to) !== entry.value)
     return match;
@@ -120,8 +138,8 @@ function tidied(text: string, match: Match): Match {
   return { ...match, entry: { ...entry, ...span, value, whole: { ...entry.whole, to: span.to } } };
 }
 
-/** Of several definitions of the same thing, the last one counts. */
-function inForce(matches: readonly Match[], blockOf: BlockOf): Match[] {
+/** Keeps only the last definition of a key that is repeated in the same scope. */
+function keepLastDefinitions(matches: readonly Match[], blockOf: BlockOf): Match[] {
   const last = new Map<string, Match>();
   const repeated = Map.groupBy(matches, ({ setting }) => setting);
   for (const match of matches) {
@@ -129,16 +147,19 @@ function inForce(matches: readonly Match[], blockOf: BlockOf): Match[] {
     const block = repeated.get(match.setting)!.length > 1 ? blockOf(match.entry) : '';
     const id = JSON.stringify([match.setting, owner, around, path.join('.').toLowerCase(), block]);
     const before = last.get(id);
-    // `a = ${?B}` changes nothing if B is not set
+    // An optional reference such as `a = ${?B}` keeps the earlier value if B is unset.
     const isOptional = unless !== undefined && unless === value;
     last.delete(id);
     last.set(id, before && isOptional ? { ...before, entry: { ...before.entry, unless } } : match);
   }
-  return withoutCopies([...last.values()]);
+  return dropAnchorDefinitions([...last.values()]);
 }
 
-/** An anchor of YAML gives one value several names. What only holds the anchor is no place of its own. */
-function withoutCopies(matches: readonly Match[]): Match[] {
+/**
+ * Drops a match that only defines a YAML anchor, because its value is already counted where the alias is
+ * used.
+ */
+function dropAnchorDefinitions(matches: readonly Match[]): Match[] {
   const copied = new Set(matches.filter(({ entry }) => entry.inherited).map(({ entry }) => entry.from));
   return matches.filter(
     ({ entry }) =>

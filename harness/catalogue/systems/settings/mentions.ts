@@ -1,28 +1,34 @@
-/** The last resort: names of settings anywhere in a text, such as a program, with what is behind each. */
+/**
+ * The fallback for text that no parser understands, such as source code: searches for setting names and takes
+ * the value that follows each.
+ */
 import { escapePattern } from '../../../base/util/escape.ts';
 import { withoutComments } from './comments.ts';
 import type { Entries, FoundEntry } from './entries.ts';
 import { unquoted } from './entry.ts';
 import { UNIT_WORDS } from './match.ts';
 
-/** @param names such as `session.timeout.ms`, of settings that no reader found */
+/**
+ * Searches the text for setting names, and returns an entry for each name that is followed by a value.
+ * @param names The names to search for, each split into words, such as `['session', 'timeout']`.
+ */
 export function mentionsOf(
   text: string,
   names: readonly (readonly string[])[],
-  found: Entries,
+  parsed: Entries,
 ): FoundEntry[] {
   if (names.length === 0) return [];
   const parts = names.map((words) => words.map(escapePattern).join('[^a-z\\d\\n]{0,3}'));
   const pattern = `(?:${parts.join('|')})(?:[._-]?(?:${Object.keys(UNIT_WORDS).join('|')}))?(?![a-z\\d])`;
   const plain = withoutComments(text);
-  const known = new Set(found.entries.filter(hasPlainName).map(({ key }) => key.to));
+  const parsedKeyEnds = new Set(parsed.entries.filter(hasPlainName).map(({ key }) => key.to));
   return Array.from(plain.matchAll(new RegExp(pattern, 'gi')), (match): FoundEntry[] => {
     const to = match.index + match[0].length;
     const from = to - /[\w.$-]*$/.exec(plain.slice(Math.max(0, to - 200), to))![0].length;
-    const value = known.has(to) ? undefined : valueBehind(plain, to);
+    const value = parsedKeyEnds.has(to) ? undefined : findValueAfter(plain, to);
     if (!value) return [];
     const { from: start, to: end } = value;
-    const place = { ...value, key: { from, to }, whole: { from, to: end }, ...found.originOf(from) };
+    const place = { ...value, key: { from, to }, whole: { from, to: end }, ...parsed.originOf(from) };
     const path = [plain.slice(from, to)];
     return [
       { path, around: [], owner: [], syntax: 'lines', loose: true, value: text.slice(start, end), ...place },
@@ -30,13 +36,19 @@ export function mentionsOf(
   }).flat();
 }
 
-/** Programs can look like settings files, with half a line as a name. */
+/**
+ * Returns whether the entry's key looks like an identifier. Source code that is parsed as a settings file can
+ * yield half a line as a key.
+ */
 export function hasPlainName({ path }: Pick<FoundEntry, 'path'>): boolean {
   return /^[\w.$/@[\]-]*\w[\w.$/@[\]-]*$/.test(path.at(-1) ?? '');
 }
 
-/** `: 10`, `=> 10`, `", value = "10"`, `(10)`, or the next line of a list. */
-const BEHIND = new RegExp(
+/**
+ * Matches the separator between a name and its value, as in `: 10`, `=> 10`, `", value = "10"` and `(10)`, or
+ * the line break before the next list item.
+ */
+const VALUE_SEPARATOR = new RegExp(
   [
     String.raw`(?:_CONFIG|\.getName\(\))?["'\`\])]*[ \t]*(?:=>|->|:=|[=:,(]|[ \t](?=\d))[ \t]*(?:["']?value["']?[ \t]*[=:][ \t]*)?`,
     String.raw`["']?[ \t]*\r?\n[ \t]*(?:\d+\)[ \t]*)?(?=["']?\d+["']?[ \t]*\r?$)`,
@@ -44,16 +56,19 @@ const BEHIND = new RegExp(
   'my',
 );
 
-function valueBehind(text: string, at: number): { from: number; to: number } | undefined {
-  BEHIND.lastIndex = at;
-  const between = BEHIND.exec(text);
+function findValueAfter(text: string, at: number): { from: number; to: number } | undefined {
+  VALUE_SEPARATOR.lastIndex = at;
+  const between = VALUE_SEPARATOR.exec(text);
   if (!between) return undefined;
   const from = at + between[0].length;
   const to = endOfValue(text, from);
   return to > from ? unquoted(text, { from, to }) : undefined;
 }
 
-/** Before what closes a block that was open already, and before the next word. */
+/**
+ * Returns the offset where the value that starts at `from` ends: at a separator, at the next word, or at a
+ * bracket that closes an enclosing block.
+ */
 export function endOfValue(text: string, from: number): number {
   let depth = 0;
   let quote = '';
@@ -64,19 +79,20 @@ export function endOfValue(text: string, from: number): number {
     if (quote) {
       if (char === quote) quote = '';
     } else if (/["'`]/.test(char)) {
-      // this one closes a text that the value is in
+      // This quote closes a string that contains the value.
       if (at > from && depth === 0) break;
       quote = char;
     } else if (/[([{]/.test(char)) depth++;
     else if (/[)\]}]/.test(char)) depth--;
     if (depth < 0) break;
     if (depth > 0 || quote) continue;
-    // the end of sed "s/timeout: .*/timeout: 20s/"
+    // A slash before a quote ends the replacement of a sed command, as in `sed "s/10s/20s/"`.
     if (/^\/[a-z]{0,3}["']/i.test(text.slice(at, at + 5))) break;
     if (/[,;&]/.test(char)) break;
-    // `20 * time.Second` is one value
+    // Spaces around `*` do not end the value: `20 * time.Second` is a single value.
     if (/\s/.test(char) && !/\*\s*$/.test(text.slice(from, at)) && !/^\s*\*\s/.test(text.slice(at, at + 9))) {
-      // `process.env.LOCK_MS || 45000` too
+      // An environment variable with a fallback, such as `process.env.LOCK_MS || 45000`, is also a single
+      // value.
       const isOr =
         /^\s*(?:\|\||\?\?)\s/.test(text.slice(at, at + 9)) || /(?:\|\||\?\?)\s*$/.test(text.slice(from, at));
       if (!isOr || !/\benv\b/i.test(text.slice(from, at))) break;

@@ -1,10 +1,11 @@
-/** Values that a system refuses, or reads otherwise than people mean them. */
+/** Detects values that a system rejects, or interprets differently from what the user intended. */
 import type { System } from '../model/define.ts';
 import { type Match, UNIT_WORDS, wordsOf } from './match.ts';
 import { parseValue, writeValue } from './value.ts';
 
 const UNITS = { ms: 'milliseconds', s: 'seconds', min: 'minutes', number: 'pieces' } as const;
 
+/** Returns an explanation and a fix if the value has a unit where the system expects none, or the reverse. */
 export function misreadIn(
   system: System,
   { entry, setting, name }: Match,
@@ -21,7 +22,7 @@ export function misreadIn(
       : `${setting} must be a plain number of ${UNITS[unit]}: a value with a unit, such as ${value}, is rejected`;
     return { why, fix: `write ${plain} if you mean ${value}` };
   }
-  // programs have shorter names for flags of their own, which can be plain numbers
+  // Only Go duration flags under an alias are checked: a program's own shorter flag may take a plain number.
   const isFlagOfGo =
     system.file?.format === 'flags' &&
     system.settings[setting]!.unit === 'duration' &&

@@ -1,25 +1,28 @@
-/** What every command says about a settings file before its answer. */
+/** The notices about a settings file that every command prints before its result. */
 
 /** What was read from a settings file. */
 interface SettingsSummary {
-  /** The settings that it has. */
+  /** The names of the settings that the file sets. */
   readonly set: readonly string[];
-  /** Settings whose values come from elsewhere. */
+  /** The names of the settings whose values were given outside the file, as with `--system`. */
   readonly given?: readonly string[] | undefined;
   readonly notes: readonly string[];
 }
 
-/** Begins the first line of an answer, so it is short and has no path. */
+/** This notice is put in front of a result's headline, so it is short and omits the path. */
 const USING_DEFAULTS = 'No settings read: using the defaults.';
 
-/** Undefined if there is no settings file, or if a value was read from it. */
+/**
+ * Returns the notice that defaults are used. Returns undefined if there is no settings file, or if a value
+ * was read from it.
+ */
 export function defaultsNotice(file: SettingsSummary | undefined): string | undefined {
   if (!file || file.set.length > 0) return undefined;
   const { given = [] } = file;
   return given.length === 0 ? USING_DEFAULTS : `Using the defaults except for ${given.join(', ')}.`;
 }
 
-/** The notice, and the warnings about the file. */
+/** Returns the defaults notice, if any, followed by the warnings about the file. */
 export function settingsNotices(file: SettingsSummary | undefined): string[] {
   const notice = defaultsNotice(file);
   return [...(notice === undefined ? [] : [notice]), ...(file?.notes ?? [])];

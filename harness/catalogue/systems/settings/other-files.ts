@@ -1,4 +1,7 @@
-/** Files that say nothing about a system: people named the wrong one, and must not read an answer about defaults. */
+/**
+ * Recognizes files that are unrelated to a system, so that a user who passes the wrong file gets an error
+ * instead of a result for the defaults.
+ */
 import { basename } from 'node:path';
 import { shellQuoted } from '../../../base/util/escape.ts';
 import type { System } from '../model/define.ts';
@@ -11,7 +14,10 @@ interface SettingsText {
   readonly entries: readonly FoundEntry[];
 }
 
-/** Why this cannot be a file with settings of the system. Undefined if it can be one that sets none of them. */
+/**
+ * Returns why the file cannot be a settings file of the system. Returns undefined if it could be one that
+ * leaves every setting at its default.
+ */
 export function otherThan(
   system: System,
   { path, text, entries }: SettingsText,
@@ -28,7 +34,7 @@ export function otherThan(
   const isManifest = /^apiVersion:/m.test(text) && /^kind:/m.test(text);
   if (isManifest && system.file?.format === 'flags')
     return /^kind:\s*\w+Configuration\b/m.test(text) || hasContainers(entries) ? undefined : { why };
-  // `redis-sentinel` is about Sentinel
+  // Only the last word of the name is searched for, such as "sentinel" for `redis-sentinel`.
   const word = wordsOf(name.split(':')[0]!).at(-1)!;
   const isNamed = `${basename(path)}\n${text}`.toLowerCase().includes(word);
   const isProgram = /^(?:import\s+[\w{*]|from\s+[\w.]+\s+import\s)/m.test(text);

@@ -1,4 +1,7 @@
-/** What a patch of a probe leaves out keeps the value that it has in the cluster, which need not be the default. */
+/**
+ * Rejects patches that set only part of a liveness probe. An omitted field keeps its value in the cluster,
+ * which may differ from the default.
+ */
 import { basename } from 'node:path';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import type { System } from '../model/define.ts';
@@ -6,10 +9,13 @@ import type { FoundEntry } from './entries.ts';
 import { type Found, howToAdd, type SettingsSource } from './find.ts';
 
 const PROBE = 'livenessProbe';
-/** A complete probe has one of them. */
+/** The handler keys of a Kubernetes probe. A complete probe has one handler. */
 const HANDLERS = new Set(['exec', 'grpc', 'httpGet', 'tcpSocket']);
 
-/** Throws unless `--system` gives the other values, or `--use-defaults` accepts their defaults. */
+/**
+ * Throws if a patch omits some probe settings, unless `--system` provides them or `--use-defaults` accepts
+ * their defaults.
+ */
 export function rejectPartialPatch(system: System, found: Found, source: SettingsSource): void {
   const { path, given = {}, useDefaults } = source;
   const isProbe = Object.values(system.settings).some(({ path: [name] }) => name?.startsWith(PROBE));
@@ -50,7 +56,10 @@ function rejectRemoval({ text }: Found, path: string): void {
   );
 }
 
-/** A strategic merge patch looks like a manifest. */
+/**
+ * Guesses whether the file is a strategic merge patch. Such a patch looks like a manifest, so the signs are
+ * "patch" in its name and a probe without a handler.
+ */
 function isMergePatchFile({ around }: FoundEntry, { text }: Found, path: string): boolean {
   const isNamedPatch = [basename(path), ...around].some((name) => /(?<!dis)patch/i.test(name));
   const hasHandler = text.entries.some(

@@ -1,17 +1,22 @@
-/** Numbers in a text of any format, each with the name before it and the names of the blocks around it. No syntax is parsed. */
+/**
+ * Scans text of any format for numbers, and records the key before each number and the blocks around it. The
+ * scan uses only tokens, brackets and indentation.
+ */
 import { wordsOf } from './match.ts';
 
 export interface NamedNumber {
   /** Offset of the number in the text. */
   readonly at: number;
   readonly written: string;
-  /** Undefined for a reference such as `${TIMEOUT}`, which stands for a number. */
+  /** The numeric value, or undefined if the token is a reference such as `${TIMEOUT}`. */
   readonly amount: number | undefined;
-  /** The names that it may belong to, the nearest first: `mymaster` and `down-after-milliseconds`. */
+  /**
+   * The keys that the number may belong to, nearest first, such as `mymaster` and `down-after-milliseconds`.
+   */
   readonly keys: readonly Key[];
-  /** The names before it in its line, and those of the blocks around it, the nearest last. */
+  /** The names of the enclosing blocks and the names earlier on the number's line, nearest last. */
   readonly context: readonly string[];
-  /** Offset of the line or brace that opens its block. Undefined at the top level. */
+  /** Offset of the line or brace that opens the number's block. Undefined at the top level. */
   readonly block: number | undefined;
 }
 
@@ -26,7 +31,7 @@ interface Block {
   readonly names: readonly string[];
 }
 
-/** A line, or a pair of brackets in it. */
+/** A line, or a pair of brackets within a line. */
 interface Scope {
   readonly block: number | undefined;
   readonly names: string[];
@@ -41,7 +46,10 @@ const TOKEN = new RegExp(
 );
 const SECTION = /^\s*\[{1,2}[\w. "'-]+\]{1,2}\s*$/;
 
-/** Words between a name and its number: `"value": 15`, `Duration.ofSeconds(30)`. */
+/**
+ * Words that can stand between a key and its number without being a key, as in `"value": 15` or
+ * `Duration.ofSeconds(30)`.
+ */
 const CONNECTIVES = new Set(
   wordsOf(
     `value default name key type number integer int long string str new of from to is duration time span unit timedelta
@@ -53,16 +61,22 @@ const MAX_KEYS = 2;
 const MAX_NAMES_PER_BLOCK = 12;
 const MAX_DEPTH = 30;
 const MAX_NAME_LENGTH = 200;
-/** From `<name>` to `<value>`, or from a Terraform variable to its default. */
+/**
+ * How many lines a value may be below its key, as from `<name>` to `<value>` or from a Terraform variable to
+ * its default.
+ */
 const MAX_LINES_TO_VALUE = 3;
 
-/** @param text without comments */
+/**
+ * Yields each number or variable reference that follows a key.
+ * @param text The text to scan, with comments already removed.
+ */
 export function* quantitiesIn(text: string): Generator<NamedNumber> {
   const blocks: Block[] = [];
   let pending: readonly Key[] = [];
   let linesSinceKey = 0;
   for (const { 0: line, index: start } of text.matchAll(/[^\r\n]+/g)) {
-    // a bracket on a line of its own neither opens nor ends a block
+    // A line with only brackets neither opens nor closes a block.
     if (!/\w/.test(line)) continue;
     const indent = SECTION.test(line) ? -1 : line.search(/[^\s-]/);
     while (blocks.length > 0 && blocks.at(-1)!.indent >= indent) blocks.pop();
@@ -70,15 +84,16 @@ export function* quantitiesIn(text: string): Generator<NamedNumber> {
     const scanned = yield* scanLine(line, start, blocks, carried);
     if (scanned.pending !== carried) linesSinceKey = 0;
     pending = scanned.pending;
-    // `"value": {` is named by the line before it
+    // A line such as `"value": {` has no name, so its block takes the name from the previous line.
     const names = scanned.names.length > 0 ? scanned.names : carried.map(({ name }) => name).toReversed();
     if (blocks.length < MAX_DEPTH) blocks.push({ at: start, indent, names });
   }
 }
 
 /**
- * @param carried names of earlier lines that have no number yet
- * @returns the names of the line, and those of them that have no number yet
+ * Yields the numbers on one line.
+ * @param carried Keys from earlier lines that have no number yet.
+ * @returns The names on the line, and the keys that still have no number.
  */
 function* scanLine(
   line: string,
@@ -96,12 +111,13 @@ function* scanLine(
     if (open && scopes.length < MAX_DEPTH) scopes.push({ block: open === '{' ? at : scope.block, names: [] });
     else if (close && scopes.length > 1) {
       scopes.pop();
-      // `[liveness]` and `probes["liveness"]` name what follows
-      if (close === ']' && scope.names.length === 1) remember(scopes.at(-1)!.names, scope.names[0]!);
+      // A single name in square brackets, as in `[liveness]` or `probes["liveness"]`, is context for what
+      // follows.
+      if (close === ']' && scope.names.length === 1) appendName(scopes.at(-1)!.names, scope.names[0]!);
     } else if (name && isName(name)) {
       const sameLine = pending === carried ? [] : pending;
       pending = [{ name, at }, ...sameLine].slice(0, MAX_KEYS);
-      remember(scope.names, name);
+      appendName(scope.names, name);
     } else if ((reference || number) && pending.length > 0) {
       const keys = pending;
       const amount = number ? Number.parseFloat(number.replaceAll(/^PT|_/g, '')) : undefined;
@@ -118,8 +134,11 @@ function isName(token: string): boolean {
   return !wordsOf(token).every((word) => CONNECTIVES.has(word));
 }
 
-/** Keeps the first name, which says what a line is about, and the latest ones. */
-function remember(names: string[], name: string): void {
+/**
+ * Appends a name. A full list keeps its first name, which is the subject of the line, and the most recent
+ * names.
+ */
+function appendName(names: string[], name: string): void {
   names.push(name);
   if (names.length > MAX_NAMES_PER_BLOCK) names.splice(1, 1);
 }

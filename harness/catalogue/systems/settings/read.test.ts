@@ -244,7 +244,7 @@ describe('other names', () => {
   });
 });
 
-/** An answer about defaults would be wrong. */
+/** Files for which a result based on the defaults would be wrong. */
 test.each([
   ['patroni', 'apiVersion: apps/v1\nkind: Deployment\nmetadata: { name: mine }\n', /Patroni/],
   ['kubernetes', 'apiVersion: v1\nkind: Service\nmetadata: { name: web }\n', /leader election/],

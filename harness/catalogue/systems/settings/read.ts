@@ -1,4 +1,4 @@
-/** Reads the heartbeat settings of a system from any file that has them. */
+/** Reads a system's failure detection settings from a file of any format. */
 import { accountForLeftovers } from '../../../base/unread.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { systems } from '../index.ts';
@@ -17,39 +17,46 @@ import { defaultsFor } from './program.ts';
 import { familyOf, systemsIn } from './systems-in.ts';
 import { writeValue } from './value.ts';
 
-interface FoundSettings {
-  /** Defaults for all that the file does not set. */
+interface EffectiveSettings {
+  /** The effective value of every setting. Settings that the file omits have their defaults. */
   readonly values: Values;
-  /** The names of those that it sets. */
+  /** The names of the settings that the file sets. */
   readonly set: readonly string[];
-  /** Where each of them was read. */
+  /** The line numbers from which each setting was read, by setting name. */
   readonly lines: Readonly<Record<string, readonly number[]>>;
-  /** What may matter and was not read. */
+  /** Warnings for the user, for example about lines that may matter but were not read. */
   readonly notes: readonly string[];
 }
 
 const USE_DEFAULTS = 'add --use-defaults if the defaults apply';
 
-export function readSettings(system: System, text: string, source: SettingsSource): FoundSettings {
+/**
+ * Reads a system's effective settings from a file's text. Throws if a value is invalid or cannot be
+ * determined.
+ */
+export function readSettings(system: System, text: string, source: SettingsSource): EffectiveSettings {
   const { path, choice, given = {} } = source;
   const found = findSettings(system, text, source);
   const { places } = found;
-  const doubts = accountForUnclear(found, source);
+  const doubts = checkUnclearSettings(found, source);
   rejectMissingFiles(system, found, source);
   const library = libraryIn(system, text);
   const isOwn = library?.defaults !== undefined || system.recognized?.test(text);
   const isEmpty = places.size === 0 && choice === undefined && Object.keys(given).length === 0;
   if (isEmpty && !isOwn && !source.useDefaults) rejectWithoutSettings(system, text, found, source);
-  const ignored = accountForRest(system, found, source);
+  const ignored = checkUnreadLines(system, found, source);
   const read = [...places].flatMap(([name, [match]]) => {
     const { entry, bare } = match!;
     if (given[name] !== undefined || entry.unless === entry.value) return [];
     const misread = misreadIn(system, match!);
     if (misread)
-      throw new FlatlineError('invalid-file', misread.why, { where: whereOf(path, entry), fix: misread.fix });
-    // without a number, it may be the name of a constant
+      throw new FlatlineError('invalid-file', misread.why, {
+        where: formatLocation(path, entry),
+        fix: misread.fix,
+      });
+    // A value without digits may be the name of a constant, so the fix is to pass the value with `--system`.
     const fix = /\d/.test(entry.value) ? undefined : howToAdd(system, name);
-    const place = { code: 'invalid-file', where: whereOf(path, entry), fix } as const;
+    const place = { code: 'invalid-file', where: formatLocation(path, entry), fix } as const;
     return [[name, readValue(system, name, entry.value, place, bare)] as const];
   });
   rejectPartialPatch(system, found, source);
@@ -58,32 +65,35 @@ export function readSettings(system: System, text: string, source: SettingsSourc
   const values = { ...defaults.values, ...library?.defaults, ...Object.fromEntries(read), ...given };
   const lines = Object.fromEntries(
     read.map(([name]) => {
-      const own = places.get(name)!.filter(({ entry }) => !entry.file);
-      return [name, [...new Set(own.map(({ entry }) => entry.line))]];
+      const inThisFile = places.get(name)!.filter(({ entry }) => !entry.file);
+      return [name, [...new Set(inThisFile.map(({ entry }) => entry.line))]];
     }),
   );
-  rejectRefused(implemented, { values, given }, lines, path);
+  rejectInvalidCombination(implemented, { values, given }, lines, path);
   const set = Object.keys(system.settings).filter((name) => name in lines);
   const whereSet = set.flatMap((name) => lines[name]!.map((line) => `${path}:${line}`)).join(', ') || path;
   const warning = system.warning?.(values);
   const notes = [
     ...(warning === undefined ? [] : [`${warning}.`]),
-    ...(library ? notesOnLibrary(system, library, { values, set, given }, whereSet) : []),
+    ...(library ? buildLibraryNotes(system, library, { values, set, given }, whereSet) : []),
     ...(defaults.note === undefined ? [] : [defaults.note]),
-    ...notesOn(found, source),
+    ...buildFileNotes(found, source),
     ...doubts,
     ...(ignored === undefined ? [] : [`${ignored[0]!.toUpperCase()}${ignored.slice(1)}.`]),
   ];
   return { values, set, lines, notes };
 }
 
-/** Throws for a value that nobody can know. A flag accepts a name that may be that of something else: then this returns a warning. */
-function accountForUnclear({ places, unclear }: Found, source: SettingsSource): string[] {
+/**
+ * Throws if a setting's value cannot be determined. A key that may not be the setting at all gives a warning
+ * instead, if the user passed `--ignore-unread` or `--use-defaults`.
+ */
+function checkUnclearSettings({ places, unclear }: Found, source: SettingsSource): string[] {
   const { path, given = {}, ignoreUnread, useDefaults } = source;
   const isEmpty = places.size === 0;
-  const open = [...unclear].filter(([name]) => given[name] === undefined);
-  return open.map(([name, { match, why, fix }]) => {
-    const where = whereOf(path, match.entry);
+  const unresolved = [...unclear].filter(([name]) => given[name] === undefined);
+  return unresolved.map(([name, { match, why, fix }]) => {
+    const where = formatLocation(path, match.entry);
     if (places.has(name)) throw new FlatlineError('invalid-file', why, { where, fix });
     if (isEmpty ? useDefaults : ignoreUnread) return `Ignored ${where}: ${why}.`;
     const accept = isEmpty ? USE_DEFAULTS : 'add --ignore-unread';
@@ -91,8 +101,11 @@ function accountForUnclear({ places, unclear }: Found, source: SettingsSource): 
   });
 }
 
-/** Throws if what was not read could change the answer. Returns the warning about other leftovers. */
-function accountForRest(system: System, found: Found, source: SettingsSource): string | undefined {
+/**
+ * Throws if a line that was not read could change the result. Otherwise returns a warning about the unread
+ * lines, if any.
+ */
+function checkUnreadLines(system: System, found: Found, source: SettingsSource): string | undefined {
   const lines = leftoversIn(system, found, source);
   const setting = lines.find(({ isDecisive }) => isDecisive)?.setting;
   if (setting === undefined) return accountForLeftovers({ description: 'other timing values', lines }, false);
@@ -105,8 +118,11 @@ function accountForRest(system: System, found: Found, source: SettingsSource): s
   return accountForLeftovers({ ...leftovers, accept: USE_DEFAULTS }, source.useDefaults ?? false);
 }
 
-/** Throws if other values may be in force than those in the file. */
-function notesOnLibrary(
+/**
+ * Returns notes about the client library's defaults and behaviour. Throws if the library may use different
+ * values from those in the file.
+ */
+function buildLibraryNotes(
   system: System,
   library: Library,
   {
@@ -121,40 +137,50 @@ function notesOnLibrary(
     const fix = howToAdd(system, set[0] ?? Object.keys(system.settings)[0]!);
     throw new FlatlineError('invalid-file', doubt, { where, fix });
   }
-  const own = Object.keys(library.defaults ?? {}).filter((name) => !set.includes(name) && !(name in given));
-  const usual = own.map((name) => `${name} ${writeValue(system.settings[name]!, values[name]!)}`);
-  const note = set.length + own.length > 0 ? library.note?.(values) : undefined;
+  const defaultedNames = Object.keys(library.defaults ?? {}).filter(
+    (name) => !set.includes(name) && !(name in given),
+  );
+  const defaultTexts = defaultedNames.map(
+    (name) => `${name} ${writeValue(system.settings[name]!, values[name]!)}`,
+  );
+  const note = set.length + defaultedNames.length > 0 ? library.note?.(values) : undefined;
   return [
-    ...(usual.length > 0
-      ? [`Not set in the file, so using the defaults of the client library: ${usual.join(', ')}.`]
+    ...(defaultTexts.length > 0
+      ? [`Not set in the file, so using the defaults of the client library: ${defaultTexts.join(', ')}.`]
       : []),
     ...(note === undefined ? [] : [`${note}.`]),
   ];
 }
 
-function whereOf(path: string, { file, line }: LineOrigin): string {
+function formatLocation(path: string, { file, line }: LineOrigin): string {
   return `${file ?? path}:${line}`;
 }
 
-/** What should be judged may be set in a file that is not there. */
+/** Throws if an included file is missing and could set a tunable setting that has no value yet. */
 function rejectMissingFiles(
   system: System,
   { places, missing: [file] }: Found,
   { path, given = {} }: SettingsSource,
 ): void {
-  const open = tunable(system).find((name) => !places.has(name) && given[name] === undefined);
-  if (file === undefined || open === undefined) return;
-  throw new FlatlineError('invalid-file', `the included file ${file} is missing and may set ${open}`, {
-    where: path,
-    fix: `put ${file} next to this file, or ${howToAdd(system, open)}`,
-  });
+  const unsetSetting = tunable(system).find((name) => !places.has(name) && given[name] === undefined);
+  if (file === undefined || unsetSetting === undefined) return;
+  throw new FlatlineError(
+    'invalid-file',
+    `the included file ${file} is missing and may set ${unsetSetting}`,
+    {
+      where: path,
+      fix: `put ${file} next to this file, or ${howToAdd(system, unsetSetting)}`,
+    },
+  );
 }
 
-/** Names the values that the system does not accept together, and where each of them is from. */
-function rejectRefused(
+/**
+ * Throws if the system rejects the combination of values. The error lists each relevant value and its source.
+ */
+function rejectInvalidCombination(
   system: System,
   { values, given }: { readonly values: Values; readonly given: Values },
-  lines: FoundSettings['lines'],
+  lines: EffectiveSettings['lines'],
   path: string,
 ): void {
   const problem = problemOf(system, values);
@@ -170,7 +196,7 @@ function rejectRefused(
     return `${name} ${writeValue(system.settings[name]!, values[name]!)} (${origin})`;
   });
   const where = [...new Set(blamed.flatMap((name) => lines[name] ?? []))].sort((a, b) => a - b);
-  // the default that stands for a missing one may be the problem
+  // The cause may be a default that flatline assumed for a setting that is not in the file.
   const assumed = blamed.find((name) => !(name in lines) && given[name] === undefined);
   throw new FlatlineError(
     'invalid-file',
@@ -187,7 +213,10 @@ function rejectRefused(
   );
 }
 
-/** A file without any of the settings is usual. One that is damaged, or has those of another system, is not. */
+/**
+ * Throws if a file without any of the system's settings looks like a mistake, for example because it is
+ * malformed or configures another system. A file that simply relies on the defaults is accepted.
+ */
 function rejectWithoutSettings(
   system: System,
   text: string,
@@ -207,18 +236,18 @@ function rejectWithoutSettings(
   const [unread] = matchesIn(system, entries);
   if (unread)
     throw new FlatlineError('invalid-file', `flatline cannot read the value of ${unread.setting} here`, {
-      where: whereOf(path, unread.entry),
+      where: formatLocation(path, unread.entry),
       fix: `${howToAdd(system, unread.setting)}, or ${fix}`,
     });
   const family = familyOf(nameOfSystem(system));
-  // a manifest is about many systems, so only another detector of the same one counts
+  // A manifest can cover many systems, so only another variant of the same system counts as a mismatch.
   const isManifest = entries.some(({ owner }) => owner.some(({ kind }) => kind === 'container'));
-  // the file of RabbitMQ is the place for a setting of Erlang
+  // A file can hold the settings of a related system: Erlang's settings belong in RabbitMQ's file.
   const isPlaceFor = (name: string): boolean =>
     Object.keys(systems).some(
-      (one) =>
-        familyOf(one) === familyOf(name) &&
-        Object.keys(systems[one]!.settings).some((setting) => setting in system.settings),
+      (systemName) =>
+        familyOf(systemName) === familyOf(name) &&
+        Object.keys(systems[systemName]!.settings).some((setting) => setting in system.settings),
     );
   const other = system.inUse?.test(text)
     ? undefined
@@ -239,19 +268,19 @@ function rejectWithoutSettings(
       'invalid-file',
       `${similar.path.at(-1)} is not a known setting of ${system.title}`,
       {
-        where: whereOf(path, similar),
+        where: formatLocation(path, similar),
         fix,
       },
     );
-  const wrong = otherThan(system, { path, text, entries });
-  if (wrong)
-    throw new FlatlineError('invalid-file', wrong.why, {
+  const unrelated = otherThan(system, { path, text, entries });
+  if (unrelated)
+    throw new FlatlineError('invalid-file', unrelated.why, {
       where: path,
-      fix: wrong.fix ?? `use another file, or ${fix}`,
+      fix: unrelated.fix ?? `use another file, or ${fix}`,
     });
 }
 
-function notesOn({ places, unclear, idle, text, missing }: Found, { path }: SettingsSource): string[] {
+function buildFileNotes({ places, unclear, idle, text, missing }: Found, { path }: SettingsSource): string[] {
   const optional = [...places].flatMap(([name, [match]]) => {
     const { unless, value, line } = match!.entry;
     if (unless === undefined) return [];

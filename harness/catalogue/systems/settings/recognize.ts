@@ -1,4 +1,7 @@
-/** Finds out that a settings file is about another system than the one that was named, although it may have some of its settings. */
+/**
+ * Detects a settings file that configures a different system from the one that the user named, even if the
+ * two share some settings.
+ */
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { systems } from '../index.ts';
 import type { System } from '../model/define.ts';
@@ -7,25 +10,28 @@ import { familyOf } from './systems-in.ts';
 interface GivenFile {
   readonly path: string;
   readonly text: string;
-  /** Whether it has settings of the system that was named. */
+  /** Whether the file has settings of the system that the user named. */
   readonly hasSettings: boolean;
 }
 
-/** @param name as for `--system`, without values */
+/**
+ * Throws if the file is recognized as belonging to a different system or variant.
+ * @param name The system's name as passed to `--system`, without values.
+ */
 export function rejectOtherSystem(
   name: string,
   system: System,
   { path, text, hasSettings }: GivenFile,
 ): void {
   if (system.recognized?.test(text)) return;
-  const found = Object.entries(systems).find(
+  const recognizedSystem = Object.entries(systems).find(
     ([other, { recognized }]) =>
       recognized?.test(text) &&
-      // a file can be about several systems, but only about one variant of each
+      // A file can configure several systems, but only one variant of each.
       (!hasSettings || familyOf(other) === familyOf(name)),
   );
-  if (!found) return;
-  const [other, { title }] = found;
+  if (!recognizedSystem) return;
+  const [other, { title }] = recognizedSystem;
   throw new FlatlineError('invalid-file', `this file configures ${title}, not ${system.title}`, {
     where: path,
     fix: `use --system ${other}`,

@@ -1,19 +1,27 @@
-/** What references lead to, if that is in the same text: `${a.b}` of HOCON, `$(LEASE)` of Kubernetes, `$LEASE` of a shell. */
+/**
+ * Resolves references that are defined in the same text: `${a.b}` in HOCON, `$(LEASE)` in Kubernetes and
+ * `$LEASE` in a shell.
+ */
 import type { Entry } from './entry.ts';
 
-/** The length is limited, or each unclosed `${` would search the rest of the value. */
-const ALL = /\$\{(\??)([^}]{0,500})\}/g;
+/**
+ * Matches a `${…}` reference. The length is bounded, or each unclosed `${` would scan the rest of the value.
+ */
+const REFERENCE = /\$\{(\??)([^}]{0,500})\}/g;
 
 /**
- * Entries with the values that references lead to. References to elsewhere stay as they are.
- * @param entries of one document, in their order
+ * Returns the entries with their references resolved. References that the document does not define are left
+ * unchanged.
+ * @param entries The entries of one document, in file order.
  */
 export function resolved(entries: readonly Entry[], round = 1): Entry[] {
   if (!entries.some(({ value }) => value.includes('$'))) return [...entries];
   const index = new References(entries);
-  const found = entries.flatMap((_, i) => index.resolve(i));
-  // a block that was copied can refer to another one
-  return found.length > entries.length && round < 5 ? resolved(found, round + 1) : found;
+  const resolvedEntries = entries.flatMap((_, i) => index.resolve(i));
+  // A copied block can itself refer to another block, which takes another round.
+  return resolvedEntries.length > entries.length && round < 5
+    ? resolved(resolvedEntries, round + 1)
+    : resolvedEntries;
 }
 
 class References {
@@ -25,11 +33,11 @@ class References {
   constructor(entries: readonly Entry[]) {
     this.#entries = entries;
     entries.forEach((entry, i) => {
-      const name = nameOf(entry.path);
-      add(this.#byName, name, i);
+      const name = joinPath(entry.path);
+      addToIndex(this.#byName, name, i);
       for (let dot = name.indexOf('.'); dot > 0; dot = name.indexOf('.', dot + 1))
-        add(this.#byBlock, name.slice(0, dot), i);
-      this.#variables.set(variableOf(entry, entry.path.at(-1)), entry);
+        addToIndex(this.#byBlock, name.slice(0, dot), i);
+      this.#variables.set(buildVariableKey(entry, entry.path.at(-1)), entry);
     });
   }
 
@@ -37,51 +45,64 @@ class References {
     const entry = this.#entries[index]!;
     const { value, path, owner } = entry;
     const [, name] = /^\$\(?\{?([A-Za-z_]\w*)\)?\}?$/.exec(value) ?? [];
-    const variable = name === undefined ? undefined : this.#variables.get(variableOf(entry, name));
+    const variable = name === undefined ? undefined : this.#variables.get(buildVariableKey(entry, name));
     if (variable && variable !== entry && !variable.value.includes('$')) {
       const { from, to, key, whole } = variable;
       return [{ ...entry, value: variable.value, from, to, key, whole }];
     }
     if (!value.includes('${')) return [entry];
     const [, optional, block] = /^\$\{(\??)([^}]*)\}$/.exec(value) ?? [];
-    const start = block === undefined ? '' : nameOf([block]);
+    const start = block === undefined ? '' : joinPath([block]);
     const below = (this.#byBlock.get(start) ?? []).filter((i) => i !== index);
     if (start !== '' && below.length > 0)
       return below.map((i) => {
-        const one = this.#entries[i]!;
-        return { ...one, path: [...path, nameOf(one.path).slice(start.length + 1)], owner, inherited: true };
+        const blockEntry = this.#entries[i]!;
+        return {
+          ...blockEntry,
+          path: [...path, joinPath(blockEntry.path).slice(start.length + 1)],
+          owner,
+          inherited: true,
+        };
       });
-    const text = this.#valueOf(index, []);
+    const text = this.#expandValue(index, []);
     return [text === value && optional ? { ...entry, unless: value } : { ...entry, value: text }];
   }
 
-  #valueOf(index: number, users: readonly number[]): string {
-    return this.#entries[index]!.value.replaceAll(ALL, (written, optional: string, name: string) => {
-      const found = this.#definition(nameOf([name]), index);
-      if (found !== undefined && !users.includes(found) && users.length < 20)
-        return this.#valueOf(found, [...users, index]);
+  #expandValue(index: number, users: readonly number[]): string {
+    return this.#entries[index]!.value.replaceAll(REFERENCE, (written, optional: string, name: string) => {
+      const definitionIndex = this.#findDefinition(joinPath([name]), index);
+      if (definitionIndex !== undefined && !users.includes(definitionIndex) && users.length < 20)
+        return this.#expandValue(definitionIndex, [...users, index]);
       return optional && users.length > 0 ? '' : written;
     });
   }
 
-  /** The last definition, or the last one before `user` if it refers to itself. */
-  #definition(name: string, user: number): number | undefined {
-    const all = this.#byName.get(name) ?? [];
-    return nameOf(this.#entries[user]!.path) === name ? all.findLast((i) => i < user) : all.at(-1);
+  /**
+   * Returns the index of a name's last definition. If the entry at `user` refers to itself, returns the last
+   * definition before that entry.
+   */
+  #findDefinition(name: string, user: number): number | undefined {
+    const definitions = this.#byName.get(name) ?? [];
+    return joinPath(this.#entries[user]!.path) === name
+      ? definitions.findLast((i) => i < user)
+      : definitions.at(-1);
   }
 }
 
-function add(map: Map<string, number[]>, name: string, index: number): void {
+function addToIndex(map: Map<string, number[]>, name: string, index: number): void {
   const list = map.get(name);
   if (list) list.push(index);
   else map.set(name, [index]);
 }
 
-function nameOf(path: readonly string[]): string {
+function joinPath(path: readonly string[]): string {
   return path.join('.').replaceAll(/["\s]/g, '');
 }
 
-/** Variables belong to a container or a service. */
-function variableOf({ owner }: Entry, name: string | undefined): string {
-  return JSON.stringify([name, ...owner.map((one) => one.name)]);
+/**
+ * Returns a variable's lookup key, which includes the owner because variables are scoped to a container or
+ * service.
+ */
+function buildVariableKey({ owner }: Entry, name: string | undefined): string {
+  return JSON.stringify([name, ...owner.map((scope) => scope.name)]);
 }

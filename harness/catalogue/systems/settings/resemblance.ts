@@ -1,23 +1,25 @@
-/** Which settings of a system a name resembles: by its words, in any spelling, order or nesting. */
+/**
+ * Fuzzy matching of a key to a system's settings by their words, regardless of spelling, order or nesting.
+ */
 
 import { systems } from '../index.ts';
 import type { System } from '../model/define.ts';
 import { FILLERS, nameOfSystem, namesOf, UNIT_WORDS, wordsOf } from './match.ts';
 import { familyOf } from './systems-in.ts';
 
-/** A name in a file. */
+/** A key in a file, with its surroundings. */
 export interface NameInContext {
   readonly key: string;
-  /** The names around it, the nearest last. */
+  /** The names of the enclosing blocks and preceding keys, nearest last. */
   readonly context: readonly string[];
-  /** A setting was read from its block. */
+  /** Whether a setting was already read from the key's block. */
   readonly isInReadBlock: boolean;
 }
 
 interface SettingName {
   readonly setting: string;
   readonly words: ReadonlySet<string>;
-  /** The words of the block that has the setting: `livenessProbe`, `failure-detector`. */
+  /** The words of the block that contains the setting, such as `livenessProbe` or `failure-detector`. */
   readonly ownerWords: ReadonlySet<string>;
 }
 
@@ -35,9 +37,9 @@ const SYNONYMS = new Map(
 const TIMING_WORDS = new Set(
   wordsOf('timeout interval threshold session lease heartbeat keepalive ttl deadline ping election'),
 );
-/** At the end of a name: `SESSION_SECRET`, `heartbeat_port`. */
-const NOT_TIMES = new Set(wordsOf('secret password pass token key id port size bytes enabled'));
-/** Alone, these are in files of any kind. */
+/** Final words which show that a key is not a time, as in `SESSION_SECRET` or `heartbeat_port`. */
+const NON_TIME_SUFFIXES = new Set(wordsOf('secret password pass token key id port size bytes enabled'));
+/** Words that appear in all kinds of files, and so do not identify a setting by themselves. */
 const COMMON_WORDS = new Set(
   wordsOf(
     `timeout interval threshold time ttl token priority max min limit size version duration retry wait check start
@@ -49,14 +51,15 @@ const NEUTRAL_WORDS = new Set([
   ...Object.keys(UNIT_WORDS),
   ...wordsOf('value in of the num count number second millisecond msec d x'),
 ]);
-/** Probes have other timers besides those that detect a failure. */
+/** Words that mark a probe's timers that are not used for failure detection. */
 const OTHER_PURPOSES = new Set(wordsOf('success healthy initial startup termination'));
 
+/** Finds the settings of a system that an unrecognized key resembles. */
 export class Resemblance {
   readonly #names: readonly SettingName[];
   readonly #systemWords: ReadonlySet<string>;
   readonly #vocabulary: ReadonlySet<string>;
-  /** Names of settings of the system's other failure detectors. */
+  /** The setting names that only the system's other variants have, split into words. */
   readonly #variantNames: readonly (readonly string[])[];
   readonly #compoundPart: RegExp;
   readonly #wordsByName = new Map<string, readonly string[]>();
@@ -71,7 +74,7 @@ export class Resemblance {
     this.#names = written.map(({ setting, name }) => ({
       setting,
       words: this.#withoutSystem(significantWords(name)),
-      ownerWords: this.#withoutSystem(significantWords(ownerOf(name))),
+      ownerWords: this.#withoutSystem(significantWords(getParentBlockName(name))),
     }));
     this.#vocabulary = new Set([
       ...this.#systemWords,
@@ -90,10 +93,10 @@ export class Resemblance {
 
   hasTimingWord(key: string): boolean {
     const words = this.#wordsOf(key);
-    return words.some((word) => TIMING_WORDS.has(word)) && !NOT_TIMES.has(words.at(-1)!);
+    return words.some((word) => TIMING_WORDS.has(word)) && !NON_TIME_SUFFIXES.has(words.at(-1)!);
   }
 
-  /** The settings that belong in a block of this name, such as `livenessProbe`. */
+  /** Returns the settings that belong in a block with this name, such as `livenessProbe`. */
   settingsOwnedBy(block: string): string[] {
     const words = [...this.#withoutSystem(this.#wordsOf(block))];
     const owned = this.#names.filter(
@@ -102,7 +105,7 @@ export class Resemblance {
     return words.length === 0 ? [] : [...new Set(owned.map(({ setting }) => setting))];
   }
 
-  /** The settings that it resembles most. */
+  /** Returns the settings that the key resembles most, or an empty array if it resembles none. */
   settingsLike(name: NameInContext): string[] {
     const keyWords = this.#wordsOf(name.key);
     const possible = this.#names.filter(({ words }) => keyWords.some((word) => words.has(word)));
@@ -113,7 +116,10 @@ export class Resemblance {
     return [...new Set(possible.filter((_, i) => scores[i] === best).map(({ setting }) => setting))];
   }
 
-  /** The share of the setting's words that are there, or 0 if the name is that of something else. */
+  /**
+   * Returns the fraction of the setting's words that the key and its context contain, or 0 if the key means
+   * something else.
+   */
   #score({ key, context, isInReadBlock }: NameInContext, { words, ownerWords }: SettingName): number {
     const keyWords = this.#wordsOf(key);
     const shared = new Set(keyWords.filter((word) => words.has(word)));
@@ -121,49 +127,56 @@ export class Resemblance {
     const ownBlocks = context.filter((name) => this.#foreignWords(name).length === 0);
     const fromBlocks = ownBlocks.flatMap((name) => this.#wordsOf(name)).filter((word) => words.has(word));
     const covered = new Set([...shared, ...fromBlocks]);
-    const share = covered.size / words.size;
+    const fraction = covered.size / words.size;
     const namesSystem = [key, ...context].some((name) =>
       this.#wordsOf(name).some((word) => this.#systemWords.has(word)),
     );
     const isDistinctive = (word: string): boolean => !COMMON_WORDS.has(word);
 
-    // Spring has a namespace for each system: `spring.session.timeout` is that of web sessions
+    // Spring has a namespace for each system: `spring.session.timeout` is about web sessions.
     if (/^spring[._]/i.test(key) && !namesSystem) return 0;
     if (shared.size === words.size) {
-      if (words.size > 2) return share;
-      // the more a short name says, the more words of others may be around it
+      if (words.size > 2) return fraction;
+      // The more specific a short name is, the more unrelated words the key may contain.
       const isSpecific = [...words].some(isDistinctive);
-      if (!isSpecific && !namesSystem) return isInReadBlock && foreign.length === 0 ? share : 0;
-      return foreign.length <= (words.size === 2 && namesSystem ? 2 : 1) ? share : 0;
+      if (!isSpecific && !namesSystem) return isInReadBlock && foreign.length === 0 ? fraction : 0;
+      return foreign.length <= (words.size === 2 && namesSystem ? 2 : 1) ? fraction : 0;
     }
 
     const hasOwnerWord = (name: string): boolean => this.#wordsOf(name).some((word) => ownerWords.has(word));
     const nearestOwner = context.findLast(hasOwnerWord);
-    // `readinessProbe` beside `livenessProbe`
-    if (nearestOwner !== undefined && !ownBlocks.includes(nearestOwner) && share < 1) return 0;
+    // A sibling block such as `readinessProbe` shares a word with `livenessProbe`, but has different
+    // settings.
+    if (nearestOwner !== undefined && !ownBlocks.includes(nearestOwner) && fraction < 1) return 0;
     const isInOwner = [...covered].some((word) => ownerWords.has(word) && isDistinctive(word));
     const hasOwnWord = [...shared].some((word) => !ownerWords.has(word));
     if (!hasOwnWord) return 0;
     if (foreign.length > 0) {
       const isOwnerComplete = isInOwner && [...ownerWords].every((word) => covered.has(word));
       const isOtherTimer = foreign.length > 1 || OTHER_PURPOSES.has(foreign[0]!);
-      return isOwnerComplete && !isOtherTimer && this.hasTimingWord(key) ? share : 0;
+      return isOwnerComplete && !isOtherTimer && this.hasTimingWord(key) ? fraction : 0;
     }
-    if (isInOwner || covered.size > 2) return share;
-    if (shared.size === 2) return [...shared].some(isDistinctive) || namesSystem ? share : 0;
-    // a single word of the name
-    if (!this.hasTimingWord(key)) return namesSystem && share === 1 ? share : 0;
+    if (isInOwner || covered.size > 2) return fraction;
+    if (shared.size === 2) return [...shared].some(isDistinctive) || namesSystem ? fraction : 0;
+    // From here on, the key shares only one word with the setting's name.
+    if (!this.hasTimingWord(key)) return namesSystem && fraction === 1 ? fraction : 0;
     const isSpecific = covered.size > 1 || [...shared].some(isDistinctive);
-    return (isInReadBlock && ownerWords.size === 0) || (namesSystem && isSpecific) ? share : 0;
+    return (isInReadBlock && ownerWords.size === 0) || (namesSystem && isSpecific) ? fraction : 0;
   }
 
-  /** `gossip_wan.probe_interval` resembles `gossip_lan.probe_interval`, but flatline knows that it is another setting. */
+  /**
+   * Returns whether the key is a known setting of another variant. For example, `gossip_wan.probe_interval`
+   * resembles `gossip_lan.probe_interval` but is a different setting.
+   */
   #belongsToVariant({ key, context }: NameInContext): boolean {
     const path = [...context, key].flatMap((name) => this.#wordsOf(name));
     return this.#variantNames.some((words) => words.every((word, i) => word === path.at(i - words.length)));
   }
 
-  /** Words that no setting has. What is before the system's name only says whose configuration it is. */
+  /**
+   * Returns the words of a name that appear in none of the system's settings. Words before the system's name
+   * are ignored, because they only say which application the configuration is for.
+   */
   #foreignWords(name: string): string[] {
     const words = this.#wordsOf(name);
     const start = words.findLastIndex((word) => this.#systemWords.has(word)) + 1;
@@ -174,10 +187,13 @@ export class Resemblance {
     return new Set(words.filter((word) => !this.#systemWords.has(word)));
   }
 
-  /** Also splits names without separators, such as `sessiontimeoutms`. */
+  /**
+   * Returns the significant words of a name. Names without separators, such as `sessiontimeoutms`, are split
+   * too.
+   */
   #wordsOf(name: string): readonly string[] {
-    const known = this.#wordsByName.get(name);
-    if (known) return known;
+    const cached = this.#wordsByName.get(name);
+    if (cached) return cached;
     const words = significantWords(name).flatMap((word) => {
       const parts = word.match(this.#compoundPart) ?? [];
       return parts.length > 1 && parts.join('') === word ? parts.flatMap(significantWords) : [word];
@@ -196,13 +212,19 @@ function significantWords(name: string): string[] {
     .filter((word) => !NEUTRAL_WORDS.has(word));
 }
 
-/** In `session.timeout.ms`, dots separate words and not blocks. */
-function ownerOf(name: string): string {
+/**
+ * Returns the block that directly contains a dotted name. A single word does not count, because in
+ * `session.timeout.ms` the dots separate words and not blocks.
+ */
+function getParentBlockName(name: string): string {
   const owner = name.split('.').at(-2) ?? '';
   return wordsOf(owner).length > 1 ? owner : '';
 }
 
-/** `zk` for ZooKeeper, but not `consumer` for Kafka. */
+/**
+ * Returns whether a prefix abbreviates the system's name, as `zk` does for ZooKeeper. `consumer` for Kafka
+ * does not.
+ */
 function isAlias(prefix: string, family: string): boolean {
   return prefix[0] === family[0] && prefix.length < family.length;
 }

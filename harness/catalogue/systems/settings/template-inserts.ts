@@ -1,21 +1,27 @@
-/** Lines of a template that insert whole settings into a YAML block, as Helm's `{{- toYaml .Values.probe | nindent 12 }}` does. */
+/**
+ * Finds template actions that insert whole settings into a YAML block, such as Helm's `{{- toYaml
+ * .Values.probe | nindent 12 }}`.
+ */
 
 export interface TemplateInsert {
-  /** Offset in the text. */
+  /** Offset of the template action's line in the text. */
   readonly at: number;
-  /** Its first words, without arguments that can be secret. */
+  /** The start of the action, for messages. Later arguments are omitted because they could be secret. */
   readonly written: string;
-  /** The key of the block that it fills. */
+  /** The key of the YAML block that the action fills. */
   readonly block: string;
 }
 
 const ACTION = /^\s*\{\{-?\s*([\w.$]*(?: [.$][\w.]*)?)/;
-/** These print nothing. */
+/** Matches template actions that produce no output, such as `if` and variable assignments. */
 const CONTROL = /^(?:$|\$\w+$|(?:if|else|end|with|range|define)\b)/;
 const INDENT = /\bn?indent (\d+)/;
 const BLOCK_KEY = /^[\s-]*([\w.-]+):\s*$/;
 
-/** @param text without comments */
+/**
+ * Yields each template action that inserts content into a YAML block.
+ * @param text The text to scan, with comments already removed.
+ */
 export function* templateInsertsIn(text: string): Generator<TemplateInsert> {
   if (!text.includes('{{')) return;
   const parents: { indent: number; key: string | undefined }[] = [];

@@ -1,14 +1,17 @@
-/** Values of settings as people write them: `10s`, `10000`, `PT10S`. */
+/** Parses and formats setting values in their common notations, such as `10s`, `10000` and `PT10S`. */
 
 import { formatDurationExact } from '../../../base/util/format-time.ts';
 import type { SystemSetting } from '../model/define.ts';
 import { amountInCode } from './code.ts';
 
-/** What a number without a unit means. */
+/** The unit of a number that is written without one. `number` means that the value is not a time. */
 export type Bare = 'ms' | 's' | 'min' | 'number';
 
-const MS: Readonly<Record<Exclude<Bare, 'number'>, number>> = { ms: 1, s: 1000, min: 60_000 };
+const MS_PER_UNIT: Readonly<Record<Exclude<Bare, 'number'>, number>> = { ms: 1, s: 1000, min: 60_000 };
 
+/**
+ * Returns the unit that a plain number has for this setting, or undefined if the setting does not define one.
+ */
 export function bareOf({ unit, bare }: Pick<SystemSetting, 'unit' | 'bare'>): Bare | undefined {
   return unit === 'duration' ? bare : unit;
 }
@@ -23,11 +26,13 @@ const UNITS: readonly [pattern: RegExp, ms: number][] = [
   [/^(?:d|days?)$/, 86_400_000],
 ];
 
-function msOf(unit: string): number | undefined {
+function getUnitMs(unit: string): number | undefined {
   return UNITS.find(([pattern]) => pattern.test(unit.toLowerCase()))?.[1];
 }
 
-/** In ms: `10s`, `1m30s`, `3 seconds`, `PT1M30S`, and `00:01:30` of .NET. */
+/**
+ * Parses a duration into milliseconds. Accepts `10s`, `1m30s`, `3 seconds`, `PT1M30S` and .NET's `00:01:30`.
+ */
 function parseTime(written: string): number | undefined {
   const clock = /^(?:(\d+)\.)?(\d\d?):(\d\d):(\d\d(?:\.\d+)?)$/.exec(written);
   if (clock) {
@@ -39,7 +44,7 @@ function parseTime(written: string): number | undefined {
   if (text.length > 100 || !/^(?:\d+(?:\.\d+)?\s{0,9}[a-zµ]+\s{0,9})+$/i.test(text)) return undefined;
   let sum = 0;
   for (const [, amount, unit = ''] of text.matchAll(/([\d.]+)\s*([a-zµ]+)/gi)) {
-    // M can be a month
+    // An upper-case M is rejected, because it could mean months.
     const name = unit === 'M' ? '' : unit.toLowerCase();
     const ms = UNITS.find(([pattern]) => pattern.test(name))?.[1];
     if (ms === undefined) return undefined;
@@ -48,25 +53,29 @@ function parseTime(written: string): number | undefined {
   return Number(sum.toPrecision(15));
 }
 
-/** In ms, or a plain number. Undefined if it is neither, or if nobody knows its unit. */
+/**
+ * Parses a value into milliseconds, or into a plain number if `bare` is `number`. Returns undefined if the
+ * text is malformed or its unit is unknown.
+ */
 export function parseValue(written: string, bare: Bare | undefined): number | undefined {
   const text = written.trim();
   if (/^[+-]?(?:\d[\d_]*)?\.?\d+(?:e\d+)?$/i.test(text)) {
     const value = Number(text.replaceAll('_', ''));
     if (bare === undefined || Number.isNaN(value)) return undefined;
     if (bare === 'number') return value;
-    return value < 0 ? undefined : value * MS[bare];
+    return value < 0 ? undefined : value * MS_PER_UNIT[bare];
   }
   const inCode = amountInCode(text);
   if (inCode && inCode.unit === undefined) return parseValue(String(inCode.amount), bare);
   if (bare === 'number') return undefined;
-  const ms = msOf(inCode?.unit ?? '');
+  const ms = getUnitMs(inCode?.unit ?? '');
   return inCode && ms !== undefined ? inCode.amount * ms : parseTime(text);
 }
 
 /**
- * @param before the value to replace: its unit, its spaces and its kind stay
- * @param bare what a number without a unit means there
+ * Formats a value for a settings file.
+ * @param before The text being replaced. Its notation, unit and spacing are kept where possible.
+ * @param bare The unit of a plain number at that position in the file.
  */
 export function writeValue(
   setting: Pick<SystemSetting, 'unit' | 'bare'>,
@@ -76,23 +85,25 @@ export function writeValue(
 ): string {
   const inCode = amountInCode(before);
   if (inCode) {
-    const size = inCode.unit === undefined ? (bare === 'number' ? 1 : MS[bare]) : msOf(inCode.unit);
+    const size =
+      inCode.unit === undefined ? (bare === 'number' ? 1 : MS_PER_UNIT[bare]) : getUnitMs(inCode.unit);
     if (size !== undefined) return `${inCode.before}${value / size}${inCode.after}`;
   }
   if (bare === 'number') return String(value);
   if (/^P/i.test(before)) return `PT${value / 1000}S`;
-  if (/^[\d.]*\d\d?:\d\d:\d\d/.test(before)) return clockText(value);
+  if (/^[\d.]*\d\d?:\d\d:\d\d/.test(before)) return formatClockTime(value);
   if (/^[\d._e]+$/i.test(before) || (before === '' && setting.unit !== 'duration'))
-    return String(value / MS[bare]);
+    return String(value / MS_PER_UNIT[bare]);
   const [, space = '', unit = ''] = /^[\d.]+(\s*)([a-zµ]+)$/i.exec(before) ?? [];
-  const size = msOf(unit);
-  // `10 seconds` becomes `12 seconds`, and `1m` becomes `90s`
+  const size = getUnitMs(unit);
+  // The old unit is kept if the new value is a whole multiple of it: `10 seconds` becomes `12 seconds`, but
+  // `1m` becomes `90s`.
   if (size !== undefined && Number.isInteger(value / size)) return `${value / size}${space}${unit}`;
   return formatDurationExact(value).replace(/([a-z]+)$/, `${space}$1`);
 }
 
-/** `00:01:30`, or `1.02:00:00` with days. */
-function clockText(ms: number): string {
+/** Formats a duration as `00:01:30`, or as `1.02:00:00` if it includes days. */
+function formatClockTime(ms: number): string {
   const seconds = ms / 1000;
   const parts = [Math.floor(seconds / 3600) % 24, Math.floor(seconds / 60) % 60, Math.floor(seconds % 60)];
   const rest = Number((seconds % 1).toFixed(3))
@@ -102,16 +113,19 @@ function clockText(ms: number): string {
   return `${days > 0 ? `${days}.` : ''}${parts.map((part) => String(part).padStart(2, '0')).join(':')}${rest}`;
 }
 
-/** References can be nested, and each level searches the rest. */
+/** Bounds the work on nested references, where each level scans the rest of the text. */
 const MAX_REFERENCE_LENGTH = 500;
 
-/** Files with settings hold passwords too, so messages show only what looks like a number, a duration or a reference. */
+/**
+ * Returns a form of the value that is safe to print, or undefined if there is none. Settings files also hold
+ * passwords, so only numbers, durations and references are shown.
+ */
 export function shown(written: string): string | undefined {
   const text = written.trim();
   const [, unit = ''] = /^[-+]?[\d.,:_]{1,20}\s{0,3}([a-zµ]{0,12})$/i.exec(text) ?? [undefined, '?'];
-  if (unit === '' || msOf(unit) !== undefined) return text;
+  if (unit === '' || getUnitMs(unit) !== undefined) return text;
   const inCode = amountInCode(text);
-  if (inCode && msOf(inCode.unit ?? 'ms') !== undefined)
+  if (inCode && getUnitMs(inCode.unit ?? 'ms') !== undefined)
     return `${inCode.amount} ${inCode.unit ?? ''}`.trim();
   const [, template] = /^\{\{-?\s*([a-z_.][\w.]*)\s*(?:\||-?\}\})/i.exec(text) ?? [];
   if (template !== undefined) return `{{ ${template} }}`;

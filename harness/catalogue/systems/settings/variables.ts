@@ -1,4 +1,7 @@
-/** Settings whose value is a variable of a program: `LeaseDuration: &leaseDuration`. Only a single, plain assignment is followed. */
+/**
+ * Resolves settings whose value is a variable in source code, as in `LeaseDuration: &leaseDuration`. A
+ * variable is resolved only if it has a single, plain assignment.
+ */
 
 import { nounForCount } from '../../../base/util/text.ts';
 import { type Binding, bindingsOf, codeOf, expressionAt, occurrencesOf, reaches } from './assignments.ts';
@@ -8,37 +11,38 @@ import { fromEnvironment } from './environment.ts';
 import type { Match } from './match.ts';
 import { parseValue } from './value.ts';
 
-/** A name that is neither called, nor a member of another object, nor the name of an argument. */
+/** Matches a variable: a name that is not a call, a member of another object or the name of an argument. */
 const VARIABLE = /(?<![\w$.])(?:this\.|self\.)?([A-Za-z_]\w*)(?![\w$]|\s*[.(={:])/g;
 
-/** Calls and casts that change only the type of a value. */
+/** Matches calls and casts that change only the type of a value, such as `int(x)`. */
 const CONVERSION =
   /(?<![\w.])(?:time\.Duration|ptr\.To|pointer\.\w+|String\.valueOf|(?:Integer|Long)\.toString|strconv\.Itoa|int(?:32|64)?|str|String|Number)\(([^()]*)\)|\((?:int|long)\)\s*|\.[tT]oString\(\)|metav1\.Duration\{\s*Duration:\s*([^{}]*)\}/g;
 
-/** Words of a command line, or a reference of HOCON or a shell. */
+/** Matches text that is not an expression: the words of a command line, or a HOCON or shell reference. */
 const NO_EXPRESSION = /[\w"]\s+-{0,2}\w|\\|\$\{/;
 
-/** What follows a number that is only the start of an expression. */
+/** Matches an operator after a number, which shows that the number is only the start of an expression. */
 const OPERATOR = /^[ \t]*(?:[-+*/%]|<<|if)[ \t]+[\w(]/;
 
-/** A variable can be defined by others. */
+/** The longest chain of variables defined by other variables that is followed. */
 const MAX_DEPTH = 4;
-/** Each one costs a pass over the file. */
+/** Limits how many variables are looked up, because each lookup scans the whole file. */
 const MAX_VARIABLES = 200;
 
 interface Evaluated {
-  /** With the values of its variables. */
+  /** The expression with its variables replaced by their values. */
   readonly expression: string;
-  /** Where the number is written, if it is in one place. */
+  /** The range of the literal that provides the value. Undefined if the value combines several variables. */
   readonly literal: TextRange | undefined;
-  /** The variables that it depends on. */
+  /** The variables that the expression depends on. */
   readonly variables: readonly string[];
   readonly doubt?: string | undefined;
 }
 
 /**
- * Replaces variables by their values. Assignments to these variables are no settings of their own, whatever their names are.
- * @param mentioned more places that name a setting: they count only if their value is a variable
+ * Replaces variables in the matches with their values. The assignments to those variables are dropped from
+ * the matches, even if a variable is named like a setting.
+ * @param mentioned Further places that name a setting. Each is kept only if its value is a variable.
  */
 export function withVariables(
   text: string,
@@ -48,11 +52,11 @@ export function withVariables(
 ): readonly Match[] {
   if (matches.length + mentioned.length === 0) return matches;
   const program = new Program(text, originOf);
-  const known = new Set(matches.map(({ entry }) => entry.key.to));
-  const all = [...matches, ...mentioned.filter(({ entry }) => !known.has(entry.key.to))];
-  const evaluated = all.map((match) => program.evaluate(match));
+  const matchedKeyEnds = new Set(matches.map(({ entry }) => entry.key.to));
+  const allMatches = [...matches, ...mentioned.filter(({ entry }) => !matchedKeyEnds.has(entry.key.to))];
+  const evaluated = allMatches.map((match) => program.evaluate(match));
   const variables = new Set(evaluated.flatMap((value) => value?.variables ?? []));
-  return all.flatMap((match, i): Match[] => {
+  return allMatches.flatMap((match, i): Match[] => {
     const value = evaluated[i];
     if (variables.has(program.variableAssignedBy(match) ?? '')) return [];
     if (value) return [program.resolved(match, value)];
@@ -73,7 +77,10 @@ class Program {
     this.#originOf = originOf;
   }
 
-  /** Undefined unless the value has a variable that this file binds, or is a variable for certain. */
+  /**
+   * Evaluates a match's value. Returns undefined unless the value uses a variable that this file binds or is
+   * a shorthand property.
+   */
   evaluate(match: Match): Evaluated | undefined {
     const { key, from } = match.entry;
     if (isShorthand(this.#code, key)) {
@@ -90,18 +97,23 @@ class Program {
     return value.variables.length > 0 ? value : undefined;
   }
 
-  /** In `log(sessionTimeout, other)`, a variable is passed on, and what follows it is not its value. */
+  /**
+   * Returns whether the key is a variable passed as an argument. In `log(sessionTimeout, other)`, the text
+   * after the name is not its value.
+   */
   isArgument({ entry: { key } }: Match): boolean {
     const name = nameEndingAt(this.#code, key.to);
     const isListed = /^\s*[,)]/.test(this.#code.slice(key.to, key.to + 100));
-    return isListed && name !== '' && this.#bindingsOf(name).length > 0;
+    return isListed && name !== '' && this.#getBindings(name).length > 0;
   }
 
-  /** The variable, if the match is an assignment to one. */
+  /**
+   * Returns the name of the variable that the match assigns, or undefined if the match is not an assignment.
+   */
   variableAssignedBy({ entry: { key } }: Match): string | undefined {
     const name = this.#code.slice(key.from, key.to).replace(/^(?:this|self)\./, '');
     if (!/^[A-Za-z_]\w*$/.test(name)) return undefined;
-    return this.#bindingsOf(name).some(({ at }) => at === key.from) ? name : undefined;
+    return this.#getBindings(name).some(({ at }) => at === key.from) ? name : undefined;
   }
 
   resolved(match: Match, { expression, literal, variables, doubt }: Evaluated): Match {
@@ -110,25 +122,28 @@ class Program {
     if (doubt !== undefined) return { ...match, entry: { ...entry, doubt } };
     if (fromEnvironment(expression)) return { ...match, entry: { ...entry, value: expression } };
     if (parseValue(expression, bare ?? 'ms') === undefined) {
-      const why = `comes from ${name} (${this.#linesOf(name)}), which is not a literal value`;
+      const why = `comes from ${name} (${this.#formatBindingLines(name)}), which is not a literal value`;
       return { ...match, entry: { ...entry, doubt: why } };
     }
-    const shared = variables.find((one) => this.#countUses(one, entry.key) > 1);
+    const shared = variables.find((variable) => this.#countUses(variable, entry.key) > 1);
     const isWhole = literal !== undefined && this.#text.slice(literal.from, literal.to) === expression;
     const computed = isWhole ? undefined : `it is computed from ${name}`;
     const readOnly = shared === undefined ? computed : `${shared} is also used elsewhere`;
     const place = literal ?? expressionAt(this.#code, entry.from);
-    const own = {
+    const resolvedEntry = {
       ...entry,
       ...place,
       ...this.#originOf(place.from),
       value: expression,
       loose: true as const,
     };
-    return { ...match, entry: { ...own, ...(readOnly !== undefined && { readOnly }) } };
+    return { ...match, entry: { ...resolvedEntry, ...(readOnly !== undefined && { readOnly }) } };
   }
 
-  /** With a doubt if the value is only the start of an expression, or the first of several values of a variable. */
+  /**
+   * Checks a match that uses no variable. Adds a `doubt` if the value is only the start of an expression, or
+   * is assigned to a variable that is later reassigned.
+   */
   checked(match: Match): Match {
     const { entry } = match;
     if (!this.#isInCode(match)) return match;
@@ -150,11 +165,14 @@ class Program {
     }
     const name = this.variableAssignedBy(match);
     if (name === undefined) return match;
-    const bindings = this.#bindingsOf(name);
-    // in a settings file, the last line counts, and nothing is declared
+    const bindings = this.#getBindings(name);
+    // A declaration is required, because a settings file declares nothing and there the last assignment
+    // simply wins.
     const isDeclared = bindings.some(({ at, isDeclaration }) => isDeclaration && this.#isMutable(at));
     const isChanged = bindings.some(({ isDeclaration }) => !isDeclaration);
-    return isDeclared && isChanged ? { ...match, entry: { ...entry, doubt: this.#reassigned(name) } } : match;
+    return isDeclared && isChanged
+      ? { ...match, entry: { ...entry, doubt: this.#describeReassignment(name) } }
+      : match;
   }
 
   #isMutable(at: number): boolean {
@@ -162,7 +180,7 @@ class Program {
     return isKeyword || /^\w+[ \t]*:=/.test(this.#code.slice(at, at + 100));
   }
 
-  /** Not in a string, a command line or markup. */
+  /** Returns whether the value is in source code, as opposed to a string, a command line or markup. */
   #isInCode({ entry: { from, syntax, around } }: Match): boolean {
     const isCode = around.length === 0 && syntax !== 'flags' && syntax !== 'xml' && syntax !== 'erlang';
     return isCode && this.#code[from] === this.#text[from];
@@ -170,14 +188,14 @@ class Program {
 
   #evaluate(range: TextRange, depth: number): Evaluated {
     const names = Array.from(this.#code.slice(range.from, range.to).matchAll(VARIABLE));
-    const bound = names.filter(([, name]) => this.#bindingsOf(name!).length > 0);
+    const bound = names.filter(([, name]) => this.#getBindings(name!).length > 0);
     const span = unquoted(this.#text, range);
     let expression = this.#text.slice(span.from, span.to);
     if (bound.length === 0)
       return { expression: withoutConversions(expression), literal: span, variables: [] };
-    const parts = bound.map(({ 1: name, index }) => this.#valueOfVariable(name!, range.from + index, depth));
+    const parts = bound.map(({ 1: name, index }) => this.#evaluateVariable(name!, range.from + index, depth));
     expression = this.#text.slice(range.from, range.to);
-    // from the end, so that the other places stay valid
+    // Replacing from the end keeps the earlier offsets valid.
     for (let i = bound.length - 1; i >= 0; i--) {
       const { 0: written, index } = bound[i]!;
       expression =
@@ -191,31 +209,31 @@ class Program {
     };
   }
 
-  #valueOfVariable(name: string, use: number, depth: number): Evaluated {
-    const bindings = this.#bindingsOf(name);
+  #evaluateVariable(name: string, use: number, depth: number): Evaluated {
+    const bindings = this.#getBindings(name);
     const [only] = bindings as [Binding];
     const unknown = { expression: name, literal: undefined, variables: [name] };
-    if (bindings.length > 1) return { ...unknown, doubt: this.#reassigned(name) };
+    if (bindings.length > 1) return { ...unknown, doubt: this.#describeReassignment(name) };
     if (!only.value || depth >= MAX_DEPTH || !reaches(this.#code, only, use))
       return {
         ...unknown,
-        doubt: `comes from ${name} (${this.#linesOf(name)}), whose value is known only at run time`,
+        doubt: `comes from ${name} (${this.#formatBindingLines(name)}), whose value is known only at run time`,
       };
     const value = this.#evaluate(only.value, depth + 1);
     return { ...value, variables: [name, ...value.variables] };
   }
 
-  #reassigned(name: string): string {
-    return `comes from ${name}, which is assigned more than once (${this.#linesOf(name)})`;
+  #describeReassignment(name: string): string {
+    return `comes from ${name}, which is assigned more than once (${this.#formatBindingLines(name)})`;
   }
 
-  #linesOf(name: string): string {
-    const first = this.#bindingsOf(name).slice(0, 5);
+  #formatBindingLines(name: string): string {
+    const first = this.#getBindings(name).slice(0, 5);
     const lines = [...new Set(first.map(({ at }) => this.#originOf(at).line))];
     return `${nounForCount(lines.length, 'line')} ${lines.join(', ')}`;
   }
 
-  /** Apart from its assignment, and from a key of the same name. */
+  /** Counts the uses of a variable, excluding its assignment and a key with the same name. */
   #countUses(name: string, key: TextRange): number {
     const count = this.#occurrences.get(name) ?? Array.from(this.#code.matchAll(occurrencesOf(name))).length;
     this.#occurrences.set(name, count);
@@ -223,7 +241,7 @@ class Program {
     return count - 1 - Number(isAlsoKey && !isShorthand(this.#code, key));
   }
 
-  #bindingsOf(name: string): readonly Binding[] {
+  #getBindings(name: string): readonly Binding[] {
     if (!this.#bindings.has(name) && this.#bindings.size < MAX_VARIABLES)
       this.#bindings.set(name, bindingsOf(this.#code, name));
     return this.#bindings.get(name) ?? [];
@@ -238,11 +256,11 @@ function nameEndingAt(code: string, to: number): string {
   return /(?<![\w.])\w+$/.exec(code.slice(Math.max(0, to - 200), to))?.[0] ?? '';
 }
 
-/** `{ groupId, sessionTimeout }` in JavaScript: the name is also the value. */
+/** Returns whether the key is a JavaScript shorthand property, as in `{ groupId, sessionTimeout }`. */
 function isShorthand(code: string, { to }: TextRange): boolean {
   const name = nameEndingAt(code, to);
   const from = to - name.length;
-  // not a tuple of Erlang, such as `{heartbeat, 30}`
+  // Requiring camelCase excludes Erlang tuples such as `{heartbeat, 30}`.
   if (!/^[a-z]+[A-Z]/.test(name) || !/^\s*[,}]/.test(code.slice(to, to + 100))) return false;
   const before = code.slice(Math.max(0, from - 2000), from);
   const open = before.replaceAll(/\([^()]*\)|\[[^[\]]*\]/g, '');
@@ -252,7 +270,7 @@ function isShorthand(code: string, { to }: TextRange): boolean {
   );
 }
 
-/** Shorthand properties whose names have several words, as those of settings do. */
+/** Finds the shorthand properties with camelCase names, which could be settings. */
 export function shorthandsIn(text: string, originOf: Entries['originOf']): FoundEntry[] {
   const code = codeOf(text);
   return Array.from(code.matchAll(/\b[a-z]+[A-Z]\w*(?=\s{0,99}[,}])/g)).flatMap(

@@ -7,7 +7,7 @@ import { packageRoot } from '../../../base/util/host.ts';
 import { systems } from '../index.ts';
 import { changeSettings } from './write.ts';
 
-/** Settings files as people post them, which stay outside. */
+/** Real-world settings files, which are kept outside the repository. */
 const FOLDER = process.env['FLATLINE_SHARED_FILES'] ?? resolve(packageRoot(), '..', 'shared', 'reference');
 const files = ['cases', 'cases/ok', 'inputs/settings', 'settings']
   .map((name) => join(FOLDER, name))
@@ -34,7 +34,7 @@ function isValid(path: string, text: string): boolean {
   }
 }
 
-/** What is left of both texts without what they begin and end with. */
+/** Returns both texts without their common prefix and suffix. */
 function difference(before: string, after: string): [string, string] {
   let start = 0;
   while (start < before.length && before[start] === after[start]) start++;
@@ -61,7 +61,7 @@ describe.skipIf(files.length === 0)('a file of real people', () => {
         expect(result.missing.length + result.replaced.length, name).toBeLessThan(2);
         expect(added.length, name).toBeLessThan(200);
       } catch (error) {
-        // it has several values, or one that nobody can read
+        // The file has conflicting values, or a value that cannot be determined.
         if (!(error instanceof FlatlineError)) throw error;
       }
     }

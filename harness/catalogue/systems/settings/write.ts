@@ -1,4 +1,7 @@
-/** Changes exactly the values that were read, or adds a setting beside them. Everything else in the file stays as it is. */
+/**
+ * Edits a settings file: replaces the values that were read and adds missing settings next to them. The rest
+ * of the file is preserved.
+ */
 import type { System, Values } from '../model/define.ts';
 import { addSetting } from './add/index.ts';
 import { homeOf } from './choose.ts';
@@ -9,43 +12,49 @@ import { isKubectlDescribe } from './syntax/kubectl-describe.ts';
 import { parseValue, shown, writeValue } from './value.ts';
 
 export interface ChangedSettings {
-  /** The whole file with all changes. */
+  /** The whole file with all changes applied. */
   readonly text: string;
-  /** Only the settings themselves, because passwords can be beside them. */
+  /**
+   * The replaced settings, before and after. The rest of each line is omitted because it could contain a
+   * password.
+   */
   readonly replaced: readonly { readonly line: number; readonly before: string; readonly after: string }[];
-  /** Settings that the file did not have. */
+  /** The settings that were added because the file did not have them. */
   readonly missing: readonly Addition[];
-  /** What people must change themselves. The text lacks it. */
+  /** Instructions for the changes that the user must make by hand, which `text` does not include. */
   readonly notes: readonly string[];
 }
 
 interface Addition {
   readonly text: string;
-  /** It comes below this line, counted from 1. */
+  /** The 1-based number of the line below which the setting is added. */
   readonly below: number;
-  /** It is a part of this line. */
+  /** Set if the setting is inserted into that line instead of below it. */
   readonly within?: true;
 }
 
+/**
+ * Applies new values to the text of a settings file, and reports what changed and what could not be changed.
+ */
 export function changeSettings(
   system: System,
   text: string,
   changes: Values,
   source: SettingsSource = { path: 'settings' },
 ): ChangedSettings {
-  // only this file is changed, not those that it includes
-  const own = { ...source, beside: undefined };
-  const found = findSettings(system, text, own);
+  // Included files are never changed, so they are not read here.
+  const sourceWithoutIncludes = { ...source, beside: undefined };
+  const found = findSettings(system, text, sourceWithoutIncludes);
   const names = Object.keys(changes);
-  const usual = (name: string): string => writeValue(system.settings[name]!, changes[name]!);
+  const formatNewValue = (name: string): string => writeValue(system.settings[name]!, changes[name]!);
   if (names.length > 0 && isKubectlDescribe(text)) {
-    const change = names.map((name) => `${name} to ${usual(name)}`).join(' and ');
+    const change = names.map((name) => `${name} to ${formatNewValue(name)}`).join(' and ');
     const notes = [`Set ${change} in the manifest: this file is only the output of kubectl describe.`];
     return { text, replaced: [], missing: [], notes };
   }
-  const fixed = names.flatMap((name) => elsewhere(found, name) ?? []);
+  const uneditable = names.flatMap((name) => findUneditableMatch(found, name) ?? []);
   const present = names.flatMap((name) =>
-    ownPlaces(found, name).map((match) => ({ match, value: changes[name]! })),
+    findEditableMatches(found, name).map((match) => ({ match, value: changes[name]! })),
   );
   const edits = present.map(({ match, value }): Edit => {
     const { from, to, value: before } = match.entry;
@@ -55,18 +64,23 @@ export function changeSettings(
     const { from, to, by } = edits[i]!;
     return {
       line: match.entry.line,
-      before: alone(text, match, text.slice(from, to)),
-      after: alone(text, match, by),
+      before: formatSettingOnly(text, match, text.slice(from, to)),
+      after: formatSettingOnly(text, match, by),
     };
   });
-  const missing = names.filter((name) => !elsewhere(found, name) && ownPlaces(found, name).length === 0);
-  // from the end, so that the other places stay valid
-  const additions = new Additions(edits.toSorted((a, b) => b.from - a.from).reduce(edited, text), own);
+  const missing = names.filter(
+    (name) => !findUneditableMatch(found, name) && findEditableMatches(found, name).length === 0,
+  );
+  // Applying edits from the end keeps the earlier offsets valid.
+  const additions = new Additions(
+    edits.toSorted((a, b) => b.from - a.from).reduce(edited, text),
+    sourceWithoutIncludes,
+  );
   const failed = missing.filter((name) => !additions.add(system, name, changes[name]!));
-  const replacing = source.beside && replacedLater(system, additions.text, changes, source);
+  const replacing = source.beside && findOverrideInIncludedFile(system, additions.text, changes, source);
   if (replacing) {
     const notes = [
-      `Set ${replacing.setting} to ${usual(replacing.setting)} in ${replacing.entry.file}, which takes precedence.`,
+      `Set ${replacing.setting} to ${formatNewValue(replacing.setting)} in ${replacing.entry.file}, which takes precedence.`,
     ];
     return { text, replaced: [], missing: [], notes };
   }
@@ -75,36 +89,41 @@ export function changeSettings(
     replaced: replaced.toSorted((a, b) => a.line - b.line),
     missing: additions.list(),
     notes: [
-      ...fixed.map(({ setting, entry: { line, value, readOnly } }) => {
+      ...uneditable.map(({ setting, entry: { line, value, readOnly } }) => {
         if (readOnly !== undefined)
-          return `Line ${line} cannot be changed automatically, because ${readOnly}. Set ${setting} to ${usual(setting)} manually.`;
+          return `Line ${line} cannot be changed automatically, because ${readOnly}. Set ${setting} to ${formatNewValue(setting)} manually.`;
         const origin = shown(value) ?? 'its value';
-        return `Line ${line} cannot be changed automatically. Set ${setting} to ${usual(setting)} where ${origin} is defined.`;
+        return `Line ${line} cannot be changed automatically. Set ${setting} to ${formatNewValue(setting)} where ${origin} is defined.`;
       }),
       ...(failed.length > 0
-        ? [byHand(system, Object.fromEntries(failed.map((name) => [name, usual(name)])))]
+        ? [
+            formatManualInstructions(
+              system,
+              Object.fromEntries(failed.map((name) => [name, formatNewValue(name)])),
+            ),
+          ]
         : []),
     ],
   };
 }
 
-/** For people, where flatline cannot. */
-function byHand(
+/** Returns instructions for adding the settings that flatline could not add itself. */
+function formatManualInstructions(
   { call, programs, settings, file }: System,
   values: Readonly<Record<string, string>>,
 ): string {
-  const all = Object.entries(values);
-  const change = `Set ${all.map(([name, value]) => `${name} to ${value}`).join(' and ')} manually`;
+  const settingValues = Object.entries(values);
+  const change = `Set ${settingValues.map(([name, value]) => `${name} to ${value}`).join(' and ')} manually`;
   if (call !== undefined)
-    return `${change}: add ${all.map(([name, value]) => `${name}: ${value}`).join(', ')} to the options of each ${call}() that needs it.`;
+    return `${change}: add ${settingValues.map(([name, value]) => `${name}: ${value}`).join(', ')} to the options of each ${call}() that needs it.`;
   if (programs === undefined || file?.format !== 'flags')
     return `${change}: flatline found no safe place for it in this file.`;
-  const flags = all.map(([name, value]) => `--${settings[name]!.path[0] ?? name}=${value}`);
+  const flags = settingValues.map(([name, value]) => `--${settings[name]!.path[0] ?? name}=${value}`);
   return `${change}: add ${flags.join(' ')} if your program supports these flags. Many programs refuse to start with them and need the change in their source code.`;
 }
 
-/** A value of a file that is included below the changed one. */
-function replacedLater(
+/** Finds a changed setting that an included file still overrides. */
+function findOverrideInIncludedFile(
   system: System,
   text: string,
   changes: Values,
@@ -116,8 +135,11 @@ function replacedLater(
     .find(({ entry }) => entry.file);
 }
 
-/** Its value is set somewhere else, or nobody can read it. */
-function elsewhere({ places, unclear }: Found, name: string): Match | undefined {
+/**
+ * Returns the setting's match if its value cannot be edited in place, because it is defined elsewhere or
+ * cannot be parsed.
+ */
+function findUneditableMatch({ places, unclear }: Found, name: string): Match | undefined {
   return (
     unclear.get(name)?.match ??
     places
@@ -131,30 +153,36 @@ function elsewhere({ places, unclear }: Found, name: string): Match | undefined 
   );
 }
 
-/** None if the value belongs to a block that others use too: then the setting gets a value of its own. */
-function ownPlaces(found: Found, name: string): readonly Match[] {
-  const places = elsewhere(found, name) ? [] : (found.places.get(name) ?? []);
+/**
+ * Returns the matches whose values can be replaced. Returns none if the value is in a block that is also used
+ * elsewhere, so that an override is added instead.
+ */
+function findEditableMatches(found: Found, name: string): readonly Match[] {
+  const places = findUneditableMatch(found, name) ? [] : (found.places.get(name) ?? []);
   const isShared = places.some(
     ({ entry }) =>
       entry.inherited &&
       found.text.entries.some(
-        (one) =>
-          one.from === entry.from &&
-          !/^(?:x-|\.)/.test(one.path[0]!) &&
-          !places.some((place) => place.entry === one),
+        (other) =>
+          other.from === entry.from &&
+          !/^(?:x-|\.)/.test(other.path[0]!) &&
+          !places.some((place) => place.entry === other),
       ),
   );
   return isShared ? [] : places;
 }
 
-/** The setting as the file has it, without anything else of its line. */
-function alone(text: string, { entry }: Match, value: string): string {
+/** Formats a setting as it appears in the file, with the given value and without the rest of its line. */
+function formatSettingOnly(text: string, { entry }: Match, value: string): string {
   if (!hasOnlySetting(text, entry)) return `${entry.path.at(-1)}: ${value}`;
   const { whole, from, to } = entry;
   return (text.slice(whole.from, from) + value + text.slice(to, whole.to)).replaceAll(/\s+/g, ' ');
 }
 
-/** New settings, added one after another, so that two can share a new block. */
+/**
+ * Adds settings to a text one at a time, so that a later setting can go into a block that an earlier one
+ * created.
+ */
 class Additions {
   text: string;
   #source: SettingsSource;
@@ -165,18 +193,19 @@ class Additions {
     this.#source = source;
   }
 
-  /** Returns false, and changes nothing, if the result would not be read as intended. */
+  /** Adds a setting. Returns false and changes nothing if the edited file would not read back as intended. */
   add(system: System, name: string, value: number): boolean {
     const found = findSettings(system, this.text, this.#source);
-    // from the end, so that the other places stay valid
+    // Applying edits from the end keeps the earlier offsets valid.
     const edits = addSetting(system, { path: this.#source.path, text: this.text }, found, {
       name,
       value,
     }).toSorted((a, b) => b.from - a.from);
     const text = edits.reduce(edited, this.text);
-    const choice = edits.reduce((line, edit) => movedLine(this.text, edit, line), this.#source.choice);
+    const choice = edits.reduce((line, edit) => shiftChosenLine(this.text, edit, line), this.#source.choice);
     const source = { ...this.#source, choice };
-    if (edits.length === 0 || !hasBecome(system, { text, source }, found, { name, value })) return false;
+    if (edits.length === 0 || !readsBackAsIntended(system, { text, source }, found, { name, value }))
+      return false;
     for (const edit of edits) this.#remember(edit);
     this.text = text;
     this.#source = source;
@@ -189,18 +218,18 @@ class Additions {
 
   #remember({ from, to, by, text }: AddingEdit): void {
     const grown = by.length - (to - from);
-    const around = this.#added.find((one) => one.from <= from && to <= one.to);
+    const around = this.#added.find((addition) => addition.from <= from && to <= addition.to);
     if (around) around.to += grown;
-    for (const one of this.#added) {
-      if (one === around || one.from < to) continue;
-      one.from += grown;
-      one.to += grown;
+    for (const addition of this.#added) {
+      if (addition === around || addition.from < to) continue;
+      addition.from += grown;
+      addition.to += grown;
     }
     if (around) return;
     const start = from + by.indexOf(text);
     const added = this.#added
-      .filter((one) => one.from < from)
-      .map((one) => this.text.slice(one.from, one.to));
+      .filter((addition) => addition.from < from)
+      .map((addition) => this.text.slice(addition.from, addition.to));
     const before = this.text.slice(0, from).split('\n').length - added.join('').split('\n').length + 1;
     const [line = ''] = this.text.slice(this.text.lastIndexOf('\n', from - 1) + 1).split(/\r?\n/, 1);
     const isWithin = !by.includes('\n') && line.trim() !== '';
@@ -213,15 +242,18 @@ class Additions {
   }
 }
 
-/** A chosen line moves down if something is added above it. */
-function movedLine(text: string, { from, by }: Edit, choice: string | undefined): string | undefined {
+/** Adjusts a line-number choice for the lines that an edit inserts above it. */
+function shiftChosenLine(text: string, { from, by }: Edit, choice: string | undefined): string | undefined {
   if (choice === undefined || !/^\d+$/.test(choice)) return choice;
   const line = text.slice(0, from).split('\n').length;
   return line < Number(choice) ? String(Number(choice) + by.split('\n').length - 1) : choice;
 }
 
-/** Whether the file now has this value, for the same programs, and all others as before. */
-function hasBecome(
+/**
+ * Returns whether the edited file has the new value in the same scope as the existing settings, with all
+ * other values unchanged.
+ */
+function readsBackAsIntended(
   system: System,
   now: { readonly text: string; readonly source: SettingsSource },
   before: Found,
@@ -238,7 +270,7 @@ function hasBecome(
     return (
       found.places.get(name)!.every(isAtHome) &&
       values.size === expected.size &&
-      [...expected].every(([setting, one]) => values.get(setting) === one)
+      [...expected].every(([setting, expectedValue]) => values.get(setting) === expectedValue)
     );
   } catch {
     return false;

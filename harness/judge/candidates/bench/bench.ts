@@ -1,4 +1,4 @@
-/** Measures what detectors cost: time per heartbeat and memory per peer. */
+/** Runs `flatline bench`, which measures each detector's time per heartbeat and memory per peer. */
 import { extname } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import * as z from 'zod';
@@ -17,9 +17,9 @@ import { BATCH, BEATS, INTERVAL, type Measurement } from './measure.ts';
 import { BENCH_SCHEMA, type BenchFigures, type BenchResult, type BenchRow } from './result.ts';
 
 /**
- * Measures one detector after another, each in its own thread. In a shared process, the call to `heartbeat` would see many
- * classes, and V8 would slow down every detector after the first.
- * @param onStart called with the name of each detector before it is measured
+ * Measures the detectors in turn, each in a new thread. In a shared thread, the call to `heartbeat` would
+ * become megamorphic, and V8 would slow down every detector after the first.
+ * @param onStart Called with the name of each detector before it is measured.
  */
 export async function runBenchmark(
   candidates: readonly BenchCandidate[],
@@ -72,20 +72,23 @@ async function measureInThread(job: Measurement): Promise<BenchFigures> {
 interface BenchCandidate {
   readonly candidate: Candidate;
   readonly title: string;
-  /** The label without the window. */
+  /** The configuration's label without the window size. */
   readonly setting: string;
   readonly window: number | null;
 }
 
-/** Every detector with every window, or with its own window if the user or a system sets one (default: all built-in detectors). */
+/**
+ * Returns the configurations to benchmark: each detector with each window size, unless the user or a system
+ * fixes its window. Without `specs`, all built-in detectors are used.
+ */
 export async function benchCandidates(
   specs: readonly CandidateSpec[] | undefined,
   windows: readonly number[],
   folder: string,
 ): Promise<BenchCandidate[]> {
   const selected = specs ?? Object.keys(detectors).map((use) => ({ use, with: {}, grid: {} }));
-  const found: Listed<BenchCandidate>[] = [];
-  for (const spec of selected.flatMap((one) => expandLineup(one, INTERVAL))) {
+  const listed: Listed<BenchCandidate>[] = [];
+  for (const spec of selected.flatMap((selectedSpec) => expandLineup(selectedSpec, INTERVAL))) {
     const { candidates, problems } = await resolveCandidates([spec], INTERVAL, folder);
     if (problems.length > 0) {
       rejectBrokenFiles(problems, 'flag --detector');
@@ -102,11 +105,16 @@ export async function benchCandidates(
         });
       }
       const definition = await loadDetector(candidate);
-      for (const item of withWindows(candidate, definition, await explicitParams(spec, folder), windows))
-        found.push({ label: item.candidate.label, spec, item });
+      for (const item of expandWindowSizes(
+        candidate,
+        definition,
+        await explicitParams(spec, folder),
+        windows,
+      ))
+        listed.push({ label: item.candidate.label, spec, item });
     }
   }
-  const { items, duplicate } = listOnce(found);
+  const { items, duplicate } = listOnce(listed);
   if (duplicate)
     throw new FlatlineError('conflicting-options', `"${duplicate}" is listed twice`, {
       where: 'flag --detector',
@@ -115,7 +123,7 @@ export async function benchCandidates(
   return items;
 }
 
-/** The parameters that the user or a system sets. */
+/** Returns the parameters that the user or a system sets explicitly. */
 async function explicitParams(
   spec: CandidateSpec,
   folder: string,
@@ -126,16 +134,16 @@ async function explicitParams(
   return { ...first?.spec.with, ...first?.spec.grid };
 }
 
-/** Parameters that set how many heartbeats a detector remembers. */
+/** The names of the parameters that set how many heartbeats a detector remembers. */
 const WINDOW_PARAMS = ['window', 'long'];
 
-function withWindows(
+function expandWindowSizes(
   candidate: Candidate,
   { title, params: { shape } }: DetectorDefinition,
   explicit: Readonly<Record<string, unknown>>,
   windows: readonly number[],
 ): BenchCandidate[] {
-  // in some detectors of users, `window` may be a duration
+  // The schema is checked too, because `window` can be a duration in a custom detector.
   const param = WINDOW_PARAMS.find((name) => shape[name] && z.safeParse(shape[name], windows[0]).success);
   if (param === undefined) return [{ candidate, title, setting: candidate.label, window: null }];
   const current = candidate.params[param] as number;

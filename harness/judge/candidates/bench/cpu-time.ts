@@ -1,6 +1,9 @@
 import type { Ms } from '../../../base/model.ts';
 
-/** CPU time of this process. Limits on it hold on a busy machine too, where limits on wall time would end measurements at random. */
+/**
+ * Returns the CPU time that this process has used. Measurements are limited by CPU time because, on a busy
+ * machine, a wall-time limit would end them at random.
+ */
 export function cpuTime(): Ms {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1000;

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Detector } from '../../../base/detector.ts';
 import { Rng } from '../../../base/stats/random.ts';
-import { hear } from './hear.ts';
+import { feedHeartbeats } from './hear.ts';
 import { beats } from './measure.ts';
 
 test('creates the same heartbeats for the same seed, with delays and 1 % loss', () => {
@@ -21,8 +21,8 @@ test('continues with later heartbeats after the last one, in any number of calls
   const heard = beats(new Rng(1, 'a'), 10);
   const once = recorder();
   const pieces = recorder();
-  hear(once.detector, heard, 0, 35);
-  for (let from = 0; from < 35; from += 7) hear(pieces.detector, heard, from, 7);
+  feedHeartbeats(once.detector, heard, 0, 35);
+  for (let from = 0; from < 35; from += 7) feedHeartbeats(pieces.detector, heard, from, 7);
   expect(pieces.calls).toEqual(once.calls);
   const slots = once.calls.map(([, seq]) => seq!);
   expect(slots.every((seq, i) => i === 0 || seq > slots[i - 1]!)).toBe(true);

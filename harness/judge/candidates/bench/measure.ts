@@ -1,25 +1,31 @@
-/** Measures one detector: time per heartbeat, time per suspicion level, and memory. */
+/** Benchmarks one detector: time per heartbeat, time per `suspicion()` call, and memory. */
 import { freemem } from 'node:os';
 import { Bench, type Task } from 'tinybench';
 import type { Detector } from '../../../base/detector.ts';
 import type { Candidate, Ms } from '../../../base/model.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { loadDetector } from '../load.ts';
-import { hear, hearing, type SyntheticHeartbeats } from './hear.ts';
+import { createHeartbeatFeeder, feedHeartbeats, type SyntheticHeartbeats } from './hear.ts';
 import { bytesEach } from './memory.ts';
 import type { BenchFigures, State, Timing } from './result.ts';
 
-/** Calls per sample: enough to make reading the clock negligible, few enough for slow detectors. */
+/**
+ * Calls per timing sample. A judgement call: enough to make reading the clock negligible, and few enough for
+ * slow detectors.
+ */
 export const BATCH = 1000;
 export const HEARTBEATS = 10 * BATCH;
-/** Extra heartbeats after the window is full, so that start-up costs do not count. */
-const SETTLE = 100;
-/** Longest time to create the detectors for the memory measurement. */
-const MAX_FILL_TIME: Ms = 5000;
+/**
+ * Extra heartbeats that a detector gets after its window is full, so that start-up costs are not measured.
+ */
+const SETTLING_HEARTBEATS = 100;
+/** The time budget for creating and filling the detectors of the memory measurement. */
+const MAX_FILL_TIME_MS: Ms = 5000;
 const MAX_BYTES = 2 ** 30;
 
+/** The options for benchmarking one detector in a thread. */
 export interface Measurement {
-  /** Absent: the baseline. */
+  /** The detector to measure. If absent, the baseline is measured. */
   readonly candidate?: Candidate;
   readonly window: number;
   readonly seed: number;
@@ -29,12 +35,12 @@ export interface Measurement {
 
 export async function measure({ candidate, window, seed, time, peers }: Measurement): Promise<BenchFigures> {
   const random = new Rng(seed, 'bench');
-  const heard = beats(random, HEARTBEATS);
-  const create = candidate ? await creator(candidate) : (): Detector => new LastArrival();
-  const settleCount = window + SETTLE;
-  const settled = (): Detector => {
+  const heartbeats = beats(random, HEARTBEATS);
+  const create = candidate ? await loadDetectorFactory(candidate) : (): Detector => new LastArrival();
+  const settleCount = window + SETTLING_HEARTBEATS;
+  const createSettled = (): Detector => {
     const detector = create();
-    hear(detector, heard, 0, settleCount);
+    feedHeartbeats(detector, heartbeats, 0, settleCount);
     return detector;
   };
   const bench = new Bench({
@@ -45,20 +51,21 @@ export async function measure({ candidate, window, seed, time, peers }: Measurem
     subtractTimerOverhead: true,
     throws: true,
   });
-  const hearNext = hearing(settled(), heard, settleCount);
-  bench.add('heartbeat', () => hearNext(BATCH));
-  if (create().suspicion) bench.add('suspicion', asking(settled(), heard, settleCount, random));
+  const feedNext = createHeartbeatFeeder(createSettled(), heartbeats, settleCount);
+  bench.add('heartbeat', () => feedNext(BATCH));
+  if (create().suspicion)
+    bench.add('suspicion', createSuspicionTask(createSettled(), heartbeats, settleCount, random));
   const [heartbeat, suspicion] = (await bench.run()).map((task) => timing(task, BATCH));
-  const state = await stateOf(settled, peers, settleCount, heartbeat!.p50);
+  const state = await measureMemoryPerPeer(createSettled, peers, settleCount, heartbeat!.p50);
   return { heartbeat: heartbeat!, suspicion: suspicion ?? null, state };
 }
 
-async function creator(candidate: Candidate): Promise<() => Detector> {
+async function loadDetectorFactory(candidate: Candidate): Promise<() => Detector> {
   const { create } = await loadDetector(candidate);
   return () => create(candidate.params, { interval: INTERVAL });
 }
 
-/** The baseline: the least that a detector can do. */
+/** The baseline detector, which only stores the last arrival time. */
 class LastArrival implements Detector {
   #last: Ms = 0;
 
@@ -68,8 +75,11 @@ class LastArrival implements Detector {
   }
 }
 
-/** Asks for levels up to two intervals after the last heartbeat: before and after the next one is due. */
-function asking(
+/**
+ * Returns a task that queries suspicion levels at random times up to two intervals after the last heartbeat,
+ * both before and after the next heartbeat is due.
+ */
+function createSuspicionTask(
   detector: Detector,
   { at, slots }: SyntheticHeartbeats,
   heard: number,
@@ -84,7 +94,10 @@ function asking(
   };
 }
 
-/** @param batch calls in each sample */
+/**
+ * Converts a tinybench result to nanoseconds per call.
+ * @param batch The number of calls in each sample.
+ */
 export function timing({ name, result }: Task, batch: number): Timing {
   if (result.state !== 'completed') throw new Error(`the task "${name}" did not complete: ${result.state}`);
   const { samplesCount: samples, mean, p50, p99, moe, rme } = result.latency;
@@ -92,33 +105,40 @@ export function timing({ name, result }: Task, batch: number): Timing {
   return { samples, mean: ns(mean), p50: ns(p50), p99: ns(p99), moe: ns(moe), rme };
 }
 
-async function stateOf(
+async function measureMemoryPerPeer(
   settled: () => Detector,
   requestedPeers: number,
   heartbeats: number,
   nsEach: number,
 ): Promise<State> {
-  // this first measurement also triggers compilation and caching, which must not count below
+  // This rough first measurement also triggers compilation and caching, which must not count in the final
+  // one.
   const estimate = Math.max(1, await bytesEach(settled, 20));
   const inMemory = Math.min(MAX_BYTES, freemem() / 2) / estimate;
-  const inTime = (1e6 * MAX_FILL_TIME) / (nsEach * heartbeats);
+  const inTime = (1e6 * MAX_FILL_TIME_MS) / (nsEach * heartbeats);
   const peers = Math.max(1, Math.floor(Math.min(requestedPeers, inMemory, inTime)));
   return { bytesPerPeer: await bytesEach(settled, peers), peers, heartbeats };
 }
 
 export const SEED = 42;
 export const INTERVAL: Ms = 100;
-/** Mean of the exponential jitter. */
-const JITTER: Ms = 3;
-const LOSS = 0.01;
-/** Describes the heartbeats in reports. */
-export const BEATS = `heartbeats every ${INTERVAL} ms, ${JITTER} ms of jitter, ${100 * LOSS}% lost`;
+/** The mean of the exponentially distributed delay of the synthetic heartbeats. */
+const MEAN_JITTER_MS: Ms = 3;
+const LOSS_PROBABILITY = 0.01;
+/** Describes the synthetic heartbeats in reports. */
+export const BEATS = `heartbeats every ${INTERVAL} ms, ${MEAN_JITTER_MS} ms of jitter, ${100 * LOSS_PROBABILITY}% lost`;
 
-/** Creates `count` received heartbeats. */
+/** Generates `count` received heartbeats, with random jitter and loss. */
 export function beats(random: Rng, count: number, interval: Ms = INTERVAL): SyntheticHeartbeats {
   const seq = new Uint32Array(count);
   let slots = 0;
-  for (let heard = 0; heard < count; slots++) if (random.float() >= LOSS) seq[heard++] = slots;
+  for (let heard = 0; heard < count; slots++) if (random.float() >= LOSS_PROBABILITY) seq[heard++] = slots;
   const sentAt = Float64Array.from(seq, (slot) => slot * interval);
-  return { at: sentAt.map((sent) => sent + random.exponential(JITTER)), seq, sentAt, slots, interval };
+  return {
+    at: sentAt.map((sent) => sent + random.exponential(MEAN_JITTER_MS)),
+    seq,
+    sentAt,
+    slots,
+    interval,
+  };
 }

@@ -1,4 +1,7 @@
-/** Measures the CPU time and memory of one detector within milliseconds, with the code of `flatline bench` and `state_bytes`. */
+/**
+ * The worker thread that measures one detector's CPU time and memory during a run. It takes milliseconds, and
+ * reuses the code behind `flatline bench` and `state_bytes`.
+ */
 import { Bench } from 'tinybench';
 import type * as detectorModule from '../../../base/detector.ts';
 import { type Detector, type DetectorDefinition, FamilyDetector } from '../../../base/detector.ts';
@@ -17,99 +20,123 @@ import { heartbeatsToFill, measureState, type StateQuestion } from './memory.ts'
 
 export type DetectorCost = Omit<DetectorOverhead, 'label'>;
 
-/** The fastest and the slowest of six rounds are a 97% confidence interval of their median. */
+/** With six rounds, the fastest and the slowest round form a 97% confidence interval for the median. */
 const ROUNDS = 6;
-const ROUND_TIME: Ms = 1.5;
+const ROUND_TIME_MS: Ms = 1.5;
 const MIN_BATCHES = 9;
-/** Far shorter than a time slice of the scheduler, so that a busy machine preempts few batches. */
+/**
+ * The target duration of a batch. It is far shorter than a scheduler time slice, so that a busy machine
+ * preempts few batches.
+ */
 const BATCH_NANOSECONDS = 50_000;
-/** V8 compiles in the background, which takes longer on a busy machine. So rounds go on until they agree. */
+/**
+ * Rounds continue up to this limit until their results agree, because V8 compiles in the background, which
+ * takes longer on a busy machine.
+ */
 const MAX_ROUNDS = 24;
-const AGREEING_RATIO = 1.3;
-/** CPU time for each of filling the window, timing, and a step of the memory measurement. */
-const MAX_FILL_TIME: Ms = 100;
-const MAX_TIMING_TIME: Ms = 200;
-const MAX_MEMORY_TIME: Ms = 700;
-/** Heartbeats between two looks at the CPU time while the window fills. */
+const MAX_ROUND_SPREAD_RATIO = 1.3;
+/** The CPU time budgets for filling the window, for timing, and for one step of the memory measurement. */
+const MAX_FILL_TIME_MS: Ms = 100;
+const MAX_TIMING_TIME_MS: Ms = 200;
+const MAX_MEMORY_TIME_MS: Ms = 700;
+/** How many heartbeats are fed between two checks of the CPU time while the window fills. */
 const FILL_STEP = 50;
 
-const TOO_SLOW = 'the detector is too slow to measure within a run; use flatline bench';
+const TOO_SLOW_MESSAGE = 'the detector is too slow to measure within a run; use flatline bench';
 
-// What a detector prints here would be mixed into the output of the run.
+// Output is discarded, because anything that a detector prints would be mixed into the run's output.
 for (const stream of ['stdout', 'stderr'] as const) process[stream].write = (): boolean => true;
 
-export default async function work(question: StateQuestion): Promise<DetectorCost> {
+export default async function work(request: StateQuestion): Promise<DetectorCost> {
   try {
-    const definition = await loadDetector(question.candidate);
-    const cpuPerHeartbeat = await timePerHeartbeat(definition, question);
-    if (!cpuPerHeartbeat) return { notMeasured: TOO_SLOW };
+    const definition = await loadDetector(request.candidate);
+    const cpuPerHeartbeat = await measureTimePerHeartbeat(definition, request);
+    if (!cpuPerHeartbeat) return { notMeasured: TOO_SLOW_MESSAGE };
     return {
       cpuPerHeartbeat,
-      memoryPerPeer: await memoryPerPeer(definition, question, cpuPerHeartbeat.value),
+      memoryPerPeer: await measureMemoryPerPeer(definition, request, cpuPerHeartbeat.value),
     };
   } catch (error) {
     return { notMeasured: `the detector threw an error while it was measured: ${messageOf(error)}` };
   }
 }
 
-/** In nanoseconds; undefined if the detector is too slow. The median batch of a round is one that nothing preempted. */
-async function timePerHeartbeat(
+/**
+ * Measures the time per heartbeat in nanoseconds, or returns undefined if the detector is too slow. Each
+ * round uses its median batch, which excludes batches that were preempted.
+ */
+async function measureTimePerHeartbeat(
   definition: DetectorDefinition,
   { candidate, interval }: StateQuestion,
 ): Promise<(Estimate & { readonly value: number }) | undefined> {
-  // a loop that all detectors shared would become megamorphic, and slow down all but the first
+  // Each detector gets a copy of the loop. A shared loop would become megamorphic and slow down all but the
+  // first.
   const name = candidate.file ?? candidate.detector;
-  const { hear, hearing } = await importCopy<typeof loops>('./hear', import.meta.url, name);
-  const heard = beats(new Rng(SEED, 'bench'), HEARTBEATS, interval);
+  const { feedHeartbeats, createHeartbeatFeeder } = await importCopy<typeof loops>(
+    './hear',
+    import.meta.url,
+    name,
+  );
+  const heartbeats = beats(new Rng(SEED, 'bench'), HEARTBEATS, interval);
   const detector = await withOwnCallSites(definition.create(candidate.params, { interval }), name);
 
   const toFill = heartbeatsToFill(definition, candidate);
   const fillStart = cpuTime();
   let filled = 0;
   for (; filled < toFill; filled += FILL_STEP) {
-    hear(detector, heard, filled, FILL_STEP);
-    if (cpuTime() - fillStart > MAX_FILL_TIME) return undefined;
+    feedHeartbeats(detector, heartbeats, filled, FILL_STEP);
+    if (cpuTime() - fillStart > MAX_FILL_TIME_MS) return undefined;
   }
 
-  const hearNext = hearing(detector, heard, filled);
+  const feedNext = createHeartbeatFeeder(detector, heartbeats, filled);
   const medians: number[] = [];
   const timingStart = cpuTime();
   while (medians.length < MAX_ROUNDS) {
-    const batch = batchFor(medians.at(-1));
-    const bench = new Bench({ time: ROUND_TIME, iterations: MIN_BATCHES, warmup: false, throws: true });
-    const [task] = bench.add('heartbeat', () => hearNext(batch), { async: false }).runSync();
+    const batch = chooseBatchSize(medians.at(-1));
+    const bench = new Bench({ time: ROUND_TIME_MS, iterations: MIN_BATCHES, warmup: false, throws: true });
+    const [task] = bench.add('heartbeat', () => feedNext(batch), { async: false }).runSync();
     medians.push(timing(task!, batch).p50);
-    // the first round is the warm-up
+    // The first round is a warm-up, so more than `ROUNDS` rounds are needed.
     if (medians.length <= ROUNDS) continue;
     const last = medians.slice(-ROUNDS);
-    if (greatest(last) <= AGREEING_RATIO * least(last) || cpuTime() - timingStart > MAX_TIMING_TIME) break;
+    if (
+      greatest(last) <= MAX_ROUND_SPREAD_RATIO * least(last) ||
+      cpuTime() - timingStart > MAX_TIMING_TIME_MS
+    )
+      break;
   }
   const rounds = medians.slice(-ROUNDS);
   return { value: median(rounds)!, low: least(rounds), high: greatest(rounds), n: ROUNDS };
 }
 
-/** @param nsPerHeartbeat in the previous round, if there was one */
-function batchFor(nsPerHeartbeat: number | undefined): number {
+/**
+ * Returns the number of heartbeats per batch.
+ * @param nsPerHeartbeat The result of the previous round, if there was one.
+ */
+function chooseBatchSize(nsPerHeartbeat: number | undefined): number {
   if (nsPerHeartbeat === undefined) return FILL_STEP;
   return Math.min(BATCH, Math.ceil(BATCH_NANOSECONDS / nsPerHeartbeat));
 }
 
-/** Most detectors share the class `FamilyDetector`, whose call sites would become megamorphic too. This gives one a copy of the class. */
+/**
+ * Rebuilds a `FamilyDetector` from a separate copy of that class. Most detectors share the class, so its call
+ * sites would otherwise become megamorphic.
+ */
 async function withOwnCallSites(detector: Detector, name: string): Promise<Detector> {
   if (!(detector instanceof FamilyDetector)) return detector;
   const copy = await importCopy<typeof detectorModule>('../../../base/detector', import.meta.url, name);
   return new copy.FamilyDetector(detector.state, detector.margin);
 }
 
-class TooSlow extends Error {}
+class TooSlowError extends Error {}
 
-async function memoryPerPeer(
+async function measureMemoryPerPeer(
   definition: DetectorDefinition,
   { candidate, interval }: StateQuestion,
   nsPerHeartbeat: number,
 ): Promise<Estimate> {
   const rejectSlow = (heartbeats: number): void => {
-    if ((heartbeats * nsPerHeartbeat) / 1e6 > MAX_MEMORY_TIME) throw new TooSlow();
+    if ((heartbeats * nsPerHeartbeat) / 1e6 > MAX_MEMORY_TIME_MS) throw new TooSlowError();
   };
   try {
     const { bytesPerPeer, peers } = await measureState(definition, candidate, interval, rejectSlow);
@@ -119,7 +146,7 @@ async function memoryPerPeer(
       note: 'no confidence interval, because the heap is measured for all instances together',
     };
   } catch (error) {
-    if (error instanceof TooSlow) return { value: null, note: TOO_SLOW };
+    if (error instanceof TooSlowError) return { value: null, note: TOO_SLOW_MESSAGE };
     throw error;
   }
 }

@@ -56,9 +56,9 @@ test('memory is that of state_bytes, with a full window however long', async () 
 
 test('configurations that differ only in their margin share one measurement', async () => {
   const specs = ['fixed:timeout=1s', 'fixed:timeout=2s', 'chen'];
-  const [one, other, chen] = await measured(await Promise.all(specs.map(builtIn)));
-  expect({ ...other, label: one!.label }).toEqual(one);
-  expect(chen!.memoryPerPeer!.value).toBeGreaterThan(10 * one!.memoryPerPeer!.value!);
+  const [first, other, chen] = await measured(await Promise.all(specs.map(builtIn)));
+  expect({ ...other, label: first!.label }).toEqual(first);
+  expect(chen!.memoryPerPeer!.value).toBeGreaterThan(10 * first!.memoryPerPeer!.value!);
 });
 
 test.for([

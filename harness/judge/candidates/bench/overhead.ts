@@ -1,6 +1,6 @@
 /**
- * Measures the CPU time and memory of the detectors of a run. They run in a thread, where they cannot touch the state that was scored,
- * and where one that hangs can be stopped.
+ * Measures the CPU time and memory of a run's detectors. They run in a worker thread, where they cannot
+ * change the state that was scored and can be stopped if they hang.
  */
 import { extname } from 'node:path';
 import { Piscina } from 'piscina';
@@ -14,42 +14,46 @@ import { costKey, type StateQuestion } from './memory.ts';
 import type { DetectorCost } from './overhead-thread.ts';
 
 export interface MeasuredConfiguration extends StateQuestion {
-  /** Set if the run has a reason not to measure it. */
+  /** The reason why the run skips measuring this configuration, if it does. */
   readonly notMeasured?: string | undefined;
 }
 
 export interface MeasuringLimits {
-  /** No further measurement starts after so much CPU time. */
+  /** The CPU time budget. No new measurement starts once it is used up. */
   readonly cpuTime: Ms;
-  /** Wall time after which a detector is taken to hang. */
+  /** The wall time after which a detector is assumed to hang. */
   readonly timeout: Ms;
 }
 
-const LIMITS: MeasuringLimits = { cpuTime: 7000, timeout: 10_000 };
+const DEFAULT_LIMITS: MeasuringLimits = { cpuTime: 7000, timeout: 10_000 };
 const MAX_HEAP_MB = 512;
 
+/** The reason shown for detectors that were not measured because the run was interrupted. */
 export const INTERRUPTED = 'the run was interrupted';
 
 type MeasuringThread = Piscina<StateQuestion, DetectorCost>;
 
-function measuringThread(): MeasuringThread {
+function createMeasuringThread(): MeasuringThread {
   return new Piscina({
     filename: new URL(`./overhead-thread${extname(import.meta.url)}`, import.meta.url).href,
     minThreads: 0,
     maxThreads: 1,
     idleTimeout: 5000,
     resourceLimits: { maxOldGenerationSizeMb: MAX_HEAP_MB },
-  }).on('error', () => undefined); // a timer of a detector threw after it was measured
+  }).on('error', () => undefined); // A detector's timer can throw after the measurement has finished.
 }
 
-/** Built-in detectors cannot change, so all runs of a process share their thread and their measurements. */
-const builtIn = { thread: measuringThread(), costs: new Map<string, DetectorCost>() };
+/** Built-in detectors cannot change, so all runs in a process share one thread and one cache for them. */
+const builtIn = { thread: createMeasuringThread(), costs: new Map<string, DetectorCost>() };
 
-/** One entry for each label, measured at the first heartbeat interval that it has. Never throws. */
+/**
+ * Measures each distinct label once, at the first heartbeat interval with which it appears. Never throws: a
+ * failure is reported in the label's entry.
+ */
 export async function measureDetectors(
   configurations: readonly MeasuredConfiguration[],
   stop: AbortSignal,
-  limits: MeasuringLimits = LIMITS,
+  limits: MeasuringLimits = DEFAULT_LIMITS,
 ): Promise<MeasuredOverhead> {
   const meter = new DetectorMeter(stop, limits);
   const detectors: DetectorOverhead[] = [];
@@ -67,7 +71,10 @@ export async function measureDetectors(
   return { detectors };
 }
 
-/** @param uses of one label, in all scenarios */
+/**
+ * Returns why a configuration is not measured, or undefined if it can be.
+ * @param uses All occurrences of one label, across scenarios.
+ */
 function whyNotMeasured(uses: readonly MeasuredConfiguration[]): string | undefined {
   const sources = new Set(uses.map(({ candidate }) => candidate.file ?? candidate.detector));
   if (sources.size > 1) return 'several different detectors have this name';
@@ -88,9 +95,15 @@ class DetectorMeter {
   readonly #stop: AbortSignal;
   readonly #limits: MeasuringLimits;
   readonly #startedAt: Ms = cpuTime();
-  /** For detectors in files. The thread ends with the run, and so does whatever they have started. */
-  readonly #ofFiles = { thread: measuringThread(), costs: new Map<string, DetectorCost>() };
-  /** Why measuring a detector failed. Its other configurations are not tried. */
+  /**
+   * The thread and cache for detectors from files. The thread ends with the run, along with anything that the
+   * detectors started.
+   */
+  readonly #fromFiles = { thread: createMeasuringThread(), costs: new Map<string, DetectorCost>() };
+  /**
+   * The reason for each detector whose measurement failed. The other configurations of such a detector are
+   * skipped.
+   */
   readonly #failures = new Map<string, string>();
 
   constructor(stop: AbortSignal, limits: MeasuringLimits) {
@@ -100,13 +113,13 @@ class DetectorMeter {
 
   async costOf({ candidate, interval }: StateQuestion): Promise<DetectorCost> {
     const source = candidate.file ?? candidate.detector;
-    const { thread, costs } = candidate.file === undefined ? builtIn : this.#ofFiles;
+    const { thread, costs } = candidate.file === undefined ? builtIn : this.#fromFiles;
     const timeout = AbortSignal.timeout(this.#limits.timeout);
     try {
       const key = costKey(await loadDetector(candidate), candidate);
-      const known = costs.get(key);
-      if (known) return known;
-      const notMeasured = this.#failures.get(source) ?? this.#whyNoMore();
+      const cached = costs.get(key);
+      if (cached) return cached;
+      const notMeasured = this.#failures.get(source) ?? this.#findStopReason();
       if (notMeasured !== undefined) return { notMeasured };
       const cost = await thread.run(
         { candidate, interval },
@@ -125,10 +138,10 @@ class DetectorMeter {
   }
 
   close(): Promise<void> {
-    return this.#ofFiles.thread.destroy();
+    return this.#fromFiles.thread.destroy();
   }
 
-  #whyNoMore(): string | undefined {
+  #findStopReason(): string | undefined {
     if (this.#stop.aborted) return INTERRUPTED;
     if (cpuTime() - this.#startedAt < this.#limits.cpuTime) return undefined;
     return 'the run has too many different detectors to measure them all; use flatline bench';

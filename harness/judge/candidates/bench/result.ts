@@ -4,44 +4,49 @@ import type { Machine } from '../../../base/util/host.ts';
 
 export const BENCH_SCHEMA = 'flatline-bench/1';
 
-/** Statistics of tinybench. Times are nanoseconds per call; a sample is the mean of a batch. */
+/**
+ * Timing statistics from tinybench, in nanoseconds per call. Each sample is the mean of one batch of calls.
+ */
 export interface Timing {
   readonly samples: number;
   readonly mean: number;
   readonly p50: number;
   readonly p99: number;
-  /** Margin of error: half of the 95 % confidence interval of the mean. */
+  /** The margin of error: half the width of the 95% confidence interval of the mean. */
   readonly moe: number;
-  /** The margin of error in per cent of the mean. */
+  /** The margin of error as a percentage of the mean. */
   readonly rme: number;
 }
 
 /** Memory per peer, measured with many detectors at once. */
 export interface State {
   readonly bytesPerPeer: number;
-  /** Number of detectors; fewer than requested if they would take too much time or memory. */
+  /**
+   * The number of detector instances that were measured. Fewer than requested if they would take too much
+   * time or memory.
+   */
   readonly peers: number;
-  /** Heartbeats that each had received. */
+  /** The number of heartbeats that each instance had received. */
   readonly heartbeats: number;
 }
 
 export interface BenchFigures {
   readonly heartbeat: Timing;
-  /** Time to compute the suspicion level; null if the detector has none. */
+  /** The time to compute the suspicion level, or null if the detector has no suspicion level. */
   readonly suspicion: Timing | null;
   readonly state: State;
 }
 
 export interface BenchRow extends BenchFigures {
   readonly label: string;
-  /** The label without the window. */
+  /** The configuration's label without the window size. */
   readonly setting: string;
   readonly detector: string;
   readonly title: string;
-  /** Heartbeats that it remembers; null if it has no such parameter. */
+  /** The number of heartbeats that the detector remembers, or null if it has no window parameter. */
   readonly window: number | null;
   readonly params: Readonly<Record<string, unknown>>;
-  /** Median time per heartbeat, relative to the baseline. */
+  /** The median time per heartbeat, divided by the baseline's. */
   readonly ratio: number;
 }
 
@@ -51,13 +56,13 @@ export interface BenchResult {
   readonly machine: Machine;
   readonly seed: number;
   readonly beats: string;
-  /** Requested time per task. */
+  /** The requested duration of each timing task. */
   readonly time: Ms;
-  /** Requested number of detectors for the memory measurement. */
+  /** The requested number of detector instances for the memory measurement. */
   readonly peers: number;
-  /** Calls per sample. */
+  /** The number of calls in each timing sample. */
   readonly batch: number;
-  /** A loop that only stores the last arrival. */
+  /** The results for a baseline detector that only stores the last arrival time. */
   readonly baseline: BenchFigures;
   readonly rows: readonly BenchRow[];
 }

@@ -8,10 +8,10 @@ export interface Arrival {
   readonly sentAt: Ms;
 }
 
-/** One sentence that must be true of every detector. */
+/** One rule of the detector contract, which every detector must follow. */
 export interface Clause {
   readonly sentence: string;
-  /** Throws BrokenClause, or the error of the detector itself. */
+  /** Checks the rule. Throws `BrokenClause` on a violation, and lets the detector's own errors propagate. */
   check(subject: Subject): void;
 }
 
@@ -20,7 +20,7 @@ export interface Subject {
   readonly definition: DetectorDefinition;
   readonly params: Readonly<Record<string, unknown>>;
   readonly context: DetectorContext;
-  /** Number of heartbeats in the longest test. */
+  /** The number of heartbeats in the longest check. */
   readonly manyHeartbeats: number;
   create(params?: Readonly<Record<string, unknown>>): Detector;
 }
@@ -44,7 +44,7 @@ export function formatHeartbeat({ at, seq }: Arrival): string {
   return `heartbeat ${seq} at ${formatMs(at)}`;
 }
 
-/** Exact, to find the place in a debugger. */
+/** Formats a time in exact milliseconds, so that the user can find it in a debugger. */
 export function formatMs(at: Ms): string {
   return Number.isFinite(at) ? formatMilliseconds(at) : String(at);
 }

@@ -1,4 +1,4 @@
-/** Clauses on the deadline after each heartbeat. */
+/** The contract's clauses about the deadline that a detector returns after each heartbeat. */
 import { BrokenClause, type Clause, formatHeartbeat, formatMs, type Subject } from './clause.ts';
 import { deadlinesOf, networks, regular, uneven } from './heartbeats.ts';
 
@@ -47,13 +47,15 @@ export const deadlines: readonly Clause[] = [
   {
     sentence: 'moves the deadline forward with every heartbeat on time',
     check(subject) {
-      // the first estimate may have an effect for as long as the detector remembers
+      // The initial estimate can affect deadlines for as long as the detector's memory lasts, so that period
+      // is skipped.
       const memory = subject.definition.memory?.(subject.params) ?? 0;
       const settled = Math.max(100, Math.min(memory, 10_000));
       const heartbeats = regular(settled + 200, subject.context.interval);
       const after = deadlinesOf(subject.create(), heartbeats);
       const earlier = after.findIndex((deadline, i) => i > settled && deadline < after[i - 1]!);
-      // with periodic checks, the deadline may stay the same for a few heartbeats, but not for all
+      // With periodic checks, the deadline may stay the same for a few heartbeats, but it must advance
+      // eventually.
       const stuck = after.at(-1)! <= after[settled]!;
       if (earlier < 0 && !stuck) return;
       const at = earlier < 0 ? after.length - 1 : earlier;

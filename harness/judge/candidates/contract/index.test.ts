@@ -14,7 +14,7 @@ import { namedCandidates } from '../resolve.ts';
 import { clausesOf, contractOf } from './index.ts';
 
 describe.each(Object.values(detectors))('$name', (definition) => {
-  // with a million, as `flatline detectors check` does, they are long tests
+  // A million heartbeats, as in `flatline detectors check`, would make these long tests.
   for (const { sentence, check } of contractOf(definition, { manyHeartbeats: 200_000 }))
     test(sentence, check);
 });

@@ -1,4 +1,4 @@
-/** The contract that every detector must keep, checked in tests and by `flatline detectors check`. */
+/** The contract that every detector must follow. Tests and `flatline detectors check` verify it. */
 import type { DetectorDefinition } from '../../../base/detector.ts';
 import type { Ms } from '../../../base/model.ts';
 import type { Clause, Subject } from './clause.ts';
@@ -31,7 +31,10 @@ export function contractOf(
   return clausesOf(definition, parsed, interval, manyHeartbeats);
 }
 
-/** Like contractOf(), for parameters that are already parsed. */
+/**
+ * Returns the contract's checks for a detector, like `contractOf()`, but takes parameters that are already
+ * parsed.
+ */
 export function clausesOf(
   definition: DetectorDefinition,
   params: Readonly<Record<string, unknown>>,

@@ -1,4 +1,7 @@
-/** Clauses on suspicion levels and families, which plots and `flatline tune` rely on. */
+/**
+ * The contract's clauses about suspicion levels and detector families, which charts and `flatline tune` rely
+ * on.
+ */
 import type { Ms } from '../../../base/model.ts';
 import { DAY } from '../../../base/util/units.ts';
 import { BrokenClause, type Clause, formatHeartbeat, formatMs } from './clause.ts';
@@ -15,7 +18,8 @@ export const levels: readonly Clause[] = [
       if (!detector.suspicion) return;
       for (const heartbeat of withOutage(60, 30, 30, interval)) {
         detector.heartbeat(heartbeat.at, heartbeat.seq, heartbeat.sentAt);
-        let [before, since]: [number, Ms] = [detector.suspicion(heartbeat.at), heartbeat.at];
+        let before = detector.suspicion(heartbeat.at);
+        let since: Ms = heartbeat.at;
         for (let now = heartbeat.at; now < heartbeat.at + 20 * interval; now += interval / 4) {
           const level = detector.suspicion(now);
           if (!(level >= before)) {

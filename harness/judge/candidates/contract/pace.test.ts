@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { Pace } from './pace.ts';
 
-/** Hears a million heartbeats. @param costOf each of them, in ms */
+/** Records a million heartbeats. `costOf` gives the time that each takes, in milliseconds. */
 function hear(costOf: (heartbeat: number) => number): void {
   let now = 0;
   const pace = new Pace(() => now);

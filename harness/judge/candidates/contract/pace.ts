@@ -1,35 +1,51 @@
-/** Notices a detector that takes longer with every heartbeat. With a million of them, a check of it would never end. */
+/**
+ * Detects a detector whose time per heartbeat keeps growing. A check with a million heartbeats would
+ * otherwise never finish.
+ */
 import type { Ms } from '../../../base/model.ts';
 import { median } from '../../../base/stats/arrays.ts';
 import { BrokenClause } from './clause.ts';
 
-/** Heartbeats that are timed together. */
-const TOGETHER = 200;
-/** Medians of so many times are compared, because a collection of garbage comes now and then. */
-const COMPARED = 9;
-/** Whoever takes less is fast enough, ms. */
-const PATIENCE = 500;
-/** Since the start, and since half as many heartbeats: a window that fills makes a detector slower at first. */
-const SLOWER = { sinceStart: 4, sinceHalf: 1.5 };
-/** It must be slower so many times in a row, because other programs slow a machine down for a while. */
-const REPEATED = 3;
+/** The number of heartbeats that are timed together as one sample. */
+const HEARTBEATS_PER_SAMPLE = 200;
+/**
+ * The number of samples in each median. Medians are compared so that an occasional garbage collection has no
+ * effect.
+ */
+const SAMPLES_PER_MEDIAN = 9;
+/** A check that has used less CPU time than this is fast enough and never fails. */
+const MIN_CPU_TIME_MS = 500;
+/**
+ * The slowdown factors that must both be exceeded: since the start, and since half as many heartbeats. The
+ * second excludes detectors that slow down only while their window fills.
+ */
+const SLOWDOWN_FACTORS = { sinceStart: 4, sinceHalf: 1.5 };
+/**
+ * How many consecutive comparisons must show a slowdown, because other programs can slow the machine for a
+ * while.
+ */
+const MIN_CONSECUTIVE_SLOWDOWNS = 3;
 
-/** It stands still while other programs run. */
+/** Returns the CPU time of this process, which does not advance while other programs run. */
 function processorTime(): Ms {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1000;
 }
 
+/** Times a detector's heartbeats, and fails the check if they keep getting slower. */
 export class Pace {
   #heartbeats = 0;
   #slower = 0;
   readonly #clock: () => Ms;
   readonly #start: Ms;
   #last: Ms;
-  /** Of one heartbeat, ms. */
+  /** The time per heartbeat in each sample, in milliseconds. */
   readonly #times: number[] = [];
-  /** With so many times it compares them again. Few looks, few false alarms. */
-  #next = 2 * COMPARED;
+  /**
+   * The sample count at which the next comparison happens. Comparing rarely makes a spurious failure less
+   * likely.
+   */
+  #next = 2 * SAMPLES_PER_MEDIAN;
 
   constructor(clock = processorTime) {
     this.#clock = clock;
@@ -37,22 +53,22 @@ export class Pace {
     this.#last = this.#start;
   }
 
-  /** Call it after each heartbeat. Throws if they take longer and longer. */
+  /** Records one heartbeat, and must be called after each. Throws if the time per heartbeat keeps growing. */
   heard(): void {
-    if (++this.#heartbeats % TOGETHER !== 0) return;
+    if (++this.#heartbeats % HEARTBEATS_PER_SAMPLE !== 0) return;
     const now = this.#clock();
     const times = this.#times;
-    times.push((now - this.#last) / TOGETHER);
+    times.push((now - this.#last) / HEARTBEATS_PER_SAMPLE);
     this.#last = now;
     if (times.length < this.#next) return;
     this.#next = Math.ceil(1.25 * times.length);
-    const before = (end: number): number => median(times.slice(end - COMPARED, end))!;
-    const first = before(COMPARED);
-    const half = before(times.length >> 1);
-    const last = before(times.length);
-    const isSlower = last > SLOWER.sinceStart * first && last > SLOWER.sinceHalf * half;
+    const medianBefore = (end: number): number => median(times.slice(end - SAMPLES_PER_MEDIAN, end))!;
+    const first = medianBefore(SAMPLES_PER_MEDIAN);
+    const half = medianBefore(times.length >> 1);
+    const last = medianBefore(times.length);
+    const isSlower = last > SLOWDOWN_FACTORS.sinceStart * first && last > SLOWDOWN_FACTORS.sinceHalf * half;
     this.#slower = isSlower ? this.#slower + 1 : 0;
-    if (now - this.#start < PATIENCE || this.#slower < REPEATED) return;
+    if (now - this.#start < MIN_CPU_TIME_MS || this.#slower < MIN_CONSECUTIVE_SLOWDOWNS) return;
     const micros = (ms: number): string => `${Number((1000 * ms).toPrecision(2))} µs`;
     throw new BrokenClause(
       `the time per heartbeat keeps growing: ${micros(first)} at first, ${micros(last)} after ${this.#heartbeats} heartbeats`,

@@ -1,4 +1,7 @@
-/** What `flatline detectors check` and the exercises of the site say about the clauses. */
+/**
+ * Runs the contract's clauses and summarizes the results, for `flatline detectors check` and the site's
+ * exercises.
+ */
 import { messageOf } from '../../../base/util/errors.ts';
 import { BrokenClause } from './clause.ts';
 
@@ -17,6 +20,7 @@ export function verdictOn({ sentence, check }: { sentence: string; check: () => 
   }
 }
 
+/** Formats a summary line, such as "✓ phi: 20 of 20 rules hold". */
 export function tallyOf(label: string, verdicts: readonly ClauseVerdict[]): string {
   const held = verdicts.filter(({ broken }) => !broken).length;
   return `${held === verdicts.length ? '✓' : '✗'} ${label}: ${held} of ${verdicts.length} rules hold`;

@@ -1,11 +1,14 @@
-/** Adds a setting beside a similar one, in the same language and spelling. */
+/** Adds a setting next to a similar setting, with the same syntax and naming style. */
 import type { System } from '../../model/define.ts';
 import { type AddingEdit, type Entry, hasOnlySetting, type TextRange } from '../entry.ts';
 import { type Match, namesOf, wordsOf } from '../match.ts';
 import { type Bare, bareOf, writeValue } from '../value.ts';
 import type { WantedSetting } from './wanted.ts';
 
-/** A copy of the entry of a similar setting, with another name and value. */
+/**
+ * Returns an edit that copies the entry of a similar setting with a new name and value, or undefined if that
+ * is not safe.
+ */
 export function addBeside(
   system: System,
   text: string,
@@ -13,20 +16,22 @@ export function addBeside(
   wanted: WantedSetting,
 ): AddingEdit | undefined {
   const { key, syntax, from, to } = match.entry;
-  const whole = withFlag(text, match.entry);
+  const whole = extendToFlag(text, match.entry);
   const setting = system.settings[wanted.name]!;
-  // systems have their names in the same order: in the file of their own, in flags, and so on
+  // A system lists the aliases of all its settings in the same order (settings file, flags and so on), so the
+  // same index gives the matching alias.
   const names = namesOf(wanted.name, setting);
-  const known = namesOf(match.setting, system.settings[match.setting]!).indexOf(match.name);
-  const [old, own] = [match.name, names[known] ?? names[0]!].map((one) => one.replaceAll('"', '')) as [
-    string,
-    string,
-  ];
-  const name = haveSameStyle(old, own) ? spelledLike(text.slice(key.from, key.to), old, own) : undefined;
+  const aliasIndex = namesOf(match.setting, system.settings[match.setting]!).indexOf(match.name);
+  const [oldName, newName] = [match.name, names[aliasIndex] ?? names[0]!].map((alias) =>
+    alias.replaceAll('"', ''),
+  ) as [string, string];
+  const name = haveSameStyle(oldName, newName)
+    ? spellNameLike(text.slice(key.from, key.to), oldName, newName)
+    : undefined;
   if (!name || !hasOnlySetting(text, match.entry)) return undefined;
-  // a value that is a single flag, as in a patch, cannot have two
+  // A `value` field that holds a single flag, as in a patch, cannot take a second flag.
   if (syntax === 'flags' && match.entry.path.at(-2) === 'value') return undefined;
-  const value = valueLike(system, match, { ...wanted, spelled: name });
+  const value = formatValueLike(system, match, { ...wanted, spelled: name });
   const isQuoted = /["']/.test(text[from - 1] ?? '');
   const isPlainText = !isQuoted && !/^[\d.]+$/.test(text.slice(from, to));
   const hasTexts =
@@ -35,7 +40,7 @@ export function addBeside(
     (syntax === 'lines' && !isPlainText && isToml(text));
   const isNumber = /^[\d.]+$/.test(value);
   const needsQuotes = hasTexts && !isQuoted && !isNumber;
-  // HCL refuses a number in the quotes of a duration
+  // HCL rejects a quoted number, so the quotes of a copied duration are removed.
   const width = system.file?.format === 'hcl' && isQuoted && isNumber && setting.unit === 'number' ? 1 : 0;
   const quote = text.startsWith('\\"', key.from - 2) ? '\\"' : '"';
   const spans = [
@@ -43,14 +48,14 @@ export function addBeside(
     { from: key.from, to: key.to, by: name },
   ].sort((a, b) => b.from - a.from);
   const copy = spans.reduce(
-    (all, span) => all.slice(0, span.from - whole.from) + span.by + all.slice(span.to - whole.from),
+    (result, span) => result.slice(0, span.from - whole.from) + span.by + result.slice(span.to - whole.from),
     text.slice(whole.from, whole.to),
   );
   return insertBeside(text, { ...match.entry, whole }, copy);
 }
 
-/** With the flag that it is the value of, as in `--conf a=1`. */
-function withFlag(text: string, { whole: { from, to } }: Entry): TextRange {
+/** Returns the entry's range, extended to include the flag that it is the argument of, as in `--conf a=1`. */
+function extendToFlag(text: string, { whole: { from, to } }: Entry): TextRange {
   if (/^["']?-/.test(text.slice(from, to))) return { from, to };
   const before = text.slice(text.lastIndexOf('\n', from - 1) + 1, from);
   const [, flag = '', quote = ''] =
@@ -58,25 +63,32 @@ function withFlag(text: string, { whole: { from, to } }: Entry): TextRange {
   return { from: from - flag.length, to: to + (text.startsWith(quote, to) ? quote.length : 0) };
 }
 
-/** `leaderLeaseDurationSeconds` and `retry_timeout` are names of different files. */
-export function haveSameStyle(one: string, other: string): boolean {
-  const [first, second] = [one, other].map((name) => /[a-z][A-Z]/.test(name));
-  const parted = [one, other].filter((name) => /[._-]/.test(name));
+/**
+ * Returns whether two keys could belong to the same file, judging by naming style.
+ * `leaderLeaseDurationSeconds` and `retry_timeout` could not.
+ */
+export function haveSameStyle(key: string, otherKey: string): boolean {
+  const [first, second] = [key, otherKey].map((name) => /[a-z][A-Z]/.test(name));
+  const parted = [key, otherKey].filter((name) => /[._-]/.test(name));
   return first === second || parted.length !== 1;
 }
 
-/** There, texts need quotes. */
+/** Returns whether the text looks like TOML, in which strings need quotes. */
 export function isToml(text: string): boolean {
   return /^[ \t]*\[[\w.-]+\]/m.test(text) && /^[ \t]*[\w.-]+[ \t]*=[ \t]*"/m.test(text);
 }
 
-/** In a line of its own, if the similar one has one. */
+/**
+ * Returns an edit that inserts text next to an entry: on a new line if the entry has a line to itself, or
+ * else on the same line.
+ */
 export function insertBeside(text: string, { whole, item, syntax }: Entry, added: string): AddingEdit {
   const start = text.lastIndexOf('\n', whole.from - 1) + 1;
   const before = text.slice(start, whole.from);
   const [after = ''] = /^[^\n]*/.exec(text.slice(whole.to))!;
   if (!/^[\s-]*$/.test(before) || !/^\s*[,\\]?\s*(?:(?:#|\/\/|;).*)?$/.test(after)) {
-    // in front of it, with what separates others in this line
+    // The entry shares its line, so the text goes in front of it, with the separator that the line already
+    // uses.
     const isList = /^\s*[,}\]]/.test(after) || /[,{[]\s*$/.test(before);
     const between = /^\s*;/.test(after) || /;\s*$/.test(before) ? ';' : isList ? ', ' : ' ';
     return { from: whole.from, to: whole.from, by: added + between, text: added };
@@ -85,68 +97,78 @@ export function insertBeside(text: string, { whole, item, syntax }: Entry, added
   const [mark = ''] = /^(?:\s*[,\\]|;)/.exec(after) ?? [];
   const above = text.slice(0, start).trimEnd().at(-1) ?? '';
   const [end = ''] = /\r?$/.exec(after)!;
-  // the last one of a list has no mark, so the new one goes above it
+  // The last item of a list has no trailing separator, so the new item goes above it.
   if (mark === '' && (syntax === 'json' || above === ',' || above === '\\')) {
-    const own = above === '\\' ? ' \\' : ',';
-    return { from: whole.from, to: whole.from, by: `${added}${own}${end}\n${indent}`, text: added };
+    const separator = above === '\\' ? ' \\' : ',';
+    return { from: whole.from, to: whole.from, by: `${added}${separator}${end}\n${indent}`, text: added };
   }
   const at = whole.to + after.length - end.length;
   return { from: at, to: at, by: `${end}\n${indent}${added}${mark}`, text: `${indent}${added}` };
 }
 
-/** With the unit of its name, or else in the notation of the similar one. */
-function valueLike(
+/** Formats the new value in the unit that its key names, or else in the notation of the similar setting. */
+function formatValueLike(
   system: System,
   { setting, entry, bare }: Match,
   wanted: WantedSetting & { readonly spelled: string },
 ): string {
-  const own = system.settings[wanted.name]!;
-  if (own.unit === 'number') return String(wanted.value);
+  const definition = system.settings[wanted.name]!;
+  if (definition.unit === 'number') return String(wanted.value);
   const last = wordsOf(wanted.spelled).at(-1)!;
   const unit: Bare | undefined = /^(?:ms|millis|milliseconds)$/.test(last)
     ? 'ms'
     : /^(?:secs?|seconds)$/.test(last)
       ? 's'
       : undefined;
-  if (unit) return writeValue(own, wanted.value, '0', unit);
+  if (unit) return writeValue(definition, wanted.value, '0', unit);
   const isTime = system.settings[setting]!.unit !== 'number';
-  if (!isTime) return writeValue(own, wanted.value);
-  // `ttl: 30`, where only the system knows the unit
+  if (!isTime) return writeValue(definition, wanted.value);
+  // In a value such as `ttl: 30`, the unit is implicit and comes from the system's definition.
   const isBare = /^[\d._]+$/.test(entry.value);
   return writeValue(
-    own,
+    definition,
     wanted.value,
     entry.value,
-    isBare ? (own.unit === 'duration' ? bare : bareOf(own)) : bare,
+    isBare ? (definition.unit === 'duration' ? bare : bareOf(definition)) : bare,
   );
 }
 
 /**
- * The new name in the spelling of the similar one.
- * @param written such as `LEASE_DURATION`, or `heartbeat-interval` inside of a block
- * @param known the name that it matched
- * @param wanted the new one, in the spelling of the known one
+ * Spells a new setting's name the way that the file spells a similar setting.
+ * @param written The similar key in the file, such as `LEASE_DURATION`, or `heartbeat-interval` inside a
+ * block.
+ * @param known The setting name that the key matched.
+ * @param wanted The new setting's name, in the same style as `known`.
  */
-function spelledLike(written: string, known: string, wanted: string): string | undefined {
+function spellNameLike(written: string, known: string, wanted: string): string | undefined {
   if (written.endsWith(known)) return written.slice(0, -known.length) + wanted;
   if (known.endsWith(written)) {
     const outside = known.slice(0, -written.length);
     return wanted.startsWith(outside) ? wanted.slice(outside.length) : undefined;
   }
-  // AIRFLOW__SCHEDULER__HEARTBEAT_SEC: only the last part has another name
+  // In a key such as AIRFLOW__SCHEDULER__HEARTBEAT_SEC, only the last part is replaced.
   const [, outer, last] = /^(.*__+)([^_].*)$/.exec(written) ?? [];
   if (outer !== undefined && last !== undefined) {
-    const [, name] = [known, wanted].map((one) => one.split('.').at(-1)!) as [string, string];
-    const added = spelledLike(last, known.split('.').at(-1)!, name);
+    const [, name] = [known, wanted].map((dottedName) => dottedName.split('.').at(-1)!) as [string, string];
+    const added = spellNameLike(last, known.split('.').at(-1)!, name);
     return known.split('.').length === wanted.split('.').length && added ? outer + added : undefined;
   }
-  const [old, own, added] = [known, written, wanted].map(wordsOf) as [string[], string[], string[]];
-  // blocks around it have the first words
-  const outside = Math.max(0, old.length - own.length);
-  if (old.slice(0, outside).join() !== added.slice(0, outside).join()) return undefined;
-  // without its unit, nobody knows how the other one is called there
-  if (old.slice(outside).join() !== own.slice(outside - old.length).join()) return undefined;
-  const words = [...own.slice(0, Math.max(0, own.length - old.length)), ...added.slice(outside)];
+  const [knownWords, writtenWords, added] = [known, written, wanted].map(wordsOf) as [
+    string[],
+    string[],
+    string[],
+  ];
+  // The enclosing blocks supply the leading words, so both names must share those words.
+  const outside = Math.max(0, knownWords.length - writtenWords.length);
+  if (knownWords.slice(0, outside).join() !== added.slice(0, outside).join()) return undefined;
+  // If the key differs from the known name, as when it omits the unit, the new key's spelling cannot be
+  // inferred.
+  if (knownWords.slice(outside).join() !== writtenWords.slice(outside - knownWords.length).join())
+    return undefined;
+  const words = [
+    ...writtenWords.slice(0, Math.max(0, writtenWords.length - knownWords.length)),
+    ...added.slice(outside),
+  ];
   if (/^[A-Z\d_]+$/.test(written)) return words.join('_').toUpperCase();
   const [separator] = /[._-]/.exec(written) ?? [];
   if (separator) return words.join(separator);

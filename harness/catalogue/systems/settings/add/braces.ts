@@ -1,8 +1,9 @@
-/** Adds a setting to blocks in braces: HOCON, HCL and JSON. */
+/** Adds a setting to a file with brace-delimited blocks: HOCON, HCL or JSON. */
 import type { AddingEdit } from '../entry.ts';
 import { readBraces } from '../syntax/braces.ts';
 import type { First } from './wanted.ts';
 
+/** Returns an edit that adds a setting to the deepest existing block on its path. */
 export function addToBraces(text: string, { paths: [keys = []], value, format }: First): AddingEdit {
   const isJson = /^\s*\{\s*["}]/.test(text);
   const written = (isJson || format === 'hcl') && !/^[\d.]+$/.test(value) ? `"${value}"` : value;
@@ -11,32 +12,37 @@ export function addToBraces(text: string, { paths: [keys = []], value, format }:
     .map(({ path, from }) => ({ from, depth: sharedDepth(path, keys), isRoot: path.length === 0 }))
     .filter(({ depth, isRoot }) => depth > 0 || isRoot)
     .toSorted((a, b) => b.depth - a.depth || b.from - a.from);
-  // `a = ${b}` becomes `a = ${b} { c = 1 }`, unless a block is behind it
-  const reference = entries.findLast((one) => one.value.startsWith('${') && sharedDepth(one.path, keys) > 0);
+  // `a = ${b}` becomes `a = ${b} { c = 1 }`, unless a suitable block comes later in the file.
+  const reference = entries.findLast(
+    (entry) => entry.value.startsWith('${') && sharedDepth(entry.path, keys) > 0,
+  );
   if (reference && reference.from > (block?.from ?? -1)) {
     const rest = keys.slice(sharedDepth(reference.path, keys));
     const added = `{ ${rest.join('.')} = ${written} }`;
     return { from: reference.whole.to, to: reference.whole.to, by: ` ${added}`, text: added };
   }
   const rest = keys.slice(block?.depth ?? 0);
-  if (block) return inside(text, block.from, entryOf(rest, written, isJson), isJson ? ',' : '');
+  if (block) return insertIntoBlock(text, block.from, formatEntry(rest, written, isJson), isJson ? ',' : '');
   const added =
     format === 'hcl' && rest.length > 1
       ? `${rest[0]} {\n  ${rest.slice(1).join('.')} = ${written}\n}`
-      : entryOf(rest, written, false);
+      : formatEntry(rest, written, false);
   const end = text.trimEnd().length;
   return { from: end, to: end, by: (end > 0 ? '\n' : '') + added, text: added };
 }
 
-/** How many of the keys are around what is in this block, which can be in a block of its own. */
+/**
+ * Returns how many leading keys of the setting's path the block already provides. The block may be nested in
+ * unrelated blocks.
+ */
 function sharedDepth(path: readonly string[], keys: readonly string[]): number {
-  const own = path.flatMap((name) => name.split('.'));
-  for (let depth = Math.min(own.length, keys.length - 1); depth > 0; depth--)
-    if (own.slice(-depth).join('.') === keys.slice(0, depth).join('.')) return depth;
+  const blockKeys = path.flatMap((name) => name.split('.'));
+  for (let depth = Math.min(blockKeys.length, keys.length - 1); depth > 0; depth--)
+    if (blockKeys.slice(-depth).join('.') === keys.slice(0, depth).join('.')) return depth;
   return 0;
 }
 
-function entryOf(keys: readonly string[], value: string, isJson: boolean): string {
+function formatEntry(keys: readonly string[], value: string, isJson: boolean): string {
   if (!isJson) return `${keys.join('.')} = ${value}`;
   return keys.reduceRight(
     (inner, key, i) => `"${key}": ${i === keys.length - 1 ? inner : `{ ${inner} }`}`,
@@ -44,8 +50,11 @@ function entryOf(keys: readonly string[], value: string, isJson: boolean): strin
   );
 }
 
-/** In a line of its own, unless the block goes on in the line of its brace. */
-function inside(text: string, brace: number, entry: string, comma: string): AddingEdit {
+/**
+ * Returns an edit that inserts an entry at the start of a block: on a new line, unless the block's content
+ * starts on the line of its brace.
+ */
+function insertIntoBlock(text: string, brace: number, entry: string, comma: string): AddingEdit {
   const isEmpty = /^\s*\}/.test(text.slice(brace + 1));
   const start = text.lastIndexOf('\n', brace) + 1;
   const [line = '', next = ''] = text.slice(start).split(/\r?\n/, 2);
@@ -54,9 +63,9 @@ function inside(text: string, brace: number, entry: string, comma: string): Addi
     const at = brace + 1 + (isEmpty ? 0 : after.length - after.trimStart().length);
     return { from: at, to: at, by: isEmpty ? ` ${entry} ` : `${entry}, `, text: entry };
   }
-  const [own = ''] = /^\s*/.exec(line)!;
+  const [braceIndent = ''] = /^\s*/.exec(line)!;
   const [inner = ''] = /^\s*(?=[^\s}])/.exec(next) ?? [];
-  const indent = inner.length > own.length ? inner : `${own}  `;
+  const indent = inner.length > braceIndent.length ? inner : `${braceIndent}  `;
   const [newline = '\n'] = /\r?\n/.exec(text) ?? [];
   const added = `${indent}${entry}`;
   return {

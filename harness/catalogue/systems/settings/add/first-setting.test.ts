@@ -10,7 +10,7 @@ const SPRING = 'spring:\n  kafka:\n    consumer:\n      group-id: billing\nserve
 const FLAGS = (name: string) =>
   `containers:\n  - name: ${name}\n    args:\n      - --leader-elect\n      - --port=8081\n`;
 
-/** Never a file that its program refuses, and never a line that it ignores. */
+/** An edit must never produce a file that the program rejects, or a line that it ignores. */
 describe('a first setting', () => {
   test.each<
     [where: string, system: string, text: string, changes: Values, choice: string | undefined, added: string]

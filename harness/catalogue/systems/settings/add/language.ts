@@ -1,37 +1,44 @@
-/** Whether a file is one of the system's own. Others look similar: Dockerfiles, units, environment files, programs, Terraform. */
+/**
+ * Checks that a file really is in a system's native format before a line is added. Dockerfiles, systemd
+ * units, environment files, source code and Terraform can look similar.
+ */
 import { basename } from 'node:path';
 import type { FormatName, SettingsFile } from '../../model/define.ts';
 import { kindOf } from '../syntax/index.ts';
 
 const KEY = String.raw`(?:[\w.$/-]|"[^"\n]*")+`;
 
-/** What every line that is not indented has, where a line can be added. */
-const LINES: Readonly<Partial<Record<FormatName, RegExp>>> = {
+/** The pattern that every unindented line of a format must match for a new line to be safe to add. */
+const LINE_PATTERNS: Readonly<Partial<Record<FormatName, RegExp>>> = {
   properties: new RegExp(String.raw`^${KEY}(?:\[[^\]\n]*\])?\s*[=:]`),
   words: /^[a-z][\w.-]*[ \t]+[^\s=:]/,
   hocon: new RegExp(String.raw`^(?:include\s|[}\])]|${KEY}\s*(?:\{|\+?=|:))`),
   hcl: new RegExp(String.raw`^(?:[}\])]|${KEY}(?:\s+"[^"\n]*")?\s*(?:\{|=))`),
 };
 
+/** Returns whether the file is empty or is recognized as the system's native settings file. */
 export function isOwnFile({ name, own }: SettingsFile, path: string, text: string): boolean {
   const isEmpty = /^(?:\s*(?:#.*)?\n)*\s*(?:#.*)?$/.test(text);
   return isEmpty || (own ? own.test(text) : basename(path) === name);
 }
 
-/** @param section where the setting belongs, in a file that has sections */
+/**
+ * Returns whether the text is written in the given format.
+ * @param section The section that the setting belongs in. A file with sections must have this section.
+ */
 export function isWrittenIn(format: FormatName, text: string, section: string): boolean {
   const kind = kindOf(text);
   if (kind === 'yaml') return format === 'yaml';
   if (kind === 'flow') return format === 'yaml' || format === 'hocon' || format === 'hcl';
-  const line = LINES[format];
+  const line = LINE_PATTERNS[format];
   if (!line || kind === 'xml' || kind === 'erlang') return false;
   const lines = text
     .replaceAll(/\\\r?\n[^\n]*/g, '')
     .split(/\r?\n/)
-    .filter((one) => !/^(?:\s|$|#|\/\/|;|!)/.test(one));
-  const headings = lines.filter((one) => one.startsWith('['));
+    .filter((textLine) => !/^(?:\s|$|#|\/\/|;|!)/.test(textLine));
+  const headings = lines.filter((textLine) => textLine.startsWith('['));
   return (
-    (headings.length === 0 || headings.some((one) => one.startsWith(`[${section}]`))) &&
-    lines.every((one) => headings.includes(one) || line.test(one))
+    (headings.length === 0 || headings.some((heading) => heading.startsWith(`[${section}]`))) &&
+    lines.every((textLine) => headings.includes(textLine) || line.test(textLine))
   );
 }

@@ -1,23 +1,26 @@
-/** Adds a line, or a flag to a command. */
+/** Adds a setting as a new line, or as a flag of a command. */
 import { escapePattern } from '../../../../base/util/escape.ts';
 import type { AddingEdit, Entry } from '../entry.ts';
 import { wordsOf } from '../match.ts';
 import { insertBeside, isToml } from './beside.ts';
 import type { First } from './wanted.ts';
 
-/** Below the last line, below the header of its section, or below the master that it is about. Of several masters, nobody knows which one is meant. */
+/**
+ * Returns an edit that adds a line below its section header, below its Sentinel master, or at the end of the
+ * file. Returns undefined if there are several masters and none was chosen.
+ */
 export function addToLines(
   text: string,
   { paths: [keys = []], value, format, master }: First,
 ): AddingEdit | undefined {
   const section = new RegExp(`^[ \\t]*\\[${escapePattern(keys[0]!)}\\].*`, 'm').exec(text);
-  // as in the first line that is no comment
+  // The separator is copied from the first key-value line.
   const [, between = format === 'words' ? ' ' : '='] =
     /^[ \t]*[\w.-]+([ \t]*[=:][ \t]*|[ \t]+)\S/m.exec(text) ?? [];
   const masters = Array.from(text.matchAll(/^[ \t]*sentinel[ \t]+monitor[ \t]+(\S+).*/gim));
-  const own = master === undefined ? masters : masters.filter(([, name]) => name === master);
-  if (keys[0] === 'sentinel' && own.length > 1) return undefined;
-  const [monitor = null] = own;
+  const chosenMasters = master === undefined ? masters : masters.filter(([, name]) => name === master);
+  if (keys[0] === 'sentinel' && chosenMasters.length > 1) return undefined;
+  const [monitor = null] = chosenMasters;
   const above = section ?? (keys[0] === 'sentinel' ? monitor : null);
   const written = isToml(text) && !/^[\d.]+$/.test(value) ? `"${value}"` : value;
   const line =
@@ -29,7 +32,10 @@ export function addToLines(
   return { from: end, to: end, by: (end > 0 ? newline : '') + line, text: line };
 }
 
-/** Beside the flag with the most similar name. Of several containers, nobody knows which one is meant. */
+/**
+ * Returns an edit that adds a flag next to the flag with the most similar name. Returns undefined if the
+ * flags belong to several containers.
+ */
 export function addToFlags(
   text: string,
   flags: readonly Entry[],
@@ -43,9 +49,9 @@ export function addToFlags(
       return { flag, name, common: different < 0 ? words.length : different };
     }),
   );
-  const most = Math.max(...choices.map(({ common }) => common));
-  const first = choices.find(({ common }) => common === most);
-  const last = choices.findLast(({ common }) => common === most);
+  const maxCommon = Math.max(...choices.map(({ common }) => common));
+  const first = choices.find(({ common }) => common === maxCommon);
+  const last = choices.findLast(({ common }) => common === maxCommon);
   if (!first || !last) return undefined;
   const { whole, key } = last.flag;
   const dashes = text.slice(whole.from, key.from);

@@ -1,20 +1,20 @@
-/** What is to be added. */
+/** Types that describe a setting to be added to a file. */
 import type { FormatName } from '../../model/define.ts';
 
 /** A setting with its new value. */
 export interface WantedSetting {
   readonly name: string;
-  /** In ms, or a plain number. */
+  /** The new value: milliseconds for a time, or else a plain number. */
   readonly value: number;
 }
 
-/** The same for a file without similar settings. */
+/** A setting to add by its path, for a file that has no similar setting to copy. */
 export interface First {
-  /** Where the system looks for it. */
+  /** The key paths at which the system looks for the setting. */
   readonly paths: readonly (readonly string[])[];
   readonly value: string;
-  /** The language of the system's own file. */
+  /** The format of the system's native settings file. */
   readonly format: FormatName;
-  /** The master of Redis Sentinel that was chosen. */
+  /** The Redis Sentinel master that the user selected, if any. */
   readonly master?: string | undefined;
 }

@@ -1,38 +1,38 @@
-/** Adds a key to a file in YAML, into the deepest map that is already there. */
+/** Adds a key to a YAML file, in the deepest map on its path that already exists. */
 import { isAlias, isMap, isScalar, type Node, type Pair, parseAllDocuments, type YAMLMap } from 'yaml';
 import type { AddingEdit } from '../entry.ts';
 import type { First } from './wanted.ts';
 
-interface Place {
-  /** Those that are missing. */
+interface InsertionPoint {
+  /** The keys of the path that do not exist yet. */
   readonly keys: readonly string[];
   readonly map: YAMLMap | undefined;
-  /** The key of this map. */
+  /** The deepest existing pair on the path. Undefined if not even the first key exists. */
   readonly parent: Pair | undefined;
-  /** How many keys are there. */
+  /** How many keys of the path already exist. */
   readonly depth: number;
-  /** Where the document ends. */
+  /** Offset of the end of the document. */
   readonly end: number;
 }
 
 export function addToYaml(text: string, { paths, value }: First): AddingEdit | undefined {
   const documents = text.trim() === '' ? [undefined] : [...parseAllDocuments(text, { uniqueKeys: false })];
   const [best] = documents
-    .flatMap((document) => paths.map((keys) => placeFor(text, document?.contents, keys)))
+    .flatMap((document) => paths.map((keys) => findInsertionPoint(text, document?.contents, keys)))
     .toSorted((a, b) => b.depth - a.depth);
   if (!best) return undefined;
   const { keys, map, parent, end } = best;
-  if (keys.length === 0) return withValue(text, parent!, value);
+  if (keys.length === 0) return fillEmptyKey(text, parent!, value);
   if (parent && isAlias(parent.value)) {
-    // `dcs: *usual` becomes `dcs: { <<: *usual, ttl: 40 }`
+    // An alias is turned into a merge: `dcs: *usual` becomes `dcs: { <<: *usual, ttl: 40 }`.
     const [from, to] = parent.value.range!;
-    const by = `{ <<: ${text.slice(from, to)}, ${entryOf(keys, value)} }`;
+    const by = `{ <<: ${text.slice(from, to)}, ${formatFlowEntry(keys, value)} }`;
     return { from, to, by, text: by };
   }
-  if (map?.flow) return inFlow(text, map, entryOf(keys, value));
+  if (map?.flow) return insertIntoFlowMap(text, map, formatFlowEntry(keys, value));
   const [newline = '\n'] = /\r?\n/.exec(text) ?? [];
-  const parentAt = startOf(parent?.key);
-  const firstAt = startOf(map?.items[0]?.key);
+  const parentAt = getKeyOffset(parent?.key);
+  const firstAt = getKeyOffset(map?.items[0]?.key);
   const indent =
     firstAt === undefined
       ? parentAt === undefined
@@ -47,21 +47,21 @@ export function addToYaml(text: string, { paths, value }: First): AddingEdit | u
   return { from: at, to: at, by: (at > 0 ? newline : '') + added, text: added };
 }
 
-/** For a key without a value, such as `ttl:`. */
-function withValue(text: string, { key }: Pair, value: string): AddingEdit {
+/** Returns an edit that gives a value to an existing key without one, such as `ttl:`. */
+function fillEmptyKey(text: string, { key }: Pair, value: string): AddingEdit {
   const [from, to] = (key as Node).range!;
   const by = `${text.slice(from, to)}: ${value}`;
   return { from, to: text.indexOf(':', to) + 1, by, text: by };
 }
 
-/** For maps such as `{ ttl: 30 }`. */
-function inFlow(text: string, { range, items }: YAMLMap, added: string): AddingEdit {
+/** Returns an edit that inserts an entry into a flow map such as `{ ttl: 30 }`. */
+function insertIntoFlowMap(text: string, { range, items }: YAMLMap, added: string): AddingEdit {
   const start = range![0] + 1;
   const at = start + /^[ \t]*/.exec(text.slice(start))![0].length;
   return { from: at, to: at, by: items.length > 0 ? `${added}, ` : ` ${added} `, text: added };
 }
 
-function placeFor(text: string, contents: unknown, path: readonly string[]): Place {
+function findInsertionPoint(text: string, contents: unknown, path: readonly string[]): InsertionPoint {
   const end = text.slice(0, (contents as Node | undefined)?.range?.[1]).trimEnd().length;
   let map = isMap(contents) ? contents : undefined;
   let parent: Pair | undefined;
@@ -76,14 +76,14 @@ function placeFor(text: string, contents: unknown, path: readonly string[]): Pla
   return { keys: path.slice(depth), map, parent, depth, end };
 }
 
-function entryOf(keys: readonly string[], value: string): string {
+function formatFlowEntry(keys: readonly string[], value: string): string {
   return keys.reduceRight(
     (inner, key, i) => `${key}: ${i === keys.length - 1 ? inner : `{ ${inner} }`}`,
     value,
   );
 }
 
-function startOf(key: unknown): number | undefined {
+function getKeyOffset(key: unknown): number | undefined {
   return isScalar(key) ? key.range?.[0] : undefined;
 }
 

@@ -1,8 +1,11 @@
-/** Blocks in braces: HOCON, HCL, JSON with comments, and files of NATS, Corosync or keepalived. */
+/**
+ * Parses formats with brace-delimited blocks: HOCON, HCL, JSON with comments, and the files of NATS, Corosync
+ * and keepalived.
+ */
 import { deeper, type Entry, type Owner, type TextRange } from '../entry.ts';
 import { isFlag, readFlags, type Word } from './flags.ts';
 
-/** From its bracket on. */
+/** A block with its key path. `from` is the offset of the opening bracket. */
 interface BraceBlock {
   readonly path: readonly string[];
   readonly from: number;
@@ -10,9 +13,9 @@ interface BraceBlock {
 
 interface OpenBlock extends BraceBlock {
   readonly end: '}' | ']' | '';
-  /** The number of values that were found before it. */
+  /** The number of entries that were found before the block opened. */
   readonly first: number;
-  /** Texts in a list. */
+  /** The scalar items, if the block is a list. */
   readonly items: Word[];
   readonly isItem: boolean;
 }
@@ -21,7 +24,7 @@ export function readBraces(text: string): {
   readonly entries: Entry[];
   readonly blocks: readonly BraceBlock[];
 } {
-  const found: Entry[] = [];
+  const entries: Entry[] = [];
   const blocks: BraceBlock[] = [];
   const open: OpenBlock[] = [{ path: [], end: '', first: 0, from: 0, items: [], isItem: false }];
   let at = 0;
@@ -31,23 +34,30 @@ export function readBraces(text: string): {
     if (match !== undefined) at += match.length;
     return match;
   };
-  /** Opens a block, or lists a value. */
+  /** Reads the value at the cursor: records a scalar, or opens a block or list. */
   const readValue = (path: readonly string[], key: TextRange | undefined, start: number): void => {
     const from = at;
     while (eat(QUOTED) ?? eat(HEREDOC) ?? eat(REFERENCE) ?? eat(PLAIN));
     const written = text.slice(from, at).trimEnd();
     if (written !== '') {
-      const value = insideOf(written, from);
+      const value = findContentRange(written, from);
       const whole = { from: start, to: from + written.length };
       if (open.at(-1)!.end === ']' && !key)
         open.at(-1)!.items.push({ ...value, text: text.slice(value.from, value.to), whole });
-      else found.push(entryOf(text, path, value, key ?? value, whole));
+      else entries.push(createEntry(text, path, value, key ?? value, whole));
     }
     const [bracket] = text.slice(at, at + 1);
     if (bracket !== '{' && bracket !== '[') return;
     const isItem = open.at(-1)!.end === ']';
     if (bracket === '{') blocks.push({ path, from: at });
-    open.push({ path, end: bracket === '{' ? '}' : ']', first: found.length, from: at++, items: [], isItem });
+    open.push({
+      path,
+      end: bracket === '{' ? '}' : ']',
+      first: entries.length,
+      from: at++,
+      items: [],
+      isItem,
+    });
   };
   for (eat(SPACE); at < text.length; eat(SPACE)) {
     const start = at;
@@ -57,8 +67,9 @@ export function readBraces(text: string): {
       at++;
       if (open.length === 1) continue;
       open.pop();
-      close(text, found, block, at);
-      // `a { … } ${b}` and `a { … } { … }` go on with `a`
+      closeBlock(text, entries, block, at);
+      // HOCON concatenates values: in `a { … } ${b}` and `a { … } { … }`, the second part also belongs to
+      // `a`.
       if (block.end === '}' && !block.isItem && eat(MORE) !== undefined)
         readValue(block.path, undefined, start);
     } else if (block.end === ']') readValue(block.path, undefined, start);
@@ -66,20 +77,20 @@ export function readBraces(text: string): {
       const name = (eat(NAME) ?? '').trimEnd();
       const assigned = eat(ASSIGN) ?? '';
       const isPair = /[=:{]/.test(assigned) || /^[{$]/.test(text.slice(at, at + 1));
-      // `advert_int 1`
-      const [, own = name, value] = isPair ? [] : (/^(.*\S)\s+(\S+)$/.exec(name) ?? []);
-      const key = keyOf(own, start);
-      const path = own === '' ? block.path : deeper(block.path, own.replaceAll(/["']/g, ''));
+      // Without a separator, the last word is the value, as in `advert_int 1`.
+      const [, keyText = name, value] = isPair ? [] : (/^(.*\S)\s+(\S+)$/.exec(name) ?? []);
+      const key = findKeyRange(keyText, start);
+      const path = keyText === '' ? block.path : deeper(block.path, keyText.replaceAll(/["']/g, ''));
       if (value === undefined) readValue(path, key, start);
       else {
         const to = start + name.length;
-        found.push(entryOf(text, path, { from: to - value.length, to }, key, { from: start, to }));
+        entries.push(createEntry(text, path, { from: to - value.length, to }, key, { from: start, to }));
       }
     }
-    // something that is no setting
+    // Skip a character that cannot be parsed, so that the loop always advances.
     if (at === start) at++;
   }
-  return { entries: found, blocks };
+  return { entries, blocks };
 }
 
 const SPACE = /(?:[\s,;\uFEFF]+|#[^\n]*|\/\/[^\n]*|\/\*[\s\S]*?\*\/)*/y;
@@ -89,24 +100,24 @@ const ASSIGN = /[ \t]*(?:\+?=>?|:)\s*|\s*(?=\{)|[ \t]*/y;
 const QUOTED = /"""[\s\S]*?"""+|"(?:[^"\\\n]|\\.)*"/y;
 const HEREDOC = /<<[-~]?(\w+)\r?\n[\s\S]*?\n[ \t]*\1\b/y;
 const REFERENCE = /\$\{[^}\n]{0,500}\}/y;
-/** Also a text without its closing quote. */
+/** Matches unquoted text, or a string that lacks its closing quote. */
 const PLAIN = /(?:(?!\/\/|\$\{)[^\n\r,;#{}[\]"])+|"[^\n]*/y;
 const MORE = /[ \t]*(?=\{|\$\{)/y;
 
-/** Without quotes, or without the marks of a text of several lines. */
-function insideOf(written: string, from: number): TextRange {
+/** Returns the range of a value without its quotes or heredoc markers. */
+function findContentRange(written: string, from: number): TextRange {
   const [, quote, inner] = /^("""|"|')([\s\S]*)\1$/.exec(written) ?? [];
   if (quote) return { from: from + quote.length, to: from + quote.length + inner!.length };
   const [heredoc, mark] = /^<<[-~]?(\w+)\r?\n/.exec(written) ?? [];
   return { from: from + (heredoc?.length ?? 0), to: from + written.length - (mark?.length ?? 0) };
 }
 
-function keyOf(name: string, from: number): TextRange {
+function findKeyRange(name: string, from: number): TextRange {
   const quote = /^(["'])[^"']*\1$/.test(name) ? 1 : 0;
   return { from: from + quote, to: from + name.length - quote };
 }
 
-function entryOf(
+function createEntry(
   text: string,
   path: readonly string[],
   { from, to }: TextRange,
@@ -117,28 +128,29 @@ function entryOf(
   return { path, value, from, to, key: { from: key.from, to: key.to }, whole, owner: [], syntax: 'braces' };
 }
 
-function close(text: string, found: Entry[], block: OpenBlock, to: number): void {
+function closeBlock(text: string, entries: Entry[], block: OpenBlock, to: number): void {
   const { path, first, items, from } = block;
   if (items.some((item) => isFlag(item.text)))
-    found.push(
-      ...readFlags(items).map((one) =>
-        one.path.length > 0 ? { ...one, path: [...path, ...one.path] } : one,
+    entries.push(
+      ...readFlags(items).map((flag) =>
+        flag.path.length > 0 ? { ...flag, path: [...path, ...flag.path] } : flag,
       ),
     );
-  else for (const { whole, ...item } of items) found.push(entryOf(text, path, item, item, whole));
+  else for (const { whole, ...item } of items) entries.push(createEntry(text, path, item, item, whole));
   if (block.end !== '}') return;
-  const own = found.slice(first).filter((one) => one.path.length === path.length + 1);
-  const part = (name: string): Entry | undefined => own.find((one) => one.path.at(-1) === name);
+  const children = entries.slice(first).filter((entry) => entry.path.length === path.length + 1);
+  const part = (name: string): Entry | undefined => children.find((entry) => entry.path.at(-1) === name);
   const name = part('name');
   const value = part('value');
-  // `env { name = "LEASE_DURATION", value = "10" }`
-  if (name && value && own.length <= 3)
-    found.push(entryOf(text, [...path, name.value], value, name, { from, to }));
-  // Terraform repeats the block `container`
+  // A block with a name and a value is one setting, as in `env { name = "LEASE_DURATION", value = "10" }`.
+  if (name && value && children.length <= 3)
+    entries.push(createEntry(text, [...path, name.value], value, name, { from, to }));
+  // A named list item owns its entries. So does a `container` block, which Terraform repeats instead of using
+  // a list.
   else if (name && (block.isItem || /^container/i.test(path.at(-1) ?? ''))) {
     const kind = /containers?(definitions)?$/i.test(path.at(-1) ?? '') ? 'container' : 'object';
     const owner: Owner = { kind, name: name.value };
-    for (let i = first; i < found.length; i++)
-      found[i] = { ...found[i]!, owner: [owner, ...found[i]!.owner] };
+    for (let i = first; i < entries.length; i++)
+      entries[i] = { ...entries[i]!, owner: [owner, ...entries[i]!.owner] };
   }
 }

@@ -1,18 +1,18 @@
-/** Terms of Erlang, such as `[{rabbit, [{heartbeat, 60}]}].` */
+/** Parses Erlang terms, such as `[{rabbit, [{heartbeat, 60}]}].` */
 import { type Entry, type TextRange, unquoted } from '../entry.ts';
 
 interface Term {
   readonly from: number;
   readonly isTuple: boolean;
-  /** The first word of a tuple. */
+  /** The first element of a tuple, if it is a scalar. */
   name?: TextRange;
-  /** The second part, if it is a word. */
+  /** The second element of a tuple, if it is a scalar. */
   value?: TextRange;
   parts: number;
 }
 
 export function readErlang(text: string): Entry[] {
-  const found: Entry[] = [];
+  const entries: Entry[] = [];
   const open: Term[] = [];
   for (const { 0: token, index } of text.matchAll(TOKEN)) {
     const span = { from: index, to: index + token.length };
@@ -29,7 +29,7 @@ export function readErlang(text: string): Entry[] {
       const names = [...open.flatMap(({ name }) => name ?? []), closed.name].map((name) =>
         unquoted(text, name),
       );
-      found.push({
+      entries.push({
         path: names.map(({ from, to }) => text.slice(from, to)),
         value: text.slice(value.from, value.to),
         ...value,
@@ -44,7 +44,7 @@ export function readErlang(text: string): Entry[] {
       if (term.isTuple && term.parts === 2) term.value = span;
     }
   }
-  return found;
+  return entries;
 }
 
 const TOKEN = /%.*|"(?:[^"\\]|\\.)*"|'[^']*'|[{}[\],]|[^\s{}[\],%"']+/g;

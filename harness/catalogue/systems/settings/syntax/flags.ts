@@ -1,14 +1,17 @@
-/** Command lines, such as `etcd --election-timeout=1000`, and the words that they consist of. */
+/** Splits command lines such as `etcd --election-timeout=1000` into words and parses their flags. */
 import { type Entry, moved, type TextRange, unquoted } from '../entry.ts';
 
-/** `from` and `to` are without quotes. */
+/** One word of a command line. `from` and `to` exclude its quotes. */
 export interface Word extends TextRange {
   readonly text: string;
-  /** With its quotes. */
+  /** The range of the word including its quotes. */
   readonly whole: TextRange;
 }
 
-/** Quotes keep words together. In a list, such as `["etcd", "--name=a"]`, only texts in quotes are words. */
+/**
+ * Splits a command line into words, keeping quoted text together. In a list such as `["etcd", "--name=a"]`,
+ * only the quoted strings are words.
+ */
 export function wordsIn(text: string): Word[] {
   const isList = /\[\s*["']|["'],\s*\]?\s*$/.test(text);
   return Array.from(text.matchAll(isList ? ITEM : WORD), ({ 0: { length }, index }) => {
@@ -29,33 +32,38 @@ export function hasFlag(text: string): boolean {
   return /(?:^|\s)["']?--?[a-zA-Z]/.test(text);
 }
 
-/** `--name=value`, `--name value`, `-name value` as in Go, and `-Dname=value` as in Java. Other words have an empty path. */
+/**
+ * Parses `--name=value`, `--name value`, Go's `-name value` and Java's `-Dname=value`. Any other word that
+ * contains `=` gives an entry with an empty path.
+ */
 export function readFlags(words: readonly Word[]): Entry[] {
   return words.flatMap((word, i): Entry[] => {
     const { text, from, whole } = word;
     const [, dashes = '', name, equals] = FLAG.exec(text) ?? [];
-    if (!name) return text.includes('=') ? [entry([], word, word, whole)] : [];
+    if (!name) return text.includes('=') ? [createEntry([], word, word, whole)] : [];
     const key = moved({ from: dashes.length, to: dashes.length + name.length }, from);
     if (equals) {
       const value = moved(unquoted(text, { from: key.to + 1 - from, to: text.length }), from);
-      return [entry([name], { ...value, text: text.slice(value.from - from, value.to - from) }, key, whole)];
+      return [
+        createEntry([name], { ...value, text: text.slice(value.from - from, value.to - from) }, key, whole),
+      ];
     }
     const next = words[i + 1];
     if (!next || isFlag(next.text))
-      return [entry([name], { from: word.to, to: word.to, text: '' }, key, whole)];
-    const found = entry([name], next, key, { from: whole.from, to: next.whole.to });
-    // `-kernel net_ticktime 60`, as Erlang has it
+      return [createEntry([name], { from: word.to, to: word.to, text: '' }, key, whole)];
+    const flagEntry = createEntry([name], next, key, { from: whole.from, to: next.whole.to });
+    // Erlang flags take a key and a value, as in `-kernel net_ticktime 60`.
     const third = words[i + 2];
     const isPair = dashes === '-' && /^[a-z_]+$/.test(next.text) && /^\d+$/.test(third?.text ?? '');
-    if (!isPair) return [found];
-    const pair = entry([name, next.text], third!, next, { from: next.whole.from, to: third!.whole.to });
-    return [found, pair];
+    if (!isPair) return [flagEntry];
+    const pair = createEntry([name, next.text], third!, next, { from: next.whole.from, to: third!.whole.to });
+    return [flagEntry, pair];
   });
 }
 
 const FLAG = /^(--?(?:D(?=[\w.-]+=))?)([a-zA-Z][\w.-]*)(=)?/;
 
-function entry(
+function createEntry(
   path: readonly string[],
   value: TextRange & { readonly text: string },
   { from, to }: TextRange,

@@ -1,4 +1,7 @@
-/** Which syntax a text has. Names of files say little, so only the content counts. */
+/**
+ * Detects a text's syntax and runs the matching parser. File names are unreliable, so only the content is
+ * used.
+ */
 import { readBraces } from './braces.ts';
 import { readErlang } from './erlang.ts';
 import { isFlag } from './flags.ts';
@@ -13,17 +16,19 @@ export function readSyntax(text: string): ReadText {
   if (kind === 'xml') return { documents: [readXml(text)] };
   if (kind === 'erlang') return { documents: [readErlang(text)] };
   if (kind === 'yaml' || kind === 'flow') {
-    const found = readYaml(text);
-    if (found && (kind === 'yaml' || found.fault === undefined)) return found;
+    const parsed = readYaml(text);
+    if (parsed && (kind === 'yaml' || parsed.fault === undefined)) return parsed;
   }
   if (kind === 'flow' || kind === 'braces') return { documents: [readBraces(text).entries] };
-  // Spring separates documents in properties by a comment
+  // Spring separates the documents in a properties file with a `#---` comment.
   const starts = Array.from(text.matchAll(/^[#!]---\s*$/gm), ({ index }) => index);
   const parts = Map.groupBy(readLines(text), ({ from }) => starts.findLastIndex((start) => start < from));
   return { documents: [...parts.values()] };
 }
 
-/** `flow` begins with a bracket, and can be JSON, YAML or HOCON. */
+/**
+ * Guesses the syntax of a text. `flow` is text that starts with a bracket, and can be JSON, YAML or HOCON.
+ */
 export function kindOf(text: string): 'xml' | 'erlang' | 'flow' | 'yaml' | 'braces' | 'lines' {
   if (/^\s*</.test(text)) return 'xml';
   if (/^\s*(?:%[^\n]*\n\s*)*\[\s*(?:%[^\n]*\n\s*)*[{\]]/.test(text) && /\]\s{0,20}\.\s{0,20}$/.test(text))
@@ -36,10 +41,10 @@ export function kindOf(text: string): 'xml' | 'erlang' | 'flow' | 'yaml' | 'brac
   if (isFlag(first) || /^\[\[?[\w. "'-]+\]\]?$/.test(first)) return 'lines';
   if (/^\{\s*["\w.-]+\s*[={]/.test(lines.slice(0, 2).join(' ').trim())) return 'braces';
   if (/^[{[]/.test(first)) return 'flow';
-  // the lines that are indented least tell it
+  // The least indented lines decide the syntax, because deeper lines may be an embedded file.
   const indents = lines.map((line) => line.search(/\S/));
-  const least = indents.reduce((one, other) => Math.min(one, other), Number.POSITIVE_INFINITY);
-  const top = lines.filter((_, i) => indents[i]! <= least).map((line) => line.trim());
+  const minIndent = indents.reduce((min, indent) => Math.min(min, indent), Number.POSITIVE_INFINITY);
+  const top = lines.filter((_, i) => indents[i]! <= minIndent).map((line) => line.trim());
   const count = (pattern: RegExp): number => top.filter((line) => pattern.test(line)).length;
   if (count(/^[^=:#({]*[\w"'-]\s{0,9}=?\s{0,9}\{/) > 0) return 'braces';
   const keys = count(/^(?:-(?:\s|$)|---|%YAML|(?:"[^"]*"|'[^']*'|[^\s:=#"'][^:=#]*):(?:\s|$))/);

@@ -1,19 +1,26 @@
-/** Operations of a JSON patch (RFC 6902), which have the name of a setting in their `path`. */
+/** Parses JSON Patch operations (RFC 6902), whose `path` names a setting. */
 import { isScalar, type Scalar, type YAMLMap } from 'yaml';
 import type { Owner } from '../entry.ts';
 
 export interface Operation {
   readonly pointer: Scalar;
-  /** The names in the pointer, without indexes. */
+  /** The keys in the JSON pointer, without array indexes. */
   readonly path: readonly string[];
   readonly owner: readonly Owner[];
-  /** Undefined if it sets nothing, as `test` does. */
+  /** The YAML node of the new value. Undefined for an operation that sets nothing, such as `test`. */
   readonly value: unknown;
 }
 
-/** An index, or a list whose items have their own names. */
+/**
+ * Matches a final pointer segment that is not a setting: an index, `value`, or a list whose items carry their
+ * own names.
+ */
 const NO_SETTING = /^(?:\d+|-|args|command|env|value)$/;
 
+/**
+ * Parses a map as a JSON Patch operation. Returns undefined for other maps, removals, and pointers that name
+ * no setting.
+ */
 export function operationOf(map: YAMLMap): Operation | undefined {
   const op = map.get('op');
   const pointer = map.get('path', true);
@@ -28,13 +35,15 @@ export function operationOf(map: YAMLMap): Operation | undefined {
     path: segments
       .filter((segment) => !/^\d+$/.test(segment))
       .map((segment) => segment.replaceAll('~1', '/').replaceAll('~0', '~')),
-    // a number alone would choose a line
+    // The name includes the list, because `--settings` would take a bare number as a line number.
     owner: index === undefined ? [] : [{ kind: 'container', name: `${segments[list]}-${index}` }],
     value: op === 'add' || op === 'replace' ? map.get('value', true) : undefined,
   };
 }
 
-/** The object that an inline patch of Kustomize changes. */
+/**
+ * Returns the object that a Kustomize inline patch targets, or an empty array if the map is not such a patch.
+ */
 export function patchTargetOf(map: YAMLMap): Owner[] {
   if (!map.has('patch')) return [];
   const name = ['name', 'labelSelector', 'kind']

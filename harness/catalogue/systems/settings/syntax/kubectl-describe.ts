@@ -1,8 +1,11 @@
-/** What `kubectl describe` prints about pods and their templates. */
+/** Parses the output of `kubectl describe` for pods and pod templates. */
 import { type Entry, moved, type Owner } from '../entry.ts';
 import { readLines } from './lines.ts';
 
-/** `DescribeProbe` in pkg/describe/describe.go of kubectl. The command of an `exec` probe can have several lines. */
+/**
+ * Matches the output of `DescribeProbe` in kubectl's pkg/describe/describe.go. These values may be on a later
+ * line than the probe's heading, because an `exec` command can span several lines.
+ */
 const PROBE_VALUES = /\bdelay=\d+s timeout=\d+s period=\d+s #success=\d+ #failure=\d+/;
 const PROBE = /^\s*(Liveness|Readiness|Startup):\s/;
 const FIELDS: Readonly<Record<string, string>> = {
@@ -14,7 +17,7 @@ const FIELDS: Readonly<Record<string, string>> = {
 };
 
 const CONTAINERS = /^\s*(?:Init |Ephemeral )?Containers:\s*$/;
-/** They quote earlier values. */
+/** Matches the sections that are skipped because they quote outdated values. */
 const HISTORY = /^\s*(?:Annotations|Events):/;
 
 export function isKubectlDescribe(text: string): boolean {
@@ -31,8 +34,8 @@ interface Line {
 }
 
 export function readKubectlDescribe(text: string): Entry[] {
-  const found: Entry[] = [];
-  // the lines that the current one is indented under
+  const entries: Entry[] = [];
+  // The stack of lines that the current line is indented under.
   const parents: Line[] = [];
   let object: Owner[] = [];
   let probe: { readonly name: string; readonly owner: readonly Owner[] } | undefined;
@@ -46,27 +49,27 @@ export function readKubectlDescribe(text: string): Entry[] {
     if (parents.some((parent) => HISTORY.test(parent.text))) continue;
     const [, name] = /^Name:\s+(\S+)/.exec(written) ?? [];
     if (name !== undefined) object = [{ kind: 'object', name }];
-    const owner = [...object, ...containerAmong(parents)];
+    const owner = [...object, ...findEnclosingContainer(parents)];
     const [, kind] = PROBE.exec(written) ?? [];
     if (kind !== undefined) probe = { name: `${kind.toLowerCase()}Probe`, owner };
-    if (!probe) found.push(...otherValues(line, owner));
+    if (!probe) entries.push(...parseOtherValues(line, owner));
     else if (PROBE_VALUES.test(written)) {
-      found.push(...probeValues(line, probe.name, probe.owner));
+      entries.push(...parseProbeValues(line, probe.name, probe.owner));
       probe = undefined;
     }
   }
-  return found;
+  return entries;
 }
 
-function containerAmong(parents: readonly Line[]): Owner[] {
+function findEnclosingContainer(parents: readonly Line[]): Owner[] {
   const heading = parents.findIndex(({ text }) => CONTAINERS.test(text));
-  // an extract can start below the heading
+  // An excerpt of the output may start below the "Containers:" heading.
   const line = heading < 0 ? parents.at(-2) : parents[heading + 1];
   const [, name] = /^\s*([a-z\d][a-z\d-]*):\s*$/.exec(line?.text ?? '') ?? [];
   return name === undefined ? [] : [{ kind: 'container', name }];
 }
 
-function probeValues({ text, from: lineStart }: Line, probe: string, owner: readonly Owner[]): Entry[] {
+function parseProbeValues({ text, from: lineStart }: Line, probe: string, owner: readonly Owner[]): Entry[] {
   const values = PROBE_VALUES.exec(text)!;
   return Array.from(values[0].matchAll(/([a-z]+)=(\d+)/g), ({ 1: name, 2: value, index }): Entry => {
     const start = lineStart + values.index + index;
@@ -78,8 +81,8 @@ function probeValues({ text, from: lineStart }: Line, probe: string, owner: read
   });
 }
 
-/** Arguments and environment variables. */
-function otherValues({ text, from }: Line, owner: readonly Owner[]): Entry[] {
+/** Parses a line that is not part of a probe, such as an argument or an environment variable. */
+function parseOtherValues({ text, from }: Line, owner: readonly Owner[]): Entry[] {
   return readLines(text).map((entry) => ({
     ...entry,
     ...moved(entry, from),

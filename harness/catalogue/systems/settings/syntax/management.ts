@@ -1,4 +1,7 @@
-/** Commands of WildFly and Infinispan, such as `/subsystem=jgroups/stack=tcp/protocol=FD_ALL/property=timeout:add(value=9000)`. */
+/**
+ * Parses WildFly and Infinispan management commands, such as
+ * `/subsystem=jgroups/stack=tcp/protocol=FD_ALL/property=timeout:add(value=9000)`.
+ */
 import type { Entry, TextRange } from '../entry.ts';
 
 const COMMAND = /((?:\/[\w-]{1,50}=[\w.*"-]{1,50}){1,9}):[\w-]{1,30}\(([^()\n]*)\)/g;
@@ -10,15 +13,17 @@ export function readManagement(line: string): Entry[] {
     const start = command.index + all.length - written.length - 1;
     const place = Array.from(address.matchAll(/=([\w.*-]+)/g), ([, name]) => name!);
     const whole = { from: command.index, to: command.index + all.length };
-    const found = Array.from(written.matchAll(ARGUMENT), (argument) => {
+    const parsedArguments = Array.from(written.matchAll(ARGUMENT), (argument) => {
       const [, name, between, value] = argument as unknown as [string, string, string, string];
       const from = start + argument.index;
       const to = from + name.length + between.length + value.length;
       return { name, value, key: { from, to: from + name.length }, span: { from: to - value.length, to } };
     });
-    const labels = found.filter(({ name }) => name === 'name' || name === 'key').map(({ value }) => value);
+    const labels = parsedArguments
+      .filter(({ name }) => name === 'name' || name === 'key')
+      .map(({ value }) => value);
     const entry = (path: readonly string[], value: string, span: TextRange, key: TextRange): Entry => ({
-      path: path.map((one) => one.replace(/^properties\.?/, '')).filter(Boolean),
+      path: path.map((key) => key.replace(/^properties\.?/, '')).filter(Boolean),
       value,
       ...span,
       key,
@@ -26,7 +31,7 @@ export function readManagement(line: string): Entry[] {
       owner: [],
       syntax: 'lines',
     });
-    return found
+    return parsedArguments
       .filter(({ name }) => name !== 'name' && name !== 'key')
       .map(({ name, value, key, span }) =>
         entry([...place, ...(name === 'value' ? labels : [name])], value, span, key),

@@ -1,11 +1,12 @@
 /**
- * Elements, attributes and properties of XML, also of a part of a file. Parsers for XML refuse parts, and do not say where an attribute is.
+ * Parses XML elements, attributes and properties into entries. XML libraries are not used because they reject
+ * fragments and do not report attribute positions.
  */
 import { deeper, type Entry, type TextRange, unquoted } from '../entry.ts';
 
 interface Element {
   readonly name: string;
-  /** Its start tag. */
+  /** The range of the element's start tag. */
   readonly tag: TextRange;
   readonly attributes: ReadonlyMap<string, Attribute>;
   readonly path: readonly string[];
@@ -16,52 +17,53 @@ interface Element {
 
 interface Attribute {
   readonly key: TextRange;
-  /** Without quotes. */
+  /** The range of the attribute's value, without quotes. */
   readonly value: TextRange;
 }
 
 export function readXml(text: string): Entry[] {
   const open: Element[] = [];
-  const found: Entry[] = [];
+  const entries: Entry[] = [];
   for (const { 0: markup, 1: cdata, 2: closing, 3: name, index } of text.matchAll(MARKUP)) {
     const to = index + markup.length;
     const parent = open.at(-1);
     if (cdata !== undefined && parent) parent.text = { from: index + 9, to: to - 3 };
     if (name === undefined) continue;
     if (closing) {
-      const at = open.findLastIndex((one) => one.name === name);
+      const at = open.findLastIndex((opened) => opened.name === name);
       if (at < 0) continue;
       const [element] = open.splice(at) as [Element];
       if (element.text.to < element.text.from) element.text = { from: element.text.from, to: index };
       element.to = to;
-      found.push(...entriesOf(text, element));
+      entries.push(...buildElementEntries(text, element));
       continue;
     }
     const tag = { from: index, to };
-    const attributes = attributesOf(text, tag);
-    const label = labelOf(attributes);
-    const own = label ? text.slice(label.from, label.to) : name;
+    const attributes = parseAttributes(text, tag);
+    const label = findNameAttribute(attributes);
+    const pathKey = label ? text.slice(label.from, label.to) : name;
     const element: Element = {
       name,
       tag,
       attributes,
-      path: deeper(parent?.path ?? [], own),
+      path: deeper(parent?.path ?? [], pathKey),
       children: [],
       text: { from: to, to: -1 },
       to,
     };
     parent?.children.push(element);
-    if (markup.endsWith('/>')) found.push(...entriesOf(text, { ...element, text: { from: to, to } }));
+    if (markup.endsWith('/>'))
+      entries.push(...buildElementEntries(text, { ...element, text: { from: to, to } }));
     else open.push(element);
   }
-  return found;
+  return entries;
 }
 
-/** Comments and declarations have no name. */
+/** Matches a comment, a CDATA section, a declaration or a tag. Only tags capture a name. */
 const MARKUP =
   /<!--[\s\S]*?(?:-->|$)|<!\[CDATA\[([\s\S]*?)\]\]>|<[!?][^>]*>|<(\/)?([\w:.-]+)(?:"[^"]*"|'[^']*'|[^<>"'])*>/g;
 
-function attributesOf(text: string, { from, to }: TextRange): Map<string, Attribute> {
+function parseAttributes(text: string, { from, to }: TextRange): Map<string, Attribute> {
   const tag = text.slice(from, to);
   return new Map(
     Array.from(tag.matchAll(/\s([\w:.-]+)\s*=\s*("[^"]*"|'[^']*')/g), (match) => {
@@ -74,12 +76,15 @@ function attributesOf(text: string, { from, to }: TextRange): Map<string, Attrib
   );
 }
 
-/** `<property name="a">1</property>` and `<add key="a" value="1"/>` are about a. */
-function labelOf(attributes: Element['attributes']): TextRange | undefined {
+/**
+ * Returns the range of the `name` or `key` attribute. In `<property name="a">1</property>` and `<add key="a"
+ * value="1"/>`, the setting is `a`.
+ */
+function findNameAttribute(attributes: Element['attributes']): TextRange | undefined {
   return (attributes.get('name') ?? attributes.get('key'))?.value;
 }
 
-function entriesOf(text: string, element: Element): Entry[] {
+function buildElementEntries(text: string, element: Element): Entry[] {
   const { name, tag, attributes, path, children } = element;
   const whole = { from: tag.from, to: element.to };
   const entry = (
@@ -99,26 +104,28 @@ function entriesOf(text: string, element: Element): Entry[] {
       syntax: 'xml',
     };
   };
-  // <property><name>dfs.heartbeat.interval</name><value>3</value></property>
-  const part = (wanted: string): Element | undefined => children.find((one) => one.name === wanted);
+  // Child elements can hold the key and the value, as in
+  // `<property><name>dfs.heartbeat.interval</name><value>3</value></property>`.
+  const part = (wanted: string): Element | undefined => children.find((child) => child.name === wanted);
   const named = part('name');
   const valued = part('value');
   if (named && valued) {
     const key = unquoted(text, named.text);
     return [entry([...path.slice(0, -1), text.slice(key.from, key.to)], valued.text, key)];
   }
-  const label = labelOf(attributes);
+  const label = findNameAttribute(attributes);
   const key = label ?? { from: tag.from + 1, to: tag.from + 1 + name.length };
-  const own = Array.from(attributes, ([attribute, { key: ownKey, value }]): Entry[] => {
+  const attributeEntries = Array.from(attributes, ([attribute, { key: ownKey, value }]): Entry[] => {
     if (value === label || attribute.startsWith('xmlns')) return [];
     const all = { from: ownKey.from, to: value.to + 1 };
     return [
       attribute === 'value' ? entry(path, value, key) : entry([...path, attribute], value, ownKey, all),
     ];
   }).flat();
-  // <property name="failureDetectionTimeout"><value>20000</value></property>
+  // A single child can hold the value, as in `<property
+  // name="failureDetectionTimeout"><value>20000</value></property>`.
   if (valued && children.length === 1 && valued.children.length === 0)
-    return [...own, entry(path, valued.text, key)];
+    return [...attributeEntries, entry(path, valued.text, key)];
   const hasText = children.length === 0 && text.slice(element.text.from, element.text.to).trim() !== '';
-  return hasText ? [...own, entry(path, element.text, key)] : own;
+  return hasText ? [...attributeEntries, entry(path, element.text, key)] : attributeEntries;
 }

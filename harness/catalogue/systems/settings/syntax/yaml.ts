@@ -1,4 +1,4 @@
-/** YAML and JSON, with several documents, anchors, merged maps, and lists of flags. */
+/** Parses YAML and JSON, including multiple documents, anchors, merge keys and lists of flags. */
 import {
   type Alias,
   type Document,
@@ -17,13 +17,13 @@ import { isFlag, readFlags, type Word } from './flags.ts';
 import { type Operation, operationOf, patchTargetOf } from './json-patch.ts';
 
 export interface ReadText {
-  /** One list per document. */
+  /** The entries of each document in the text. */
   readonly documents: readonly (readonly Entry[])[];
-  /** The place of the first fault. What comes after it may be missing. */
+  /** Offset of the first syntax error, if any. Entries after that offset may be missing. */
   readonly fault?: number;
 }
 
-/** Undefined if this is something else than YAML. */
+/** Parses YAML or JSON into entries. Returns undefined if the text is in some other format. */
 export function readYaml(text: string): ReadText | undefined {
   const masked = withoutTemplates(text);
   const documents = [...parseAllDocuments(masked, { uniqueKeys: false, logLevel: 'silent' })];
@@ -39,18 +39,24 @@ export function readYaml(text: string): ReadText | undefined {
   };
 }
 
-/** Of the same length: lines of templates become comments, and values from them become words. */
+/**
+ * Masks template syntax so that the text parses as YAML: template lines become comments, and inline
+ * expressions become plain words. Offsets stay valid.
+ */
 export function withoutTemplates(text: string): string {
   return text
     .replaceAll(TEMPLATE_LINE, (all) => `#${blank(all).slice(1)}`)
     .replaceAll(/\{\{.{0,500}?\}\}|\{%.{0,500}?%\}/g, (all) => 'x'.repeat(all.length));
 }
 
-/** Of Jinja, Go, Mako and Terraform: `{% for … %}`, `{{ end }}`, `% for …:` and `%{ for … }`. */
+/**
+ * Matches a template line of Jinja, Go, Mako or Terraform: `{% for … %}`, `{{ end }}`, `% for …:` or `%{ for
+ * … }`.
+ */
 const TEMPLATE_LINE =
   /^[ \t]*(?:\{\{.*\}\}|\{%.*%\}|%(?:\{~?)?[ \t]*(?:(?:end)?(?:for|if|while)|elif|else)\b.*)[ \t]*$/gm;
 
-/** Where a node is. */
+/** The position of a YAML node in its document, which the node's entries inherit. */
 interface Place {
   readonly path: readonly string[];
   readonly owner: readonly Owner[];
@@ -59,16 +65,16 @@ interface Place {
   readonly inherited?: true;
   readonly item?: true;
   readonly patch?: NonNullable<Entry['patch']>;
-  /** In braces. */
+  /** Whether the node is in a flow map, such as `{ a: 1 }`. */
   readonly flow?: boolean | undefined;
 }
 
-/** Aliases can make a small file endless. */
-const MOST = 100_000;
-const DEEPEST = 100;
+/** Limits the entries per document, because aliases can expand a small file without bound. */
+const MAX_ENTRIES = 100_000;
+const MAX_DEPTH = 100;
 
 class DocumentReader {
-  readonly #found: Entry[] = [];
+  readonly #entries: Entry[] = [];
   readonly #text: string;
   readonly #masked: string;
   readonly #document: Document.Parsed;
@@ -81,11 +87,11 @@ class DocumentReader {
 
   read(): readonly Entry[] {
     this.#node(this.#document.contents, { path: [], owner: [] }, 0);
-    return this.#found;
+    return this.#entries;
   }
 
   #node(node: unknown, place: Place, depth: number): void {
-    if (depth > DEEPEST || this.#found.length > MOST) return;
+    if (depth > MAX_DEPTH || this.#entries.length > MAX_ENTRIES) return;
     if (isAlias(node)) this.#alias(node, place, depth);
     else if (isScalar(node)) this.#scalar(node as Scalar.Parsed, place);
     else if (isSeq(node)) this.#list(node.items, place, depth);
@@ -95,38 +101,38 @@ class DocumentReader {
   #alias(alias: Alias, place: Place, depth: number): void {
     const target = alias.resolve(this.#document);
     if (!isScalar(target)) this.#node(target, { ...place, inherited: true }, depth + 8);
-    else if (target.value !== null) this.#add(place, String(target.value), spanOf(alias));
+    else if (target.value !== null) this.#add(place, String(target.value), getNodeRange(alias));
   }
 
   #scalar(node: Scalar.Parsed, place: Place): void {
     if (node.value === null) return;
-    const span = this.#inside(node);
-    this.#add(place, this.#text.slice(span.from, span.to), span, spanOf(node));
+    const span = this.#contentRange(node);
+    this.#add(place, this.#text.slice(span.from, span.to), span, getNodeRange(node));
   }
 
   #add({ key, whole, flow, ...place }: Place, value: string, span: TextRange, own: TextRange = span): void {
     const syntax = flow && key && this.#masked[key.from - 1] === '"' ? 'json' : 'yaml';
-    this.#found.push({ ...place, value, ...span, key: key ?? span, whole: whole ?? own, syntax });
+    this.#entries.push({ ...place, value, ...span, key: key ?? span, whole: whole ?? own, syntax });
   }
 
   #list(items: readonly unknown[], place: Place, depth: number): void {
     if (items.length > 0 && items.every((item) => isScalar(item)) && items.some(isFlagItem)) {
       const words = (items as Scalar.Parsed[]).map((item): Word => {
-        const span = this.#inside(item);
-        return { ...span, text: this.#text.slice(span.from, span.to), whole: spanOf(item) };
+        const span = this.#contentRange(item);
+        return { ...span, text: this.#text.slice(span.from, span.to), whole: getNodeRange(item) };
       });
       const { path, owner, inherited } = place;
-      for (const found of readFlags(words)) {
-        const all = found.path.length > 0 ? [...path, ...found.path] : [];
-        this.#found.push({ ...found, path: all, owner, item: true, ...(inherited && { inherited }) });
+      for (const flag of readFlags(words)) {
+        const all = flag.path.length > 0 ? [...path, ...flag.path] : [];
+        this.#entries.push({ ...flag, path: all, owner, item: true, ...(inherited && { inherited }) });
       }
-      // `sh -c "etcd --name=a"` has a whole command in one item
+      // One item can hold a whole command, as in `sh -c "etcd --name=a"`.
       for (const { text, whole, from, to } of words)
         if (/\s/.test(text)) this.#add({ ...place, path: [] }, text, { from, to }, whole);
       return;
     }
     for (const item of items) {
-      const name = isMap(item) && !namedValue(item) ? item.get('name') : undefined;
+      const name = isMap(item) && !parseNameValuePair(item) ? item.get('name') : undefined;
       const kind = /containers?(definitions)?$/i.test(place.path.at(-1) ?? '') ? 'container' : 'object';
       const owner = typeof name === 'string' ? [...place.owner, { kind, name } as const] : place.owner;
       const { inherited, patch } = place;
@@ -141,22 +147,22 @@ class DocumentReader {
       this.#operation(operation, place, depth);
       return;
     }
-    const named = namedValue(map);
+    const named = parseNameValuePair(map);
     if (named) {
       const path = [...place.path, String(named.name.value)];
-      const inner = { ...place, path, key: this.#inside(named.name), whole: wholeOf(map) };
+      const inner = { ...place, path, key: this.#contentRange(named.name), whole: getMapRange(map) };
       if (isScalar(named.value)) this.#node(named.value, inner, depth + 1);
-      // from a ConfigMap or a Secret
-      else this.#add(inner, '$(valueFrom)', spanOf(named.value));
+      // With `valueFrom`, the value comes from a ConfigMap or a Secret, so a placeholder is recorded.
+      else this.#add(inner, '$(valueFrom)', getNodeRange(named.value));
       return;
     }
-    const owner = [...place.owner, ...objectOf(map), ...patchTargetOf(map)];
-    for (const { pair, merged } of this.#pairsOf(map)) {
+    const owner = [...place.owner, ...findKubernetesObject(map), ...patchTargetOf(map)];
+    for (const { pair, merged } of this.#expandPairs(map)) {
       const name = String((pair.key as Scalar).value);
-      // kubectl keeps an older copy of the whole object there
+      // kubectl stores an older copy of the whole object in this annotation.
       if (name.endsWith('last-applied-configuration')) continue;
       const value = pair.value as Node | null;
-      // Compose has its services in a map, Kubernetes its containers in a list
+      // Docker Compose keeps its services in a map, whereas Kubernetes keeps its containers in a list.
       const isService = place.path.at(-1) === 'services' && isMap(value);
       const from = (pair.key as Scalar).range![0];
       this.#node(
@@ -164,7 +170,7 @@ class DocumentReader {
         {
           path: [...place.path, name],
           owner: isService ? [...owner, { kind: 'service', name }] : owner,
-          key: this.#inside(pair.key as Scalar),
+          key: this.#contentRange(pair.key as Scalar),
           flow: map.flow,
           whole: { from, to: value?.range?.[1] ?? from },
           ...((place.inherited || merged) && { inherited: true }),
@@ -176,7 +182,7 @@ class DocumentReader {
   }
 
   #operation({ pointer, path, owner, value }: Operation, place: Place, depth: number): void {
-    const { to } = this.#inside(pointer);
+    const { to } = this.#contentRange(pointer);
     const key = { from: to - String(pointer.value).split('/').at(-1)!.length, to };
     const patch = isMap(value) ? 'block' : 'field';
     this.#node(
@@ -186,44 +192,47 @@ class DocumentReader {
     );
   }
 
-  /** Keys of its own replace those of `<<: *usual`, wherever that is. Of several maps there, the first one wins. */
-  #pairsOf(map: YAMLMap, depth = 0): { pair: Pair; merged: boolean }[] {
-    const own = map.items.filter(({ key }) => isScalar(key) && key.value !== '<<');
-    const known = new Set(own.map(({ key }) => String((key as Scalar).value)));
-    const found = own.map((pair) => ({ pair, merged: false }));
+  /**
+   * Returns a map's pairs with `<<` merge keys expanded. The map's own keys override merged keys, wherever
+   * the merge key is. Among merged maps, the first wins.
+   */
+  #expandPairs(map: YAMLMap, depth = 0): { pair: Pair; merged: boolean }[] {
+    const ownPairs = map.items.filter(({ key }) => isScalar(key) && key.value !== '<<');
+    const seenKeys = new Set(ownPairs.map(({ key }) => String((key as Scalar).value)));
+    const allPairs = ownPairs.map((pair) => ({ pair, merged: false }));
     for (const { key, value } of map.items) {
       if (!isScalar(key) || key.value !== '<<') continue;
       const list = this.#resolved(value);
-      for (const one of isSeq(list) ? list.items.map((item) => this.#resolved(item)) : [list]) {
-        const pairs = isMap(one) && depth < DEEPEST ? this.#pairsOf(one, depth + 1) : [];
-        const added = pairs.filter(({ pair }) => !known.has(String((pair.key as Scalar).value)));
-        for (const { pair } of added) known.add(String((pair.key as Scalar).value));
-        found.push(...added.map(({ pair }) => ({ pair, merged: true })));
+      for (const source of isSeq(list) ? list.items.map((item) => this.#resolved(item)) : [list]) {
+        const pairs = isMap(source) && depth < MAX_DEPTH ? this.#expandPairs(source, depth + 1) : [];
+        const added = pairs.filter(({ pair }) => !seenKeys.has(String((pair.key as Scalar).value)));
+        for (const { pair } of added) seenKeys.add(String((pair.key as Scalar).value));
+        allPairs.push(...added.map(({ pair }) => ({ pair, merged: true })));
       }
     }
-    return found;
+    return allPairs;
   }
 
   #resolved(node: unknown): unknown {
     return isAlias(node) ? node.resolve(this.#document) : node;
   }
 
-  /** Without quotes, and without the header of a block. */
-  #inside(node: Scalar): TextRange {
-    const span = spanOf(node);
+  /** Returns the range of a scalar's content, without quotes or a block scalar's header. */
+  #contentRange(node: Scalar): TextRange {
+    const span = getNodeRange(node);
     if (node.type !== 'BLOCK_LITERAL' && node.type !== 'BLOCK_FOLDED') return unquoted(this.#masked, span);
     return { from: Math.min(span.to, this.#masked.indexOf('\n', span.from) + 1), to: span.to };
   }
 }
 
-function spanOf(node: unknown): TextRange {
+function getNodeRange(node: unknown): TextRange {
   const [from, to] = (node as Node).range!;
   return { from, to };
 }
 
-/** Without the empty lines behind it. */
-function wholeOf(map: YAMLMap): TextRange {
-  const { from, to } = spanOf(map);
+/** Returns the range of a map, without trailing blank lines. */
+function getMapRange(map: YAMLMap): TextRange {
+  const { from, to } = getNodeRange(map);
   const last = map.items.at(-1)?.value as Node | null | undefined;
   return { from, to: map.flow ? to : (last?.range?.[1] ?? to) };
 }
@@ -232,8 +241,11 @@ function isFlagItem(item: unknown): boolean {
   return isScalar(item) && isFlag(String(item.value));
 }
 
-/** `{ name: LEASE_DURATION, value: "10" }` is a setting, not a thing with a name. */
-function namedValue(map: YAMLMap): { name: Scalar; value: Node } | undefined {
+/**
+ * Returns the name and value nodes of a map that is a single setting, such as `{ name: LEASE_DURATION, value:
+ * "10" }`.
+ */
+function parseNameValuePair(map: YAMLMap): { name: Scalar; value: Node } | undefined {
   const part = (wanted: string): unknown =>
     map.items.find(({ key }) => isScalar(key) && key.value === wanted)?.value;
   const name = part('name') ?? part('key');
@@ -242,8 +254,11 @@ function namedValue(map: YAMLMap): { name: Scalar; value: Node } | undefined {
   return isScalar(value) || (isMap(value) && part('valueFrom')) ? { name, value: value as Node } : undefined;
 }
 
-/** `Deployment csi-controller`. */
-function objectOf(map: YAMLMap): Owner[] {
+/**
+ * Returns the Kubernetes object that a map defines, named by `metadata.name`, or an empty array for other
+ * maps.
+ */
+function findKubernetesObject(map: YAMLMap): Owner[] {
   const kind = map.get('kind');
   const name = map.getIn(['metadata', 'name']);
   return typeof kind === 'string' && typeof name === 'string' ? [{ kind: 'object', name }] : [];
