@@ -61,7 +61,7 @@ test('finds three times the false positives, and a detection time that is a fift
 });
 
 function only(found: ReturnType<typeof compareSides>, metric: string): Comparison {
-  return found.scenarios[0]!.rows[0]!.comparisons.find((one) => one.metric === metric)!;
+  return found.scenarios[0]!.rows[0]!.comparisons.find((comparison) => comparison.metric === metric)!;
 }
 
 describe('the four verdicts', () => {

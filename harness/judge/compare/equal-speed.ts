@@ -1,10 +1,10 @@
 /**
- * Compares two versions of a detector at equal detection times. The same setting can be faster in one version and more nervous
- * in turn, which is no improvement.
+ * Compares two versions of a detector at equal detection times. A configuration can be faster in one version
+ * at the cost of more false positives, which is not an improvement.
  *
- * Each side has a curve of points (detection time, false positives), one per setting. Between points, ln(false positives) is
- * interpolated linearly. The figure of a side is the geometric mean along its curve, over all detection times of either side
- * that both curves reach.
+ * Each side has a curve of (detection time, false positives), with one point per configuration. Between
+ * points, ln(false positives) is interpolated linearly. A side's value is the geometric mean along its curve,
+ * taken at every detection time of either side that both curves cover.
  */
 import type { Cells } from '../../base/result.ts';
 import { sum } from '../../base/stats/arrays.ts';
@@ -14,73 +14,83 @@ import { amounts, type Measured } from './measures.ts';
 import type { ScenarioPair } from './pairs.ts';
 import type { SideRow, SideScenario } from './result.ts';
 
+/** One detector's false-positive rates on both sides, measured at equal detection times. */
 export interface MatchedMeasure {
   readonly detector: string;
+  /** The reason why the detector cannot be compared this way. Absent if `measured` is set. */
   readonly unmatched?: string;
+  /** The mean detection times at which the curves are compared, in ms. */
   readonly times?: readonly number[];
   readonly measured?: Measured;
 }
 
-interface Point {
+interface CurvePoint {
   readonly time: number;
   readonly falsePositives: Cells;
   readonly count: number;
 }
 
-/** One comparison for each detector. Those without several settings on both sides get the reason. */
+/**
+ * Measures each detector of both sides at equal detection times. A detector that cannot be measured, for
+ * example because a side ran only one configuration, gets the reason instead.
+ */
 export function matchedIn(pair: ScenarioPair, paired: boolean): MatchedMeasure[] {
   const rows = [...pair.a.rows, ...pair.b.rows];
   const detectors = [...new Set(rows.map(({ detector }) => detector))];
-  const own = (side: SideScenario, detector: string): SideRow[] =>
+  const selectRows = (side: SideScenario, detector: string): SideRow[] =>
     side.rows.filter((row) => row.detector === detector);
   return detectors.flatMap((detector) => {
-    const a = own(pair.a, detector);
-    const b = own(pair.b, detector);
+    const a = selectRows(pair.a, detector);
+    const b = selectRows(pair.b, detector);
     if (a.length === 0 || b.length === 0) return [];
     if (a.length < 2 || b.length < 2)
       return [{ detector, unmatched: 'at least one side ran only one configuration of the detector' }];
-    const several = [varied(a), varied(b)].find((names) => names.length !== 1);
-    if (several) return [{ detector, unmatched: `the configurations differ in ${several.join(' and ')}` }];
-    return [{ detector, ...matchedCurves(pair, curveOf(pair.a, a), curveOf(pair.b, b), paired) }];
+    const ambiguousParams = [findVaryingParams(a), findVaryingParams(b)].find((names) => names.length !== 1);
+    if (ambiguousParams)
+      return [{ detector, unmatched: `the configurations differ in ${ambiguousParams.join(' and ')}` }];
+    return [{ detector, ...compareCurves(pair, buildCurve(pair.a, a), buildCurve(pair.b, b), paired) }];
   });
 }
 
-/** Names of parameters that differ between rows. */
-function varied(rows: readonly SideRow[]): string[] {
+/** Returns the names of the parameters whose values differ between the rows. */
+function findVaryingParams(rows: readonly SideRow[]): string[] {
   const names = [...new Set(rows.flatMap(({ params }) => Object.keys(params)))];
   return names.filter((name) => new Set(rows.map(({ params }) => JSON.stringify(params[name]))).size > 1);
 }
 
-/** Fastest first. Settings without false positives are left out: they have no logarithm. */
-function curveOf(side: SideScenario, rows: readonly SideRow[]): Point[] {
+/**
+ * Builds a detector's curve, fastest point first. Configurations without false positives are left out,
+ * because zero has no logarithm.
+ */
+function buildCurve(side: SideScenario, rows: readonly SideRow[]): CurvePoint[] {
   return rows
-    .flatMap((row): Point[] => {
-      const noticed = [...crashesOf(side, row).values()].flatMap(({ views }) =>
+    .flatMap((row): CurvePoint[] => {
+      const detectionTimes = [...crashesOf(side, row).values()].flatMap(({ views }) =>
         views.filter(({ kind }) => kind === 'detected').map(({ time }) => time),
       );
       const { falsePositives } = row.trials!;
       const count = sum(falsePositives.flat());
-      return noticed.length === 0 || count === 0
+      return detectionTimes.length === 0 || count === 0
         ? []
-        : [{ time: sum(noticed) / noticed.length, falsePositives, count }];
+        : [{ time: sum(detectionTimes) / detectionTimes.length, falsePositives, count }];
     })
     .sort((x, y) => x.time - y.time);
 }
 
-function matchedCurves(
+function compareCurves(
   pair: ScenarioPair,
-  a: readonly Point[],
-  b: readonly Point[],
+  a: readonly CurvePoint[],
+  b: readonly CurvePoint[],
   paired: boolean,
 ): Pick<MatchedMeasure, 'unmatched' | 'times' | 'measured'> {
   const times = [...new Set([...a, ...b].map(({ time }) => time))]
-    .filter((time) => within(a, time) && within(b, time))
+    .filter((time) => coversTime(a, time) && coversTime(b, time))
     .sort((x, y) => x - y);
   if (times.length === 0)
     return { unmatched: 'the configurations with false positives do not overlap in detection time' };
-  const found = amounts(pair, interpolate(a, times), interpolate(b, times), paired);
-  if (!found) return { unmatched: 'no time with a live peer was scored' };
-  const { totals, observedTimes, test, identical } = found;
+  const rates = amounts(pair, interpolate(a, times), interpolate(b, times), paired);
+  if (!rates) return { unmatched: 'no time with a live peer was scored' };
+  const { totals, observedTimes, test, identical } = rates;
   const rate = (side: 0 | 1): number => hourlyRate(totals[side], observedTimes[side]);
   const measured: Measured = {
     metric: 'false_positive_rate_matched',
@@ -97,19 +107,21 @@ function matchedCurves(
   return { times, measured };
 }
 
-function within(curve: readonly Point[], time: number): boolean {
+function coversTime(curve: readonly CurvePoint[], time: number): boolean {
   return curve.length > 1 && curve[0]!.time <= time && time <= curve.at(-1)!.time;
 }
 
 /**
- * The false positives of that geometric mean, split over blocks of time so that `ratioTest` can see how they vary.
+ * Returns the geometric mean of a curve's false positives at the given detection times, split over blocks of
+ * time so that `ratioTest` can estimate its variance.
  *
- * With weights w of the settings and their counts N, the mean is M = exp(Σ w·ln N). If block i has n of the N events of a
- * setting, its part of M is, to first order (delta method), dM = M · Σ w·n / N. These parts add up to M, since Σ w = 1.
+ * With weights w and false-positive counts N of the configurations, the mean is M = exp(Σ w·ln N). If a block
+ * has n of a configuration's N events, its part of M is, to first order (delta method), dM = M · Σ w·n / N.
+ * These parts add up to M, since Σ w = 1.
  */
-function interpolate(curve: readonly Point[], times: readonly number[]): Cells {
-  const weights = new Map<Point, number>();
-  const add = (point: Point, weight: number): void => {
+function interpolate(curve: readonly CurvePoint[], times: readonly number[]): Cells {
+  const weights = new Map<CurvePoint, number>();
+  const add = (point: CurvePoint, weight: number): void => {
     weights.set(point, (weights.get(point) ?? 0) + weight / times.length);
   };
   for (const time of times) {
@@ -120,9 +132,9 @@ function interpolate(curve: readonly Point[], times: readonly number[]): Cells {
     const before = curve[next - 1]!;
     const after = curve[next]!;
     const gap = after.time - before.time;
-    const share = gap === 0 ? 0.5 : (time - before.time) / gap;
-    add(before, 1 - share);
-    add(after, share);
+    const fraction = gap === 0 ? 0.5 : (time - before.time) / gap;
+    add(before, 1 - fraction);
+    add(after, fraction);
   }
   const parts = [...weights];
   const count = Math.exp(sum(parts.map(([point, weight]) => weight * Math.log(point.count))));
@@ -130,7 +142,8 @@ function interpolate(curve: readonly Point[], times: readonly number[]): Cells {
     trial.map((_, j) =>
       sum(
         parts.map(
-          ([{ falsePositives, count: own }, weight]) => (count * weight * falsePositives[i]![j]!) / own,
+          ([{ falsePositives, count: pointCount }, weight]) =>
+            (count * weight * falsePositives[i]![j]!) / pointCount,
         ),
       ),
     ),

@@ -1,16 +1,22 @@
-/** Finds how two sides differ in their heartbeats. Users tune these, so a difference is compared instead of refused. */
+/**
+ * Finds how the heartbeats of two sides differ. Users tune heartbeats on purpose, so sides with different
+ * heartbeats are compared instead of rejected.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import type { Ms } from '../../base/model.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import { findHeartbeatSize } from './heartbeat-size.ts';
 import type { Changed, HeartbeatChanges, SideScenario } from './result.ts';
 
-/** Empty if both sides send the same heartbeats on the same schedule of faults. */
+/**
+ * Returns the differences in heartbeats and timing. The result is empty if both sides send the same
+ * heartbeats and have the same fault schedule.
+ */
 export function heartbeatChanges(a: SideScenario, b: SideScenario): HeartbeatChanges {
   const changes: HeartbeatChanges = {
-    ...ifChanged('interval', a.interval, b.interval),
-    ...ifChanged('transport', a.transport, b.transport),
-    ...ifChanged('pattern', a.pattern, b.pattern),
+    ...recordIfChanged('interval', a.interval, b.interval),
+    ...recordIfChanged('transport', a.transport, b.transport),
+    ...recordIfChanged('pattern', a.pattern, b.pattern),
   };
   if (a.content['heartbeat'] !== b.content['heartbeat']) {
     const bytes = { a: findHeartbeatSize(a) ?? null, b: findHeartbeatSize(b) ?? null };
@@ -20,31 +26,32 @@ export function heartbeatChanges(a: SideScenario, b: SideScenario): HeartbeatCha
   if (!isRescheduled(a, b)) return changes;
   return {
     ...changes,
-    ...ifChanged('warmup', a.timing?.warmup, b.timing?.warmup),
-    ...ifChanged('rewarm', a.timing?.rewarm, b.timing?.rewarm),
-    ...ifChanged('scoredTime', a.timing?.scored, b.timing?.scored),
+    ...recordIfChanged('warmup', a.timing?.warmup, b.timing?.warmup),
+    ...recordIfChanged('rewarm', a.timing?.rewarm, b.timing?.rewarm),
+    ...recordIfChanged('scoredTime', a.timing?.scored, b.timing?.scored),
   };
 }
 
-/** Whether the change can alter the traffic. */
+/** Returns whether any of the heartbeat changes can alter the network traffic. */
 export function changesTraffic({ interval, bytes, transport, pattern }: HeartbeatChanges = {}): boolean {
   return [interval, bytes, transport, pattern].some((change) => change !== undefined);
 }
 
 /**
- * Whether the intervals gave the sides different trials. The longest interval of a run decides the rewarm, the gap between
- * random faults and, with `--interval`, the length of crashes.
+ * Returns whether the heartbeat intervals gave the two sides different trial schedules. The longest interval
+ * of a run determines the rewarm period, the gap between random faults and, with `--interval`, the length of
+ * crashes.
  */
 export function isRescheduled(a: SideScenario, b: SideScenario): boolean {
   if (a.interval !== b.interval || longestInterval(a) !== longestInterval(b)) return true;
-  // `--interval` also adapts times that a scenario file with the same interval states by itself
+  // Even at an equal interval, `--interval` rescales times that the scenario file states explicitly.
   if (!a.retimed && !b.retimed) return false;
   if (a.timing && b.timing) return !isDeepStrictEqual(a.timing, b.timing);
   return a.content['warmup'] !== b.content['warmup'];
 }
 
 /**
- * A pattern or the label of a row, without the parts that only state the heartbeat interval.
+ * Removes the parts that only state the heartbeat interval from a protocol or a row label.
  * @example withoutInterval('push:interval=50ms') // 'push'
  */
 export function withoutInterval(text: string): string {
@@ -54,7 +61,7 @@ export function withoutInterval(text: string): string {
     .replace(/ ×\S+/, '');
 }
 
-/** The time per trial in which a false positive counts, summed over all links. */
+/** Returns the mean time per trial in which false positives are counted, summed over all links. */
 export function observedPerTrial({ trials, trialCount }: SideScenario): Ms {
   return sum(trials.observedTime.flat()) / trialCount.completed;
 }
@@ -63,7 +70,7 @@ function longestInterval({ interval, sweep }: SideScenario): Ms {
   return Math.max(interval, ...(sweep?.intervals ?? []));
 }
 
-function ifChanged<K extends keyof HeartbeatChanges, T>(
+function recordIfChanged<K extends keyof HeartbeatChanges, T>(
   key: K,
   a: T | undefined,
   b: T | undefined,

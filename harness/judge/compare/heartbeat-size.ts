@@ -2,13 +2,14 @@
 import type { ScenarioResult } from '../../base/result.ts';
 import { hash } from '../../base/util/hash.ts';
 
-/** The largest `heartbeat.bytes` that any version accepts. */
-const MAX_BYTES = 60_000;
+/** The largest `heartbeat.bytes` that any flatline version accepts. */
+const MAX_HEARTBEAT_BYTES = 60_000;
 
 /**
- * Results store `heartbeat` as a hash, and every field of it but the size beside that. So the size is the one that gives the
- * same hash, which also works for files of released versions. The search takes about 0.1 s at worst.
- * @returns undefined if no size fits, as with a real system, which has further fields
+ * Recovers the heartbeat size by brute force. A result stores a hash of the `heartbeat` section and every
+ * field of that section except the size, so the size is the value that reproduces the hash. This also works
+ * for files of released versions, and takes about 0.1 s at worst.
+ * @returns undefined if no size matches, as with a real system, whose section has further fields
  */
 export function findHeartbeatSize({
   interval,
@@ -18,9 +19,9 @@ export function findHeartbeatSize({
 }: Pick<ScenarioResult, 'interval' | 'pattern' | 'transport' | 'content'>): number | undefined {
   const stored = content['heartbeat'];
   if (!stored) return undefined;
-  // a scenario without a pattern is described as `push` too
+  // A stored `push` is ambiguous: a scenario without a protocol is described as `push` too.
   const patternLists = pattern === 'push' ? [[], ['push']] : [pattern.split(', ')];
-  for (let bytes = 1; bytes <= MAX_BYTES; bytes++) {
+  for (let bytes = 1; bytes <= MAX_HEARTBEAT_BYTES; bytes++) {
     for (const patterns of patternLists) {
       if (hash({ interval, pattern: patterns, transport, bytes }).startsWith(stored)) return bytes;
     }

@@ -97,7 +97,7 @@ describe('sweeps', () => {
     return { ...sideWith(rows), scenarios };
   }
   const matches = (a: Side, b: Side) =>
-    pairUp(a, b, usual).map((one) => [one.a.interval, one.b.interval, one.paired]);
+    pairUp(a, b, usual).map((pair) => [pair.a.interval, pair.b.interval, pair.paired]);
 
   test('are paired with the same sweep, in any order', () => {
     expect(matches(sweep(50, 100), sweep(100, 50))).toEqual([

@@ -1,6 +1,7 @@
 /**
- * Compares the persistent suspicions of two rows. They flatter other figures: a suspected peer cannot be suspected again, and its
- * crash is detected in 0 s. So having them is a regression by itself, and a row that has them gets no credit.
+ * Compares the persistent suspicions of two rows. Persistent suspicions make other metrics look better: a
+ * suspected peer cannot be suspected again, and its crash is detected in 0 s. They are therefore a regression
+ * by themselves, and a row that has them gets no `better` verdicts.
  */
 import type { PersistentSuspicions } from '../../base/result.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
@@ -8,7 +9,10 @@ import type { Measured } from './measures.ts';
 import type { RowPair } from './pairs.ts';
 import type { SideRow } from './result.ts';
 
-/** undefined unless b has a kind of suspicion that a lacks, or the reverse. One is enough: it is a defect, not noise. */
+/**
+ * Compares the counts of persistent or endless suspicions. Returns undefined unless one side has a kind of
+ * suspicion that the other side lacks. A single such suspicion decides, because it is a defect and not noise.
+ */
 export function measurePersistent(row: RowPair): Measured | undefined {
   const a = row.a.persistent;
   const b = row.b.persistent;
@@ -20,7 +24,7 @@ export function measurePersistent(row: RowPair): Measured | undefined {
     margin: 'rate',
     test: null,
     identical: false,
-    evidence: `longest suspicion of a live peer: ${longestOf(a)} (old), ${longestOf(b)} (new)`,
+    evidence: `longest suspicion of a live peer: ${formatLongestSuspicion(a)} (old), ${formatLongestSuspicion(b)} (new)`,
   } as const;
   if (!a)
     return {
@@ -44,13 +48,13 @@ export function measurePersistent(row: RowPair): Measured | undefined {
   };
 }
 
-/** A row of b, with its counterpart in a if it has one. */
+/** A row of the new side (`b`), with its counterpart on the old side (`a`) if there is one. */
 export interface RowOfB {
   readonly a: SideRow | undefined;
   readonly b: SideRow;
 }
 
-/** Whether b's persistent suspicions could explain an improvement of its other figures. */
+/** Returns whether the new row's persistent suspicions could explain an improvement in its other metrics. */
 export function isFlattered({ a, b }: RowOfB): boolean {
   if (!b.persistent?.count) return false;
   return b.persistent.endless > 0 || b.persistent.count > (a?.persistent?.count ?? 0);
@@ -60,7 +64,7 @@ function isOneSided(countA: number, countB: number): boolean {
   return (countA === 0) !== (countB === 0);
 }
 
-function longestOf(suspicions: PersistentSuspicions | undefined): string {
+function formatLongestSuspicion(suspicions: PersistentSuspicions | undefined): string {
   if (!suspicions) return 'unknown';
   return suspicions.count === 0 ? 'within the allowance' : formatDuration(suspicions.longest);
 }

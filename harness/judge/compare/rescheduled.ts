@@ -1,19 +1,28 @@
-/** Withholds the verdicts that a changed interval could cause by changing the trials. */
+/**
+ * A different heartbeat interval changes the trial schedule. This file withholds the verdicts that the new
+ * schedule alone could cause.
+ */
 import { BY_TRUTH } from './corrections.ts';
 import { isRescheduled, observedPerTrial } from './heartbeat-changes.ts';
 import type { Measured } from './measures.ts';
 import type { ScenarioPair } from './pairs.ts';
 import type { Margins } from './result.ts';
 
+/** Marks the verdicts of a metric that must be withheld because the sides have different trial schedules. */
 export function withRescheduling(measured: Measured, pair: ScenarioPair, margins: Margins): Measured {
   if (!isRescheduled(pair.a, pair.b)) return measured;
   const withheld =
-    measured.metric === 'undetected' ? byCrashLength(pair) : byObservedTime(measured, pair, margins);
+    measured.metric === 'undetected'
+      ? withholdForCrashLength(pair)
+      : withholdForObservedTime(measured, pair, margins);
   return withheld ? { ...measured, withheld } : measured;
 }
 
-/** A longer crash is missed less often. Only a verdict that holds in spite of that counts. */
-function byCrashLength({ a, b, changes: { scoredTime } }: ScenarioPair): Measured['withheld'] {
+/**
+ * Withholds the verdicts on undetected crashes that a different crash length could explain. A longer crash is
+ * missed less often.
+ */
+function withholdForCrashLength({ a, b, changes: { scoredTime } }: ScenarioPair): Measured['withheld'] {
   if (!a.timing && b.interval > a.interval)
     return { verdicts: ['better'], why: 'the old side did not record how long its crashes lasted' };
   if (!scoredTime) return undefined;
@@ -25,10 +34,11 @@ function byCrashLength({ a, b, changes: { scoredTime } }: ScenarioPair): Measure
 }
 
 /**
- * Another rewarm or longer crashes change which parts of a trial count, and the parts have different faults. As after a corrected
- * definition, a regression still fails.
+ * Withholds `better` for false-positive metrics if the observed time per trial differs by more than the
+ * margin. A different rewarm period or longer crashes change which parts of a trial count, and those parts
+ * have different faults. A regression still fails, as it does after a metric is redefined.
  */
-function byObservedTime(
+function withholdForObservedTime(
   { metric }: Measured,
   { a, b }: ScenarioPair,
   margins: Margins,

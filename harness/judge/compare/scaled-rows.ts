@@ -1,17 +1,25 @@
-/** Default detectors scale their times to the heartbeat interval. This finds the same configuration at another interval. */
+/**
+ * Finds the same configuration in a run with a different heartbeat interval. The default detectors scale
+ * their time parameters with the interval, so their parameters differ between such runs.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import type { SideRow } from './result.ts';
 
-/** Line-ups round their times to three digits. */
-const ROUNDING = 0.01;
+/**
+ * The relative tolerance for a scaled parameter. The default detectors' times are rounded to three digits.
+ */
+const ROUNDING_TOLERANCE = 0.01;
 
 /**
- * The row of the same detector whose parameters are each equal or multiplied by `factor`. Of several, the one with the fewest
- * changes: at twice the interval, `threshold=8` belongs to 8 and not to 16.
+ * Finds the row of the same detector whose parameters are each either equal or multiplied by `factor`. If
+ * several rows fit, the row with the fewest changes wins: at twice the interval, `threshold=8` matches 8, not
+ * 16.
  */
 export function findScaledRow(row: SideRow, others: readonly SideRow[], factor: number): SideRow | undefined {
-  const isScaled = (own: unknown, other: unknown): boolean =>
-    typeof own === 'number' && typeof other === 'number' && Math.abs(other / own / factor - 1) <= ROUNDING;
+  const isScaled = (value: unknown, other: unknown): boolean =>
+    typeof value === 'number' &&
+    typeof other === 'number' &&
+    Math.abs(other / value / factor - 1) <= ROUNDING_TOLERANCE;
   const fitting = others.filter(
     (other) =>
       other.detector === row.detector &&

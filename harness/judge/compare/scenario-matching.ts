@@ -1,11 +1,11 @@
-/** Finds which scenarios of two sides belong together, also in sweeps of the heartbeat interval. */
+/** Matches the scenarios of two sides, including scenarios from sweeps of the heartbeat interval. */
 import type { SideScenario } from './result.ts';
 
 type Match = readonly [a: SideScenario, b: SideScenario];
 
 /**
- * Matches by title, and then by scenario and interval, which joins a plain run with its interval of a sweep. Two plain runs have
- * the same title whatever their intervals.
+ * Matches scenarios by title, and then by base title and interval, which pairs a plain run with the same
+ * interval in a sweep. Two plain runs have the same title even if their intervals differ.
  */
 export function matchScenarios(a: readonly SideScenario[], b: readonly SideScenario[]): Match[] {
   const unmatched = new Set(b);
@@ -27,7 +27,7 @@ export function matchScenarios(a: readonly SideScenario[], b: readonly SideScena
   });
 }
 
-/** The title of a scenario outside a sweep: `gc-pause` for `gc-pause, every 250 ms`. */
+/** Returns a scenario's title without the sweep suffix: `gc-pause` for `gc-pause, every 250 ms`. */
 export function plainTitle({ name, sweep }: Pick<SideScenario, 'name' | 'sweep'>): string {
   return sweep ? name.replace(/^(.*), every [^,]+/, '$1') : name;
 }

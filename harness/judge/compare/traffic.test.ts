@@ -127,7 +127,7 @@ describe('another interval', () => {
   const timing = { warmup: 5000, rewarm: 2000, scored: 60_000 };
   const verdictOn = (metric: string, a: Heartbeats, b: Heartbeats): string | undefined =>
     compared({ timing, ...a }, { timing, interval: 200, ...b }).scenarios[0]!.rows[0]!.comparisons.find(
-      (one) => one.metric === metric,
+      (comparison) => comparison.metric === metric,
     )?.verdict;
 
   const detection = trials.map(() => [300]);

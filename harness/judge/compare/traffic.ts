@@ -1,4 +1,4 @@
-/** Compares the traffic of two sides, and says what a side did not measure. */
+/** Compares the network traffic of two sides, and reports the traffic metrics that a side did not measure. */
 import { detectorMetrics } from '../scoring/metrics.ts';
 import { changesTraffic } from './heartbeat-changes.ts';
 import { type Measured, sameAs } from './measures.ts';
@@ -7,12 +7,17 @@ import { type SideRow, type SideScenario, TRAFFIC_METRICS, type UnmeasuredTraffi
 
 type TrafficMetric = (typeof TRAFFIC_METRICS)[number];
 
-/** Without a pattern, all detectors judge the same heartbeats, so the scenario has one traffic. */
+/**
+ * Returns whether all rows have the same traffic. Without a protocol, all detectors receive the same
+ * heartbeats.
+ */
 export function sharesTraffic({ a, b }: ScenarioPair): boolean {
   return !hasPatterns(a) && !hasPatterns(b);
 }
 
-/** The traffic of a scenario without a pattern. It needs no matching rows. */
+/**
+ * Measures the traffic of a scenario without a protocol. Any row has that traffic, so no rows need to match.
+ */
 export function measureSharedTraffic(pair: ScenarioPair): Measured[] {
   const [a] = pair.a.rows;
   const [b] = pair.b.rows;
@@ -20,19 +25,19 @@ export function measureSharedTraffic(pair: ScenarioPair): Measured[] {
   const measured = measureTraffic(pair, a, b);
   if (changesTraffic(pair.changes) || (pair.paired && bothSimulated(pair))) return measured;
   const why = 'both sides send the same heartbeats, so the difference must come from pauses or a busy host';
-  return measured.map((one) => ({ ...one, withheld: { verdicts: ['better', 'worse'], why } }));
+  return measured.map((metric) => ({ ...metric, withheld: { verdicts: ['better', 'worse'], why } }));
 }
 
 export function measureTraffic(pair: ScenarioPair, rowA: SideRow, rowB: SideRow): Measured[] {
   return TRAFFIC_METRICS.flatMap((metric): Measured[] => {
-    const { label, unit } = infoOf(metric);
+    const { label, unit } = getMetricInfo(metric);
     const common = { metric, label, unit, margin: 'rate', test: null } as const;
     const countedA = rowA.metrics[metric]?.value ?? null;
     const countedB = rowB.metrics[metric]?.value ?? null;
-    const a = countedA ?? configuredTraffic(metric, pair, 'a');
-    const b = countedB ?? configuredTraffic(metric, pair, 'b');
+    const a = countedA ?? deriveTraffic(metric, pair, 'a');
+    const b = countedB ?? deriveTraffic(metric, pair, 'b');
     if (a === null || b === null) {
-      if (!hidesChange(metric, pair)) return [];
+      if (!wouldShowChange(metric, pair)) return [];
       const unjudged = 'the heartbeats changed, but one side did not measure its traffic';
       return [{ ...common, a, b, ratio: Number.NaN, identical: false, evidence: 'not measured', unjudged }];
     }
@@ -53,25 +58,30 @@ export function measureTraffic(pair: ScenarioPair, rowA: SideRow, rowB: SideRow)
   });
 }
 
-/** Traffic metrics that no row of a side has. They get no verdict, so a baseline of an earlier version still passes `--strict`. */
+/**
+ * Lists the traffic metrics that no row of a side has. These metrics get no verdict, so that a baseline from
+ * an earlier version still passes `--strict`.
+ */
 export function unmeasuredTraffic(
   { a, b }: ScenarioPair,
   compared: readonly Measured[],
 ): UnmeasuredTraffic[] {
   return TRAFFIC_METRICS.flatMap((metric) => {
-    if (compared.some((one) => one.metric === metric && one.a !== null && one.b !== null)) return [];
+    if (compared.some((measured) => measured.metric === metric && measured.a !== null && measured.b !== null))
+      return [];
     const lacks = ({ rows }: SideScenario): boolean =>
       rows.every(({ metrics }) => typeof metrics[metric]?.value !== 'number');
     const sides = [...(lacks(a) ? (['a'] as const) : []), ...(lacks(b) ? (['b'] as const) : [])];
-    return sides.length === 0 ? [] : [{ metric, label: infoOf(metric).label, sides }];
+    return sides.length === 0 ? [] : [{ metric, label: getMetricInfo(metric).label, sides }];
   });
 }
 
 /**
- * Baselines of flatline 0.3 and earlier have no traffic without a pattern. A changed heartbeat must not pass for that reason, so
- * the rate follows from the other side's count and the two settings. Otherwise null.
+ * Derives a side's missing traffic from the other side's count and the two heartbeat intervals and sizes, or
+ * returns null if that is impossible. Baselines of flatline 0.3 and earlier have no traffic without a
+ * protocol, and a changed heartbeat must not pass just because of that.
  */
-function configuredTraffic(metric: TrafficMetric, pair: ScenarioPair, side: 'a' | 'b'): number | null {
+function deriveTraffic(metric: TrafficMetric, pair: ScenarioPair, side: 'a' | 'b'): number | null {
   const { interval, bytes } = pair.changes;
   if (metric === 'wire_bytes_sent' || !sharesTraffic(pair) || !(interval || bytes)) return null;
   const other = side === 'a' ? 'b' : 'a';
@@ -84,13 +94,13 @@ function configuredTraffic(metric: TrafficMetric, pair: ScenarioPair, side: 'a' 
   return ownSize === null || otherSize === null ? null : (atOwnInterval * ownSize) / otherSize;
 }
 
-/** Whether this is the metric that would show a change of the heartbeats. */
-function hidesChange(metric: TrafficMetric, { changes }: ScenarioPair): boolean {
+/** Returns whether the heartbeats changed in a way that this traffic metric would show. */
+function wouldShowChange(metric: TrafficMetric, { changes }: ScenarioPair): boolean {
   if (metric === 'wire_bytes_sent') return changes.transport !== undefined;
   if (metric === 'bytes_sent') return changes.bytes !== undefined;
   return changes.interval !== undefined || changes.pattern !== undefined;
 }
 
-function infoOf(metric: TrafficMetric): (typeof detectorMetrics)[number] {
+function getMetricInfo(metric: TrafficMetric): (typeof detectorMetrics)[number] {
   return detectorMetrics.find(({ id }) => id === metric)!;
 }

@@ -1,4 +1,7 @@
-/** The verdicts of `flatline outage`. */
+/**
+ * Checks the tries (fault injections) of `flatline outage` against the user's limits on downtime and lost
+ * writes.
+ */
 import type { Expression, Ms } from '../../base/model.ts';
 import { greatest } from '../../base/stats/arrays.ts';
 import { formatSeconds } from '../../base/util/format-time.ts';
@@ -11,28 +14,32 @@ import type { ProlongedOutage } from './prolonged.ts';
 import { judgeLongest, judgeTries, type TriedSetting, type TryResult } from './tries.ts';
 
 export interface OutageLimits {
-  /** No try may take longer. */
+  /** The longest write downtime that any single try may have. */
   readonly max?: Ms | undefined;
-  /** For all failovers. */
+  /** A statistical limit on the downtime of failovers in general, such as `p(99) < 5s`. */
   readonly threshold?: { readonly text: string; readonly limit: Expression } | undefined;
-  /** How many acknowledged writes all tries of a setting may lose together. Replaces the default rule on lost writes. */
+  /**
+   * The number of acknowledged writes that all tries of a configuration may lose together. Replaces the
+   * default rule on lost writes.
+   */
   readonly maxLost?: number | undefined;
 }
 
 type Judgement = Pick<ThresholdVerdict, 'verdict' | 'why'>;
 
 export interface TriesCheck extends Judgement {
-  /** Programs identify a check by this text, so its wording never changes. */
+  /** The description of the check. Programs identify a check by this text, so its wording must not change. */
   readonly text: string;
-  /** Absent if there is only one. */
+  /** The name of the checked configuration. Absent if only one configuration was measured. */
   readonly setting?: string;
 }
 
-/** The longest outage that a limit on time accepts; 0 without such a limit. */
+/** Returns the longest outage that any of the time limits accepts, or 0 if there is no time limit. */
 export function longestAcceptedOutage({ max = 0, threshold }: OutageLimits): Ms {
   return Math.max(max, threshold?.limit.value ?? 0);
 }
 
+/** Checks the tries of one configuration against the limits. Returns no checks if the user set no limit. */
 export function checksOf(
   { name, tries }: TriedSetting,
   recording: OutageLimits & Pick<RecordedTries, 'readFailure'>,
@@ -46,51 +53,66 @@ export function checksOf(
   const add = (text: string, judgements: readonly Judgement[]): void => {
     checks.push({ ...(name !== undefined && { setting: name }), text, ...combine(judgements) });
   };
-  // a rule that comes with any limit fails under its own name, so that no limit is blamed for it
+  // Any limit implies the rules on recovery and durability. A broken rule fails as its own check, so that the
+  // limit is not blamed.
   if (recovery?.verdict === 'fail') add('recovery from each fault', [recovery]);
   const hasDefaultLossRule = maxLost === undefined;
   if (hasDefaultLossRule && losses.verdict === 'fail') add('durability of acknowledged writes', [losses]);
   const notes = hasDefaultLossRule && losses.verdict !== 'fail' ? [losses] : [];
-  // the times of a cluster that did not recover are only lower bounds
+  // If the cluster did not recover, the measured times are only lower bounds and cannot pass a limit.
   const unlessUnrecovered = (judgement: Judgement): Judgement => {
     if (!recovery || judgement.verdict === 'fail') return judgement;
     return recovery.verdict === 'fail' ? NOT_JUDGED : recovery;
   };
-  // --max-lost replaces every rule on lost writes, also that they count as downtime
-  const counts = ({ kind }: ProlongedOutage): boolean => kind !== 'unstored' || hasDefaultLossRule;
-  const prolonged = tries.flatMap((one) => one.prolonged ?? []).filter(counts);
-  const judged = tries.map((one) => withProlongedOutages(one, counts));
+  // `--max-lost` replaces every rule on lost writes, including the rule that counts unstored writes as
+  // downtime.
+  const isDowntime = ({ kind }: ProlongedOutage): boolean => kind !== 'unstored' || hasDefaultLossRule;
+  const prolonged = tries.flatMap((tryResult) => tryResult.prolonged ?? []).filter(isDowntime);
+  const judged = tries.map((tryResult) => withProlongedOutages(tryResult, isDowntime));
   if (max !== undefined) {
     const judgement = explainProlonged(judgeLongest(judged, max), prolonged, max);
     add(`the limit of ${max / 1000} s for each try`, [unlessUnrecovered(judgement), ...notes]);
   }
   if (threshold) {
-    const ofFaults = prolonged.filter(({ isLater }) => !isLater);
-    const judgement = explainProlonged(judgeTries(judged, threshold.limit), ofFaults, threshold.limit.value);
+    const causedByFaults = prolonged.filter(({ isLater }) => !isLater);
+    const judgement = explainProlonged(
+      judgeTries(judged, threshold.limit),
+      causedByFaults,
+      threshold.limit.value,
+    );
     add(threshold.text, [unlessUnrecovered(judgement), ...notes]);
   }
   if (maxLost !== undefined) {
     const interruption = !hasTimeLimit && recovery?.verdict === 'inconclusive' ? [recovery] : [];
-    add(`the limit of ${writes(maxLost, 'lost')}`, [...interruption, losses]);
+    add(`the limit of ${formatWriteCount(maxLost, 'lost')}`, [...interruption, losses]);
   }
   return checks;
 }
 
-/** The try as the limits on time see it. */
-function withProlongedOutages(one: TryResult, counts: (outage: ProlongedOutage) => boolean): TryResult {
-  let { failed, error, later } = one;
-  for (const outage of one.prolonged?.filter(counts) ?? []) {
+/**
+ * Returns the try with its prolonged outages included in the downtime, which is what the time limits apply
+ * to.
+ */
+function withProlongedOutages(
+  tryResult: TryResult,
+  isDowntime: (outage: ProlongedOutage) => boolean,
+): TryResult {
+  let { failed, error, later } = tryResult;
+  for (const outage of tryResult.prolonged?.filter(isDowntime) ?? []) {
     if (outage.isLater) later = Math.max(later, outage.time);
     else if (outage.time > failed) {
-      // its longest gap alone is as certain as before
+      // The error is capped, so that the lower bound never falls below that of the longest single gap.
       error = Math.min(outage.error, outage.time - (failed - error));
       failed = outage.time;
     }
   }
-  return { ...one, failed, error, later };
+  return { ...tryResult, failed, error, later };
 }
 
-/** The table of tries shows only single gaps, which may all keep the limit. */
+/**
+ * Adds a prolonged outage to the reason of a check that did not pass. The table of tries shows only single
+ * gaps, which may all be within the limit.
+ */
 function explainProlonged(judgement: Judgement, outages: readonly ProlongedOutage[], limit: Ms): Judgement {
   const [longest] = outages.toSorted((a, b) => b.time - a.time);
   if (judgement.verdict === 'pass' || !longest || longest.time <= limit) return judgement;
@@ -109,9 +131,11 @@ const NOT_JUDGED: Judgement = {
 
 const WORST_FIRST = ['fail', 'inconclusive', 'pass'] as const;
 
-/** The worst verdict, with the reasons for it first. */
+/** Combines judgements into the worst verdict, and lists the reasons for that verdict first. */
 function combine(judgements: readonly Judgement[]): Judgement {
-  const sorted = WORST_FIRST.flatMap((verdict) => judgements.filter((one) => one.verdict === verdict));
+  const sorted = WORST_FIRST.flatMap((verdict) =>
+    judgements.filter((judgement) => judgement.verdict === verdict),
+  );
   return { verdict: sorted[0]!.verdict, why: sorted.map(({ why }) => why).join('; ') };
 }
 
@@ -123,12 +147,17 @@ const NOT_RECOVERED = {
   stopped: 'had not recovered when flatline stopped waiting',
 } as const;
 
-/** Undefined if every try recovered. A try that was stopped early fails only if it had outlasted the limit by then. */
-function judgeRecovery(tries: readonly TryResult[], accepted: Ms): Judgement | undefined {
-  const unrecovered = tries.flatMap(({ unrecovered: one }, i) => (one ? [{ ...one, number: i + 1 }] : []));
+/**
+ * Judges whether the cluster recovered from each fault. Returns undefined if it always did. A try that was
+ * stopped early fails only if its outage had already exceeded the limit.
+ */
+function judgeRecovery(tries: readonly TryResult[], longestAccepted: Ms): Judgement | undefined {
+  const unrecovered = tries.flatMap(({ unrecovered: outage }, i) =>
+    outage ? [{ ...outage, number: i + 1 }] : [],
+  );
   if (unrecovered.length === 0 && !tries.some(({ isInterrupted }) => isInterrupted)) return undefined;
   const failed = unrecovered.find(
-    ({ state, after }) => state !== 'stopped' || (accepted > 0 && after > accepted),
+    ({ state, after }) => state !== 'stopped' || (longestAccepted > 0 && after > longestAccepted),
   );
   if (!failed)
     return { verdict: 'inconclusive', why: 'the measurement was stopped before the cluster recovered' };
@@ -147,14 +176,14 @@ function judgeLosses(
 ): Judgement {
   const lost = totalLost(tries);
   const wereLost = (count: number): string =>
-    `${writes(count, 'acknowledged')} ${count === 1 ? 'was' : 'were'} lost`;
+    `${formatWriteCount(count, 'acknowledged')} ${count === 1 ? 'was' : 'were'} lost`;
   if (lost && maxLost !== undefined && lost.total > maxLost)
     return { verdict: 'fail', why: wereLost(lost.total) };
   if (lost && maxLost === undefined && lost.old > 0) {
     const why = `${wereLost(lost.total)}, ${lost.old} of them acknowledged over 1 s before the fault (set a different limit with --max-lost)`;
     return { verdict: 'fail', why };
   }
-  const isComplete = lost !== null && tries.every((one) => one.lost !== null);
+  const isComplete = lost !== null && tries.every((tryResult) => tryResult.lost !== null);
   if (!isComplete && readFailure !== undefined) {
     const why = `lost writes were not checked, because reading them back failed (${readFailure}): pass a --read command that still works after the fault`;
     return { verdict: 'fail', why };
@@ -167,7 +196,7 @@ function judgeLosses(
   }
   if (lost.total === 0) return { verdict: 'pass', why: 'no acknowledged write was lost' };
   if (maxLost !== undefined) return { verdict: 'pass', why: wereLost(lost.total) };
-  const droppedUntil = greatest(tries.map((one) => one.droppedUntil ?? 0));
+  const droppedUntil = greatest(tries.map((tryResult) => tryResult.droppedUntil ?? 0));
   const remark =
     droppedUntil > REPLICATION_GRACE
       ? `but some up to ${formatSeconds(droppedUntil, 1)} after --break started`
@@ -176,6 +205,6 @@ function judgeLosses(
   return { verdict: 'pass', why };
 }
 
-function writes(count: number, adjective: string): string {
+function formatWriteCount(count: number, adjective: string): string {
   return pluralize(count, `${adjective} write`);
 }

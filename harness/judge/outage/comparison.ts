@@ -1,4 +1,4 @@
-/** Compares two measurements of `flatline outage`, or two settings of one. */
+/** Compares two measurements of `flatline outage`, or two configurations within one measurement. */
 import type { Ms } from '../../base/model.ts';
 import type { TypicalOutage } from '../../base/result.ts';
 import { rankShift, rankTest } from '../../base/stats/rank-test.ts';
@@ -8,26 +8,34 @@ import type { TriedSetting, TryResult } from './tries.ts';
 export interface TriesComparison {
   readonly a: ComparedTries;
   readonly b: ComparedTries;
-  /** The p-value of the rank test over all tries, including those without an outage; null if a side has no try. */
+  /**
+   * The p-value of the rank test over all tries, including tries without an outage. Null if a side has no
+   * tries.
+   */
   readonly chance: number | null;
-  /** How the outages of b differ from those of a; null if that can be chance. */
+  /**
+   * Whether the outages of b are shorter or longer than those of a. Null if the difference is not
+   * significant.
+   */
   readonly difference: 'shorter' | 'longer' | null;
-  /** In what b is worse than a. */
+  /** The respects in which b is worse than a. Empty if there is no regression. */
   readonly regressions: readonly ('downtime' | 'recovery' | 'lost-writes')[];
 }
 
+/** A summary of the tries on one side of an outage comparison. */
 export interface ComparedTries extends TypicalOutage {
   readonly name: string;
   readonly tries: number;
-  /** Tries with an outage. `typical` is the median of these. */
+  /** The number of tries with an outage. `typical` is the median downtime of these tries. */
   readonly outages: number;
-  /** Tries in which the cluster did not recover. */
+  /** The number of tries in which the cluster did not recover. */
   readonly unrecovered: number;
-  /** Null if nothing was read back. */
+  /** The acknowledged writes that were lost in all tries. Null if no writes were read back. */
   readonly lost: LostWrites | null;
 }
 
-const SIGNIFICANCE = 0.05;
+/** The conventional 5% level, matching the 95% confidence of other verdicts. */
+const SIGNIFICANCE_LEVEL = 0.05;
 
 export function compareTries(
   [nameOfA, first]: readonly [string, TriedSetting],
@@ -35,25 +43,31 @@ export function compareTries(
 ): TriesComparison {
   const a = summarize(nameOfA, first);
   const b = summarize(nameOfB, second);
-  const before = first.tries.map(downtimeOf);
-  const after = second.tries.map(downtimeOf);
+  const before = first.tries.map(getRankedDowntime);
+  const after = second.tries.map(getRankedDowntime);
   const chance = rankTest(before, after) ?? null;
   const direction = rankShift(before, after) > 0 ? 'longer' : 'shorter';
-  const difference = chance !== null && chance <= SIGNIFICANCE ? direction : null;
+  const difference = chance !== null && chance <= SIGNIFICANCE_LEVEL ? direction : null;
   const regressions: TriesComparison['regressions'][number][] = [];
   if (difference === 'longer') regressions.push('downtime');
-  if (stoppedRecovering(first.tries, second.tries)) regressions.push('recovery');
+  if (hasStoppedRecovering(first.tries, second.tries)) regressions.push('recovery');
   if (a.lost?.old === 0 && b.lost !== null && b.lost.old > 0) regressions.push('lost-writes');
   return { a, b, chance, difference, regressions };
 }
 
-/** A try that did not recover counts with the time that was waited for it. */
-function downtimeOf({ failed, unrecovered }: TryResult): Ms {
+/**
+ * Returns a try's downtime for the rank test. A try that did not recover counts with the time that flatline
+ * waited.
+ */
+function getRankedDowntime({ failed, unrecovered }: TryResult): Ms {
   return Math.max(failed, unrecovered?.after ?? 0);
 }
 
-/** A measurement ends with the first try that stays down, so the rank test would never get enough tries to notice it. */
-function stoppedRecovering(before: readonly TryResult[], after: readonly TryResult[]): boolean {
+/**
+ * Returns whether the cluster always recovered in `before` but stayed down in `after`. A measurement ends at
+ * the first try that stays down, so the rank test would never have enough tries to detect this.
+ */
+function hasStoppedRecovering(before: readonly TryResult[], after: readonly TryResult[]): boolean {
   if (before.length === 0 || before.some(({ unrecovered }) => unrecovered)) return false;
   return after.some(
     ({ unrecovered }) =>

@@ -5,50 +5,62 @@ import { REPLICATION_GRACE, type RecordedTries } from '../../trace/outage/format
 import { Readings } from '../../trace/readings.ts';
 
 export interface LostWrites {
-  /** Acknowledged writes that were gone afterwards. */
+  /** The number of acknowledged writes that were missing when read back. */
   readonly total: number;
-  /** Those that were acknowledged over a second before the fault, which replication lag does not explain. */
+  /**
+   * The number of lost writes that were acknowledged over a second before the fault. Replication lag does not
+   * explain these losses.
+   */
   readonly old: number;
 }
 
+/** The lost writes that are attributed to one try (fault injection). */
 export interface LossesOfTry {
   readonly lost: LostWrites;
-  /** The time in which these writes were acknowledged, before or after the fault. */
+  /** The total time during which the lost writes were acknowledged, before or after the fault. */
   readonly forgotten: Ms;
-  /** Those that were acknowledged after the fault and that no reading ever found: the time of each, by its number. */
+  /**
+   * The writes that were acknowledged after the fault but never found by any read-back, as a map from
+   * sequence number to time of acknowledgement.
+   */
   readonly dropped: ReadonlyMap<number, Ms>;
 }
 
-/** @returns an entry for each try; null if no reading followed it */
+/**
+ * Attributes each lost write to the try that caused the loss.
+ * @returns one entry per try, which is null if the writes were not read back after that try
+ */
 export function lostWritesByTry(
   { tries, end }: RecordedTries,
   journal: JournalReader,
 ): (LossesOfTry | null)[] {
   const readings = new Readings(journal);
   const { last = Number.NEGATIVE_INFINITY } = readings;
-  // what a reading before the first fault lacks is replication lag
+  // Writes that are missing from a read-back before the first fault are only replication lag, not losses.
   if (tries.every(({ struck }) => last < struck)) return tries.map(() => null);
   const losses = tries.map(() => ({
     lost: { total: 0, old: 0 },
     forgotten: 0,
     dropped: new Map<number, Ms>(),
   }));
-  /** The last try that began before a time, or else the first one. */
-  const tryBefore = (time: Ms): number =>
+  /** Returns the index of the last try that began before `time`, or 0 if none did. */
+  const findTryBefore = (time: Ms): number =>
     Math.max(
       0,
       tries.findLastIndex(({ struck }) => struck < time),
     );
-  const causeOf = (seq: number, acknowledgedAt: Ms, laterWriteFoundAt: Ms | undefined): number => {
+  const findResponsibleTry = (seq: number, acknowledgedAt: Ms, laterWriteFoundAt: Ms | undefined): number => {
     const missingSince = readings.missingSince(seq, acknowledgedAt);
-    if (readings.firstFoundAt(seq) !== undefined) return tryBefore(missingSince);
-    // a write of one try that was never found is not blamed on a later try, even if only that one was read back
+    if (readings.firstFoundAt(seq) !== undefined) return findTryBefore(missingSince);
+    // A write that was acknowledged during a try and never found belongs to that try, even if only a later
+    // try was read back.
     const during = tries.findIndex(
-      (one) => acknowledgedAt >= one.struck - REPLICATION_GRACE && acknowledgedAt <= one.end,
+      (recordedTry) =>
+        acknowledgedAt >= recordedTry.struck - REPLICATION_GRACE && acknowledgedAt <= recordedTry.end,
     );
     if (during >= 0) return during;
-    // until a reading has a later write, this one may only be on its way to a lagging replica
-    return tryBefore(Math.max(missingSince, laterWriteFoundAt ?? missingSince));
+    // Until a read-back contains a later write, this write may still be on its way to a lagging replica.
+    return findTryBefore(Math.max(missingSince, laterWriteFoundAt ?? missingSince));
   };
   const writes = withoutLaggingTail(journal, readings, tries.at(-1)!.end);
   let laterWriteFoundAt: Ms | undefined;
@@ -60,18 +72,25 @@ export function lostWritesByTry(
     const foundAt = readings.firstFoundAt(seq);
     if (foundAt !== undefined) laterWriteFoundAt = Math.min(foundAt, laterWriteFoundAt ?? foundAt);
     if (!readings.isLost(seq, acknowledgedAt)) continue;
-    const cause = causeOf(seq, acknowledgedAt, laterWriteFoundAt);
-    const own = losses[cause]!;
-    own.lost.total++;
-    if (acknowledgedAt < tries[cause]!.struck - REPLICATION_GRACE) own.lost.old++;
-    if (foundAt === undefined && acknowledgedAt > tries[cause]!.struck) own.dropped.set(seq, acknowledgedAt);
+    const cause = findResponsibleTry(seq, acknowledgedAt, laterWriteFoundAt);
+    const tryLosses = losses[cause]!;
+    tryLosses.lost.total++;
+    if (acknowledgedAt < tries[cause]!.struck - REPLICATION_GRACE) tryLosses.lost.old++;
+    if (foundAt === undefined && acknowledgedAt > tries[cause]!.struck)
+      tryLosses.dropped.set(seq, acknowledgedAt);
     const previousAnswerAt = position === 0 ? journal.other(record) : journal.at(writes[position - 1]!);
-    own.forgotten += acknowledgedAt - previousAnswerAt;
+    tryLosses.forgotten += acknowledgedAt - previousAnswerAt;
   }
-  return tries.map((one, i) => (last >= one.end || losses[i]!.lost.total > 0 ? losses[i]! : null));
+  return tries.map((recordedTry, i) =>
+    last >= recordedTry.end || losses[i]!.lost.total > 0 ? losses[i]! : null,
+  );
 }
 
-/** The client keeps writing while flatline waits for a replica to catch up with the last try. Once it has, what it still lacks is lag. */
+/**
+ * Returns the journal's writes without the newest ones that a replica has yet to receive. The client keeps
+ * writing while flatline waits for the replica to catch up with the last try. After that point, missing
+ * writes are replication lag and not losses.
+ */
 function withoutLaggingTail(journal: JournalReader, readings: Readings, lastTryEnd: Ms): Uint32Array {
   const writes = journal.of(KIND.wrote);
   const isAcknowledged = (record: number): boolean => journal.flag(record) === 1;
@@ -83,7 +102,7 @@ function withoutLaggingTail(journal: JournalReader, readings: Readings, lastTryE
   return hasCaughtUp ? writes.subarray(0, newestFound + 1) : writes;
 }
 
-/** The sum over the tries that were read back; null if none was. */
+/** Sums the lost writes of the tries that were read back. Returns null if no try was read back. */
 export function totalLost(tries: readonly { readonly lost: LostWrites | null }[]): LostWrites | null {
   const checked = tries.flatMap(({ lost }) => lost ?? []);
   if (checked.length === 0) return null;

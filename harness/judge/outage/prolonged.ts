@@ -1,22 +1,30 @@
-/** Outages that lasted longer than any gap between two acknowledged writes shows. The limits of `flatline outage` apply to them too. */
+/**
+ * Finds outages that last longer than any single gap between acknowledged writes, because a few writes
+ * succeeded in between or because acknowledged writes were not stored. The limits of `flatline outage` apply
+ * to these outages too.
+ */
 import type { Ms } from '../../base/model.ts';
 import { greatest } from '../../base/stats/arrays.ts';
 import { REPLICATION_GRACE } from '../../trace/outage/format.ts';
 import { type Span, total } from '../../trace/timeline.ts';
 
 export interface ProlongedOutage {
-  /** `intermittent`: a few writes succeeded between its gaps. `unstored`: writes were acknowledged during it, but never stored. */
+  /**
+   * `intermittent`: a few writes succeeded between the outage's gaps. `unstored`: writes were acknowledged
+   * during the outage, but never stored.
+   */
   readonly kind: 'intermittent' | 'unstored';
-  /** The sum of its gaps. */
+  /** The duration of the outage: the sum of its gaps. */
   readonly time: Ms;
+  /** The measurement uncertainty of `time`. */
   readonly error: Ms;
-  /** It began with the repair, or after the try. */
+  /** Whether the outage began with the repair or after the try, and not with the fault. */
   readonly isLater: boolean;
 }
 
 interface Acknowledgement {
   readonly at: Ms;
-  /** No reading ever found this write. */
+  /** Whether the write was acknowledged but never found by any read-back. */
   readonly isDropped: boolean;
 }
 
@@ -24,25 +32,30 @@ interface Gap extends Span {
   readonly error: Ms;
 }
 
-interface Observations {
-  /** The times without an acknowledged write that end within `period`, in order. */
+interface TryWriteHistory {
+  /** The spans without an acknowledged write that end within `period`, in chronological order. */
   readonly gaps: readonly Gap[];
-  /** Those within `period`, in order. */
+  /** The acknowledgements within `period`, in chronological order. */
   readonly acknowledgements: readonly Acknowledgement[];
-  /** From the fault to the next one, or to the end of the recording. */
+  /** The time from the fault to the next fault, or to the end of the measurement. */
   readonly period: Span;
-  /** Outages that begin from then on are not those of the fault. */
+  /** The time from which a new outage is no longer attributed to the fault. */
   readonly faultUntil: Ms;
+  /** The shortest gap that counts as an outage. */
   readonly shortest: Ms;
+  /** The time between two writes of the client. */
   readonly pace: Ms;
 }
 
-/** An outage is over when writes have worked for this long. */
-const MIN_UPTIME: Ms = 1000;
+/**
+ * An outage is over when writes have succeeded for this long. A judgement call: a shorter time lets a few
+ * stray successes split one outage, and a longer time merges separate outages.
+ */
+const MIN_UPTIME_MS: Ms = 1000;
 
-export function prolongedOutages(observations: Observations): ProlongedOutage[] {
-  const { acknowledgements, period, faultUntil, shortest } = observations;
-  const gaps = observations.gaps.map((gap) => ({ ...gap, from: Math.max(gap.from, period.from) }));
+export function prolongedOutages(history: TryWriteHistory): ProlongedOutage[] {
+  const { acknowledgements, period, faultUntil, shortest } = history;
+  const gaps = history.gaps.map((gap) => ({ ...gap, from: Math.max(gap.from, period.from) }));
   const describe = (kind: ProlongedOutage['kind'], group: readonly Gap[], excused: Ms): ProlongedOutage => ({
     kind,
     time: total(group) - excused,
@@ -53,15 +66,16 @@ export function prolongedOutages(observations: Observations): ProlongedOutage[] 
     .filter((group) => group.length > 1)
     .map((group) => describe('intermittent', group, 0));
 
-  const dropping = gapsWithDroppedWrites(observations);
+  const dropping = findGapsWithDroppedWrites(history);
   const others = gaps.filter(
-    (gap) => !dropping.some((one) => one.from <= gap.from && gap.until <= one.until),
+    (gap) => !dropping.some((span) => span.from <= gap.from && gap.until <= span.until),
   );
   const unstored = groupGaps([...dropping, ...others].sort((a, b) => a.from - b.from)).flatMap((group) => {
     const { from } = group[0]!;
     const { until } = group.at(-1)!;
     const firstRefusal = gaps.find((gap) => gap.from >= from)?.from ?? until;
-    // the fault can strike well after --break has started, so an outage may begin with mere replication lag
+    // The fault can take effect well after `--break` starts, so the first lost writes may be mere replication
+    // lag.
     const excused = Math.min(REPLICATION_GRACE, firstRefusal - from, group[0]!.until - from);
     const hasDropped = acknowledgements.some(
       ({ at, isDropped }) => isDropped && at > from + excused && at <= until,
@@ -71,8 +85,8 @@ export function prolongedOutages(observations: Observations): ProlongedOutage[] 
   return [...intermittent, ...unstored].filter(({ time }) => time >= shortest);
 }
 
-/** From the last stored write to the next one, where dropped writes lie between them. */
-function gapsWithDroppedWrites({ acknowledgements, period, shortest, pace }: Observations): Gap[] {
+/** Returns the spans between two consecutive stored writes that contain dropped writes. */
+function findGapsWithDroppedWrites({ acknowledgements, period, shortest, pace }: TryWriteHistory): Gap[] {
   const spans: Span[] = [];
   let lastStoredAt = period.from;
   let hasDropped = false;
@@ -86,7 +100,7 @@ function gapsWithDroppedWrites({ acknowledgements, period, shortest, pace }: Obs
     hasDropped = false;
   }
   if (hasDropped) spans.push({ from: lastStoredAt, until: period.until });
-  // at each end, nobody wrote for up to one pace
+  // Each end of a span is uncertain by up to `pace`, the time between two writes.
   return spans
     .filter(({ from, until }) => until - from >= shortest)
     .map((span) => ({ ...span, error: 2 * pace }));
@@ -96,7 +110,7 @@ function groupGaps(gaps: readonly Gap[]): Gap[][] {
   const groups: Gap[][] = [];
   for (const gap of gaps) {
     const group = groups.at(-1);
-    if (group && gap.from - group.at(-1)!.until < MIN_UPTIME) group.push(gap);
+    if (group && gap.from - group.at(-1)!.until < MIN_UPTIME_MS) group.push(gap);
     else groups.push([gap]);
   }
   return groups;

@@ -1,4 +1,4 @@
-/** Reads what `flatline outage` has recorded, also if it was killed. */
+/** Reads a stored measurement of `flatline outage`, even if the command was killed before it finished. */
 import { statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { FlatlineError, messageOf } from '../../base/util/errors.ts';
@@ -13,12 +13,13 @@ interface StoredOutage {
 }
 
 /**
- * @param named its folder, or a file in it
- * @returns undefined if it is something else
+ * Reads a stored outage measurement and computes its result.
+ * @param path The measurement's directory, or a file in that directory.
+ * @returns undefined if the path is not an outage measurement
  */
-export function readOutage(named: string): StoredOutage | undefined {
-  const folder = [resolve(named), dirname(resolve(named))].find((one) =>
-    statSync(join(one, TRIES_FILE), { throwIfNoEntry: false })?.isFile(),
+export function readOutage(path: string): StoredOutage | undefined {
+  const folder = [resolve(path), dirname(resolve(path))].find((directory) =>
+    statSync(join(directory, TRIES_FILE), { throwIfNoEntry: false })?.isFile(),
   );
   if (folder === undefined) return undefined;
   const file = join(folder, TRIES_FILE);

@@ -1,4 +1,6 @@
-/** The result of `flatline outage`, which can be computed again from its recording. */
+/**
+ * Builds the result of `flatline outage`. The result can always be recomputed from the stored measurement.
+ */
 
 import type { RecordedTries } from '../../trace/outage/format.ts';
 import { openWritesJournal } from '../../trace/outage/writes-journal.ts';
@@ -9,30 +11,31 @@ import { figuresOfTries, type TriesFigures } from './tries.ts';
 
 const OUTAGE_SCHEMA = 'flatline-outage/1';
 
-/** What was asked, as plain JSON. */
+/** What the user asked `flatline outage` to measure, as plain JSON. */
 export interface StopwatchPlan extends OutageLimits {
   readonly flatline: string;
-  /** When it began, in ISO 8601. */
+  /** The start time of the measurement, in ISO 8601. */
   readonly date: string;
-  /** What the user typed, by flag, without passwords. */
+  /** The commands that the user passed, by flag, with passwords removed. */
   readonly commands: Readonly<Record<string, readonly string[]>>;
-  /** Of the settings, if there are several. */
+  /** The names of the configurations, if several are measured. */
   readonly names: readonly string[];
-  /** Whose logs were read, and the setting that decides when a crash is noticed. */
+  /** The system whose logs were read, and the setting that determines when that system detects a crash. */
   readonly system?: {
     readonly name: string;
     readonly title: string;
     readonly setting?: NoticingSetting;
-    /** That name it with its values, for `tune`. */
+    /** The command-line flags that select this system and its values in `flatline tune`. */
     readonly flags?: string;
-    /** Set if its settings file yielded no value: the sentence that says so. */
+    /** A notice for the user, set if no value could be read from the system's settings file. */
     readonly defaultsNotice?: string;
   };
 }
 
+/** A stored outage measurement: what the user asked for, and the tries that were recorded. */
 export interface StopwatchRecording extends StopwatchPlan, RecordedTries {}
 
-/** What `flatline outage` found out, as plain JSON. */
+/** The result of `flatline outage`, as plain JSON. */
 export interface OutageResult
   extends Omit<StopwatchPlan, 'names' | keyof OutageLimits>,
     Pick<RecordedTries, 'pace' | 'patience' | 'reasons'>,
@@ -42,7 +45,10 @@ export interface OutageResult
   readonly comparisons: readonly TriesComparison[];
 }
 
-/** @param folder of the recording */
+/**
+ * Computes the downtimes, checks and comparisons of a measurement.
+ * @param folder The directory that contains the measurement's journal of writes.
+ */
 export function outageResult(recording: StopwatchRecording, folder: string): OutageResult {
   const { flatline, date, commands, system, names, pace, patience, reasons } = recording;
   const journal = openWritesJournal(folder, recording);

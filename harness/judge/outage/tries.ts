@@ -1,4 +1,4 @@
-/** What became of the writes to a cluster that its user broke again and again. */
+/** Computes the write downtime and the lost writes of each try (fault injection) of `flatline outage`. */
 import type { Expression, Ms } from '../../base/model.ts';
 import type { TypicalOutage } from '../../base/result.ts';
 import { greatest } from '../../base/stats/arrays.ts';
@@ -23,70 +23,102 @@ import { gapsAfter, longestOf, outagesAfter, type Strike } from '../scoring/real
 import { type LossesOfTry, type LostWrites, lostWritesByTry, totalLost } from './lost-writes.ts';
 import { type ProlongedOutage, prolongedOutages } from './prolonged.ts';
 
-/** Times count from the last good write before the outage, or from the command that breaks if nobody noticed anything. */
+/**
+ * The outcome of one try (fault injection). Times are measured from the last successful write before the
+ * outage, or from the start of the `--break` command if there was no outage.
+ */
 export interface TryResult {
-  /** For how long nobody could write; 0 if somebody always could. The longest time counts, if there are several. */
+  /** The write downtime: the longest time in which no write succeeded. 0 if there was no outage. */
   readonly failed: Ms;
-  /** It would have taken longer: nobody could write until the cluster was healed, or until the measurement ended. */
+  /**
+   * Set if `failed` is only a lower bound: writes failed until the cluster was healed or the measurement
+   * ended.
+   */
   readonly isLonger?: true;
-  /** By how much it can be wrong, because nobody tried to write at the very moments when it began and ended. */
+  /**
+   * The measurement uncertainty of `failed`. No write is attempted at the exact moments when an outage begins
+   * and ends.
+   */
   readonly error: Ms;
-  /** When nobody could write. There can be several outages after one fault. */
+  /** The spans in which no write succeeded. One fault can cause several outages. */
   readonly gaps: readonly Span[];
-  /** Outages that lasted longer than their longest gap. Absent if there were none. */
+  /**
+   * The outages that lasted longer than their longest gap between acknowledged writes. Absent if there were
+   * none.
+   */
   readonly prolonged?: readonly ProlongedOutage[];
-  /** For how long after the start of the command that breaks writes were acknowledged but never stored. Absent if none were. */
+  /**
+   * The time from the start of `--break` to the last write that was acknowledged but never stored. Absent if
+   * there was no such write.
+   */
   readonly droppedUntil?: Ms;
-  /** For how long the cluster acknowledged the writes in `lost`, before or after the fault; null if nothing was read back. */
+  /**
+   * The total time during which the lost writes were acknowledged, before or after the fault. Null if no
+   * writes were read back.
+   */
   readonly forgotten: Ms | null;
-  /** Null if nothing was read back. */
+  /** The acknowledged writes that this try lost. Null if no writes were read back. */
   readonly lost: LostWrites | null;
   /**
-   * Set if the cluster had not recovered `after` this time. `stopped`: writes were failing when the try was interrupted, or the recording does
-   * not say why it ended.
+   * Set if the cluster had not recovered by the time `after`. The state is `stopped` if writes were failing
+   * when the try was interrupted, or if the measurement does not say why the try ended.
    */
   readonly unrecovered?: { readonly state: GaveUp['state'] | 'stopped'; readonly after: Ms };
-  /** The user stopped the measurement before this try was over. */
+  /** Set if the user stopped the measurement before this try was over. */
   readonly isInterrupted?: true;
-  /** From the first write that failed or was late to the last one. Others may have succeeded between them. */
+  /** The time from the first to the last failed or slow write. Other writes may have succeeded in between. */
   readonly trouble: Ms;
   /** The longest time that a client waited for the answer to one write. */
   readonly stuck: Ms;
-  /** Writes that got an error, and those that nobody answered in time. */
+  /** The number of writes that returned an error. */
   readonly refused: number;
+  /** The number of writes that timed out. */
   readonly unanswered: number;
-  /** How long after the begin of the command that breaks. It may need some time itself. */
+  /**
+   * The time from the start of the `--break` command to the start of the outage. The command itself may take
+   * a while.
+   */
   readonly began: Ms;
-  /** What the logs said. */
+  /** When the system's logs reported that the failure was detected. Absent if they did not. */
   readonly noticed?: Ms;
+  /** When the system's logs reported that another node took over. Absent if they did not. */
   readonly tookOver?: Ms;
-  /** When the command that heals began, and for how long nobody could write after that. */
+  /** When the `--heal` command began, and the longest write downtime after that. Absent without `--heal`. */
   readonly healed?: { readonly at: Ms; readonly failed: Ms };
-  /** For how long nobody could write when this try was over. It was too short to see that. */
+  /**
+   * The longest write downtime between the end of this try and the next fault, which the try was too short to
+   * see.
+   */
   readonly later: Ms;
 }
 
+/** The tries of one configuration. Each `--before` command defines a configuration. */
 export interface TriedSetting {
-  /** Absent if there is only one. */
+  /** The name of the configuration. Absent if only one configuration was measured. */
   readonly name?: string;
   readonly tries: readonly TryResult[];
-  /** Of the tries in which writes failed. */
+  /** The median downtime of the tries in which writes failed. */
   readonly typical: TypicalOutage;
 }
 
+/** The results of all tries of an outage measurement, by configuration. */
 export interface TriesFigures extends Pick<Writes, 'confirmed' | 'lost'> {
-  /** For how long nobody could write before anything was broken. */
+  /** The total write downtime before the first fault was injected. */
   readonly before: Ms;
   readonly settings: readonly TriedSetting[];
 }
 
-/** A write, from its begin to its answer. */
-interface Tried extends Span {
+/** One attempted write, from its start to its answer. */
+interface WriteAttempt extends Span {
   readonly seq: number;
+  /** The outcome: 0 for an error, 1 for an acknowledgement, 2 for a timeout. */
   readonly flag: number;
 }
 
-/** @param names of the settings */
+/**
+ * Computes the result of every try, grouped by configuration.
+ * @param names The names of the configurations.
+ */
 export function figuresOfTries(
   recorded: RecordedTries,
   journal: JournalReader,
@@ -94,9 +126,9 @@ export function figuresOfTries(
 ): TriesFigures {
   const { tries, pace, end, well } = recorded;
   const shortest = shortestOutage(pace);
-  const tried = Array.from(
+  const attempts = Array.from(
     journal.of(KIND.wrote),
-    (i): Tried => ({
+    (i): WriteAttempt => ({
       from: journal.other(i),
       until: journal.at(i),
       flag: journal.flag(i),
@@ -104,80 +136,89 @@ export function figuresOfTries(
     }),
   ).sort((a, b) => a.from - b.from);
   const writes = writesIn(journal, end, journal, shortest);
-  const failed = writes.failed.filter((gap) => isOutage(gap, tried, pace));
+  const failed = writes.failed.filter((gap) => isOutage(gap, attempts, pace));
   const losses = lostWritesByTry(recorded, journal);
-  const results = tries.map((one, i) => ({
-    setting: one.setting,
-    result: resultOf(one, tries, {
+  const results = tries.map((recordedTry, i) => ({
+    setting: recordedTry.setting,
+    result: computeTryResult(recordedTry, tries, {
       recorded,
-      tried,
+      tried: attempts,
       writes: { ...writes, failed },
       shortest,
       losses: losses[i]!,
     }),
   }));
   return {
-    // what a client needs to start is no outage
+    // The time that the client needs to start is not an outage, so only gaps with a failed write count.
     before: total(
       failed.filter(
         ({ from, until }) =>
           until <= well + shortest &&
-          tried.some((write) => write.flag !== 1 && write.from >= from && write.from < until),
+          attempts.some((write) => write.flag !== 1 && write.from >= from && write.from < until),
       ),
     ),
     settings: names.map((name, i) => {
-      const own = results.filter(({ setting }) => setting === i).map(({ result }) => result);
-      return { ...(name !== undefined && { name }), tries: own, typical: typicalOf(own) };
+      const tryResults = results.filter(({ setting }) => setting === i).map(({ result }) => result);
+      return {
+        ...(name !== undefined && { name }),
+        tries: tryResults,
+        typical: computeTypicalDowntime(tryResults),
+      };
     }),
     confirmed: writes.confirmed,
     lost: totalLost(results.map(({ result }) => result))?.total ?? null,
   };
 }
 
-interface Surroundings {
+interface TryContext {
   readonly recorded: RecordedTries;
-  readonly tried: readonly Tried[];
+  readonly tried: readonly WriteAttempt[];
   readonly writes: Writes;
   readonly shortest: Ms;
   readonly losses: LossesOfTry | null;
 }
 
-function resultOf(
-  one: RecordedTry,
-  all: readonly RecordedTry[],
-  { recorded, tried, writes, shortest, losses }: Surroundings,
+function computeTryResult(
+  recordedTry: RecordedTry,
+  allTries: readonly RecordedTry[],
+  { recorded, tried: attempts, writes, shortest, losses }: TryContext,
 ): TryResult {
-  const { struck, healed = Number.POSITIVE_INFINITY, end } = one;
+  const { struck, healed = Number.POSITIVE_INFINITY, end } = recordedTry;
   const repair = Math.min(healed, end);
-  const next = all[all.indexOf(one) + 1]?.struck ?? Number.POSITIVE_INFINITY;
+  const next = allTries[allTries.indexOf(recordedTry) + 1]?.struck ?? Number.POSITIVE_INFINITY;
   const strike: Strike = { at: struck, healed };
-  // a gap begins with the last good write, so one that the repair causes begins shortly before the repair
-  const hadRecovered = one.gaveUp === undefined || one.gaveUp.at > repair;
+  // A gap starts at the last successful write, so a gap that the repair causes starts shortly before the
+  // repair.
+  const hadRecovered = recordedTry.gaveUp === undefined || recordedTry.gaveUp.at > repair;
   const faultUntil = hadRecovered ? repair - shortest : repair;
   const during = writes.failed.filter(({ from, until }) => from < faultUntil && until > struck);
   const [gaps = []] = gapsAfter([strike], during, shortest);
   const [outage] = outagesAfter([strike], { failed: during }, recorded.end, shortest);
   const isLonger = outage!.end !== 'took over';
   const longest = longestOf(gaps);
-  const zero = gaps[0]?.from ?? struck;
-  const longestGap = (counts: (gap: Span) => boolean): Ms =>
-    Math.max(0, ...writes.failed.filter(counts).map(lengthOf));
+  const origin = gaps[0]?.from ?? struck;
+  const longestGap = (isIncluded: (gap: Span) => boolean): Ms =>
+    Math.max(0, ...writes.failed.filter(isIncluded).map(lengthOf));
   const healing = longestGap(({ from }) => from >= faultUntil && from < end - shortest);
-  const unrecovered = unrecoveredIn(one, writes.failed, shortest);
-  const own = tried.filter(({ from }) => from >= struck && from < repair);
-  const bad = own.filter(({ from, until, flag }) => flag !== 1 || until - from > shortest);
-  const first = (what: Milestone['what'], from: Ms): Ms | undefined =>
-    recorded.milestones.find((said) => said.what === what && said.at >= from && said.at < end)?.at;
-  const noticed = first('noticed', struck);
-  // some leaders say again and again that they lead
-  const tookOver = first('took over', noticed ?? zero);
+  const unrecovered = findUnrecoveredState(recordedTry, writes.failed, shortest);
+  const attemptsDuringFault = attempts.filter(({ from }) => from >= struck && from < repair);
+  const failedOrSlow = attemptsDuringFault.filter(
+    ({ from, until, flag }) => flag !== 1 || until - from > shortest,
+  );
+  const findMilestone = (what: Milestone['what'], from: Ms): Ms | undefined =>
+    recorded.milestones.find(
+      (milestone) => milestone.what === what && milestone.at >= from && milestone.at < end,
+    )?.at;
+  const noticed = findMilestone('noticed', struck);
+  // Some leaders log their leadership repeatedly, so only a message after the failure counts as a takeover.
+  const tookOver = findMilestone('took over', noticed ?? origin);
   const dropped = losses?.dropped ?? new Map<number, Ms>();
   const period = { from: struck, until: Math.min(next, recorded.end) };
   const prolonged = prolongedOutages({
     gaps: writes.failed
       .filter(({ until }) => until > period.from && until <= period.until)
-      .map((gap) => ({ ...gap, error: errorOf(gap, tried) })),
-    acknowledgements: tried
+      .map((gap) => ({ ...gap, error: computeGapUncertainty(gap, attempts) })),
+    acknowledgements: attempts
       .filter(({ flag, until }) => flag === 1 && until > period.from && until <= period.until)
       .map(({ seq, until }) => ({ at: until, isDropped: dropped.has(seq) }))
       .sort((a, b) => a.at - b.at),
@@ -189,28 +230,32 @@ function resultOf(
   return {
     failed: isLonger ? Math.min(outage!.time, repair - longest!.from) : outage!.time,
     ...(isLonger && { isLonger }),
-    error: longest ? errorOf(longest, tried) : 0,
-    gaps: gaps.map(({ from, until }) => ({ from: from - zero, until: Math.min(until, repair) - zero })),
+    error: longest ? computeGapUncertainty(longest, attempts) : 0,
+    gaps: gaps.map(({ from, until }) => ({ from: from - origin, until: Math.min(until, repair) - origin })),
     ...(prolonged.length > 0 && { prolonged }),
     ...(dropped.size > 0 && { droppedUntil: greatest([...dropped.values()]) - struck }),
     forgotten: losses?.forgotten ?? null,
     lost: losses?.lost ?? null,
-    ...(one.isInterrupted && { isInterrupted: true }),
-    ...(unrecovered && { unrecovered: { state: unrecovered.state, after: unrecovered.at - zero } }),
-    trouble: bad.length === 0 ? 0 : bad.at(-1)!.from - bad[0]!.from + recorded.pace,
-    stuck: Math.max(0, greatest(own.map(lengthOf))),
-    refused: own.filter(({ flag }) => flag === 0).length,
-    unanswered: own.filter(({ flag }) => flag === 2).length,
-    began: zero - struck,
-    ...(noticed !== undefined && { noticed: Math.max(0, noticed - zero) }),
-    ...(tookOver !== undefined && { tookOver: Math.max(0, tookOver - zero) }),
-    ...(Number.isFinite(healed) && { healed: { at: healed - zero, failed: healing } }),
+    ...(recordedTry.isInterrupted && { isInterrupted: true }),
+    ...(unrecovered && { unrecovered: { state: unrecovered.state, after: unrecovered.at - origin } }),
+    trouble:
+      failedOrSlow.length === 0 ? 0 : failedOrSlow.at(-1)!.from - failedOrSlow[0]!.from + recorded.pace,
+    stuck: Math.max(0, greatest(attemptsDuringFault.map(lengthOf))),
+    refused: attemptsDuringFault.filter(({ flag }) => flag === 0).length,
+    unanswered: attemptsDuringFault.filter(({ flag }) => flag === 2).length,
+    began: origin - struck,
+    ...(noticed !== undefined && { noticed: Math.max(0, noticed - origin) }),
+    ...(tookOver !== undefined && { tookOver: Math.max(0, tookOver - origin) }),
+    ...(Number.isFinite(healed) && { healed: { at: healed - origin, failed: healing } }),
     later: longestGap(({ from, until }) => from >= Math.max(faultUntil, end - shortest) && until <= next),
   };
 }
 
-/** The longest outage of a try can have ended while its last one has not. */
-function unrecoveredIn(
+/**
+ * Finds when and how a try failed to recover, if it did. The longest outage of a try may have ended while a
+ * later outage has not.
+ */
+function findUnrecoveredState(
   { gaveUp, healed, end }: RecordedTry,
   gaps: readonly Span[],
   shortest: Ms,
@@ -224,63 +269,79 @@ function unrecoveredIn(
 
 const lengthOf = ({ from, until }: Span): Ms => until - from;
 
-/** A busy machine makes gaps too. */
-function isOutage(gap: Span, tried: readonly Tried[], pace: Ms): boolean {
-  // a write that an earlier outage has left hanging can end at any time
-  const own = tried.filter(({ from }) => from >= gap.from && from < gap.until);
-  if (own.every(({ from, flag }) => flag === 1 && gap.until - from < TOO_LONG)) return false;
-  // while this process stood still, hardly anybody tried to write
-  const stoodStill = greatest(own.map(({ from }, i) => from - (own[i - 1]?.from ?? gap.from))) - pace;
-  return lengthOf(gap) - stoodStill >= shortestOutage(pace) && errorOf(gap, tried) < lengthOf(gap) / 2;
-}
-
-/** Slower answers than this were held up by the outage. */
-const PROMPT: Ms = 100;
-
-/** The outage lasted at least from the first write that failed to the last one, and at most from the last good write to the next. */
-function errorOf({ from, until }: Span, tried: readonly Tried[]): Ms {
-  const bad = tried.filter(
-    (write) => write.from > from && write.from < until && (write.flag !== 1 || lengthOf(write) > PROMPT),
+/** Returns whether a gap between acknowledged writes is a real outage. A busy host causes gaps too. */
+function isOutage(gap: Span, attempts: readonly WriteAttempt[], pace: Ms): boolean {
+  // Only writes that started within the gap count, because a write left hanging by an earlier outage can end
+  // at any time.
+  const attemptsInGap = attempts.filter(({ from }) => from >= gap.from && from < gap.until);
+  if (attemptsInGap.every(({ from, flag }) => flag === 1 && gap.until - from < TOO_LONG)) return false;
+  // While flatline's own process was stalled, hardly any writes were attempted, so that time is subtracted.
+  const longestStall =
+    greatest(attemptsInGap.map(({ from }, i) => from - (attemptsInGap[i - 1]?.from ?? gap.from))) - pace;
+  return (
+    lengthOf(gap) - longestStall >= shortestOutage(pace) &&
+    computeGapUncertainty(gap, attempts) < lengthOf(gap) / 2
   );
-  const surely = bad.length === 0 ? 0 : bad.at(-1)!.from - bad[0]!.from;
-  // the cluster had stored the last good write before its client knew
-  const last = tried.findLast((write) => write.flag === 1 && write.until <= from);
-  return Math.max(until - from - surely, last ? lengthOf(last) : 0);
 }
 
-function outcomesOf(tries: readonly TryResult[]): Outcome[] {
+/**
+ * A write that takes longer than this is considered to be held up by the outage. A judgement call: a lower
+ * value would count ordinary slow writes as part of the outage.
+ */
+const MAX_PROMPT_WRITE_MS: Ms = 100;
+
+/**
+ * Returns the measurement uncertainty of a gap. The outage lasted at least from the first failed write to the
+ * last, and at most from the last successful write to the next.
+ */
+function computeGapUncertainty({ from, until }: Span, attempts: readonly WriteAttempt[]): Ms {
+  const failedOrSlow = attempts.filter(
+    (write) =>
+      write.from > from && write.from < until && (write.flag !== 1 || lengthOf(write) > MAX_PROMPT_WRITE_MS),
+  );
+  const minDuration = failedOrSlow.length === 0 ? 0 : failedOrSlow.at(-1)!.from - failedOrSlow[0]!.from;
+  // The cluster stored the last successful write before the client got the answer, so that write's latency is
+  // uncertain too.
+  const last = attempts.findLast((write) => write.flag === 1 && write.until <= from);
+  return Math.max(until - from - minDuration, last ? lengthOf(last) : 0);
+}
+
+function toOutcomes(tries: readonly TryResult[]): Outcome[] {
   return tries
     .filter(({ failed }) => failed > 0)
     .map(({ failed, isLonger }) => ({ kind: isLonger ? 'censored' : 'detected', time: failed }));
 }
 
-function typicalOf(tries: readonly TryResult[]): TypicalOutage {
-  const outcomes = outcomesOf(tries);
+function computeTypicalDowntime(tries: readonly TryResult[]): TypicalOutage {
+  const outcomes = toOutcomes(tries);
   const unended = outcomes.filter(({ kind }) => kind === 'censored').map(({ time }) => time);
   return typicalOutage({ failed: outcomes.map(({ time }) => time), unended });
 }
 
-/** Whether all failovers keep a limit, as far as these tries can tell. */
+/** Judges a statistical limit on the downtime of failovers, with these tries as the sample. */
 export function judgeTries(tries: readonly TryResult[], limit: Expression): ThresholdVerdict {
   const tally = new EventTally();
-  for (const outcome of outcomesOf(tries)) tally.add([outcome]);
+  for (const outcome of toOutcomes(tries)) tally.add([outcome]);
   return verdictOf(limit, quantileForThreshold(tally.events(), limit));
 }
 
-/** A limit for each try is a fact about these tries. What it says about others depends on their number. */
+/**
+ * Judges a limit that every single try must meet. The verdict is exact for these tries, and the reason of a
+ * pass says how much their number proves about other failovers.
+ */
 export function judgeLongest(
   tries: readonly TryResult[],
-  most: Ms,
+  limit: Ms,
 ): Pick<ThresholdVerdict, 'verdict' | 'why'> {
-  const longer = tries.filter(({ failed, error }) => failed - error > most).length;
+  const longer = tries.filter(({ failed, error }) => failed - error > limit).length;
   if (longer > 0) return { verdict: 'fail', why: `${longer} of ${tries.length} trials exceeded the limit` };
   const later = greatest(tries.map(failedLater));
-  if (later > most)
+  if (later > limit)
     return {
       verdict: 'fail',
       why: `writes failed again for ${formatSeconds(later, 1)} after a trial or its repair`,
     };
-  if (tries.some(({ failed }) => failed > most))
+  if (tries.some(({ failed }) => failed > limit))
     return {
       verdict: 'inconclusive',
       why: 'the longest downtime is too close to the limit; write more often (--pace) for a finer measurement',
@@ -292,15 +353,19 @@ export function judgeLongest(
       verdict: 'inconclusive',
       why: 'no write failed or was delayed: check that --break targets the node that accepts writes',
     };
-  // if a larger share took longer, so many tries would have found one in 95 % of all cases
-  const share = 1 - 0.05 ** (1 / tries.length);
+  // If a larger fraction of failovers exceeded the limit, this many tries would include such a failover with
+  // 95% probability.
+  const maxExceedingFraction = 1 - 0.05 ** (1 / tries.length);
   return {
     verdict: 'pass',
-    why: `0 of ${tries.length} trials exceeded the limit; up to ${formatPercent(share)} of failovers still could (95% confidence)`,
+    why: `0 of ${tries.length} trials exceeded the limit; up to ${formatPercent(maxExceedingFraction)} of failovers still could (95% confidence)`,
   };
 }
 
-/** Not because of the fault itself, as far as anybody can tell. */
+/**
+ * Returns the longest write downtime after the repair or after the try, which cannot be attributed to the
+ * fault itself.
+ */
 export function failedLater({ later, healed }: Pick<TryResult, 'later' | 'healed'>): Ms {
   return Math.max(later, healed?.failed ?? 0);
 }

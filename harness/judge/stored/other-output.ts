@@ -1,4 +1,7 @@
-/** Recognises output of flatline that is not a run, so that an error can say what it is instead of calling it damaged. */
+/**
+ * Recognises flatline output that is not a run, so that an error can name the kind of output instead of
+ * calling it damaged.
+ */
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { FlatlineError } from '../../base/util/errors.ts';
@@ -6,7 +9,7 @@ import { shellQuoted } from '../../base/util/escape.ts';
 import { SIGNATURE } from '../../trace/format.ts';
 import { TRIES_FILE } from '../../trace/outage/format.ts';
 
-/** Results begin with their schema. */
+/** Matches the `schema` key with which every result file begins, and captures the kind of result. */
 const SCHEMA = /^\s*\{\s*"schema":\s*"flatline-([a-z-]+)\/\d+"/;
 const TUNE_SCHEMAS = [
   'curve',
@@ -20,13 +23,13 @@ const TUNE_SCHEMAS = [
 ];
 const HEAD_BYTES = 200;
 
-/** @throws `invalid-file` if the path is a trace, or what `outage` or `tune` wrote */
+/** Throws `invalid-file` if the path is a trace, or the output of `flatline outage` or `flatline tune`. */
 export function rejectOtherOutput(path: string): void {
   const head = readHead(path);
   const [, schema = ''] = SCHEMA.exec(head) ?? [];
   const notARun = (what: string, fix: string): FlatlineError =>
     new FlatlineError('invalid-file', `this is ${what}, not a run`, { where: path, fix });
-  // the last byte of the signature is the version of the format
+  // The signature's last byte is the format version, so it is left out to match traces of any version.
   if (head.startsWith(SIGNATURE.subarray(0, -1).toString('latin1')))
     throw notARun('a trace', `evaluate detectors on it with: flatline tune ${shellQuoted(path)}`);
   if (schema === 'outage' || isFile(join(path, TRIES_FILE)))
@@ -42,7 +45,7 @@ function isFile(path: string): boolean {
   try {
     return statSync(path).isFile();
   } catch {
-    // also if a part of the path is a file
+    // `statSync` also throws if a parent in the path is a file and not a directory.
     return false;
   }
 }

@@ -19,8 +19,10 @@ const storedSchema = z.object({
 });
 
 /**
- * undefined if the folder has no measurements of this run, as with runs of earlier versions.
- * @param warn is told of a file that cannot be read. The result is complete without it.
+ * Reads the detectors' CPU time and memory from a run's directory. Returns undefined if the directory has no
+ * measurements of this run, as with runs of earlier versions.
+ * @param warn Called if the file cannot be read. That is not an error, because the result is complete without
+ * the file.
  */
 export function readOverhead(
   { id }: Pick<Result, 'id'>,
@@ -30,7 +32,7 @@ export function readOverhead(
   const where = join(folder, OVERHEAD_JSON);
   try {
     const stored = Object(JSON.parse(readFileSync(where, 'utf8')));
-    // a file of the user with the same name, or that of another run
+    // The file may be a user's own file with the same name, or belong to another run.
     if (stored.schema !== OVERHEAD_SCHEMA || stored.run !== id) return undefined;
     if (!storedSchema.safeParse(stored).success) throw new Error('`detectors` is invalid');
     return { detectors: stored.detectors };

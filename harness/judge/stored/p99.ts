@@ -1,4 +1,7 @@
-/** Until 0.3.0, rows had the p99 of detection time only among their metrics. */
+/**
+ * Adds `figures.p99` to the rows of old results. Until 0.3.0, a row had the p99 of detection time only in
+ * `metrics`.
+ */
 import type { Result, Row } from '../../base/result.ts';
 
 export function withP99(result: Result): Result {

@@ -1,4 +1,7 @@
-/** Results of flatline 0.1. Their rows had no figures of their own: every reader took them from the columns by trial. */
+/**
+ * Upgrades results of flatline 0.1 (schema `flatline-result/6`). Their rows have no `figures`, so the figures
+ * are rebuilt from the stored metrics and per-trial columns.
+ */
 import {
   RESULT_SCHEMA,
   type Result,
@@ -24,7 +27,7 @@ export function fromResult6(stored: Result6): Result {
     (scenario): ScenarioResult => ({
       ...scenario,
       warnings: scenario.warnings.map(withCandidate),
-      rows: scenario.rows.map((row) => withFigures(row, crashesIn(scenario, row))),
+      rows: scenario.rows.map((row) => withFigures(row, rebuildCrashStats(scenario, row))),
     }),
   );
   const pooled = stored.pooled.map((group) => withSums(group, scenarios));
@@ -32,7 +35,7 @@ export function fromResult6(stored: Result6): Result {
   return { ...result, findings: findingsOf(result) };
 }
 
-function crashesIn(scenario: Pick<ScenarioResult, 'trials'>, row: Row6): Crashes | undefined {
+function rebuildCrashStats(scenario: Pick<ScenarioResult, 'trials'>, row: Row6): Crashes | undefined {
   if (!row.trials) return undefined;
   const tally = new CrashTally();
   for (const { views } of crashesOf(scenario, row).values())
@@ -40,7 +43,9 @@ function crashesIn(scenario: Pick<ScenarioResult, 'trials'>, row: Row6): Crashes
   return tally.crashes();
 }
 
-/** Only the message of a cliff said which setting is on it. */
+/**
+ * Adds `candidate` to a cliff warning. In flatline 0.1, only the warning's message named the configuration.
+ */
 function withCandidate(warning: Warning): Warning {
   const [, candidate] = /would give (.+) \d+ false positives instead of/.exec(warning.message) ?? [];
   return warning.id === 'cliff' && candidate !== undefined ? { ...warning, candidate } : warning;

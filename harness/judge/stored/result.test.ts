@@ -40,12 +40,12 @@ function withoutWireTraffic(key: string, value: unknown): unknown {
 
 /** What flatline 0.1 would have stored. */
 function asVersion6(given: Result): string {
-  const rowsOf = <T extends { readonly rows: readonly Row[] }>(one: T) => ({
-    ...one,
-    ...('warnings' in one && {
-      warnings: (one as unknown as ScenarioResult).warnings.map(({ candidate: _, ...warning }) => warning),
+  const rowsOf = <T extends { readonly rows: readonly Row[] }>(group: T) => ({
+    ...group,
+    ...('warnings' in group && {
+      warnings: (group as unknown as ScenarioResult).warnings.map(({ candidate: _, ...warning }) => warning),
     }),
-    rows: one.rows.map(({ figures: _, detectionTimes: __, ...row }) => row),
+    rows: group.rows.map(({ figures: _, detectionTimes: __, ...row }) => row),
   });
   return JSON.stringify({
     ...given,
@@ -77,9 +77,9 @@ test('headlines of 0.2.0 left out what came while a link was silent', async () =
     detectors: ['fixed:timeout=300ms', 'fixed:timeout=1s'],
     simulate: '30m',
   });
-  const old = <T extends { readonly rows: readonly Row[] }>(one: T): T => ({
-    ...one,
-    rows: one.rows.map(
+  const old = <T extends { readonly rows: readonly Row[] }>(group: T): T => ({
+    ...group,
+    rows: group.rows.map(
       ({ figures: { perHour: _, observedTime: __, excused: ___, mean: ____, ...figures }, ...row }) => ({
         ...row,
         figures: { ...figures, falsePositives: figures.falsePositives - figures.suspectedWhileCut },

@@ -1,6 +1,6 @@
 /**
- * Formats of earlier versions, and what turns each into the next one. What people stored opens in every later version, so add a line
- * for each new format, and never remove one.
+ * Lists the result formats of earlier versions, each with the function that upgrades it to the next format.
+ * Stored results must open in every later version, so add an entry for each new format and never remove one.
  */
 import { fromResult6 } from './result-6.ts';
 
@@ -16,7 +16,7 @@ export function canUpgrade(schema: unknown): boolean {
   return UPGRADES.has(schema);
 }
 
-/** The same in the format of today. */
+/** Upgrades a stored result step by step to the current format. */
 export function upgraded(stored: Stored): Stored {
   const upgrade = UPGRADES.get(stored.schema);
   return upgrade ? upgraded(upgrade(stored as never)) : stored;

@@ -1,4 +1,7 @@
-/** Scored time in blocks, which are long enough to be independent of one another. They show how false positives cluster. */
+/**
+ * Divides scored time into blocks that are long enough to be statistically independent. The counts per block
+ * show how strongly false positives cluster.
+ */
 import { nodeCrashedBy, strikesHost, strikesLinks } from '../../../base/effects.ts';
 import { linkName, type Ms, type TrialPlan } from '../../../base/model.ts';
 import type { Stretch } from '../../../base/stats/blocks.ts';
@@ -13,7 +16,7 @@ export class BlockedSpan {
   readonly #until: Ms;
   readonly #length: Ms;
   readonly #edges: Float64Array;
-  /** By block, over all pairs. */
+  /** The observed time in each block, summed over all pairs. */
   readonly #observedTime: readonly number[];
 
   constructor({ from, until }: Span, blockLength: Ms, views: readonly PairView[], quietPairs: number) {
@@ -27,12 +30,18 @@ export class BlockedSpan {
     this.#observedTime = observedTime;
   }
 
-  /** Adds up what happened in each block, pair by pair. */
+  /**
+   * Returns an accumulator that sums the false positives and suspected time of each block, one pair at a
+   * time.
+   */
   tally(): { add(score: PairScore): void; stretch(): Stretch } {
-    const nothing = (): number[] => new Array<number>(this.#observedTime.length).fill(0);
-    const count = nothing();
-    const suspected = nothing();
-    /** The same as `suspected`, until a pair comes that was cut. */
+    const zeros = (): number[] => new Array<number>(this.#observedTime.length).fill(0);
+    const count = zeros();
+    const suspected = zeros();
+    /**
+     * The suspected time outside partitions. Left undefined while it equals `suspected`, until a partitioned
+     * pair is added.
+     */
     let suspectedReachable: number[] | undefined;
     let observedTime: number[] | undefined;
     return {
@@ -72,42 +81,46 @@ export class BlockedSpan {
     const edges = this.#edges;
     const last = edges.length - 2;
     let i = Math.min(last, Math.max(0, Math.floor((at - this.#from) / this.#length)));
-    // division may round to a neighbouring block
+    // Floating-point division can land in a neighbouring block, so the index is checked against the edges.
     while (i > 0 && at < edges[i]!) i--;
     while (i < last && at >= edges[i + 1]!) i++;
     return i;
   }
 }
 
-/** As long as the longest fault, so that the false positives of one fault fall into one or two blocks. */
+/**
+ * Returns the length of a block of scored time. A block is at least as long as the longest fault, so that the
+ * false positives of one fault fall into one or two blocks.
+ */
 export function blockLength(plan: TrialPlan): Ms {
   return Math.max(10 * plan.scenario.heartbeat.interval, longestFaultEvent(plan), randomFaultLength(plan));
 }
 
 /**
- * The longest time that a fault affects one place within a phase. Faults that last for a whole phase do not count, as they
- * affect all of its blocks equally. Neither do crashes, as they cause no false positives.
+ * Returns the longest time for which a fault affects the same links, node or host within a phase. A fault
+ * that fills a whole phase is ignored, because it affects all blocks of the phase equally. Crashes are
+ * ignored too, because they cause no false positives.
  */
 export const longestFaultEvent = oncePer((plan: TrialPlan): Ms => {
   const parts = new Map<string, Span[]>();
   for (const { fault, effect, from, until } of plan.faultEvents) {
     if (nodeCrashedBy(effect) !== undefined) continue;
-    const place = strikesLinks(effect)
+    const target = strikesLinks(effect)
       ? effect.links.map(linkName).join()
       : strikesHost(effect)
         ? 'host'
         : effect.node;
     for (const phase of plan.phases) {
       const part = { from: Math.max(from, phase.from), until: Math.min(until, phase.until) };
-      const fills = part.from === phase.from && part.until === phase.until;
-      if (part.from >= part.until || fills) continue;
-      const key = `${fault} ${place} ${phase.name}`;
+      const fillsPhase = part.from === phase.from && part.until === phase.until;
+      if (part.from >= part.until || fillsPhase) continue;
+      const key = `${fault} ${target} ${phase.name}`;
       const list = parts.get(key) ?? [];
       parts.set(key, list);
       list.push(part);
     }
   }
-  // the steps of a ramp are adjacent and count as one
+  // The steps of a ramp are adjacent, so merging makes them count as a single fault.
   const merged = [...parts.values()].flatMap(union);
   return Math.max(0, ...merged.map(({ from, until }) => until - from));
 });

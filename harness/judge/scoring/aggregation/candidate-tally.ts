@@ -1,4 +1,4 @@
-/** Adds up what one candidate did in a scenario. */
+/** Accumulates one candidate's scores over the trials of a scenario, and builds its result row and checks. */
 import type { DetectorDefinition } from '../../../base/detector.ts';
 import type { Candidate, Checks, ClusterKind, PlannedScenario } from '../../../base/model.ts';
 import type { Check, Row } from '../../../base/result.ts';
@@ -21,13 +21,13 @@ import type { CandidateScore, Failure } from '../trial.ts';
 import { unsettledAfterWarmup } from '../warnings.ts';
 import { type Evidence, EvidenceTally } from './evidence.ts';
 
-/** What it needs to know of a scenario. Plain data. */
+/** The part of a planned scenario that scoring needs. It contains only plain data. */
 export type JudgedScenario = Pick<PlannedScenario, 'scenario' | 'seed' | 'cluster' | 'checks'>;
 
-interface Sums {
+interface CandidateTotals {
   readonly failures: Failure[];
   readonly whole: EvidenceTally;
-  /** Scored ones, if there are several to compare. */
+  /** One tally for each scored phase. Empty unless the scenario has several scored phases. */
   readonly phases: readonly EvidenceTally[];
   readonly expectations: readonly ExpectationTally[];
   readonly longest: LongestTally;
@@ -35,7 +35,7 @@ interface Sums {
   readonly traffic: TrafficTally;
 }
 
-export class CandidateTally extends Tallies<Sums> {
+export class CandidateTally extends Tallies<CandidateTotals> {
   readonly #scenario: PlannedScenario['scenario'];
   readonly #clusterKind: ClusterKind;
   readonly #simulated: boolean;
@@ -47,8 +47,8 @@ export class CandidateTally extends Tallies<Sums> {
   #cluster: ClusterEvidence | undefined;
   #liveOnly = 0;
   #replayedOnly = 0;
-  /** Evidence so far, by phase. */
-  readonly #pooled = new Map<string | undefined, Evidence>();
+  /** A cache of the evidence so far, by phase name. The key `undefined` stands for all scored time. */
+  readonly #evidenceCache = new Map<string | undefined, Evidence>();
   #stateBytes: number | undefined;
 
   constructor(
@@ -91,7 +91,10 @@ export class CandidateTally extends Tallies<Sums> {
     return this.failures.length > 0;
   }
 
-  /** The causes of failed checks are found in what a detector received. */
+  /**
+   * Whether failed checks can be explained. Explanations come from the heartbeats that a detector received,
+   * so they need a detector that did not throw.
+   */
   get isExplained(): boolean {
     return !this.failed && this.#candidate.pattern?.counts === undefined;
   }
@@ -110,7 +113,7 @@ export class CandidateTally extends Tallies<Sums> {
   ): void {
     const { trialIndex } = trial.plan;
     const { all } = this;
-    this.#pooled.clear();
+    this.#evidenceCache.clear();
     all.failures.push(...failures);
     all.whole.add(trialIndex, whole);
     all.phases.forEach((tally, i) => void tally.add(trialIndex, phases[i]!));
@@ -124,17 +127,18 @@ export class CandidateTally extends Tallies<Sums> {
     this.#replayedOnly += disagreement.replayedOnly;
   }
 
+  /** Whether the tally already has all the crashes that results list individually. */
   get hasFirst(): boolean {
     return [this.all.whole, ...this.all.phases].every((tally) => tally.hasFirst);
   }
 
   override join(parts: this['parts']): void {
-    this.#pooled.clear();
+    this.#evidenceCache.clear();
     super.join(parts);
   }
 
   checks({ thresholds, expectations }: Checks, run: Pick<RunFacts, 'isPartial' | 'plansCrashes'>): Check[] {
-    // a model shows what to expect; the product has to keep the limits
+    // Checks apply to the real system. Its model only shows what to expect.
     if (this.#candidate.modelOf !== undefined) return [];
     const [failure] = this.failures;
     if (failure) return brokenChecks({ thresholds, expectations }, this.#candidate, failure.message);
@@ -142,32 +146,35 @@ export class CandidateTally extends Tallies<Sums> {
       ...run,
       candidate: this.#candidate,
       cluster: this.#clusterKind,
-      // a part of a run may have no trial of this system
+      // `hasWrites` stays undefined in a partial run that has no trial of this system.
       hasWrites: this.#cluster && this.#cluster.writes !== undefined,
     };
     return [
       ...thresholdChecks(thresholds, this.#candidate, (phase) => this.#evidence(phase), facts),
       ...(expectations.length === 0
         ? []
-        : this.all.expectations.map((one) => one.check(this.#candidate.label))),
+        : this.all.expectations.map((tally) => tally.check(this.#candidate.label))),
     ];
   }
 
-  /** By label; empty if it failed. */
+  /** The candidate's label and evidence, as a map entry. Empty if the detector threw an error. */
   get evidence(): readonly (readonly [label: string, Evidence])[] {
     return this.failed ? [] : [[this.#candidate.label, this.#evidence()]];
   }
 
-  /** A heap size is not reproducible and simulated results are, so a simulation measures it only for a threshold. */
+  /**
+   * Measures the memory of the detector's state. A simulation does so only if a threshold needs it, because
+   * heap sizes are not reproducible and simulated results must be.
+   */
   async measureState(): Promise<void> {
     const candidate = this.#candidate;
     const isWanted = this.#hasStateLimit || (!this.#isReplayed && !this.#simulated);
     const isPossible = needsDetectorState({ candidate, cluster: this.#clusterKind }) === undefined;
     if (!isWanted || !isPossible || this.#stateBytes !== undefined) return;
     const { interval } = this.#scenario.heartbeat;
-    // undefined if the detector throws
+    // The size stays undefined if the detector throws.
     this.#stateBytes = await stateBytes(this.#definition, candidate, interval).catch(() => undefined);
-    this.#pooled.clear();
+    this.#evidenceCache.clear();
   }
 
   async row(): Promise<Row> {
@@ -184,13 +191,16 @@ export class CandidateTally extends Tallies<Sums> {
     const evidence = this.#evidence();
     const { longest } = this.all.longest;
     const row = withFigures(plainRow(this.#name, evidence, phases), evidence.crashes, evidence.outages);
-    // a model sends no messages of the product
+    // A model's row gets no traffic, because the model does not send the real system's messages.
     const isModel = this.#candidate.modelOf !== undefined;
     const traffic = isModel ? undefined : trafficRates(evidence.cluster ?? evidence.heartbeats);
     return { ...row, figures: { ...row.figures, ...(traffic && { traffic }) }, ...(longest && { longest }) };
   }
 
-  /** undefined for a program, which would take too long. */
+  /**
+   * Checks whether the detector is still unsettled after the warm-up. Returns undefined for a protocol, and
+   * for an external program, which would take too long.
+   */
   unsettled(): ReturnType<typeof unsettledAfterWarmup> | undefined {
     if (isProgram(this.#candidate.file) || this.#candidate.pattern) return undefined;
     return unsettledAfterWarmup(this.#definition, this.#candidate, this.#scenario);
@@ -200,11 +210,11 @@ export class CandidateTally extends Tallies<Sums> {
     return new ContextTally(this.#candidate, this.#definition);
   }
 
-  /** @param phase (default: all scored time) */
+  /** Returns the evidence of one phase, or of all scored time if `phase` is omitted. */
   #evidence(phase?: string): Evidence {
-    const known = this.#pooled.get(phase);
-    if (known) return known;
-    // the only scored phase is all scored time
+    const cached = this.#evidenceCache.get(phase);
+    if (cached) return cached;
+    // A single scored phase has no tally of its own, because that phase covers all scored time.
     const tally = this.all.phases[this.#phases.indexOf(phase!)] ?? this.all.whole;
     const random = phase === undefined ? this.#random : this.#random.fork(phase);
     const isWhole = phase === undefined;
@@ -213,7 +223,7 @@ export class CandidateTally extends Tallies<Sums> {
     const heartbeats = isWhole ? this.all.traffic.sent() : undefined;
     const extra = { lateness, stateBytes: this.#stateBytes, random, cluster, heartbeats };
     const evidence = tally.evidence(extra, isWhole);
-    this.#pooled.set(phase, evidence);
+    this.#evidenceCache.set(phase, evidence);
     return evidence;
   }
 

@@ -1,4 +1,7 @@
-/** Results by trial, small enough to keep, so that two results of the same trials can be compared. */
+/**
+ * Builds the compact per-trial results that a run stores, so that two runs of the same trials can be
+ * compared.
+ */
 import type { Cells, ScenarioResult, TrialColumns } from '../../../base/result.ts';
 import type { Stretch } from '../../../base/stats/blocks.ts';
 import { amountsOf } from '../../../base/stats/rates.ts';
@@ -6,12 +9,17 @@ import { wholeMicroseconds } from '../../../base/util/units.ts';
 import type { FirstTrials } from './first-trials.ts';
 import { joined, type StretchTally } from './stretches.ts';
 
-/** How many cells a result keeps over all trials, but at least one per trial. */
-const MOST_CELLS = 240;
-const LETTER = { detected: 'd', missed: 'm', censored: 'c' } as const;
+/**
+ * The maximum number of cells (blocks of time) that a column stores over all trials. Each trial still gets at
+ * least one.
+ */
+const MAX_CELLS = 240;
+const OUTCOME_LETTERS = { detected: 'd', missed: 'm', censored: 'c' } as const;
 
 export interface Columns {
+  /** The per-trial data that all rows of the scenario have in common. */
   readonly shared: ScenarioResult['trials'];
+  /** The per-trial data of this candidate. */
   readonly own: TrialColumns;
 }
 
@@ -21,12 +29,12 @@ export function columnsOf(
   isCluster: boolean,
 ): Columns {
   const byTrial = time.byTrial();
-  const most = Math.max(1, Math.floor(MOST_CELLS / byTrial.length));
+  const maxCellsPerTrial = Math.max(1, Math.floor(MAX_CELLS / byTrial.length));
   const cells = (what: keyof Stretch): Cells =>
     byTrial.map((stretches) =>
       joined(
         stretches.flatMap((stretch) => amountsOf(stretch, what)),
-        most,
+        maxCellsPerTrial,
       ).map(wholeMicroseconds),
     );
   const shared = {
@@ -41,7 +49,7 @@ export function columnsOf(
       suspected: cells('suspected'),
       detection: trials.map(({ crashes }) => crashes.map((view) => wholeMicroseconds(view.time))),
       outcomes: trials.map(({ crashes }) =>
-        crashes.map(({ kind, observerEnded }) => (observerEnded ? 'o' : LETTER[kind])).join(''),
+        crashes.map(({ kind, observerEnded }) => (observerEnded ? 'o' : OUTCOME_LETTERS[kind])).join(''),
       ),
       ...(isCluster && { observed: shared }),
     },

@@ -1,4 +1,7 @@
-/** Crashes and partitions, which several observers see, in numbers that add up. */
+/**
+ * Accumulates detection times for crashes and partitions. Several observers can see the same event, and each
+ * observer's outcome is called a *view*.
+ */
 import { sum } from '../../../base/stats/arrays.ts';
 import { oncePer } from '../../../base/stats/once.ts';
 import {
@@ -13,61 +16,78 @@ import {
 } from '../../../base/stats/survival.ts';
 import { Tallies } from '../../../base/stats/tally.ts';
 
+/** The detection statistics of a set of crashes, partitions or write outages. */
 export interface Events {
   readonly count: number;
-  /** How often they were seen: once by each observer. */
+  /** The number of views: each event counts once for each of its observers. */
   readonly views: number;
-  /** The sum of squares of that. It tells how many equal events would say as much. */
+  /** The sum over all events of the squared number of views, which gives the effective sample size. */
   readonly squares: number;
-  /** How long each observer took to notice them, and the first and the last one. */
+  /** The detection time of every observer. */
   readonly times: TimesByOutcome;
+  /** The detection time of each event's fastest observer. */
   readonly first: TimesByOutcome;
+  /** The detection time of each event's slowest observer. */
   readonly last: TimesByOutcome;
 }
 
 export interface Crashes extends Events {
-  /** Views of crashes of nodes that were suspected already, and of those that were trusted again by a late heartbeat. */
+  /** The number of views in which the node was already suspected when it crashed. */
   readonly already: number;
+  /** The number of views in which a late heartbeat made the observer trust the crashed node again. */
   readonly wavered: number;
-  /** Crashes that an observer outlived, and those that all of these noticed. */
+  /** The number of crashes that at least one observer survived. */
   readonly outlived: number;
+  /** The number of crashes that every surviving observer detected. */
   readonly noticed: number;
 }
 
-/** How the events were noticed over time: by all observers, or by the first or last one. */
+/**
+ * Returns the cumulative fraction of events detected over time: by each observer, or by the first or the
+ * last.
+ */
 export function curveIn(events: Events, by: 'times' | 'first' | 'last' = 'times'): readonly IncidenceStep[] {
-  const curves = curvesOf(events);
+  const curves = getCurveCache(events);
   curves[by] ??= curveOf(events[by], by === 'times' ? worthOf(events) / events.views : 1);
   return curves[by];
 }
 
-/** Several quantiles need the same curve. */
-const curvesOf = oncePer(
+/** A cache of the detection curves, because several quantiles need the same curve. */
+const getCurveCache = oncePer(
   (_: Events): { [by in 'times' | 'first' | 'last']?: readonly IncidenceStep[] } => ({}),
 );
 
-/** How many independent views would tell as much (Kish's effective sample size). Observers of one event say nearly the same. */
+/**
+ * Returns the number of independent views that would be as informative (Kish's effective sample size). The
+ * observers of one event are strongly correlated.
+ */
 export function worthOf({ views, squares }: Events): number {
   return views ** 2 / squares;
 }
 
-const noEvents = () => ({
+const emptyEventTotals = () => ({
   count: 0,
   views: 0,
   squares: 0,
-  /** Most events have one observer, who is the first and the last. */
+  /**
+   * The events with a single observer, which is both the first and the last. Most events are of this kind.
+   */
   alone: new DetectionTally(),
   times: new DetectionTally(),
   first: new DetectionTally(),
   last: new DetectionTally(),
 });
 
-export class EventTally extends Tallies<ReturnType<typeof noEvents>> {
+export class EventTally extends Tallies<ReturnType<typeof emptyEventTotals>> {
   constructor() {
-    super(noEvents());
+    super(emptyEventTotals());
   }
 
-  /** @param lasting without observers that ended themselves, unless all did */
+  /**
+   * Adds one event.
+   * @param lasting The views of the observers that did not crash themselves, or all views if every observer
+   * crashed.
+   */
   add(views: Views<Outcome>, lasting: Views<Outcome> = views): void {
     const { all } = this;
     all.count++;
@@ -79,8 +99,8 @@ export class EventTally extends Tallies<ReturnType<typeof noEvents>> {
       return;
     }
     for (const view of views) all.times.add(view);
-    all.first.add(firstOf(lasting));
-    all.last.add(lastOf(lasting));
+    all.first.add(findFirstDetection(lasting));
+    all.last.add(findLastDetection(lasting));
   }
 
   events(): Events {
@@ -91,26 +111,34 @@ export class EventTally extends Tallies<ReturnType<typeof noEvents>> {
   }
 }
 
-function firstOf(seen: Views<Outcome>): Outcome {
-  const noticed = seen.filter(({ kind }) => kind === 'detected');
-  return noticed.length > 0 ? noticed.reduce((a, b) => (b.time < a.time ? b : a)) : lastOf(seen);
+function findFirstDetection(views: Views<Outcome>): Outcome {
+  const detections = views.filter(({ kind }) => kind === 'detected');
+  return detections.length > 0
+    ? detections.reduce((a, b) => (b.time < a.time ? b : a))
+    : findLastDetection(views);
 }
 
-function lastOf(seen: Views<Outcome>): Outcome {
-  const unnoticed = seen.find(({ kind }) => kind !== 'detected');
-  return unnoticed ?? seen.reduce((a, b) => (b.time > a.time ? b : a));
+function findLastDetection(views: Views<Outcome>): Outcome {
+  const undetected = views.find(({ kind }) => kind !== 'detected');
+  return undetected ?? views.reduce((a, b) => (b.time > a.time ? b : a));
 }
 
-const noCrashes = () => ({ events: new EventTally(), already: 0, wavered: 0, outlived: 0, noticed: 0 });
+const emptyCrashTotals = () => ({
+  events: new EventTally(),
+  already: 0,
+  wavered: 0,
+  outlived: 0,
+  noticed: 0,
+});
 
-export class CrashTally extends Tallies<ReturnType<typeof noCrashes>> {
+export class CrashTally extends Tallies<ReturnType<typeof emptyCrashTotals>> {
   constructor() {
-    super(noCrashes());
+    super(emptyCrashTotals());
   }
 
   add(views: Views<CrashOutcome>): void {
     const { all } = this;
-    // those that crashed too can no longer notice anything
+    // An observer that crashed too can no longer detect anything.
     const lasting = views.filter(({ observerEnded }) => !observerEnded);
     all.events.add(views, lasting.length > 0 ? lasting : views);
     for (const { already, wavered } of views) {
@@ -127,12 +155,15 @@ export class CrashTally extends Tallies<ReturnType<typeof noCrashes>> {
   }
 }
 
-/** Of the same kind, in several scenarios. */
-export function sumOfEvents<T extends Events>(all: readonly T[]): T {
-  const names = Object.keys(all[0]!) as (keyof T)[];
+/** Sums the statistics of one kind of event over several scenarios. */
+export function sumOfEvents<T extends Events>(scenarios: readonly T[]): T {
+  const names = Object.keys(scenarios[0]!) as (keyof T)[];
   const added = names.map((name) => {
-    const own = all.map((one) => one[name]);
-    return [name, typeof own[0] === 'number' ? sum(own as number[]) : sumOfTimes(own as TimesByOutcome[])];
+    const values = scenarios.map((events) => events[name]);
+    return [
+      name,
+      typeof values[0] === 'number' ? sum(values as number[]) : sumOfTimes(values as TimesByOutcome[]),
+    ];
   });
   return Object.fromEntries(added);
 }

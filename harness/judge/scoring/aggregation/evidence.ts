@@ -1,4 +1,4 @@
-/** All observations of one candidate, pooled over pairs and trials. */
+/** Accumulates a candidate's *evidence*: everything that was measured, pooled over node pairs and trials. */
 
 import type { Rng } from '../../../base/stats/random.ts';
 import { joinedLists, listOf, type ViewList } from '../../../base/stats/restricted-mean.ts';
@@ -15,33 +15,35 @@ import { FirstTrials } from './first-trials.ts';
 import { StretchTally } from './stretches.ts';
 import { add, NO_SUMS, type Sums, SumTally } from './sums.ts';
 
-/** What metrics are computed from. */
+/** The pooled measurements of one candidate, from which all of its metrics are computed. */
 export interface Evidence
   extends Sums,
     Pick<ScopeScore, 'stretches' | 'maxPairsPerFault' | 'longestPersistent'> {
   readonly crashes: Crashes;
-  /** Those of the first trials, one by one. */
+  /** The individual crashes of the first trials, with each observer's outcome. */
   readonly firstCrashes: ViewList;
-  /** Partitions, with the waits on all links that each of them cut. */
+  /** The partitions, with the time until the peer was suspected on each partitioned link. */
   readonly unreachable: Events;
-  /** The same after their ends. */
+  /** The healed partitions, with the time until the peer was trusted again on each link. */
   readonly retrust: Events;
-  /** Faults, with the time for which writes failed. Only of real systems. */
+  /** The write downtime after each fault. Empty unless the subject is a real system. */
   readonly outages: Events;
-  /** How late each suspicion was, except during requested stalls. */
+  /** The delay with which each suspicion was raised, except during injected stalls. */
   readonly lateness: Lateness;
   readonly stateBytes: number | undefined;
-  /** What was sent without a pattern; absent for phases and pooled scenarios. */
+  /**
+   * The heartbeat traffic of a scenario without a protocol. Absent for single phases and pooled scenarios.
+   */
   readonly heartbeats?: SentTraffic | undefined;
-  /** Only for heartbeat patterns. */
+  /** The measurements of the cluster as a whole. Present only for protocols. */
   readonly cluster?: ClusterEvidence | undefined;
-  /** The same by trial; absent for phases and pooled scenarios. */
+  /** The results of each trial. Absent for single phases and pooled scenarios. */
   readonly columns?: Columns;
   readonly random: Rng;
 }
 
-const nothing = (planned: number) => ({
-  sums: new SumTally(planned),
+const emptyEvidenceTotals = (plannedTrials: number) => ({
+  sums: new SumTally(plannedTrials),
   crashes: new CrashTally(),
   unreachable: new EventTally(),
   retrust: new EventTally(),
@@ -49,17 +51,16 @@ const nothing = (planned: number) => ({
   maxPairsPerFault: new Most(1),
   longestPersistent: new Most(0),
   first: new FirstTrials(),
-  time: new StretchTally(planned),
+  time: new StretchTally(plannedTrials),
 });
 
-/** Pools what one candidate did, trial by trial. */
-export class EvidenceTally extends Tallies<ReturnType<typeof nothing>> {
-  /** @param planned number of trials */
-  constructor(planned: number) {
-    super(nothing(planned));
+/** Accumulates one candidate's evidence, trial by trial. */
+export class EvidenceTally extends Tallies<ReturnType<typeof emptyEvidenceTotals>> {
+  constructor(plannedTrials: number) {
+    super(emptyEvidenceTotals(plannedTrials));
   }
 
-  /** Whether it has seen all crashes that it keeps one by one. */
+  /** Whether the tally already has all the crashes that results list individually. */
   get hasFirst(): boolean {
     return this.all.first.isFull;
   }
@@ -69,8 +70,8 @@ export class EvidenceTally extends Tallies<ReturnType<typeof nothing>> {
     const { crashes } = score;
     all.sums.add(trialIndex, score);
     for (const views of groups(crashes, ({ crash }) => crash)) all.crashes.add(views);
-    for (const waits of score.unreachable) all.unreachable.add(waits.map(outcomeOf));
-    for (const waits of score.retrust) all.retrust.add(waits.map(outcomeOf));
+    for (const waits of score.unreachable) all.unreachable.add(waits.map(waitToOutcome));
+    for (const waits of score.retrust) all.retrust.add(waits.map(waitToOutcome));
     for (const outage of score.outages) all.outages.add([outage]);
     all.maxPairsPerFault.join(score.maxPairsPerFault);
     all.longestPersistent.join(score.longestPersistent);
@@ -78,7 +79,10 @@ export class EvidenceTally extends Tallies<ReturnType<typeof nothing>> {
     all.time.add(trialIndex, score.stretches);
   }
 
-  /** @param withColumns whether results keep it by trial */
+  /**
+   * Returns the evidence so far.
+   * @param withColumns Whether to include the per-trial columns that results store.
+   */
   evidence(
     extra: Pick<Evidence, 'lateness' | 'stateBytes' | 'random' | 'cluster' | 'heartbeats'>,
     withColumns: boolean,
@@ -101,25 +105,28 @@ export class EvidenceTally extends Tallies<ReturnType<typeof nothing>> {
   }
 }
 
-/** Treats changes of opinion like detections of a crash, so that the same statistics apply. */
-function outcomeOf({ time, seen }: Wait): Outcome {
+/**
+ * Converts the wait for a change of opinion into a detection outcome, so that the statistics for crashes
+ * apply.
+ */
+function waitToOutcome({ time, seen }: Wait): Outcome {
   return { kind: seen ? 'detected' : 'censored', time };
 }
 
-/** The evidence of several scenarios. */
-export function poolEvidence(all: readonly Evidence[], random: Rng): Evidence {
+/** Combines one candidate's evidence from several scenarios. */
+export function poolEvidence(scenarios: readonly Evidence[], random: Rng): Evidence {
   return {
-    ...all.reduce<Sums>((total, one) => add(total, one), NO_SUMS),
-    crashes: sumOfEvents(all.map(({ crashes }) => crashes)),
-    firstCrashes: joinedLists(all.map(({ firstCrashes }) => firstCrashes)),
-    unreachable: sumOfEvents(all.map(({ unreachable }) => unreachable)),
-    retrust: sumOfEvents(all.map(({ retrust }) => retrust)),
-    outages: sumOfEvents(all.map(({ outages }) => outages)),
-    stretches: all.flatMap(({ stretches }) => stretches),
-    maxPairsPerFault: Math.max(...all.map((one) => one.maxPairsPerFault)),
-    longestPersistent: Math.max(...all.map(({ longestPersistent }) => longestPersistent)),
-    lateness: sumOfLateness(all.map(({ lateness }) => lateness)),
-    stateBytes: all[0]!.stateBytes,
+    ...scenarios.reduce<Sums>((total, evidence) => add(total, evidence), NO_SUMS),
+    crashes: sumOfEvents(scenarios.map(({ crashes }) => crashes)),
+    firstCrashes: joinedLists(scenarios.map(({ firstCrashes }) => firstCrashes)),
+    unreachable: sumOfEvents(scenarios.map(({ unreachable }) => unreachable)),
+    retrust: sumOfEvents(scenarios.map(({ retrust }) => retrust)),
+    outages: sumOfEvents(scenarios.map(({ outages }) => outages)),
+    stretches: scenarios.flatMap(({ stretches }) => stretches),
+    maxPairsPerFault: Math.max(...scenarios.map((evidence) => evidence.maxPairsPerFault)),
+    longestPersistent: Math.max(...scenarios.map(({ longestPersistent }) => longestPersistent)),
+    lateness: sumOfLateness(scenarios.map(({ lateness }) => lateness)),
+    stateBytes: scenarios[0]!.stateBytes,
     random,
   };
 }

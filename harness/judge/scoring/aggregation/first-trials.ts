@@ -1,22 +1,31 @@
-/** The first trials of a scenario in full, so that results can be compared crash by crash. */
+/**
+ * Keeps the individual crashes of a scenario's first trials, so that two results can be compared crash by
+ * crash.
+ */
 import type { CrashOutcome } from '../../../base/stats/survival.ts';
 
-/** So many views of crashes are kept, and the rest of the trial that has the last one. */
+/**
+ * The number of crash outcomes (one per crash and observer) to keep. The trial that reaches the limit is kept
+ * whole.
+ */
 export const MOST_VIEWS = 10_000;
 
 export interface KeptTrial {
   readonly index: number;
-  /** What each observer saw of each crash. */
+  /** The outcome of each crash for each of its observers. */
   readonly crashes: readonly CrashOutcome[];
 }
 
-/** Trials may come in any order: a later one makes room for an earlier one. */
+/**
+ * Keeps the trials with the lowest indices, up to `MOST_VIEWS` crash outcomes. Trials may be added in any
+ * order: an earlier trial evicts a later one.
+ */
 export class FirstTrials {
-  /** By index. */
+  /** The kept trials, sorted by index. */
   readonly parts: KeptTrial[] = [];
   #size = 0;
 
-  /** Whether later trials no longer matter. */
+  /** Whether the limit is reached, so that later trials would not be kept. */
   get isFull(): boolean {
     return this.#size >= MOST_VIEWS;
   }
@@ -27,15 +36,17 @@ export class FirstTrials {
 
   add(trial: KeptTrial): void {
     const { parts: trials } = this;
-    let place = trials.length;
-    while (place > 0 && trials[place - 1]!.index > trial.index) place--;
-    trials.splice(place, 0, trial);
+    let position = trials.length;
+    while (position > 0 && trials[position - 1]!.index > trial.index) position--;
+    trials.splice(position, 0, trial);
     this.#size += sizeOf(trial);
     while (this.#size - sizeOf(trials.at(-1)!) >= MOST_VIEWS) this.#size -= sizeOf(trials.pop()!);
   }
 }
 
-/** A trial without crashes takes space too. */
+/**
+ * Returns a trial's size against the limit. A trial without crashes counts as 1, because it takes memory too.
+ */
 function sizeOf({ crashes }: KeptTrial): number {
   return Math.max(1, crashes.length);
 }

@@ -1,4 +1,4 @@
-/** Adds up what candidates did in several scenarios. */
+/** Pools each candidate's results over several scenarios. */
 import { isDeepStrictEqual } from 'node:util';
 import type { Figures, Pooled, Row, ScenarioResult } from '../../../base/result.ts';
 import type { Estimate } from '../../../base/stats/intervals.ts';
@@ -12,19 +12,22 @@ import { pooledStretches } from './stretches.ts';
 
 export interface ScoredScenario {
   readonly result: ScenarioResult;
-  /** For pooling over scenarios, by label. Detectors that threw are missing. */
+  /** The evidence for pooling over scenarios, by row label. Detectors that threw an error have no entry. */
   readonly evidence: ReadonlyMap<string, Evidence>;
 }
 
-/** Small enough to keep until all scenarios are over. */
+/** Returns a copy of the evidence that is small enough to keep in memory until all scenarios have run. */
 export function forPooling({ columns: _, ...evidence }: Evidence): Evidence {
   const { crashes, unreachable, retrust, stretches } = evidence;
-  // the curves of the old events are no longer needed
+  // Copying the event objects lets their cached detection curves be garbage-collected.
   const events = { crashes: { ...crashes }, unreachable: { ...unreachable }, retrust: { ...retrust } };
   return { ...evidence, ...events, stretches: pooledStretches(stretches) };
 }
 
-/** Pools scenarios of the same project and cluster into one result for each candidate. A sweep has one for each interval. */
+/**
+ * Pools the scenarios of each project and cluster kind into one row per candidate. A sweep is pooled
+ * separately for each heartbeat interval.
+ */
 export function pool(scenarios: readonly ScoredScenario[]): Pooled[] {
   const sweptProjects = new Set(scenarios.flatMap(({ result }) => (result.sweep ? [result.project] : [])));
   const groups = Map.groupBy(scenarios, ({ result: { project, cluster, interval } }) =>
@@ -33,7 +36,10 @@ export function pool(scenarios: readonly ScoredScenario[]): Pooled[] {
   return [...groups.values()].map(poolGroup).filter((pooled) => pooled !== undefined);
 }
 
-/** Pools the valid scenarios of the most common interval, for candidates that took part in all of them. */
+/**
+ * Pools the valid scenarios that have the most common heartbeat interval. Only candidates that ran in all of
+ * those scenarios get a row.
+ */
 function poolGroup(scenarios: readonly ScoredScenario[]): Pooled | undefined {
   const valid = scenarios.filter(({ result }) => result.invalid.length === 0 && result.state === 'complete');
   const intervals = valid.map(({ result }) => result.interval);
@@ -46,34 +52,35 @@ function poolGroup(scenarios: readonly ScoredScenario[]): Pooled | undefined {
   const rows = pooled[0]!.result.rows.flatMap((first): Row[] => {
     checkHeap();
     const { label, detector, params } = first;
-    const evidence = pooled.flatMap((one) => one.evidence.get(label) ?? []);
-    const own = pooled.flatMap(({ result }) =>
+    const evidence = pooled.flatMap((scenario) => scenario.evidence.get(label) ?? []);
+    const candidateRows = pooled.flatMap(({ result }) =>
       result.rows.filter((row) =>
         isDeepStrictEqual([row.label, row.detector, row.params], [label, detector, params]),
       ),
     );
-    if (evidence.length < pooled.length || own.length < pooled.length) return [];
+    if (evidence.length < pooled.length || candidateRows.length < pooled.length) return [];
     const row = plainRow(first, poolEvidence(evidence, random.fork(label)));
-    return [withPooledFigures(row, own)];
+    return [withPooledFigures(row, candidateRows)];
   });
   if (rows.length === 0) return undefined;
   const titles = pooled.map(({ result }) => result.title);
   return { ...(project !== undefined && { project }), cluster, interval, scenarios: titles, rows };
 }
 
-function rateMetric({ perHour, falsePositives }: Figures): Estimate {
+function toRateEstimate({ perHour, falsePositives }: Figures): Estimate {
   const rate = { ...perHour, n: falsePositives };
   if (perHour.high === null) return { ...rate, note: 'one of the scenarios has no upper bound' };
   return falsePositives > 0 ? rate : { ...rate, note: 'none observed; one-sided 95% upper bound' };
 }
 
-/** Ids of the metrics that count suspicions of live peers. */
+/** Matches the ids of the metrics that count suspicions of live peers. */
 const SUSPICION_COUNTS = /^(false_positives(_|$)|excused_suspicions$)/;
 
 /**
- * Completes a pooled row. Its metrics of false positives get the intervals of its figures: those of the pooled evidence
- * would miss the true rate where one scenario hides rare, large bursts.
- * @param parts the rows of the same candidate in the pooled scenarios
+ * Adds the headline `figures` to a pooled row, and gives its false-positive metrics the same confidence
+ * intervals. Intervals from the pooled evidence would miss the true rate if one scenario hides rare, large
+ * bursts.
+ * @param parts The candidate's rows in the pooled scenarios.
  */
 export function withPooledFigures<T extends Pick<Row, 'metrics'>>(
   row: T,
@@ -83,7 +90,7 @@ export function withPooledFigures<T extends Pick<Row, 'metrics'>>(
   const observed = parts.filter((part) => part.figures.observedTime > 0);
   const pooledMetric = (id: string, estimate: Estimate): Estimate => {
     if (observed.length === 0) return estimate;
-    if (id === 'false_positive_rate') return rateMetric(figures);
+    if (id === 'false_positive_rate') return toRateEstimate(figures);
     if (!SUSPICION_COUNTS.test(id)) return estimate;
     const { low, high } = pooledCount(observed.flatMap(({ metrics }) => metrics[id] ?? []));
     return { ...estimate, low, high };

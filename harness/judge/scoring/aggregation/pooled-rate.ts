@@ -1,6 +1,7 @@
 /**
- * False positives over several scenarios: the one interval that figures, metrics and rankings share. It needs only the rows of the
- * scenarios, so stored results give the same. docs/evidence/pooled-rates.md measures its coverage.
+ * Computes the false-positive rate over several scenarios, with the one confidence interval that headlines,
+ * metrics and rankings share. Only the scenarios' rows are needed, so stored results give the same interval.
+ * docs/evidence/pooled-rates.md measures its coverage.
  */
 
 import { finite, NOTHING } from '../../../base/result/values.ts';
@@ -12,12 +13,15 @@ import { HOUR } from '../../../base/util/units.ts';
 
 export type ScenarioRate = Pick<Figures, 'falsePositives' | 'observedTime' | 'perHour'>;
 
-/** False positives per hour of all observed time. */
+/**
+ * Returns the false positives per link-hour over the observed time of all scenarios, with a confidence
+ * interval.
+ */
 export function pooledRate(scenarios: readonly ScenarioRate[]): Estimate {
   const observed = scenarios.filter(({ observedTime }) => observedTime > 0);
   if (observed.length === 0) return NOTHING;
   const time = sum(observed.map(({ observedTime }) => observedTime));
-  const { value, low, high } = pooledCount(observed.map(countOf));
+  const { value, low, high } = pooledCount(observed.map(toCountEstimate));
   return {
     value: hourlyRate(value, time),
     low: hourlyRate(low, time),
@@ -25,7 +29,7 @@ export function pooledRate(scenarios: readonly ScenarioRate[]): Estimate {
   };
 }
 
-function countOf({ falsePositives, observedTime, perHour: { low, high } }: ScenarioRate): Estimate {
+function toCountEstimate({ falsePositives, observedTime, perHour: { low, high } }: ScenarioRate): Estimate {
   const events = (rate: number | null | undefined): number | null =>
     typeof rate === 'number' ? (rate * observedTime) / HOUR : null;
   return { value: falsePositives, low: events(low), high: events(high) };
@@ -38,21 +42,22 @@ interface PooledCount {
 }
 
 /**
- * The errors of independent counts add up in squares, on each side by itself (MOVER: Zou and Donner, Stat. Med. 27, 2008).
+ * Sums independent counts and combines their confidence intervals. The errors add in quadrature, separately
+ * for the lower and the upper side (MOVER: Zou and Donner, Stat. Med. 27, 2008).
  *
- * Scenarios without an event are one long scenario without any, whose bound does not grow with its length. They keep the widest of
- * their bounds, which allows for one fault that hits many pairs together.
+ * Scenarios without any event are treated as one long scenario without events, whose bound does not grow with
+ * its length. The widest of their bounds is used, which allows for one fault that affects many pairs at once.
  */
 export function pooledCount(counts: readonly Estimate[]): PooledCount {
-  const all = counts.map(({ value, low, high }) => ({
+  const bounded = counts.map(({ value, low, high }) => ({
     value: value ?? 0,
     low: low ?? 0,
     high: high ?? Number.POSITIVE_INFINITY,
   }));
-  const seen = all.filter(({ value }) => value > 0);
-  const unseen = greatest([0, ...all.filter(({ value }) => value === 0).map(({ high }) => high)]);
-  const total = sum(seen.map(({ value }) => value));
-  const below = Math.hypot(...seen.map(({ value, low }) => value - low));
-  const above = Math.hypot(unseen, ...seen.map(({ value, high }) => high - value));
+  const nonZero = bounded.filter(({ value }) => value > 0);
+  const zeroCountBound = greatest([0, ...bounded.filter(({ value }) => value === 0).map(({ high }) => high)]);
+  const total = sum(nonZero.map(({ value }) => value));
+  const below = Math.hypot(...nonZero.map(({ value, low }) => value - low));
+  const above = Math.hypot(zeroCountBound, ...nonZero.map(({ value, high }) => high - value));
   return { value: total, low: Math.max(0, total - below), high: finite(total + above) };
 }

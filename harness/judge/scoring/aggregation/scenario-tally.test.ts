@@ -81,9 +81,9 @@ async function tallies(trialCount: number, indexes: readonly number[]) {
         trialCount,
       } = tally.all;
       return {
-        rows: await Promise.all(all.map((one) => one.row())),
-        checks: all.map((one) => one.checks(checks)),
-        evidence: all.map((one) => one.evidence),
+        rows: await Promise.all(all.map((tally) => tally.row())),
+        checks: all.map((tally) => tally.checks(checks)),
+        evidence: all.map((tally) => tally.evidence),
         overhead: overhead.overhead(sumOfLateness(all.map(({ lateness }) => lateness))),
         description: description.describe(body),
         deliveries,

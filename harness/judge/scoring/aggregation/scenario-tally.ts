@@ -1,4 +1,7 @@
-/** Everything that a scenario adds up over its trials. Parts of it can come from other processes, and the result is the same. */
+/**
+ * Accumulates everything that is summed over a scenario's trials. Partial tallies from other processes can be
+ * merged in without changing the result.
+ */
 import type { DetectorDefinition } from '../../../base/detector.ts';
 import type { Candidate } from '../../../base/model.ts';
 import { Most, Tallies } from '../../../base/stats/tally.ts';
@@ -10,22 +13,22 @@ import type { TrialScore } from '../trial.ts';
 import { longestFaultEvent } from './blocks.ts';
 import { CandidateTally, type JudgedScenario } from './candidate-tally.ts';
 
-interface Sums {
+interface ScenarioTotals {
   trialCount: number;
   readonly candidates: readonly CandidateTally[];
   readonly description: DescriptionTally;
   readonly overhead: OverheadTally;
   readonly deliveries: DeliveryList;
-  /** Why scoring itself is broken. */
+  /** The first problem that showed the scoring itself to be broken. Undefined if there was none. */
   control: string | undefined;
   readonly longestFault: Most;
 }
 
-/** What some trials add. Plain data. */
+/** The contents of a `ScenarioTally` for some of the trials, as plain data that another process can merge. */
 export type ScenarioParts = ScenarioTally['parts'];
 
-export class ScenarioTally extends Tallies<Sums> {
-  /** @param phases scored ones, if there are several to compare */
+export class ScenarioTally extends Tallies<ScenarioTotals> {
+  /** @param phases The names of the scored phases. Empty unless the scenario has several. */
   constructor(
     scenario: JudgedScenario,
     candidates: readonly Candidate[],
@@ -48,9 +51,9 @@ export class ScenarioTally extends Tallies<Sums> {
   add(trial: RecordedTrial, score: TrialScore): void {
     const { all } = this;
     all.trialCount++;
-    all.candidates.forEach((one, i) => {
-      const own = score.candidates[i];
-      if (own) one.add(trial, own);
+    all.candidates.forEach((tally, i) => {
+      const candidateScore = score.candidates[i];
+      if (candidateScore) tally.add(trial, candidateScore);
     });
     all.description.add(trial);
     all.overhead.add(trial);
@@ -59,13 +62,16 @@ export class ScenarioTally extends Tallies<Sums> {
     all.longestFault.join(longestFaultEvent(trial.plan));
   }
 
-  /** Whether later trials only add to sums. */
+  /**
+   * Whether every candidate has all the crashes that results list individually, so that later trials only add
+   * to the sums.
+   */
   get hasFirst(): boolean {
     return this.all.candidates.every(({ hasFirst }) => hasFirst);
   }
 }
 
-/** What is left of trials that come after those that are kept one by one. */
+/** Removes the individual crashes from a partial tally. Only the first trials need to keep them. */
 export function sumsOnly(parts: ScenarioParts): ScenarioParts {
   const candidates = parts.candidates.map(({ whole, phases, ...rest }) => ({
     ...rest,

@@ -1,44 +1,56 @@
-/** Scored time by trial. The longer a run, the longer its blocks of time, so that it takes no more memory. */
+/**
+ * Stores each trial's false positives and observed time in blocks of time. In a long run the blocks are
+ * merged into longer ones, so that memory use stays bounded.
+ */
 import { sum } from '../../../base/stats/arrays.ts';
 import type { Stretch } from '../../../base/stats/blocks.ts';
 import { amountsOf } from '../../../base/stats/rates.ts';
 import { wholeMicroseconds } from '../../../base/util/units.ts';
 
-/** With more blocks, neighbours are joined, and then several trials in a row. */
-const MOST_BLOCKS = 20_000;
-/** The same for each of the scenarios that are added up. Together they have enough. */
-const MOST_POOLED = 5000;
-/** About so many are left then. */
-const JOINED_BLOCKS = 2000;
+/** Above this number of blocks, neighbouring blocks are merged, and consecutive trials too if necessary. */
+const MAX_BLOCKS = 20_000;
+/**
+ * The block limit for each scenario that is pooled. It can be lower, because the scenarios together have
+ * enough blocks.
+ */
+const MAX_POOLED_BLOCKS = 5000;
+/** The approximate number of blocks that remain after merging. */
+const BLOCKS_AFTER_MERGING = 2000;
 
 interface StretchParts {
-  /** Whether each entry stands for several trials in a row, or has fewer blocks than its trial. */
+  /**
+   * Whether blocks were merged, so that an entry may cover several consecutive trials or have fewer blocks
+   * than its trial.
+   */
   readonly isJoined: boolean;
   readonly entries: readonly (readonly [index: number, stretches: readonly Stretch[]])[];
 }
 
-/** Trials may come in any order. */
+/**
+ * Collects the blocks of time of all trials, and merges them when there are too many. Trials may be added in
+ * any order.
+ */
 export class StretchTally {
-  /** Number of trials that one entry stands for. */
-  #together = 1;
-  /** Number of blocks that one trial may have. */
-  #most = Number.POSITIVE_INFINITY;
+  /** The number of consecutive trials that one entry covers. */
+  #trialsPerEntry = 1;
+  /** The maximum number of blocks per entry. Infinite until blocks are merged. */
+  #maxBlocksPerEntry = Number.POSITIVE_INFINITY;
   readonly #planned: number;
-  readonly #mostBlocks: number;
+  readonly #maxBlocks: number;
   #trials = new Map<number, readonly Stretch[]>();
   #blocks = 0;
 
-  /** @param planned number of trials, which decides how blocks are joined */
-  constructor(planned: number, mostBlocks: number = MOST_BLOCKS) {
+  /** @param planned The number of planned trials, which determines how blocks are merged. */
+  constructor(planned: number, maxBlocks: number = MAX_BLOCKS) {
     this.#planned = planned;
-    this.#mostBlocks = mostBlocks;
-    // each trial has a block
-    if (planned > mostBlocks) this.#join();
+    this.#maxBlocks = maxBlocks;
+    // Every trial has at least one block, so this many trials are certain to exceed the limit.
+    if (planned > maxBlocks) this.#startMerging();
   }
 
   add(trialIndex: number, stretches: readonly Stretch[]): void {
     this.#blocks += sum(stretches.map(({ count }) => count.length));
-    if (this.#blocks > this.#mostBlocks && !this.#isJoined) this.#join();
+    if (this.#blocks > this.#maxBlocks && !this.#isJoined) this.#startMerging();
     this.#put(trialIndex, stretches);
   }
 
@@ -46,37 +58,37 @@ export class StretchTally {
     return { isJoined: this.#isJoined, entries: [...this.#trials] };
   }
 
-  /** @param parts of a tally with the same number of planned trials */
+  /** Merges in the `parts` of another tally, which must have the same number of planned trials. */
   join({ isJoined, entries }: StretchParts): void {
     if (!isJoined) {
       for (const [trialIndex, stretches] of entries) this.add(trialIndex, stretches);
       return;
     }
-    if (!this.#isJoined) this.#join();
-    for (const [entry, [own]] of entries) {
-      const sofar = this.#trials.get(entry)?.[0];
-      this.#trials.set(entry, [sofar ? sumOfStretches(sofar, own!) : own!]);
+    if (!this.#isJoined) this.#startMerging();
+    for (const [entry, [stretch]] of entries) {
+      const existing = this.#trials.get(entry)?.[0];
+      this.#trials.set(entry, [existing ? addStretches(existing, stretch!) : stretch!]);
     }
   }
 
   get #isJoined(): boolean {
-    return this.#most !== Number.POSITIVE_INFINITY;
+    return this.#maxBlocksPerEntry !== Number.POSITIVE_INFINITY;
   }
 
   get trialsPerEntry(): number {
-    return this.#together;
+    return this.#trialsPerEntry;
   }
 
-  /** By trial, or by several in a row. */
+  /** Returns the stretches in trial order, with one entry per trial or per group of merged trials. */
   byTrial(): readonly (readonly Stretch[])[] {
     return [...this.#trials].sort(([a], [b]) => a - b).map(([, stretches]) => stretches);
   }
 
-  #join(): void {
+  #startMerging(): void {
     const trials = this.#trials;
     this.#trials = new Map();
-    this.#together = Math.ceil(this.#planned / JOINED_BLOCKS);
-    this.#most = Math.max(1, Math.floor(JOINED_BLOCKS / this.#planned));
+    this.#trialsPerEntry = Math.ceil(this.#planned / BLOCKS_AFTER_MERGING);
+    this.#maxBlocksPerEntry = Math.max(1, Math.floor(BLOCKS_AFTER_MERGING / this.#planned));
     for (const [trialIndex, stretches] of trials) this.#put(trialIndex, stretches);
   }
 
@@ -85,40 +97,41 @@ export class StretchTally {
       this.#trials.set(trialIndex, stretches);
       return;
     }
-    const entry = Math.floor(trialIndex / this.#together);
-    const sofar = this.#trials.get(entry)?.[0];
-    const own = joinedStretch(stretches, this.#most);
-    this.#trials.set(entry, [sofar ? sumOfStretches(sofar, own) : own]);
+    const entry = Math.floor(trialIndex / this.#trialsPerEntry);
+    const existing = this.#trials.get(entry)?.[0];
+    const merged = mergeStretches(stretches, this.#maxBlocksPerEntry);
+    this.#trials.set(entry, [existing ? addStretches(existing, merged) : merged]);
   }
 }
 
+/** Merges a scenario's blocks of time down to the number that is kept for pooling. */
 export function pooledStretches(stretches: readonly Stretch[]): Stretch[] {
-  const tally = new StretchTally(stretches.length, MOST_POOLED);
+  const tally = new StretchTally(stretches.length, MAX_POOLED_BLOCKS);
   for (const [i, stretch] of stretches.entries()) tally.add(i, [stretch]);
   return tally.byTrial().flat();
 }
 
-function joinedStretch(stretches: readonly Stretch[], most: number): Stretch {
-  // whole microseconds add up exactly, so the order of trials does not matter
+function mergeStretches(stretches: readonly Stretch[], maxBlocks: number): Stretch {
+  // Rounding to whole microseconds makes the sums exact, so that the order of trials does not matter.
   const cells = (what: keyof Stretch): number[] =>
     joined(
-      stretches.flatMap((one) => amountsOf(one, what)),
-      most,
+      stretches.flatMap((stretch) => amountsOf(stretch, what)),
+      maxBlocks,
     ).map(wholeMicroseconds);
-  return stretchOf(stretches, cells);
+  return buildStretch(stretches, cells);
 }
 
-function sumOfStretches(a: Stretch, b: Stretch): Stretch {
+function addStretches(a: Stretch, b: Stretch): Stretch {
   const cells = (what: keyof Stretch): number[] => {
-    const one = amountsOf(a, what);
-    const other = amountsOf(b, what);
-    const longer = one.length > other.length ? one : other;
-    return longer.map((_, i) => wholeMicroseconds((one[i] ?? 0) + (other[i] ?? 0)));
+    const amountsA = amountsOf(a, what);
+    const amountsB = amountsOf(b, what);
+    const longer = amountsA.length > amountsB.length ? amountsA : amountsB;
+    return longer.map((_, i) => wholeMicroseconds((amountsA[i] ?? 0) + (amountsB[i] ?? 0)));
   };
-  return stretchOf([a, b], cells);
+  return buildStretch([a, b], cells);
 }
 
-function stretchOf(parts: readonly Stretch[], cells: (what: keyof Stretch) => readonly number[]): Stretch {
+function buildStretch(parts: readonly Stretch[], cells: (what: keyof Stretch) => readonly number[]): Stretch {
   return {
     count: cells('count'),
     observedTime: cells('observedTime'),
@@ -130,9 +143,9 @@ function stretchOf(parts: readonly Stretch[], cells: (what: keyof Stretch) => re
   };
 }
 
-/** Adds up the amounts of neighbouring blocks, so that at most `most` are left. */
-export function joined(amounts: readonly number[], most: number): number[] {
-  const size = Math.max(1, Math.ceil(amounts.length / most));
+/** Sums the amounts of neighbouring blocks, so that at most `maxBlocks` blocks remain. */
+export function joined(amounts: readonly number[], maxBlocks: number): number[] {
+  const size = Math.max(1, Math.ceil(amounts.length / maxBlocks));
   return Array.from({ length: Math.ceil(amounts.length / size) }, (_, i) =>
     sum(amounts.slice(i * size, (i + 1) * size)),
   );

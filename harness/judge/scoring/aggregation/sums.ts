@@ -1,38 +1,46 @@
-/** What a candidate did, in counts and times. They add up over trials, scenarios and machines; ratios of parts would not. */
+/**
+ * Defines a candidate's raw counts and times. Unlike ratios, these totals can be summed over trials,
+ * scenarios and machines.
+ */
 import type { Ms } from '../../../base/model.ts';
 import { wholeMicroseconds } from '../../../base/util/units.ts';
 import type { FalsePositiveCause } from '../observation.ts';
 import { NO_READMISSIONS, type Readmissions } from '../persistence.ts';
 
 export interface Sums {
-  /** Crashes planned in scored time. */
+  /** The number of crashes that were planned in scored time. */
   readonly planned: number;
-  /** Those of them that no member of a real system had to detect, because none watched that member. */
+  /**
+   * The number of planned crashes that a real system did not have to detect, because no node monitored the
+   * crashed node.
+   */
   readonly unwatched: number;
-  /** Crashes whose instant is not known precisely enough. */
+  /** The number of crashes that were not scored, because their time is not known precisely enough. */
   readonly discarded: number;
-  /** Suspicions of live peers that count under the truth policy. */
+  /** The suspicions of live peers that count as false positives under the scenario's `truth` policy. */
   readonly falsePositives: FalsePositiveCounts;
-  /** Suspicions of live peers that the truth policy excuses. */
+  /** The suspicions of live peers that the scenario's `truth` policy excuses. */
   readonly excused: FalsePositiveCounts;
-  /** Suspicions that outlasted their allowance, and those of them that never ended. */
+  /** The number of suspicions that outlasted their allowance, and how many of them never ended. */
   readonly persistent: { readonly count: number; readonly endless: number };
   readonly readmissions: Readmissions;
   readonly observedTime: Ms;
-  /** Independent blocks of time with some of it. */
+  /** The number of independent blocks of time that contain observed time. */
   readonly blocks: number;
   readonly suspected: Ms;
-  /** Observed time in which a peer was suspected within an allowance. */
+  /** The observed time in which a peer was suspected within an allowance. */
   readonly allowed: Ms;
-  /** The observed time without partitions. */
+  /** The observed time outside partitions. */
   readonly reachable: Ms;
   readonly suspectedReachable: Ms;
-  /** Faults that struck while a client wrote to a real system. */
+  /** The number of faults that were injected while a client was writing to a real system. */
   readonly struck: number;
 }
 
 export interface FalsePositiveCounts extends Readonly<Record<FalsePositiveCause, number>> {
-  /** Those of observers that a fault paused or stalled, whatever their cause. */
+  /**
+   * The number of false positives, of any cause, that came from an observer that a fault paused or stalled.
+   */
   readonly byObserver: number;
 }
 
@@ -55,40 +63,46 @@ export const NO_SUMS: Sums = {
   struck: 0,
 };
 
-/** With more trials, not every one is kept. */
-const MOST_TRIALS = 2000;
+/**
+ * Up to this number of trials, each trial's totals are stored separately. A longer run keeps only a running
+ * total.
+ */
+const MAX_SEPARATE_TRIALS = 2000;
 
 interface SumParts {
   readonly trials: readonly (readonly [trialIndex: number, sums: Sums])[];
   readonly total: Sums;
 }
 
-/** Adds up trials, which may come in any order. */
+/** Sums the totals of trials. The result does not depend on the order in which trials are added. */
 export class SumTally {
-  /** By index, so that they are always added in the same order. */
+  /**
+   * The totals of each trial by index, so that they are always summed in the same order. Undefined in a long
+   * run.
+   */
   #trials: Map<number, Sums> | undefined;
   #total: Sums = NO_SUMS;
 
-  /** @param planned number of trials */
+  /** @param planned The number of planned trials. */
   constructor(planned: number) {
-    this.#trials = planned > MOST_TRIALS ? undefined : new Map();
+    this.#trials = planned > MAX_SEPARATE_TRIALS ? undefined : new Map();
   }
 
   add(trialIndex: number, sums: Sums): void {
-    // leaves out all that is no sum
-    const own = add(NO_SUMS, sums);
+    // Adding to `NO_SUMS` drops the argument's other fields, which are not totals.
+    const trialSums = add(NO_SUMS, sums);
     if (!this.#trials) {
-      this.#total = add(this.#total, own, wholeMicroseconds);
+      this.#total = add(this.#total, trialSums, wholeMicroseconds);
       return;
     }
-    this.#trials.set(trialIndex, own);
+    this.#trials.set(trialIndex, trialSums);
   }
 
   get parts(): SumParts {
     return { trials: [...(this.#trials ?? [])], total: this.#total };
   }
 
-  /** @param parts of a tally with the same number of planned trials */
+  /** Merges in the `parts` of another tally, which must have the same number of planned trials. */
   join({ trials, total }: SumParts): void {
     for (const [trialIndex, sums] of trials) this.#trials!.set(trialIndex, sums);
     if (!this.#trials) this.#total = add(this.#total, total, wholeMicroseconds);
@@ -97,16 +111,17 @@ export class SumTally {
   sums(): Sums {
     if (!this.#trials) return this.#total;
     const inOrder = [...this.#trials].sort(([a], [b]) => a - b);
-    return inOrder.reduce((total, [, own]) => add(total, own), NO_SUMS);
+    return inOrder.reduce((total, [, trialSums]) => add(total, trialSums), NO_SUMS);
   }
 }
 
 /**
- * Adds all amounts of `a` to those of the same name in `b`.
- * @param round for amounts, before and after; whole numbers add up exactly, in any order [not at all]
+ * Adds two objects field by field, recursively. The result has only the fields of `a`.
+ * @param round Applied to each amount of `b` and to each sum. Rounded amounts add up exactly in any order. By
+ * default, nothing is rounded.
  */
 export function add<T extends object>(a: T, b: T, round = (amount: number): number => amount): T {
-  const both = Object.entries(a).map(([name, amount]) => {
+  const entries = Object.entries(a).map(([name, amount]) => {
     const other = b[name as keyof T];
     return [
       name,
@@ -115,5 +130,5 @@ export function add<T extends object>(a: T, b: T, round = (amount: number): numb
         : add(amount as object, other as object, round),
     ];
   });
-  return Object.fromEntries(both) as T;
+  return Object.fromEntries(entries) as T;
 }

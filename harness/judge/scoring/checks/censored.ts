@@ -1,8 +1,9 @@
 /**
- * Thresholds on times that are censored: the node restarted, or the trial ended, before the subject reacted.
+ * Judges thresholds on censored times, where the node restarted or the trial ended before the subject
+ * reacted.
  *
- * If too many events are censored, a quantile has no upper bound. More trials do not change that, so the check fails instead of
- * staying inconclusive.
+ * If too many events are censored, a quantile has no upper bound. More trials do not change that, so the
+ * check fails instead of staying inconclusive.
  */
 import type { Expression, Ms } from '../../../base/model.ts';
 import { greatest, sum } from '../../../base/stats/arrays.ts';
@@ -13,21 +14,29 @@ import { formatPercent } from '../../../base/util/units.ts';
 import { curveIn, type Events, worthOf } from '../aggregation/events.ts';
 import { keeps, type ThresholdEstimate, verdictOf } from './verdict.ts';
 
-/** A mean has an upper bound only if less than this share of the events outlasts the longest wait. */
+/**
+ * A mean has an upper bound only if less than this fraction of the events outlasts the longest wait. A
+ * judgement call: with 0, a single censored event would make a limit on the mean impossible to pass.
+ */
 export const NEGLIGIBLE_SHARE = 0.001;
 
-/** How messages speak of the events that a metric times. */
+/**
+ * The phrases with which messages describe the events that a time metric measures, such as crashes or
+ * partitions.
+ */
 export interface TimedEvents {
-  /** The planned faults whose length ends the wait, if plans tell it. */
+  /**
+   * The kind of planned fault whose end also ends the wait. Absent if the plan does not determine the wait.
+   */
   readonly lastAsLongAs?: 'crashes' | 'partitions';
   readonly plural: string;
-  /** What happened to a censored event. */
+  /** The phrase for what happened to a censored event, as in "went undetected". */
   readonly outcome: string;
-  /** What ended the wait. */
+  /** The phrase for what ended the wait, as in "the node restarted or the trial ended". */
   readonly cutoff: string;
-  /** How to change a scenario so that it waits for longer than the limit. */
+  /** Returns the advice on how to make the scenario wait for longer than `limit`. */
   lengthen(limit: string): string;
-  /** What to do if the scenario has waited long enough. */
+  /** The advice to give if the scenario waited long enough and the subject still did not react. */
   readonly fix: string;
 }
 
@@ -65,7 +74,10 @@ export const OUTAGE_WAITS: TimedEvents = {
   fix: 'check that the system fails over',
 };
 
-/** Settles the verdict of an estimate whose aggregate lies beyond the longest wait. Returns other estimates unchanged. */
+/**
+ * Attaches a verdict to an estimate whose mean or quantile lies beyond the longest wait, and so cannot be
+ * measured. Returns other estimates unchanged.
+ */
 export function settleIfCensored(
   estimate: ThresholdEstimate,
   events: Events,
@@ -74,19 +86,19 @@ export function settleIfCensored(
 ): ThresholdEstimate {
   const quantile = typeof limit.aggregate === 'object' ? limit.aggregate.quantile : 1 - NEGLIGIBLE_SHARE;
   if (events.count === 0) return estimate;
-  const isBlind = neverReacted(events);
-  if (!isBlind && detectionQuantile(curveIn(events), quantile) !== undefined) return estimate;
+  const hasNoReaction = hasNeverReacted(events);
+  if (!hasNoReaction && detectionQuantile(curveIn(events), quantile) !== undefined) return estimate;
 
-  const censoring = censoringOf(events);
-  const seen = describe(events, censoring.longestWait, words);
-  const plain = verdictOf(limit, estimate);
-  if (plain.verdict === 'pass') return estimate;
-  if (plain.verdict === 'fail')
-    return { ...estimate, settled: { verdict: 'fail', why: `${seen}; ${words.fix}` } };
+  const censoring = measureCensoring(events);
+  const description = describeCensoring(events, censoring.longestWait, words);
+  const byValue = verdictOf(limit, estimate);
+  if (byValue.verdict === 'pass') return estimate;
+  if (byValue.verdict === 'fail')
+    return { ...estimate, settled: { verdict: 'fail', why: `${description}; ${words.fix}` } };
 
   const isUpperLimit = limit.op.startsWith('<');
   const isTooShort = keeps(limit, censoring.longestWait) === isUpperLimit;
-  // waits that outlast a lower limit will prove it
+  // For a lower limit, waits that outlast the limit are evidence in its favour, so the usual verdict applies.
   if (!isUpperLimit && !isTooShort) return estimate;
 
   const shownLimit = formatDurationAbbreviated(limit.value);
@@ -95,66 +107,76 @@ export function settleIfCensored(
     : words.fix;
   const failed = {
     verdict: 'fail',
-    why: `${seen}; ${remedy}`,
+    why: `${description}; ${remedy}`,
     ...(isTooShort && { undecidable: true as const }),
   } as const;
-  const { isTooMany, moreObservedTime } = judgeShare(censoring, 1 - quantile, limit.confidence);
+  const { isTooMany, moreObservedTime } = judgeCensoredFraction(censoring, 1 - quantile, limit.confidence);
   if (isTooMany) return { ...estimate, settled: failed };
-  // too few events for a bound, but the run has no evidence that the subject ever reacts
-  if (isBlind) return { ...estimate, settled: { ...failed, needsAllTrials: true } };
-  const why = `${seen}; the sample is too small to tell whether that share exceeds ${formatPercent(1 - quantile)}`;
+  // There are too few events for a bound, but nothing in the run shows that the subject ever reacts.
+  if (hasNoReaction) return { ...estimate, settled: { ...failed, needsAllTrials: true } };
+  const why = `${description}; the sample is too small to tell whether that share exceeds ${formatPercent(1 - quantile)}`;
   return {
     ...estimate,
     settled: { verdict: 'inconclusive', why, ...(moreObservedTime !== undefined && { moreObservedTime }) },
   };
 }
 
-/** A crash is `missed` or `undetected`, never both, so a subject that detects nothing would keep a limit on the other count. */
+/**
+ * Fails a limit on a count of crashes if the subject detected none. A crash is either `missed` or
+ * `undetected`, so such a subject would otherwise pass a limit on the other count.
+ */
 export function settleIfBlind(
   estimate: ThresholdEstimate,
   crashes: Events,
   limit: Expression,
 ): ThresholdEstimate {
-  if (crashes.count === 0 || !neverReacted(crashes) || !keeps(limit, estimate.value!)) return estimate;
-  const seen = describe(crashes, censoringOf(crashes).longestWait, CRASH_WAITS);
-  const why = `${seen}; ${CRASH_WAITS.fix}, or make crashes last longer`;
+  if (crashes.count === 0 || !hasNeverReacted(crashes) || !keeps(limit, estimate.value!)) return estimate;
+  const description = describeCensoring(crashes, measureCensoring(crashes).longestWait, CRASH_WAITS);
+  const why = `${description}; ${CRASH_WAITS.fix}, or make crashes last longer`;
   return { ...estimate, settled: { verdict: 'fail', why, needsAllTrials: true } };
 }
 
 /**
- * A time of 0 is no reaction if the peer was suspected already. Only where such times are the majority do they stand for a subject
- * that is told at once, as by a closed socket.
+ * Returns whether the subject never reacted to an event. A time of 0 usually means that the peer was already
+ * suspected. Such times count as reactions only if they are the majority, as when a closed socket informs the
+ * subject at once.
  */
-function neverReacted({ times: { detected }, views }: Events): boolean {
+function hasNeverReacted({ times: { detected }, views }: Events): boolean {
   return detected.times.every((time) => time === 0) && sum(detected.counts) <= views / 2;
 }
 
 interface Censoring {
-  /** Of the events that lasted long enough to tell. */
+  /** The censored fraction of the events that lasted long enough for a reaction. */
   readonly share: number;
-  /** Their effective number: the observers of one event count as one. */
+  /** The effective number of those events. All observers of one event count as a single sample. */
   readonly sampleSize: number;
   readonly longestWait: Ms;
 }
 
-/** Leaves out events that ended before the median reaction: a healthy subject misses those too. */
-function censoringOf(events: Events): Censoring {
+/**
+ * Measures how many events are censored. Events that ended before the median reaction time are left out,
+ * because a healthy subject misses them too.
+ */
+function measureCensoring(events: Events): Censoring {
   const { detected, missed, censored } = events.times;
   const none = { times: [], counts: [] };
   const typical = medianOf({ detected, missed: none, censored: none }) ?? 0;
-  const open = sum(
+  const unanswered = sum(
     [missed, censored].flatMap(({ times, counts }) => counts.filter((_, i) => times[i]! >= typical)),
   );
-  const views = open + sum(detected.counts);
+  const views = unanswered + sum(detected.counts);
   return {
-    share: open / views,
+    share: unanswered / views,
     sampleSize: (views * worthOf(events)) / events.views,
     longestWait: greatest([missed, censored].flatMap(({ times }) => times.slice(-1))),
   };
 }
 
-/** Whether the censored share exceeds the allowed one, by its Clopper-Pearson bound. A single event can be bad luck. */
-function judgeShare(
+/**
+ * Tests whether the censored fraction exceeds the allowed fraction, using its Clopper-Pearson bound. A single
+ * censored event is never too many, because it can be bad luck.
+ */
+function judgeCensoredFraction(
   { share, sampleSize }: Censoring,
   allowed: number,
   confidence: number,
@@ -168,8 +190,8 @@ function judgeShare(
   return { isTooMany: count > 1 + 1e-9, moreObservedTime: 2 };
 }
 
-function describe({ times, count, views }: Events, longestWait: Ms, words: TimedEvents): string {
-  const open = views - sum(times.detected.counts);
+function describeCensoring({ times, count, views }: Events, longestWait: Ms, words: TimedEvents): string {
+  const unanswered = views - sum(times.detected.counts);
   const counted = views === count ? words.plural : `${words.plural} (counted once per observer)`;
-  return `${open} of ${views} ${counted} ${words.outcome} until ${words.cutoff} (up to ${formatDurationAbbreviated(longestWait)})`;
+  return `${unanswered} of ${views} ${counted} ${words.outcome} until ${words.cutoff} (up to ${formatDurationAbbreviated(longestWait)})`;
 }

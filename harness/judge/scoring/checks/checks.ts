@@ -1,4 +1,7 @@
-/** Reads and checks what must be true of a scenario: its thresholds and expectations. */
+/**
+ * Reads a scenario's thresholds and expectations, and evaluates the thresholds against a candidate's
+ * evidence.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import type * as z from 'zod';
 import type { Candidate, Checks, Placed, Scenario, Threshold } from '../../../base/model.ts';
@@ -16,17 +19,19 @@ import { type Named, readThresholds, type thresholdsSchema } from './thresholds.
 import type { JudgedSubject } from './unmeasured.ts';
 import { type SettledVerdict, type ThresholdEstimate, verdictOf } from './verdict.ts';
 
-/** Thresholds that a configuration sets for all its scenarios. */
+/** Thresholds that the config file, or one of its projects, sets for all of its scenarios. */
 export interface SharedThresholds {
   readonly thresholds: z.output<typeof thresholdsSchema>;
-  /** The configuration, and their place in it. */
+  /** The config file that contains the thresholds. */
   readonly source: Source;
+  /** The path of the thresholds' parent key in the config file. Empty at the top level. */
   readonly at: Problem['path'];
 }
 
 /**
- * Returns problems of the scenario, but throws those of shared thresholds, which are in another file.
- * @param candidates that tags may name, including those that a command-line flag replaces
+ * Reads the thresholds and expectations of a scenario. Problems in the scenario are returned. Problems in
+ * shared thresholds are thrown, because they are in another file.
+ * @param candidates The candidates that tags may name, including those that a command-line flag replaces.
  */
 export function readChecks(
   scenario: Scenario,
@@ -34,46 +39,47 @@ export function readChecks(
   source: Source,
   shared: readonly SharedThresholds[] = [],
 ): { checks: Checks; problems: Problem[] } {
-  const named: Named = {
+  const tagValues: Named = {
     ...detectorsIn(candidates),
     phases: scenario.phases.filter(({ score }) => score).map(({ name }) => name),
   };
-  const limits = readThresholds(scenario.thresholds, named);
+  const limits = readThresholds(scenario.thresholds, tagValues);
   const expected = readExpectations(scenario);
-  const placed = <T extends { readonly path: Problem['path'] }>(check: T): T & Placed => ({
+  const withLocation = <T extends { readonly path: Problem['path'] }>(check: T): T & Placed => ({
     ...check,
     where: placeOf(source, check.path),
   });
   return {
     checks: {
       thresholds: [
-        ...limits.thresholds.map(placed),
-        ...uniqueThresholds(shared.flatMap((one) => applyShared(one, named))),
+        ...limits.thresholds.map(withLocation),
+        ...uniqueThresholds(shared.flatMap((group) => applyShared(group, tagValues))),
       ],
-      expectations: expected.expectations.map(placed),
+      expectations: expected.expectations.map(withLocation),
     },
     problems: [...limits.problems, ...expected.problems],
   };
 }
 
-/** A configuration and one of its projects may contain the same threshold. */
+/** Removes duplicate thresholds. The config file and one of its projects may contain the same threshold. */
 export function uniqueThresholds<T extends Pick<Threshold, 'text' | 'level'>>(limits: readonly T[]): T[] {
   const isSame = (a: T, b: T): boolean => a.text === b.text && a.level === b.level;
-  return limits.filter((one, i) => limits.findIndex((other) => isSame(one, other)) === i);
+  return limits.filter((limit, i) => limits.findIndex((other) => isSame(limit, other)) === i);
 }
 
-/** The detectors and settings that tags may name. */
+/** Lists the detector names and configuration labels that a threshold's `detector` tag may use. */
 export function detectorsIn(candidates: readonly Candidate[]): Required<Pick<Named, 'detectors'>> {
   return { detectors: [...new Set(candidates.flatMap(({ detector, label }) => [detector, label]))] };
 }
 
 /**
- * Throws if a shared threshold has errors.
- * @param unsupported returns why a threshold with this key cannot be checked here, if so
+ * Parses shared thresholds for use in one scenario. Throws if any of them has an error.
+ * @param unsupported Returns the reason why the threshold with this key cannot be checked here, or undefined
+ * if it can.
  */
 export function applyShared(
   { thresholds: body, source, at }: SharedThresholds,
-  named: Named,
+  tagValues: Named,
   unsupported: (key: string) => string | undefined = () => undefined,
 ): (Threshold & Placed)[] {
   const rejected = Object.keys(body).flatMap((key): Problem[] => {
@@ -81,43 +87,50 @@ export function applyShared(
     return message === undefined ? [] : [{ path: ['thresholds'], key, message }];
   });
   const rest = Object.entries(body).filter(([key]) => unsupported(key) === undefined);
-  // thresholds of a whole configuration may name detectors of other scenarios
-  const { detectors: _, ...anyDetector } = named;
-  const { thresholds, problems: wrong } = readThresholds(
+  // Top-level thresholds may name detectors of other scenarios, so their detector tags are not validated.
+  const { detectors: _, ...anyDetector } = tagValues;
+  const { thresholds, problems: parseProblems } = readThresholds(
     Object.fromEntries(rest),
-    at.length === 0 ? anyDetector : named,
+    at.length === 0 ? anyDetector : tagValues,
   );
-  const problems = [...rejected, ...wrong];
+  const problems = [...rejected, ...parseProblems];
   if (problems.length > 0)
     throw problemsError(
       source,
       problems.map((problem) => ({ ...problem, path: [...at, ...problem.path] })),
     );
-  return thresholds.map((one) => ({ ...one, shared: true, where: placeOf(source, [...at, ...one.path]) }));
+  return thresholds.map((threshold) => ({
+    ...threshold,
+    shared: true,
+    where: placeOf(source, [...at, ...threshold.path]),
+  }));
 }
 
-/** What verdicts need to know about a run, besides its evidence. */
+/** The facts about a run that verdicts need in addition to the evidence. */
 export interface RunFacts extends JudgedSubject {
-  /** Other trials are still to come, or are in other shards. */
+  /** Whether more trials are still to come, or run in other shards. */
   readonly isPartial: boolean;
   /** Whether a node is planned to crash while one of its observers is up. */
   plansCrashes(phase: string | undefined): boolean;
 }
 
-/** @param evidenceIn a phase, or all scored time if undefined */
+/**
+ * Evaluates the thresholds that apply to a candidate.
+ * @param getEvidence Returns the evidence of a phase, or of all scored time for undefined.
+ */
 export function thresholdChecks(
   thresholds: readonly (Threshold & Placed)[],
   row: CandidateName,
-  evidenceIn: (phase: string | undefined) => Evidence,
+  getEvidence: (phase: string | undefined) => Evidence,
   facts: RunFacts,
 ): Check[] {
   return limitChecks(thresholds, row, (threshold) => {
-    const estimate = settledEstimate(threshold, evidenceIn(threshold.tags.phase), facts);
-    // phases have no evidence of the cluster
-    const { cluster } = evidenceIn(undefined);
-    const gap = cluster && describeGap(threshold, estimate.value, cluster);
-    if (gap && verdictOf(threshold, estimate).verdict !== 'fail')
-      return { value: estimate.value, settled: notMeasured(gap) };
+    const estimate = estimateWithVerdict(threshold, getEvidence(threshold.tags.phase), facts);
+    // Cluster evidence exists only for whole trials, not for single phases.
+    const { cluster } = getEvidence(undefined);
+    const missingEvidence = cluster && describeGap(threshold, estimate.value, cluster);
+    if (missingEvidence && verdictOf(threshold, estimate).verdict !== 'fail')
+      return { value: estimate.value, settled: failAsNotMeasured(missingEvidence) };
 
     if (!facts.isPartial || !estimate.settled?.needsAllTrials) return estimate;
     const why = `the run is incomplete; so far, ${estimate.settled.why}`;
@@ -125,8 +138,10 @@ export function thresholdChecks(
   });
 }
 
-/** The estimate for a threshold, with a failed verdict if more trials would not decide it. */
-function settledEstimate(threshold: Threshold, evidence: Evidence, facts: RunFacts): ThresholdEstimate {
+/**
+ * Returns the estimate for a threshold, with a verdict attached if the value alone cannot decide the check.
+ */
+function estimateWithVerdict(threshold: Threshold, evidence: Evidence, facts: RunFacts): ThresholdEstimate {
   const { timed, ofCrashes, whyMissing } = metricNamed(threshold.metric);
   if (hasNothingToJudge(threshold, facts))
     return {
@@ -135,29 +150,36 @@ function settledEstimate(threshold: Threshold, evidence: Evidence, facts: RunFac
     };
 
   const unmeasured = whyUnmeasured(threshold, facts);
-  if (unmeasured !== undefined) return { value: null, settled: notMeasured(unmeasured) };
+  if (unmeasured !== undefined) return { value: null, settled: failAsNotMeasured(unmeasured) };
 
   const estimate = estimateFor(threshold, evidence);
   const onEndless = verdictOnEndless(threshold, evidence);
   if (onEndless) return { value: estimate.value, settled: onEndless };
 
   if (estimate.value === null && whyMissing !== undefined)
-    return { value: null, settled: { ...notMeasured(whyMissing), needsAllTrials: true } };
+    return { value: null, settled: { ...failAsNotMeasured(whyMissing), needsAllTrials: true } };
 
   if (ofCrashes && evidence.crashes.count === 0) {
-    const settled = withoutCrashes(evidence, () => facts.plansCrashes(threshold.tags.phase));
+    const settled = judgeWithoutCrashes(evidence, () => facts.plansCrashes(threshold.tags.phase));
     if (settled) return { value: null, settled };
   }
   if (ofCrashes && threshold.unit === 'count') return settleIfBlind(estimate, evidence.crashes, threshold);
   return timed ? settleIfCensored(estimate, timed.eventsIn(evidence), threshold, timed.words) : estimate;
 }
 
+/**
+ * Returns whether a shared threshold does not apply to this subject, because only other kinds of subject have
+ * its metric.
+ */
 export function hasNothingToJudge({ metric: id, shared }: Threshold, subject: JudgedSubject): boolean {
   const metric = metricNamed(id);
   return shared === true && metric.ofSomeSubjects === true && metric.whyUnmeasured?.(subject) !== undefined;
 }
 
-/** Why this kind of run never measures what a threshold limits, and the remedy; undefined if it does. */
+/**
+ * Explains why this kind of run never measures a threshold's metric, and how to fix that. Returns undefined
+ * if the run does measure it.
+ */
 export function whyUnmeasured({ metric: id, tags }: Threshold, subject: JudgedSubject): string | undefined {
   const metric = metricNamed(id);
   const why = metric.whyUnmeasured?.(subject);
@@ -165,12 +187,15 @@ export function whyUnmeasured({ metric: id, tags }: Threshold, subject: JudgedSu
   return 'this metric is not measured per phase; remove the `phase` tag';
 }
 
-function notMeasured(why: string): SettledVerdict {
+function failAsNotMeasured(why: string): SettledVerdict {
   return { verdict: 'fail', why: `not measured: ${why}`, undecidable: true };
 }
 
-/** The verdict if no crash was scored; undefined if the scenario has none to judge. */
-function withoutCrashes(
+/**
+ * Returns the verdict on a crash metric if no crash was scored. Returns undefined if the scenario has no
+ * crash to judge.
+ */
+function judgeWithoutCrashes(
   { planned, unwatched, discarded }: Evidence,
   plansCrashes: () => boolean,
 ): SettledVerdict | undefined {
@@ -182,17 +207,17 @@ function withoutCrashes(
   if (unwatched >= planned) {
     const why =
       'no node monitors the nodes that crashed; crash a monitored node such as `leader`, or correct `judges` in the system definition';
-    return { ...notMeasured(why), needsAllTrials: true };
+    return { ...failAsNotMeasured(why), needsAllTrials: true };
   }
   return {
-    ...notMeasured(
+    ...failAsNotMeasured(
       `none of the ${planned} crashes was observable, because no observer had received a heartbeat from the node; crash a monitored node, and check that its heartbeats arrive first`,
     ),
     needsAllTrials: true,
   };
 }
 
-/** What was measured of the metric that a threshold limits. */
+/** Estimates the metric that a threshold limits from the evidence. */
 export function estimateFor(
   threshold: MeasuredThreshold & Pick<Threshold, 'metric'>,
   evidence: Evidence,
@@ -200,10 +225,13 @@ export function estimateFor(
   const metric = metricNamed(threshold.metric);
   if (metric.forThreshold) return metric.forThreshold(evidence, threshold);
   const estimate = metric.compute(evidence, threshold.aggregate);
-  // a limit on a count is about this run
+  // A limit on a count applies to this run only, so the count is compared exactly, without bounds.
   return metric.unit === 'count' ? { value: estimate.value } : estimate;
 }
 
+/**
+ * Builds one check for each threshold that applies to the row, from the estimates that the callback supplies.
+ */
 export function limitChecks(
   thresholds: readonly (Threshold & Placed)[],
   row: CandidateName,
@@ -219,15 +247,15 @@ export function limitChecks(
       );
       const { unit, value: limit, confidence } = threshold;
       const { value } = estimate;
-      const metric = figureOf(threshold);
+      const metric = findResultMetricId(threshold);
       return {
-        ...headOf(threshold, row),
+        ...buildCheckIdentity(threshold, row),
         verdict,
         why,
         ...(undecidable && { undecidable }),
         ...(endless && { endless }),
         measured: { unit, limit, confidence, value, low, high, ...(metric && { metric }) },
-        // JSON has no infinity
+        // JSON cannot represent Infinity, so null stands for it.
         ...(moreObservedTime !== undefined && {
           moreObservedTime: Number.isFinite(moreObservedTime) ? moreObservedTime : null,
         }),
@@ -235,13 +263,16 @@ export function limitChecks(
     });
 }
 
-/** The id of the figure in results that has the same value; undefined if there is none, and for counts. */
-function figureOf({ metric: id, aggregate, tags, unit }: Threshold): string | undefined {
-  const figure = detectorMetrics.find(
-    ({ metric, ...own }) => metric.id === id && isDeepStrictEqual(own.aggregate, aggregate),
+/**
+ * Returns the id of the result metric that has the same value as the threshold's estimate. Returns undefined
+ * if there is no such metric, and for counts.
+ */
+function findResultMetricId({ metric: id, aggregate, tags, unit }: Threshold): string | undefined {
+  const resultMetric = detectorMetrics.find(
+    ({ metric, ...entry }) => metric.id === id && isDeepStrictEqual(entry.aggregate, aggregate),
   );
-  const isSame = unit !== 'count' && (tags.phase === undefined || figure?.perPhase);
-  return isSame ? figure?.id : undefined;
+  const isSame = unit !== 'count' && (tags.phase === undefined || resultMetric?.perPhase);
+  return isSame ? resultMetric?.id : undefined;
 }
 
 interface CandidateName {
@@ -250,7 +281,7 @@ interface CandidateName {
   readonly pattern?: Candidate['pattern'];
 }
 
-/** Fails all checks of a detector that threw an error. */
+/** Returns a failed check for every threshold and expectation of a detector that threw an error. */
 export function brokenChecks(
   { thresholds, expectations }: Checks,
   row: CandidateName,
@@ -260,7 +291,7 @@ export function brokenChecks(
   return [
     ...thresholds
       .filter((threshold) => appliesTo(threshold, row))
-      .map((threshold) => ({ ...headOf(threshold, row), ...failed })),
+      .map((threshold) => ({ ...buildCheckIdentity(threshold, row), ...failed })),
     ...expectations.map(({ text, where, level, phase }) => ({
       condition: text,
       kind: 'expectation' as const,
@@ -273,7 +304,10 @@ export function brokenChecks(
   ];
 }
 
-/** In an invalid run, no check passes and none fails. */
+/**
+ * Marks all checks as invalid if there is a reason why the run is invalid. No check of such a run passes or
+ * fails.
+ */
 export function invalidate(checks: readonly Check[], reasons: readonly string[]): Check[] {
   const [first] = reasons;
   if (first === undefined) return [...checks];
@@ -286,6 +320,6 @@ export function appliesTo({ metric, shared, tags: { detector } }: Threshold, row
   return detector === undefined || detector === row.detector || detector === row.label;
 }
 
-function headOf({ text, where, level, tags }: Threshold & Placed, { label }: CandidateName) {
+function buildCheckIdentity({ text, where, level, tags }: Threshold & Placed, { label }: CandidateName) {
   return { condition: text, kind: 'threshold' as const, where, level, row: label, phase: tags.phase ?? null };
 }

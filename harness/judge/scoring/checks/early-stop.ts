@@ -3,17 +3,17 @@ import type { EarlyStop, EarlyStopCheck, PlannedScenario } from '../../../base/m
 import type { ScenarioScorer } from '../score.ts';
 
 /**
- * Checks thresholds with `abortOnFail` while a scenario runs, and starts no further trial once one has failed; undefined if
- * there are none.
+ * Returns a callback that checks the thresholds with `abortOnFail` while a scenario runs, so that no further
+ * trial starts after one has failed. Returns undefined if there are no such thresholds.
  *
- * Repeated looks inflate false alarms. So the k-th look may spend only α / 2^k of the allowed error α = 1 − confidence (alpha
- * spending). Since Σ α / 2^k ≤ α, all looks together stop a good run with a probability of at most α, however they depend on
- * each other (union bound).
+ * Testing repeatedly raises the chance of a wrong failure. The k-th look therefore spends only α / 2^k of the
+ * allowed error α = 1 − confidence (alpha spending). Since Σ α / 2^k ≤ α, all looks together stop a good run
+ * with a probability of at most α, however they depend on each other (union bound).
  */
 export function watchThresholds(
   planned: PlannedScenario,
   scorer: ScenarioScorer,
-  onStop: (cut: EarlyStop) => void,
+  onStop: (stop: EarlyStop) => void,
 ): EarlyStopCheck | undefined {
   const thresholds = planned.checks.thresholds.filter(({ abortOnFail }) => abortOnFail);
   if (thresholds.length === 0) return undefined;

@@ -1,6 +1,6 @@
 /**
- * Fails limits that an endless suspicion would keep. A peer that is suspected for good cannot be suspected again, so it causes a single
- * false positive, and its crash counts as detected at once.
+ * Fails thresholds that would pass only because of an endless suspicion. A peer that stays suspected cannot
+ * be suspected again, so it causes a single false positive, and its crash counts as detected at once.
  */
 import type { Threshold } from '../../../base/model.ts';
 import type { PersistentSuspicions } from '../../../base/result.ts';
@@ -15,30 +15,43 @@ import type { SettledVerdict } from './verdict.ts';
 const FALSE_POSITIVE_LIMITS = /^false_positive(?:s|_rate)/;
 const DETECTION_LIMITS = /^(?:detection_time|first_detection|full_detection|missed|undetected)$/;
 
-/** Even within its allowance, a subject that suspects live peers for this share of the time has shown nothing. */
-const MAX_SUSPECTED_SHARE = 0.9;
+/**
+ * A subject that suspects live peers for more than this fraction of the time fails, even if those suspicions
+ * are within its allowance. A judgement call: a lower value could fail correct subjects in scenarios with
+ * frequent faults.
+ */
+const MAX_SUSPECTED_FRACTION = 0.9;
 
-/** undefined if the measured value can be trusted. */
+/**
+ * Returns a failed verdict if endless or near-constant suspicions make the metric meaningless. Returns
+ * undefined if the measured value can be trusted.
+ */
 export function verdictOnEndless(
   { metric }: Pick<Threshold, 'metric'>,
   evidence: Evidence,
 ): SettledVerdict | undefined {
   const { persistent, longestPersistent, observedTime, suspected, allowed } = evidence;
   const alreadySuspected = describeAlreadySuspected(metric, evidence);
-  const onEndless = settle(metric, { ...persistent, longest: longestPersistent }, alreadySuspected);
+  const onEndless = failIfEndless(metric, { ...persistent, longest: longestPersistent }, alreadySuspected);
   if (onEndless || observedTime === 0) return onEndless;
 
-  // a long allowance, or none at all, can hide an endless suspicion
-  const share = 1 - accuracyOf(suspected + allowed, observedTime);
-  const distrust = `live peers were suspected for ${formatPercent(share)} of the observed time`;
-  if (alreadySuspected !== undefined && share > 0.5)
-    return withoutTrust(`${alreadySuspected} were already suspected, and ${distrust}`, share);
-  return FALSE_POSITIVE_LIMITS.test(metric) && share > MAX_SUSPECTED_SHARE
-    ? withoutTrust(distrust, share)
+  // A long or missing allowance can hide an endless suspicion, so the total suspected time is checked too.
+  const suspectedFraction = 1 - accuracyOf(suspected + allowed, observedTime);
+  const distrust = `live peers were suspected for ${formatPercent(suspectedFraction)} of the observed time`;
+  if (alreadySuspected !== undefined && suspectedFraction > 0.5)
+    return failForConstantSuspicion(
+      `${alreadySuspected} were already suspected, and ${distrust}`,
+      suspectedFraction,
+    );
+  return FALSE_POSITIVE_LIMITS.test(metric) && suspectedFraction > MAX_SUSPECTED_FRACTION
+    ? failForConstantSuspicion(distrust, suspectedFraction)
     : undefined;
 }
 
-/** For a metric of detection: how many of the peers to detect were already suspected, if most were. */
+/**
+ * Describes how many peers were already suspected when they had to be detected, as in "9 of 10 crashed
+ * peers". Returns undefined unless the metric measures detection and most peers were already suspected.
+ */
 function describeAlreadySuspected(metric: string, { crashes, unreachable }: Evidence): string | undefined {
   if (DETECTION_LIMITS.test(metric))
     return crashes.already > crashes.views / 2
@@ -50,30 +63,37 @@ function describeAlreadySuspected(metric: string, { crashes, unreachable }: Evid
   return already > unreachable.views / 2 ? `${already} of ${unreachable.views} partitioned peers` : undefined;
 }
 
-function withoutTrust(reason: string, suspectedShare: number): SettledVerdict {
+function failForConstantSuspicion(reason: string, suspectedFraction: number): SettledVerdict {
   const remedy =
     'check that the detector trusts live peers, and space faults further apart than its allowance';
   const why = `not measured: ${reason}; ${remedy}`;
-  if (suspectedShare > MAX_SUSPECTED_SHARE) return { verdict: 'fail', endless: true, why };
+  if (suspectedFraction > MAX_SUSPECTED_FRACTION) return { verdict: 'fail', endless: true, why };
   return { verdict: 'fail', undecidable: true, why };
 }
 
-/** The same for a trace. It has a crash at every instant, so query accuracy is the share of crashes of a trusted peer. */
+/**
+ * Like `verdictOnEndless`, for a replayed trace. A replay assumes a crash at every instant, so query accuracy
+ * equals the fraction of crashes in which the peer was still trusted.
+ */
 export function verdictOnReplayedEndless(
   { metric }: Pick<Threshold, 'metric'>,
   { persistent, accuracy }: Pick<ReplayedFigures, 'persistent' | 'accuracy'>,
 ): SettledVerdict | undefined {
   if (!persistent) return undefined;
   const isMostlySuspected = DETECTION_LIMITS.test(metric) && accuracy < 0.5;
-  return settle(
+  return failIfEndless(
     metric,
     persistent,
     isMostlySuspected ? `${formatPercent(1 - accuracy)} of crashed peers` : undefined,
   );
 }
 
-/** @param alreadySuspected for a metric of detection: how many peers were already suspected, if most were */
-function settle(
+/**
+ * Returns a failed verdict if an endless suspicion distorts the metric.
+ * @param alreadySuspected For a detection metric, describes how many peers were already suspected, if most
+ * were.
+ */
+function failIfEndless(
   metric: string,
   { endless, longest }: PersistentSuspicions,
   alreadySuspected: string | undefined,

@@ -1,4 +1,7 @@
-/** Checks who must be suspected or trusted in a phase, by whom and how soon. */
+/**
+ * Reads and checks expectations: which nodes must be suspected or trusted in a phase, by how many observers,
+ * and how soon.
+ */
 import * as z from 'zod';
 import type { Expectation, Ms, Placed, Scenario } from '../../../base/model.ts';
 import type { Check } from '../../../base/result.ts';
@@ -49,15 +52,15 @@ export const expectSchema = z
   .default([])
   .describe('Nodes that must be suspected or trusted during this phase, in every trial.');
 
-const MICROSECOND: Ms = 0.001;
+const MICROSECOND_MS: Ms = 0.001;
 
 export function readExpectations(scenario: Scenario): { expectations: Expectation[]; problems: Problem[] } {
   const { topology } = topologyOf(scenario);
   const problems: Problem[] = [];
-  let next = scenario.warmup;
+  let nextPhaseStart = scenario.warmup;
   const expectations = scenario.phases.flatMap(({ name: phase, for: length, expect }, i) => {
-    const start = next;
-    next += length;
+    const start = nextPhaseStart;
+    nextPhaseStart += length;
     return expect.map(({ suspected, trusted, level: onFailure }, k): Expectation => {
       const verb = suspected ? 'suspected' : 'trusted';
       const { nodes: names, by, within = length } = (suspected ?? trusted)!;
@@ -75,8 +78,9 @@ export function readExpectations(scenario: Scenario): { expectations: Expectatio
         opinion: suspected ? 'suspect' : 'trust',
         nodes,
         by,
-        // just before the end, while the observers of the last phase still run
-        from: Math.min(start + within, start + length - MICROSECOND),
+        // The deadline is just before the phase ends at the latest, when the observers of the last phase are
+        // still running.
+        from: Math.min(start + within, start + length - MICROSECOND_MS),
         until: start + length,
         text: `${[names].flat().join(', ')} ${verb} by ${by} ${within < length ? `within ${formatDurationExact(within)} of` : 'at the end of'} ${phase}`,
         level: onFailure,
@@ -87,16 +91,16 @@ export function readExpectations(scenario: Scenario): { expectations: Expectatio
   return { expectations, problems };
 }
 
-/** Whether an expectation was met in a trial. */
+/** The outcome of one expectation in one trial. */
 export interface Expected {
   readonly trialIndex: number;
-  /** What was not as expected. */
+  /** A description of how the expectation was violated. Undefined if it was met. */
   readonly violation: string | undefined;
 }
 
 /**
- * undefined if the trial ended too early.
- * @param opinions by pair
+ * Checks one expectation in one trial. Returns undefined if the trial ended before the phase was over.
+ * @param opinions The opinion of each pair, in the order of `pairs`.
  */
 export function judgeExpectation(
   expectation: Expectation,
@@ -105,21 +109,24 @@ export function judgeExpectation(
   opinions: readonly Timeline[],
 ): Expected | undefined {
   if (trial.end.end < expectation.until) return undefined;
-  return { trialIndex: trial.plan.trialIndex, violation: violationIn(expectation, trial, pairs, opinions) };
+  return {
+    trialIndex: trial.plan.trialIndex,
+    violation: describeViolation(expectation, trial, pairs, opinions),
+  };
 }
 
-const noTrials = () => ({
+const emptyExpectationTotals = () => ({
   relevant: 0,
   kept: 0,
   first: undefined as { readonly trial: number; readonly violation: string } | undefined,
 });
 
 /** Checks one expectation for one candidate, trial by trial. */
-export class ExpectationTally extends Tallies<ReturnType<typeof noTrials>> {
+export class ExpectationTally extends Tallies<ReturnType<typeof emptyExpectationTotals>> {
   readonly #expectation: Expectation & Placed;
 
   constructor(expectation: Expectation & Placed) {
-    super(noTrials());
+    super(emptyExpectationTotals());
     this.#expectation = expectation;
   }
 
@@ -150,8 +157,10 @@ interface Watcher {
   readonly observed: Span;
 }
 
-/** What was not as expected in a trial; undefined if everything was. */
-function violationIn(
+/**
+ * Describes the first violation of an expectation in a trial. Returns undefined if the expectation was met.
+ */
+function describeViolation(
   expectation: Expectation,
   trial: RecordedTrial,
   pairs: readonly Pair[],
@@ -163,7 +172,8 @@ function violationIn(
       const { watched } = pairs[i]!.truth;
       return !watched || intersection(watched, phaseSpan(trial, expectation.phase)).length > 0;
     });
-    // an expectation about a node that nobody watches is not met by default
+    // If no observer monitors the node, all of its pairs are checked, so that the expectation does not pass
+    // vacuously.
     const watchers = (watching.length > 0 ? watching : ofNode).map(
       (i): Watcher => ({ observed: pairs[i]!.truth.observed, opinion: opinions[i]! }),
     );
@@ -171,7 +181,7 @@ function violationIn(
     if (!watchers.some(({ observed }) => observed.from < until && observed.until > from)) {
       return `all observers of ${node} were down`;
     }
-    const violation = firstViolation(expectation, watchers);
+    const violation = findFirstViolation(expectation, watchers);
     if (!violation) continue;
     const { suspect, up, at } = violation;
     const when = at === expectation.from ? 'at' : `${formatDurationAbbreviated(at - expectation.from)} after`;
@@ -180,8 +190,8 @@ function violationIn(
   return undefined;
 }
 
-/** The first instant at which too few observers had the expected opinion. */
-function firstViolation(
+/** Finds the first instant at which too few observers had the expected opinion. */
+function findFirstViolation(
   { opinion, by, from, until }: Expectation,
   watchers: readonly Watcher[],
 ): { suspect: number; up: number; at: Ms } | undefined {

@@ -1,14 +1,17 @@
-/** Finds limits that a heartbeat pattern would keep only because a part of the evidence is missing. */
+/** Finds thresholds that a protocol would pass only because some of the evidence is missing. */
 import type { Threshold } from '../../../base/model.ts';
 import { round } from '../../../base/util/units.ts';
 import type { ClusterEvidence } from '../cluster.ts';
 import { metricNamed } from '../metrics.ts';
 import { keeps } from './verdict.ts';
 
-const OF_ALL_PAIRS = /^(?:false_positive|query_accuracy|disagreement)/;
+const METRICS_OVER_ALL_PAIRS = /^(?:false_positive|query_accuracy|disagreement)/;
 const MAX_NAMED_PAIRS = 3;
 
-/** The cause and the remedy; undefined if nothing is missing that could break the limit. */
+/**
+ * Describes the missing evidence and how to fix it. Returns undefined if nothing is missing that could break
+ * the limit.
+ */
 export function describeGap(
   threshold: Threshold,
   value: number | null,
@@ -20,7 +23,7 @@ export function describeGap(
     if (keeps(threshold, value + undeclared)) return undefined;
     return `payloads without a declared size add about ${round(undeclared)} B/s; pass their size as the fourth argument of node.send()`;
   }
-  const coversPairs = OF_ALL_PAIRS.test(id) || ((ofCrashes || timed) && value !== null);
+  const coversPairs = METRICS_OVER_ALL_PAIRS.test(id) || ((ofCrashes || timed) && value !== null);
   if (silentPairs.length === 0 || !coversPairs) return undefined;
   const pairs = silentPairs
     .slice(0, MAX_NAMED_PAIRS)

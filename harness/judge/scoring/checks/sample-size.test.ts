@@ -76,10 +76,15 @@ test.each([
 });
 
 test('counts restarts and stalls', () => {
-  const one = plannedBy(planned({ ...trouble, trials: 1 }).plans);
-  expect(plannedSample(one)).toMatchObject({ crashes: 3, restarts: 3, partitions: 3 });
-  expect(plannedSample(one).stalls).toBeGreaterThan(0);
-  expect(plannedSample(one, 'calm')).toMatchObject({ crashes: 0, restarts: 0, partitions: 0, stalls: 0 });
+  const singleTrial = plannedBy(planned({ ...trouble, trials: 1 }).plans);
+  expect(plannedSample(singleTrial)).toMatchObject({ crashes: 3, restarts: 3, partitions: 3 });
+  expect(plannedSample(singleTrial).stalls).toBeGreaterThan(0);
+  expect(plannedSample(singleTrial, 'calm')).toMatchObject({
+    crashes: 0,
+    restarts: 0,
+    partitions: 0,
+    stalls: 0,
+  });
 });
 
 test('extrapolates from some of the trials if there are very many', () => {

@@ -1,4 +1,4 @@
-/** Finds checks that cannot fail, cannot pass or need a longer run, before a run starts. */
+/** Finds, before a run starts, the checks that cannot fail, cannot pass or need a longer run. */
 import {
   linksCutBy,
   nodeCrashedBy,
@@ -32,7 +32,7 @@ import { watchingPairs } from '../real-systems/watchers.ts';
 import { appliesTo, hasNothingToJudge, whyUnmeasured } from './checks.ts';
 
 export interface UndecidableCheck {
-  /** `file:line:column`, or `file, key` in a module. */
+  /** The location of the check: `file:line:column`, or `file, key` for a JavaScript or TypeScript module. */
   readonly where: string;
   readonly message: string;
 }
@@ -45,18 +45,18 @@ export function undecidableChecks({
   planOf,
 }: Pick<PlannedScenario, 'checks' | 'candidates' | 'cluster' | 'trials' | 'planOf'>): UndecidableCheck[] {
   if (trials.length === 0) return [];
-  // each heartbeat pattern has trials of its own
+  // Each protocol runs its own trials, so the sample consists of the trials of a single protocol.
   const patterns = Math.max(1, new Set(candidates.map(({ pattern }) => pattern?.label)).size);
-  // thresholds judge a real system, not its model
-  const productAt = trials.slice(0, patterns).findIndex((index) => planOf(index).pattern?.isProduct);
-  const planned = { trials: trials.filter((_, i) => i % patterns === Math.max(0, productAt)), planOf };
+  // Thresholds apply to a real system and not to its model, so the real system's trials are preferred.
+  const systemIndex = trials.slice(0, patterns).findIndex((index) => planOf(index).pattern?.isProduct);
+  const planned = { trials: trials.filter((_, i) => i % patterns === Math.max(0, systemIndex)), planOf };
   const samples = new Map<string | undefined, PlannedSample>();
-  const sampleOf = (phase: string | undefined): PlannedSample => {
-    const known = samples.get(phase) ?? plannedSample(planned, phase);
-    samples.set(phase, known);
-    return known;
+  const getSample = (phase: string | undefined): PlannedSample => {
+    const sample = samples.get(phase) ?? plannedSample(planned, phase);
+    samples.set(phase, sample);
+    return sample;
   };
-  const problemsOf = <T extends Placed>(
+  const collectProblems = <T extends Placed>(
     list: readonly T[],
     problemWith: (check: T) => string | undefined,
   ): UndecidableCheck[] =>
@@ -68,18 +68,20 @@ export function undecidableChecks({
     (limit) => !limit.shared || candidates.some((candidate) => appliesTo(limit, candidate)),
   );
   return [
-    ...problemsOf(
+    ...collectProblems(
       thresholds,
       (limit) =>
-        neverMeasured(limit, candidates, cluster) ??
-        wrongWithLimit(limit, sampleOf(limit.tags.phase), planned),
+        describeUnmeasuredThreshold(limit, candidates, cluster) ??
+        describeTooSmallSample(limit, getSample(limit.tags.phase), planned),
     ),
-    ...problemsOf(thresholds, (limit) => faultsTooShort(limit, planned)),
-    ...problemsOf(checks.expectations, (expectation) => wrongWithExpectation(expectation, planned)),
+    ...collectProblems(thresholds, (limit) => describeTooShortFaults(limit, planned)),
+    ...collectProblems(checks.expectations, (expectation) =>
+      describeExpectationProblem(expectation, planned),
+    ),
   ];
 }
 
-function neverMeasured(
+function describeUnmeasuredThreshold(
   limit: Threshold,
   candidates: readonly Candidate[],
   cluster: ClusterKind,
@@ -96,13 +98,16 @@ function neverMeasured(
   return undefined;
 }
 
-/** A subject that needs longer than the faults last fails the limit, even if it would have kept it. */
-function faultsTooShort(limit: Threshold, planned: PlannedTrials): string | undefined {
+/**
+ * Warns if the faults end before a time limit does. A subject that needs longer than the faults last then
+ * fails, even if it would have met the limit.
+ */
+function describeTooShortFaults(limit: Threshold, planned: PlannedTrials): string | undefined {
   const words = metricNamed(limit.metric).timed?.words;
   const kind = words?.lastAsLongAs;
   if (!words || !kind) return undefined;
-  const lengths = sampledPlans(planned).flatMap((plan) =>
-    scoredFaults(plan, limit.tags.phase)[kind].map(({ from, until }) => until - from),
+  const lengths = samplePlans(planned).flatMap((plan) =>
+    findScoredFaults(plan, limit.tags.phase)[kind].map(({ from, until }) => until - from),
   );
   if (lengths.length === 0 || greatest(lengths) >= limit.value) return undefined;
   const longest = formatDurationAbbreviated(greatest(lengths));
@@ -110,8 +115,8 @@ function faultsTooShort(limit: Threshold, planned: PlannedTrials): string | unde
   return `${limit.text} allows more time than the ${kind} last (at most ${longest}), so a detector that needs more than ${longest} cannot pass. To test the limit itself, ${words.lengthen(wanted)}.`;
 }
 
-/** For messages: the unit of a sample, what it means to have none, and how to get some. */
-const SAMPLES: Readonly<Record<keyof PlannedSample, { unit: string; none: string; fix: string }>> = {
+/** The wording for each kind of sample: its unit, what an empty sample means, and how to get a sample. */
+const SAMPLE_WORDING: Readonly<Record<keyof PlannedSample, { unit: string; none: string; fix: string }>> = {
   observedTime: {
     unit: 'without a false positive',
     none: 'no live node is observed',
@@ -128,7 +133,7 @@ const SAMPLES: Readonly<Record<keyof PlannedSample, { unit: string; none: string
   blocks: { unit: 'independent time blocks', none: 'no time is scored', fix: 'Score a phase' },
 };
 
-function wrongWithLimit(
+function describeTooSmallSample(
   limit: Threshold & Placed,
   sample: PlannedSample,
   { trials: planned, planOf }: PlannedTrials,
@@ -138,7 +143,7 @@ function wrongWithLimit(
   const { of, least } = needs;
   const amountPlanned = sample[of];
   if (amountPlanned >= (least ?? 1)) return undefined;
-  const { unit, none, fix } = SAMPLES[of];
+  const { unit, none, fix } = SAMPLE_WORDING[of];
   if (amountPlanned === 0) {
     const what = least === undefined ? 'has nothing to count' : 'cannot be decided';
     const where = limit.tags.phase === undefined ? 'in scored time' : `in phase ${limit.tags.phase}`;
@@ -150,10 +155,11 @@ function wrongWithLimit(
   const more =
     trials > MAX_TRIALS
       ? `That would take more than ${MAX_TRIALS} trials, so make the phases longer.`
-      : `Run it with --observe ${timeFor(trials, scoredTime(planOf(planned[0]!).phases))}.`;
+      : `Run it with --observe ${formatScoredTime(trials, scoredTime(planOf(planned[0]!).phases))}.`;
   return `${limit.text} needs ${amount(Math.ceil(least))} ${unit}; this run has ${amount(Math.floor(amountPlanned))}. ${more}`;
 }
 
+/** The largest number of trials that one scenario may run. */
 export const MAX_TRIALS = 1_000_000;
 
 const UNITS = [
@@ -163,22 +169,22 @@ const UNITS = [
   ['ms', 1],
 ] as const;
 
-/** The scored time of a number of trials, rounded up to two digits. */
-function timeFor(trials: number, scored: Ms): string {
+/** Formats the scored time of a number of trials, rounded up to two significant digits. */
+function formatScoredTime(trials: number, scored: Ms): string {
   const wanted = trials * scored;
-  const [unit, size] = UNITS.find((one) => wanted >= one[1]) ?? UNITS.at(-1)!;
+  const [unit, size] = UNITS.find((candidateUnit) => wanted >= candidateUnit[1]) ?? UNITS.at(-1)!;
   const inUnit = wanted / size;
   const step = 10 ** Math.max(-1, Math.floor(Math.log10(inUnit)) - 1);
   return `${Number((Math.ceil(inUnit / step - 1e-9) * step).toPrecision(6))}${unit}`;
 }
 
-function wrongWithExpectation(
+function describeExpectationProblem(
   expectation: Expectation & Placed,
   { trials, planOf }: PlannedTrials,
 ): string | undefined {
   const { opinion, nodes, text } = expectation;
   const isInSome = (test: (plan: TrialPlan) => boolean): boolean =>
-    trials.slice(0, MOST_SEARCHED).some((index) => test(planOf(index)));
+    trials.slice(0, MAX_SEARCHED_PLANS).some((index) => test(planOf(index)));
   if (opinion === 'suspect') {
     const healthy = nodes.find((node) => !isInSome((plan) => isAffected(plan, node, expectation.until)));
     if (healthy === undefined) return undefined;
@@ -189,7 +195,7 @@ function wrongWithExpectation(
   return `"${text}" cannot pass: ${dead} is down for that entire period. Shorten its crash, or remove it from \`nodes\`.`;
 }
 
-/** Whether a fault affects a node, its links or its observers. */
+/** Returns whether a fault that begins before `until` affects a node, its links or its observers. */
 function isAffected({ faultEvents, links }: TrialPlan, node: NodeId, until: number): boolean {
   const outgoing = links.filter(({ from }) => from === node);
   const names = new Set(outgoing.map(linkName));
@@ -206,16 +212,26 @@ function isDown({ faultEvents }: TrialPlan, node: NodeId, { from: due, until: ov
   );
 }
 
-/** Plans differ only by chance, so a sample of them is enough. */
-const MAX_PLANS = 100;
-/** For a fault that strikes in few of them. */
-const MOST_SEARCHED = 1000;
+/** The number of trial plans that are sampled. Plans differ only by chance, so a sample is enough. */
+const MAX_SAMPLED_PLANS = 100;
+/**
+ * The number of trial plans that are searched for a fault. It is higher, because a random fault may occur in
+ * few plans.
+ */
+const MAX_SEARCHED_PLANS = 1000;
+/**
+ * The number of heartbeat intervals after an excused pause or partition that are not counted as observed
+ * time.
+ */
 const GRACE_INTERVALS = 2;
 
-/** @param phase (default: all scored phases) */
+/**
+ * Estimates how much data the planned trials will yield: observed time, crashes, partitions and so on.
+ * @param phase Restricts the estimate to one phase. By default, all scored phases count.
+ */
 export function plannedSample(planned: PlannedTrials, phase?: string): PlannedSample {
   const { trials } = planned;
-  const parts = sampledPlans(planned).map((plan) => ofTrial(plan, phase));
+  const parts = samplePlans(planned).map((plan) => measurePlannedTrial(plan, phase));
   const extrapolate = (of: keyof PlannedSample): number =>
     (sumBy(parts, (part) => part[of]) * trials.length) / parts.length;
   return {
@@ -228,14 +244,14 @@ export function plannedSample(planned: PlannedTrials, phase?: string): PlannedSa
   };
 }
 
-function sampledPlans({ trials, planOf }: PlannedTrials): TrialPlan[] {
-  const step = Math.max(1, trials.length / MAX_PLANS);
-  return Array.from({ length: Math.min(trials.length, MAX_PLANS) }, (_, i) =>
+function samplePlans({ trials, planOf }: PlannedTrials): TrialPlan[] {
+  const step = Math.max(1, trials.length / MAX_SAMPLED_PLANS);
+  return Array.from({ length: Math.min(trials.length, MAX_SAMPLED_PLANS) }, (_, i) =>
     planOf(trials[Math.floor(i * step)]!),
   );
 }
 
-function scoredIn(plan: TrialPlan, phase: string | undefined): Span[] {
+function findScoredSpans(plan: TrialPlan, phase: string | undefined): Span[] {
   return union(
     plan.phases
       .filter(({ name, score }) => score && (phase === undefined || name === phase))
@@ -243,49 +259,61 @@ function scoredIn(plan: TrialPlan, phase: string | undefined): Span[] {
   );
 }
 
-/** The faults that begin in scored time: crashes that an observer can notice, and partitions link by link. */
-function scoredFaults(plan: TrialPlan, phase: string | undefined): Record<'crashes' | 'partitions', Span[]> {
-  const scored = scoredIn(plan, phase);
+/**
+ * Returns the faults that begin in scored time: the crashes that an observer can detect, and the partitions
+ * of each link.
+ */
+function findScoredFaults(
+  plan: TrialPlan,
+  phase: string | undefined,
+): Record<'crashes' | 'partitions', Span[]> {
+  const scored = findScoredSpans(plan, phase);
   const isScored = (at: Ms): boolean => scored.some(({ from, until }) => from <= at && at < until);
-  const downs = downsOf(plan);
+  const downs = findDownSpans(plan);
   const isUp = (node: NodeId, at: Ms): boolean =>
     !(downs.get(node) ?? []).some(({ from, until }) => from <= at && at < until);
   const crashes = [...downs].flatMap(([node, spans]) => {
     const watchers = plan.links.filter((link) => link.from === node);
     return spans.filter(({ from }) => isScored(from) && watchers.some(({ to }) => isUp(to, from)));
   });
-  return { crashes, partitions: [...cutsOf(plan).values()].flat().filter(({ from }) => isScored(from)) };
+  return {
+    crashes,
+    partitions: [...findPartitionSpans(plan).values()].flat().filter(({ from }) => isScored(from)),
+  };
 }
 
-function ofTrial(plan: TrialPlan, phase: string | undefined): PlannedSample {
-  const scored = scoredIn(plan, phase);
-  const { crashes, partitions: scoredCuts } = scoredFaults(plan, phase);
-  const downs = downsOf(plan);
-  const cuts = cutsOf(plan);
-  // cuts that overlap are one partition
-  const partitions = union([...cuts.values()].flat());
+function measurePlannedTrial(plan: TrialPlan, phase: string | undefined): PlannedSample {
+  const scored = findScoredSpans(plan, phase);
+  const { crashes, partitions: scoredPartitions } = findScoredFaults(plan, phase);
+  const downs = findDownSpans(plan);
+  const partitionsByLink = findPartitionSpans(plan);
+  // Overlapping partitions of several links count as a single partition.
+  const partitions = union([...partitionsByLink.values()].flat());
   const stalls = plan.faultEvents.filter(
     ({ effect }) => strikesHost(effect) || nodeStalledBy(effect) !== undefined,
   );
   const length = blockLength(plan);
   const observedOnLinks = sumBy(plan.links, (link) =>
-    total(intersection(observedTimeOf(plan, link, downs, cuts.get(linkName(link)) ?? []), scored)),
+    total(
+      intersection(findObservedSpans(plan, link, downs, partitionsByLink.get(linkName(link)) ?? []), scored),
+    ),
   );
-  // nobody knows yet which member will lead, so each link counts with the share of those that are watched
+  // The leader is not known before the run, so the time is scaled by the fraction of links that are
+  // monitored.
   const pairs = watchingPairs(plan);
   return {
     observedTime: pairs === undefined ? observedOnLinks : (observedOnLinks * pairs) / plan.links.length,
     crashes: crashes.length,
     restarts: crashes.filter(({ until }) => until < plan.end).length,
-    partitions: new Set(scoredCuts.map(({ from }) => lastStartedIndex(partitions, from))).size,
+    partitions: new Set(scoredPartitions.map(({ from }) => lastStartedIndex(partitions, from))).size,
     stalls: stalls.filter(({ from, until }) => scored.some((span) => from < span.until && until > span.from))
       .length,
     blocks: sumBy(scored, ({ from, until }) => Math.max(1, Math.floor((until - from) / length))),
   };
 }
 
-/** When each node is down. */
-function downsOf({ faultEvents, end }: TrialPlan): Map<NodeId, Span[]> {
+/** Returns the spans in which each node is down. */
+function findDownSpans({ faultEvents, end }: TrialPlan): Map<NodeId, Span[]> {
   const downs = new Map<NodeId, Span[]>();
   for (const { effect, from, until } of faultEvents) {
     const node = nodeCrashedBy(effect);
@@ -295,37 +323,40 @@ function downsOf({ faultEvents, end }: TrialPlan): Map<NodeId, Span[]> {
   return downs;
 }
 
-/** When each link is cut, by link name. */
-function cutsOf({ faultEvents, end }: TrialPlan): Map<string, Span[]> {
-  const cuts = new Map<string, Span[]>();
+/** Returns the spans in which each link is partitioned, by link name. */
+function findPartitionSpans({ faultEvents, end }: TrialPlan): Map<string, Span[]> {
+  const partitions = new Map<string, Span[]>();
   for (const { effect, from, until } of faultEvents) {
     for (const name of linksCutBy(effect).map(linkName)) {
-      const spans = cuts.get(name) ?? [];
-      cuts.set(name, spans);
+      const spans = partitions.get(name) ?? [];
+      partitions.set(name, spans);
       spans.push({ from, until: Math.min(until, end) });
     }
   }
-  return new Map([...cuts].map(([name, spans]) => [name, union(spans)]));
+  return new Map([...partitions].map(([name, spans]) => [name, union(spans)]));
 }
 
-/** When a suspicion on a link would be a false positive: both nodes are up and warmed up, and the truth policy says trust. */
-function observedTimeOf(
+/**
+ * Returns the spans in which a suspicion on a link would be a false positive: both nodes are up and warmed
+ * up, and the `truth` policy expects trust.
+ */
+function findObservedSpans(
   { scenario, faultEvents, end }: TrialPlan,
   { from: sender, to: observer }: { readonly from: NodeId; readonly to: NodeId },
   downs: ReadonlyMap<NodeId, readonly Span[]>,
-  cut: readonly Span[],
+  partitions: readonly Span[],
 ): Span[] {
   const { heartbeat, truth, rewarm = 20 * heartbeat.interval } = scenario;
   const extend = (spans: readonly Span[], by: Ms): Span[] =>
     spans.map(({ from, until }) => ({ from, until: until + by }));
-  // a restarted node sends its first heartbeat half an interval later on average
+  // On average, a restarted node sends its first heartbeat after half an interval.
   const senderDown = extend(downs.get(sender) ?? [], rewarm + heartbeat.interval / 2);
   const observerDown = extend(downs.get(observer) ?? [], rewarm);
   const stalls = faultEvents.flatMap(({ effect, from, until }) =>
     nodeStalledBy(effect) === sender ? { from, until } : [],
   );
   const excused = [
-    ...(truth.partitioned === 'suspect' ? cut : []),
+    ...(truth.partitioned === 'suspect' ? partitions : []),
     ...(truth.paused === 'suspect' ? stalls : []),
   ];
   const excluded = union([

@@ -51,35 +51,37 @@ type ThresholdsBody = z.output<typeof thresholdsSchema>;
 
 const CAUSES = ['clean', 'stall', 'partition'] as const;
 
-/** The names that tags may use. */
+/** The values that a threshold's tags may have, as in `{detector:phi,phase:quiet}`. */
 export interface Named {
-  /** (default: any) */
+  /** The allowed detector names and labels. If absent, any name is allowed. */
   readonly detectors?: readonly string[];
-  /** Scored phases only. */
+  /** The names of the scored phases. */
   readonly phases: readonly string[];
 }
 
 export function readThresholds(
   body: ThresholdsBody,
-  named: Named,
+  tagValues: Named,
 ): { thresholds: Threshold[]; problems: Problem[] } {
   const thresholds: Threshold[] = [];
   const problems: Problem[] = [];
-  for (const [key, written] of Object.entries(body)) {
-    const subject = subjectOf(key, named);
+  for (const [key, entry] of Object.entries(body)) {
+    const subject = parseThresholdKey(key, tagValues);
     if ('message' in subject) {
       problems.push({ path: ['thresholds'], key, message: subject.message });
       continue;
     }
-    const list = Array.isArray(written) ? written : [written];
-    for (const [i, one] of list.entries()) {
+    const list = Array.isArray(entry) ? entry : [entry];
+    for (const [i, limitEntry] of list.entries()) {
       const options =
-        typeof one === 'string' ? { limit: one, level: 'fail' as const, abortOnFail: false } : one;
+        typeof limitEntry === 'string'
+          ? { limit: limitEntry, level: 'fail' as const, abortOnFail: false }
+          : limitEntry;
       const path = [
         'thresholds',
         key,
-        ...(Array.isArray(written) ? [i] : []),
-        ...(typeof one === 'string' ? [] : ['limit']),
+        ...(Array.isArray(entry) ? [i] : []),
+        ...(typeof limitEntry === 'string' ? [] : ['limit']),
       ];
       const metric = thresholdMetrics[subject.metric]!;
       const parsed = parseExpression(options.limit, subject.metric, metric);
@@ -100,7 +102,7 @@ export function readThresholds(
         abortOnFail: options.abortOnFail,
         path,
       };
-      const duplicate = thresholds.find((other) => subjectKey(other) === subjectKey(threshold));
+      const duplicate = thresholds.find((other) => duplicateKey(other) === duplicateKey(threshold));
       if (duplicate)
         problems.push({ path, message: `this threshold duplicates "${duplicate.text}"; remove one of them` });
       else thresholds.push(threshold);
@@ -109,7 +111,10 @@ export function readThresholds(
   return { thresholds, problems };
 }
 
-/** The longest limit on the time to detect a crash; 0 if there is none. Ignores thresholds with errors. */
+/**
+ * Returns the longest limit that any threshold sets on crash detection time, or 0 if there is none.
+ * Thresholds with errors are ignored.
+ */
 export function longestDetectionLimit(bodies: readonly ThresholdsBody[], phases: readonly string[]): Ms {
   const limits = bodies
     .flatMap((body) => readThresholds(body, { phases }).thresholds)
@@ -117,13 +122,19 @@ export function longestDetectionLimit(bodies: readonly ThresholdsBody[], phases:
   return Math.max(0, ...limits.map(({ value }) => value));
 }
 
-/** Equal for thresholds that limit the same. A stricter one with `level: warn` is allowed besides one that fails. */
-function subjectKey({ metric, tags, aggregate, level: onFailure }: Omit<Threshold, 'path'>): string {
+/**
+ * Returns a key that is equal for duplicate thresholds. The key includes the level, so a stricter `warn`
+ * threshold may stand beside a `fail` threshold.
+ */
+function duplicateKey({ metric, tags, aggregate, level: onFailure }: Omit<Threshold, 'path'>): string {
   const { detector = '', phase = '', cause = '' } = tags;
   return JSON.stringify([metric, detector, phase, cause, aggregateName(aggregate), onFailure]);
 }
 
-function subjectOf(key: string, named: Named): { metric: string; tags: Tags } | { message: string } {
+function parseThresholdKey(
+  key: string,
+  tagValues: Named,
+): { metric: string; tags: Tags } | { message: string } {
   const [, name = '', rest] = /^\s*([^{]*?)\s*(\{.*)?$/s.exec(key) ?? [];
   const metric = metricAliases.get(name) ?? name;
   const metrics = [...Object.keys(thresholdMetrics), ...metricAliases.keys()];
@@ -135,23 +146,23 @@ function subjectOf(key: string, named: Named): { metric: string; tags: Tags } | 
   if (rest === undefined) return { metric, tags: {} };
   const inner = /^\{([^{}]*)\}$/.exec(rest.trim())?.[1];
   if (inner === undefined) return { message: `invalid tags "${rest.trim()}"; write ${metric}{detector:phi}` };
-  const tags = tagsOf(inner, metric, named);
+  const tags = parseTags(inner, metric, tagValues);
   return 'message' in tags ? tags : { metric, tags };
 }
 
-function tagsOf(inner: string, metric: string, named: Named): Tags | { message: string } {
+function parseTags(inner: string, metric: string, tagValues: Named): Tags | { message: string } {
   const values: Readonly<Record<keyof Tags, readonly string[] | undefined>> = {
-    detector: named.detectors,
-    phase: named.phases,
+    detector: tagValues.detectors,
+    phase: tagValues.phases,
     cause: metricNamed(metric).hasCause ? CAUSES : [],
   };
   const tags: Record<string, string> = {};
   for (const part of inner.split(',')) {
     const [, tag = '', value = ''] = /^\s*([\w-]*)\s*:\s*(.*?)\s*$/.exec(part) ?? [];
-    const known = Object.keys(values).filter((one) => values[one as keyof Tags]?.length !== 0);
-    if (!known.includes(tag)) {
+    const supportedTags = Object.keys(values).filter((name) => values[name as keyof Tags]?.length !== 0);
+    if (!supportedTags.includes(tag)) {
       return {
-        message: `unknown tag "${tag || part.trim()}"${didYouMean(tag, known)} (${metric} takes ${known.join(', ')})`,
+        message: `unknown tag "${tag || part.trim()}"${didYouMean(tag, supportedTags)} (${metric} takes ${supportedTags.join(', ')})`,
       };
     }
     if (Object.hasOwn(tags, tag)) return { message: `tag "${tag}" is given twice` };
@@ -164,45 +175,45 @@ function tagsOf(inner: string, metric: string, named: Named): Tags | { message: 
   return tags;
 }
 
-/** The detector in the tags of a threshold's key, if there is one. */
+/** Returns the value of the `detector` tag in a threshold's key, or undefined if the key has no such tag. */
 export function detectorIn(key: string): string | undefined {
   return /[{,]\s*detector\s*:\s*([^,}]*?)\s*[,}]/.exec(key)?.[1];
 }
 
 interface ParseError {
   readonly message: string;
-  /** Where in the text, counted from 0. */
+  /** The zero-based position of the error in the text. */
   readonly at: number;
   readonly fix?: string;
 }
 
 const DEFAULT_CONFIDENCE = 0.95;
-const FORM =
+const EXPRESSION_SYNTAX =
   /^\s*(?<aggregate>[^<>=!≤≥@]*?)\s*(?<op>[<>=!≤≥]+)\s*(?<value>[^@]*?)\s*(?:@\s*(?<confidence>.*?)\s*)?$/d;
 
 /**
- * Reads `[aggregate] <op> <value> [@confidence]`, such as `p(99) < 1s` or `< 0.5/h @99%`.
- * @param name of the metric, for messages
+ * Parses `[aggregate] <op> <value> [@confidence]`, such as `p(99) < 1s` or `< 0.5/h @99%`.
+ * @param name The metric's name, for error messages.
  */
 export function parseExpression(text: string, name: string, metric: LimitedMetric): Expression | ParseError {
-  const match = FORM.exec(text);
+  const match = EXPRESSION_SYNTAX.exec(text);
   if (!match)
     return {
       message: `"${text.trim()}" is not a valid limit`,
       at: 0,
       fix: `write ${exampleLimit(name, metric)}`,
     };
-  const part = (group: 'aggregate' | 'op' | 'value' | 'confidence'): Part | undefined => {
+  const part = (group: 'aggregate' | 'op' | 'value' | 'confidence'): ExpressionPart | undefined => {
     const range = match.indices!.groups![group];
     return range && { text: match.groups![group]!, at: range[0] };
   };
-  const aggregate = aggregateOf(part('aggregate')!, name, metric);
+  const aggregate = parseAggregate(part('aggregate')!, name, metric);
   if (isParseError(aggregate)) return aggregate;
-  const op = operatorOf(part('op')!, name, metric);
+  const op = parseOperator(part('op')!, name, metric);
   if (isParseError(op)) return op;
-  const value = limitOf(part('value')!, op, name, metric);
+  const value = parseLimitValue(part('value')!, op, name, metric);
   if (isParseError(value)) return value;
-  const confidence = confidenceOf(part('confidence'));
+  const confidence = parseConfidence(part('confidence'));
   if (isParseError(confidence)) return confidence;
   return { ...(aggregate && { aggregate }), op, value, unit: metric.unit, confidence };
 }
@@ -211,25 +222,25 @@ export function isParseError(parsed: unknown): parsed is ParseError {
   return typeof parsed === 'object' && parsed !== null && 'message' in parsed;
 }
 
-/** `p(99.9)`, `avg`, or nothing. */
+/** Formats an aggregate as a threshold writes it: `p(99.9)`, `avg`, or an empty string if there is none. */
 export function aggregateName(aggregate: Aggregate | undefined): string {
   if (aggregate === undefined || aggregate === 'avg') return aggregate ?? '';
   return `p(${Number((100 * aggregate.quantile).toPrecision(12))})`;
 }
 
-interface Part {
+interface ExpressionPart {
   readonly text: string;
   readonly at: number;
 }
 
-function aggregateOf(
-  { text, at }: Part,
+function parseAggregate(
+  { text, at }: ExpressionPart,
   name: string,
   metric: LimitedMetric,
 ): Aggregate | undefined | ParseError {
-  const known = metric.aggregates.map((aggregate) => (aggregate === 'p' ? 'p(99)' : aggregate));
-  if (text === '' && known.length === 0) return undefined;
-  if (text === '' || known.length === 0) {
+  const supported = metric.aggregates.map((aggregate) => (aggregate === 'p' ? 'p(99)' : aggregate));
+  if (text === '' && supported.length === 0) return undefined;
+  if (text === '' || supported.length === 0) {
     const message =
       text === '' ? `${name} needs an aggregate` : `${name} does not take an aggregate such as "${text}"`;
     return { message, at, fix: `write ${exampleLimit(name, metric)}` };
@@ -242,19 +253,19 @@ function aggregateOf(
     if (quantile > 0 && quantile < 1) return { quantile };
     return { message: `p(${percentile[1]}) is not between p(0) and p(100)`, at, fix: 'write p(99)' };
   }
-  const fix = `write ${nearest(text, known) ?? known.join(' or ')}`;
+  const fix = `write ${nearest(text, supported) ?? supported.join(' or ')}`;
   return { message: `unknown aggregate "${text}" for ${name}`, at, fix };
 }
 
-function operatorOf(
-  { text: typed, at }: Part,
+function parseOperator(
+  { text: typed, at }: ExpressionPart,
   name: string,
   { better }: LimitedMetric,
 ): Operator | ParseError {
   const text = typed.replace('≤', '<=').replace('≥', '>=');
-  const right = { lower: ['<', '<='], higher: ['>', '>='], neither: ['<', '<=', '>', '>='] }[better];
-  if (right.includes(text)) return text as Operator;
-  const fix = `write ${formatList(right, 'or')}`;
+  const allowed = { lower: ['<', '<='], higher: ['>', '>='], neither: ['<', '<=', '>', '>='] }[better];
+  if (allowed.includes(text)) return text as Operator;
+  const fix = `write ${formatList(allowed, 'or')}`;
   if (!['<', '<=', '>', '>='].includes(text)) {
     return { message: `unsupported operator "${text}"`, at, fix };
   }
@@ -262,7 +273,12 @@ function operatorOf(
   return { message: `${name} needs ${side} limit, because ${better} is better`, at, fix };
 }
 
-function limitOf({ text, at }: Part, op: Operator, name: string, metric: LimitedMetric): number | ParseError {
+function parseLimitValue(
+  { text, at }: ExpressionPart,
+  op: Operator,
+  name: string,
+  metric: LimitedMetric,
+): number | ParseError {
   const { unit } = metric;
   const { read, fix } = UNITS[unit];
   const value = read(text);
@@ -285,32 +301,32 @@ function limitOf({ text, at }: Part, op: Operator, name: string, metric: Limited
   return { message: `no run is long enough to prove ${name} ${op} ${text}`, at, fix: allow };
 }
 
-interface WrittenUnit {
-  /** Returns undefined for an invalid text. */
+interface UnitSyntax {
+  /** Parses a value with its unit. Returns undefined if the text is invalid. */
   read(text: string): number | undefined;
   readonly fix: string;
   readonly example: string;
 }
 
-const DURATION = 'write a duration, such as 250ms or 1s (units: us, ms, s, m, h, d)';
-const RATE = 'write a rate, such as 0.5/h or 1/30d (units: /s, /m, /h, /d)';
-const SIZE = 'write a size, such as 500B or 4kB (units: B, kB, MB)';
+const DURATION_HINT = 'write a duration, such as 250ms or 1s (units: us, ms, s, m, h, d)';
+const RATE_HINT = 'write a rate, such as 0.5/h or 1/30d (units: /s, /m, /h, /d)';
+const SIZE_HINT = 'write a size, such as 500B or 4kB (units: B, kB, MB)';
 
-/** How limits are written. */
-const UNITS: Readonly<Record<Unit, WrittenUnit>> = {
-  ms: { read: parseDuration, fix: DURATION, example: '1s' },
-  us: { read: (text) => scaled(parseDuration(text), 1000), fix: DURATION, example: '50us' },
-  h: { read: parseHours, fix: DURATION, example: '1h' },
-  '1/h': { read: parseRate, fix: RATE, example: '0.5/h' },
-  '1/s': { read: (text) => scaled(parseRate(text), 1000 / HOUR), fix: RATE, example: '10/s' },
+/** The syntax of a limit in each unit: its parser, the hint for errors, and an example. */
+const UNITS: Readonly<Record<Unit, UnitSyntax>> = {
+  ms: { read: parseDuration, fix: DURATION_HINT, example: '1s' },
+  us: { read: (text) => scaled(parseDuration(text), 1000), fix: DURATION_HINT, example: '50us' },
+  h: { read: parseHours, fix: DURATION_HINT, example: '1h' },
+  '1/h': { read: parseRate, fix: RATE_HINT, example: '0.5/h' },
+  '1/s': { read: (text) => scaled(parseRate(text), 1000 / HOUR), fix: RATE_HINT, example: '10/s' },
   share: { read: parsePercent, fix: 'write a percentage, such as 99.9%', example: '1%' },
   count: {
     read: (text) => (/^\d+$/.test(text) ? Number(text) : undefined),
     fix: 'write a whole number, such as 0 or 3',
     example: '0',
   },
-  B: { read: parseSize, fix: SIZE, example: '4kB' },
-  MB: { read: (text) => scaled(parseSize(text), 1e-6), fix: SIZE, example: '100MB' },
+  B: { read: parseSize, fix: SIZE_HINT, example: '4kB' },
+  MB: { read: (text) => scaled(parseSize(text), 1e-6), fix: SIZE_HINT, example: '100MB' },
   'B/s': {
     read: (text) => (text.endsWith('/s') ? parseSize(text.slice(0, -2)) : undefined),
     fix: 'write a size per second, such as 4kB/s (units: B/s, kB/s, MB/s)',
@@ -322,7 +338,10 @@ function scaled(value: number | undefined, factor: number): number | undefined {
   return value === undefined ? undefined : value * factor;
 }
 
-/** Divides as the metric does. Multiplying by 1 / HOUR would make `1h` a little less than 1. */
+/**
+ * Parses a duration into hours. It divides, as the metric does, because multiplying by 1 / HOUR would make
+ * `1h` slightly less than 1.
+ */
 function parseHours(text: string): number | undefined {
   const ms = parseDuration(text);
   return ms === undefined ? undefined : ms / HOUR;
@@ -333,7 +352,7 @@ function parseSize(text: string): number | undefined {
   return amount === undefined ? undefined : Number(amount) * { B: 1, kB: 1e3, MB: 1e6 }[unit as 'B'];
 }
 
-function confidenceOf(part: Part | undefined): number | ParseError {
+function parseConfidence(part: ExpressionPart | undefined): number | ParseError {
   if (!part) return DEFAULT_CONFIDENCE;
   const confidence = parsePercent(part.text);
   if (confidence !== undefined && confidence >= 0.5 && confidence < 1) return confidence;
@@ -341,7 +360,7 @@ function confidenceOf(part: Part | undefined): number | ParseError {
   return { message: `invalid confidence "${part.text}"`, at: part.at, fix };
 }
 
-/** A valid limit: `detection_time p(99) < 1s`. */
+/** Returns an example of a valid limit on a metric, such as `detection_time p(99) < 1s`. */
 export function exampleLimit(name: string, { aggregates, better, unit }: LimitedMetric): string {
   const aggregate = aggregates.includes('p') ? 'p(99)' : aggregates[0];
   const value = unit === 'share' && better === 'higher' ? '99.9%' : UNITS[unit].example;

@@ -1,24 +1,30 @@
-/** Metrics that some kinds of run never measure. A threshold on one of them fails there, because no number of trials would decide it. */
+/**
+ * Explains why some kinds of run never measure certain metrics. A threshold on such a metric fails, because
+ * no number of trials would decide it.
+ */
 import type { Candidate, ClusterKind } from '../../../base/model.ts';
 import { isProgram } from '../../candidates/kinds.ts';
 
-/** What a threshold is applied to. */
+/** The candidate that a threshold is applied to, and the kind of run that it is in. */
 export interface JudgedSubject {
   readonly candidate: Pick<Candidate, 'file' | 'pattern'>;
   readonly cluster: ClusterKind;
-  /** Whether a client wrote to the system; undefined before the run. */
+  /** Whether a client wrote to the system. Undefined before the run. */
   readonly hasWrites?: boolean | undefined;
 }
 
-/** Returns the cause and the remedy, or undefined if the metric is measured. */
+/**
+ * A precondition of a metric. Returns the reason and the fix if the precondition is not met, and undefined if
+ * the metric is measured.
+ */
 export type WhyUnmeasured = (subject: JudgedSubject) => string | undefined;
 
-const MOVE = 'move the threshold to a project that';
+const MOVE_HINT = 'move the threshold to a project that';
 
 export const needsSystem: WhyUnmeasured = ({ candidate }) =>
   candidate.pattern?.isProduct
     ? undefined
-    : `this metric needs a real system; run with --system, or ${MOVE} has one`;
+    : `this metric needs a real system; run with --system, or ${MOVE_HINT} has one`;
 
 export const needsWrites: WhyUnmeasured = (subject) =>
   needsSystem(subject) ??
@@ -27,7 +33,7 @@ export const needsWrites: WhyUnmeasured = (subject) =>
     : undefined);
 
 export const needsPattern: WhyUnmeasured = ({ candidate }) =>
-  candidate.pattern ? undefined : `this metric needs a protocol; run with --pattern, or ${MOVE} has one`;
+  candidate.pattern ? undefined : `this metric needs a protocol; run with --pattern, or ${MOVE_HINT} has one`;
 
 export const needsRefutation: WhyUnmeasured = ({ candidate }) =>
   candidate.pattern?.counts === 'dead'
@@ -38,16 +44,16 @@ export const needsSimulatedPattern: WhyUnmeasured = (subject) =>
   needsPattern(subject) ??
   (subject.cluster === 'simulated'
     ? undefined
-    : `this metric needs a simulated run; run with --simulate, or ${MOVE} is simulated`);
+    : `this metric needs a simulated run; run with --simulate, or ${MOVE_HINT} is simulated`);
 
 export const needsCountedTraffic: WhyUnmeasured = ({ candidate }) =>
   candidate.pattern?.isProduct
-    ? `flatline does not measure a real system’s traffic, and the model’s traffic is not a substitute; ${MOVE} has no system`
+    ? `flatline does not measure a real system’s traffic, and the model’s traffic is not a substitute; ${MOVE_HINT} has no system`
     : undefined;
 
 export const needsDetectorState: WhyUnmeasured = ({ candidate }) => {
   if (candidate.pattern?.isProduct)
-    return `flatline cannot measure the memory of a real system; ${MOVE} has no system`;
+    return `flatline cannot measure the memory of a real system; ${MOVE_HINT} has no system`;
   if (candidate.pattern?.counts !== undefined)
     return 'this protocol does not use a detector, so there is no per-peer state to measure; select other configurations with a tag, such as {detector:phi}';
   if (isProgram(candidate.file))

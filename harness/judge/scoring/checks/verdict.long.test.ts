@@ -29,7 +29,7 @@ function hourly(count: readonly number[], length = HOUR): Stretch {
 
 const ROUNDS = 2000;
 /** Three standard errors above one in twenty. */
-const MOST_WRONG = 0.05 + 3 * Math.sqrt((0.05 * 0.95) / ROUNDS);
+const MAX_WRONG_FRACTION = 0.05 + 3 * Math.sqrt((0.05 * 0.95) / ROUNDS);
 
 function poisson(mean: number, random: Rng): number {
   let count = 0;
@@ -44,8 +44,8 @@ test.each([3.2, 10, 40])(
     const seen = { pass: 0, fail: 0, inconclusive: 0 };
     for (let round = 0; round < ROUNDS; round++)
       seen[verdictOn(rate(1), over(poisson(hours, random), hours)).verdict]++;
-    expect(seen.pass / ROUNDS).toBeLessThan(MOST_WRONG);
-    expect(seen.fail / ROUNDS).toBeLessThan(MOST_WRONG);
+    expect(seen.pass / ROUNDS).toBeLessThan(MAX_WRONG_FRACTION);
+    expect(seen.fail / ROUNDS).toBeLessThan(MAX_WRONG_FRACTION);
     // but verdicts are not too cautious
     expect(seen.pass / ROUNDS).toBeGreaterThan(0.02);
   },
@@ -69,5 +69,5 @@ test.each([
     const blocks = hourly(counts, observedTime);
     if (verdictOn(rate(1), rateEstimate([blocks])).verdict === 'pass') passed++;
   }
-  expect(passed / ROUNDS).toBeLessThan(MOST_WRONG);
+  expect(passed / ROUNDS).toBeLessThan(MAX_WRONG_FRACTION);
 });

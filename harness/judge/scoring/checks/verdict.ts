@@ -1,12 +1,13 @@
 /**
- * Decides whether a measured value keeps a threshold: pass, fail or inconclusive.
+ * Decides whether a measured value meets a threshold: pass, fail or inconclusive.
  *
- * A threshold passes if the worse confidence bound keeps it, and fails if the better one breaks it. Otherwise it is
- * inconclusive: more trials would decide. Each bound is one-sided, at the confidence of the threshold. What no number of trials
- * would decide arrives here as `settled`; see `censored.ts` and `unmeasured.ts`.
+ * A threshold passes if the worse confidence bound meets it, and fails if the better bound violates it. In
+ * between, it is inconclusive and needs more trials. Each bound is one-sided, at the threshold's confidence
+ * level. A check that no number of trials would decide arrives here with a `settled` verdict: see
+ * `censored.ts` and `unmeasured.ts`.
  *
- * If the true rate equals the threshold, at 95 % confidence up to 5 % of runs pass wrongly. With few clusters of events it
- * is more: 6 % with ten clusters, 9 % with six (simulated).
+ * If the true rate equals the threshold, up to 5% of runs pass wrongly at 95% confidence. Simulations show a
+ * higher error with few clusters of events: 6% with ten clusters, and 9% with six.
  */
 import type { Expression } from '../../../base/model.ts';
 import type { CheckVerdict } from '../../../base/result.ts';
@@ -16,60 +17,81 @@ import { formatDurationAbbreviated } from '../../../base/util/format-time.ts';
 import { formatNines, HOUR, round } from '../../../base/util/units.ts';
 
 /**
- * What was measured of the metric that a threshold limits. Any estimate will do; the rest makes verdicts more precise. A value
- * without bounds is exact: it says all about this run, and nothing about others.
+ * The estimate of the metric that a threshold limits. A plain `Estimate` is enough, and the additional fields
+ * make verdicts more precise. A value without bounds is exact: it describes this run fully, and says nothing
+ * about other runs.
  */
 export interface ThresholdEstimate extends Estimate {
-  /** What the value is based on: `3 in 27.8h`. (default: `measured 900ms`) */
+  /**
+   * The data behind the value, in words, such as `3 in 27.8h`. The default is the value itself: `900ms in
+   * this run`.
+   */
   readonly basis?: string;
-  /** Confidence of `low` and `high` by themselves. (default: 0.975, as in a 95 % interval) */
+  /**
+   * The one-sided confidence level of `low` and of `high`. The default is 0.975, as in a two-sided 95%
+   * interval.
+   */
   readonly oneSided?: number;
   /**
-   * The bounds with `factor` times the data, at the confidence of the threshold. (default: `low` and `high`, which approach the
-   * value with the square root of the factor)
+   * Returns the bounds at the threshold's confidence level for `factor` times as much data. By default, the
+   * distance of `low` and `high` from the value shrinks with the square root of the factor.
    */
   readonly bounds?: (factor: number) => Bounds;
-  /** Set if there are too few events for a bound: the number that it needs. */
+  /** The number of events that a bound needs. Set only if there are too few. */
   readonly fewest?: number;
-  /** Set if the verdict does not depend on the value. */
+  /** A verdict that was decided in advance. Set if the verdict does not depend on the value. */
   readonly settled?: SettledVerdict;
 }
 
+/**
+ * A verdict that does not depend on the measured value, for example because the metric could not be measured.
+ */
 export interface SettledVerdict extends Omit<ThresholdVerdict, 'low' | 'high'> {
-  /** It fails for lack of evidence that other trials may still bring, so a part of a run, such as a shard, must not fail. */
+  /**
+   * Set if the check fails for lack of evidence that other trials may still provide. A partial run, such as a
+   * shard, must not fail such a check.
+   */
   readonly needsAllTrials?: true;
 }
 
 export interface ThresholdVerdict {
   readonly verdict: Exclude<CheckVerdict, 'invalid'>;
-  /** One-sided bounds at the confidence of the threshold, in its unit; null if there is none. */
+  /**
+   * The one-sided lower bound at the threshold's confidence level, in the threshold's unit. Null if there is
+   * no bound.
+   */
   readonly low: number | null;
   readonly high: number | null;
   /**
-   * How many times the observed time would decide, if the value stays the same. Infinity if the value is too close to the
-   * limit. Absent if the verdict is not inconclusive, or if there is no bound yet.
+   * The factor by which the observed time must grow to decide the check, if the value stays the same.
+   * Infinity if the value is too close to the limit. Absent unless the verdict is inconclusive and a bound
+   * exists.
    */
   readonly moreObservedTime?: number;
   readonly why: string;
-  /** It failed because this run cannot measure it, not because the subject broke the limit. */
+  /**
+   * Set if the check failed because this run cannot measure the metric, and not because the subject violated
+   * the limit.
+   */
   readonly undecidable?: true;
-  /** It failed because of an endless suspicion, whatever its value. */
+  /** Set if the check failed because of an endless suspicion, regardless of the measured value. */
   readonly endless?: true;
 }
 
-/** Confidence of each bound of a 95 % interval. */
-const DEFAULT_SIDE = 0.975;
-/** Never suggest a run that is longer by more than this factor. */
-const MAX_FACTOR = 1000;
+/** The one-sided confidence level of each bound of a two-sided 95% interval. */
+const DEFAULT_ONE_SIDED_CONFIDENCE = 0.975;
+/** The largest factor by which a verdict suggests making the run longer. */
+const MAX_RUN_LENGTH_FACTOR = 1000;
 
-interface Measured {
+interface BoundedValue {
   readonly value: number;
-  /** What the value is based on, in words. */
+  /** The data behind the value, in words. */
   readonly basis: string;
-  /** The bounds with `factor` times the data, if the value stays the same. */
+  /** Returns the bounds for `factor` times as much data, assuming that the value stays the same. */
   bounds(factor: number): Bounds;
 }
 
+/** Judges an estimate against a limit, and explains the verdict in words. */
 export function verdictOf(limit: Expression, estimate: ThresholdEstimate): ThresholdVerdict {
   const { value, settled } = estimate;
   if (settled) {
@@ -80,7 +102,7 @@ export function verdictOf(limit: Expression, estimate: ThresholdEstimate): Thres
     const why = estimate.basis ?? `${formatValue(value, limit)} in this run`;
     return { verdict: keeps(limit, value) ? 'pass' : 'fail', low: value, high: value, why };
   }
-  const measured = measure(estimate, limit);
+  const measured = toBoundedValue(estimate, limit);
   if (typeof measured === 'string') return { verdict: 'inconclusive', low: null, high: null, why: measured };
   const { low, high } = measured.bounds(1);
   const verdict = decide(limit, low, high);
@@ -89,93 +111,107 @@ export function verdictOf(limit: Expression, estimate: ThresholdEstimate): Thres
   const upper = limit.op.startsWith('<') ? verdict === 'pass' : verdict === 'fail';
   if (verdict !== 'inconclusive') {
     const bound = show(upper ? high! : low!);
-    // the same number twice would look like a mistake
+    // If the bound prints the same as the value, the message omits it, because a repeated number would look
+    // like a bug.
     const why = measured.basis.startsWith(`${bound} in this run`)
       ? `${measured.basis}, which ${verdict === 'pass' ? 'meets' : 'violates'} the limit ${confidence}`
       : `${measured.basis}; the true value is at ${upper ? 'most' : 'least'} ${bound} ${confidence}`;
     return { verdict, low, high, why };
   }
-  const known = [
+  const boundTexts = [
     low === null ? [] : `at least ${show(low)}`,
     high === null ? [] : `at most ${show(high)}`,
   ].flat();
-  const seen =
-    known.length === 0
+  const summary =
+    boundTexts.length === 0
       ? `${measured.basis}, but there is too little data for a confidence interval`
-      : `${measured.basis}; the true value is ${known.join(' and ')} ${confidence}`;
-  const fewest = fewestOf(estimate);
-  const moreObservedTime = factorFor(limit, measured) ?? (fewest && twoDigits(fewest.fewest / fewest.n));
+      : `${measured.basis}; the true value is ${boundTexts.join(' and ')} ${confidence}`;
+  const shortage = findEventShortage(estimate);
+  const moreObservedTime =
+    findDecidingFactor(limit, measured) ?? (shortage && roundUpToTwoDigits(shortage.fewest / shortage.n));
   if (moreObservedTime === undefined)
     return {
       verdict,
       low,
       high,
       why:
-        known.length === 0
-          ? seen
-          : `${seen}. There is too little data for ${low === null ? 'a lower' : 'an upper'} bound`,
+        boundTexts.length === 0
+          ? summary
+          : `${summary}. There is too little data for ${low === null ? 'a lower' : 'an upper'} bound`,
     };
-  if (fewest) {
-    const why = `${seen}. Deciding the check takes at least ${fewest.fewest} events, and this run has ${fewest.n}`;
+  if (shortage) {
+    const why = `${summary}. Deciding the check takes at least ${shortage.fewest} events, and this run has ${shortage.n}`;
     return { verdict, low, high, moreObservedTime, why };
   }
   const outlook = Number.isFinite(moreObservedTime)
     ? `If this value holds, the check would ${keeps(limit, measured.value) ? 'pass' : 'fail'} with ${moreObservedTime}× the observed time`
-    : `Even ${MAX_FACTOR}× the observed time would not decide the check`;
-  return { verdict, low, high, moreObservedTime, why: `${seen}. ${outlook}` };
+    : `Even ${MAX_RUN_LENGTH_FACTOR}× the observed time would not decide the check`;
+  return { verdict, low, high, moreObservedTime, why: `${summary}. ${outlook}` };
 }
 
 function isExact({ low, high, bounds }: ThresholdEstimate): boolean {
   return low === undefined && high === undefined && !bounds;
 }
 
-/** undefined unless a bound is missing because there are too few observations. */
-function fewestOf({ n, fewest }: ThresholdEstimate): { n: number; fewest: number } | undefined {
+/**
+ * Returns the actual and the required number of events if there are too few for a bound, and undefined
+ * otherwise.
+ */
+function findEventShortage({ n, fewest }: ThresholdEstimate): { n: number; fewest: number } | undefined {
   return n && fewest !== undefined ? { n, fewest } : undefined;
 }
 
-/** Scales bounds to the confidence of the threshold by normal quantiles. Returns the reason if nothing was measured. */
-function measure(estimate: ThresholdEstimate, limit: Expression): Measured | string {
-  const { value, low = null, high = null, oneSided = DEFAULT_SIDE } = estimate;
+/**
+ * Converts an estimate's bounds to the threshold's confidence level, using normal quantiles. Returns the
+ * reason as a string if nothing was measured.
+ */
+function toBoundedValue(estimate: ThresholdEstimate, limit: Expression): BoundedValue | string {
+  const { value, low = null, high = null, oneSided = DEFAULT_ONE_SIDED_CONFIDENCE } = estimate;
   if (value === null && low === null) {
     const { n = 0, fewest = 0 } = estimate;
     return n === 0
       ? 'no such event was observed'
       : `too few of ${n} events were detected in time; failing the check takes at least ${Math.max(fewest, n + 1)} events`;
   }
-  // longer than any event was observed
+  // The value lies beyond the longest observed wait, so only its lower bound is known.
   if (value === null) {
     const basis = 'too few events were detected in time';
     return { value: Number.POSITIVE_INFINITY, basis, bounds: () => ({ low, high: null }) };
   }
-  const most = limit.unit === 'share' ? 1 : Number.POSITIVE_INFINITY;
+  const maxValue = limit.unit === 'share' ? 1 : Number.POSITIVE_INFINITY;
   return {
     value,
     basis: estimate.basis ?? `${formatValue(value, limit)} in this run`,
-    bounds: estimate.bounds ?? scaledBounds({ value, low, high, oneSided }, limit.confidence, most),
+    bounds: estimate.bounds ?? scaledBounds({ value, low, high, oneSided }, limit.confidence, maxValue),
   };
 }
 
-/** The bounds of an estimate at another confidence. They approach the value with the square root of the data. */
+/**
+ * Rescales an estimate's bounds to another confidence level. The returned function gives the bounds for
+ * `factor` times as much data, which approach the value with the square root of the factor.
+ */
 export function scaledBounds(
   {
     value,
     low,
     high,
-    oneSided = DEFAULT_SIDE,
+    oneSided = DEFAULT_ONE_SIDED_CONFIDENCE,
   }: Bounds & { readonly value: number; readonly oneSided?: number },
   confidence: number,
-  most: number,
-): Measured['bounds'] {
-  const side = oneSided === confidence ? 1 : deviationsOf(confidence) / deviationsOf(oneSided);
-  const at = (bound: number | null, factor: number): number | null =>
-    bound === null ? null : Math.min(most, Math.max(0, value + ((bound - value) * side) / Math.sqrt(factor)));
-  return (factor) => ({ low: at(low, factor), high: at(high, factor) });
+  maxValue: number,
+): BoundedValue['bounds'] {
+  const confidenceScale = oneSided === confidence ? 1 : deviationsOf(confidence) / deviationsOf(oneSided);
+  const scaleBound = (bound: number | null, factor: number): number | null =>
+    bound === null
+      ? null
+      : Math.min(maxValue, Math.max(0, value + ((bound - value) * confidenceScale) / Math.sqrt(factor)));
+  return (factor) => ({ low: scaleBound(low, factor), high: scaleBound(high, factor) });
 }
 
 function decide(limit: Expression, low: number | null, high: number | null): ThresholdVerdict['verdict'] {
   const below = limit.op.startsWith('<');
-  const [worst, best] = below ? [high, low] : [low, high];
+  const worst = below ? high : low;
+  const best = below ? low : high;
   if (worst !== null && keeps(limit, worst)) return 'pass';
   return best !== null && !keeps(limit, best) ? 'fail' : 'inconclusive';
 }
@@ -194,11 +230,11 @@ export function keeps({ op, value }: Expression, measured: number): boolean {
 }
 
 /**
- * How many times the data would decide, rounded up to two digits. More data only moves bounds towards the value, so bisection
- * finds the factor.
+ * Finds the factor by which the data must grow to decide the check, rounded up to two significant digits.
+ * More data only moves the bounds towards the value, so bisection works.
  */
-function factorFor(limit: Expression, { value, bounds }: Measured): number | undefined {
-  const { low, high } = bounds(MAX_FACTOR);
+function findDecidingFactor(limit: Expression, { value, bounds }: BoundedValue): number | undefined {
+  const { low, high } = bounds(MAX_RUN_LENGTH_FACTOR);
   const above = value > limit.value;
   if (above ? low === null : high === null)
     return value === limit.value ? Number.POSITIVE_INFINITY : undefined;
@@ -206,19 +242,19 @@ function factorFor(limit: Expression, { value, bounds }: Measured): number | und
     const grown = bounds(factor);
     return decide(limit, grown.low, grown.high) !== 'inconclusive';
   };
-  if (!decides(MAX_FACTOR)) return Number.POSITIVE_INFINITY;
-  let less = 1;
-  let enough = MAX_FACTOR;
-  while (enough / less > 1.001) {
-    const middle = Math.sqrt(less * enough);
+  if (!decides(MAX_RUN_LENGTH_FACTOR)) return Number.POSITIVE_INFINITY;
+  let tooSmall = 1;
+  let enough = MAX_RUN_LENGTH_FACTOR;
+  while (enough / tooSmall > 1.001) {
+    const middle = Math.sqrt(tooSmall * enough);
     if (decides(middle)) enough = middle;
-    else less = middle;
+    else tooSmall = middle;
   }
-  return twoDigits(enough);
+  return roundUpToTwoDigits(enough);
 }
 
-/** Rounds up to two digits. */
-function twoDigits(value: number): number {
+/** Rounds up to two significant digits. */
+function roundUpToTwoDigits(value: number): number {
   const digit = 10 ** (Math.floor(Math.log10(value)) - 1);
   return Number((Math.ceil(value / digit - 1e-9) * digit).toPrecision(3));
 }

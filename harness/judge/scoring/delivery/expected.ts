@@ -1,4 +1,7 @@
-/** What impairments should do to heartbeats, by when they really took effect. */
+/**
+ * Computes what network impairments should do to heartbeats, from the times at which the impairments really
+ * took effect.
+ */
 import { longestDelayOf, strikesHost } from '../../../base/effects.ts';
 import type { Impairment, Ms, Transport } from '../../../base/model.ts';
 import { lastStartedIndex, sumBy } from '../../../base/stats/arrays.ts';
@@ -8,10 +11,13 @@ import { addImpairments } from '../../../catalogue/faults/define.ts';
 import { type Span, union } from '../../../trace/timeline.ts';
 import type { FaultRecord, RecordedTrial } from '../../../trace/trace.ts';
 
-/** This close to a change, a heartbeat may meet either impairment. */
+/**
+ * A heartbeat that is sent within this time of a change may meet either the old or the new impairment, and is
+ * not checked. A judgement call: a wider margin leaves fewer heartbeats to check.
+ */
 export const GUARD: Ms = 20;
 
-/** A time without a change. */
+/** A period in which a link's impairment does not change, also called a stage. */
 interface ImpairmentPeriod {
   readonly from: Ms;
   readonly until: Ms;
@@ -20,27 +26,30 @@ interface ImpairmentPeriod {
 
 const UNIMPAIRED: Impairment = {};
 
+/** The impairments of one link over the course of a trial. */
 export class ImpairmentHistory {
   readonly stages: readonly ImpairmentPeriod[];
-  /** The times around changes, sorted and disjoint. */
-  readonly #unsure: readonly Span[];
+  /** The spans around changes, in which the impairment is uncertain. They are sorted and disjoint. */
+  readonly #uncertainSpans: readonly Span[];
 
   constructor(
     faultEvents: readonly { readonly faultRecord: FaultRecord; readonly impairment: Impairment }[],
   ) {
     const changes = faultEvents.flatMap(({ faultRecord: { began, ended } }) => [began, ended]);
-    this.#unsure = union(changes.map(([before, after]) => ({ from: before - GUARD, until: after + GUARD })));
-    this.stages = stagesOf(faultEvents);
+    this.#uncertainSpans = union(
+      changes.map(([before, after]) => ({ from: before - GUARD, until: after + GUARD })),
+    );
+    this.stages = buildStages(faultEvents);
   }
 
   /**
-   * The index of the stage at a time, and the time around it in which the answer is the same; undefined if a heartbeat sent then may
-   * meet another stage.
+   * Returns the index of the stage at a given time, with the surrounding span in which that stage is certain.
+   * Returns undefined if a heartbeat sent at that time may meet another stage.
    */
   at(time: Ms): (Span & { readonly stage: number }) | undefined {
-    const place = lastStartedIndex(this.#unsure, time);
-    const zone = this.#unsure[place];
-    const next = this.#unsure[place + 1];
+    const index = lastStartedIndex(this.#uncertainSpans, time);
+    const zone = this.#uncertainSpans[index];
+    const next = this.#uncertainSpans[index + 1];
     if (zone && zone.from < time && time < zone.until) return undefined;
     const stage = lastStartedIndex(this.stages, time);
     const { from, until } = this.stages[stage]!;
@@ -52,7 +61,7 @@ export class ImpairmentHistory {
   }
 }
 
-function stagesOf(
+function buildStages(
   faultEvents: readonly { readonly faultRecord: FaultRecord; readonly impairment: Impairment }[],
 ): readonly ImpairmentPeriod[] {
   const begin = Map.groupBy(faultEvents, ({ faultRecord }) => faultRecord.began[1]);
@@ -75,19 +84,22 @@ function stagesOf(
   });
 }
 
-/** How a heartbeat passes impairments that do not lose it at once. */
+/** The passage of a heartbeat through impairments that do not drop it at once. */
 interface Passage {
-  /** The latest time at which impairments release it; Infinity if never. */
+  /** The latest time at which the impairments release the heartbeat. Infinity if they never do. */
   readonly by: Ms;
-  /** Connections were closed while it was in transit, so it may be lost. */
+  /** Whether connections were closed while the heartbeat was in transit, so that it may be lost. */
   readonly broken: boolean;
 }
 
 /**
- * When a delay changes, delayed heartbeats are released at once: all of them for oneshot, only the first one in a stream, where
- * the others are delayed again. A refusal loses heartbeats that are not released yet, and in a stream all that are in transit.
- * @param stage in which it was sent
- * @param travel the longest time that it takes after its release
+ * Predicts when the impairments release a heartbeat, and whether it may be lost on the way.
+ *
+ * When a delay changes, delayed heartbeats are released at once: all of them with `oneshot`, but only the
+ * first in a stream, where the others are delayed again. Refusing connections drops the heartbeats that are
+ * not yet released, and in a stream all that are in transit.
+ * @param stage The index of the stage in which the heartbeat was sent.
+ * @param travel The longest time that the heartbeat takes to arrive after its release.
  */
 export function passage(
   stages: readonly ImpairmentPeriod[],
@@ -109,7 +121,10 @@ export function passage(
   return { by, broken: false };
 }
 
-/** When a heartbeat that is held back in a stage is released; undefined if it is not held back. */
+/**
+ * Returns when the heartbeats that a stage holds back are released, or undefined if the stage does not hold
+ * any back.
+ */
 export function releaseAfter(stages: readonly ImpairmentPeriod[], stage: number): Ms | undefined {
   if (stages[stage]!.impairment.cut !== 'hold') return undefined;
   let last = stage;
@@ -117,29 +132,36 @@ export function releaseAfter(stages: readonly ImpairmentPeriod[], stage: number)
   return stages[last]!.impairment.cut === 'hold' ? Number.POSITIVE_INFINITY : stages[last]!.from;
 }
 
-/** Toxiproxy takes delays in whole milliseconds. */
-function delaysDiffer(one: Impairment, other: Impairment): boolean {
-  if (one === other) return false;
+/**
+ * Returns whether two impairments have different delays after rounding. Toxiproxy takes delays in whole
+ * milliseconds.
+ */
+function delaysDiffer(before: Impairment, after: Impairment): boolean {
+  if (before === after) return false;
   const rounded = ({ cut, delay = 0, jitter = 0 }: Impairment): string =>
     cut === 'hold' ? cut : `${Math.round(delay)} ${Math.round(jitter)}`;
-  return rounded(one) !== rounded(other);
+  return rounded(before) !== rounded(after);
 }
 
+/** The delay that an impairment should add to a heartbeat. */
 export interface ExpectedDelivery {
   readonly impairment: Impairment;
-  /** The median delay; undefined if it is not known. */
+  /** The median added delay. Undefined if it is not known. */
   readonly delay: Ms | undefined;
-  /** Random delays are almost never longer. */
+  /** A bound that randomly drawn delays almost never exceed. */
   readonly maxRandomDelay: Ms;
 }
 
-/** Computed once per stage, not for each heartbeat. */
+/**
+ * Returns a function that gives the expected delay in a stage. Results are cached, so the work is done once
+ * per stage and not per heartbeat.
+ */
 export function expectationsFor(stages: readonly ImpairmentPeriod[]): (stage: number) => ExpectedDelivery {
-  const known: ExpectedDelivery[] = [];
-  return (stage) => (known[stage] ??= expectedFrom(stages[stage]!.impairment));
+  const cache: ExpectedDelivery[] = [];
+  return (stage) => (cache[stage] ??= computeExpectedDelay(stages[stage]!.impairment));
 }
 
-function expectedFrom(impairment: Impairment): ExpectedDelivery {
+function computeExpectedDelay(impairment: Impairment): ExpectedDelivery {
   const { delay = 0, jitter = 0, draws = [] } = impairment;
   const random = draws.filter(({ adds }) => adds === 'delay');
   if (random.length === 0) return { impairment, delay, maxRandomDelay: 0 };
@@ -148,41 +170,48 @@ function expectedFrom(impairment: Impairment): ExpectedDelivery {
   return {
     impairment,
     delay: isKnown ? delay + distributions[0]!.ofNormal(0) : undefined,
-    maxRandomDelay: sumBy(distributions, (one) => one.ofNormal(RARE)),
+    maxRandomDelay: sumBy(distributions, (distribution) => distribution.ofNormal(RARE_DEVIATIONS)),
   };
 }
 
+/** Returns whether an impairment leaves heartbeats unaffected. */
 export function isQuiet({ delay, loss, cut, rate, reset, draws }: Impairment): boolean {
   return !delay && !loss && !cut && !rate && !reset && !draws;
 }
 
 /** The delay of a link without faults. */
 export interface LinkDelay {
-  /** Median. */
+  /** The median delay. */
   readonly middle: Ms;
-  /** Between nearly the shortest and nearly the longest delay. */
+  /** The range from nearly the shortest to nearly the longest delay. */
   readonly spread: Ms;
-  /** Delays are almost never longer. */
+  /** A bound that the delay almost never exceeds. */
   readonly most: Ms;
 }
 
-/** Standard deviations beyond which 1 in 30 000 heartbeats lies. */
-const RARE = 4;
-/** 1 in a billion: in a stream, a late heartbeat blocks all later ones. */
-const VERY_RARE = 6;
+/** About 1 in 30,000 delays lies more than this many standard deviations above the median. */
+const RARE_DEVIATIONS = 4;
+/**
+ * About 1 in a billion delays lies beyond this many standard deviations. Streams need the wider bound,
+ * because a late heartbeat blocks all later ones.
+ */
+const VERY_RARE_DEVIATIONS = 6;
 
-/** undefined in live trials, where it is not known beforehand. */
+/**
+ * Returns the delay of a simulated link without faults. Returns undefined for a live trial, where the delay
+ * is not known in advance.
+ */
 export function simulatedDelay({ cluster, plan }: RecordedTrial): LinkDelay | undefined {
   if (cluster !== 'simulated') return undefined;
   const { simulated, heartbeat } = plan.scenario;
-  const own = parseDistribution(simulated.delay);
-  const deviations = heartbeat.transport === 'stream' ? VERY_RARE : RARE;
-  const most = own.ofNormal(deviations);
-  const spread = most - own.ofNormal(-deviations);
-  return { middle: own.ofNormal(0), spread, most: most + longestWait(plan.faultEvents) };
+  const distribution = parseDistribution(simulated.delay);
+  const deviations = heartbeat.transport === 'stream' ? VERY_RARE_DEVIATIONS : RARE_DEVIATIONS;
+  const most = distribution.ofNormal(deviations);
+  const spread = most - distribution.ofNormal(-deviations);
+  return { middle: distribution.ofNormal(0), spread, most: most + longestWait(plan.faultEvents) };
 }
 
-/** When simulated nodes waited for the processor because of a `busy` fault. */
+/** Returns the spans in which simulated nodes waited for the CPU because of a `busy` fault. */
 export function busySpans({ cluster, plan, faultRecords }: RecordedTrial): Span[] {
   if (cluster !== 'simulated') return [];
   const wait = longestWait(plan.faultEvents);

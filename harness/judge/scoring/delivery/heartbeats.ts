@@ -1,4 +1,4 @@
-/** What faults should have done to each heartbeat, and what really happened to it. */
+/** Determines what faults should have done to each heartbeat, and what really happened to it. */
 import { lossOf, slowsNode, strikesLinks } from '../../../base/effects.ts';
 import type { Impairment, Link, Ms, NodeId } from '../../../base/model.ts';
 import { lastStartedIndex } from '../../../base/stats/arrays.ts';
@@ -17,60 +17,65 @@ import {
   releaseAfter,
 } from './expected.ts';
 
-/** A time in which a link treated all heartbeats alike. */
+/** A span in which a link treated all heartbeats alike. */
 interface Treatment extends Span {
   readonly impairment: Impairment;
-  /** Probability of losing a heartbeat. */
+  /** The probability that a heartbeat is lost. */
   readonly loss: number;
-  /** The impairment does nothing. */
+  /** Whether the impairment leaves heartbeats unaffected. */
   readonly isQuiet: boolean;
-  /** The median delay that faults should add; undefined if it is not known. */
+  /** The median delay that faults should add. Undefined if it is not known. */
   readonly expectedDelay: Ms | undefined;
-  /** When the partition that holds heartbeats back ended. */
+  /** The end of the partition that holds heartbeats back. Undefined if heartbeats are not held back. */
   readonly released: Ms | undefined;
-  /** When the impairment changed next. */
+  /** The time of the impairment's next change. */
   readonly changesAt: Ms;
 }
 
+/** What happened to one heartbeat, and how the link should have treated it. */
 export interface HeartbeatFate {
-  /** Among all heartbeats sent on the link. */
+  /** The position of the heartbeat among all heartbeats sent on the link. */
   readonly index: number;
   readonly phase: number;
   readonly sentAt: Ms;
   readonly treatment: Treatment;
   readonly arrival: Ms | undefined;
-  /** It arrived, both nodes were running meanwhile, and no other heartbeat blocked it. */
+  /** Whether the heartbeat arrived, both nodes kept running meanwhile, and no other heartbeat blocked it. */
   readonly steady: boolean;
-  /** Nothing but the impairment affected it, so its delay shows what the network did. */
+  /** Whether only the impairment affected the heartbeat, so that its delay shows what the network did. */
   readonly undisturbed: boolean;
-  /** In simulated trials: a node was waiting for the processor meanwhile. */
+  /** Whether a simulated node was waiting for the CPU while the heartbeat was in transit. */
   readonly waited: boolean;
 }
 
-/** Consecutive heartbeats of which only their number matters: nothing delays them, and nothing changes for a while. */
+/**
+ * Consecutive heartbeats that only need to be counted, because nothing delays them and the impairment does
+ * not change.
+ */
 interface HeartbeatRun {
   readonly treatment: Treatment;
   readonly sent: number;
   readonly lost: number;
 }
 
-/** What happened on a link during a phase. */
+/** What happened to the heartbeats of one link during one phase. */
 export interface LinkFates {
   readonly runs: HeartbeatRun[];
   readonly fates: HeartbeatFate[];
 }
 
 /**
- * Leaves out heartbeats if it is uncertain which impairment they met.
- * @param busy as `busySpans` says, once for all links of the trial
+ * Determines what happened to the heartbeats of a link, in the warm-up and in each phase. A heartbeat is left
+ * out if it is uncertain which impairment it met.
+ * @param busy The result of `busySpans`, computed once for all links of the trial.
  */
 export function heartbeatFates(
   trial: RecordedTrial,
   link: Link,
-  own: LinkDelay | undefined,
+  baseDelay: LinkDelay | undefined,
   busy: readonly Span[],
 ): { readonly warmup: LinkFates; readonly phases: LinkFates[] } {
-  const history = new LinkHistory(trial, link, own, busy);
+  const history = new LinkHistory(trial, link, baseDelay, busy);
   const warmup: LinkFates = { runs: [], fates: [] };
   const phases = trial.plan.phases.map((): LinkFates => ({ runs: [], fates: [] }));
   for (let index = 0; index < history.count; ) {
@@ -86,10 +91,10 @@ export function heartbeatFates(
   return { warmup, phases };
 }
 
-/** A heartbeat sent this shortly before a crash may never have left the process. */
-const UNSENT: Ms = 200;
-/** Without an impairment, heartbeats arrive within this time. */
-const SETTLE: Ms = 500;
+/** A heartbeat that was sent within this time before a crash may never have left the process. */
+const MAX_SEND_DELAY_MS: Ms = 200;
+/** The time within which a heartbeat is assumed to arrive if no impairment delays it. */
+const MAX_ARRIVAL_DELAY_MS: Ms = 500;
 
 /** Everything that can affect heartbeats on a link. */
 class LinkHistory {
@@ -97,30 +102,37 @@ class LinkHistory {
   readonly #sent: SentHeartbeats;
   readonly #impairments: ImpairmentHistory;
   readonly #expectationsFor: (stage: number) => ExpectedDelivery;
-  /** In a stream with random delays, a very late heartbeat blocks all later ones. */
-  readonly #blocks: boolean;
-  /** Heartbeats queue for limited bandwidth, and may meet another impairment when they leave the queue. */
-  readonly #queues: boolean;
-  readonly #lives: readonly Life[];
-  readonly #observed: readonly Life[];
-  /** When the observer was paused or stalled, in order. */
+  /** Whether a very late heartbeat can block all later ones, as it does in a stream with random delays. */
+  readonly #hasHeadOfLineBlocking: boolean;
+  /**
+   * Whether heartbeats queue for limited bandwidth. They may then meet another impairment when they leave the
+   * queue.
+   */
+  readonly #canQueue: boolean;
+  readonly #senderLives: readonly Life[];
+  readonly #observerLives: readonly Life[];
+  /** The spans in which the observer was paused or stalled, in chronological order. */
   readonly #observerStalls: readonly Span[];
-  /** When either node was paused or stalled. */
+  /** The spans in which the sender or the observer was paused or stalled. */
   readonly #stalls: readonly Span[];
-  /** When simulated nodes waited for the processor. */
+  /** The spans in which simulated nodes waited for the CPU. */
   readonly #busy: readonly Span[];
-  /** Later heartbeats do not count: the trial is over, or the observer is slow. */
+  /**
+   * The time after which heartbeats are ignored, because the trial is over or the observer has been slowed
+   * down.
+   */
   readonly #end: Ms;
-  /** The longest delay of the link itself. */
-  readonly #ownDelay: Ms;
+  /** The link's longest delay without faults. */
+  readonly #maxBaseDelay: Ms;
   readonly #isDelayKnown: boolean;
-  // of the previous heartbeat, and so nearly always of the next
+  // These fields cache the lookups for the previous heartbeat, which nearly always apply to the next
+  // heartbeat too.
   #life: Life | undefined;
   #phase = 0;
   #treatment: (Treatment & { readonly stage: number; readonly heardBefore: Ms }) | undefined;
 
-  /** @param own the delay of the link itself, if it is known */
-  constructor(trial: RecordedTrial, link: Link, own: LinkDelay | undefined, busy: readonly Span[]) {
+  /** @param baseDelay The link's delay without faults, if it is known. */
+  constructor(trial: RecordedTrial, link: Link, baseDelay: LinkDelay | undefined, busy: readonly Span[]) {
     const { plan, end } = trial;
     const { node } = lookups(trial);
     const { transport, interval, bytes } = plan.scenario.heartbeat;
@@ -128,41 +140,45 @@ class LinkHistory {
     const observer = node(link.to);
     this.#trial = trial;
     this.#sent = plan.pattern ? messagesOn(trial, link) : sentOn(trial, link);
-    this.#impairments = impairmentsOn(trial, link);
+    this.#impairments = buildImpairmentHistory(trial, link);
     const { stages } = this.#impairments;
     this.#expectationsFor = expectationsFor(stages);
-    this.#blocks = transport === 'stream' && stages.some(({ impairment }) => impairment.draws);
-    // messages of a pattern may be larger, and come in any number
-    this.#queues = stages.some(
+    this.#hasHeadOfLineBlocking = transport === 'stream' && stages.some(({ impairment }) => impairment.draws);
+    // A protocol's messages may be larger and more frequent than plain heartbeats, so any limit can make them
+    // queue.
+    this.#canQueue = stages.some(
       ({ impairment: { rate } }) =>
         rate !== undefined && (plan.pattern !== undefined || bytes / interval > rate),
     );
-    this.#lives = sender.lives;
-    this.#observed = observer.lives;
+    this.#senderLives = sender.lives;
+    this.#observerLives = observer.lives;
     this.#observerStalls = union(observer.stalls);
     this.#stalls = [...sender.stalls, ...this.#observerStalls];
     this.#busy = busy;
-    this.#end = Math.min(end.end, firstSlow(trial, link.to));
-    this.#ownDelay = own?.most ?? 0;
-    this.#isDelayKnown = own !== undefined;
+    this.#end = Math.min(end.end, findFirstSlowdown(trial, link.to));
+    this.#maxBaseDelay = baseDelay?.most ?? 0;
+    this.#isDelayKnown = baseDelay !== undefined;
   }
 
   get count(): number {
     return this.#sent.at.length;
   }
 
-  /** The heartbeats from this one on that need no closer look; undefined if this one does. */
+  /**
+   * Returns the run of heartbeats, starting at `index`, that only need to be counted. Returns undefined if
+   * the heartbeat at `index` must be examined individually.
+   */
   runFrom(index: number): (HeartbeatRun & { readonly phase: number }) | undefined {
     const { at, arrival, incarnation } = this.#sent;
     const treatment = this.#treatmentAt(at[index]!);
-    if (!treatment || !this.#isPlain(treatment)) return undefined;
+    if (!treatment || !this.#isCountingEnough(treatment)) return undefined;
     const phase = this.#phaseAt(at[index]!);
     const life = this.#lifeOf(index);
     const end = Math.min(
       treatment.until,
       treatment.heardBefore,
       this.#trial.plan.phases[phase < 0 ? 0 : phase]![phase < 0 ? 'from' : 'until'],
-      life?.crashed ? life.until - UNSENT : Number.POSITIVE_INFINITY,
+      life?.crashed ? life.until - MAX_SEND_DELAY_MS : Number.POSITIVE_INFINITY,
     );
     let next = index;
     let lost = 0;
@@ -173,19 +189,25 @@ class LinkHistory {
     return next === index ? undefined : { treatment, phase, sent: next - index, lost };
   }
 
-  /** Whether only the loss of heartbeats tells what the impairment did. Without a known delay, all delays matter. */
-  #isPlain({ expectedDelay, impairment: { cut, rate, draws } }: Treatment): boolean {
+  /**
+   * Returns whether counting lost heartbeats is enough to verify the impairment. If the link's base delay is
+   * unknown, every heartbeat's delay is needed.
+   */
+  #isCountingEnough({ expectedDelay, impairment: { cut, rate, draws } }: Treatment): boolean {
     return this.#isDelayKnown && expectedDelay === 0 && cut !== 'hold' && rate === undefined && !draws;
   }
 
   #lifeOf(index: number): Life | undefined {
     const incarnation = this.#sent.incarnation[index]!;
     if (this.#life?.incarnation !== incarnation)
-      this.#life = this.#lives.find((one) => one.incarnation === incarnation);
+      this.#life = this.#senderLives.find((life) => life.incarnation === incarnation);
     return this.#life;
   }
 
-  /** undefined if it is uncertain which impairment it met. */
+  /**
+   * Determines what happened to one heartbeat. Returns undefined if it is uncertain which impairment the
+   * heartbeat met.
+   */
   fateOf(index: number): HeartbeatFate | undefined {
     const sentAt = this.#sent.at[index]!;
     const treatment = this.#treatmentAt(sentAt);
@@ -196,11 +218,11 @@ class LinkHistory {
     if (sentAt >= treatment.heardBefore && !this.#wouldBeHeard(sentAt, treatment.stage)) return undefined;
     const recorded = this.#sent.arrival[index]!;
     const arrival = Number.isNaN(recorded) ? undefined : recorded;
-    if (arrival === undefined && untilCrash < UNSENT && treatment.isQuiet) return undefined;
+    if (arrival === undefined && untilCrash < MAX_SEND_DELAY_MS && treatment.isQuiet) return undefined;
     if (this.#mayBeQueued(treatment, sentAt, arrival)) return undefined;
     const steady =
       arrival !== undefined &&
-      !this.#blocks &&
+      !this.#hasHeadOfLineBlocking &&
       (this.#stalls.length === 0 || !touches(this.#stalls, sentAt, arrival));
     return {
       index,
@@ -209,7 +231,7 @@ class LinkHistory {
       treatment,
       arrival,
       steady,
-      undisturbed: steady && this.#metOnly(treatment, sentAt, arrival),
+      undisturbed: steady && this.#hasMetOnly(treatment, sentAt, arrival),
       waited: arrival !== undefined && this.#busy.length > 0 && touches(this.#busy, sentAt, arrival),
     };
   }
@@ -217,37 +239,40 @@ class LinkHistory {
   #treatmentAt(time: Ms) {
     const last = this.#treatment;
     if (last && last.from <= time && time < last.until) return last;
-    const found = this.#impairments.at(time);
-    if (!found) return undefined;
+    const period = this.#impairments.at(time);
+    if (!period) return undefined;
     const { stages } = this.#impairments;
-    const { impairment, delay } = this.#expectationsFor(found.stage);
+    const { impairment, delay } = this.#expectationsFor(period.stage);
     this.#treatment = {
-      ...found,
+      ...period,
       impairment,
       loss: lossOf(impairment),
       isQuiet: isQuiet(impairment),
       expectedDelay: delay,
-      released: releaseAfter(stages, found.stage),
-      changesAt: stages[found.stage]!.until,
-      heardBefore: this.#heardBefore(found),
+      released: releaseAfter(stages, period.stage),
+      changesAt: stages[period.stage]!.until,
+      heardBefore: this.#heardBefore(period),
     };
     return this.#treatment;
   }
 
-  /** Spares most heartbeats the closer look of `#wouldBeHeard`: those sent long before anything changes. */
+  /**
+   * Returns the time before which a heartbeat of this stage would certainly be received unless a fault
+   * dropped it. This spares most heartbeats the slower test in `#wouldBeHeard`.
+   */
   #heardBefore({ stage, from }: Span & { readonly stage: number }): Ms {
-    const [observer, ...others] = this.#observed;
+    const [observer, ...others] = this.#observerLives;
     if (others.length > 0 || this.#observerStalls.length > 0 || !observer || observer.from > from)
       return Number.NEGATIVE_INFINITY;
     const { until, impairment } = this.#impairments.stages[stage]!;
     if (impairment.cut === 'hold') return Number.NEGATIVE_INFINITY;
     const { delay = 0, jitter = 0 } = impairment;
-    const travel = this.#ownDelay + this.#expectationsFor(stage).maxRandomDelay;
+    const travel = this.#maxBaseDelay + this.#expectationsFor(stage).maxRandomDelay;
     const ends = Math.min(until, this.#end, observer.crashed ? observer.until : Number.POSITIVE_INFINITY);
-    return ends - (delay + jitter + travel + SETTLE + GUARD);
+    return ends - (delay + jitter + travel + MAX_ARRIVAL_DELAY_MS + GUARD);
   }
 
-  /** −1 if the time is in no phase. */
+  /** Returns the index of the phase that contains the time, or −1 if there is none. */
   #phaseAt(time: Ms): number {
     const { phases } = this.#trial.plan;
     const isIn = (phase: { from: Ms; until: Ms } | undefined) =>
@@ -256,26 +281,34 @@ class LinkHistory {
     return this.#phase;
   }
 
-  /** Whether the observer would have heard it if no fault had lost it. */
+  /** Returns whether the observer would have received a heartbeat that no fault dropped. */
   #wouldBeHeard(sentAt: Ms, stage: number): boolean {
     const { transport } = this.#trial.plan.scenario.heartbeat;
-    const travel = this.#ownDelay + this.#expectationsFor(stage).maxRandomDelay;
+    const travel = this.#maxBaseDelay + this.#expectationsFor(stage).maxRandomDelay;
     const { by, broken } = passage(this.#impairments.stages, stage, sentAt, transport, travel);
-    const heard = heardBy(by + travel + SETTLE, sentAt, this.#observerStalls);
+    const heard = findLatestReadTime(by + travel + MAX_ARRIVAL_DELAY_MS, sentAt, this.#observerStalls);
     if (broken || heard > this.#end) return false;
-    return this.#observed.some(({ from, until, crashed }) => from <= sentAt && (heard <= until || !crashed));
+    return this.#observerLives.some(
+      ({ from, until, crashed }) => from <= sentAt && (heard <= until || !crashed),
+    );
   }
 
-  /** A heartbeat in a queue is neither lost nor delivered, and may meet another impairment than when it was sent. */
+  /**
+   * Returns whether a heartbeat may have been stuck in a queue. Such a heartbeat is neither lost nor
+   * delivered, and may meet a later impairment.
+   */
   #mayBeQueued({ impairment: { rate }, loss, changesAt }: Treatment, sentAt: Ms, arrival: Ms | undefined) {
-    if (arrival === undefined) return rate !== undefined || (this.#blocks && loss < 1);
+    if (arrival === undefined) return rate !== undefined || (this.#hasHeadOfLineBlocking && loss < 1);
     if (rate === undefined || loss === 0) return false;
     const { bytes } = this.#trial.plan.scenario.heartbeat;
-    return this.#queues || changesAt < sentAt + (2 * bytes) / rate + GUARD;
+    return this.#canQueue || changesAt < sentAt + (2 * bytes) / rate + GUARD;
   }
 
-  /** Whether it met no other impairment. Random and simulated delays are fixed when it is sent, so later changes do not matter. */
-  #metOnly({ impairment, changesAt }: Treatment, sentAt: Ms, arrival: Ms): boolean {
+  /**
+   * Returns whether a heartbeat met no impairment other than the given one. Random and simulated delays are
+   * fixed at send time, so later changes do not affect them.
+   */
+  #hasMetOnly({ impairment, changesAt }: Treatment, sentAt: Ms, arrival: Ms): boolean {
     const { delay = 0, jitter = 0, draws, cut, rate } = impairment;
     if (rate !== undefined || cut === 'hold') return false;
     const isFixed = draws || this.#trial.cluster === 'simulated';
@@ -284,21 +317,25 @@ class LinkHistory {
 }
 
 /**
- * An observer that is paused or stalled hears heartbeats when it continues.
- * @param stalls in order, and disjoint
+ * Returns the latest time at which the observer reads a heartbeat. A paused or stalled observer reads
+ * heartbeats only when it resumes.
+ * @param stalls The observer's pauses and stalls, sorted and disjoint.
  */
-function heardBy(arrivedBy: Ms, sentAt: Ms, stalls: readonly Span[]): Ms {
+function findLatestReadTime(arrivedBy: Ms, sentAt: Ms, stalls: readonly Span[]): Ms {
   let by = arrivedBy;
   for (let next = Math.max(0, lastStartedIndex(stalls, sentAt)); next < stalls.length; next++) {
     const { from, until } = stalls[next]!;
     if (from > by) break;
-    if (until >= sentAt) by = Math.max(by, until + SETTLE);
+    if (until >= sentAt) by = Math.max(by, until + MAX_ARRIVAL_DELAY_MS);
   }
   return by;
 }
 
-/** When a node first became slow; Infinity if never. It is unknown when a slow node catches up. */
-function firstSlow(trial: RecordedTrial, node: NodeId): Ms {
+/**
+ * Returns when a fault first slowed a node down, or Infinity if none did. Only the start matters, because it
+ * is unknown when a slow node catches up.
+ */
+function findFirstSlowdown(trial: RecordedTrial, node: NodeId): Ms {
   const { faultEvents } = trial.plan;
   const slow = lookups(trial)
     .onNode(node)
@@ -306,7 +343,7 @@ function firstSlow(trial: RecordedTrial, node: NodeId): Ms {
   return Math.min(...slow.map(({ began }) => began[0]));
 }
 
-function impairmentsOn(trial: RecordedTrial, link: Link): ImpairmentHistory {
+function buildImpairmentHistory(trial: RecordedTrial, link: Link): ImpairmentHistory {
   const { faultEvents } = trial.plan;
   return new ImpairmentHistory(
     lookups(trial)

@@ -1,11 +1,14 @@
-/** The deliveries that a result lists: those of the first trials, and every missed one. */
+/**
+ * Selects the fault deliveries that a result lists: all deliveries of the first trials, and every missed
+ * delivery.
+ */
 import type { FaultDelivery } from '../../../base/result.ts';
 import { Tallies } from '../../../base/stats/tally.ts';
 
-/** Later trials are listed only if a delivery was missed. */
+/** The number of trials whose fault deliveries are all listed. Later trials list only missed deliveries. */
 const MAX_LISTED_TRIALS = 10;
 
-/** What a report lists of all deliveries. */
+/** Collects the fault deliveries that a report lists, and counts the others. */
 export class DeliveryList extends Tallies<{ readonly listed: FaultDelivery[]; omitted: number }> {
   constructor() {
     super({ listed: [], omitted: 0 });
@@ -21,8 +24,9 @@ export class DeliveryList extends Tallies<{ readonly listed: FaultDelivery[]; om
   }
 
   add(deliveries: readonly FaultDelivery[]): void {
-    for (const one of deliveries) {
-      if (one.trialIndex < MAX_LISTED_TRIALS || one.verdict === 'missed') this.all.listed.push(one);
+    for (const delivery of deliveries) {
+      if (delivery.trialIndex < MAX_LISTED_TRIALS || delivery.verdict === 'missed')
+        this.all.listed.push(delivery);
       else this.all.omitted++;
     }
   }

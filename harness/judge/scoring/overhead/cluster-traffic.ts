@@ -1,4 +1,4 @@
-/** Extrapolates from one link to a cluster. A link is one node monitoring another. */
+/** Extrapolates the traffic of one link to a whole cluster. A link is one node monitoring another. */
 import type { Traffic } from '../../../base/result.ts';
 
 export type ClusterTopology = 'star' | 'all-to-all';
@@ -6,17 +6,20 @@ export type ClusterTopology = 'star' | 'all-to-all';
 /** The cluster size that reports extrapolate to. */
 export const EXAMPLE_NODES = 100;
 
-/** In a star, one node monitors all others. */
+/** Returns the number of links in a cluster. In a star, one node monitors all others. */
 export function linksIn(topology: ClusterTopology, nodes: number): number {
   return topology === 'star' ? nodes - 1 : nodes * (nodes - 1);
 }
 
-/** What all nodes together send per second. */
+/** The traffic that all nodes of a cluster send per second. */
 export interface ClusterTraffic extends Pick<Traffic, 'messages' | 'bytes' | 'wireBytes'> {
   readonly links: number;
 }
 
-/** undefined for the traffic of a heartbeat pattern, whose growth with the cluster depends on the pattern. */
+/**
+ * Extrapolates per-link traffic to a cluster. Returns undefined for a protocol, because each protocol's
+ * traffic grows differently with the cluster size.
+ */
 export function clusterTraffic(
   { per, messages, bytes, wireBytes }: Traffic,
   topology: ClusterTopology,

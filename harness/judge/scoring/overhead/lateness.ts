@@ -7,11 +7,14 @@ export interface LatenessParts {
   readonly late: readonly Ms[];
 }
 
-/** How late something was, each time that it happened. What was on time is only counted: a simulation has millions of it. */
+/**
+ * Collects how late events such as suspicions or faults were, and computes quantiles. Punctual events are
+ * only counted, because a simulation has millions of them.
+ */
 export class Lateness {
   #onTime = 0;
   readonly #late: Ms[] = [];
-  /** Several quantiles need the same order. */
+  /** The sorted delays, cached because several quantiles need them. */
   #ordered: Float64Array | undefined;
 
   get count(): number {
@@ -30,7 +33,7 @@ export class Lateness {
 
   join({ onTime, late }: LatenessParts): void {
     this.#onTime += onTime;
-    for (const one of late) this.#late.push(one);
+    for (const delay of late) this.#late.push(delay);
     this.#ordered = undefined;
   }
 
@@ -38,13 +41,13 @@ export class Lateness {
     const n = this.count;
     if (n === 0) return NOTHING;
     this.#ordered ??= Float64Array.from(this.#late).sort();
-    const place = Math.min(n - 1, Math.floor(quantile * n));
-    return { value: place < this.#onTime ? 0 : this.#ordered[place - this.#onTime]!, n };
+    const rank = Math.min(n - 1, Math.floor(quantile * n));
+    return { value: rank < this.#onTime ? 0 : this.#ordered[rank - this.#onTime]!, n };
   }
 }
 
-export function sumOfLateness(all: readonly Pick<Lateness, 'parts'>[]): Lateness {
+export function sumOfLateness(tallies: readonly Pick<Lateness, 'parts'>[]): Lateness {
   const sum = new Lateness();
-  for (const { parts } of all) sum.join(parts);
+  for (const { parts } of tallies) sum.join(parts);
   return sum;
 }

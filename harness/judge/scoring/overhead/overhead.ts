@@ -1,4 +1,7 @@
-/** Metrics of a whole scenario: network load, processor time, memory, and how punctual the harness was. */
+/**
+ * Computes the metrics of a whole scenario: network traffic, CPU time, memory, and the punctuality of the
+ * harness.
+ */
 import { nodeCrashedBy } from '../../../base/effects.ts';
 import type { Ms, NodeId } from '../../../base/model.ts';
 import { NOTHING } from '../../../base/result/values.ts';
@@ -62,7 +65,7 @@ export const scenarioMetrics: readonly ScenarioMetric[] = [
     unit: 'share',
     definition:
       'Mean CPU utilization of the processes that only send, including Node.js and trace recording.',
-    compute: ({ senders }) => shareOfCore(senders),
+    compute: ({ senders }) => computeCpuUtilization(senders),
   },
   {
     ...scenario,
@@ -71,7 +74,7 @@ export const scenarioMetrics: readonly ScenarioMetric[] = [
     unit: 'share',
     definition:
       'Mean CPU utilization of the observers, including Node.js, all detectors, trace recording and the heartbeats that they send.',
-    compute: ({ observers }) => shareOfCore(observers),
+    compute: ({ observers }) => computeCpuUtilization(observers),
   },
   {
     ...scenario,
@@ -79,7 +82,7 @@ export const scenarioMetrics: readonly ScenarioMetric[] = [
     label: 'sender memory',
     unit: 'MB',
     definition: 'Peak resident memory of a process that only sends.',
-    compute: ({ senders }) => memory(senders),
+    compute: ({ senders }) => peakMemory(senders),
   },
   {
     ...scenario,
@@ -87,7 +90,7 @@ export const scenarioMetrics: readonly ScenarioMetric[] = [
     label: 'observer memory',
     unit: 'MB',
     definition: 'Peak resident memory of an observer.',
-    compute: ({ observers }) => memory(observers),
+    compute: ({ observers }) => peakMemory(observers),
   },
   {
     ...scenario,
@@ -133,19 +136,22 @@ export const scenarioMetrics: readonly ScenarioMetric[] = [
   },
 ];
 
-/** What running a scenario cost, over all trials. */
+/** The cost of running a scenario, over all of its trials. */
 export interface Overhead {
   readonly heartbeats: SentTraffic;
-  /** Processes that only send, and processes that observe. */
+  /** The resource usage of the processes that only send heartbeats. */
   readonly senders: Usage;
+  /** The resource usage of the processes that observe peers. */
   readonly observers: Usage;
-  /** How late each suspicion was, of any candidate. */
+  /** The delay with which each suspicion was raised, over all candidates. */
   readonly lateness: Lateness;
-  /** How late each fault of the scored phases took effect, and each crash among them. */
+  /** The delay with which each fault in a scored phase took effect. */
   readonly faultLateness: Lateness;
+  /** The part of `faultLateness` that belongs to crashes. */
   readonly crashLateness: Lateness;
-  /** Scored time of observers, and how much of it their event loops were late without a fault that caused it. */
+  /** The scored time, summed over all observers. */
   readonly watched: Ms;
+  /** The part of `watched` in which an observer's event loop lagged although no fault stalled it. */
   readonly lagging: Ms;
 }
 
@@ -154,28 +160,31 @@ interface Usage {
   /** The time in which the processes used that CPU time, summed over all of them. */
   elapsed: Ms;
   heartbeats: number;
-  /** Peak resident memory of one process. */
+  /** The peak resident memory of any single process. */
   memoryKb: number;
 }
 
-const nothing = () => ({
+const emptyOverheadTotals = () => ({
   traffic: new TrafficTally(),
-  /** In microseconds, because whole numbers add up exactly in any order. */
+  /** `watched` and `lagging` are in microseconds here, because integers add up exactly in any order. */
   watched: 0,
   lagging: 0,
   faultLateness: new Lateness(),
   crashLateness: new Lateness(),
 });
 
-export class OverheadTally extends Tallies<ReturnType<typeof nothing>> {
-  /** Only of real processes, whose trials are all added here. */
+export class OverheadTally extends Tallies<ReturnType<typeof emptyOverheadTotals>> {
+  /**
+   * The resource usage of real processes. It is not part of the mergeable totals, because live trials are all
+   * added to this tally directly.
+   */
   readonly #usage = {
     senders: { cpuUs: 0, elapsed: 0, heartbeats: 0, memoryKb: 0 },
     observers: { cpuUs: 0, elapsed: 0, heartbeats: 0, memoryKb: 0 },
   };
 
   constructor() {
-    super(nothing());
+    super(emptyOverheadTotals());
   }
 
   add(trial: RecordedTrial): void {
@@ -190,7 +199,7 @@ export class OverheadTally extends Tallies<ReturnType<typeof nothing>> {
         addUsage(trial, node, this.#usage[observes ? 'observers' : 'senders'], observes);
       if (!observes) continue;
       all.watched += microseconds(scored);
-      all.lagging += microseconds(lagSpans(node).filter(({ from }) => touches(scored, from, from)));
+      all.lagging += microseconds(findLagSpans(node).filter(({ from }) => touches(scored, from, from)));
     }
     const phases = scoredPhases(trial);
     for (const { faultEvent, faultLateness } of trial.faultRecords) {
@@ -214,7 +223,10 @@ export class OverheadTally extends Tallies<ReturnType<typeof nothing>> {
   }
 }
 
-/** Adds the processor time between the first and the last reading of each process, and the heartbeats handled between them. */
+/**
+ * Adds a node's CPU time between the first and the last usage sample of each incarnation, and the heartbeats
+ * that the node handled in that time.
+ */
 function addUsage(
   trial: RecordedTrial,
   { id, lives, usage }: NodeHistory,
@@ -229,7 +241,7 @@ function addUsage(
     if (!first || !last || first === last) continue;
     into.cpuUs += last.cpuUs - first.cpuUs;
     into.elapsed += last.at - first.at;
-    for (const times of observes ? heardBy(trial, id) : sentBy(trial, id))
+    for (const times of observes ? listArrivalTimes(trial, id) : listSendTimes(trial, id))
       into.heartbeats += times.filter((at) => at > first.at && at <= last.at).length;
   }
 }
@@ -238,15 +250,15 @@ function cpuPerHeartbeat({ cpuUs, heartbeats }: Usage): Estimate {
   return heartbeats === 0 ? NOTHING : { value: cpuUs / heartbeats, n: heartbeats };
 }
 
-function shareOfCore({ cpuUs, elapsed }: Usage): Estimate {
+function computeCpuUtilization({ cpuUs, elapsed }: Usage): Estimate {
   return elapsed === 0 ? NOTHING : { value: cpuUs / 1000 / elapsed };
 }
 
-function memory({ memoryKb }: Usage): Estimate {
+function peakMemory({ memoryKb }: Usage): Estimate {
   return memoryKb === 0 ? NOTHING : { value: memoryKb / 1024 };
 }
 
-function sentBy({ observations, unheard }: RecordedTrial, node: NodeId): Float64Array[] {
+function listSendTimes({ observations, unheard }: RecordedTrial, node: NodeId): Float64Array[] {
   return [
     ...observations.flatMap(({ link, heard, lost }) => [
       { link, ...heard },
@@ -258,23 +270,29 @@ function sentBy({ observations, unheard }: RecordedTrial, node: NodeId): Float64
     .map(({ sentAt }) => sentAt);
 }
 
-function heardBy({ observations }: RecordedTrial, node: NodeId): Float64Array[] {
+function listArrivalTimes({ observations }: RecordedTrial, node: NodeId): Float64Array[] {
   return observations.filter(({ link }) => link.to === node).map(({ heard }) => heard.at);
 }
 
-/** Share of scored time in which the event loop of an observer was late by more than a tenth of the interval. */
+/**
+ * Returns the fraction of scored time in which an observer's event loop lagged by more than a tenth of the
+ * heartbeat interval.
+ */
 export function laggingShare({ lagging, watched }: Pick<Overhead, 'lagging' | 'watched'>): number {
   return watched === 0 ? 0 : lagging / watched;
 }
 
-/** When a node's event loop was late without a fault that caused it. */
-function lagSpans({ lags, stalls }: NodeHistory): { from: Ms; until: Ms }[] {
+/** Returns the spans in which a node's event loop lagged although no fault stalled it. */
+function findLagSpans({ lags, stalls }: NodeHistory): { from: Ms; until: Ms }[] {
   if (lags.length === 0) return [];
   const spans = union(lags.map(({ at, late }) => ({ from: at - late, until: at })));
   return difference(spans, union(stalls.map(({ from, until }) => ({ from, until: until + 50 }))));
 }
 
-/** How late each suspicion in scored time was. Delays by requested stalls do not count, and trust is never late. */
+/**
+ * Returns the delay with which each suspicion in scored time was raised. Suspicions delayed by an injected
+ * stall are left out. Changes to trust are never late.
+ */
 export function latenessOf(
   scored: readonly Span[],
   { truth: { observerStalls } }: Pair,

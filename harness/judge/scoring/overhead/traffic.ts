@@ -1,4 +1,7 @@
-/** The one definition of traffic: what nodes sent, divided by the time for which the sending nodes were up. */
+/**
+ * Defines network traffic for all metrics and reports: what the nodes sent, divided by the uptime of the
+ * sending nodes.
+ */
 
 import { NOTHING } from '../../../base/result/values.ts';
 import type { Traffic } from '../../../base/result.ts';
@@ -11,23 +14,34 @@ import { total } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 
 export interface SentTraffic {
-  /** By kind of message. Empty if nothing was counted, as with a real system. */
+  /** The messages and bytes sent, by kind of message. Empty if nothing was counted, as with a real system. */
   readonly traffic: RecordedTrial['traffic'];
-  /** How long sending nodes were up, summed over all of them. */
+  /** The uptime of the sending nodes in seconds, summed over those nodes. */
   readonly upSeconds: number;
-  /** The same summed over links, so a node with two observers counts twice. Only without a pattern. */
+  /**
+   * The senders' uptime in seconds, summed over links, so that a node with two observers counts twice. Absent
+   * with a protocol.
+   */
   readonly linkSeconds?: number;
 }
 
-/** Per node and second. Messages of the application are not overhead. */
+/**
+ * Returns the messages or bytes sent per node and second. Application messages are left out, because they are
+ * not overhead.
+ */
 export function perNode(sent: SentTraffic | undefined, what: 'messages' | 'bytes' | 'wireBytes'): Estimate {
   if (!sent || sent.upSeconds === 0 || Object.keys(sent.traffic).length === 0) return NOTHING;
-  const amounts = Object.entries(sent.traffic).map(([kind, own]) => (kind === APPLICATION ? 0 : own[what]));
+  const amounts = Object.entries(sent.traffic).map(([kind, counts]) =>
+    kind === APPLICATION ? 0 : counts[what],
+  );
   if (!amounts.every((amount) => amount !== undefined)) return NOTHING;
   return { value: sum(amounts) / sent.upSeconds };
 }
 
-/** Per link without a pattern, and per node with one; undefined if nothing was counted. */
+/**
+ * Returns the traffic per second: per node for a protocol, and per link otherwise. Returns undefined if
+ * nothing was counted.
+ */
 export function trafficRates(sent: SentTraffic | undefined): Traffic | undefined {
   if (!sent) return undefined;
   const seconds = sent.linkSeconds ?? sent.upSeconds;
@@ -39,7 +53,10 @@ export function trafficRates(sent: SentTraffic | undefined): Traffic | undefined
   return { per: sent.linkSeconds === undefined ? 'node' : 'link', messages, bytes, wireBytes, seconds };
 }
 
-/** What a trial sent. Where it recorded no bytes on the wire, the messages of a kind are taken to have the same size. */
+/**
+ * Returns what a trial sent, by kind of message. If the trial did not record its bytes on the wire, they are
+ * estimated by assuming that all messages of a kind have the same size.
+ */
 export function sentIn({ traffic, plan }: RecordedTrial): RecordedTrial['traffic'] {
   const { transport } = plan.scenario.heartbeat;
   const kinds = Object.entries(traffic).map(([kind, { messages, bytes, wireBytes }]) => {
@@ -55,20 +72,32 @@ export function addTraffic(
   b: RecordedTrial['traffic'],
 ): RecordedTrial['traffic'] {
   const kinds = [...new Set([...Object.keys(a), ...Object.keys(b)])].map((kind) => {
-    const both = (what: 'messages' | 'bytes' | 'wireBytes'): number =>
+    const addBoth = (what: 'messages' | 'bytes' | 'wireBytes'): number =>
       (a[kind]?.[what] ?? 0) + (b[kind]?.[what] ?? 0);
-    return [kind, { messages: both('messages'), bytes: both('bytes'), wireBytes: both('wireBytes') }];
+    return [
+      kind,
+      { messages: addBoth('messages'), bytes: addBoth('bytes'), wireBytes: addBoth('wireBytes') },
+    ];
   });
   return Object.fromEntries(kinds);
 }
 
-/** Whole numbers, which add up exactly in any order. */
-const nothing = () => ({ messages: 0, bytes: 0, wireBytes: 0, upMicroseconds: 0, linkMicroseconds: 0 });
+/** Returns empty totals. All of them are integers, which add up exactly in any order. */
+const emptyTrafficTotals = () => ({
+  messages: 0,
+  bytes: 0,
+  wireBytes: 0,
+  upMicroseconds: 0,
+  linkMicroseconds: 0,
+});
 
-/** Adds up the heartbeats of trials without a pattern. The traffic of a pattern is part of its `ClusterEvidence`. */
-export class TrafficTally extends Tallies<ReturnType<typeof nothing>> {
+/**
+ * Sums the heartbeat traffic of trials without a protocol. A protocol's traffic is part of its
+ * `ClusterEvidence`.
+ */
+export class TrafficTally extends Tallies<ReturnType<typeof emptyTrafficTotals>> {
   constructor() {
-    super(nothing());
+    super(emptyTrafficTotals());
   }
 
   add(trial: RecordedTrial): void {

@@ -5,10 +5,10 @@ const NODES = ['n1', 'n2', 'n3'];
 const span = ([from, until]) => ({ from, until });
 const crash = (node, others = {}) => ({ fault: 'crash', effect: { kind: 'down', node, ...others } });
 const isolation = (node) =>
-  NODES.filter((one) => one !== node)
-    .flatMap((one) => [
-      { from: node, to: one },
-      { from: one, to: node },
+  NODES.filter((peer) => peer !== node)
+    .flatMap((peer) => [
+      { from: node, to: peer },
+      { from: peer, to: node },
     ])
     .map((link) => ({
       fault: 'partition',
@@ -44,14 +44,14 @@ function failoversAfter(faults, { failed = [], leaders = [[0, 'n1']], patient = 
 }
 
 test('a killed leader is replaced, and writes work again', () => {
-  const [one] = failoversAfter([[[crash('n1')], 10_000, 20_000]], {
+  const [failover] = failoversAfter([[[crash('n1')], 10_000, 20_000]], {
     failed: [[10_000, 13_500]],
     leaders: [
       [0, 'n1'],
       [13_000, 'n2'],
     ],
   });
-  expect(one).toMatchObject({
+  expect(failover).toMatchObject({
     kind: 'killed',
     node: 'n1',
     wasLeader: true,

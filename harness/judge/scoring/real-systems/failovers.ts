@@ -1,4 +1,6 @@
-/** What a real system did after each fault, step by step. */
+/**
+ * Reconstructs a real system's failover after each fault: detection, the new leader and the write downtime.
+ */
 import {
   linksCutBy,
   nodeCrashedBy,
@@ -15,45 +17,59 @@ import type { FaultRecord, RecordedTrial } from '../../../trace/trace.ts';
 import { restartsIn } from '../truth.ts';
 import { outagesAfter, type Strike } from './write-downtime.ts';
 
-/** Faults that began together. */
-interface StruckTogether extends Strike {
+/** A group of faults that began within one heartbeat interval, and that count as a single fault. */
+interface SimultaneousFaults extends Strike {
   readonly events: readonly FaultEvent[];
 }
 
-/** In order. Empty if the cluster is none of a real system. */
+/**
+ * Returns the failover after each fault of a trial, in chronological order. Empty unless the trial ran a real
+ * system.
+ */
 export function failoversIn(trial: RecordedTrial): Failover[] {
   const { plan, product, end } = trial;
   if (!product) return [];
-  const strikes = strikesOn(trial);
+  const strikes = groupSimultaneousFaults(trial);
   const { writes, patient = [], leaders } = product;
   const outages = writes && outagesAfter(strikes, writes, end.end);
-  const ofPatient = patient.map((one) => ({ ...one, outages: outagesAfter(strikes, one.writes, end.end) }));
+  const patientClients = patient.map((client) => ({
+    ...client,
+    outages: outagesAfter(strikes, client.writes, end.end),
+  }));
   const restarts = restartsIn(trial);
   return strikes.map(({ at, healed, events }, i): Failover => {
-    const { kind, node } = strokeOf(events, plan.nodes.length);
-    const led = leaders.findLast((one) => one.at <= at)?.node;
+    const { kind, node } = classifyFault(events, plan.nodes.length);
+    const previousLeader = leaders.findLast((change) => change.at <= at)?.node;
     const until = strikes[i + 1]?.at ?? end.end;
-    const next = leaders.find((one) => one.at > at && one.at < until && one.node !== led);
+    const next = leaders.find(
+      (change) => change.at > at && change.at < until && change.node !== previousLeader,
+    );
     return {
       trial: plan.trialIndex,
       at,
       kind,
       fault: events[0]!.fault,
       ...(node !== undefined && { node }),
-      ...(led !== undefined && node === led && { wasLeader: true as const }),
-      ...(next && led !== undefined && node === led && { leader: { node: next.node, after: next.at - at } }),
+      ...(previousLeader !== undefined && node === previousLeader && { wasLeader: true as const }),
+      ...(next &&
+        previousLeader !== undefined &&
+        node === previousLeader && { leader: { node: next.node, after: next.at - at } }),
       ...(outages && { outage: outages[i]! }),
-      ...(ofPatient.length > 0 && {
-        patient: ofPatient.map(({ patience, outages: own }) => ({ patience, ...own[i]! })),
+      ...(patientClients.length > 0 && {
+        patient: patientClients.map(({ patience, outages: clientOutages }) => ({
+          patience,
+          ...clientOutages[i]!,
+        })),
       }),
-      // what it meets is no whole cluster
+      // A fault is marked as early if it hit while a node was still restarting, so that the cluster was
+      // incomplete.
       ...(restarts.some((span) => span.from <= at && at < span.until) && { early: true as const }),
       ...(Number.isFinite(healed) && { healed: healed - at }),
     };
   });
 }
 
-function strikesOn({ plan, faultRecords }: RecordedTrial): StruckTogether[] {
+function groupSimultaneousFaults({ plan, faultRecords }: RecordedTrial): SimultaneousFaults[] {
   const { interval } = plan.scenario.heartbeat;
   const groups: FaultRecord[][] = [];
   for (const record of faultRecords.toSorted((a, b) => a.began[0] - b.began[0])) {
@@ -72,8 +88,11 @@ function strikesOn({ plan, faultRecords }: RecordedTrial): StruckTogether[] {
   }));
 }
 
-/** What people would call it, and whom it struck. */
-function strokeOf(events: readonly FaultEvent[], members: number): Pick<Failover, 'kind' | 'node'> {
+/**
+ * Classifies a group of faults for reports, for example as a pause or an isolation, and finds the affected
+ * node.
+ */
+function classifyFault(events: readonly FaultEvent[], nodeCount: number): Pick<Failover, 'kind' | 'node'> {
   const effects = events.map(({ effect }) => effect);
   const first = effects[0]!;
   const struck = effects.flatMap((effect) => nodeCrashedBy(effect) ?? nodeStalledBy(effect) ?? []);
@@ -83,90 +102,103 @@ function strokeOf(events: readonly FaultEvent[], members: number): Pick<Failover
   const lacking = nodeLackingProcess(first);
   if (lacking !== undefined) return { kind: 'process', node: lacking };
   if (struck.length > 0) return { kind: 'paused', ...node };
-  const cut = effects.flatMap((effect) => linksCutBy(effect));
-  const isolated = [...new Set(cut.map(({ from }) => from))].filter((one) => {
-    const out = cut.filter(({ from }) => from === one);
-    const back = cut.filter(({ to }) => to === one);
-    return out.length === members - 1 && back.length === members - 1;
+  const partitionedLinks = effects.flatMap((effect) => linksCutBy(effect));
+  const isolated = [...new Set(partitionedLinks.map(({ from }) => from))].filter((sender) => {
+    const out = partitionedLinks.filter(({ from }) => from === sender);
+    const back = partitionedLinks.filter(({ to }) => to === sender);
+    return out.length === nodeCount - 1 && back.length === nodeCount - 1;
   });
   return isolated.length === 1 ? { kind: 'isolated', node: isolated[0]! } : { kind: 'other' };
 }
 
 /**
- * How long after the fault the first other member suspected the one that it struck.
- * @param opinions of others about that one
+ * Returns the time from a fault until another node first suspected the affected node, or undefined if none
+ * did.
+ * @param opinions The other nodes' opinions of the affected node.
  */
 export function noticedAfter(
   { at, healed = Number.POSITIVE_INFINITY }: Failover,
   opinions: readonly Timeline[],
 ): Ms | undefined {
-  const times = opinions.flatMap((one) =>
-    // whoever suspected it before has noticed nothing
-    one.spans('suspect', 0, at + healed).flatMap(({ from }) => (from > at ? [from - at] : [])),
+  const times = opinions.flatMap((opinion) =>
+    // A suspicion that began before the fault is not a detection.
+    opinion.spans('suspect', 0, at + healed).flatMap(({ from }) => (from > at ? [from - at] : [])),
   );
   return times.length === 0 ? undefined : least(times);
 }
 
-/** Whether others should replace what the fault struck. A node that only stood still goes on by itself. */
+/**
+ * Returns whether another node should replace the affected node. A node that was only paused resumes by
+ * itself.
+ */
 export function needsSuccessor({ kind }: Failover): boolean {
   return kind !== 'paused' && kind !== 'process' && kind !== 'other';
 }
 
-/** Nobody could write until the fault was over, although others should have taken over. */
+/**
+ * Returns whether writes failed until the fault was repaired, although another node should have taken over.
+ */
 export function wasNeverReplaced(failover: Failover): boolean {
   return failover.outage?.end === 'healed' && needsSuccessor(failover);
 }
 
-/** For how long writes failed, for each fault that made them fail. */
+/** Returns the write downtime of each fault that made writes fail. */
 export function outageTimes(failovers: readonly Failover[]): Outcome[] {
-  return failovers.flatMap((one): Outcome[] => {
-    const { outage, healed = 0 } = one;
+  return failovers.flatMap((failover): Outcome[] => {
+    const { outage, healed = 0 } = failover;
     if (!outage || outage.time === 0) return [];
-    // without the repair, it would have taken longer
-    if (wasNeverReplaced(one)) return [{ kind: 'censored', time: healed }];
+    // Without the repair the outage would have lasted longer, so its time is censored.
+    if (wasNeverReplaced(failover)) return [{ kind: 'censored', time: healed }];
     return [{ kind: outage.end === 'open' ? 'censored' : 'detected', time: outage.time }];
   });
 }
 
-/** One for each kind of fault, in the order in which they came. */
-export function typicalFailovers(all: readonly Failover[]): TypicalFailover[] {
+/** Summarises the failovers with medians, separately for each kind of fault, in order of first occurrence. */
+export function typicalFailovers(failovers: readonly Failover[]): TypicalFailover[] {
   const kinds = Map.groupBy(
-    all.filter(({ early }) => !early),
+    failovers.filter(({ early }) => !early),
     ({ kind }) => kind,
   );
-  return [...kinds].map(([kind, own]) => ({
+  return [...kinds].map(([kind, ofKind]) => ({
     kind,
-    faults: own.length,
-    noticed: middleOf(own.map(({ noticed }) => noticed)),
-    led: middleOf(own.map(({ leader }) => leader?.after)),
-    ...(own.some(({ outage }) => outage) && { writes: writesIn(own) }),
-    unreplaced: own.filter(wasNeverReplaced).length,
-    forgotten: middleOf(own.map(({ outage }) => outage?.forgotten)) ?? 0,
-    patient: (own[0]!.patient ?? []).map(({ patience }, i) => ({
+    faults: ofKind.length,
+    noticed: computeLowerMedian(ofKind.map(({ noticed }) => noticed)),
+    led: computeLowerMedian(ofKind.map(({ leader }) => leader?.after)),
+    ...(ofKind.some(({ outage }) => outage) && { writes: collectWriteDowntimes(ofKind) }),
+    unreplaced: ofKind.filter(wasNeverReplaced).length,
+    forgotten: computeLowerMedian(ofKind.map(({ outage }) => outage?.forgotten)) ?? 0,
+    patient: (ofKind[0]!.patient ?? []).map(({ patience }, i) => ({
       patience,
-      ...typicalOutage(writesIn(own.map((one) => ({ ...one, outage: one.patient![i]! })))),
+      ...typicalOutage(
+        collectWriteDowntimes(ofKind.map((failover) => ({ ...failover, outage: failover.patient![i]! }))),
+      ),
     })),
   }));
 }
 
-/** As of detection times: of two middle ones, the lower. */
-function middleOf(times: readonly (Ms | undefined)[]): Ms | null {
-  const known = times.flatMap((time): Outcome[] => (time === undefined ? [] : [{ kind: 'detected', time }]));
-  return medianOf(detectionTimes(known)) ?? null;
+/** Returns the median of the known times. As for detection times, the lower of two middle values is taken. */
+function computeLowerMedian(times: readonly (Ms | undefined)[]): Ms | null {
+  const outcomes = times.flatMap((time): Outcome[] =>
+    time === undefined ? [] : [{ kind: 'detected', time }],
+  );
+  return medianOf(detectionTimes(outcomes)) ?? null;
 }
 
-function writesIn(failovers: readonly Failover[]): Required<TypicalFailover>['writes'] {
+function collectWriteDowntimes(failovers: readonly Failover[]): Required<TypicalFailover>['writes'] {
   const times = outageTimes(failovers);
   const unended = times.filter(({ kind }) => kind === 'censored');
   return { failed: times.map(({ time }) => time), unended: unended.map(({ time }) => time) };
 }
 
+/**
+ * Returns the median write downtime. `isLonger` is set if unfinished outages make the median a lower bound.
+ */
 export function typicalOutage({
   failed,
   unended,
 }: Pick<Required<Figures>['writes'], 'failed' | 'unended'>): TypicalOutage {
   const typical = medianOf(detectionTimes(failed.map((time) => ({ kind: 'detected', time })))) ?? null;
-  // those that had already lasted for longer change nothing
+  // An unfinished outage that is already longer than the median cannot change the median.
   const isLonger = typical !== null && unended.some((time) => time <= typical);
   return { typical, ...(isLonger && { isLonger }) };
 }

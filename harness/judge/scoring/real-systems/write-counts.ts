@@ -1,10 +1,13 @@
-/** Adds up lost writes so that neither a loss nor a gap in the read-back disappears. */
+/** Sums the counts of acknowledged and lost writes, without hiding a loss or an incomplete read-back. */
 import { sum } from '../../../base/stats/arrays.ts';
 import type { Writes } from '../../../trace/writes.ts';
 
 export type WriteCounts = Pick<Writes, 'confirmed' | 'lost' | 'unread'>;
 
-/** Known losses always count. Without any, `lost` is null unless every write was read back. */
+/**
+ * Sums write counts. Known losses are always reported. If there are none, `lost` is 0 only if every write was
+ * read back, and null otherwise.
+ */
 export function sumOfWrites(parts: readonly WriteCounts[]): WriteCounts {
   const unread = sum(parts.map(({ confirmed, lost, unread }) => unread ?? (lost === null ? confirmed : 0)));
   const knownLost = sum(parts.map(({ lost }) => lost ?? 0));

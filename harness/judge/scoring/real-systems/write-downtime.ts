@@ -1,22 +1,25 @@
-/** For how long nobody could write to a cluster after a fault. It needs only writes and faults, whoever broke the cluster. */
+/**
+ * Computes the write downtime after each fault. Only writes and fault times are needed, so the faults may
+ * come from a scenario or from the user's own commands.
+ */
 import type { Ms } from '../../../base/model.ts';
 import type { Outage } from '../../../base/result.ts';
 import { greatest } from '../../../base/stats/arrays.ts';
 import { intersection, type Span, total } from '../../../trace/timeline.ts';
 import { SHORTEST_OUTAGE, type Writes } from '../../../trace/writes.ts';
 
-/** When a fault broke a cluster. */
+/** The times at which a fault was injected into a cluster and repaired. */
 export interface Strike {
   readonly at: Ms;
-  /** When it was repaired, or Infinity. */
+  /** The time of the repair. Infinity if the fault was never repaired. */
   readonly healed: Ms;
 }
 
 /**
- * What each strike did. An outage belongs to the fault inside its gap, and lasts until somebody can write again, whatever else strikes
- * meanwhile.
- * @param strikes in order
- * @param shortest outages that count: where writes are rare, short ones say nothing
+ * Returns the write outage that each fault caused. An outage belongs to the fault that was injected during
+ * its gap, and lasts until a write succeeds again, even if other faults occur meanwhile.
+ * @param strikes The faults, in chronological order.
+ * @param shortest The shortest gap that counts as an outage. If writes are rare, a short gap means nothing.
  */
 export function outagesAfter(
   strikes: readonly Strike[],
@@ -24,34 +27,35 @@ export function outagesAfter(
   end: Ms,
   shortest: Ms = SHORTEST_OUTAGE,
 ): Outage[] {
-  return gapsAfter(strikes, failed, shortest).map((own, i) => {
+  return gapsAfter(strikes, failed, shortest).map((gaps, i) => {
     const { at, healed } = strikes[i]!;
-    // on a busy machine, single writes also fail at other times
-    const longest = longestOf(own);
+    // Only the longest gap counts, because on a busy host single writes also fail at other times.
+    const longest = longestOf(gaps);
     const next = strikes[i + 1]?.at ?? Number.POSITIVE_INFINITY;
     return {
       time: longest ? longest.until - longest.from : 0,
-      end: longest ? endOf(longest, healed, end) : 'took over',
+      end: longest ? classifyOutageEnd(longest, healed, end) : 'took over',
       forgotten: total(intersection(forgotten, [{ from: at, until: next }])),
     };
   });
 }
 
-/** When nobody could write because of each strike. */
+/** Returns, for each fault, the spans in which writes failed because of that fault. */
 export function gapsAfter(
   strikes: readonly Strike[],
   failed: readonly Span[],
   shortest: Ms = SHORTEST_OUTAGE,
 ): Span[][] {
-  // the last write before a fault is a little earlier, or much earlier on a busy machine
-  const causeOf = ({ from, until }: Span): Strike | undefined => {
+  // A gap starts at the last successful write, which is shortly before its fault, or long before it on a busy
+  // host.
+  const findCause = ({ from, until }: Span): Strike | undefined => {
     const before = strikes.findLast(({ at }) => at <= from);
     if (before !== undefined && from - before.at < shortest) return before;
     return strikes.find(({ at }) => from < at && at < until) ?? before;
   };
   return strikes.map((strike) =>
     failed
-      .filter((span) => causeOf(span) === strike)
+      .filter((span) => findCause(span) === strike)
       .map(({ from, until }) => ({ from: Math.max(from, strike.at), until }))
       .filter(({ from, until }) => until - from >= shortest),
   );
@@ -62,8 +66,8 @@ export function longestOf(gaps: readonly Span[]): Span | undefined {
   return gaps.find(({ from, until }) => until - from === longest);
 }
 
-function endOf({ from, until }: Span, healed: Ms, end: Ms): Outage['end'] {
+function classifyOutageEnd({ from, until }: Span, healed: Ms, end: Ms): Outage['end'] {
   if (until >= end) return 'open';
-  // what began later did not wait for the repair
+  // A gap that began after the repair was not ended by the repair.
   return from < healed && healed <= until ? 'healed' : 'took over';
 }
