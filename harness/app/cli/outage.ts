@@ -274,7 +274,7 @@ function appendFlagValue(value: string, previous: readonly string[] = []): strin
 }
 
 async function parseDowntimeThreshold(text: string) {
-  const { isParseError, parseExpression } = await import('../../judge/scoring/checks/thresholds.ts');
+  const { isParseError, parseExpression } = await import('../../judge/scoring/checks/limit-expression.ts');
   const { thresholdMetrics } = await import('../../judge/scoring/metrics.ts');
   const limit = parseExpression(text, 'write_outage', thresholdMetrics['write_outage']!);
   if (!isParseError(limit)) return { text: `write_outage ${text}`, limit };

@@ -5,7 +5,7 @@ import { type Fault, scenarioOf, simulated } from '../../dev/testing/simulated.t
 import { sourceOf } from '../../dev/testing/trials.ts';
 import { truthIn } from '../../trace/trial.ts';
 import { resolveCandidates } from '../candidates/resolve.ts';
-import { plannedSample } from './checks/sample-size.ts';
+import { plannedSample } from './checks/planned-sample.ts';
 import { scoreScenario } from './score.ts';
 
 const time = { from: 'senders', to: 'observer', at: '2s', every: '4s', for: '1s' } as const;

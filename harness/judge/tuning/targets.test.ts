@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { Unit } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
-import { aggregateName } from '../scoring/checks/thresholds.ts';
+import { aggregateName } from '../scoring/checks/limit-expression.ts';
 import { targetMetrics } from '../scoring/metrics.ts';
 import type { SettingResult } from './result.ts';
 import { best, parseTarget, parseTargets, rankOf } from './targets.ts';

@@ -15,7 +15,8 @@ import { pairsOf } from '../pairs.ts';
 import { scopeOf, scoreScope } from '../scope.ts';
 import { phaseSpan, scoredPhases } from '../truth.ts';
 import { readChecks } from './checks.ts';
-import { plannedSample, undecidableChecks } from './sample-size.ts';
+import { plannedSample } from './planned-sample.ts';
+import { undecidableChecks } from './sample-size.ts';
 
 type PhaseInput = NonNullable<ScenarioInput['phases']>[number];
 

@@ -1,17 +1,8 @@
 /** How thresholds are written. Messages are checked for their place and their facts, not for their wording. */
 import { describe, expect, test } from 'vitest';
 import type { LimitedMetric, Unit } from '../../../base/model.ts';
-import {
-  aggregateName,
-  detectorIn,
-  exampleLimit,
-  isParseError,
-  level,
-  type Named,
-  parseExpression,
-  readThresholds,
-  thresholdsSchema,
-} from './thresholds.ts';
+import { aggregateName, exampleLimit, isParseError, parseExpression } from './limit-expression.ts';
+import { detectorIn, level, type Named, readThresholds, thresholdsSchema } from './thresholds.ts';
 
 function metric(
   unit: Unit,

@@ -2,7 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { scenario } from '../../../dev/testing/scenarios.ts';
 import type { ScenarioInput } from '../../../run/scenario/schema.ts';
 import { thresholdMetrics } from '../metrics.ts';
-import { isParseError, type Named, parseExpression, readThresholds } from './thresholds.ts';
+import { isParseError, parseExpression } from './limit-expression.ts';
+import { type Named, readThresholds } from './thresholds.ts';
 
 const named = { detectors: ['phi', 'phi threshold=8'], phases: ['quiet'] };
 const read = (thresholds: NonNullable<ScenarioInput['thresholds']>, known: Named = named) =>

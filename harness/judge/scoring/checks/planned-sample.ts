@@ -1,0 +1,159 @@
+/** Estimates from the trial plans how much data a run will yield, before the run starts. */
+import { linksCutBy, nodeCrashedBy, nodeStalledBy, strikesHost } from '../../../base/effects.ts';
+import { linkName, type Ms, type NodeId, type PlannedTrials, type TrialPlan } from '../../../base/model.ts';
+import { lastStartedIndex, sumBy } from '../../../base/stats/arrays.ts';
+import { difference, intersection, type Span, total, union } from '../../../trace/timeline.ts';
+import { blockLength } from '../aggregation/blocks.ts';
+import type { PlannedSample } from '../metric.ts';
+import { watchingPairs } from '../real-systems/watchers.ts';
+
+/** The number of trial plans that are sampled. Plans differ only by chance, so a sample is enough. */
+const MAX_SAMPLED_PLANS = 100;
+/**
+ * The number of heartbeat intervals after an excused pause or partition that are not counted as observed
+ * time.
+ */
+const GRACE_INTERVALS = 2;
+
+/**
+ * Estimates how much data the planned trials will yield: observed time, crashes, partitions and so on.
+ * @param phase Restricts the estimate to one phase. By default, all scored phases count.
+ */
+export function plannedSample(planned: PlannedTrials, phase?: string): PlannedSample {
+  const { trials } = planned;
+  const parts = samplePlans(planned).map((plan) => measurePlannedTrial(plan, phase));
+  const extrapolate = (of: keyof PlannedSample): number =>
+    (sumBy(parts, (part) => part[of]) * trials.length) / parts.length;
+  return {
+    observedTime: extrapolate('observedTime'),
+    crashes: extrapolate('crashes'),
+    restarts: extrapolate('restarts'),
+    partitions: extrapolate('partitions'),
+    stalls: extrapolate('stalls'),
+    blocks: extrapolate('blocks'),
+  };
+}
+
+/** Returns up to `MAX_SAMPLED_PLANS` trial plans, evenly spaced over the planned trials. */
+export function samplePlans({ trials, planOf }: PlannedTrials): TrialPlan[] {
+  const step = Math.max(1, trials.length / MAX_SAMPLED_PLANS);
+  return Array.from({ length: Math.min(trials.length, MAX_SAMPLED_PLANS) }, (_, i) =>
+    planOf(trials[Math.floor(i * step)]!),
+  );
+}
+
+function findScoredSpans(plan: TrialPlan, phase: string | undefined): Span[] {
+  return union(
+    plan.phases
+      .filter(({ name, score }) => score && (phase === undefined || name === phase))
+      .map(({ from, until }) => ({ from, until })),
+  );
+}
+
+/**
+ * Returns the faults that begin in scored time: the crashes that an observer can detect, and the partitions
+ * of each link.
+ */
+export function findScoredFaults(
+  plan: TrialPlan,
+  phase: string | undefined,
+): Record<'crashes' | 'partitions', Span[]> {
+  const scored = findScoredSpans(plan, phase);
+  const isScored = (at: Ms): boolean => scored.some(({ from, until }) => from <= at && at < until);
+  const downs = findDownSpans(plan);
+  const isUp = (node: NodeId, at: Ms): boolean =>
+    !(downs.get(node) ?? []).some(({ from, until }) => from <= at && at < until);
+  const crashes = [...downs].flatMap(([node, spans]) => {
+    const watchers = plan.links.filter((link) => link.from === node);
+    return spans.filter(({ from }) => isScored(from) && watchers.some(({ to }) => isUp(to, from)));
+  });
+  return {
+    crashes,
+    partitions: [...findPartitionSpans(plan).values()].flat().filter(({ from }) => isScored(from)),
+  };
+}
+
+function measurePlannedTrial(plan: TrialPlan, phase: string | undefined): PlannedSample {
+  const scored = findScoredSpans(plan, phase);
+  const { crashes, partitions: scoredPartitions } = findScoredFaults(plan, phase);
+  const downs = findDownSpans(plan);
+  const partitionsByLink = findPartitionSpans(plan);
+  // Overlapping partitions of several links count as a single partition.
+  const partitions = union([...partitionsByLink.values()].flat());
+  const stalls = plan.faultEvents.filter(
+    ({ effect }) => strikesHost(effect) || nodeStalledBy(effect) !== undefined,
+  );
+  const length = blockLength(plan);
+  const observedOnLinks = sumBy(plan.links, (link) =>
+    total(
+      intersection(findObservedSpans(plan, link, downs, partitionsByLink.get(linkName(link)) ?? []), scored),
+    ),
+  );
+  // The leader is not known before the run, so the time is scaled by the fraction of links that are
+  // monitored.
+  const pairs = watchingPairs(plan);
+  return {
+    observedTime: pairs === undefined ? observedOnLinks : (observedOnLinks * pairs) / plan.links.length,
+    crashes: crashes.length,
+    restarts: crashes.filter(({ until }) => until < plan.end).length,
+    partitions: new Set(scoredPartitions.map(({ from }) => lastStartedIndex(partitions, from))).size,
+    stalls: stalls.filter(({ from, until }) => scored.some((span) => from < span.until && until > span.from))
+      .length,
+    blocks: sumBy(scored, ({ from, until }) => Math.max(1, Math.floor((until - from) / length))),
+  };
+}
+
+/** Returns the spans in which each node is down. */
+function findDownSpans({ faultEvents, end }: TrialPlan): Map<NodeId, Span[]> {
+  const downs = new Map<NodeId, Span[]>();
+  for (const { effect, from, until } of faultEvents) {
+    const node = nodeCrashedBy(effect);
+    if (node === undefined) continue;
+    downs.set(node, [...(downs.get(node) ?? []), { from, until: Math.min(until, end) }]);
+  }
+  return downs;
+}
+
+/** Returns the spans in which each link is partitioned, by link name. */
+function findPartitionSpans({ faultEvents, end }: TrialPlan): Map<string, Span[]> {
+  const partitions = new Map<string, Span[]>();
+  for (const { effect, from, until } of faultEvents) {
+    for (const name of linksCutBy(effect).map(linkName)) {
+      const spans = partitions.get(name) ?? [];
+      partitions.set(name, spans);
+      spans.push({ from, until: Math.min(until, end) });
+    }
+  }
+  return new Map([...partitions].map(([name, spans]) => [name, union(spans)]));
+}
+
+/**
+ * Returns the spans in which a suspicion on a link would be a false positive: both nodes are up and warmed
+ * up, and the `truth` policy expects trust.
+ */
+function findObservedSpans(
+  { scenario, faultEvents, end }: TrialPlan,
+  { from: sender, to: observer }: { readonly from: NodeId; readonly to: NodeId },
+  downs: ReadonlyMap<NodeId, readonly Span[]>,
+  partitions: readonly Span[],
+): Span[] {
+  const { heartbeat, truth, rewarm = 20 * heartbeat.interval } = scenario;
+  const extend = (spans: readonly Span[], by: Ms): Span[] =>
+    spans.map(({ from, until }) => ({ from, until: until + by }));
+  // On average, a restarted node sends its first heartbeat after half an interval.
+  const senderDown = extend(downs.get(sender) ?? [], rewarm + heartbeat.interval / 2);
+  const observerDown = extend(downs.get(observer) ?? [], rewarm);
+  const stalls = faultEvents.flatMap(({ effect, from, until }) =>
+    nodeStalledBy(effect) === sender ? { from, until } : [],
+  );
+  const excused = [
+    ...(truth.partitioned === 'suspect' ? partitions : []),
+    ...(truth.paused === 'suspect' ? stalls : []),
+  ];
+  const excluded = union([
+    ...senderDown,
+    ...observerDown,
+    ...extend(excused, GRACE_INTERVALS * heartbeat.interval),
+  ]);
+  return difference([{ from: 0, until: end }], excluded);
+}
