@@ -7,7 +7,7 @@ function limit(op: Operator, value: number, unit: Unit = 'ms'): Expression {
   return { op, value, unit, confidence: 0.95 };
 }
 
-/** Its bounds have the confidence of the limit, so they are not scaled. */
+/** The bounds already have the confidence of the limit, so they are not scaled. */
 function interval(low: number | null, value: number | null, high: number | null): ThresholdEstimate {
   return { low, value, high, oneSided: 0.95 };
 }

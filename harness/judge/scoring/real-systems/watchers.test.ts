@@ -28,7 +28,7 @@ const BOTH = { ...LEADER, ...ONE };
 interface Run {
   readonly judges?: Partial<PatternUse>;
   readonly product?: Partial<ProductRecord>;
-  /** It crashes at 2 s, and stays down. */
+  /** This node crashes at 2 s, and stays down. */
   readonly crash?: { readonly node: NodeId } & Partial<Life>;
   /** The trace has only pairs in which an opinion changed, as flatline 0.3.0 wrote it. */
   readonly isSparse?: true;
