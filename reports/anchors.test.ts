@@ -19,10 +19,13 @@ const scenarios = NAMES.map((name) => ({
 
 test('no two names share an address, and letters of all scripts stay', () => {
   const anchorOf = anchorsIn(scenarios);
-  const anchors = scenarios.flatMap((one) => [anchorOf(one), ...NAMES.map((name) => anchorOf(one, name))]);
+  const anchors = scenarios.flatMap((scenario) => [
+    anchorOf(scenario),
+    ...NAMES.map((name) => anchorOf(scenario, name)),
+  ]);
   expect(new Set(anchors).size).toBe(NAMES.length * (NAMES.length + 1));
   expect(anchors.join('')).not.toMatch(/[\s<>"&%#]/);
-  const own = scenarios.map((one) => anchorOf(one));
+  const own = scenarios.map((scenario) => anchorOf(scenario));
   expect(own).toEqual(
     expect.arrayContaining(['测试-网络', 'परीक्षण', '🚀-rocket', 'a-b', 'a-b~2', 'a-b~3', 'today~2']),
   );
@@ -30,9 +33,9 @@ test('no two names share an address, and letters of all scripts stay', () => {
 
 test('plain names keep the addresses that people have stored', () => {
   const rows = ['phi threshold=8', 'ring+fixed successors=2'].map((label) => ({ ...first.rows[0]!, label }));
-  const one = { ...first, id: 'nightly.lossy-link', rows };
-  const anchorOf = anchorsIn([one]);
-  expect([anchorOf(one), ...rows.map(({ label }) => anchorOf(one, label))]).toEqual([
+  const scenario = { ...first, id: 'nightly.lossy-link', rows };
+  const anchorOf = anchorsIn([scenario]);
+  expect([anchorOf(scenario), ...rows.map(({ label }) => anchorOf(scenario, label))]).toEqual([
     'nightly.lossy-link',
     'nightly.lossy-link/phi-threshold=8',
     'nightly.lossy-link/ring-fixed-successors=2',

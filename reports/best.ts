@@ -1,4 +1,4 @@
-/** The best configuration of a run in sentences. */
+/** Builds the sentences that describe the best configuration of a run. */
 import type { Finding } from '../harness/base/result.ts';
 import { formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import { pluralize } from '../harness/base/util/text.ts';
@@ -14,12 +14,13 @@ export type BestFinding = Extract<
   { readonly kind: 'fastest without false positives' | 'fastest with few false positives' }
 >;
 
-/** What the sentences need of the finding's group. */
+/** The parts of a scenario group that are needed to describe a finding about it. */
 export type BestGroup = Pick<Group, 'cluster' | 'scenarios' | 'settings'>;
 
 /**
- * @param names of the finding's candidates
- * @param whyOthersLost if it is the best only because all others are ruled out
+ * Formats the headline that names the best configuration.
+ * @param names the display names of the finding's candidates
+ * @param whyOthersLost the reason, if the winner won only because all other configurations were ruled out
  */
 export function bestHeadline(
   finding: BestFinding,
@@ -40,14 +41,16 @@ export function bestHeadline(
     return `Best${where}: ${who}, the only configuration with ${none}${conditions}.`;
   if (whyOthersLost !== undefined) return `Best${where}: ${who}${conditions}, because ${whyOthersLost}.`;
   if (names.length > 1) return `Best${where}: ${who}, which this run cannot tell apart${conditions}.`;
-  return `Best${where}: ${who}, ${criterionOf(finding, group)}${conditions}.`;
+  return `Best${where}: ${who}, ${describeCriterion(finding, group)}${conditions}.`;
 }
 
-/** What takes the place of the budget where scenarios have thresholds of their own. */
+/**
+ * The phrase that replaces the false-positive budget in headlines when scenarios set their own thresholds.
+ */
 export const OWN_THRESHOLDS = 'the thresholds on false positives';
 
-/** Claims only what the run shows of the winner. */
-function criterionOf({ candidate, passedChecks }: BestFinding, group: BestGroup): string {
+/** Says by which criterion the winner is the best, without claiming more than the run has shown. */
+function describeCriterion({ candidate, passedChecks }: BestFinding, group: BestGroup): string {
   const best = group.settings.find(({ label }) => label === candidate);
   const budget = showBudget(budgetOf(group));
   const fasterOnePassed = group.settings.some(
@@ -62,12 +65,18 @@ function criterionOf({ candidate, passedChecks }: BestFinding, group: BestGroup)
     : `the fastest that may still meet the budget of ${budget}`;
 }
 
-/** All others had false positives, but the run is too short to show that this one is within the budget. */
+/**
+ * Whether the winner is the only configuration without false positives, in a run that is too short to show
+ * that it meets the budget.
+ */
 function isOnlyQuietSoFar({ isOnlyQuiet, atMost = 0 }: BestFinding, group: BestGroup): boolean {
   return isOnlyQuiet === true && atMost > budgetOf(group);
 }
 
-/** ` (simulated, heartbeat every 100 ms)`. Heartbeat patterns and real systems have intervals of their own. */
+/**
+ * Formats the conditions of a run, as in ` (simulated, heartbeat every 100 ms)`. Omits the interval for
+ * protocols and real systems, which set their own.
+ */
 export function conditionsOf(
   { group: title = '' }: Pick<BestFinding, 'group'>,
   { cluster, scenarios: [first] }: BestGroup,
@@ -81,7 +90,10 @@ export function conditionsOf(
   return parts.length > 0 ? ` (${parts.join(', ')})` : '';
 }
 
-/** `detected all 1,251 crashes (p50 0.55 s, p99 0.60 s), with 2 false positives in 8 link-hours` */
+/**
+ * Formats the winner's measurements, as in `detected all 1,251 crashes (p50 0.55 s, p99 0.60 s), with 2 false
+ * positives in 8 link-hours`.
+ */
 export function bestEvidence(finding: BestFinding, group: BestGroup): string {
   const { candidate, typical, slowest, crashes, falsePositives, observedTime, settings } = finding;
   const { p99 } = group.settings.find(({ label }) => label === candidate) ?? {};
@@ -98,13 +110,17 @@ export function bestEvidence(finding: BestFinding, group: BestGroup): string {
   return `${detection}, with ${count} in ${showExposure(observedTime)}`;
 }
 
-/** Empty unless the true rate may exceed the budget. */
+/**
+ * States the upper confidence bound of the winner's false-positive rate if it exceeds the budget. Returns an
+ * empty string if it does not.
+ */
 export function upperBoundText({ atMost = 0 }: BestFinding, group: BestGroup): string {
   return atMost > budgetOf(group)
     ? ` The true false-positive rate may be up to ${showNumber(atMost)} per link-hour (95% confidence).`
     : '';
 }
 
+/** Returns `the crash`, `both crashes` or `all 12 crashes`. */
 export function allCrashes(count: number): string {
   if (count === 1) return 'the crash';
   return count === 2 ? 'both crashes' : `all ${count.toLocaleString('en')} crashes`;

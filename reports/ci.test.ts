@@ -123,7 +123,12 @@ describe('github', () => {
     const evil = lines.find((line) => line.includes('n1 suspected'))!;
     expect(evil).toMatch(/^::error file=C%3A\\mine%2C yours\\crash.yaml,line=14,col=5,title=/);
     const [, properties, message] = /^::error (.*?)::(.*)$/.exec(evil)!;
-    expect(properties!.split(',').map((one) => one.split('=')[0])).toEqual(['file', 'line', 'col', 'title']);
+    expect(properties!.split(',').map((property) => property.split('=')[0])).toEqual([
+      'file',
+      'line',
+      'col',
+      'title',
+    ]);
     expect(message).toContain('%0D%0A::error::%250A');
     expect(evil).not.toMatch(/[\r\n]/);
   });

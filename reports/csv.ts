@@ -9,48 +9,55 @@ import type { CurveResult, DetectorCurve, SettingResult } from '../harness/judge
 import { defineReporter } from './define.ts';
 import { overheadLines } from './overhead-csv.ts';
 
-/** Every figure with its bounds, for spreadsheets and scripts. */
+/** Writes every metric with its confidence bounds as CSV, for spreadsheets and scripts. */
 export default defineReporter<Result | CurveResult | BenchResult>({
   description:
     'metrics.csv: one row per scenario, configuration and phase; overhead.csv: traffic, CPU time and memory',
   render: ({ result, files, measured }) => ({
-    [files.csv]: csvOf(linesOf(result)),
-    ...(measured && 'scenarios' in result && { [OVERHEAD_CSV]: csvOf(overheadLines(result, measured)) }),
+    [files.csv]: toCsv(buildRows(result)),
+    ...(measured && 'scenarios' in result && { [OVERHEAD_CSV]: toCsv(overheadLines(result, measured)) }),
   }),
 });
 
-/** Escapes cells that a spreadsheet would take for formulas. */
-function csvOf(lines: Line[]): string {
+/** Serialises rows as CSV, and escapes cells that a spreadsheet would interpret as formulas. */
+function toCsv(lines: CsvRow[]): string {
   return stringify(lines, { header: true, escape_formulas: true });
 }
 
-function linesOf(result: Result | CurveResult | BenchResult): Line[] {
-  if ('scenarios' in result) return runLines(result);
-  return 'traces' in result ? result.traces.map(frontiersOf).flatMap(curveLines(result)) : benchLines(result);
+function buildRows(result: Result | CurveResult | BenchResult): CsvRow[] {
+  if ('scenarios' in result) return buildRunRows(result);
+  return 'traces' in result
+    ? result.traces.map(frontiersOf).flatMap(createCurveRowBuilder(result))
+    : buildBenchRows(result);
 }
 
-type Line = Readonly<Record<string, string | number | null>>;
+type CsvRow = Readonly<Record<string, string | number | null>>;
 
-/** Lines without a phase cover the whole scenario. */
-function runLines(result: Result): Line[] {
-  const withBounds = metricsWithBounds(result);
+/**
+ * Builds one CSV row per scenario, configuration and phase. A row with an empty phase covers the whole
+ * scenario.
+ */
+function buildRunRows(result: Result): CsvRow[] {
+  const withBounds = findMetricsWithBounds(result);
   return result.scenarios.flatMap((scenario) =>
     scenario.rows.flatMap((row) => [
-      line(result, withBounds, scenario, row, '', row.metrics),
-      ...row.phases.map(({ phase, metrics }) => line(result, withBounds, scenario, row, phase, metrics)),
+      buildRunRow(result, withBounds, scenario, row, '', row.metrics),
+      ...row.phases.map(({ phase, metrics }) =>
+        buildRunRow(result, withBounds, scenario, row, phase, metrics),
+      ),
     ]),
   );
 }
 
-function line(
+function buildRunRow(
   result: Result,
   withBounds: ReadonlySet<string>,
   scenario: ScenarioResult,
   row: Row,
   phase: string,
   metrics: Row['metrics'],
-): Line {
-  const cells: Record<string, Line[string]> = {
+): CsvRow {
+  const cells: Record<string, CsvRow[string]> = {
     run: result.id,
     cluster: scenario.cluster,
     engine: scenario.engine.name,
@@ -71,7 +78,7 @@ function line(
         : (metrics['detection_time_p50']?.views ?? metrics['detection_time_p50']?.n ?? 0),
   };
   for (const { id, scope, unit } of result.metrics) {
-    // the cost of a scenario is not known by phase
+    // Scenario-level metrics are not measured per phase.
     const estimate = scope === 'detector' ? metrics[id] : phase === '' ? scenario.metrics[id] : undefined;
     const name = unit === 'count' ? id : `${id}_${unit.replace('/', '_per_')}`;
     cells[name] = estimate?.value ?? null;
@@ -82,22 +89,27 @@ function line(
   return cells;
 }
 
-/** Metrics for which any line has bounds, because all lines need the same columns. */
-function metricsWithBounds({ scenarios }: Result): ReadonlySet<string> {
-  const all = scenarios
+/** Returns the metrics that have confidence bounds in any row, because all rows need the same columns. */
+function findMetricsWithBounds({ scenarios }: Result): ReadonlySet<string> {
+  const estimates = scenarios
     .flatMap((scenario) => [scenario, ...scenario.rows])
     .flatMap(({ metrics }) => Object.entries(metrics));
-  return new Set(all.flatMap(([id, { low, high }]) => (low === undefined && high === undefined ? [] : [id])));
+  return new Set(
+    estimates.flatMap(([id, { low, high }]) => (low === undefined && high === undefined ? [] : [id])),
+  );
 }
 
-/** One line per setting, the settings of today first. */
-function curveLines({ traces }: CurveResult): (shown: TraceFrontiers) => Line[] {
-  const quantiles = quantilesIn(traces);
+/**
+ * Returns a function that builds a trace's CSV rows: one per configuration, with the current configurations
+ * first.
+ */
+function createCurveRowBuilder({ traces }: CurveResult): (shown: TraceFrontiers) => CsvRow[] {
+  const quantiles = collectQuantiles(traces);
   return (shown) => {
     const { trace } = shown;
-    const frontiers = frontierCells(shown);
+    const frontiers = createFrontierCellBuilder(shown);
     const titles = new Map(trace.curves.map(({ detector, title }) => [detector, title]));
-    const line = (point: SettingResult, curve: Partial<DetectorCurve>, today: boolean): Line => ({
+    const buildRow = (point: SettingResult, curve: Partial<DetectorCurve>, today: boolean): CsvRow => ({
       trace: trace.about.name,
       file: trace.file,
       interval_ms: trace.interval,
@@ -107,20 +119,22 @@ function curveLines({ traces }: CurveResult): (shown: TraceFrontiers) => Line[] 
       parameter: curve.param ?? '',
       params: JSON.stringify(point.params),
       today: today ? 'yes' : '',
-      ...figures(point, quantiles),
+      ...buildMetricCells(point, quantiles),
       ...frontiers(point),
     });
     return [
-      ...trace.today.map((point) => line(point, {}, true)),
-      ...trace.curves.flatMap((curve) => curve.points.map((point) => line(point, curve, false))),
+      ...trace.today.map((point) => buildRow(point, {}, true)),
+      ...trace.curves.flatMap((curve) => curve.points.map((point) => buildRow(point, curve, false))),
     ];
   };
 }
 
 type Quantiles = readonly `p${number}`[];
 
-/** The quantiles of all settings, because all lines need the same columns. */
-function quantilesIn(traces: CurveResult['traces']): Quantiles {
+/**
+ * Returns every detection-time quantile that any configuration has, because all rows need the same columns.
+ */
+function collectQuantiles(traces: CurveResult['traces']): Quantiles {
   const points = traces.flatMap(({ today, curves }) => [
     ...today,
     ...curves.flatMap((curve) => curve.points),
@@ -129,25 +143,33 @@ function quantilesIn(traces: CurveResult['traces']): Quantiles {
   return [...names].filter((name): name is `p${number}` => /^p[\d.]+$/.test(name));
 }
 
-function figures(point: SettingResult, quantiles: Quantiles): Line {
+function buildMetricCells(point: SettingResult, quantiles: Quantiles): CsvRow {
   const { detection, rate, bounds } = point;
   const times = (['mean', ...quantiles] as const).map((name) =>
-    bounded(`detection_${name}_ms`, detection[name], detection.intervals?.[name]),
+    buildBoundedCells(`detection_${name}_ms`, detection[name], detection.intervals?.[name]),
   );
   return {
     false_positives: point.falsePositives,
     observed_time_ms: point.observedTime,
-    ...bounded('false_positives_per_hour', rate.value, rate),
+    ...buildBoundedCells('false_positives_per_hour', rate.value, rate),
     rate_note: rate.note ?? '',
     clustering: point.clustering,
-    ...bounded('accuracy', point.accuracy, bounds?.accuracy),
-    ...bounded('false_positive_duration_ms', point.falsePositiveDuration, bounds?.falsePositiveDuration),
+    ...buildBoundedCells('accuracy', point.accuracy, bounds?.accuracy),
+    ...buildBoundedCells(
+      'false_positive_duration_ms',
+      point.falsePositiveDuration,
+      bounds?.falsePositiveDuration,
+    ),
     ...Object.assign({}, ...times),
     detection_worst_phase_ms: detection.worst,
   };
 }
 
-function bounded(name: string, value: number | null | undefined, bounds: Partial<Bounds> | undefined): Line {
+function buildBoundedCells(
+  name: string,
+  value: number | null | undefined,
+  bounds: Partial<Bounds> | undefined,
+): CsvRow {
   return {
     [name]: value ?? null,
     [`${name}_low`]: bounds?.low ?? null,
@@ -155,14 +177,20 @@ function bounded(name: string, value: number | null | undefined, bounds: Partial
   };
 }
 
-/** Whether a setting is on the frontier of all settings, or only on that of its detector. */
-function frontierCells({ detectors, frontier }: TraceFrontiers): (point: SettingResult) => Line {
+/**
+ * Returns a function that builds the `frontier_*` cells. They say whether a configuration is on the overall
+ * Pareto front, or only on its detector's.
+ */
+function createFrontierCellBuilder({
+  detectors,
+  frontier,
+}: TraceFrontiers): (point: SettingResult) => CsvRow {
   const specs = (steps: readonly Step[]): string[] =>
     steps.flatMap(({ point, ties }) => [point, ...ties].map(({ spec }) => spec));
   const frontiers = QUANTILES.map((by) => ({
     by,
     all: new Set(specs(frontier[by])),
-    detector: new Set(detectors.flatMap((one) => specs(one.frontier[by]))),
+    detector: new Set(detectors.flatMap((curve) => specs(curve.frontier[by]))),
   }));
   return ({ spec }) =>
     Object.fromEntries(
@@ -173,8 +201,8 @@ function frontierCells({ detectors, frontier }: TraceFrontiers): (point: Setting
     );
 }
 
-/** One line per detector and window; the first is the baseline. */
-function benchLines({ baseline, machine, seed, rows }: BenchResult): Line[] {
+/** Builds one CSV row per detector and window size, after a first row for the baseline. */
+function buildBenchRows({ baseline, machine, seed, rows }: BenchResult): CsvRow[] {
   const loop = { ...baseline, label: 'baseline', detector: '', window: null, params: {}, ratio: 1 };
   return [loop, ...rows].map((row) => ({
     cpu: machine.cpu,
@@ -185,21 +213,21 @@ function benchLines({ baseline, machine, seed, rows }: BenchResult): Line[] {
     window: row.window,
     params: JSON.stringify(row.params),
     ratio: row.ratio,
-    ...timingCells('heartbeat', row.heartbeat),
-    ...timingCells('suspicion', row.suspicion),
+    ...buildTimingCells('heartbeat', row.heartbeat),
+    ...buildTimingCells('suspicion', row.suspicion),
     bytes_per_peer: row.state.bytesPerPeer,
     peers: row.state.peers,
     heartbeats_each: row.state.heartbeats,
   }));
 }
 
-function timingCells(of: string, timing: Timing | null): Line {
+function buildTimingCells(operation: string, timing: Timing | null): CsvRow {
   return {
-    [`${of}_ns_p50`]: timing?.p50 ?? null,
-    [`${of}_ns_p99`]: timing?.p99 ?? null,
-    [`${of}_ns_mean`]: timing?.mean ?? null,
-    [`${of}_ns_moe`]: timing?.moe ?? null,
-    [`${of}_rme_percent`]: timing?.rme ?? null,
-    [`${of}_samples`]: timing?.samples ?? null,
+    [`${operation}_ns_p50`]: timing?.p50 ?? null,
+    [`${operation}_ns_p99`]: timing?.p99 ?? null,
+    [`${operation}_ns_mean`]: timing?.mean ?? null,
+    [`${operation}_ns_moe`]: timing?.moe ?? null,
+    [`${operation}_rme_percent`]: timing?.rme ?? null,
+    [`${operation}_samples`]: timing?.samples ?? null,
   };
 }

@@ -1,4 +1,4 @@
-/** A check that did not pass, laid out like a failed test: a title line, then labelled evidence. */
+/** Lays out a check that did not pass like a failed test: a title line, followed by labelled evidence. */
 import type { Check, Finding, Result } from '../harness/base/result.ts';
 import type { Verdict } from './model.ts';
 import { showHeartbeatInterval } from './quantities.ts';
@@ -11,40 +11,41 @@ export interface FailedCheck {
   /** The title line without the verdict. */
   readonly summary: string;
   readonly evidence: readonly (readonly [label: string, text: string])[];
-  /** The finding that the evidence comes from. Its first candidate is the one that was measured. */
+  /** The finding that the evidence comes from. The measured values belong to its first candidate. */
   readonly example: CheckFinding;
   /** A sentence that names the configurations that passed all checks. */
   readonly passed: string | undefined;
 }
 
-/** `lossy › phi: false_positive_rate < 5/h  (lossy.yaml:8:24)` */
+/** Formats a check's title line, as in `lossy › phi: false_positive_rate < 5/h  (lossy.yaml:8:24)`. */
 export function checkSummary(
   scenario: string,
-  who: string,
+  configurations: string,
   { condition, where }: Pick<Check, 'condition' | 'where'>,
 ): string {
-  return `${scenario} › ${who}: ${condition}  (${where})`;
+  return `${scenario} › ${configurations}: ${condition}  (${where})`;
 }
 
 /**
- * @param alike what one or more scenarios found for the same condition
- * @param toDecide how to decide an inconclusive check
+ * Merges the findings for a check that did not pass into one title and one list of evidence.
+ * @param findings the findings of one or more scenarios for the same condition
+ * @param toDecide the instruction for deciding an inconclusive check
  */
 export function failedCheckOf(
-  alike: readonly CheckFinding[],
+  findings: readonly CheckFinding[],
   scenarios: Result['scenarios'],
   nameOf: (label: string) => string,
   toDecide: string | undefined,
 ): FailedCheck {
-  const example = alike[0]!;
+  const example = findings[0]!;
   const { kind, checked, reason, cause, undecidable, passed } = example;
-  const titles = [...new Set(alike.map(({ scenario }) => scenario))];
-  const names = [...new Set(alike.flatMap(({ candidates }) => candidates))].map(nameOf);
+  const titles = [...new Set(findings.map(({ scenario }) => scenario))];
+  const names = [...new Set(findings.flatMap(({ candidates }) => candidates))].map(nameOf);
   const sample = [
     ...(names.length > 1 ? [names[0]] : []),
     ...(titles.length > 1 ? [`in ${example.scenario}`] : []),
   ].join(' ');
-  const isUneven = alike.some(({ candidates }) => candidates.length < names.length);
+  const isUneven = findings.some(({ candidates }) => candidates.length < names.length);
   const evidence: [string, string | undefined][] = [
     [undecidable ? 'undecidable' : 'measured', sample === '' ? reason : `${sample}: ${reason}`],
     ['likely cause', cause],
@@ -53,33 +54,35 @@ export function failedCheckOf(
   ];
   return {
     verdict: kind === 'failed check' ? 'fail' : 'inconclusive',
-    summary: checkSummary(placesText(titles, scenarios), namesOrCount(names, checked), example),
+    summary: checkSummary(formatScenarioList(titles, scenarios), namesOrCount(names, checked), example),
     evidence: evidence.filter((line): line is [string, string] => line[1] !== undefined),
     example,
     passed: passed && `${fewOf(passed.map(nameOf))} passed all checks.`,
   };
 }
 
-/** The evidence as a paragraph, for places without room for a list. */
+/** Formats a failed check's evidence as a paragraph, for formats that have no room for a list. */
 export function evidenceProse({ evidence, passed }: FailedCheck): string {
   const sentences = evidence.map(([label, text]) => `${sentence(label)}: ${text}.`);
   return [...sentences, ...(passed ? [passed] : [])].join(' ');
 }
 
-/** `chen and phi`, or `18 of 21 configurations`. */
+/** Lists a few configurations by name (`chen and phi`), and counts many (`18 of 21 configurations`). */
 export function namesOrCount(names: readonly string[], total: number): string {
   return names.length > MOST_NAMES ? `${names.length} of ${total} configurations` : fewOf(names);
 }
 
-/** `crash and gc-pause`, or in a sweep `crash at 50 ms and 100 ms`. */
-function placesText(titles: readonly string[], all: Result['scenarios']): string {
-  const some = (names: readonly string[]): string =>
+/**
+ * Lists the affected scenarios: `crash and gc-pause`, or `crash at 50 ms and 100 ms` in an interval sweep.
+ */
+function formatScenarioList(titles: readonly string[], scenarios: Result['scenarios']): string {
+  const formatNames = (names: readonly string[]): string =>
     names.length > MOST_NAMES ? `${names.length} scenarios` : fewOf(names);
-  const swept = all.filter(
+  const swept = scenarios.filter(
     ({ title, sweep, project }) => sweep && project === undefined && titles.includes(title),
   );
-  if (titles.length === 1 || swept.length < titles.length) return some(titles);
+  if (titles.length === 1 || swept.length < titles.length) return formatNames(titles);
   const intervals = [...new Set(swept.map(({ interval }) => interval))].sort((a, b) => a - b);
   const names = [...new Set(swept.map(({ name }) => name))];
-  return `${some(names)} at ${fewOf(intervals.map(showHeartbeatInterval))}`;
+  return `${formatNames(names)} at ${fewOf(intervals.map(showHeartbeatInterval))}`;
 }

@@ -1,4 +1,4 @@
-/** How real systems got over a fault: the same words in every report. */
+/** Describes how real systems recovered from faults, in the same words for every report format. */
 import type { Ms } from '../harness/base/model.ts';
 import type { Failover, Result, TypicalFailover } from '../harness/base/result.ts';
 import { greatest, least } from '../harness/base/stats/arrays.ts';
@@ -8,14 +8,14 @@ import { groupsOf } from '../harness/judge/scoring/summary.ts';
 import { type Cell, figures, type Table, tableOf, words } from './model.ts';
 import { outageSeconds } from './text.ts';
 
-interface Words {
-  /** After … */
+interface FaultPhrases {
+  /** The fault as a noun phrase that follows "after", such as `a crash`. */
   readonly event: string;
-  /** The member … */
+  /** The fault as a verb phrase that follows the node's name, such as `crashed`. */
   readonly what: string;
 }
 
-const KINDS: Readonly<Record<Failover['kind'], Words>> = {
+const PHRASES_BY_KIND: Readonly<Record<Failover['kind'], FaultPhrases>> = {
   killed: { event: 'a crash', what: 'crashed' },
   silent: { event: 'a host failure', what: 'had a host failure' },
   stopped: { event: 'a graceful shutdown', what: 'shut down gracefully' },
@@ -26,53 +26,61 @@ const KINDS: Readonly<Record<Failover['kind'], Words>> = {
 };
 
 export function eventText({ kind }: Pick<Failover, 'kind'>): string {
-  return KINDS[kind].event;
+  return PHRASES_BY_KIND[kind].event;
 }
 
-/** `n1 was killed` */
+/** Says which fault hit which node, as in `n1 crashed`. */
 export function struckText({ node, kind, fault }: Failover): string {
-  return node === undefined ? `The ${fault} fault was injected` : `${node} ${KINDS[kind].what}`;
+  return node === undefined ? `The ${fault} fault was injected` : `${node} ${PHRASES_BY_KIND[kind].what}`;
 }
 
-/** `2.53–2.57 s` */
+/** Formats a range of times, as in `2.53–2.57 s`. */
 export function secondsRange(shortest: Ms, longest: Ms): string {
   return `${formatMeasuredSeconds(shortest).replace(' s', '')}–${formatMeasuredSeconds(longest)}`;
 }
 
-/** Smaller differences are noise. */
-const MUCH_LONGER = 1.1;
+/**
+ * A client's downtime counts as prolonged if it exceeds the typical downtime by this factor. A judgement
+ * call: smaller differences are noise.
+ */
+const PROLONGED_DOWNTIME_RATIO = 1.1;
 
-/** The clients whose longer request timeout clearly prolonged their downtime. */
+/** Returns the clients whose longer request timeout clearly prolonged their write downtime. */
 export function slowerClients({ writes, patient }: TypicalFailover): TypicalFailover['patient'] {
   const downtime = (writes && typicalOutage(writes).typical) ?? 0;
-  return patient.filter(({ typical }) => typical !== null && typical > MUCH_LONGER * downtime);
+  return patient.filter(({ typical }) => typical !== null && typical > PROLONGED_DOWNTIME_RATIO * downtime);
 }
 
 interface FailoverRow extends TypicalFailover {
   readonly label: string;
 }
 
-/** Those of all valid scenarios. */
+/** Returns the failovers of all valid scenarios. */
 export function failoversIn({ scenarios }: Pick<Result, 'scenarios'>): readonly Failover[] {
   return scenarios.flatMap(({ rows, invalid }) =>
     invalid.length > 0 ? [] : rows.flatMap(({ failovers = [] }) => failovers),
   );
 }
 
-/** One row for each kind of fault. Empty if no real system ran. */
+/**
+ * Builds a table of failover times with one row per configuration and kind of fault. Returns no table unless
+ * real systems ran with at least two kinds of faults.
+ */
 export function failoverTables({ scenarios }: Pick<Result, 'scenarios'>): Table[] {
   const valid = scenarios.filter(({ invalid }) => invalid.length === 0);
   const labels = [...new Set(valid.flatMap(({ rows }) => rows.map(({ label }) => label)))];
   const rows = labels.flatMap((label): FailoverRow[] => {
-    const all = valid.flatMap((one) => one.rows.find((row) => row.label === label)?.failovers ?? []);
-    return typicalFailovers(all).map((one) => ({ ...one, label }));
+    const failovers = valid.flatMap(
+      (scenario) => scenario.rows.find((row) => row.label === label)?.failovers ?? [],
+    );
+    return typicalFailovers(failovers).map((failover) => ({ ...failover, label }));
   });
-  // a sentence says all of a single one
+  // With a single kind of fault, the finding's text already has all the values.
   if (new Set(rows.map(({ kind }) => kind)).size < 2) return [];
   const nameOf = (label: string): string =>
     groupsOf(scenarios)
       .flatMap(({ settings }) => settings)
-      .find((one) => one.label === label)?.name ?? label;
+      .find((configuration) => configuration.label === label)?.name ?? label;
   const patiences = [...new Set(rows.flatMap(({ patient }) => patient.map(({ patience }) => patience)))];
   return [
     tableOf<FailoverRow>(
@@ -95,7 +103,7 @@ export function failoverTables({ scenarios }: Pick<Result, 'scenarios'>): Table[
         ),
         figures(
           'write downtime p50',
-          ({ writes }) => outageCell(writes),
+          ({ writes }) => buildDowntimeCell(writes),
           'Median and range of the time during which writes failed, over the faults that interrupted writes.',
         ),
         figures(
@@ -107,8 +115,8 @@ export function failoverTables({ scenarios }: Pick<Result, 'scenarios'>): Table[
           figures<FailoverRow>(
             `with ${formatDurationSpaced(patience)} timeout`,
             ({ patient }) => {
-              const own = patient.find((one) => one.patience === patience);
-              return !own ? '–' : own.typical === null ? 'none' : outageSeconds(own);
+              const client = patient.find((entry) => entry.patience === patience);
+              return !client ? '–' : client.typical === null ? 'none' : outageSeconds(client);
             },
             'Median write downtime of a client with this request timeout.',
           ),
@@ -119,7 +127,7 @@ export function failoverTables({ scenarios }: Pick<Result, 'scenarios'>): Table[
   ];
 }
 
-function outageCell(writes: TypicalFailover['writes']): string | Cell {
+function buildDowntimeCell(writes: TypicalFailover['writes']): string | Cell {
   if (!writes) return '–';
   const { failed } = writes;
   if (failed.length === 0) return 'none';
@@ -130,7 +138,7 @@ function outageCell(writes: TypicalFailover['writes']): string | Cell {
   };
 }
 
-/** Each step with its time since the fault. */
+/** Describes one failover step by step, with the time of each step since the fault. */
 export function storyText(failover: Failover): string {
   const { noticed, leader, outage } = failover;
   const steps = [

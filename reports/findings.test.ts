@@ -15,9 +15,9 @@ const failed = (scenario: string, candidates: readonly string[]): Finding => ({
 
 test('the same check of many scenarios takes one paragraph', () => {
   const findings = Array.from({ length: 100 }, (_, i) => failed(`s${i}`, ['a', 'b']));
-  const [one, ...others] = statementsOf({ scenarios: checked.scenarios, findings });
+  const [statement, ...others] = statementsOf({ scenarios: checked.scenarios, findings });
   expect(others).toEqual([]);
-  expect(one).toMatchObject({
+  expect(statement).toMatchObject({
     text: 'FAIL  100 scenarios › a and b: detection_time < 1s  (flatline.config.ts)',
     more: 'Measured: a in s0: 2 s in s0.',
   });

@@ -1,4 +1,4 @@
-/** The result of an interval sweep in sentences. */
+/** Builds the sentences that describe the result of a heartbeat-interval sweep. */
 import type { Finding, FrontierStep, Result } from '../harness/base/result.ts';
 import { greatest } from '../harness/base/stats/arrays.ts';
 import {
@@ -26,7 +26,7 @@ type Run = Pick<Result, 'scenarios' | 'tookMs' | 'simulationSpeed' | 'shard'>;
 
 interface Context {
   readonly finding: FrontierFinding;
-  /** The groups of its steps, in their order. */
+  /** The scenario group of each of the finding's steps, in the same order. */
   readonly groups: readonly Group[];
 }
 
@@ -35,25 +35,28 @@ export function frontierText(
   run: Run,
 ): { readonly text: string; readonly more: string; readonly command?: string } {
   const { steps } = finding;
-  const all = groupsOf(run.scenarios);
-  const groups = steps.map((step) => all.find(({ title }) => title === step.group)!);
+  const allGroups = groupsOf(run.scenarios);
+  const groups = steps.map((step) => allGroups.find(({ title }) => title === step.group)!);
   const context = { finding, groups };
   const featured = featuredStep(finding);
-  const next = longerRunText(context, run);
+  const next = suggestLongerRun(context, run);
   const sentences = [
-    evidenceText(featured, context),
-    otherIntervalsText(featured, context),
-    trafficLimitText(finding),
+    describeEvidence(featured, context),
+    describeOtherIntervals(featured, context),
+    describeTrafficLimit(finding),
     next?.text,
   ];
   return {
-    text: headline(featured, context),
+    text: formatHeadline(featured, context),
     more: sentences.filter(Boolean).join(' '),
     ...(next?.command !== undefined && { command: next.command }),
   };
 }
 
-/** A frontier says what each of its intervals found. Other findings that every interval repeats are kept only for the featured one. */
+/**
+ * Removes the per-interval findings that a sweep's own finding already summarises. Other findings that every
+ * interval repeats are kept only for the interval in the headline.
+ */
 export function withoutSweptFindings({
   findings,
   scenarios,
@@ -72,23 +75,28 @@ export function withoutSweptFindings({
   });
 }
 
-/** The step that the headline describes. */
+/** Returns the step of a sweep whose interval the headline describes. */
 export function featuredStep({ steps, mainInterval }: FrontierFinding): FrontierStep {
   return steps.find(({ interval }) => interval === mainInterval)!;
 }
 
-/** The short name of a step's best configuration. Names depend on what else ran at that interval. */
+/**
+ * Returns the short name of the best configuration at one step of a sweep. Short names depend on which other
+ * configurations ran at that interval.
+ */
 export function bestNameAt({ best, group }: FrontierStep, groups: readonly Group[]): string {
   const { settings = [] } = groups.find(({ title }) => title === group) ?? {};
   return settings.find(({ label }) => label === best?.candidate)?.name ?? best?.candidate ?? '–';
 }
 
-/** What admitted the configurations of a frontier. */
+/**
+ * Names the false-positive limit that a sweep's configurations had to meet: `the thresholds` or `the budget`.
+ */
 export function limitName({ byThresholds }: FrontierFinding): string {
   return byThresholds ? 'the thresholds' : 'the budget';
 }
 
-function headline(step: FrontierStep, { finding, groups }: Context): string {
+function formatHeadline(step: FrontierStep, { finding, groups }: Context): string {
   const { group, budget, recommendedInterval } = finding;
   const where = group === undefined ? '' : ` in ${group}`;
   const heartbeat = `with a heartbeat every ${showHeartbeatInterval(step.interval)}`;
@@ -113,7 +121,10 @@ function headline(step: FrontierStep, { finding, groups }: Context): string {
   }
 }
 
-/** Such a check keeps the best configuration of a step undecided, however low its rate is. */
+/**
+ * Whether a step's best configuration has an inconclusive check, which keeps the step undecided however low
+ * its false-positive rate is.
+ */
 export function hasInconclusiveCheck({ best, group }: FrontierStep, groups: readonly Group[]): boolean {
   const { scenarios = [] } = groups.find(({ title }) => title === group) ?? {};
   return scenarios.some(({ checks }) =>
@@ -121,7 +132,7 @@ export function hasInconclusiveCheck({ best, group }: FrontierStep, groups: read
   );
 }
 
-function evidenceText(step: FrontierStep, { finding, groups }: Context): string {
+function describeEvidence(step: FrontierStep, { finding, groups }: Context): string {
   const { best, verdict } = step;
   if (!best) return '';
   const name = bestNameAt(step, groups);
@@ -135,8 +146,10 @@ function evidenceText(step: FrontierStep, { finding, groups }: Context): string 
   return `It detected ${allCrashes(best.crashes)} (p50 ${formatMeasuredSeconds(best.p50)}${tail})${cost}.`;
 }
 
-/** Both ends of the frontier: what more traffic buys, and what less traffic costs. */
-function otherIntervalsText(featured: FrontierStep, { finding }: Context): string {
+/**
+ * Describes the shortest and the longest usable interval, to show how detection time trades against traffic.
+ */
+function describeOtherIntervals(featured: FrontierStep, { finding }: Context): string {
   const { steps, statistic } = finding;
   const usable = steps.filter(({ verdict, best }) => verdict === 'within budget' && !best!.isDominated);
   const ends = [...new Set([usable[0], usable.at(-1)])].filter((step) => step && step !== featured);
@@ -153,7 +166,7 @@ function otherIntervalsText(featured: FrontierStep, { finding }: Context): strin
   return sentences.join(' ');
 }
 
-function trafficLimitText({ steps, recommendedInterval }: FrontierFinding): string {
+function describeTrafficLimit({ steps, recommendedInterval }: FrontierFinding): string {
   const limited = steps.filter(({ best }) => (best?.exceededLimits?.length ?? 0) > 0);
   if (limited.length === 0) return '';
   const conditions = formatList([...new Set(limited.flatMap(({ best }) => best!.exceededLimits!))]);
@@ -165,7 +178,7 @@ function trafficLimitText({ steps, recommendedInterval }: FrontierFinding): stri
     : `The limit ${excluded}`;
 }
 
-function longerRunText(
+function suggestLongerRun(
   { finding, groups }: Context,
   run: Run,
 ): { text: string; command?: string } | undefined {

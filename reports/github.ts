@@ -6,57 +6,63 @@ import { defineReporter } from './define.ts';
 import { headlineOf } from './findings.ts';
 import { toMarkdown } from './markdown.ts';
 
-/** Annotations on the lines that define failed checks, and the summary of the job. */
+/** Reports to GitHub Actions: annotations on the lines that define failed checks, and a job summary. */
 export default defineReporter<Result>({
   description: 'GitHub Actions annotations on standard output, and a job summary',
-  render(report, { pathOf, summaryRoom = MAX_SUMMARY }) {
-    const summary = toMarkdown(report, Math.min(summaryRoom, MAX_SUMMARY));
+  render(report, { pathOf, summaryRoom = MAX_SUMMARY_BYTES }) {
+    const summary = toMarkdown(report, Math.min(summaryRoom, MAX_SUMMARY_BYTES));
     return {
-      stdout: commands(report.result, pathOf).join('\n'),
-      // GitHub drops all of a summary that is too long, also the parts of other programs
+      stdout: buildWorkflowCommands(report.result, pathOf).join('\n'),
+      // GitHub drops an oversized summary entirely, including what other programs wrote to it.
       ...(Buffer.byteLength(summary) <= summaryRoom && { summary }),
     };
   },
 });
 
-/** GitHub rejects a summary above 1 MiB, which all commands of a step share. */
-const MAX_SUMMARY = 1_000_000;
+/** GitHub rejects a summary above 1 MiB. All commands of a step share that limit. */
+const MAX_SUMMARY_BYTES = 1_000_000;
 
-type Kind = 'error' | 'warning' | 'notice';
+type AnnotationKind = 'error' | 'warning' | 'notice';
 
 interface Annotation {
-  readonly kind: Kind;
+  readonly kind: AnnotationKind;
   readonly title: string;
   readonly message: string;
-  readonly at?: Place;
+  readonly at?: SourceLocation;
 }
 
-interface Place {
+interface SourceLocation {
   readonly file: string;
   readonly line?: string;
   readonly col?: string;
 }
 
-function commands(result: Result, pathOf = (file: string) => file): string[] {
-  const all = [
-    ...result.scenarios.filter((one) => !isSpare(one, result.scenarios)).flatMap(invalidAnnotation),
-    // checks of an invalid scenario would only repeat that it is invalid
+function buildWorkflowCommands(result: Result, pathOf = (file: string) => file): string[] {
+  const annotations = [
+    ...result.scenarios
+      .filter((scenario) => !isSpare(scenario, result.scenarios))
+      .flatMap(annotateInvalidScenario),
+    // Skip invalid checks, which would only repeat that their scenario is invalid.
     ...checksOf(result).flatMap((reported) =>
-      reported.check.verdict === 'invalid' ? [] : checkAnnotation(reported, result),
+      reported.check.verdict === 'invalid' ? [] : annotateCheck(reported, result),
     ),
   ];
   const tally = showTally(checksOf(result).map(({ check }) => check));
   const message = `${headlineOf(result)}\n${tally}`;
   const notice: Annotation[] = tally ? [{ kind: 'notice', title: 'flatline', message }] : [];
-  return [...limited(all, 'error'), ...limited(all, 'warning'), ...notice].map((one) => command(pathOf, one));
+  return [
+    ...limitAnnotations(annotations, 'error'),
+    ...limitAnnotations(annotations, 'warning'),
+    ...notice,
+  ].map((annotation) => formatWorkflowCommand(pathOf, annotation));
 }
 
-function invalidAnnotation({ title, file, invalid: reasons }: ScenarioResult): Annotation[] {
+function annotateInvalidScenario({ title, file, invalid: reasons }: ScenarioResult): Annotation[] {
   if (reasons.length === 0) return [];
   return [{ kind: 'error', title: `INVALID ${title}`, message: reasons.join('\n'), at: { file } }];
 }
 
-function checkAnnotation(reported: ReportedCheck, result: Result): Annotation[] {
+function annotateCheck(reported: ReportedCheck, result: Result): Annotation[] {
   const { check, scenario } = reported;
   const outcome = outcomeOf(check, result);
   if (outcome === 'passed') return [];
@@ -65,24 +71,27 @@ function checkAnnotation(reported: ReportedCheck, result: Result): Annotation[] 
       kind: outcome === 'failed' ? 'error' : 'warning',
       title: `${showVerdict(check)} ${scenario.title} › ${check.row}: ${check.condition}`,
       message: evidenceText(reported),
-      at: placeOf(check.where),
+      at: parseLocation(check.where),
     },
   ];
 }
 
-/** Parses `file:line:column`, or `file, key` for a module. */
-function placeOf(where: string): Place {
+/** Parses a check's location: `file:line:column`, or `file, key` for a check defined in a module. */
+function parseLocation(where: string): SourceLocation {
   const [, exact, line, col] = /^(.*):(\d+):(\d+)$/s.exec(where) ?? [];
   if (exact !== undefined) return { file: exact, line: line!, col: col! };
   return { file: /^.*?\.[cm]?[jt]s(?=, )/s.exec(where)?.[0] ?? where };
 }
 
-/** GitHub shows only so many annotations of one kind per step. */
+/** GitHub shows at most this many annotations of each kind per step. */
 const MAX_ANNOTATIONS = 10;
 
-/** All annotations of a kind. If there are too many, the last one lists the rest. */
-function limited(all: readonly Annotation[], kind: Kind): Annotation[] {
-  const ofKind = all.filter((one) => one.kind === kind);
+/**
+ * Returns the annotations of one kind. If there are too many, the last annotation lists the titles of the
+ * rest.
+ */
+function limitAnnotations(annotations: readonly Annotation[], kind: AnnotationKind): Annotation[] {
+  const ofKind = annotations.filter((annotation) => annotation.kind === kind);
   if (ofKind.length <= MAX_ANNOTATIONS) return ofKind;
   const shown = ofKind.slice(0, MAX_ANNOTATIONS - 1);
   const rest = ofKind.slice(MAX_ANNOTATIONS - 1);
@@ -90,22 +99,25 @@ function limited(all: readonly Annotation[], kind: Kind): Annotation[] {
   return [...shown, { kind, title: `and ${rest.length} more`, message }];
 }
 
-function command(pathOf: (file: string) => string, { kind, title, message, at }: Annotation): string {
+function formatWorkflowCommand(
+  pathOf: (file: string) => string,
+  { kind, title, message, at }: Annotation,
+): string {
   const place = at && { ...at, file: pathOf(at.file) };
   const properties = Object.entries({ ...place, title }).map(
     ([name, value]) => `${name}=${escapeProperty(value)}`,
   );
-  return `::${kind} ${properties.join(',')}::${escapeMessage(fitting(message))}`;
+  return `::${kind} ${properties.join(',')}::${escapeMessage(truncateMessage(message))}`;
 }
 
-/** GitHub cuts longer messages without a sign. */
-const LONGEST_MESSAGE = 4096;
+/** GitHub silently truncates longer annotation messages. */
+const MAX_MESSAGE_CHARS = 4096;
 
-/** Whole lines, and how many more there are. */
-function fitting(message: string): string {
-  if (message.length <= LONGEST_MESSAGE) return message;
+/** Truncates a message to GitHub's limit at a line break, and says how many lines were left out. */
+function truncateMessage(message: string): string {
+  if (message.length <= MAX_MESSAGE_CHARS) return message;
   const lines = message.split('\n');
-  const room = LONGEST_MESSAGE - '\n… and 1000000 more lines'.length;
+  const room = MAX_MESSAGE_CHARS - '\n… and 1000000 more lines'.length;
   const shown: string[] = [];
   let length = 0;
   for (const line of lines) {
@@ -113,7 +125,7 @@ function fitting(message: string): string {
     if (length > room) break;
     shown.push(line);
   }
-  // one line can be too long by itself
+  // The first line alone can exceed the limit.
   if (shown.length === 0) return `${message.slice(0, room)}…`;
   return [...shown, `… and ${lines.length - shown.length} more lines`].join('\n');
 }

@@ -1,4 +1,7 @@
-/** Who sends heartbeats to whom, and how often. A pattern can override both the interval and the topology of its scenario. */
+/**
+ * Describes who sends heartbeats to whom, and how often. A protocol can override both the interval and the
+ * topology of its scenario.
+ */
 import type { Ms } from '../harness/base/model.ts';
 import type { ScenarioResult } from '../harness/base/result.ts';
 import { formatDurationSpaced } from '../harness/base/util/format-time.ts';
@@ -7,18 +10,24 @@ import { heartbeatIntervalOf, patternNameOf } from '../harness/judge/scoring/row
 import type { ScoredRow } from '../harness/judge/scoring/summary.ts';
 import { fewOf } from './text.ts';
 
-/** A configuration, or a group of scenarios. */
-type Subject = { readonly rows: readonly ScoredRow[] } | { readonly scenarios: readonly ScenarioResult[] };
+/** The results to describe: the rows of one configuration, or a group of scenarios. */
+type Scope = { readonly rows: readonly ScoredRow[] } | { readonly scenarios: readonly ScenarioResult[] };
 
-/** `100 ms`, or `50 ms or 250 ms`. Undefined for real systems, whose interval flatline does not set. */
-export function heartbeatIntervalText(subject: Subject): string | undefined {
-  const intervals = rowsOf(subject).flatMap(({ scenario, row }) => heartbeatIntervalOf(scenario, row) ?? []);
-  return intervals.length === 0 ? undefined : intervalsText(intervals);
+/**
+ * Lists the heartbeat intervals in use, as in `100 ms` or `50 ms or 250 ms`. Returns undefined for real
+ * systems, whose interval flatline does not set.
+ */
+export function heartbeatIntervalText(scope: Scope): string | undefined {
+  const intervals = listRows(scope).flatMap(({ scenario, row }) => heartbeatIntervalOf(scenario, row) ?? []);
+  return intervals.length === 0 ? undefined : formatIntervals(intervals);
 }
 
-/** Sentences for the notes below a table or chart. Real systems have none. */
-export function describeHeartbeats(subject: Subject): string[] {
-  const rows = rowsOf(subject).filter(({ scenario }) => scenario.cluster !== 'real');
+/**
+ * Returns sentences about the heartbeat interval and topology, for the notes below a table or chart. Real
+ * systems get none.
+ */
+export function describeHeartbeats(scope: Scope): string[] {
+  const rows = listRows(scope).filter(({ scenario }) => scenario.cluster !== 'real');
   const plain = rows.filter(({ scenario }) => scenario.nodes === undefined);
   const withPattern = rows.filter(({ scenario }) => scenario.nodes !== undefined);
   return [
@@ -28,13 +37,13 @@ export function describeHeartbeats(subject: Subject): string[] {
   ];
 }
 
-/** `push every 100 ms`, or `swim or ring, interval 100 ms`: for the one-line setup of a scenario. */
+/** Summarises a scenario's heartbeats for its one-line setup, as in `push every 100 ms`. */
 export function summarizeHeartbeats(scenario: ScenarioResult): string {
   const { cluster, nodes, interval } = scenario;
   if (cluster === 'real') return 'the system’s own heartbeats';
-  if (cluster === 'recorded') return `a heartbeat every ${intervalsText([interval])}`;
-  if (nodes === undefined) return `push every ${intervalsText([interval])}`;
-  return patternsText(rowsOf({ scenarios: [scenario] }));
+  if (cluster === 'recorded') return `a heartbeat every ${formatIntervals([interval])}`;
+  if (nodes === undefined) return `push every ${formatIntervals([interval])}`;
+  return formatPatterns(listRows({ scenarios: [scenario] }));
 }
 
 function describeLinks(rows: readonly ScoredRow[], isBesidePatterns: boolean): string {
@@ -45,52 +54,52 @@ function describeLinks(rows: readonly ScoredRow[], isBesidePatterns: boolean): s
 }
 
 function describePatterns(rows: readonly ScoredRow[]): string {
-  return `${sizesText(rows.map(({ scenario }) => scenario))} run ${patternsText(rows)}.`;
+  return `${formatClusterSizes(rows.map(({ scenario }) => scenario))} run ${formatPatterns(rows)}.`;
 }
 
-/** `swim or ring with an interval of 100 ms`, once for each set of intervals. */
-function patternsText(rows: readonly ScoredRow[]): string {
+/** Lists protocols grouped by their intervals, as in `swim or ring with an interval of 100 ms`. */
+function formatPatterns(rows: readonly ScoredRow[]): string {
   const byName = Map.groupBy(rows, ({ scenario, row }) => patternNameOf(scenario, row));
-  const byIntervals = Map.groupBy(byName, ([, own]) => heartbeatIntervalText({ rows: own }));
+  const byIntervals = Map.groupBy(byName, ([, patternRows]) => heartbeatIntervalText({ rows: patternRows }));
   const parts = [...byIntervals].map(([intervals, patterns]) => {
     const names = patterns.map(([name]) => name);
-    return `${alternatives(names)} with an interval of ${intervals}`;
+    return `${formatAlternatives(names)} with an interval of ${intervals}`;
   });
   return parts.join(', or ');
 }
 
-/** Empty unless a pattern ran in a scenario with a star. */
+/** Returns a note if a protocol changed a scenario's star topology to all-to-all. */
 export function describeTopologyChange(scenarios: readonly ScenarioResult[]): string[] {
   const changed = scenarios.filter(({ writtenTopology }) => writtenTopology === 'star');
   if (changed.length === 0) return [];
   const names = fewOf(unique(changed.map(({ name }) => name)));
   return [
-    `The topology of ${names} changed from a star to all-to-all (${sizesText(changed)}), because a protocol needs a link between every pair of nodes.`,
+    `The topology of ${names} changed from a star to all-to-all (${formatClusterSizes(changed)}), because a protocol needs a link between every pair of nodes.`,
   ];
 }
 
-function sizesText(scenarios: readonly ScenarioResult[]): string {
-  const sizes = ascending(scenarios.flatMap(({ nodes }) => nodes ?? []));
-  return `${alternatives(sizes.map((nodes) => nodes.toLocaleString('en')))} nodes`;
+function formatClusterSizes(scenarios: readonly ScenarioResult[]): string {
+  const sizes = uniqueAscending(scenarios.flatMap(({ nodes }) => nodes ?? []));
+  return `${formatAlternatives(sizes.map((nodes) => nodes.toLocaleString('en')))} nodes`;
 }
 
 const MAX_LISTED_INTERVALS = 4;
 
-function intervalsText(intervals: readonly Ms[]): string {
-  const texts = ascending(intervals).map((interval) => formatDurationSpaced(interval));
-  return texts.length > MAX_LISTED_INTERVALS ? `${texts[0]} to ${texts.at(-1)}` : alternatives(texts);
+function formatIntervals(intervals: readonly Ms[]): string {
+  const texts = uniqueAscending(intervals).map((interval) => formatDurationSpaced(interval));
+  return texts.length > MAX_LISTED_INTERVALS ? `${texts[0]} to ${texts.at(-1)}` : formatAlternatives(texts);
 }
 
-function rowsOf(subject: Subject): readonly ScoredRow[] {
-  if ('rows' in subject) return subject.rows;
-  return subject.scenarios.flatMap((scenario) => scenario.rows.map((row) => ({ row, scenario })));
+function listRows(scope: Scope): readonly ScoredRow[] {
+  if ('rows' in scope) return scope.rows;
+  return scope.scenarios.flatMap((scenario) => scenario.rows.map((row) => ({ row, scenario })));
 }
 
-function alternatives(texts: readonly string[]): string {
+function formatAlternatives(texts: readonly string[]): string {
   return formatList(texts, 'or');
 }
 
-function ascending(values: readonly number[]): number[] {
+function uniqueAscending(values: readonly number[]): number[] {
   return unique(values).sort((a, b) => a - b);
 }
 

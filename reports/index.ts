@@ -1,4 +1,7 @@
-/** All reporters. To add one, write a file like the others and list it here. Each is loaded when it is used. */
+/**
+ * The registry of built-in reporters, each loaded on first use. To add a reporter, write a file like the
+ * others and list it here.
+ */
 import { relative, resolve } from 'node:path';
 import { FlatlineError } from '../harness/base/util/errors.ts';
 import { importDefault } from '../harness/base/util/modules.ts';
@@ -16,65 +19,79 @@ export const reporters = {
   jsonl: lazy(() => import('./jsonl.ts')),
 } as const;
 
-/** Draws the charts of a report. Only `tune` uses it, by itself. */
+/**
+ * The reporter that writes a report's charts as SVG files. Only `tune` uses it, and users cannot select it by
+ * name.
+ */
 export const svg = lazy(() => import('./svg.ts'));
 
 /** The name of a reporter, or the path of a file such as `./my-reporter.ts`. */
 export type ReporterName = keyof typeof reporters | (string & {});
 
-/** What is wrong with the name of a reporter; undefined if nothing is. Files are not read. */
-export function reporterProblem(written: string): string | undefined {
-  const known = Object.keys(reporters);
-  if (namesReporterFile(written) || known.includes(written)) return undefined;
-  return `unknown reporter "${written}"${didYouMean(written, known)} (built in: ${known.join(', ')}; for a custom reporter, pass its path: ./${written}.ts)`;
+/**
+ * Returns an error message for an unknown reporter name, or undefined if the name is built in or a path. Does
+ * not read files.
+ */
+export function reporterProblem(name: string): string | undefined {
+  const builtInNames = Object.keys(reporters);
+  if (namesReporterFile(name) || builtInNames.includes(name)) return undefined;
+  return `unknown reporter "${name}"${didYouMean(name, builtInNames)} (built in: ${builtInNames.join(', ')}; for a custom reporter, pass its path: ./${name}.ts)`;
 }
 
-/** Whether the user means a file, not a built-in reporter. */
-export function namesReporterFile(written: string): boolean {
-  return /[./\\]/.test(written);
+/** Whether a reporter name is the path of a file rather than the name of a built-in reporter. */
+export function namesReporterFile(name: string): boolean {
+  return /[./\\]/.test(name);
 }
 
 export interface UsableReporter extends Pick<Reporter, 'render'> {
-  /** Set if it is not built in: its file, for errors. */
+  /** The origin of a custom reporter, usually its file, for error messages. Absent for built-in reporters. */
   readonly own?: string;
 }
 
-/** Loads the reporters in files, so that their errors show before a run starts. */
+/**
+ * Resolves reporter names, paths and objects. Custom reporters are loaded at once, so that their errors
+ * appear before a run starts.
+ */
 export async function findReporters(
-  given: readonly (ReporterName | Reporter)[],
+  requested: readonly (ReporterName | Reporter)[],
 ): Promise<readonly UsableReporter[]> {
   return Promise.all(
-    given.map(async (one) => {
-      if (typeof one !== 'string') return { render: rendering(one), own: 'defineReporter()' };
-      return namesReporterFile(one) ? reporterIn(one) : builtIn(one);
+    requested.map(async (reporter) => {
+      if (typeof reporter !== 'string') return { render: bindRender(reporter), own: 'defineReporter()' };
+      return namesReporterFile(reporter) ? importReporter(reporter) : requireBuiltIn(reporter);
     }),
   );
 }
 
-function builtIn(name: string): UsableReporter {
+function requireBuiltIn(name: string): UsableReporter {
   const problem = reporterProblem(name);
   if (problem) throw new FlatlineError('unknown-name', problem);
   return reporters[name as keyof typeof reporters];
 }
 
-async function reporterIn(path: string): Promise<UsableReporter> {
+async function importReporter(path: string): Promise<UsableReporter> {
   const shown = relative('.', path);
   const file = shown.startsWith('..') ? path : shown;
-  const found = (await importDefault(resolve(path), file, 'reporter', 'defineReporter')) as Partial<Reporter>;
-  if (typeof found.render === 'function') return { render: rendering(found as Reporter), own: file };
+  const exported = (await importDefault(
+    resolve(path),
+    file,
+    'reporter',
+    'defineReporter',
+  )) as Partial<Reporter>;
+  if (typeof exported.render === 'function') return { render: bindRender(exported as Reporter), own: file };
   throw new FlatlineError('invalid-file', 'cannot load the reporter: `render` is missing', {
     where: file,
     fix: 'add: export default defineReporter({ render: (report) => ({ … }) })',
   });
 }
 
-function rendering(reporter: Reporter): Reporter['render'] {
+function bindRender(reporter: Reporter): Reporter['render'] {
   return (...args) => reporter.render(...args);
 }
 
 function lazy(load: () => Promise<{ readonly default: Reporter }>) {
   return {
     load: async () => (await load()).default,
-    render: async (...given: Parameters<Reporter['render']>) => (await load()).default.render(...given),
+    render: async (...args: Parameters<Reporter['render']>) => (await load()).default.render(...args),
   };
 }

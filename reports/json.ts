@@ -3,16 +3,16 @@ import type { Result } from '../harness/base/result.ts';
 import { readableJson } from '../harness/base/util/readable-json.ts';
 import { defineReporter } from './define.ts';
 
-/** The result itself. `flatline report` makes every other report from it. */
+/** Writes the complete result as JSON. `flatline report` can regenerate every other report from this file. */
 export default defineReporter({
   description:
     'result.json: all results, with a versioned schema; overhead.json: CPU time and memory of detectors',
   render: ({ result, files, measured }) => {
-    const written = { [files.json]: `${readableJson(result)}\n` };
-    if (!measured) return written;
-    // only runs have measurements
+    const resultFile = { [files.json]: `${readableJson(result)}\n` };
+    if (!measured) return resultFile;
+    // Only runs measure overhead, so the result must be that of a run.
     const { id, flatline } = result as Result;
     const overhead = { schema: OVERHEAD_SCHEMA, run: id, flatline, detectors: measured.detectors };
-    return { ...written, [OVERHEAD_JSON]: `${readableJson(overhead)}\n` };
+    return { ...resultFile, [OVERHEAD_JSON]: `${readableJson(overhead)}\n` };
   },
 });

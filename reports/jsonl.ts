@@ -5,11 +5,14 @@ import { checksOf, type ReportedCheck, verdictOf } from './checks.ts';
 import { defineReporter } from './define.ts';
 import type { Verdict } from './model.ts';
 
-/** Events for other programs. During a run, the command line also prints the events that are not part of the result. */
+/**
+ * Prints a result as JSON Lines events for other programs. During a run, the CLI also prints the progress
+ * events, which are not part of the result.
+ */
 export default defineReporter<Result>({
   description: 'a line of JSON on standard output for each trial, scenario and check, as it happens',
   render: ({ result }) => ({
-    stdout: events(result)
+    stdout: buildEvents(result)
       .map((event) => JSON.stringify(event))
       .join('\n'),
   }),
@@ -23,35 +26,35 @@ const trial = {
   trial: z.int().min(1).describe('The number of the trial, starting at 1.'),
   trials: z.int().min(1),
 };
-const figure = z.number().nullable();
+const nullableNumber = z.number().nullable();
 const again = z.string().describe('The command that reruns the scenario with the same seed.');
 
-function event<E extends string, S extends z.ZodRawShape>(name: E, description: string, fields: S) {
+function defineEvent<E extends string, S extends z.ZodRawShape>(name: E, description: string, fields: S) {
   return z
     .strictObject({ event: z.literal(name), run: z.string().describe('The run’s id.'), ...fields })
     .describe(description);
 }
 
 export const eventSchema = z.discriminatedUnion('event', [
-  event('run-started', 'The run starts.', {
+  defineEvent('run-started', 'The run starts.', {
     schema: z.literal(EVENTS_SCHEMA),
     folder: z.string().describe('The run directory.'),
   }),
-  event('trial-started', 'A live trial starts. Simulated trials have no such event.', trial),
-  event('trial-ended', 'A trial ends.', {
+  defineEvent('trial-started', 'A live trial starts. Simulated trials have no such event.', trial),
+  defineEvent('trial-ended', 'A trial ends.', {
     ...trial,
     how: z.enum(['complete', 'interrupted', 'failed']),
     why: z.string().optional(),
     again,
   }),
-  event('scoring', 'All trials have ended; scoring starts.', {}),
-  event('scenario', 'The outcome of a scenario.', {
+  defineEvent('scoring', 'All trials have ended; scoring starts.', {}),
+  defineEvent('scenario', 'The outcome of a scenario.', {
     scenario,
     state: z.enum(['complete', 'interrupted', 'failed']),
     invalid: z.array(z.string()).describe('Why the scenario is invalid; empty if it is valid.'),
     again,
   }),
-  event('check', 'The outcome of a check.', {
+  defineEvent('check', 'The outcome of a check.', {
     scenario,
     row: z.string().describe('The label of the configuration.'),
     condition: z.string().describe('The check as it is written.'),
@@ -66,11 +69,11 @@ export const eventSchema = z.discriminatedUnion('event', [
     again,
     unit: z.enum(['ms', '1/h', 'share', 'count', '1/s', 'B/s', 'us', 'B', 'MB', 'h']).optional(),
     limit: z.number().optional(),
-    value: figure.optional(),
-    low: figure.optional(),
-    high: figure.optional(),
+    value: nullableNumber.optional(),
+    low: nullableNumber.optional(),
+    high: nullableNumber.optional(),
   }),
-  event('run-ended', 'The last event of a run.', {
+  defineEvent('run-ended', 'The last event of a run.', {
     schema: z.literal(EVENTS_SCHEMA),
     state: z.enum(['complete', 'interrupted', 'failed']),
     failure: z.string().optional(),
@@ -82,7 +85,7 @@ export const eventSchema = z.discriminatedUnion('event', [
 
 export type RunEvent = z.output<typeof eventSchema>;
 
-/** The kinds of events, for the reference. */
+/** Lists each kind of event with its description and fields, for the reference documentation. */
 export function eventKinds(): { name: string; what: string; fields: readonly string[] }[] {
   return eventSchema.options.map((option) => ({
     name: option.shape.event.value,
@@ -91,10 +94,11 @@ export function eventKinds(): { name: string; what: string; fields: readonly str
   }));
 }
 
-function events(result: Result): RunEvent[] {
+function buildEvents(result: Result): RunEvent[] {
   const { id: run, state, failure, scenarios } = result;
-  const all = checksOf(result);
-  const count = (verdict: Verdict): number => all.filter(({ check }) => verdictOf(check) === verdict).length;
+  const checks = checksOf(result);
+  const count = (verdict: Verdict): number =>
+    checks.filter(({ check }) => verdictOf(check) === verdict).length;
   return [
     ...scenarios.map(
       ({ title, state: how, invalid: reasons, again: command }): RunEvent => ({
@@ -106,7 +110,7 @@ function events(result: Result): RunEvent[] {
         again: command,
       }),
     ),
-    ...all.map((reported) => checkEvent(reported, result)),
+    ...checks.map((reported) => buildCheckEvent(reported, result)),
     {
       event: 'run-ended',
       run,
@@ -124,7 +128,7 @@ function events(result: Result): RunEvent[] {
   ];
 }
 
-function checkEvent(
+function buildCheckEvent(
   { check, scenario: { title, again: command }, run }: ReportedCheck,
   result: Result,
 ): RunEvent {

@@ -7,44 +7,47 @@ import { defineReporter } from './define.ts';
 import { headlineOf } from './findings.ts';
 
 /**
- * One suite per scenario. Its first case is the run itself; the others are checks.
+ * Writes JUnit XML with one suite per scenario. The first test case is the scenario's execution, and the
+ * others are its checks.
  * - An invalid check is an error, because nothing was tested.
- * - An inconclusive check that does not fail the run is skipped: only for skipped cases do both Jenkins and GitLab show a reason.
+ * - An inconclusive check that does not fail the run is skipped, because Jenkins and GitLab both show a
+ *   reason only for skipped cases.
  * - A warning passes, with its evidence as output.
- *
- * Jenkins' schema has no attributes for file and line, so they are part of the text.
+ * Jenkins' schema has no attributes for file and line, so the text includes them.
  */
 export default defineReporter<Result>({
   description: 'junit.xml: checks as test cases, for CI servers',
-  render: ({ result }) => ({ 'junit.xml': document(result) }),
+  render: ({ result }) => ({ 'junit.xml': renderDocument(result) }),
 });
 
-interface Case {
+interface TestCase {
   readonly name: string;
-  readonly outcome?: Inner;
+  readonly outcome?: OutcomeElement;
 }
 
-interface Inner {
+interface OutcomeElement {
   readonly tag: 'error' | 'failure' | 'skipped' | 'system-out';
   readonly message?: string;
   readonly text: string;
 }
 
-function document(result: Result): string {
+function renderDocument(result: Result): string {
   const checks = Map.groupBy(checksOf(result), ({ scenario }) => scenario);
-  const suites = result.scenarios.map((scenario) => suite(result, scenario, checks.get(scenario) ?? []));
+  const suites = result.scenarios.map((scenario) =>
+    renderSuite(result, scenario, checks.get(scenario) ?? []),
+  );
   return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites name="flatline">\n${suites.join('')}</testsuites>\n`;
 }
 
-function suite(result: Result, scenario: ScenarioResult, checks: readonly ReportedCheck[]): string {
+function renderSuite(result: Result, scenario: ScenarioResult, checks: readonly ReportedCheck[]): string {
   const { id, title, cluster, project, length, trialCount } = scenario;
-  const ran = runCase(scenario, headlineOf(result));
+  const ran = buildCompletionCase(scenario, headlineOf(result));
   const isSkipped = ran.outcome?.tag === 'error' && isSpare(scenario, result.scenarios);
   const cases = [
     isSkipped ? { ...ran, outcome: { ...ran.outcome!, tag: 'skipped' as const } } : ran,
-    ...checks.map((one) => checkCase(one, result)),
+    ...checks.map((check) => buildCheckCase(check, result)),
   ];
-  const count = (tag: Inner['tag']): string =>
+  const count = (tag: OutcomeElement['tag']): string =>
     String(cases.filter(({ outcome }) => outcome?.tag === tag).length);
   const attributes = {
     name: `${title} (${cluster})`,
@@ -55,15 +58,20 @@ function suite(result: Result, scenario: ScenarioResult, checks: readonly Report
     time: ((length * trialCount.completed) / 1000).toFixed(3),
     timestamp: result.startedAt.replace(/\.\d+Z$/, ''),
   };
-  // CI servers take everything before the last dot for a package
+  // CI servers treat everything before the last dot of a class name as a package.
   const name = project === undefined ? id : id.slice(`${project}.`.length);
   const classname = [project ?? cluster, name].map((part) => part.replaceAll('.', '-')).join('.');
-  const body = cases.map((one) => element('testcase', { classname, name: one.name }, inside(one)));
-  return `${element('testsuite', attributes, `\n${body.join('')}`)}`;
+  const body = cases.map((testCase) =>
+    renderElement('testcase', { classname, name: testCase.name }, renderOutcome(testCase)),
+  );
+  return `${renderElement('testsuite', attributes, `\n${body.join('')}`)}`;
 }
 
-/** Whether the scenario ran, and what the run found. It also keeps suites without checks from being empty. */
-function runCase({ invalid: reasons, state, rows }: ScenarioResult, headline: string): Case {
+/**
+ * Builds the test case that says whether the scenario completed, with the run's headline as output. It also
+ * keeps a suite without checks from being empty.
+ */
+function buildCompletionCase({ invalid: reasons, state, rows }: ScenarioResult, headline: string): TestCase {
   const broken = rows.flatMap(({ label, error }) =>
     error === undefined ? [] : [`${label} threw an error: ${error}`],
   );
@@ -80,12 +88,12 @@ function runCase({ invalid: reasons, state, rows }: ScenarioResult, headline: st
   };
 }
 
-function checkCase(reported: ReportedCheck, result: Result): Case {
+function buildCheckCase(reported: ReportedCheck, result: Result): TestCase {
   const { check } = reported;
   const warning = check.level === 'warn' ? ' (warning)' : '';
   const name = `${check.row}: ${check.condition}${warning}`;
   const message = `${showVerdict(check)}: ${check.why}`;
-  // some CI servers show only the text, so it repeats the verdict
+  // The text repeats the verdict, because some CI servers show nothing else.
   const text = evidenceText(reported);
   const outcome = outcomeOf(check, result);
   if (outcome === 'invalid') return { name, outcome: { tag: 'error', message, text } };
@@ -96,14 +104,14 @@ function checkCase(reported: ReportedCheck, result: Result): Case {
   return { name, outcome: { tag: 'system-out', text } };
 }
 
-function inside({ outcome }: Case): string {
+function renderOutcome({ outcome }: TestCase): string {
   if (!outcome) return '';
   const { tag, message, text } = outcome;
   const attributes = tag === 'system-out' ? {} : { message: message!, type: tag };
-  return element(tag, attributes, escapeXml(`\n${text}\n`));
+  return renderElement(tag, attributes, escapeXml(`\n${text}\n`));
 }
 
-function element(tag: string, attributes: Readonly<Record<string, string>>, inner: string): string {
+function renderElement(tag: string, attributes: Readonly<Record<string, string>>, inner: string): string {
   const pairs = Object.entries(attributes).map(([name, value]) => ` ${name}="${escapeXml(value)}"`);
   const head = `<${tag}${pairs.join('')}`;
   return inner === '' ? `${head}/>\n` : `${head}>${inner}</${tag}>\n`;

@@ -1,6 +1,7 @@
 /**
- * The letter of `flatline letter`, for a chat. Slack, Teams and Mattermost all show plain text and lists, and agree on little else. Names are
- * code, so no name calls people or becomes a link. Where code has no look of its own, its quotes do no harm.
+ * Renders the weekly summary of `flatline letter` as a chat message. It uses only plain text, lists and
+ * inline code, because Slack, Teams and Mattermost agree on little else. Names are set as code, so that they
+ * cannot become mentions or links. Where code is not rendered, the backticks do no harm.
  */
 import type { Ms } from '../harness/base/model.ts';
 import { sumBy } from '../harness/base/stats/arrays.ts';
@@ -19,31 +20,32 @@ import { valueText, variedIn } from './sections/options.ts';
 import { sentence } from './text.ts';
 
 export interface LetterStyle {
-  /** The one in use, if it has advice. */
+  /** The watched system, which is needed to word the recommendation. */
   readonly system?: System | undefined;
-  /** Such as `Europe/Berlin`. */
+  /** The IANA time zone for dates and times, such as `Europe/Berlin`. */
   readonly timeZone: string;
-  /** What `flatline explain` has to be told of the setting in use, such as `--system akka`. */
+  /** The flags that give `flatline explain` the current configuration, such as `--system akka`. */
   readonly flags: readonly string[];
 }
 
 export function letterText(result: LetterResult, style: LetterStyle): string {
   const { week, before, from, until, folder } = result;
   const date = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'long', timeZone: style.timeZone });
-  // with thin spaces, which not every font has
+  // `formatRange` inserts thin spaces, which some fonts lack.
   const title = `Heartbeats, ${date.formatRange(from, until).replace(/\s/g, ' ')}:`;
   if (!week)
-    return `${title} nothing was recorded. Check that flatline watch is running and recording to ${code(folder)}.\n`;
-  const isCalm = COUNTS.every(([, count]) => sumOf(week, count) === 0) && suspectedIn(week).length === 0;
-  const answer = [...decisionText(result, style), ...reasons(result, style)];
-  const calm = isCalm ? calmText(week, before) : '';
+    return `${title} nothing was recorded. Check that flatline watch is running and recording to ${inlineCode(folder)}.\n`;
+  const isCalm =
+    COUNTS.every(([, count]) => sumCount(week, count) === 0) && findSuspectedPeers(week).length === 0;
+  const answer = [...describeRecommendation(result, style), ...describeReason(result, style)];
+  const calm = isCalm ? describeCalmWeek(week, before) : '';
   const first = [title, ...answer, answer.length > 0 ? sentence(calm) : calm];
   const parts = [
     [first.join(' ').trim()],
-    [...(isCalm ? [] : countLines(week, before)), ...otherLines(week, before, style)].map(
+    [...(isCalm ? [] : formatCountLines(week, before)), ...formatStatusLines(week, before, style)].map(
       (line) => `- ${line}`,
     ),
-    callLines(result, week, style),
+    formatCloseCallLines(result, week, style),
   ];
   return parts
     .filter((lines) => lines.length > 0)
@@ -51,61 +53,67 @@ export function letterText(result: LetterResult, style: LetterStyle): string {
     .join('\n');
 }
 
-/** A quote would end the code, and some chats read `<!here>` even in it. */
-function code(text: string): string {
+/**
+ * Formats text as inline code. Replaces backticks, which would end the code, and `<`, because some chats act
+ * on `<!here>` even inside code.
+ */
+function inlineCode(text: string): string {
   const safe = withoutControls(text).replaceAll('\n', ' ').replaceAll('`', 'ˋ');
   return `\`${safe.replace(/<(?=\S)/g, '‹')}\``;
 }
 
-/** Nothing without a system, because a detector has no advice without targets. */
-function decisionText(
+/**
+ * States the recommendation, or why there is none. Without a system there is nothing to say, because a plain
+ * detector has no targets to meet.
+ */
+function describeRecommendation(
   { advice, noAdvice }: Pick<LetterResult, 'advice' | 'noAdvice'>,
   { system }: LetterStyle,
 ): string[] {
   if (!advice || !system) return noAdvice === undefined ? [] : [`no recommendation, because ${noAdvice}.`];
-  return [`${answerFor(advice, system)}.`];
+  return [`${describeDecision(advice, system)}.`];
 }
 
-function answerFor(advice: AdviceResult, system: System): string {
+function describeDecision(advice: AdviceResult, system: System): string {
   const { decision, today, changes, options, targets, length } = advice;
   const show = (name: string, value: number): string => valueText(system, name, value);
   switch (decision) {
     case 'keep':
-      return `keep ${formatList(variedIn(options).map((name) => `${code(name)} at ${show(name, today[name]!)}`))}`;
+      return `keep ${formatList(variedIn(options).map((name) => `${inlineCode(name)} at ${show(name, today[name]!)}`))}`;
     case 'change': {
       const parts = Object.entries(changes).map(
-        ([name, value]) => `${code(name)} from ${show(name, today[name]!)} to ${show(name, value)}`,
+        ([name, value]) => `${inlineCode(name)} from ${show(name, today[name]!)} to ${show(name, value)}`,
       );
       return `change ${formatList(parts)}`;
     }
     case 'too little data':
       return `too early for a recommendation, with only ${formatDurationInWords(length)} recorded`;
     case 'no setting':
-      return `no configuration meets ${formatList(targets.map(code))}`;
+      return `no configuration meets ${formatList(targets.map(inlineCode))}`;
   }
 }
 
-/** For the decision, in a sentence. */
-function reasons({ advice, week }: LetterResult, { system }: LetterStyle): string[] {
+/** Returns at most one sentence that supports the recommendation. */
+function describeReason({ advice, week }: LetterResult, { system }: LetterStyle): string[] {
   if (!advice || !system) return [];
   if (advice.decision === 'change') return comparisons(advice, system).slice(0, 1);
   if (advice.decision !== 'keep') return [];
   if (advice.calmer) return [answerOf(advice, system)];
-  const calmer = sumOf(week!, 'falsePositives') > 0 ? calmerThanToday(advice, system) : undefined;
+  const calmer = sumCount(week!, 'falsePositives') > 0 ? calmerThanToday(advice, system) : undefined;
   if (!calmer) return [];
-  // the advice rests on all recordings, so its counts are others than those of the week
+  // Avoid exact numbers: the recommendation is based on all traces, so its counts differ from the week's.
   const which = calmer.avoided === calmer.of ? 'the' : calmer.avoided > calmer.of / 2 ? 'most' : 'some';
   return [`${calmer.value} would avoid ${which} false positives, but detect crashes ${calmer.later} later.`];
 }
 
-function calmText(week: Week, before: Week | null): string {
-  const closest = closestIn(week)?.closest;
+function describeCalmWeek(week: Week, before: Week | null): string {
+  const closest = findClosestPeer(week)?.closest;
   if (!closest) return 'no incidents.';
-  const earlier = closestIn(before)?.closest;
-  const compared = earlier ? ` (${beforeText(before!)}: ${shortly(earlier)})` : '';
+  const earlier = findClosestPeer(before)?.closest;
+  const compared = earlier ? ` (${formatPreviousWeekLabel(before!)}: ${formatTimeLeftBriefly(earlier)})` : '';
   const { length } = week.peers;
   const who = length === 1 ? 'the peer' : length === 2 ? 'both peers' : `all ${length} peers`;
-  return `${who} always had at least ${leftText(closest)} before the timeout${compared}.`;
+  return `${who} always had at least ${formatTimeLeft(closest)} before the timeout${compared}.`;
 }
 
 type Count = 'falsePositives' | 'nearMisses' | 'cameBack' | 'restarts';
@@ -117,117 +125,130 @@ const COUNTS: readonly (readonly [name: string, count: Count])[] = [
   ['Restarts', 'restarts'],
 ];
 
-function sumOf({ peers }: Week, count: Count): number {
+function sumCount({ peers }: Week, count: Count): number {
   return sumBy(peers, (peer) => peer[count]);
 }
 
-function countLines(week: Week, before: Week | null): string[] {
+function formatCountLines(week: Week, before: Week | null): string[] {
   const lines = COUNTS.flatMap(([name, count]) => {
-    const now = sumOf(week, count);
-    const earlier = before ? sumOf(before, count) : 0;
+    const now = sumCount(week, count);
+    const earlier = before ? sumCount(before, count) : 0;
     if (now + earlier === 0) return [];
     const who =
-      count === 'restarts' && now > 0 ? `, ${namesOf(week.peers.filter((peer) => peer[count] > 0))}` : '';
+      count === 'restarts' && now > 0
+        ? `, ${formatPeerNames(week.peers.filter((peer) => peer[count] > 0))}`
+        : '';
     return [{ text: `${name}: ${now}`, earlier: String(earlier), who }];
   });
-  const closest = closestIn(week)?.closest;
-  const earlier = closestIn(before)?.closest;
-  // a false positive is closer than any call
+  const closest = findClosestPeer(week)?.closest;
+  const earlier = findClosestPeer(before)?.closest;
+  // Omit the closest call if it missed its deadline, because it is then listed as a false positive.
   if (closest && closest.left > 0 && earlier)
-    lines.push({ text: `Closest call: ${leftText(closest)}`, earlier: shortly(earlier), who: '' });
+    lines.push({
+      text: `Closest call: ${formatTimeLeft(closest)}`,
+      earlier: formatTimeLeftBriefly(earlier),
+      who: '',
+    });
   return lines.map(({ text, earlier: then, who }, i) => {
-    const label = i === 0 && before ? `${beforeText(before)}: ` : '';
+    const label = i === 0 && before ? `${formatPreviousWeekLabel(before)}: ` : '';
     return `${text}${before ? ` (${label}${then})` : ''}${who}`;
   });
 }
 
-/** Says so if a part of it is missing. */
-function beforeText({ recorded, from, until }: Week): string {
-  const time = recorded.reduce((sum, one) => sum + one.until - one.from, 0);
+/** Returns the label `previous week`, with the recorded time added if half a day or more is missing. */
+function formatPreviousWeekLabel({ recorded, from, until }: Week): string {
+  const time = recorded.reduce((sum, span) => sum + span.until - span.from, 0);
   const isWhole = recorded.length === 0 || time > until - from - DAY / 2;
   return `previous week${isWhole ? '' : `, ${formatDurationInWords(time)} recorded`}`;
 }
 
-/** The peer with the closest call. */
-function closestIn(week: Week | null): PeerWeek | undefined {
-  return byDanger(week?.peers ?? [])[0];
+/** Returns the peer with the week's closest call. */
+function findClosestPeer(week: Week | null): PeerWeek | undefined {
+  return sortByClosestCall(week?.peers ?? [])[0];
 }
 
-function byDanger(peers: readonly PeerWeek[]): (PeerWeek & { readonly closest: CloseCall })[] {
+function sortByClosestCall(peers: readonly PeerWeek[]): (PeerWeek & { readonly closest: CloseCall })[] {
   return peers
     .flatMap(({ closest, ...peer }) => (closest ? [{ ...peer, closest }] : []))
     .sort((a, b) => a.closest.left - b.closest.left);
 }
 
-function leftText({ left }: CloseCall): string {
+function formatTimeLeft({ left }: CloseCall): string {
   return left > 0 ? `${formatDurationTwoUnits(left)} left` : `${formatDurationTwoUnits(-left)} too late`;
 }
 
-/** Beside another one that is left. */
-function shortly(call: CloseCall): string {
-  return call.left > 0 ? formatDurationTwoUnits(call.left) : leftText(call);
+/** Formats a close call without the word `left`, for use next to a value that already has it. */
+function formatTimeLeftBriefly(call: CloseCall): string {
+  return call.left > 0 ? formatDurationTwoUnits(call.left) : formatTimeLeft(call);
 }
 
-const MOST_NAMES = 3;
+const MAX_LISTED_ITEMS = 3;
 
-function namesOf(peers: readonly PeerWeek[]): string {
-  return named(peers.map(({ peer }) => peer));
+function formatPeerNames(peers: readonly PeerWeek[]): string {
+  return formatNames(peers.map(({ peer }) => peer));
 }
 
-function named(all: readonly string[]): string {
-  const shown = all.slice(0, MOST_NAMES).map(code);
-  const more = all.length - shown.length;
+function formatNames(names: readonly string[]): string {
+  const shown = names.slice(0, MAX_LISTED_ITEMS).map(inlineCode);
+  const more = names.length - shown.length;
   return formatList(more > 0 ? [...shown, `${more} more`] : shown);
 }
 
-/** A peer that is silent for so long at the end is suspected by any setting, and then gone, as for the watch. */
-const [SILENT, GONE]: [Ms, Ms] = [600_000, DAY];
+/** Every configuration suspects a peer that has been silent for this long at the end of the week. */
+const SUSPECTED_AFTER_MS: Ms = 600_000;
+/** A peer that has been silent for this long counts as gone, as it does by default in the watch. */
+const GONE_AFTER_MS: Ms = DAY;
 
-function silentFor(length: Ms, { recorded, peers, until }: Week): PeerWeek[] {
+function findSilentPeers(length: Ms, { recorded, peers, until }: Week): PeerWeek[] {
   const end = recorded.at(-1)?.until ?? until;
   return peers.filter(({ last }) => last < end - length);
 }
 
-function suspectedIn(week: Week): PeerWeek[] {
-  const silent = silentFor(SILENT, week);
-  return week.peers.filter((one) => one.isSuspected || silent.includes(one));
+function findSuspectedPeers(week: Week): PeerWeek[] {
+  const silent = findSilentPeers(SUSPECTED_AFTER_MS, week);
+  return week.peers.filter((peer) => peer.isSuspected || silent.includes(peer));
 }
 
-/** Shorter pauses and breaks of flatline itself are normal. */
-const [LONG_PAUSE, LONG_BREAK]: [Ms, Ms] = [1000, 120_000];
+/** Shorter pauses of the watch process are normal, and are not reported. */
+const MIN_REPORTED_PAUSE_MS: Ms = 1000;
+/** Shorter breaks in the recording are normal, and are not reported. */
+const MIN_REPORTED_BREAK_MS: Ms = 120_000;
 
-function otherLines(week: Week, before: Week | null, { timeZone }: LetterStyle): string[] {
+function formatStatusLines(week: Week, before: Week | null, { timeZone }: LetterStyle): string[] {
   const { paused, peers, damaged = [] } = week;
-  const isIn = (all: readonly PeerWeek[], one: PeerWeek): boolean =>
-    all.some(({ peer }) => peer === one.peer);
-  const fresh = before ? peers.filter((one) => !isIn(before.peers, one)) : [];
-  const lost = [...silentFor(GONE, week), ...(before?.peers ?? []).filter((one) => !isIn(peers, one))];
-  const pauses = paused.filter(({ from, until }) => until - from >= LONG_PAUSE);
+  const containsPeer = (list: readonly PeerWeek[], wanted: PeerWeek): boolean =>
+    list.some(({ peer }) => peer === wanted.peer);
+  const fresh = before ? peers.filter((peer) => !containsPeer(before.peers, peer)) : [];
+  const lost = [
+    ...findSilentPeers(GONE_AFTER_MS, week),
+    ...(before?.peers ?? []).filter((peer) => !containsPeer(peers, peer)),
+  ];
+  const pauses = paused.filter(({ from, until }) => until - from >= MIN_REPORTED_PAUSE_MS);
   const longest = pauses.toSorted((a, b) => b.until - b.from - (a.until - a.from))[0];
-  const breaks = breaksIn(week).filter(({ from, until }) => until - from >= LONG_BREAK);
+  const breaks = findBreaks(week).filter(({ from, until }) => until - from >= MIN_REPORTED_BREAK_MS);
   const [begin] = breaks;
   const isNew = !before && begin?.from === week.from;
   const missing = isNew ? breaks.slice(1) : breaks;
-  const when = (at: number): string => clock(at, timeZone);
-  const silent = suspectedIn(week).filter((one) => !isIn(lost, one));
+  const when = (at: number): string => formatDateTime(at, timeZone);
+  const silent = findSuspectedPeers(week).filter((peer) => !containsPeer(lost, peer));
   return [
-    ...(silent.length > 0 ? [`Still suspected: ${namesOf(silent)}`] : []),
+    ...(silent.length > 0 ? [`Still suspected: ${formatPeerNames(silent)}`] : []),
     ...(fresh.length + lost.length > 0
       ? [
           [
-            ...(fresh.length > 0 ? [`New: ${namesOf(fresh)}.`] : []),
-            ...(lost.length > 0 ? [`Gone: ${namesOf(lost)}.`] : []),
+            ...(fresh.length > 0 ? [`New: ${formatPeerNames(fresh)}.`] : []),
+            ...(lost.length > 0 ? [`Gone: ${formatPeerNames(lost)}.`] : []),
           ].join(' '),
         ]
       : []),
     ...(isNew ? [`Recorded since ${when(begin!.until)}`] : []),
     ...(missing.length > 0
       ? [
-          `Not recorded: ${formatList(missing.slice(0, MOST_NAMES).map(({ from, until }) => `${when(from)} to ${when(until)}`))}`,
+          `Not recorded: ${formatList(missing.slice(0, MAX_LISTED_ITEMS).map(({ from, until }) => `${when(from)} to ${when(until)}`))}`,
         ]
       : []),
     ...(damaged.length > 0
-      ? [`Damaged traces, not fully read: ${named(damaged.map(({ file }) => file))}`]
+      ? [`Damaged traces, not fully read: ${formatNames(damaged.map(({ file }) => file))}`]
       : []),
     ...(longest
       ? [
@@ -237,17 +258,17 @@ function otherLines(week: Week, before: Week | null, { timeZone }: LetterStyle):
   ];
 }
 
-function breaksIn({ recorded, from, until }: Week): Span[] {
+function findBreaks({ recorded, from, until }: Week): Span[] {
   if (recorded.length === 0) return [];
-  const edges = [from, ...recorded.flatMap((one) => [one.from, one.until]), until];
+  const edges = [from, ...recorded.flatMap((span) => [span.from, span.until]), until];
   return Array.from({ length: edges.length / 2 }, (_, i) => ({
     from: edges[2 * i]!,
     until: edges[2 * i + 1]!,
   }));
 }
 
-/** `Wed 16 Dec 03:12` */
-function clock(at: number, timeZone: string): string {
+/** Formats a date and time, as in `Wed 16 Dec 03:12`. */
+function formatDateTime(at: number, timeZone: string): string {
   const format = new Intl.DateTimeFormat('en-GB', {
     weekday: 'short',
     day: 'numeric',
@@ -259,26 +280,33 @@ function clock(at: number, timeZone: string): string {
   return format.format(at).replaceAll(',', '');
 }
 
-const MOST_CALLS = 3;
-/** What happened to several peers within this time has one cause. */
-const TOGETHER: Ms = 10_000;
+const MAX_LISTED_CLOSE_CALLS = 3;
+/** Close calls of different peers within this time are assumed to have one cause, and share a line. */
+const SAME_INCIDENT_WINDOW_MS: Ms = 10_000;
 
-/** The closest calls, each with the command that explains it. */
-function callLines({ folder }: LetterResult, { peers }: Week, { timeZone, flags }: LetterStyle): string[] {
-  let rest = byDanger(peers).filter(({ nearMisses, falsePositives }) => nearMisses + falsePositives > 0);
+/** Lists the week's closest calls, each with the `flatline explain` command for it. */
+function formatCloseCallLines(
+  { folder }: LetterResult,
+  { peers }: Week,
+  { timeZone, flags }: LetterStyle,
+): string[] {
+  let rest = sortByClosestCall(peers).filter(
+    ({ nearMisses, falsePositives }) => nearMisses + falsePositives > 0,
+  );
   const lines: string[] = [];
-  while (rest.length > 0 && lines.length < MOST_CALLS) {
+  while (rest.length > 0 && lines.length < MAX_LISTED_CLOSE_CALLS) {
     const [{ peer, closest, nearMisses, falsePositives }] = rest as [(typeof rest)[0]];
     const calls = nearMisses + falsePositives;
-    const others = rest.filter((one) => Math.abs(one.closest.at - closest.at) < TOGETHER).length - 1;
-    rest = rest.filter((one) => Math.abs(one.closest.at - closest.at) >= TOGETHER);
+    const others =
+      rest.filter((other) => Math.abs(other.closest.at - closest.at) < SAME_INCIDENT_WINDOW_MS).length - 1;
+    rest = rest.filter((other) => Math.abs(other.closest.at - closest.at) >= SAME_INCIDENT_WINDOW_MS);
     const at = new Date(closest.at).toISOString().slice(0, 16);
-    // UTC, because a local time can come twice
+    // Pass the time in UTC, because a local time can occur twice when daylight saving time ends.
     const when = timeZone === 'UTC' ? [at] : [`${at}Z`, '--time-zone', timeZone];
     const words = ['explain', folder, ...flags, '--peer', peer, '--at', ...when].map(shellQuoted);
-    const who = `${code(peer)}${others > 0 ? ` and ${pluralize(others, 'other')} at the same time` : ''}`;
+    const who = `${inlineCode(peer)}${others > 0 ? ` and ${pluralize(others, 'other')} at the same time` : ''}`;
     lines.push(
-      `- ${who}, ${clock(closest.at, timeZone)}, ${leftText(closest)}${calls > 1 ? `, the closest of ${calls}` : ''}: ${code(`${commandLine()} ${words.join(' ')}`)}`,
+      `- ${who}, ${formatDateTime(closest.at, timeZone)}, ${formatTimeLeft(closest)}${calls > 1 ? `, the closest of ${calls}` : ''}: ${inlineCode(`${commandLine()} ${words.join(' ')}`)}`,
     );
   }
   if (lines.length === 0) return [];

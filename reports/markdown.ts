@@ -11,35 +11,38 @@ import {
   type Verdict,
 } from './model.ts';
 
-/** For a pull request, a job summary or notes. Without charts. */
+/** Writes a report as Markdown without charts, for a pull request, a job summary or notes. */
 export default defineReporter({
   description: 'summary.md: tables for a pull request or a job summary',
   render: (report) => ({ [report.files.markdown]: toMarkdown(report) }),
 });
 
-/** @param maxBytes leaves out the last sections if the text would be longer */
+/**
+ * Renders a report as Markdown.
+ * @param maxBytes the size limit; the last sections are left out if the text would exceed it
+ */
 export function toMarkdown(
   { title, facts, sections, files }: Report,
   maxBytes = Number.POSITIVE_INFINITY,
 ): string {
   let text = `# ${escapeMarkdown(title)}\n`;
-  const last = `\n${factList(facts)}`;
+  const footer = `\n${renderFacts(facts)}`;
   for (const { heading, blocks, more } of sections) {
     const body = blocks
-      .map(blockText)
+      .map(renderBlock)
       .filter((part) => part !== '')
       .join('\n');
     const section = more
-      ? `\n${collapsed(heading ?? '', body)}`
+      ? `\n${renderCollapsible(heading ?? '', body)}`
       : `\n${heading === undefined ? '' : `## ${escapeMarkdown(heading)}\n\n`}${body}`;
-    if (Buffer.byteLength(text) + Buffer.byteLength(section) + Buffer.byteLength(last) > maxBytes)
-      return `${text}\nThe remaining sections exceed the size limit. See ${files.markdown}.\n${last}`;
+    if (Buffer.byteLength(text) + Buffer.byteLength(section) + Buffer.byteLength(footer) > maxBytes)
+      return `${text}\nThe remaining sections exceed the size limit. See ${files.markdown}.\n${footer}`;
     text += section;
   }
-  return text + last;
+  return text + footer;
 }
 
-const SIGN: Readonly<Record<Verdict, string>> = {
+const VERDICT_ICONS: Readonly<Record<Verdict, string>> = {
   pass: '✅',
   fail: '❌',
   warning: '⚠️',
@@ -47,16 +50,16 @@ const SIGN: Readonly<Record<Verdict, string>> = {
   invalid: '⛔',
 };
 
-function blockText(block: Block): string {
+function renderBlock(block: Block): string {
   switch (block.kind) {
     case 'text':
-      return `${signed(block.text, block.tone)}\n`;
+      return `${withIcon(block.text, block.tone)}\n`;
     case 'list':
-      return block.items.map(({ text, tone }) => `- ${signed(text, tone)}\n`).join('');
+      return block.items.map(({ text, tone }) => `- ${withIcon(text, tone)}\n`).join('');
     case 'facts':
-      return factList(block.facts);
+      return renderFacts(block.facts);
     case 'table':
-      return tableText(block);
+      return renderTable(block);
     case 'code': {
       const signs = { added: '+', removed: '-' } as const;
       const lines = block.lines.map(
@@ -66,65 +69,68 @@ function blockText(block: Block): string {
     }
     case 'details': {
       const { summary, verdict, open, blocks } = block;
-      const sign = verdict ? `${SIGN[verdict]} ${verdict.toUpperCase()} ` : '';
-      return collapsed(sign + summary, blocks.map(blockText).join('\n'), open);
+      const sign = verdict ? `${VERDICT_ICONS[verdict]} ${verdict.toUpperCase()} ` : '';
+      return renderCollapsible(sign + summary, blocks.map(renderBlock).join('\n'), open);
     }
     case 'chart':
       return '';
   }
 }
 
-function signed(text: string, tone?: Verdict | 'aside'): string {
-  return `${tone === undefined || tone === 'aside' ? '' : `${SIGN[tone]} `}${escapeMarkdown(text)}`;
+function withIcon(text: string, tone?: Verdict | 'aside'): string {
+  return `${tone === undefined || tone === 'aside' ? '' : `${VERDICT_ICONS[tone]} `}${escapeMarkdown(text)}`;
 }
 
-function collapsed(summary: string, text: string, open = false): string {
+function renderCollapsible(summary: string, text: string, open = false): string {
   return `<details${open ? ' open' : ''}><summary>${escapeMarkdownHtml(summary)}</summary>\n\n${text}\n</details>\n`;
 }
 
-function factList(facts: readonly Fact[]): string {
+function renderFacts(facts: readonly Fact[]): string {
   const items: string[] = [];
   for (const [name, value] of facts) {
-    const shown = typeof value === 'string' ? escapeMarkdown(value) : cellText(value);
-    // a fact without a name continues the previous one
+    const shown = typeof value === 'string' ? escapeMarkdown(value) : renderCell(value);
+    // A fact with an empty name continues the previous fact.
     if (name === '' && items.length > 0) items.push(`${items.pop()}; ${shown}`);
     else items.push(`${name}: ${shown}`);
   }
   return items.map((item) => `- ${item}\n`).join('');
 }
 
-function cellText({ text, small, mark = '', verdict, best, code }: Cell): string {
-  // a backtick or an empty line would end the code
+function renderCell({ text, small, mark = '', verdict, best, code }: Cell): string {
+  // Replace backticks and line breaks, which could end the code span.
   if (code) return `\`${withoutControls(text).replaceAll('`', 'ˋ').replaceAll('\n', ' ')}\``;
-  const shown = signed(`${text} ${mark}`.trim(), verdict) + (small ? ` (${escapeMarkdown(small)})` : '');
+  const shown = withIcon(`${text} ${mark}`.trim(), verdict) + (small ? ` (${escapeMarkdown(small)})` : '');
   return best ? `**${shown}**` : shown;
 }
 
 const MAX_COLUMNS = 14;
-/** Further rows are collapsed. */
+/** Table rows beyond this number go into a collapsed section. */
 const MAX_ROWS = 25;
 
-function tableText(whole: Table): string {
-  const table = compact(whole, ({ columns }) => columns.length <= MAX_COLUMNS);
+function renderTable(fullTable: Table): string {
+  const table = compact(fullTable, ({ columns }) => columns.length <= MAX_COLUMNS);
   const { title, columns, rows, notes = [] } = table;
   if (rows.length === 0) return title === undefined ? '' : `${escapeMarkdown(title)}\n`;
   const head = [
-    line(columns.map((column) => escapeMarkdown(column.head))),
-    line(columns.map(({ words }) => (words ? '---' : '--:'))),
+    renderRow(columns.map((column) => escapeMarkdown(column.head))),
+    renderRow(columns.map(({ words }) => (words ? '---' : '--:'))),
   ];
-  const text = (some: readonly TableRow[]): string =>
-    [...head, ...some.map(({ cells }) => line(cells.map((cell) => cellText({ ...cell, small: '' }))))]
-      .map((one) => `${one}\n`)
+  const renderRows = (visibleRows: readonly TableRow[]): string =>
+    [
+      ...head,
+      ...visibleRows.map(({ cells }) => renderRow(cells.map((cell) => renderCell({ ...cell, small: '' })))),
+    ]
+      .map((row) => `${row}\n`)
       .join('');
   const rest = rows.slice(MAX_ROWS);
   return [
     ...(title === undefined ? [] : [`**${escapeMarkdown(title)}**\n`]),
-    text(rows.slice(0, MAX_ROWS)),
-    ...(rest.length > 0 ? [collapsed(`${rest.length} more`, text(rest))] : []),
+    renderRows(rows.slice(0, MAX_ROWS)),
+    ...(rest.length > 0 ? [renderCollapsible(`${rest.length} more`, renderRows(rest))] : []),
     ...notes.map((note) => `${escapeMarkdown(note)}\n`),
   ].join('\n');
 }
 
-function line(texts: readonly string[]): string {
+function renderRow(texts: readonly string[]): string {
   return `| ${texts.join(' | ')} |`;
 }

@@ -1,4 +1,7 @@
-/** What a report says. `sections/` decide that once for all formats; a renderer decides how it looks. */
+/**
+ * The format-independent content of a report. The modules in `sections/` build it once, and each reporter
+ * decides how it looks.
+ */
 import type { MeasuredOverhead } from '../harness/base/measured.ts';
 
 /** The content that a reporter renders. All strings are plain text, which the reporter must escape. */
@@ -20,16 +23,17 @@ export interface Report<R = unknown> {
 /** The name of the report’s file in each format. */
 type FileNames = Readonly<Record<'html' | 'markdown' | 'json' | 'csv', string>>;
 
+/** Returns a report's file name in each format, given the name without an extension. */
 export function filesNamed(name: string): FileNames {
   return { html: `${name}.html`, markdown: `${name}.md`, json: `${name}.json`, csv: `${name}.csv` };
 }
 
 export interface Section {
-  /** Absent in the first section, which belongs to the title. */
+  /** The section's heading. Absent in the first section, which follows the report's title. */
   readonly heading?: string;
-  /** For links to it. */
+  /** The anchor for links to this section. */
   readonly id?: string;
-  /** For people who want to know more: a terminal shows it with `--verbose`, and Markdown collapses it. */
+  /** Marks a detail section, which the terminal shows only with `--verbose` and Markdown collapses. */
   readonly more?: true;
   readonly blocks: readonly Block[];
 }
@@ -41,7 +45,7 @@ export type Verdict = 'pass' | 'fail' | 'warning' | 'inconclusive' | 'invalid';
 export interface Text {
   readonly kind: 'text';
   readonly text: string;
-  /** `aside` is less important than the text around it. */
+  /** How to style the text: as a verdict, or as an `aside` that is less important than the text around it. */
   readonly tone?: Verdict | 'aside';
 }
 
@@ -57,7 +61,7 @@ interface List {
 interface Facts {
   readonly kind: 'facts';
   readonly facts: readonly Fact[];
-  /** Set if they are the evidence for a verdict in the line above them. */
+  /** Set if the facts are the evidence for a verdict in the line above them. */
   readonly verdict?: Verdict;
 }
 
@@ -65,76 +69,84 @@ export type Fact = readonly [name: string, value: string | Cell];
 
 export interface Cell {
   readonly text: string;
-  /** Such as its interval. */
+  /** Secondary text in small print, such as the value's confidence interval. */
   readonly small?: string;
-  /** Refers to a note below the table. */
+  /** A footnote mark that refers to a note below the table. */
   readonly mark?: string;
   readonly tooltip?: string;
   readonly verdict?: Verdict | undefined;
-  /** The best of its column. */
+  /** Whether the cell has the best value in its column. */
   readonly best?: boolean;
-  /** The id of a section or of a row of a table. */
+  /** The id of the section or table row that the cell links to. */
   readonly link?: string;
-  /** Something to type, or a place in a file. */
+  /** Shows the text as code, for a command or a file location. */
   readonly code?: true;
 }
 
 export interface Table {
   readonly kind: 'table';
   readonly title?: string;
-  /** The first one names the rows. */
+  /** The table's columns. The first column names the rows. */
   readonly columns: readonly Column[];
-  /** The most important ones first. */
+  /** The table's rows, the most important first. */
   readonly rows: readonly TableRow[];
-  /** Explain signs in the table. */
+  /** Footnotes that explain the marks in the table. */
   readonly notes?: readonly string[];
 }
 
 export interface Column {
   readonly head: string;
   readonly definition?: string;
-  /** Words are aligned left, figures right. */
+  /** Whether the column holds left-aligned text rather than right-aligned numbers. */
   readonly words?: boolean;
-  /** Where room is short, only a column if it tells rows apart. See `compact()`. */
+  /** Whether `compact` may drop the column: if it does not tell rows apart, or if the table is too wide. */
   readonly minor?: boolean;
-  /** The head of a column for the small texts, where there is no small print. Without it, they are left out there. */
+  /**
+   * The heading of an extra column for the cells' `small` texts, in formats without small print. Without a
+   * heading, those formats omit the texts.
+   */
   readonly small?: string;
 }
 
 export interface TableRow {
   readonly id?: string;
-  /** The label of the setting that it shows. A page can mark one wherever it is. */
+  /**
+   * The label of the configuration that the row shows, so that the HTML report can highlight it in every
+   * table.
+   */
   readonly setting?: string;
-  /** The setting in use today, or the one to choose. */
+  /** Marks the row as the current configuration or as the winner. */
   readonly mark?: RowMark | undefined;
   readonly cells: readonly Cell[];
 }
 
-/** Lines to type, or to compare with a file. */
+/** A block of commands to type, or of lines to compare with a file. */
 interface Code {
   readonly kind: 'code';
   readonly lines: readonly { readonly text: string; readonly change?: 'added' | 'removed' }[];
 }
 
-/** Left out where there are no pictures, because tables have the same figures. */
+/** A chart. Text-only formats omit charts, because the tables contain the same values. */
 interface Chart {
   readonly kind: 'chart';
-  /** Also what people get who cannot see the chart. */
+  /** The chart's title, which also serves as its text alternative. */
   readonly title: string;
-  /** How to read it. */
+  /** An explanation of how to read the chart. */
   readonly caption?: string;
   /**
-   * Vega-Lite’s `TopLevelSpec` for `drawChart()`, or undefined if there is nothing to draw. This type is published, and Vega-Lite is
-   * not installed there.
+   * Returns a Vega-Lite `TopLevelSpec` for `drawChart()`, or undefined if there is nothing to draw. It is
+   * typed as `object` because this type is published, and users do not have Vega-Lite installed.
    */
   spec(): object | undefined;
-  /** The same chart for phones, where the usual one would be cut off. */
+  /** Returns a narrow version of the chart for phones, where the usual version would be cut off. */
   narrow?(): object | undefined;
-  /** The name of its own file, without the extension, for charts that people use elsewhere. */
+  /** The file name without its extension, if the chart is also written to a file of its own. */
   readonly file?: string;
 }
 
-/** Collapsed unless `open`. Formats that cannot collapse anything leave out what is not open. */
+/**
+ * A collapsible block, closed unless `open` is set. Formats that cannot collapse content omit closed blocks.
+ */
 interface Details {
   readonly kind: 'details';
   readonly summary: string;
@@ -145,24 +157,24 @@ interface Details {
 
 export type RowMark = 'current' | 'winner';
 
-/** A column that knows its cells. */
+/** A table column together with the function that computes its cell for an item. */
 export interface ColumnOf<T> extends Column {
   cell(item: T, index: number): string | Cell;
 }
 
-type CellOf<T> = ColumnOf<T>['cell'];
+type CellRenderer<T> = ColumnOf<T>['cell'];
 
-/** A column of words, aligned left. */
-export function words<T>(head: string, cell: CellOf<T>, definition?: string): ColumnOf<T> {
+/** Defines a left-aligned column of text. */
+export function words<T>(head: string, cell: CellRenderer<T>, definition?: string): ColumnOf<T> {
   return { ...figures(head, cell, definition), words: true };
 }
 
-/** A column of figures, aligned right. */
-export function figures<T>(head: string, cell: CellOf<T>, definition?: string): ColumnOf<T> {
+/** Defines a right-aligned column of numbers. */
+export function figures<T>(head: string, cell: CellRenderer<T>, definition?: string): ColumnOf<T> {
   return { head, cell, ...(definition !== undefined && { definition }) };
 }
 
-/** One row per item. Columns without any value are left out. */
+/** Builds a table with one row per item. Columns without any value are left out. */
 export function tableOf<T>(
   items: readonly T[],
   columns: readonly ColumnOf<T>[],
@@ -177,11 +189,13 @@ export function tableOf<T>(
     settingOf?: (item: T) => string;
   } = {},
 ): Table {
-  const all = columns.map((column, i) => {
+  const computed = columns.map((column, i) => {
     const cells = items.map((item, row) => column.cell(item, row));
     return { column, cells: cells.map((cell) => (typeof cell === 'string' ? { text: cell } : cell)), i };
   });
-  const filled = all.filter(({ cells, i }) => i === 0 || cells.some(({ text }) => !['', '–'].includes(text)));
+  const filled = computed.filter(
+    ({ cells, i }) => i === 0 || cells.some(({ text }) => !['', '–'].includes(text)),
+  );
   return {
     kind: 'table',
     ...about,
@@ -195,21 +209,22 @@ export function tableOf<T>(
   };
 }
 
-/** Notes begin with the name of their column, without its unit. */
-function isAbout(note: string, { name }: { readonly name: string }): boolean {
+/** Whether a note belongs to a column. Such a note begins with the column's name, without the unit. */
+function isNoteAboutColumn(note: string, { name }: { readonly name: string }): boolean {
   const [about] = note.split(': ', 1);
   return name === about || name.startsWith(`${about}, `);
 }
 
-/** Figures that say that nothing happened. */
-const UNEVENTFUL = /^(0|0%|100%|–)$/;
+/** Matches the values that mean that nothing happened. */
+const UNEVENTFUL_VALUE = /^(0|0%|100%|–)$/;
 
 /**
- * The table for a format with little room. Minor columns that do not tell rows apart become a note, unless nothing happened. If the
- * rest does not fit, the last minor columns are only named.
+ * Reduces a table for a format with little room. Minor columns that do not tell rows apart are dropped, and a
+ * constant value moves to a note unless it means that nothing happened. Then minor columns are dropped from
+ * the right, and named in a note, until the table fits.
  */
 export function compact(table: Table, fits: (table: Table) => boolean): Table {
-  const all = table.columns.flatMap((column, i) => {
+  const candidates = table.columns.flatMap((column, i) => {
     const cells = table.rows.map((row) => row.cells[i]!);
     const small = cells.map((cell): Cell => ({ text: cell.small ?? '' }));
     const hasSmall = column.small !== undefined && small.some(({ text }) => text !== '');
@@ -222,15 +237,15 @@ export function compact(table: Table, fits: (table: Table) => boolean): Table {
         : []),
     ];
   });
-  const alike: string[] = [];
-  const named: string[] = [];
-  let kept = all.filter(({ name, column, cells, isSmall }, i) => {
+  const constantValues: string[] = [];
+  const droppedNames: string[] = [];
+  let kept = candidates.filter(({ name, column, cells, isSmall }, i) => {
     const equals = (other: readonly Cell[]): boolean =>
       other.every(({ text }, row) => text === cells[row]!.text);
     const constant = cells.every(({ text }) => text === cells[0]!.text);
-    const repeats = all.slice(0, i).some((before) => equals(before.cells));
+    const repeats = candidates.slice(0, i).some((before) => equals(before.cells));
     if (isSmall || !column.minor || !(constant || repeats)) return true;
-    if (constant && !UNEVENTFUL.test(cells[0]!.text)) alike.push(`${name}: ${cells[0]!.text}`);
+    if (constant && !UNEVENTFUL_VALUE.test(cells[0]!.text)) constantValues.push(`${name}: ${cells[0]!.text}`);
     return false;
   });
   const current = (): Table => ({
@@ -239,21 +254,23 @@ export function compact(table: Table, fits: (table: Table) => boolean): Table {
     rows: table.rows.map((row, i) => ({ ...row, cells: kept.map(({ cells }) => cells[i]!) })),
     notes: [
       ...(table.notes ?? []).filter((note) => {
-        const columns = all.filter((column) => isAbout(note, column));
+        const columns = candidates.filter((column) => isNoteAboutColumn(note, column));
         return columns.length === 0 || columns.some((column) => kept.includes(column));
       }),
-      ...(alike.length > 0
-        ? [`${table.rows.length === 1 ? 'also' : 'in every row'}: ${alike.join(' · ')}`]
+      ...(constantValues.length > 0
+        ? [`${table.rows.length === 1 ? 'also' : 'in every row'}: ${constantValues.join(' · ')}`]
         : []),
-      ...(named.length > 0
-        ? [`columns left out here for lack of space (see the HTML or Markdown report): ${named.join(' · ')}`]
+      ...(droppedNames.length > 0
+        ? [
+            `columns left out here for lack of space (see the HTML or Markdown report): ${droppedNames.join(' · ')}`,
+          ]
         : []),
     ],
   });
   for (;;) {
     const last = kept.findLast(({ column }) => column.minor);
     if (!last || fits(current())) return current();
-    named.unshift(last.name);
-    kept = kept.filter((one) => one !== last);
+    droppedNames.unshift(last.name);
+    kept = kept.filter((entry) => entry !== last);
   }
 }

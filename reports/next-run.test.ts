@@ -9,7 +9,7 @@ const HOUR = 3_600_000;
 /** @param labels of all settings, and those that are left */
 function commandFor(again: string | readonly string[], labels: readonly string[], left: readonly string[]) {
   const rows = labels.map((label): Row => ({ ...scenario.rows[0]!, label, detector: label.split(' ')[0]! }));
-  const scenarios = [again].flat().map((one) => ({ ...scenario, again: one, rows }));
+  const scenarios = [again].flat().map((command) => ({ ...scenario, again: command, rows }));
   return longerRun(scenarios, left, 2 * HOUR);
 }
 
@@ -63,11 +63,11 @@ test('several scenarios share a command', () => {
 
 test('the time comes from this run, or from what a live run measured', () => {
   const phases = [{ name: 'all', from: 10_000, until: 40_000, score: true }];
-  const one = { ...scenario, phases, length: 40_000, trialCount: { planned: 3, completed: 3 } };
-  const simulated = { ...one, cluster: 'simulated' as const };
+  const singleScenario = { ...scenario, phases, length: 40_000, trialCount: { planned: 3, completed: 3 } };
+  const simulated = { ...singleScenario, cluster: 'simulated' as const };
   const time = (given: Partial<typeof result>, of: ScenarioResult): number | undefined =>
     timeToSimulate({ ...result, tookMs: 1000, scenarios: [of], ...given }, [of], 30 * 60_000);
   expect(time({}, simulated)).toBe(20_000);
-  expect(time({ simulationSpeed: 100 }, one)).toBe(24_000);
-  expect(time({}, one)).toBeUndefined();
+  expect(time({ simulationSpeed: 100 }, singleScenario)).toBe(24_000);
+  expect(time({}, singleScenario)).toBeUndefined();
 });

@@ -1,4 +1,7 @@
-/** The run that decides between settings: its command, and how long this machine needs for it. */
+/**
+ * Builds the command for a longer run that decides between the remaining configurations, and estimates how
+ * long it takes.
+ */
 import { detectors } from '../detectors/index.ts';
 import { DEFAULT_SEED, type Ms } from '../harness/base/model.ts';
 import { scoredTime } from '../harness/base/result/values.ts';
@@ -9,42 +12,44 @@ import { formatDurationRoundedUp } from '../harness/base/util/format-time.ts';
 import { patterns } from '../harness/catalogue/patterns/index.ts';
 import { partsOfLabel } from '../harness/judge/candidates/label.ts';
 
-/** What a command that runs a scenario again begins with. */
-const AGAIN = /^(.*?flatline(?: --)? run) (.+?) --seed (\d+)(.*)$/;
-/** Words as a shell reads them. */
-const WORDS = /(?:'[^']*'|\\.|[^\s'\\])+/g;
-const LENGTH = /^--(simulate|observe|trials)$/;
-const SETTINGS = /^-[dp]$/;
-/** The command of one scenario selects its interval from a sweep with this flag. */
+/**
+ * Splits a scenario's rerun command into the program, the scenario name, the seed and the remaining flags.
+ */
+const RERUN_COMMAND = /^(.*?flatline(?: --)? run) (.+?) --seed (\d+)(.*)$/;
+/** Matches one shell word, including quoted and escaped parts. */
+const SHELL_WORD = /(?:'[^']*'|\\.|[^\s'\\])+/g;
+const LENGTH_FLAG = /^--(simulate|observe|trials)$/;
+const SUBJECT_FLAG = /^-[dp]$/;
+/** Matches the flag with which a scenario's rerun command selects its interval from a sweep. */
 const INTERVAL_FILTER = /^--grep$/;
 
 /**
- * The command that simulates scenarios for longer, with nothing but the settings that are left. Undefined if there is none, because code
- * passed the scenarios.
+ * Builds the command that simulates the scenarios for longer, with only the remaining configurations. Returns
+ * undefined if the scenarios were passed in code and have no command.
  */
 export function longerRun(
   scenarios: readonly ScenarioResult[],
-  left: readonly string[],
+  remaining: readonly string[],
   observe: Ms,
 ): string | undefined {
   const commands = scenarios.flatMap(({ again }) => {
-    const [, program, name, seed, flags] = AGAIN.exec(again) ?? [];
+    const [, program, name, seed, flags] = RERUN_COMMAND.exec(again) ?? [];
     return name === undefined ? [] : [{ program, name, seed, flags: flags! }];
   });
   const [first] = commands;
   if (!first || commands.length < scenarios.length) return undefined;
   const { program, seed, flags } = first;
-  const hasSeed = Number(seed) !== DEFAULT_SEED && commands.every((one) => one.seed === seed);
+  const hasSeed = Number(seed) !== DEFAULT_SEED && commands.every((command) => command.seed === seed);
   const rows = scenarios[0]!.rows;
   const specs =
-    left.length < rows.length
-      ? specsOf(
-          rows.filter(({ label }) => left.includes(label)),
+    remaining.length < rows.length
+      ? buildSubjectArguments(
+          rows.filter(({ label }) => remaining.includes(label)),
           flags,
         )
       : undefined;
   const isSweep = scenarios.some(({ interval, sweep }) => sweep && interval !== scenarios[0]!.interval);
-  const dropped = [LENGTH, ...(specs ? [SETTINGS] : []), ...(isSweep ? [INTERVAL_FILTER] : [])];
+  const dropped = [LENGTH_FLAG, ...(specs ? [SUBJECT_FLAG] : []), ...(isSweep ? [INTERVAL_FILTER] : [])];
   return [
     program,
     ...new Set(commands.map(({ name }) => name)),
@@ -58,38 +63,45 @@ export function longerRun(
 
 function withoutFlags(text: string, dropped: readonly RegExp[]): string[] {
   let isDropped = false;
-  return (text.match(WORDS) ?? []).filter((word) => {
+  return (text.match(SHELL_WORD) ?? []).filter((word) => {
     if (word.startsWith('-')) isDropped = dropped.some((flag) => flag.test(word));
     return !isDropped;
   });
 }
 
-/** Undefined if labels do not say how to write these settings, as for detectors in a file. Then all of them run again. */
-function specsOf(rows: readonly Row[], flags: string): string[] | undefined {
+/**
+ * Returns the `-d` or `-p` arguments that select the rows' configurations. Returns undefined if the labels
+ * are not enough for that, as with detectors in a file; all configurations then run again.
+ */
+function buildSubjectArguments(rows: readonly Row[], flags: string): string[] | undefined {
   const isPattern = rows.some(({ traffic }) => Object.keys(traffic ?? {}).length > 0);
-  const known = isPattern ? patterns : detectors;
+  const builtIns = isPattern ? patterns : detectors;
   const specs = rows.flatMap((row) => {
     const { name, params } = partsOfLabel(row);
-    // `system:akka ×0.1`: the scenario scales it again
+    // Drop the scale from a name such as `system:akka ×0.1`, because the scenario applies it again.
     const [use] = name.split(' ×') as [string];
-    const isKnown = Object.hasOwn(known, use) || (use.startsWith('system:') && !flags.includes('scale='));
+    const isKnown = Object.hasOwn(builtIns, use) || (use.startsWith('system:') && !flags.includes('scale='));
     return isKnown ? shellQuoted([use, params.join(',')].filter(Boolean).join(':')) : [];
   });
   return specs.length > 0 && specs.length === rows.length ? [isPattern ? '-p' : '-d', ...specs] : undefined;
 }
 
 /**
- * How long this machine needs at most to simulate trials of each scenario for so long. Undefined if it has not simulated any: then nobody
- * knows.
+ * Estimates an upper bound on the real time that this machine needs to simulate each scenario for `observe`.
+ * Returns undefined if the run gives no measure of the simulation speed.
  */
 export function timeToSimulate(
-  { tookMs, simulationSpeed, scenarios: all }: Pick<Result, 'tookMs' | 'simulationSpeed' | 'scenarios'>,
+  {
+    tookMs,
+    simulationSpeed,
+    scenarios: ranScenarios,
+  }: Pick<Result, 'tookMs' | 'simulationSpeed' | 'scenarios'>,
   scenarios: readonly ScenarioResult[],
   observe: Ms,
 ): Ms | undefined {
   const next = sum(scenarios.map(({ length, phases }) => (observe * length) / scoredTime(phases)));
   if (simulationSpeed !== undefined) return next / simulationSpeed;
-  if (all.some(({ cluster }) => cluster !== 'simulated')) return undefined;
-  const simulated = sum(all.map(({ length, trialCount }) => length * trialCount.completed));
+  if (ranScenarios.some(({ cluster }) => cluster !== 'simulated')) return undefined;
+  const simulated = sum(ranScenarios.map(({ length, trialCount }) => length * trialCount.completed));
   return (tookMs * next) / simulated;
 }

@@ -1,4 +1,4 @@
-/** The headline of a run in which no configuration is within the false-positive budget. */
+/** Builds the sentences for a run in which no configuration meets the false-positive budget. */
 import type { Finding } from '../harness/base/result.ts';
 import { formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import { nounForCount, pluralize } from '../harness/base/util/text.ts';
@@ -10,7 +10,10 @@ import { fewOf } from './text.ts';
 
 export type NoWinnerFinding = Extract<Finding, { readonly kind: 'nobody without false positives' }>;
 
-/** @param names of the finding's candidates, which have the fewest false positives */
+/**
+ * Formats the headline for a run without a winner.
+ * @param names the display names of the configurations with the fewest false positives
+ */
 export function noWinnerHeadline(
   finding: NoWinnerFinding,
   group: BestGroup,
@@ -21,37 +24,40 @@ export function noWinnerHeadline(
   const where = finding.group === undefined ? '' : ` in ${finding.group}`;
   const count = falsePositives.toLocaleString('en');
   if (settings === 1) {
-    const missed = unnoticed > 0 ? `${missedText(finding)}, and ` : '';
+    const missed = unnoticed > 0 ? `${describeMissedCrashes(finding)}, and ` : '';
     const had = `had ${count} ${nounForCount(falsePositives, 'false positive')} in ${showExposure(observedTime)}`;
     return `${who}${where} ${missed}${had}${conditionsOf(finding, group)}.`;
   }
   if (falsePositives === 0)
-    return `Every configuration without false positives missed crashes${where}; ${who} ${missedText(finding)}.`;
+    return `Every configuration without false positives missed crashes${where}; ${who} ${describeMissedCrashes(finding)}.`;
   const closest =
     leastWrong > names.length
       ? `${who} ${names.length > 1 ? 'are' : 'is'} the fastest of the ${leastWrong} with the fewest false positives (${count})`
       : `${who} had the fewest false positives (${names.length > 1 ? 'as few as ' : ''}${count})${unnoticed > 0 ? ', but missed crashes' : ''}`;
-  return `${whyNoWinner(group)}${where}; ${closest}.`;
+  return `${explainNoWinner(group)}${where}; ${closest}.`;
 }
 
-function whyNoWinner(group: BestGroup): string {
-  const offered = group.settings.filter(({ modelOf }) => modelOf === undefined);
-  const complete = offered.filter(({ unnoticed, slowest }) => unnoticed === 0 && slowest !== null);
-  if (offered.length > 0 && complete.length === 0) return 'No configuration detected every crash';
-  const which = complete.length < offered.length ? ' that detected all crashes' : '';
+function explainNoWinner(group: BestGroup): string {
+  const eligible = group.settings.filter(({ modelOf }) => modelOf === undefined);
+  const complete = eligible.filter(({ unnoticed, slowest }) => unnoticed === 0 && slowest !== null);
+  if (eligible.length > 0 && complete.length === 0) return 'No configuration detected every crash';
+  const which = complete.length < eligible.length ? ' that detected all crashes' : '';
   const hasOtherFlaws = complete.some(
     (setting) => (setting.flaw !== undefined || !setting.isComparable) && !isWrongTooOften(setting),
   );
   return `Every configuration${which} ${hasOtherFlaws ? 'was ruled out or ' : ''}exceeds ${showBudget(budgetOf(group))}`;
 }
 
-/** @param name of the finding's candidate */
+/**
+ * Describes the measurements of the configuration that came closest to winning.
+ * @param name the display name of that configuration
+ */
 export function noWinnerEvidence(finding: NoWinnerFinding, name: string): string {
   const { candidates, settings, falsePositives, suspectedWhileCut = 0, unnoticed } = finding;
   const subject = candidates.length === 1 ? 'It' : name;
   const isMissedInHeadline = settings === 1 || falsePositives === 0;
-  const missed = unnoticed > 0 && !isMissedInHeadline ? `${subject} ${missedText(finding)}. ` : '';
-  const detection = detectionText(finding, missed === '' ? subject : 'It');
+  const missed = unnoticed > 0 && !isMissedInHeadline ? `${subject} ${describeMissedCrashes(finding)}. ` : '';
+  const detection = describeDetectionTime(finding, missed === '' ? subject : 'It');
   if (suspectedWhileCut === 0) return missed + detection;
   const partition =
     suspectedWhileCut < falsePositives
@@ -60,14 +66,17 @@ export function noWinnerEvidence(finding: NoWinnerFinding, name: string): string
   return `${missed}${detection} ${partition}`;
 }
 
-function missedText({ unnoticed, crashes }: NoWinnerFinding): string {
+function describeMissedCrashes({ unnoticed, crashes }: NoWinnerFinding): string {
   return `missed ${unnoticed} of ${pluralize(crashes, 'crash', 'crashes')}`;
 }
 
-function detectionText({ typical, slowest, unnoticed, crashes }: NoWinnerFinding, subject: string): string {
+function describeDetectionTime(
+  { typical, slowest, unnoticed, crashes }: NoWinnerFinding,
+  subject: string,
+): string {
   if (typical === 0 && crashes > 0) return `${subject} already suspected most nodes that crashed.`;
   if (typical === null) return `The longest detection time was ${formatMeasuredSeconds(slowest)}.`;
-  // the replay of a recording has no maximum, and stores its p99 there
+  // A replayed trace has no maximum detection time, so `slowest` holds its p99.
   if (crashes === 0)
     return `${subject} would detect a crash in ${formatMeasuredSeconds(typical)} (p50), or ${formatMeasuredSeconds(slowest)} (p99).`;
   const detected = unnoticed > 0 ? 'the others' : 'every crash';

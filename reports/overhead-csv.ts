@@ -1,4 +1,7 @@
-/** The lines of overhead.csv: traffic, CPU time and memory for each heartbeat interval and configuration. */
+/**
+ * Builds the rows of overhead.csv: traffic, CPU time and memory for each heartbeat interval and
+ * configuration.
+ */
 import type { DetectorOverhead, MeasuredOverhead } from '../harness/base/measured.ts';
 import type { Result, Traffic } from '../harness/base/result.ts';
 import { pooledTraffic } from '../harness/judge/scoring/figures.ts';
@@ -6,10 +9,13 @@ import { clusterTraffic, EXAMPLE_NODES } from '../harness/judge/scoring/overhead
 
 type Cells = Readonly<Record<string, string | number | null>>;
 
-/** Scenarios share a line if they have the same project, cluster, interval, transport and, with a pattern, size. */
+/**
+ * Builds one row per configuration. Scenarios are pooled if they have the same project, cluster, interval and
+ * transport and, for a protocol, the same number of nodes.
+ */
 export function overheadLines(result: Result, measured: MeasuredOverhead): Cells[] {
-  const costs = new Map(measured.detectors.map((one) => [one.label, one]));
-  const all = result.scenarios.flatMap((scenario) =>
+  const costs = new Map(measured.detectors.map((detector) => [detector.label, detector]));
+  const entries = result.scenarios.flatMap((scenario) =>
     scenario.rows.map((row) => ({
       row,
       names: {
@@ -24,14 +30,14 @@ export function overheadLines(result: Result, measured: MeasuredOverhead): Cells
       },
     })),
   );
-  return [...Map.groupBy(all, ({ names }) => JSON.stringify(names)).values()].map((alike) => {
-    const { names } = alike[0]!;
-    const traffic = pooledTraffic(alike.map(({ row }) => row.figures.traffic));
-    return { ...names, ...trafficCells(traffic), ...costCells(costs.get(names.candidate)) };
+  return [...Map.groupBy(entries, ({ names }) => JSON.stringify(names)).values()].map((group) => {
+    const { names } = group[0]!;
+    const traffic = pooledTraffic(group.map(({ row }) => row.figures.traffic));
+    return { ...names, ...buildTrafficCells(traffic), ...buildCostCells(costs.get(names.candidate)) };
   });
 }
 
-function trafficCells(traffic: Traffic | undefined): Cells {
+function buildTrafficCells(traffic: Traffic | undefined): Cells {
   const star = traffic && clusterTraffic(traffic, 'star', EXAMPLE_NODES);
   const allToAll = traffic && clusterTraffic(traffic, 'all-to-all', EXAMPLE_NODES);
   return {
@@ -46,7 +52,7 @@ function trafficCells(traffic: Traffic | undefined): Cells {
   };
 }
 
-function costCells(cost: DetectorOverhead | undefined): Cells {
+function buildCostCells(cost: DetectorOverhead | undefined): Cells {
   const { cpuPerHeartbeat: cpu, memoryPerPeer: memory, notMeasured } = cost ?? {};
   return {
     cpu_per_heartbeat_ns: cpu?.value ?? null,

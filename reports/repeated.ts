@@ -1,4 +1,4 @@
-/** Live repeats beside the simulation, in sentences. */
+/** Builds the sentences that compare a live repeat of simulated scenarios with the simulation. */
 
 import type { Finding, LiveAgreement, Repeated } from '../harness/base/result.ts';
 import { greatest } from '../harness/base/stats/arrays.ts';
@@ -10,74 +10,80 @@ import { fewOf } from './text.ts';
 
 export type RepeatedLive = Extract<Finding, { readonly kind: 'repeated live' }>;
 export type RepeatedSetting = RepeatedLive['settings'][number];
-type NameOf = (label: string) => string;
+type NameLookup = (label: string) => string;
 
 export function repeatedText(
   finding: RepeatedLive,
-  nameOf: NameOf,
+  nameOf: NameLookup,
 ): { readonly text: string; readonly more: string } {
   const { group, settings } = finding;
   const where = group === undefined ? '' : ` (${shortTitle(group).replace(/^every /, 'heartbeat every ')})`;
-  const invalid = invalidRepeatsText(finding);
+  const invalid = describeInvalidRepeats(finding);
   const [best] = settings;
   if (!best)
     return { text: `The live run could not confirm the simulation${where}.`, more: invalid.join('') };
   if (best.agreement === undefined) {
     return {
       text: `The scenarios were repeated live${where}.`,
-      more: [countsText(finding, best, nameOf), ...invalid].join(' '),
+      more: [describeLegacyCounts(finding, best, nameOf), ...invalid].join(' '),
     };
   }
   const details = [
-    ...uncomparedText(finding, nameOf),
-    ratesText(finding, nameOf),
-    ...tooShortText(finding, nameOf),
+    ...describeUncompared(finding, nameOf),
+    describeRates(finding, nameOf),
+    ...describeTooShort(finding, nameOf),
     ...invalid,
   ];
-  return { text: `${verdictText(finding, nameOf)}${where}.`, more: details.join(' ') };
+  return { text: `${describeAgreement(finding, nameOf)}${where}.`, more: details.join(' ') };
 }
 
-/** Without `simulated`, which is true of only one side. */
+/** Removes the `simulated, ` prefix from a group's title, because the comparison also covers the live run. */
 export function shortTitle(group: string): string {
   return group.replace(/^simulated, /, '');
 }
 
-function withAgreement({ settings }: RepeatedLive, ...wanted: readonly LiveAgreement[]): RepeatedSetting[] {
+function filterByAgreement(
+  { settings }: RepeatedLive,
+  ...wanted: readonly LiveAgreement[]
+): RepeatedSetting[] {
   return settings.filter(({ agreement }) => agreement !== undefined && wanted.includes(agreement));
 }
 
-function verdictText(finding: RepeatedLive, nameOf: NameOf): string {
-  const disagreeing = withAgreement(finding, 'higher live', 'lower live');
+function describeAgreement(finding: RepeatedLive, nameOf: NameLookup): string {
+  const disagreeing = filterByAgreement(finding, 'higher live', 'lower live');
   if (disagreeing.length > 0) {
     const names = fewOf(disagreeing.map(({ candidate }) => nameOf(candidate)));
-    const isHigher = withAgreement(finding, 'higher live').length > 0;
+    const isHigher = filterByAgreement(finding, 'higher live').length > 0;
     const cause = finding.busy && isHigher ? ', on a busy host' : '';
     return `Live and simulated false-positive rates disagree for ${names}${cause}`;
   }
-  if (withAgreement(finding, 'compatible').length === 0) {
+  if (filterByAgreement(finding, 'compatible').length === 0) {
     return 'The live run is too short to confirm or contradict the simulation';
   }
   const agree = 'Live and simulated false-positive rates agree';
   const count = finding.settings.length;
-  const open = withAgreement(finding, 'no interval');
+  const open = filterByAgreement(finding, 'no interval');
   if (open.length === 0) return count === 1 ? agree : `${agree} for all ${count} configurations`;
   return `${agree} for ${count - open.length} of ${count} configurations`;
 }
 
-function uncomparedText(finding: RepeatedLive, nameOf: NameOf): string[] {
-  const names = withAgreement(finding, 'no interval').map(({ candidate }) => nameOf(candidate));
+function describeUncompared(finding: RepeatedLive, nameOf: NameLookup): string[] {
+  const names = filterByAgreement(finding, 'no interval').map(({ candidate }) => nameOf(candidate));
   return names.length === 0
     ? []
     : [`There is too little data to compare the live and simulated rates for ${fewOf(names)}.`];
 }
 
-/** The best configuration, and one that disagrees. The table has all others. */
-function ratesText(finding: RepeatedLive, nameOf: NameOf): string {
+/**
+ * Compares the live and simulated rates of the best configuration, and of one configuration whose rates
+ * disagree. The table shows the rest.
+ */
+function describeRates(finding: RepeatedLive, nameOf: NameLookup): string {
   const best = finding.settings[0]!;
-  const disagreeing = withAgreement(finding, 'higher live', 'lower live');
-  const other = disagreeing.find((one) => one !== best);
+  const disagreeing = filterByAgreement(finding, 'higher live', 'lower live');
+  const other = disagreeing.find((configuration) => configuration !== best);
   const rates = ({ candidate, live, simulated }: RepeatedSetting): string =>
-    `Per link-hour, ${nameOf(candidate)} had ${rateText(live.perHour!, 'false positives live')} and ${rateText(simulated.perHour!, 'simulated')}.`;
+    `Per link-hour, ${nameOf(candidate)} had ${formatLabelledRate(live.perHour!, 'false positives live')} and ${formatLabelledRate(simulated.perHour!, 'simulated')}.`;
   const median = ({ typical }: Repeated): string =>
     typical === null ? 'unknown (missed crashes)' : formatMeasuredSeconds(typical);
   const hasCrashes = best.live.crashes !== 0 && best.simulated.crashes !== 0;
@@ -91,7 +97,10 @@ function ratesText(finding: RepeatedLive, nameOf: NameOf): string {
   return sentences.filter(Boolean).join(' ');
 }
 
-/** Configurations share their exposure, except that a persistent suspicion shortens it. */
+/**
+ * Formats the link time that the live or simulated run observed. Takes the maximum over the configurations,
+ * which differ only where a persistent suspicion shortened the time.
+ */
 export function exposureOf({ settings }: RepeatedLive, side: 'live' | 'simulated'): string {
   return showExposure(greatest(settings.map((setting) => setting[side].observedTime ?? 0)));
 }
@@ -101,24 +110,27 @@ export function detectionText({ typical, crashes }: Repeated): string {
   return crashes === 0 ? '–' : 'missed';
 }
 
-/** `220 simulated (95% CI 212–229)`, or `0 simulated (95% upper bound 0.25)`. */
-function rateText(rate: Estimate, what: string): string {
+/**
+ * Formats a rate with its confidence bounds, as in `220 simulated (95% CI 212–229)` or `0 simulated (95%
+ * upper bound 0.25)`.
+ */
+function formatLabelledRate(rate: Estimate, label: string): string {
   if (rate.value === 0) {
     const bound = typeof rate.high === 'number' ? ` (95% upper bound ${showNumber(rate.high)})` : '';
-    return `0 ${what}${bound}`;
+    return `0 ${label}${bound}`;
   }
   const interval = showRateInterval(rate);
-  return `${showFalsePositiveRate(rate)} ${what}${interval && ` (95% CI ${interval})`}`;
+  return `${showFalsePositiveRate(rate)} ${label}${interval && ` (95% CI ${interval})`}`;
 }
 
-function tooShortText(finding: RepeatedLive, nameOf: NameOf): string[] {
-  const names = withAgreement(finding, 'too short').map(({ candidate }) => nameOf(candidate));
+function describeTooShort(finding: RepeatedLive, nameOf: NameLookup): string[] {
+  const names = filterByAgreement(finding, 'too short').map(({ candidate }) => nameOf(candidate));
   if (names.length === 0) return [];
   const verb = names.length === 1 ? 'meets' : 'meet';
   return [`The live run is too short to confirm that ${fewOf(names)} ${verb} the false-positive budget.`];
 }
 
-function invalidRepeatsText({ scenarios, planned, reason = '' }: RepeatedLive): string[] {
+function describeInvalidRepeats({ scenarios, planned, reason = '' }: RepeatedLive): string[] {
   const missing = planned - scenarios;
   if (missing === 0) return [];
   const cause = reason.startsWith('late timers') ? 'the host was too busy' : reason.split(': ')[0];
@@ -129,8 +141,11 @@ function invalidRepeatsText({ scenarios, planned, reason = '' }: RepeatedLive): 
   return [`${which}${cause === '' ? '' : `: ${cause}`}.`];
 }
 
-/** Results of flatline 0.3.0 and earlier have counts without exposure, which cannot show agreement. */
-function countsText({ trials }: RepeatedLive, best: RepeatedSetting, nameOf: NameOf): string {
+/**
+ * Lists raw false-positive counts for results of flatline 0.3.0 and earlier. Those results lack the observed
+ * time, so their rates cannot be compared.
+ */
+function describeLegacyCounts({ trials }: RepeatedLive, best: RepeatedSetting, nameOf: NameLookup): string {
   const live = `${best.live.falsePositives} in ${pluralize(trials.live, 'live trial')}`;
   const simulated = `${best.simulated.falsePositives} in ${pluralize(trials.simulated, 'simulated trial')}`;
   return `False positives of ${nameOf(best.candidate)}: ${live} of each scenario, and ${simulated}.`;

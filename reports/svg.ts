@@ -1,7 +1,10 @@
 import { defineReporter } from './define.ts';
 import { toSvg } from './figures/formats.ts';
 
-/** The charts of `flatline tune` as files. Those of runs come from `flatline report --figure`. */
+/**
+ * Writes the charts of `flatline tune` as SVG files. Charts of runs are exported with `flatline report
+ * --figure` instead.
+ */
 export default defineReporter({
   async render({ sections }) {
     const files: Record<string, string> = {};

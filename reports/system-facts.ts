@@ -1,4 +1,7 @@
-/** What a real system did in one scenario, as labelled values: write downtime, failover, detection and false positives. */
+/**
+ * Summarises a real system's results in one scenario as labelled values: write downtime, failover, detection
+ * time and false positives.
+ */
 import type { Figures, Finding, Row, TypicalFailover } from '../harness/base/result.ts';
 import { greatest, least, sum } from '../harness/base/stats/arrays.ts';
 import { formatDurationSpaced, formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
@@ -12,8 +15,8 @@ export type SystemFact = readonly [label: string, value: string];
 
 export function writeFacts(writes: SystemWrites): SystemFact[] {
   const { after = [], unended, lost } = writes;
-  const facts: SystemFact[] = [['Write downtime', downtimeText(writes)]];
-  for (const failover of after) facts.push(...failoverFacts(failover, after.length === 1));
+  const facts: SystemFact[] = [['Write downtime', formatDowntime(writes)]];
+  for (const failover of after) facts.push(...buildFailoverFacts(failover, after.length === 1));
   const unrecovered = unended.length - sum(after.map(({ unreplaced }) => unreplaced));
   if (unrecovered > 0)
     facts.push(['No recovery', `${pluralize(unrecovered, 'outage')} lasted until the trial ended`]);
@@ -24,16 +27,20 @@ export function writeFacts(writes: SystemWrites): SystemFact[] {
   return facts;
 }
 
-function downtimeText(writes: SystemWrites): string {
+function formatDowntime(writes: SystemWrites): string {
   const { failed, faults } = writes;
-  const share = `${failed.length} of ${pluralize(faults, 'fault')} interrupted writes`;
-  if (writes.typical === null) return `none (${share})`;
-  if (failed.length === 1) return `${outageSeconds(writes)} (${share})`;
-  return `p50 ${outageSeconds(writes)} (range ${secondsRange(least(failed), greatest(failed))}; ${share})`;
+  const proportion = `${failed.length} of ${pluralize(faults, 'fault')} interrupted writes`;
+  if (writes.typical === null) return `none (${proportion})`;
+  if (failed.length === 1) return `${outageSeconds(writes)} (${proportion})`;
+  return `p50 ${outageSeconds(writes)} (range ${secondsRange(least(failed), greatest(failed))}; ${proportion})`;
 }
 
-/** @param isOnlyKind with several kinds of faults, a table has the times of each */
-function failoverFacts(failover: TypicalFailover, isOnlyKind: boolean): SystemFact[] {
+/**
+ * Builds the facts about failovers after one kind of fault.
+ * @param isOnlyKind false if there were several kinds of faults, in which case a separate table shows the
+ * times
+ */
+function buildFailoverFacts(failover: TypicalFailover, isOnlyKind: boolean): SystemFact[] {
   const { kind, faults, noticed, led, unreplaced, forgotten } = failover;
   const event = isOnlyKind ? '' : ` after ${eventText(failover)}`;
   const facts = slowerClients(failover).map((client): SystemFact => {
@@ -44,8 +51,8 @@ function failoverFacts(failover: TypicalFailover, isOnlyKind: boolean): SystemFa
     facts.push(['First suspicion', `p50 ${formatMeasuredSeconds(noticed)}`]);
   if (isOnlyKind && led !== null) facts.push(['New leader after', `p50 ${formatMeasuredSeconds(led)}`]);
   if (unreplaced > 0) {
-    const share = `${unreplaced} of ${pluralize(faults, 'time')}${event}`;
-    facts.push(['No failover', `${share} (down until the node returned)`]);
+    const proportion = `${unreplaced} of ${pluralize(faults, 'time')}${event}`;
+    facts.push(['No failover', `${proportion} (down until the node returned)`]);
   }
   if (kind === 'isolated' && led !== null && forgotten > 0)
     facts.push([
@@ -57,19 +64,19 @@ function failoverFacts(failover: TypicalFailover, isOnlyKind: boolean): SystemFa
 
 export function detectionFacts(figures: Figures): SystemFact[] {
   const facts: SystemFact[] = [];
-  if (figures.crashes > 0) facts.push(['Detection time', detectionText(figures)]);
-  if (figures.observedTime > 0) facts.push(['False positives', falsePositivesText(figures)]);
+  if (figures.crashes > 0) facts.push(['Detection time', formatDetectionTime(figures)]);
+  if (figures.observedTime > 0) facts.push(['False positives', formatFalsePositives(figures)]);
   return facts;
 }
 
-function detectionText({ crashes, unnoticed, typical, slowest }: Figures): string {
-  const share = `${crashes - unnoticed} of ${pluralize(crashes, 'crash', 'crashes')} detected`;
-  if (slowest === null) return share;
+function formatDetectionTime({ crashes, unnoticed, typical, slowest }: Figures): string {
+  const proportion = `${crashes - unnoticed} of ${pluralize(crashes, 'crash', 'crashes')} detected`;
+  if (slowest === null) return proportion;
   const median = typical === null ? '' : `p50 ${formatMeasuredSeconds(typical)}, `;
-  return `${median}max ${formatMeasuredSeconds(slowest)} (${share})`;
+  return `${median}max ${formatMeasuredSeconds(slowest)} (${proportion})`;
 }
 
-function falsePositivesText({ falsePositives, observedTime, perHour }: Figures): string {
+function formatFalsePositives({ falsePositives, observedTime, perHour }: Figures): string {
   const count = `${falsePositives} in ${showExposure(observedTime)}`;
   if (falsePositives > 0 || typeof perHour.high !== 'number') return count;
   return `${count} (95% upper bound: ${showNumber(perHour.high)} per link-hour)`;
@@ -77,7 +84,10 @@ function falsePositivesText({ falsePositives, observedTime, perHour }: Figures):
 
 const CRASH_KINDS: readonly TypicalFailover['kind'][] = ['killed', 'silent', 'stopped'];
 
-/** Explains why write downtime and detection time have different sample sizes. Undefined if they do not. */
+/**
+ * Explains why write downtime and detection time have different sample sizes. Returns undefined if the sizes
+ * are equal.
+ */
 export function sampleSizeNote({ faults, after = [] }: SystemWrites, row: Row): string | undefined {
   const { crashes } = row.figures;
   if (crashes === faults) return undefined;

@@ -1,4 +1,7 @@
-/** Findings about real systems in sentences: write downtime, and how soon all nodes detect a crash. */
+/**
+ * Builds the sentences for findings about real systems: write downtime, and the time until all nodes detect a
+ * crash.
+ */
 import type { Finding } from '../harness/base/result.ts';
 import { formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import { commandLine } from '../harness/base/util/host.ts';
@@ -8,21 +11,21 @@ import { writeFacts } from './system-facts.ts';
 import { fewOf, outageSeconds, sentence } from './text.ts';
 
 type WritesFinding = Extract<Finding, { readonly kind: 'writes failed' }>;
-type NameOf = (label: string) => string;
+type NameLookup = (label: string) => string;
 
 export function outageText(
   finding: WritesFinding,
-  nameOf: NameOf,
+  nameOf: NameLookup,
 ): { readonly text: string; readonly more: string } {
   const { systems } = finding;
   const details = systems.flatMap((writes) => [
     ...(systems.length > 1 ? [`With ${nameOf(writes.candidate)} –`] : []),
     ...writeFacts(writes).map(([label, value]) => `${label}: ${value}.`),
   ]);
-  return { text: downtimeHeadline(finding, nameOf), more: details.join(' ') };
+  return { text: formatDowntimeHeadline(finding, nameOf), more: details.join(' ') };
 }
 
-function downtimeHeadline({ scenario, systems }: WritesFinding, nameOf: NameOf): string {
+function formatDowntimeHeadline({ scenario, systems }: WritesFinding, nameOf: NameLookup): string {
   const where = scenario === undefined ? '' : ` in ${scenario}`;
   const whose = (candidate: string): string => (systems.length > 1 ? ` with ${nameOf(candidate)}` : '');
   const losses = systems.flatMap(({ candidate, lost }) => {
@@ -45,7 +48,7 @@ function downtimeHeadline({ scenario, systems }: WritesFinding, nameOf: NameOf):
 
 export function knownToAllText(
   { scenario, systems }: Extract<Finding, { readonly kind: 'known to all' }>,
-  nameOf: NameOf,
+  nameOf: NameLookup,
 ): { readonly text: string; readonly more: string } {
   const whose = (candidate: string): string => (systems.length > 1 ? ` with ${nameOf(candidate)}` : '');
   const times = systems.map(
@@ -61,13 +64,16 @@ export function knownToAllText(
   };
 }
 
-/** Its answer needs no recording. Without a system, it takes all that are in the file. */
+/**
+ * Builds the `flatline tune` command that recommends values for the user's settings file, which needs no
+ * trace. Omits `--system` unless exactly one system ran; `tune` then uses every system in the file.
+ */
 export function adviceCommand(settings: readonly Setting[]): string {
-  // as it was typed, because a system can be a file
+  // Take the `--system` values as the user typed them, because a system can be given as a file path.
   const typed = settings.flatMap(({ rows }) =>
-    rows.flatMap(({ scenario }) => [...scenario.again.matchAll(/--system (\S+)/g)].map(([, one]) => one!)),
+    rows.flatMap(({ scenario }) => [...scenario.again.matchAll(/--system (\S+)/g)].map(([, spec]) => spec!)),
   );
-  const systems = [...new Set(typed.map((one) => one.replace(/(?:@\d[\w.]*)?(?::[^:=]+=.*)?$/, '')))];
+  const systems = [...new Set(typed.map((spec) => spec.replace(/(?:@\d[\w.]*)?(?::[^:=]+=.*)?$/, '')))];
   const flag = systems.length === 1 ? ` --system ${systems[0]!}` : '';
   return `${commandLine()} tune${flag} --settings <your file>`;
 }

@@ -10,22 +10,25 @@ export function isCheck(finding: Finding): finding is CheckFinding {
   return 'condition' in finding;
 }
 
+/** Returns a key that is equal for findings about the same check and outcome in different scenarios. */
 export function keyOf({ kind, condition, undecidable, endless }: CheckFinding): string {
   return `${kind} ${condition} ${undecidable} ${endless}`;
 }
 
-/** One statement for what all scenarios found of the same check. */
+/** Builds one statement from the findings that several scenarios produced for the same check. */
 export function checkStatement(
-  alike: readonly CheckFinding[],
+  findings: readonly CheckFinding[],
   result: Said,
   nameOf: (label: string) => string,
 ): Statement {
-  const { kind, next, observe: needed } = alike[0]!;
-  const scenarios = result.scenarios.filter(({ title }) => alike.some(({ scenario }) => scenario === title));
-  const observe = greatest(alike.map((finding) => finding.observe ?? 0));
+  const { kind, next, observe: needed } = findings[0]!;
+  const scenarios = result.scenarios.filter(({ title }) =>
+    findings.some(({ scenario }) => scenario === title),
+  );
+  const observe = greatest(findings.map((finding) => finding.observe ?? 0));
   const time = timeText(next, observe, scenarios, result) + eachText(next, scenarios);
   const toDecide = needed === undefined ? undefined : longer(next, observe, time);
-  const check = failedCheckOf(alike, result.scenarios, nameOf, toDecide);
+  const check = failedCheckOf(findings, result.scenarios, nameOf, toDecide);
   return {
     kind,
     text: `${check.verdict.toUpperCase()}  ${check.summary}`,

@@ -6,7 +6,10 @@ import { formatDurationInWords, formatDurationRoundedUp } from '../../harness/ba
 import { timeToSimulate } from '../next-run.ts';
 import type { Said } from './statement.ts';
 
-/** ` (up to 20 seconds on this machine)`: how long a simulation takes. Empty if nobody knows, or if it is none. */
+/**
+ * Formats how long the suggested simulation would take, as in ` (up to 20 seconds on this machine)`. Returns
+ * an empty string if the time is unknown or the next run is not a simulation.
+ */
 export function timeText(
   next: Longer = 'simulate',
   observe: Ms = 0,
@@ -17,12 +20,15 @@ export function timeText(
   return took === undefined ? '' : ` (up to ${formatDurationInWords(took)} on this machine)`;
 }
 
-/** Many short recordings may add up to more time than is asked for, but each is judged by itself. */
+/**
+ * Returns ` in one trace` if several traces were replayed. Each trace is scored separately, so several short
+ * traces cannot replace a long one.
+ */
 export function eachText(next: Longer | undefined, scenarios: Result['scenarios']): string {
   return next === 'record' && scenarios.length > 1 ? ' in one trace' : '';
 }
 
-/** What to do if a run is too short. */
+/** Tells the user how to get more data when a run is too short, as in `rerun with --simulate 2h`. */
 export function longer(next: Longer = 'simulate', observe: Ms, time: string): string {
   return {
     simulate: `rerun with --simulate ${formatDurationRoundedUp(observe)}${time}`,

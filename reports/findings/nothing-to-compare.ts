@@ -73,7 +73,7 @@ export function nothingToCompare(
         more: 'Crash fewer nodes at a time.',
       };
     case 'live peers suspected':
-      if (incompleteIn(compared).length > 0) return incomparableText(compared, where);
+      if (incompleteIn(compared).length > 0) return describeIncomparable(compared, where);
       return {
         text: `Every configuration suspected live peers most of the time${where}.`,
         more: `Detection times are therefore meaningless.${clean === settings ? ' The table shows no false positives, because these suspicions began during the warm-up or a fault and were still within the time allowed for trusting a peer again.' : ''}`,
@@ -86,7 +86,7 @@ export function nothingToCompare(
   }
 }
 
-function incomparableText(group: BestGroup, where: string): Omit<Statement, 'kind'> {
+function describeIncomparable(group: BestGroup, where: string): Omit<Statement, 'kind'> {
   const candidates = group.settings.filter(({ modelOf }) => modelOf === undefined).map(({ label }) => label);
   const nameOf = (label: string): string => nameIn(group, label);
   const reasons = wrongText([{ why: 'live peers suspected', candidates }], [], group, nameOf);

@@ -10,7 +10,7 @@ interface Reason {
   readonly candidates: readonly string[];
 }
 
-const WRONG: Readonly<Record<Reason['why'], string>> = {
+const REASON_PHRASES: Readonly<Record<Reason['why'], string>> = {
   'false positives': 'had more false positives',
   slower: 'detected crashes later',
   'missed crashes': 'missed crashes',
@@ -22,14 +22,19 @@ const WRONG: Readonly<Record<Reason['why'], string>> = {
   incomplete: 'had no results in some scenarios',
 };
 
-/** The labels of configurations that skipped a scenario in which others ran, or threw an error in it. */
+/**
+ * Returns the labels of the configurations that have no results for a scenario in which others ran, because
+ * they skipped it or threw an error.
+ */
 export function incompleteIn({ settings }: BestGroup): string[] {
   const ran = new Set(settings.flatMap(({ byScenario }) => [...byScenario.keys()]));
   return settings.filter(({ byScenario }) => byScenario.size < ran.size).map(({ label }) => label);
 }
 
-/** A result has one value for both reasons why a configuration cannot be compared. */
-function reasonsOf({ why, candidates }: RuledOut, group: BestGroup): Reason[] {
+/**
+ * Splits the stored reason `live peers suspected`, which also covers configurations with incomplete results.
+ */
+function splitReasons({ why, candidates }: RuledOut, group: BestGroup): Reason[] {
   if (why !== 'live peers suspected') return [{ why, candidates }];
   const incomplete = incompleteIn(group);
   const byReason = Map.groupBy(candidates, (label): Reason['why'] =>
@@ -39,25 +44,30 @@ function reasonsOf({ why, candidates }: RuledOut, group: BestGroup): Reason[] {
 }
 
 /**
- * `18 of 21 configurations had more false positives; phi 1 missed crashes`.
- * @param left the settings that are not ruled out
+ * Lists why configurations were ruled out, as in `18 of 21 configurations had more false positives; phi 1
+ * missed crashes`.
+ * @param remaining the configurations that were not ruled out
  */
 export function wrongText(
   ruledOut: readonly RuledOut[],
-  left: readonly unknown[],
+  remaining: readonly unknown[],
   group: BestGroup,
   nameOf: (label: string) => string,
 ): string {
-  const count = left.length + sumBy(ruledOut, ({ candidates }) => candidates.length);
+  const count = remaining.length + sumBy(ruledOut, ({ candidates }) => candidates.length);
   return ruledOut
-    .flatMap((one) => reasonsOf(one, group))
+    .flatMap((entry) => splitReasons(entry, group))
     .map(({ why, candidates }) => {
       const who = namesOrCount(candidates.map(nameOf), count);
-      return `${who} ${WRONG[why]}`;
+      return `${who} ${REASON_PHRASES[why]}`;
     })
     .join('; ');
 }
 
+/**
+ * Returns a configuration's short display name within its group, or its label if the group does not contain
+ * it.
+ */
 export function nameIn({ settings }: BestGroup, label: string): string {
   return settings.find((setting) => setting.label === label)?.name ?? label;
 }

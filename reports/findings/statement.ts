@@ -6,15 +6,19 @@ import type { FailedCheck } from '../failed-check.ts';
 export interface Statement {
   /** The finding in one sentence. */
   readonly text: string;
-  /** The figures behind it. */
+  /** The evidence for the finding, in further sentences. */
   readonly more?: string;
-  /** What to run next, which `more` ends with. */
+  /** The command to run next. If present, `more` ends with a sentence that introduces it. */
   readonly command?: string;
   readonly kind: Finding['kind'];
-  /** The group or scenario that `text` names, if there are several. */
+  /** The group or scenario that `text` is about, if the run has several. */
   readonly about?: string | undefined;
-  /** Of a check that did not pass: `text` and `more` in parts, for formats that align them. */
+  /**
+   * Set for a check that did not pass: the content of `text` and `more` as separate fields, for formats that
+   * align them.
+   */
   readonly check?: FailedCheck;
 }
 
+/** The parts of a run's result that are needed to describe its findings. */
 export type Said = Pick<Result, 'findings' | 'scenarios' | 'tookMs' | 'simulationSpeed' | 'shard'>;

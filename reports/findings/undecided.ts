@@ -14,7 +14,9 @@ import type { Said, Statement } from './statement.ts';
 
 export type Undecided = Extract<Finding, { readonly kind: 'too short to choose' }>;
 
-/** What is known already, and the run that decides the rest. */
+/**
+ * Describes what a run that is too short has shown so far, and the longer run that would decide the winner.
+ */
 export function undecided(
   finding: Undecided,
   result: Said,
@@ -22,31 +24,31 @@ export function undecided(
 ): Omit<Statement, 'kind'> {
   const { group: title, open, settings: count, candidates = [], ruledOut = [] } = finding;
   const { observe, next = 'simulate' } = finding;
-  const group = groupsOf(result.scenarios).find((one) => one.title === title)!;
+  const group = groupsOf(result.scenarios).find((other) => other.title === title)!;
   const { scenarios, settings } = group;
-  const left = settings.filter(({ label }) => candidates.includes(label));
+  const remaining = settings.filter(({ label }) => candidates.includes(label));
   const where = title === undefined ? '' : ` in ${title}`;
-  const isMany = ruledOut.length === 0 && left.length > MOST_NAMES;
+  const isMany = ruledOut.length === 0 && remaining.length > MOST_NAMES;
   const names = candidates.map(nameOf);
-  const who = isMany ? `all ${left.length} configurations` : fewOf(names);
+  const who = isMany ? `all ${remaining.length} configurations` : fewOf(names);
   const state =
-    left.length === 0
+    remaining.length === 0
       ? `${open} of ${count} configurations could be the best`
       : ruledOut.length > 0
-        ? `${who} could still be the best; ${wrongText(ruledOut, left, group, nameOf)}`
-        : left.some(({ falsePositives }) => falsePositives > 0)
-          ? `${isMany ? `any of ${left.length} configurations` : fewOf(names, 'or')} could be the best`
-          : `${who} ${left[0]!.crashes > 0 ? 'detected every crash, with no' : 'had no'} false positives`;
+        ? `${who} could still be the best; ${wrongText(ruledOut, remaining, group, nameOf)}`
+        : remaining.some(({ falsePositives }) => falsePositives > 0)
+          ? `${isMany ? `any of ${remaining.length} configurations` : fewOf(names, 'or')} could be the best`
+          : `${who} ${remaining[0]!.crashes > 0 ? 'detected every crash, with no' : 'had no'} false positives`;
   const text = `No winner yet${where}: ${state}.`;
   if (group.cluster === 'real')
     return {
       text,
       more: 'This run shows how fast each configuration is. Its false-positive rate depends on your network, so evaluate it with:',
-      command: adviceCommand(left),
+      command: adviceCommand(remaining),
     };
   const tooShort = `The run is too short to tell which configuration detects crashes fastest with at most ${showBudget(budgetOf(group))}.`;
   const time = timeText(next, observe, scenarios, result);
-  // nobody should start what may take hours without a word
+  // Suggest a command only together with a time estimate, because the run may take hours.
   const command = time === '' ? undefined : longerRun(scenarios, candidates, observe);
   if (command !== undefined) return { text, more: `${tooShort} Run longer to decide${time}:`, command };
   const what = {

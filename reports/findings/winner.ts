@@ -25,10 +25,10 @@ export function bestText(finding: BestFinding, group: BestGroup): Omit<Statement
     };
   }
   const subject = names.length === 1 ? 'It' : names[0]!;
-  const evidence = `${subject} ${bestEvidence(finding, group)}${whileSilent(finding)}.`;
+  const evidence = `${subject} ${bestEvidence(finding, group)}${describePartitionedCount(finding)}.`;
   return {
     text: bestHeadline(finding, group, names, ruledOut && wrongText(ruledOut, candidates, group, nameOf)),
-    more: evidence + upperBoundText(finding, group) + truthText(finding, nameOf),
+    more: evidence + upperBoundText(finding, group) + describeTruthEffect(finding, nameOf),
   };
 }
 
@@ -36,12 +36,15 @@ export function noWinnerText(finding: NoWinnerFinding, group: BestGroup): Omit<S
   const nameOf = (label: string): string => nameIn(group, label);
   return {
     text: noWinnerHeadline(finding, group, finding.candidates.map(nameOf)),
-    more: noWinnerEvidence(finding, nameOf(finding.candidate)) + truthText(finding, nameOf),
+    more: noWinnerEvidence(finding, nameOf(finding.candidate)) + describeTruthEffect(finding, nameOf),
   };
 }
 
-/** Only where it decides who is the best, that some suspicions of live nodes are right. */
-function truthText(
+/**
+ * Notes that the scenario's `truth` makes some suspicions of live nodes correct. Returns an empty string
+ * unless that changes the winner.
+ */
+function describeTruthEffect(
   { ifCounted }: Extract<Finding, { readonly typical: unknown }>,
   nameOf: (label: string) => string,
 ): string {
@@ -52,13 +55,18 @@ function truthText(
   return ` Suspecting a ${fewOf(allowed, 'or')} node is correct here (truth: ${truth}). If that counted as a false positive, ${winners} would win.`;
 }
 
-/** Which of the false positives came while a link let nothing through. */
-function whileSilent({
-  falsePositives: all,
-  suspectedWhileCut: cut = 0,
+/**
+ * Says how many of the false positives occurred during a partition, as in `, 3 of them while the link was
+ * down`.
+ */
+function describePartitionedCount({
+  falsePositives: total,
+  suspectedWhileCut: partitioned = 0,
 }: {
   readonly falsePositives: number;
   readonly suspectedWhileCut?: number;
 }): string {
-  return cut === 0 ? '' : `, ${cut < all ? `${cut} of them ` : all > 1 ? 'all ' : ''}while the link was down`;
+  return partitioned === 0
+    ? ''
+    : `, ${partitioned < total ? `${partitioned} of them ` : total > 1 ? 'all ' : ''}while the link was down`;
 }

@@ -1,19 +1,22 @@
-/** Times of an incident. */
+/** Formats the times in an incident explanation. */
 import type { Ms } from '../../harness/base/model.ts';
 import { formatSeconds } from '../../harness/base/util/format-time.ts';
 import { writtenIn } from '../../harness/base/util/units.ts';
 
-/** How people read the times of an incident: by the clock, or since a start. */
+/** Formats an incident's times as wall-clock times, or as offsets from the start of the trace or trial. */
 export interface IncidentClock {
-  /** In a sentence, with the date: `on 24 December at 03:12:05 UTC`. */
+  /** Formats a time for use in a sentence, as in `on 24 December at 03:12:05 UTC`. */
   on(at: Ms): string;
-  /** In a column. */
+  /** Formats a time without its date, for a table column. */
   short(at: Ms): string;
-  /** In a run, flatline itself caused the trouble. */
+  /** Whether the incident comes from a run, where flatline injected the faults itself. */
   readonly isRun: boolean;
 }
 
-/** @param startedAt in ms since 1970 */
+/**
+ * Creates the time formatter for an incident.
+ * @param startedAt the start of the trace in ms since 1970; if undefined, times are shown as offsets
+ */
 export function clockFrom(
   startedAt: number | undefined,
   interval: Ms,

@@ -1,4 +1,7 @@
-/** What other settings would have done with the same heartbeats, and which of them would have helped. */
+/**
+ * Shows how alternative configurations would have handled an incident's heartbeats, and which of them would
+ * have helped.
+ */
 
 import type { Ms } from '../../harness/base/model.ts';
 import type { PersistentSuspicions } from '../../harness/base/result.ts';
@@ -9,24 +12,25 @@ import type { SettingOutcome } from '../../harness/judge/explain/remedies.ts';
 
 const WIDTH = 80;
 
+/** Describes the data behind an explanation, as in `2 hours of heartbeats from 3 peers`. */
 export function basisWords({ length, peers }: Explanation['basis']): string {
   return `${formatDurationInWords(length)} of heartbeats from ${pluralize(peers, 'peer')}`;
 }
 
-/** A table of what each setting would have done, and advice. */
+/** Renders a table of each configuration's outcome, followed by a recommendation. */
 export function comparison(explanation: Explanation): string[] {
   const { basis, outcomes, decide, setting } = explanation;
   const isClose = outcomes.some(({ outcome }) => outcome === 'just avoided');
   return [
     ...wrapText(`Alternatives, replayed on ${basisWords(basis)}:`, WIDTH),
     '',
-    ...table(explanation),
+    ...renderTable(explanation),
     '',
     ...(isClose ? ['* a 10% longer gap would have caused a suspicion', ''] : []),
-    ...persistentLines(explanation),
-    ...unrecordedLines(explanation),
-    ...wrapText(advice(explanation), WIDTH),
-    // not wrapped, because people copy it
+    ...renderPersistentNote(explanation),
+    ...renderUnrecordedNote(explanation),
+    ...wrapText(describeRecommendation(explanation), WIDTH),
+    // The command is not wrapped, because users copy it.
     ...(decide === undefined
       ? []
       : [
@@ -37,7 +41,7 @@ export function comparison(explanation: Explanation): string[] {
   ];
 }
 
-function persistentLines({ outcomes }: Explanation): string[] {
+function renderPersistentNote({ outcomes }: Explanation): string[] {
   const counts = outcomes.flatMap(({ name, persistent }) =>
     persistent ? [`${persistent.count} with ${name}`] : [],
   );
@@ -46,88 +50,96 @@ function persistentLines({ outcomes }: Explanation): string[] {
   return [...wrapText(text, WIDTH), ''];
 }
 
-function unrecordedLines({ outcomes }: Explanation): string[] {
+function renderUnrecordedNote({ outcomes }: Explanation): string[] {
   const { unrecorded } = outcomes.find(({ isToday }) => isToday)!;
   if (unrecorded === undefined) return [];
   const text = `The counts include ${pluralize(unrecorded, 'false positive')} that the watch reported while it was not recording. Shorter timeouts may have caused more in that period.`;
   return [...wrapText(text, WIDTH), ''];
 }
 
-function table({ incident, setting, outcomes }: Explanation): string[] {
+function renderTable({ incident, setting, outcomes }: Explanation): string[] {
   const isCrash = incident!.kind !== 'false positive';
   const row = (first: string, ...cells: readonly string[]): string =>
     `${first.padEnd(31)}${cells.map((cell, i) => cell.padStart([15, 17, 17][i]!)).join('')}`.trimEnd();
-  const cut = (text: string): string => (text.length > 29 ? `${text.slice(0, 28)}…` : text);
+  const truncate = (text: string): string => (text.length > 29 ? `${text.slice(0, 28)}…` : text);
   return [
     row(
-      `  ${cut(setting.param || 'configuration')}`,
+      `  ${truncate(setting.param || 'configuration')}`,
       isCrash ? 'this crash' : 'this gap',
       'false positives',
       'detection time',
     ),
-    ...outcomes.map((one) =>
+    ...outcomes.map((alternative) =>
       row(
-        `${one.isToday ? '>' : ' '} ${cut(one.isToday ? `${one.name} ${setting.isPast ? '(then)' : '(current)'}` : one.name)}`,
-        isCrash ? detectedAfter(one.wait) : OUTCOMES[one.outcome],
-        String(one.falsePositives),
-        detectedAfter(one.allowed),
+        `${alternative.isToday ? '>' : ' '} ${truncate(alternative.isToday ? `${alternative.name} ${setting.isPast ? '(then)' : '(current)'}` : alternative.name)}`,
+        isCrash ? formatDetectionTime(alternative.wait) : OUTCOME_LABELS[alternative.outcome],
+        String(alternative.falsePositives),
+        formatDetectionTime(alternative.allowed),
       ),
     ),
   ];
 }
 
-/** The crash of a peer that is already suspected has no detection time. */
-function detectedAfter(allowed: Ms): string {
+/** Formats a detection time. The crash of a peer that was already suspected has none. */
+function formatDetectionTime(allowed: Ms): string {
   return allowed > 0 ? formatDurationTwoUnits(allowed) : 'not measured';
 }
 
-const OUTCOMES = {
+const OUTCOME_LABELS = {
   suspected: 'suspected',
   'just avoided': 'tolerated*',
   avoided: 'tolerated',
   noticed: '',
 } as const satisfies Readonly<Record<SettingOutcome['outcome'], string>>;
 
-/** What settings do that are no longer or shorter timeouts. */
-const EFFECTS: Readonly<Record<string, string>> = {
+/** Explanations of the parameters that do something other than lengthen or shorten the timeout. */
+const PARAMETER_EFFECTS: Readonly<Record<string, string>> = {
   samples: ' With this value, the detector ignores gaps during which the peer was suspected.',
   maxTimeout: ' This parameter caps the timeout that the detector can learn.',
   pauseGuard: ' This parameter suppresses suspicions for the given time after an observer pause.',
 };
 
-/** What would have prevented it, and its price. */
-function advice({ incident, outcomes, remedy, setting }: Explanation): string {
-  const today = outcomes.find(({ isToday }) => isToday)!;
-  if (today.persistent) return persistentAdvice(today.persistent, setting.title);
+/**
+ * Recommends the configuration that would have prevented the incident, and states its cost in detection time.
+ */
+function describeRecommendation({ incident, outcomes, remedy, setting }: Explanation): string {
+  const current = outcomes.find(({ isToday }) => isToday)!;
+  if (current.persistent) return describePersistentSuspicions(current.persistent, setting.title);
   if (incident!.kind === 'detection') return 'The suspicion was correct, so there is nothing to fix.';
-  const isFalse = incident!.kind === 'false positive';
-  const helped = isFalse ? 'have prevented this false positive' : 'have detected this crash sooner';
+  const isFalsePositive = incident!.kind === 'false positive';
+  const helped = isFalsePositive ? 'have prevented this false positive' : 'have detected this crash sooner';
   const avoiding = outcomes.filter(({ outcome }) => outcome === 'avoided');
   if (avoiding.length > 0 && avoiding.every(({ persistent }) => persistent))
     return 'Every alternative that prevents this false positive has persistent suspicions elsewhere.';
   if (!remedy)
     return avoiding.length > 0
       ? 'Every alternative that prevents this false positive causes more false positives elsewhere.'
-      : `None of these alternatives would ${helped}${isFalse ? '' : ' without more false positives'}.`;
+      : `None of these alternatives would ${helped}${isFalsePositive ? '' : ' without more false positives'}.`;
   const [param = '', value] = remedy.name.split(' ');
   const name = value === undefined ? `${setting.param}=${remedy.name}` : `${param}=${value}`;
-  const effect = value === undefined ? '' : (EFFECTS[param] ?? '');
-  const later = remedy.allowed - today.allowed;
+  const effect = value === undefined ? '' : (PARAMETER_EFFECTS[param] ?? '');
+  const later = remedy.allowed - current.allowed;
   const price =
-    later > today.allowed / 100
-      ? `Detection time would rise from ${formatDurationTwoUnits(today.allowed)} to ${formatDurationTwoUnits(remedy.allowed)}.`
+    later > current.allowed / 100
+      ? `Detection time would rise from ${formatDurationTwoUnits(current.allowed)} to ${formatDurationTwoUnits(remedy.allowed)}.`
       : 'The trace shows no downside.';
-  return `Fix: ${name} would ${helped}.${effect} ${price} ${evidence(isFalse ? today.falsePositives : 1, isFalse)}`;
+  return `Fix: ${name} would ${helped}.${effect} ${price} ${describeEvidence(isFalsePositive ? current.falsePositives : 1, isFalsePositive)}`;
 }
 
-function persistentAdvice({ count, endless, longest }: PersistentSuspicions, title: string): string {
+function describePersistentSuspicions(
+  { count, endless, longest }: PersistentSuspicions,
+  title: string,
+): string {
   const finding = `${title} kept a live peer suspected for up to ${formatDurationTwoUnits(longest)} (${pluralize(count, 'persistent suspicion')}, ${endless} never ended).`;
   return `${finding} No alternative is recommended, because suspecting less often would only hide the problem. First find out why the detector does not trust a peer again when its heartbeats arrive.`;
 }
 
-/** An event while the detector still learned is not counted, but shows it too. */
-function evidence(count: number, isFalse: boolean): string {
-  const what = isFalse ? 'false positive' : 'slow detection';
+/**
+ * States how many events support the recommendation. A count of zero is reported as one, because an incident
+ * during the warm-up is not counted but is still evidence.
+ */
+function describeEvidence(count: number, isFalsePositive: boolean): string {
+  const what = isFalsePositive ? 'false positive' : 'slow detection';
   return count > 1
     ? `This advice is based on ${pluralize(count, what)}.`
     : `This advice is based on a single ${what}.`;

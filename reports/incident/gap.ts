@@ -1,4 +1,4 @@
-/** Says when a watch did not record, before anything else is said about that time. */
+/** Renders the notice, at the top of an explanation, that the watch was not recording at the time. */
 import { wrapText } from '../../harness/base/util/text.ts';
 import { DAY } from '../../harness/base/util/units.ts';
 import type { Explanation } from '../../harness/judge/explain/explain.ts';
@@ -7,16 +7,19 @@ import type { IncidentClock } from './clock.ts';
 
 const WIDTH = 80;
 
-const WHY = {
+const GAP_REASONS = {
   off: 'The watch was off',
   paused: 'The watch was paused',
   'not recorded': 'The watch was not recording',
 } as const;
 
-/** A paragraph, or nothing. */
+/**
+ * Describes the break in the recording, and the events reported during it. Returns no lines if there was no
+ * break.
+ */
 export function gapLines({ gap, incident, suspectedAt }: Explanation, clock: IncidentClock): string[] {
   if (!gap) return [];
-  const { why, from, until, told } = gap;
+  const { why, from, until, told: reportedEvents } = gap;
   const end =
     until !== null && until - from < DAY / 2
       ? `until ${clock.short(until)}`
@@ -24,7 +27,7 @@ export function gapLines({ gap, incident, suspectedAt }: Explanation, clock: Inc
   const when =
     until === null
       ? `The trace ends ${clock.on(from)}.`
-      : `${WHY[why]} from ${clock.on(from).replace(/^on /, '')} ${end}.`;
+      : `${GAP_REASONS[why]} from ${clock.on(from).replace(/^on /, '')} ${end}.`;
   const silentUntil = incident && (suspectedAt ?? incident.at + (incident.silence ?? incident.allowed ?? 0));
   const isAcross = until !== null && incident && incident.at <= from && silentUntil! >= from;
   const rule = `The silence of ${incident?.peer} spans that period, so only the longer part, before or after it, counts.`;
@@ -33,11 +36,11 @@ export function gapLines({ gap, incident, suspectedAt }: Explanation, clock: Inc
       [
         when,
         ...(isAcross ? [rule] : []),
-        ...(told.length > 0 ? ['It reported these events meanwhile:'] : []),
+        ...(reportedEvents.length > 0 ? ['It reported these events meanwhile:'] : []),
       ].join(' '),
       WIDTH,
     ),
-    ...told.flatMap((event) =>
+    ...reportedEvents.flatMap((event) =>
       wrapText(`${clock.short(event.at)} ${event.peer} ${sentence(event)}`, WIDTH - 2).map(
         (line) => `  ${line}`,
       ),

@@ -1,4 +1,4 @@
-/** Warns that an explanation rests on a replay that differs from the run. */
+/** Warns that an explanation is based on a replay whose counts differ from the run's stored result. */
 import { pluralize, wrapText } from '../../harness/base/util/text.ts';
 import type { Explanation } from '../../harness/judge/explain/explain.ts';
 
@@ -8,7 +8,7 @@ type Mismatch = NonNullable<Explanation['mismatches']>[number];
 
 export function mismatchLines({ mismatches = [], flatline }: Explanation): string[] {
   if (mismatches.length === 0) return [];
-  const causes = new Set(mismatches.map((mismatch) => likelyCause(mismatch, flatline)));
+  const causes = new Set(mismatches.map((mismatch) => describeLikelyCause(mismatch, flatline)));
   const sentences = [
     'Warning: this replay differs from the run.',
     ...mismatches.map(describeCounts),
@@ -26,7 +26,7 @@ function describeCounts({ scenario, label, stored, replayed }: Mismatch): string
   return `In ${scenario}, ${label} ${inRun} in the run, and ${inReplay} in the replay.`;
 }
 
-function likelyCause({ file, flatline }: Mismatch, currentVersion: string): string {
+function describeLikelyCause({ file, flatline }: Mismatch, currentVersion: string): string {
   if (flatline !== currentVersion) {
     const orFile = file === undefined ? '' : `, or ${file} has changed since`;
     return `The run was scored by flatline ${flatline}, which may count differently${orFile}.`;

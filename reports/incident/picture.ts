@@ -1,21 +1,25 @@
-/** Heartbeats as rows of text: when the next one came, and how long the setting would have waited for it. At most 80 columns. */
+/**
+ * Draws an incident as an ASCII timeline of at most 80 columns. Each row shows one heartbeat, the gap until
+ * the next one, and the timeout.
+ */
 import type { Ms } from '../../harness/base/model.ts';
 import type { Incident, IncidentHeartbeat } from '../../harness/base/result.ts';
 import { greatest } from '../../harness/base/stats/arrays.ts';
 import { formatDurationTwoUnits, formatSeconds } from '../../harness/base/util/format-time.ts';
 
-const COLUMNS = 45;
-const TICKS = 4;
-const STEPS: readonly Ms[] = [1, 2, 5].flatMap((step) =>
+const TIMELINE_COLUMNS = 45;
+const TARGET_TICK_COUNT = 4;
+const TICK_STEPS_MS: readonly Ms[] = [1, 2, 5].flatMap((step) =>
   [1, 10, 100, 1000, 10_000].map((power) => step * power),
 );
-const LONG_STEPS: readonly Ms[] = [60, 120, 300, 600, 1200, 3600, 7200, 21_600, 86_400].map(
-  (one) => 1000 * one,
+const LONG_TICK_STEPS_MS: readonly Ms[] = [60, 120, 300, 600, 1200, 3600, 7200, 21_600, 86_400].map(
+  (seconds) => 1000 * seconds,
 );
 
 /**
- * The end of the axis and its ticks, whoever draws the picture. Times count from the arrival of each heartbeat. The silence that is
- * explained decides the scale; what lasts much longer is cut off.
+ * Computes the length and ticks of the timeline's axis, for both the text and the chart version. Times count
+ * from each heartbeat's arrival. The incident's own silence sets the scale, and much longer times are cut
+ * off.
  */
 export function scaleOf({ heartbeats, silence, allowed }: Incident) {
   const last = greatest([silence ?? 0, Math.min(allowed ?? 0, 5 * (silence ?? allowed ?? 0))]);
@@ -25,37 +29,42 @@ export function scaleOf({ heartbeats, silence, allowed }: Incident) {
   );
   const longest = 1.04 * Math.max(last, Math.min(others, 20 * last), deadlines, 1);
   const step =
-    [...STEPS, ...LONG_STEPS].sort((a, b) => a - b).find((one) => longest / one <= TICKS + 1) ?? longest;
+    [...TICK_STEPS_MS, ...LONG_TICK_STEPS_MS]
+      .sort((a, b) => a - b)
+      .find((size) => longest / size <= TARGET_TICK_COUNT + 1) ?? longest;
   return { longest, ticks: Array.from({ length: Math.floor(longest / step) + 1 }, (_, i) => i * step) };
 }
 
-/** A part of the time after a heartbeat. */
+/** A segment of one timeline row. Its times count from the heartbeat's arrival. */
 export interface IncidentBar {
   readonly what: 'waiting' | 'suspected' | 'observer paused' | 'peer paused' | 'link cut';
   readonly from: Ms;
   readonly until: Ms;
 }
 
-/** In the order of drawing. */
+/** Returns the segments of a heartbeat's timeline row, in drawing order. */
 export function barsOf({ next, deadline, met = [] }: IncidentHeartbeat, longest: Ms): IncidentBar[] {
   const end = Math.min(next ?? longest, longest);
   const waited = Math.min(deadline ?? end, end);
   const bars: IncidentBar[] = [
     { what: 'waiting', from: 0, until: waited },
     { what: 'suspected', from: waited, until: end },
-    ...met.map((one) => ({ ...one, from: Math.max(0, one.from), until: Math.min(end, one.until) })),
+    ...met.map((span) => ({ ...span, from: Math.max(0, span.from), until: Math.min(end, span.until) })),
   ];
   return bars.filter(({ from, until }) => until > from);
 }
 
-/** When lost heartbeats were due, as far as nothing else explains why they are missing. */
+/**
+ * Returns the times at which lost heartbeats were due, except those that a pause or partition already
+ * explains.
+ */
 export function lostIn({ lost, next, met = [] }: IncidentHeartbeat, interval: Ms, longest: Ms): Ms[] {
   const end = Math.min(next ?? longest, longest);
   const due = Array.from({ length: Math.min(lost, 100) }, (_, i) => (i + 1) * interval);
   return due.filter((time) => time < end && !met.some(({ from, until }) => from <= time && time < until));
 }
 
-const SIGNS = {
+const SEGMENT_SYMBOLS = {
   waiting: ['-', 'waiting'],
   suspected: ['#', 'suspected'],
   'observer paused': ['=', 'observer paused'],
@@ -63,54 +72,59 @@ const SIGNS = {
   'link cut': ['/', 'partition'],
 } as const;
 
-/** @param clock when a heartbeat came, in up to 11 characters */
-export function picture(incident: Incident, clock: (at: Ms) => string): string[] {
+/**
+ * Renders the timeline with its axis and legend.
+ * @param formatTime formats a heartbeat's arrival time in at most 11 characters
+ */
+export function picture(incident: Incident, formatTime: (at: Ms) => string): string[] {
   const { heartbeats, interval } = incident;
   const { longest, ticks } = scaleOf(incident);
-  const place = (time: Ms): number =>
-    Math.max(0, Math.min(COLUMNS - 1, Math.round((time / longest) * (COLUMNS - 1))));
+  const toColumn = (time: Ms): number =>
+    Math.max(0, Math.min(TIMELINE_COLUMNS - 1, Math.round((time / longest) * (TIMELINE_COLUMNS - 1))));
   const digits = interval < 1000 ? 2 : 1;
   const seconds = (time: Ms | null): string =>
     time === null ? 'never' : formatSeconds(time, time < 100_000 ? digits : 0);
   const used = new Set<string>();
   const rows = heartbeats.map((heartbeat) => {
     const { at, next, deadline } = heartbeat;
-    const cells = Array.from({ length: COLUMNS }, () => ' ');
+    const cells = Array.from({ length: TIMELINE_COLUMNS }, () => ' ');
     const put = (column: number, sign: string): void => {
       cells[column] = sign;
     };
     for (const { what, from, until } of barsOf(heartbeat, longest))
-      cells.fill(SIGNS[what][0], place(from), place(until) + 1);
-    if (place(interval) > 2) for (const time of lostIn(heartbeat, interval, longest)) put(place(time), 'x');
+      cells.fill(SEGMENT_SYMBOLS[what][0], toColumn(from), toColumn(until) + 1);
+    if (toColumn(interval) > 2)
+      for (const time of lostIn(heartbeat, interval, longest)) put(toColumn(time), 'x');
     if (deadline !== null && deadline <= longest)
-      put(place(deadline), next === null || next > deadline ? '!' : '|');
-    if (next !== null) put(next > longest ? COLUMNS - 1 : place(next), next > longest ? '>' : 'o');
+      put(toColumn(deadline), next === null || next > deadline ? '!' : '|');
+    if (next !== null)
+      put(next > longest ? TIMELINE_COLUMNS - 1 : toColumn(next), next > longest ? '>' : 'o');
     for (const sign of cells) used.add(sign);
-    return `${clock(at).padStart(11)}${seconds(next).padStart(10)}${seconds(deadline).padStart(10)}   ${cells.join('').trimEnd()}`;
+    return `${formatTime(at).padStart(11)}${seconds(next).padStart(10)}${seconds(deadline).padStart(10)}   ${cells.join('').trimEnd()}`;
   });
   const legend = [
     ['o', 'next heartbeat'],
     ['|', 'timeout'],
     ['!', 'timeout expired'],
     ['x', 'missing'],
-    ...Object.values(SIGNS).filter(([sign]) => sign !== '-'),
+    ...Object.values(SEGMENT_SYMBOLS).filter(([sign]) => sign !== '-'),
     ['>', 'later'],
   ].filter(([sign]) => used.has(sign!));
   return [
-    `${'arrival'.padStart(11)}${'gap'.padStart(10)}${'timeout'.padStart(10)}   ${axis(ticks, place)}`,
+    `${'arrival'.padStart(11)}${'gap'.padStart(10)}${'timeout'.padStart(10)}   ${renderAxis(ticks, toColumn)}`,
     ...rows,
     '',
     ...wrapLegend(legend.map(([sign, what]) => `${sign} ${what}`)),
   ];
 }
 
-/** Ticks whose labels do not fit are left out. */
-function axis(ticks: readonly Ms[], place: (time: Ms) => number): string {
+/** Renders the labels of the time axis, skipping ticks whose labels do not fit. */
+function renderAxis(ticks: readonly Ms[], toColumn: (time: Ms) => number): string {
   let line = '';
   for (const tick of ticks) {
     const label = tick === 0 ? '0 s' : formatDurationTwoUnits(tick);
-    const column = place(tick);
-    if (column < line.length + (line === '' ? 0 : 2) || column + label.length > COLUMNS) continue;
+    const column = toColumn(tick);
+    if (column < line.length + (line === '' ? 0 : 2) || column + label.length > TIMELINE_COLUMNS) continue;
     line = `${line.padEnd(column)}${label}`;
   }
   return line;

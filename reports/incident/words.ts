@@ -1,4 +1,4 @@
-/** An event in a recording, explained to somebody who was not there. */
+/** Builds the text of `flatline explain`: what happened in an incident from a trace, and why. */
 import type { Ms } from '../../harness/base/model.ts';
 import type { Incident } from '../../harness/base/result.ts';
 import { formatDurationInWords, formatDurationTwoUnits } from '../../harness/base/util/format-time.ts';
@@ -14,33 +14,34 @@ import { picture } from './picture.ts';
 
 const WIDTH = 80;
 
-/** In the page of a run, settings have short names, and nothing else. */
-type Setting = Pick<Explanation['setting'], 'title' | 'param' | 'today'> & Partial<Explanation['setting']>;
+/** The configuration that an incident is about. The HTML report of a run knows only its short name. */
+type ExplainedConfiguration = Pick<Explanation['setting'], 'title' | 'param' | 'today'> &
+  Partial<Explanation['setting']>;
 
 /**
- * A headline that says what happened, followed by sentences that say why.
- * @param suspectedAt when the suspicion began, if not at the end of the timeout
+ * Returns a headline that says what happened, followed by sentences that say why.
+ * @param suspectedAt the start of the suspicion, if it differs from the end of the timeout
  */
 export function incidentWords(
   incident: Incident,
-  setting: Setting,
+  setting: ExplainedConfiguration,
   clock: IncidentClock,
   suspectedAt?: Ms,
 ): string[] {
   const { kind, peer, at, allowed, silence, cause } = incident;
-  if (cause.what === 'not trusted again') return notTrustedAgainWords(incident, setting, clock);
+  if (cause.what === 'not trusted again') return describeNotTrustedAgain(incident, setting, clock);
   if (kind === 'false positive') {
-    const when = suspectedAt === undefined ? whenSuspected(incident, clock) : clock.on(suspectedAt);
+    const when = suspectedAt === undefined ? formatSuspicionTime(incident, clock) : clock.on(suspectedAt);
     return [
-      falsePositiveHeadline(incident, setting, when),
-      whyFalse(incident, setting, clock),
-      ...stayedSuspectedWords(incident),
+      formatFalsePositiveHeadline(incident, setting, when),
+      explainFalsePositive(incident, setting, clock),
+      ...describePersistence(incident),
     ];
   }
   if (kind === 'close call')
     return [
       `Closest call: ${peer} was silent for ${formatDurationTwoUnits(silence!)} after its heartbeat ${clock.on(at)}.`,
-      `The effective timeout of ${nameOf(setting)} was ${formatDurationTwoUnits(allowed!)}.`,
+      `The effective timeout of ${formatConfiguration(setting)} was ${formatDurationTwoUnits(allowed!)}.`,
     ];
   const end =
     cause.what === 'restarted'
@@ -52,23 +53,39 @@ export function incidentWords(
       `Correct detection: ${stopped}, and was suspected ${formatDurationTwoUnits(allowed!)} later.`,
       `The suspicion was correct because ${end}.`,
     ];
-  return [`${slowHeadline(incident, setting)} ${stopped}.`, whySlow(incident, clock)];
+  return [
+    `${formatSlowDetectionHeadline(incident, setting)} ${stopped}.`,
+    explainSlowDetection(incident, clock),
+  ];
 }
 
-function falsePositiveHeadline({ peer, cause }: Incident, setting: Setting, when: string): string {
-  const suspicion = `${nameOf(setting)} suspected ${peer} ${when}`;
-  // without sequence numbers, a late heartbeat cannot be told from a restart
+function formatFalsePositiveHeadline(
+  { peer, cause }: Incident,
+  setting: ExplainedConfiguration,
+  when: string,
+): string {
+  const suspicion = `${formatConfiguration(setting)} suspected ${peer} ${when}`;
+  // Without sequence numbers, a late heartbeat cannot be told from a restart.
   if (cause.what === 'late') return `Suspicion: ${suspicion}, and ${peer} came back.`;
   return `False positive: ${suspicion}, although ${peer} was alive.`;
 }
 
-function slowHeadline({ peer, allowed, cause }: Incident, setting: Setting): string {
+function formatSlowDetectionHeadline(
+  { peer, allowed, cause }: Incident,
+  setting: ExplainedConfiguration,
+): string {
   const usual = cause.what === 'learned' ? `, instead of ${formatDurationTwoUnits(cause.before)}` : '';
-  return `Slow detection: ${nameOf(setting)} took ${formatDurationTwoUnits(allowed!)} to suspect ${peer}${usual}.`;
+  return `Slow detection: ${formatConfiguration(setting)} took ${formatDurationTwoUnits(allowed!)} to suspect ${peer}${usual}.`;
 }
 
-/** A suspicion from the warm-up, a crash or a partition that outlasted its allowance. */
-function notTrustedAgainWords(incident: Incident, setting: Setting, clock: IncidentClock): string[] {
+/**
+ * Describes a suspicion that began in the warm-up, a crash or a partition, and then outlasted its allowance.
+ */
+function describeNotTrustedAgain(
+  incident: Incident,
+  setting: ExplainedConfiguration,
+  clock: IncidentClock,
+): string[] {
   const { peer, observer, persistence } = incident;
   const { from, until, heartbeats } = persistence!;
   const arrived = heartbeats ? `, although ${pluralize(heartbeats, 'heartbeat')} arrived` : '';
@@ -81,7 +98,7 @@ function notTrustedAgainWords(incident: Incident, setting: Setting, clock: Incid
   ];
 }
 
-function stayedSuspectedWords({ persistence }: Incident): string[] {
+function describePersistence({ persistence }: Incident): string[] {
   if (!persistence) return [];
   const { from, until, heartbeats } = persistence;
   const arrived = heartbeats ? `, although ${pluralize(heartbeats, 'heartbeat')} arrived` : '';
@@ -90,29 +107,39 @@ function stayedSuspectedWords({ persistence }: Incident): string[] {
   ];
 }
 
-/** An observer that does not run decides nothing until it runs again. */
-function whenSuspected({ at, allowed, cause, observer }: Incident, clock: IncidentClock): string {
+/**
+ * Formats the start of a suspicion. If the timeout expired while the observer was paused, the suspicion
+ * starts when the observer resumes.
+ */
+function formatSuspicionTime({ at, allowed, cause, observer }: Incident, clock: IncidentClock): string {
   const from = at + (allowed ?? 0);
   const isPaused = cause.what === 'observer paused' && from >= cause.from && from < cause.until;
   return isPaused ? `${clock.on(cause.until)}, when ${observer} resumed` : clock.on(from);
 }
 
-/** `phi (threshold 8)`. */
-function nameOf({ title, param, today, isPast }: Setting): string {
+/** Formats a configuration's name, as in `phi (threshold 8)`. */
+function formatConfiguration({ title, param, today, isPast }: ExplainedConfiguration): string {
   if (param === '') return isPast ? `${title} (as configured at that time)` : title;
   return `${title} (${param} ${today}${isPast ? ' at that time' : ''})`;
 }
 
-/** Where to look for the cause. */
-function lookAt(node: string, { isRun }: IncidentClock): string {
+/**
+ * Suggests what to check on a node's host. Returns an empty string for a run, where flatline injected the
+ * fault.
+ */
+function suggestHostCheck(node: string, { isRun }: IncidentClock): string {
   return isRun ? '' : ` Check the host of ${node} for GC pauses, CPU throttling or a suspended VM.`;
 }
 
-function whyFalse(incident: Incident, setting: Setting, clock: IncidentClock): string {
+function explainFalsePositive(
+  incident: Incident,
+  setting: ExplainedConfiguration,
+  clock: IncidentClock,
+): string {
   const { peer, observer, cause, silence, allowed, interval } = incident;
   const length = formatDurationTwoUnits(silence ?? 0);
   if (allowed === null)
-    return `The suspicion lasted ${length}. ${duringOpinion(incident, clock)} The heartbeats cannot be shown, because ${setting.title} makes its own decisions and does not report which messages it received.`;
+    return `The suspicion lasted ${length}. ${describeConcurrentFault(incident, clock)} The heartbeats cannot be shown, because ${setting.title} makes its own decisions and does not report which messages it received.`;
   const allows = `The effective timeout was ${formatDurationTwoUnits(allowed)}.`;
   const since =
     'until' in cause
@@ -120,15 +147,15 @@ function whyFalse(incident: Incident, setting: Setting, clock: IncidentClock): s
       : '';
   switch (cause.what) {
     case 'observer paused':
-      return `Cause: the observing process (${observer}) paused ${since}, and could not receive heartbeats. Neither ${peer} nor the network was at fault.${lookAt(observer, clock)}`;
+      return `Cause: the observing process (${observer}) paused ${since}, and could not receive heartbeats. Neither ${peer} nor the network was at fault.${suggestHostCheck(observer, clock)}`;
     case 'peer paused':
-      return `Cause: ${peer} paused ${since}, and sent no heartbeats. ${allows}${lookAt(peer, clock)}`;
+      return `Cause: ${peer} paused ${since}, and sent no heartbeats. ${allows}${suggestHostCheck(peer, clock)}`;
     case 'link cut':
       return `Cause: the link from ${peer} to ${observer} was partitioned ${since}. ${allows}`;
     case 'lost':
-      return `Cause: ${inWords(cause.count)} ${clock.isRun ? 'lost' : 'lost or never sent'}, which left a ${length} gap at a heartbeat interval of ${formatDurationTwoUnits(interval)}. ${allows} ${tolerance(allowed, interval)}${repeated(incident, setting)}`;
+      return `Cause: ${formatLostCount(cause.count)} ${clock.isRun ? 'lost' : 'lost or never sent'}, which left a ${length} gap at a heartbeat interval of ${formatDurationTwoUnits(interval)}. ${allows} ${describeLossTolerance(allowed, interval)}${describeRetransmission(incident, setting)}`;
     case 'sent late':
-      return `Cause: ${peer} stalled and sent its next heartbeat ${formatDurationTwoUnits(cause.by)} late, which left a ${length} gap. ${allows}${lookAt(peer, clock)}`;
+      return `Cause: ${peer} stalled and sent its next heartbeat ${formatDurationTwoUnits(cause.by)} late, which left a ${length} gap. ${allows}${suggestHostCheck(peer, clock)}`;
     case 'carried late':
       return `Cause: the next heartbeat was sent on time, but the network took ${formatDurationTwoUnits(cause.by)} longer than usual to deliver it. ${allows}`;
     case 'not due':
@@ -143,22 +170,24 @@ function whyFalse(incident: Incident, setting: Setting, clock: IncidentClock): s
   }
 }
 
-/** Recordings of UDP and ping show losses that a system with TCP never sees. */
-function repeated({ peer }: Incident, { repeats, title }: Setting): string {
+/**
+ * Adds a caveat for systems that use TCP: traces of UDP and ping show losses that retransmission would hide.
+ */
+function describeRetransmission({ peer }: Incident, { repeats, title }: ExplainedConfiguration): string {
   return repeats
     ? ` However, ${title} sends heartbeats over TCP, which retransmits lost packets, so a heartbeat from ${peer} might have arrived in time.`
     : '';
 }
 
-function duringOpinion({ cause, peer, observer }: Incident, clock: IncidentClock): string {
+function describeConcurrentFault({ cause, peer, observer }: Incident, clock: IncidentClock): string {
   if (!('until' in cause)) return 'No pause or partition is known at that time.';
   const since = `for ${formatDurationTwoUnits(cause.until - cause.from)}, starting at ${clock.short(cause.from)}`;
   if (cause.what === 'link cut') return `The link from ${peer} to ${observer} was partitioned ${since}.`;
   return `${cause.what === 'peer paused' ? peer : observer} paused ${since}.`;
 }
 
-/** How many lost heartbeats in a row the silence covers. */
-function tolerance(allowed: Ms, interval: Ms): string {
+/** Says how many consecutive lost heartbeats a timeout tolerates. */
+function describeLossTolerance(allowed: Ms, interval: Ms): string {
   const survived = Math.ceil(allowed / interval - 1e-9) - 2;
   if (survived < 1) return 'That timeout does not tolerate a single lost heartbeat.';
   return survived === 1
@@ -166,7 +195,7 @@ function tolerance(allowed: Ms, interval: Ms): string {
     : `That timeout tolerates at most ${survived} lost heartbeats in a row.`;
 }
 
-function whySlow({ cause, interval }: Incident, clock: IncidentClock): string {
+function explainSlowDetection({ cause, interval }: Incident, clock: IncidentClock): string {
   if (cause.what !== 'learned') return 'Detection is usually faster with this configuration.';
   const { length, at, memory } = cause;
   const forgets =
@@ -176,56 +205,64 @@ function whySlow({ cause, interval }: Incident, clock: IncidentClock): string {
   return `Cause: an earlier outage of ${formatDurationTwoUnits(length)}, starting at ${clock.short(at)}, is still in the detector's sample window and inflates its timeout.${forgets}`;
 }
 
-const NUMBERS = ['', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight', 'nine', 'ten'];
+const NUMBER_WORDS = ['', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight', 'nine', 'ten'];
 
-function inWords(count: number): string {
-  return count === 1 ? 'one heartbeat was' : `${NUMBERS[count] ?? count} heartbeats in a row were`;
+function formatLostCount(count: number): string {
+  return count === 1 ? 'one heartbeat was' : `${NUMBER_WORDS[count] ?? count} heartbeats in a row were`;
 }
 
-/** The whole answer, in lines of at most 80 characters. */
+/** Renders the complete output of `flatline explain`, wrapped at 80 characters. */
 export function explanationLines(explanation: Explanation): string[] {
-  return [...mismatchLines(explanation), ...answerLines(explanation)];
+  return [...mismatchLines(explanation), ...renderExplanationBody(explanation)];
 }
 
-function answerLines(explanation: Explanation): string[] {
+function renderExplanationBody(explanation: Explanation): string[] {
   const { incident, setting, basis, startedAt, trial, scenario, outcomes, nothing, timeZone } = explanation;
-  const calm = calmWords(explanation);
-  if (!incident && nothing) return [...nothingLines(explanation), ...damageLines(explanation)];
+  const calm = describeNoIncident(explanation);
+  if (!incident && nothing) return [...renderNothingFound(explanation), ...renderDamageNotes(explanation)];
   if (!incident) {
     const few = 'There are too few heartbeats to show a closest call.';
     const text = basis.heartbeats === 0 ? 'The trace has no heartbeats.' : `${calm} ${few}`;
-    return [...wrapText(text, WIDTH), ...damageLines(explanation)];
+    return [...wrapText(text, WIDTH), ...renderDamageNotes(explanation)];
   }
   const clock = clockFrom(startedAt, incident.interval, trial, timeZone);
   const [headline = '', ...reasons] =
-    crashWords(explanation, clock) ?? incidentWords(incident, setting, clock, explanation.suspectedAt);
+    describeWatchedCrash(explanation, clock) ??
+    incidentWords(incident, setting, clock, explanation.suspectedAt);
   const where = scenario === undefined ? [] : [`Scenario: ${scenario}`];
-  const preface = nothing ? `No peer was suspected at ${asked(explanation)}.` : calm;
-  const details = [...reasons, ...beginningWords(explanation, clock), ...togetherWords(explanation)];
+  const preface = nothing ? `No peer was suspected at ${formatRequestedTime(explanation)}.` : calm;
+  const details = [
+    ...reasons,
+    ...describeWarmUp(explanation, clock),
+    ...describeSimultaneousSilence(explanation),
+  ];
   return [
     ...gapLines(explanation, clock),
-    ...(incident.kind === 'close call' ? paragraph(preface) : []),
+    ...(incident.kind === 'close call' ? renderParagraph(preface) : []),
     ...wrapText(headline, WIDTH),
     ...where,
     '',
-    ...(details.length > 0 ? paragraph(details.join(' ')) : []),
+    ...(details.length > 0 ? renderParagraph(details.join(' ')) : []),
     ...(incident.heartbeats.length > 0
       ? [...wrapText(pictureTitle(incident), WIDTH), '', ...picture(incident, clock.short), '']
       : []),
-    ...(outcomes.length > 0 ? comparison(explanation) : countLines(explanation)),
-    ...damageLines(explanation),
+    ...(outcomes.length > 0 ? comparison(explanation) : renderFalsePositiveCount(explanation)),
+    ...renderDamageNotes(explanation),
   ]
     .join('\n')
     .trimEnd()
     .split('\n');
 }
 
-function paragraph(text: string): string[] {
+function renderParagraph(text: string): string[] {
   return [...wrapText(text, WIDTH), ''];
 }
 
-/** No event was found. A run may have some that concern other peers, and missed crashes, which leave no suspicion to explain. */
-function calmWords({ basis, counts }: Explanation): string {
+/**
+ * Describes the case in which no incident was found. A run may still have false positives for other peers, or
+ * missed crashes, which leave no suspicion to explain.
+ */
+function describeNoIncident({ basis, counts }: Explanation): string {
   const about = basisWords(basis);
   if (counts?.falsePositives)
     return `This peer was never falsely suspected. The other peers had ${pluralize(counts.falsePositives, 'false positive')}.`;
@@ -234,34 +271,36 @@ function calmWords({ basis, counts }: Explanation): string {
   return `No false positives and no slow detections in ${about}.`;
 }
 
-/** For protocols, which have no table of other settings. */
-function countLines({ incident, counts }: Explanation): string[] {
+/** Renders the false-positive count for a protocol, which has no table of alternative configurations. */
+function renderFalsePositiveCount({ incident, counts }: Explanation): string[] {
   if (incident!.kind !== 'false positive' || !counts) return [];
   return [`This configuration has ${pluralize(counts.falsePositives, 'false positive')} in this scenario.`];
 }
 
-function damageLines({ damaged }: Explanation): string[] {
+function renderDamageNotes({ damaged }: Explanation): string[] {
   return damageNotes(damaged).flatMap((note) => ['', ...wrapText(note, WIDTH)]);
 }
 
-const EVENTS = {
+const INCIDENT_PHRASES = {
   'false positive': 'was falsely suspected',
   'slow detection': 'crashed and was detected late',
   detection: 'crashed or was stopped, and was suspected',
   'close call': 'was nearly suspected',
 } as const satisfies Readonly<Record<Incident['kind'], string>>;
 
-/** As typed, with its clock. */
-function asked({ nothing, timeZone = 'UTC' }: Explanation): string {
+/** Returns the `--at` time as the user typed it, with the time zone added to a wall-clock time. */
+function formatRequestedTime({ nothing, timeZone = 'UTC' }: Explanation): string {
   return isOnClock(nothing!.at) ? `${nothing!.at} ${timeZone}` : nothing!.at;
 }
 
-/** Nothing happened at the time that people asked about, or nothing was recorded. */
-function nothingLines(explanation: Explanation): string[] {
+/**
+ * Renders the answer when nothing happened, or nothing was recorded, at the time that the user asked about.
+ */
+function renderNothingFound(explanation: Explanation): string[] {
   const { nothing, startedAt, timeZone, gap } = explanation;
   const { peer, nearest, command } = nothing!;
   const clock = clockFrom(startedAt, 1000, undefined, timeZone);
-  const what = `${peer === undefined ? '' : `to ${peer} `}at ${asked(explanation)}`;
+  const what = `${peer === undefined ? '' : `to ${peer} `}at ${formatRequestedTime(explanation)}`;
   const text = !gap
     ? `Nothing happened ${what}.`
     : gap.isAsked
@@ -269,22 +308,22 @@ function nothingLines(explanation: Explanation): string[] {
       : `In the part that was recorded, nothing happened ${what}.`;
   const before = gapLines(explanation, clock);
   if (!nearest) return [...before, ...wrapText(`${text} The trace has no other events either.`, WIDTH)];
-  const words = `${text} The nearest event is that ${nearest.peer} ${EVENTS[nearest.kind]} ${clock.on(nearest.at)}. To explain it, run:`;
-  // not wrapped, because people copy it
+  const words = `${text} The nearest event is that ${nearest.peer} ${INCIDENT_PHRASES[nearest.kind]} ${clock.on(nearest.at)}. To explain it, run:`;
+  // The command is not wrapped, because users copy it.
   return [...before, ...wrapText(words, WIDTH), `  ${command}`];
 }
 
-/** If a watch knows what followed. */
-function crashWords(explanation: Explanation, clock: IncidentClock): string[] | undefined {
+/** Describes a crash using what the watch saw afterwards. Returns undefined if that is not known. */
+function describeWatchedCrash(explanation: Explanation, clock: IncidentClock): string[] | undefined {
   const { incident, after, setting, gap, suspectedAt } = explanation;
   const { kind, peer, at, allowed } = incident!;
   if (!after) return undefined;
-  const noticed = `It was suspected ${kind === 'detection' ? 'after' : 'only after'} ${formatDurationTwoUnits(allowed!)}.`;
-  const slow = kind === 'detection' ? '' : `${slowHeadline(incident!, setting)} `;
-  const why = kind === 'detection' ? [] : [whySlow(incident!, clock)];
+  const detection = `It was suspected ${kind === 'detection' ? 'after' : 'only after'} ${formatDurationTwoUnits(allowed!)}.`;
+  const slow = kind === 'detection' ? '' : `${formatSlowDetectionHeadline(incident!, setting)} `;
+  const why = kind === 'detection' ? [] : [explainSlowDetection(incident!, clock)];
   if (after.what === 'silent now' && after.unrecorded !== undefined)
     return [
-      `${slow}${peer} went silent ${clock.on(after.unrecorded)}. ${noticed} Its last heartbeats were not recorded, so the trace ends with the heartbeat ${clock.on(at)}.`,
+      `${slow}${peer} went silent ${clock.on(after.unrecorded)}. ${detection} Its last heartbeats were not recorded, so the trace ends with the heartbeat ${clock.on(at)}.`,
       ...why,
     ];
   if (gap?.until != null && suspectedAt !== undefined && at <= gap.from && suspectedAt >= gap.until)
@@ -293,27 +332,27 @@ function crashWords(explanation: Explanation, clock: IncidentClock): string[] | 
       ...why,
     ];
   if (after.what === 'silent now')
-    return [`${slow}${peer} has been silent since its heartbeat ${clock.on(at)}. ${noticed}`, ...why];
+    return [`${slow}${peer} has been silent since its heartbeat ${clock.on(at)}. ${detection}`, ...why];
   return [
-    `${slow}${peer} went silent after its heartbeat ${clock.on(at)}. ${noticed} It stayed silent until ${clock.short(after.until)}.`,
+    `${slow}${peer} went silent after its heartbeat ${clock.on(at)}. ${detection} It stayed silent until ${clock.short(after.until)}.`,
     ...why,
   ];
 }
 
-/** With fewer heartbeats, detectors still learn. */
-const LEARNED = 10;
+/** A detector that has received at most this many heartbeats is still warming up. */
+const WARM_UP_HEARTBEATS = 10;
 
-function beginningWords({ incident, isEarly }: Explanation, { isRun }: IncidentClock): string[] {
+function describeWarmUp({ incident, isEarly }: Explanation, { isRun }: IncidentClock): string[] {
   const { kind, heartbeats } = incident!;
   const { length } = heartbeats;
-  if (isRun || kind !== 'false positive' || length === 0 || length > LEARNED) return [];
+  if (isRun || kind !== 'false positive' || length === 0 || length > WARM_UP_HEARTBEATS) return [];
   const begun = `The detector was still warming up, and had received only ${pluralize(length, 'heartbeat')}.`;
   return isEarly ? [begun, 'This suspicion therefore does not count as a false positive.'] : [begun];
 }
 
-/** What all peers share is to blame, unless the cause is known. */
-function togetherWords({ incident, together, trial }: Explanation): string[] {
-  // in a run, flatline itself caused it
+/** Points to a shared cause if several peers were silent at once, unless the cause is already known. */
+function describeSimultaneousSilence({ incident, together, trial }: Explanation): string[] {
+  // In a run, the cause is a fault that flatline injected.
   if (!together || trial !== undefined || incident!.cause.what === 'observer paused') return [];
   const { silent, of } = together;
   return [

@@ -4,17 +4,17 @@ import { greatest } from '../../harness/base/stats/arrays.ts';
 import type { TriedSetting, TryResult } from '../../harness/judge/outage/tries.ts';
 import { colour, config, PHONE, WIDTH } from '../charts/theme.ts';
 
-const ROW = 22;
-const MARGIN = 70;
-/** What clients wait for, in the order in which it happens. */
-const PHASES = {
+const ROW_HEIGHT = 22;
+const LABEL_MARGIN = 70;
+/** The phases of a write outage in chronological order, with the colour of each. */
+const PHASE_COLOURS = {
   'not yet detected': 'muted',
   'no new leader yet': 'soft',
   'clients reconnecting': 'bad',
   'writes failing': 'bad',
   'after --heal': 'ink',
 } as const;
-type PhaseName = keyof typeof PHASES;
+type PhaseName = keyof typeof PHASE_COLOURS;
 
 interface Bar {
   readonly row: string;
@@ -24,22 +24,22 @@ interface Bar {
 }
 
 /**
- * When writes failed in each try, and what they waited for.
- * @param all settings, which share an axis
+ * Builds a bar chart of when writes failed in each try, coloured by the phase of the failover.
+ * @param allConfigurations all configurations of the measurement, whose charts share one time axis
  */
 export function triesChart(
   { tries }: TriedSetting,
-  all: readonly TriedSetting[],
+  allConfigurations: readonly TriedSetting[],
   isNarrow = false,
 ): TopLevelSpec {
   const rows = tries.map((_, i) => `trial ${i + 1}`);
-  const bars = tries.flatMap((one, i) => barsOf(one, rows[i]!));
-  const ends = all.flatMap((setting) =>
-    setting.tries.flatMap((one) => barsOf(one, '').map(({ until }) => until)),
+  const bars = tries.flatMap((tryResult, i) => buildBars(tryResult, rows[i]!));
+  const ends = allConfigurations.flatMap((setting) =>
+    setting.tries.flatMap((tryResult) => buildBars(tryResult, '').map(({ until }) => until)),
   );
   const end = Math.max(1, 1.04 * greatest(ends));
-  const length = (isNarrow ? PHONE : WIDTH) - MARGIN;
-  const kinds = Object.keys(PHASES) as PhaseName[];
+  const length = (isNarrow ? PHONE : WIDTH) - LABEL_MARGIN;
+  const kinds = Object.keys(PHASE_COLOURS) as PhaseName[];
   const x = {
     field: 'from',
     type: 'quantitative',
@@ -51,7 +51,7 @@ export function triesChart(
     description: 'Write downtime in each trial.',
     padding: 4,
     width: length,
-    height: ROW * rows.length,
+    height: ROW_HEIGHT * rows.length,
     data: { values: bars },
     mark: { type: 'bar', height: { band: 0.6 }, minBandSize: 2 },
     encoding: {
@@ -61,7 +61,7 @@ export function triesChart(
       color: {
         field: 'what',
         type: 'nominal',
-        scale: { domain: kinds, range: kinds.map((kind) => colour(PHASES[kind])) },
+        scale: { domain: kinds, range: kinds.map((kind) => colour(PHASE_COLOURS[kind])) },
         legend: {
           values: kinds.filter((kind) => bars.some(({ what }) => what === kind)),
           symbolType: 'square',
@@ -73,15 +73,17 @@ export function triesChart(
   };
 }
 
-function barsOf({ gaps, noticed, tookOver, healed }: TryResult, row: string): Bar[] {
-  const cuts = [noticed, tookOver].filter((at) => at !== undefined);
+function buildBars({ gaps, noticed, tookOver, healed }: TryResult, row: string): Bar[] {
+  const phaseBoundaries = [noticed, tookOver].filter((at) => at !== undefined);
   const phaseAt = (at: number): PhaseName => {
     if (noticed === undefined) return 'writes failing';
     if (at < noticed) return 'not yet detected';
     return tookOver !== undefined && at < tookOver ? 'no new leader yet' : 'clients reconnecting';
   };
   const bars = gaps.flatMap(({ from, until }) => {
-    const edges = [from, ...cuts.filter((at) => at > from && at < until), until].sort((a, b) => a - b);
+    const edges = [from, ...phaseBoundaries.filter((at) => at > from && at < until), until].sort(
+      (a, b) => a - b,
+    );
     return edges.slice(1).map((end, i) => ({ row, from: edges[i]!, until: end, what: phaseAt(edges[i]!) }));
   });
   const after: Bar[] = healed?.failed

@@ -5,7 +5,7 @@ import { pluralize } from '../../harness/base/util/text.ts';
 import type { OutageResult, StopwatchRecording } from '../../harness/judge/outage/result.ts';
 import { verdictSentence } from './report.ts';
 
-const MILESTONES: Readonly<Record<StopwatchRecording['milestones'][number]['what'], string>> = {
+const MILESTONE_LABELS: Readonly<Record<StopwatchRecording['milestones'][number]['what'], string>> = {
   noticed: 'detected',
   'took over': 'new leader',
 };
@@ -14,14 +14,17 @@ export function outageStory(recording: StopwatchRecording, result: OutageResult)
   const failedChecks = result.checks.filter(({ verdict }) => verdict === 'fail').map(verdictSentence);
   const paragraphs = [
     failedChecks.join('\n'),
-    lostWritesLines(result).join('\n'),
-    longestOutage(recording, result),
+    describeLostWrites(result).join('\n'),
+    describeLongestOutage(recording, result),
   ];
   return paragraphs.filter((paragraph) => paragraph !== '').join('\n\n');
 }
 
-/** Of every try: the longest outage need not be the one that lost writes. */
-function lostWritesLines({ settings }: OutageResult): string[] {
+/**
+ * Lists the lost writes of every try, because the try with the longest outage may not be the one that lost
+ * writes.
+ */
+function describeLostWrites({ settings }: OutageResult): string[] {
   return settings.flatMap(({ name, tries }) =>
     tries.flatMap(({ lost }, i) => {
       if (!lost?.total) return [];
@@ -31,13 +34,13 @@ function lostWritesLines({ settings }: OutageResult): string[] {
   );
 }
 
-function longestOutage(recording: StopwatchRecording, { settings }: OutageResult): string {
+function describeLongestOutage(recording: StopwatchRecording, { settings }: OutageResult): string {
   const results = settings.flatMap(({ tries }) => tries);
   const [longest] = results.toSorted((a, b) => b.failed - a.failed);
   if (!longest) return 'Nothing was measured.';
-  // results stand in the order of their settings
-  const own = settings.flatMap((_, i) => recording.tries.filter(({ setting }) => setting === i));
-  const { struck, broken, healed, end } = own[results.indexOf(longest)]!;
+  // Order the recorded tries by configuration, so that their indexes match `results`.
+  const recordedTries = settings.flatMap((_, i) => recording.tries.filter(({ setting }) => setting === i));
+  const { struck, broken, healed, end } = recordedTries[results.indexOf(longest)]!;
   const { name, tries } = settings.find((setting) => setting.tries.includes(longest))!;
   const zero = struck + longest.began;
   const { unrecovered } = longest;
@@ -53,7 +56,7 @@ function longestOutage(recording: StopwatchRecording, { settings }: OutageResult
     ...(unrecovered ? [[unrecovered.after, 'the cluster had not recovered'] as const] : []),
     ...recording.milestones
       .filter(({ at }) => at >= struck && at < end)
-      .map(({ at, what, line }) => [at - zero, `${MILESTONES[what]}: ${line}`] as const),
+      .map(({ at, what, line }) => [at - zero, `${MILESTONE_LABELS[what]}: ${line}`] as const),
     ...(healed === undefined ? [] : [[healed - zero, `--heal: ${recording.commands['heal']![0]}`] as const]),
   ];
   return [

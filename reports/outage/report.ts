@@ -1,4 +1,4 @@
-/** What `flatline outage` says: for how long nobody could write, and what clients waited for. */
+/** Builds the report of `flatline outage`: how long writes failed, and what clients were waiting for. */
 
 import type { Ms } from '../../harness/base/model.ts';
 import { greatest, least, sum } from '../../harness/base/stats/arrays.ts';
@@ -33,11 +33,14 @@ import { triesChart } from './chart.ts';
 export function outageReport(result: OutageResult): Report<OutageResult> {
   const { settings, commands, flatline, date, reasons } = result;
   return {
-    title: withNotice(result.system?.defaultsNotice, titleOf(result)),
+    title: withNotice(result.system?.defaultsNotice, formatTitle(result)),
     files: filesNamed('outage'),
     facts: [
-      ...Object.entries(commands).flatMap(([flag, all]) =>
-        all.map((command): [string, { text: string; code: true }] => [flag, { text: command, code: true }]),
+      ...Object.entries(commands).flatMap(([flag, flagCommands]) =>
+        flagCommands.map((command): [string, { text: string; code: true }] => [
+          flag,
+          { text: command, code: true },
+        ]),
       ),
       ['measured', date],
       ['flatline', flatline],
@@ -45,18 +48,18 @@ export function outageReport(result: OutageResult): Report<OutageResult> {
     sections: [
       {
         blocks: [
-          ...result.checks.filter(isFailed).map(checkText),
-          ...result.comparisons.map((one) => text(triesComparisonText(one))),
+          ...result.checks.filter(isFailed).map(buildCheckBlock),
+          ...result.comparisons.map((comparison) => text(triesComparisonText(comparison))),
           ...settings.flatMap((setting) => [
-            ...aboutPhases(setting, result),
-            ...aboutLost(setting),
-            ...aboutLater(setting),
+            ...describePhases(setting, result),
+            ...describeLossWindow(setting),
+            ...describeLateDowntime(setting),
           ]),
-          ...result.checks.filter((check) => !isFailed(check)).map(checkText),
+          ...result.checks.filter((check) => !isFailed(check)).map(buildCheckBlock),
         ],
       },
-      ...settings.map((setting) => triesSection(setting, result)),
-      ...(reasons.length > 0 ? [reasonsOf(result)] : []),
+      ...settings.map((setting) => buildTriesSection(setting, result)),
+      ...(reasons.length > 0 ? [buildWriteErrorsSection(result)] : []),
     ],
     result,
   };
@@ -75,15 +78,20 @@ export function outageComparisonReport(comparison: TriesComparison): Report<Trie
 
 const isFailed = ({ verdict }: TriesCheck): boolean => verdict === 'fail';
 
-/** Reading back what is stored can hold up writes for a moment. */
-const MOMENT: Ms = 1000;
-/** The last writes before a crash are often lost. */
-const SHORT: Ms = 200;
+/**
+ * Shorter delays are not reported, because reading back the stored data can itself hold up writes briefly.
+ */
+const MIN_REPORTED_DELAY_MS: Ms = 1000;
+/**
+ * Shorter loss windows and differences in downtime are not reported. The last writes before a crash are often
+ * lost.
+ */
+const MIN_NOTABLE_DURATION_MS: Ms = 200;
 
-function titleOf({ settings, before, lost, confirmed }: OutageResult): string {
+function formatTitle({ settings, before, lost, confirmed }: OutageResult): string {
   const parts = settings.map((setting) => {
-    const first = `${outcomeOf(setting)}${recoveryOf(setting)}.`;
-    return [first, ...longerOutagesOf(setting)].join(' ');
+    const first = `${describeOutcome(setting)}${describeRecovery(setting)}.`;
+    return [first, ...describeLongerOutages(setting)].join(' ');
   });
   if (before > 0)
     parts.push(`Writes had already failed for ${formatMeasuredSeconds(before)} before the first fault.`);
@@ -91,22 +99,25 @@ function titleOf({ settings, before, lost, confirmed }: OutageResult): string {
   return parts.join(' ');
 }
 
-/** What lasted longer than the outages that `outcomeOf` names, and can therefore fail a limit that those keep. */
-function longerOutagesOf({ tries }: TriedSetting): string[] {
-  const named = greatest(tries.map(({ failed }) => failed));
+/**
+ * Describes outages that lasted longer than those in the headline, and can therefore fail a limit that the
+ * headline's values meet.
+ */
+function describeLongerOutages({ tries }: TriedSetting): string[] {
+  const headlineDowntime = greatest(tries.map(({ failed }) => failed));
   const later = greatest(tries.map(failedLater));
-  const prolonged = tries.flatMap((one) => one.prolonged ?? []);
+  const prolonged = tries.flatMap((tryResult) => tryResult.prolonged ?? []);
   const longest = (kind: 'intermittent' | 'unstored'): Ms =>
-    greatest([0, ...prolonged.filter((one) => one.kind === kind).map(({ time }) => time)]);
+    greatest([0, ...prolonged.filter((outage) => outage.kind === kind).map(({ time }) => time)]);
   const sentences: string[] = [];
-  // without an outage, `outcomeOf` names the later one
-  if (later > named && (named > 0 || later < MOMENT)) {
+  // If no try had an outage, `describeOutcome` already reports the later outage.
+  if (later > headlineDowntime && (headlineDowntime > 0 || later < MIN_REPORTED_DELAY_MS)) {
     const isHealing = tries.some(({ healed }) => healed?.failed === later);
     if (isHealing) sentences.push(`After --heal, writes failed for ${formatMeasuredSeconds(later)}.`);
-    else if (later >= MOMENT)
+    else if (later >= MIN_REPORTED_DELAY_MS)
       sentences.push(`After a trial had ended, writes failed for ${formatMeasuredSeconds(later)}.`);
   }
-  const worthNaming = Math.max(named, later) + SHORT;
+  const worthNaming = Math.max(headlineDowntime, later) + MIN_NOTABLE_DURATION_MS;
   if (longest('intermittent') > worthNaming)
     sentences.push(
       `Apart from brief successes, writes failed for ${formatMeasuredSeconds(longest('intermittent'))}.`,
@@ -116,9 +127,12 @@ function longerOutagesOf({ tries }: TriedSetting): string[] {
   return sentences;
 }
 
-/** Continues the sentence of `outcomeOf`, unless that already says that the cluster did not recover. */
-function recoveryOf({ tries }: TriedSetting): string {
-  const unrecovered = tries.flatMap((one) => one.unrecovered ?? []);
+/**
+ * Returns a clause about tries in which the cluster did not recover, to append to the sentence from
+ * `describeOutcome`. Returns an empty string if that sentence already says so.
+ */
+function describeRecovery({ tries }: TriedSetting): string {
+  const unrecovered = tries.flatMap((tryResult) => tryResult.unrecovered ?? []);
   const outages = tries.filter(({ failed }) => failed > 0);
   if (unrecovered.length === 0 || (outages.length > 0 && outages.every(({ isLonger }) => isLonger)))
     return '';
@@ -128,55 +142,65 @@ function recoveryOf({ tries }: TriedSetting): string {
   return `; the cluster ${how} in ${pluralize(unrecovered.length, 'trial')}`;
 }
 
-function outcomeOf({ tries, typical, name }: TriedSetting): string {
+function describeOutcome({ tries, typical, name }: TriedSetting): string {
   const whose = name === undefined ? '' : ` with ${name}`;
   if (tries.length === 0) return `Nothing was measured${whose}`;
-  const bad = tries.filter(({ failed }) => failed > 0);
+  const interrupted = tries.filter(({ failed }) => failed > 0);
   const among = pluralize(tries.length, 'trial');
-  if (bad.length === 0) {
+  if (interrupted.length === 0) {
     const late = greatest(tries.map(failedLater));
-    if (late >= MOMENT)
+    if (late >= MIN_REPORTED_DELAY_MS)
       return `Writes failed for ${formatMeasuredSeconds(late)}${whose}, but only after --heal or after a trial had ended`;
-    // writes that were only late are trouble too
-    const some = tries.filter(({ refused, unanswered }) => refused + unanswered > 0);
-    if (some.length === 0) return `No write failed in ${among}${whose}`;
-    const longest = greatest(some.map(({ trouble }) => trouble));
+    // The reported period also covers writes that were only slow.
+    const degraded = tries.filter(({ refused, unanswered }) => refused + unanswered > 0);
+    if (degraded.length === 0) return `No write failed in ${among}${whose}`;
+    const longest = greatest(degraded.map(({ trouble }) => trouble));
     return `No full outage in ${among}${whose}, but some writes failed for up to ${formatMeasuredSeconds(longest)}`;
   }
-  const times = bad.map(({ failed }) => failed);
-  if (bad.every(({ isLonger }) => isLonger))
+  const times = interrupted.map(({ failed }) => failed);
+  if (interrupted.every(({ isLonger }) => isLonger))
     return `Write downtime${whose}: over ${formatMeasuredSeconds(greatest(times))} (the cluster had not recovered by then)`;
-  const over = bad.some(({ isLonger, failed }) => isLonger && failed === greatest(times)) ? 'over ' : '';
-  const share = `${bad.length} of ${among} interrupted writes`;
-  if (bad.length === 1)
-    return `Write downtime${whose}: ${outageSeconds(typical)}${tries.length > 1 ? ` (${share})` : ''}`;
+  const over = interrupted.some(({ isLonger, failed }) => isLonger && failed === greatest(times))
+    ? 'over '
+    : '';
+  const proportion = `${interrupted.length} of ${among} interrupted writes`;
+  if (interrupted.length === 1)
+    return `Write downtime${whose}: ${outageSeconds(typical)}${tries.length > 1 ? ` (${proportion})` : ''}`;
   const range = `min ${formatMeasuredSeconds(least(times))}, max ${over}${formatMeasuredSeconds(greatest(times))}`;
-  return `Write downtime${whose}: p50 ${outageSeconds(typical)} (${range}; ${share})`;
+  return `Write downtime${whose}: p50 ${outageSeconds(typical)} (${range}; ${proportion})`;
 }
 
-/** The try in the middle: its phases add up, which medians of phases would not. */
-function middle(tries: readonly TryResult[]): TryResult | undefined {
-  const all = tries.filter(({ failed, isLonger }) => failed > 0 && !isLonger);
-  return all.toSorted((a, b) => a.failed - b.failed)[Math.floor((all.length - 1) / 2)];
+/**
+ * Returns the try with the median downtime. The phases of one try add up to its downtime, whereas the medians
+ * of each phase would not.
+ */
+function findMedianTry(tries: readonly TryResult[]): TryResult | undefined {
+  const recovered = tries.filter(({ failed, isLonger }) => failed > 0 && !isLonger);
+  return recovered.toSorted((a, b) => a.failed - b.failed)[Math.floor((recovered.length - 1) / 2)];
 }
 
-const backAfter = ({ gaps }: TryResult): Ms => gaps.at(-1)?.until ?? 0;
+const getRecoveryTime = ({ gaps }: TryResult): Ms => gaps.at(-1)?.until ?? 0;
 
-function aboutPhases({ tries, name }: TriedSetting, { system, patience }: OutageResult): Block[] {
-  const one = middle(tries);
-  if (!one) return [];
-  const { noticed, stuck, trouble, gaps } = one;
-  const back = backAfter(one);
+function describePhases({ tries, name }: TriedSetting, { system, patience }: OutageResult): Block[] {
+  const medianTry = findMedianTry(tries);
+  if (!medianTry) return [];
+  const { noticed: detectedAfter, stuck, trouble, gaps } = medianTry;
+  const back = getRecoveryTime(medianTry);
   const which = name === undefined ? '' : `With ${name}: `;
   return [
-    ...(noticed !== undefined && noticed < back
+    ...(detectedAfter !== undefined && detectedAfter < back
       ? [
-          phasesBlock(`${which}Timeline of the median trial (trial ${tries.indexOf(one) + 1})`, one, noticed),
-          // nobody knows which value a command of --before sets
-          ...(system && name === undefined ? adviceOf(system, noticed, one) : []),
+          buildTimelineBlock(
+            `${which}Timeline of the median trial (trial ${tries.indexOf(medianTry) + 1})`,
+            medianTry,
+            detectedAfter,
+          ),
+          // Skip the advice for a named configuration, because flatline cannot tell which value its
+          // `--before` command sets.
+          ...(system && name === undefined ? buildTimeoutAdvice(system, detectedAfter, medianTry) : []),
         ]
       : []),
-    ...(system && noticed === undefined
+    ...(system && detectedAfter === undefined
       ? [text(`${which}The ${system.title} logs show no suspicion during the outage.`, 'aside')]
       : []),
     ...(gaps.length > 1
@@ -186,59 +210,64 @@ function aboutPhases({ tries, name }: TriedSetting, { system, patience }: Outage
           ),
         ]
       : []),
-    ...(stuck > back + MOMENT
+    ...(stuck > back + MIN_REPORTED_DELAY_MS
       ? [
           text(
             `An in-flight write hung for ${formatMeasuredSeconds(stuck)}, although new writes succeeded after ${formatMeasuredSeconds(back)}. The client’s request timeout determines how long a write hangs${stuck >= patience ? ` (here --patience ${formatDuration(patience)})` : ''}.`,
           ),
         ]
-      : trouble > back + MOMENT
+      : trouble > back + MIN_REPORTED_DELAY_MS
         ? [
             text(
-              `${which}In trial ${tries.indexOf(one) + 1}, individual writes kept failing or were slow for ${formatMeasuredSeconds(trouble)}.`,
+              `${which}In trial ${tries.indexOf(medianTry) + 1}, individual writes kept failing or were slow for ${formatMeasuredSeconds(trouble)}.`,
             ),
           ]
         : []),
   ];
 }
 
-/** Less is no phase: clients write every 20 ms, and logs arrive late. */
-const AT_ONCE: Ms = 50;
+/**
+ * A shorter time does not count as a phase, because clients write only every 20 ms and log lines arrive late.
+ */
+const MIN_PHASE_MS: Ms = 50;
 
-/** Clients can be faster than the log. */
-const isLogLate = (one: TryResult): boolean =>
-  one.failed > 0 && (one.tookOver ?? 0) > backAfter(one) + AT_ONCE;
+/** Whether clients could write again before the log named a new leader. */
+const isLogLate = (tryResult: TryResult): boolean =>
+  tryResult.failed > 0 && (tryResult.tookOver ?? 0) > getRecoveryTime(tryResult) + MIN_PHASE_MS;
 
-/** The phases of one outage, which add up to its length. */
-function phasesBlock(summary: string, one: TryResult, noticed: Ms): Block {
-  const back = backAfter(one);
-  const { tookOver } = one;
-  const led = tookOver === undefined || isLogLate(one) ? undefined : Math.min(tookOver, back);
-  const rest = back - (led ?? noticed);
-  const facts: Fact[] = [['Fault detected', `after ${formatMeasuredSeconds(noticed)}`]];
-  if (led !== undefined) facts.push(['New leader', `${formatMeasuredSeconds(led - noticed)} later`]);
-  const resumed = rest < AT_ONCE ? 'immediately' : `${formatMeasuredSeconds(rest)} later`;
-  facts.push(['Writes resumed', isLogLate(one) ? `${resumed}, before the log named a new leader` : resumed]);
+/** Builds the timeline of one outage, whose phases add up to its length. */
+function buildTimelineBlock(summary: string, tryResult: TryResult, detectedAfter: Ms): Block {
+  const back = getRecoveryTime(tryResult);
+  const { tookOver } = tryResult;
+  const led = tookOver === undefined || isLogLate(tryResult) ? undefined : Math.min(tookOver, back);
+  const rest = back - (led ?? detectedAfter);
+  const facts: Fact[] = [['Fault detected', `after ${formatMeasuredSeconds(detectedAfter)}`]];
+  if (led !== undefined) facts.push(['New leader', `${formatMeasuredSeconds(led - detectedAfter)} later`]);
+  const resumed = rest < MIN_PHASE_MS ? 'immediately' : `${formatMeasuredSeconds(rest)} later`;
+  facts.push([
+    'Writes resumed',
+    isLogLate(tryResult) ? `${resumed}, before the log named a new leader` : resumed,
+  ]);
   return { kind: 'details', summary, open: true, blocks: [{ kind: 'facts', facts }] };
 }
 
-function adviceOf(
+function buildTimeoutAdvice(
   { name, setting, flags = `--system ${name}` }: NonNullable<OutageResult['system']>,
-  noticed: Ms,
+  detectedAfter: Ms,
   { failed }: TryResult,
 ): Block[] {
   if (!setting) return [];
   const value = formatDurationSpaced(setting.value);
-  if (noticed < setting.noticed / 2)
+  if (detectedAfter < setting.noticed / 2)
     return [
       text(
         `${setting.name} (${value}) had no effect: the fault was detected immediately, as happens when a crashed process closes its sockets. A host failure would be detected after about ${formatMeasuredSeconds(setting.noticed)}.`,
       ),
     ];
-  if (noticed / failed < 0.3)
+  if (detectedAfter / failed < 0.3)
     return [
       text(
-        `Detection is not the bottleneck: ${formatMeasuredSeconds(failed - noticed)} of the ${formatMeasuredSeconds(failed)} downtime came after detection, and ${setting.name} does not affect that part.`,
+        `Detection is not the bottleneck: ${formatMeasuredSeconds(failed - detectedAfter)} of the ${formatMeasuredSeconds(failed)} downtime came after detection, and ${setting.name} does not affect that part.`,
       ),
     ];
   const { shorter } = setting;
@@ -247,7 +276,7 @@ function adviceOf(
     : '';
   return [
     text(
-      `${setting.name} (${value}) accounts for ${formatMeasuredSeconds(Math.min(noticed, failed))} of the ${formatMeasuredSeconds(failed)} downtime. A lower value can save at most that much.${gain}`,
+      `${setting.name} (${value}) accounts for ${formatMeasuredSeconds(Math.min(detectedAfter, failed))} of the ${formatMeasuredSeconds(failed)} downtime. A lower value can save at most that much.${gain}`,
     ),
     ...(shorter
       ? [
@@ -260,10 +289,12 @@ function adviceOf(
   ];
 }
 
-/** Clients do not know of it. */
-function aboutLost({ tries, name }: TriedSetting): Block[] {
+/**
+ * Warns about a period in which all acknowledged writes were lost, which clients cannot see for themselves.
+ */
+function describeLossWindow({ tries, name }: TriedSetting): Block[] {
   const longest = greatest(tries.map(({ forgotten }) => forgotten ?? 0));
-  if (longest < SHORT) return [];
+  if (longest < MIN_NOTABLE_DURATION_MS) return [];
   const which = name === undefined ? '' : `With ${name}: `;
   return [
     text(
@@ -273,10 +304,10 @@ function aboutLost({ tries, name }: TriedSetting): Block[] {
   ];
 }
 
-/** What a try did not wait for. */
-function aboutLater({ tries }: TriedSetting): Block[] {
-  const later = greatest(tries.map((one) => one.later));
-  if (later < MOMENT) return [];
+/** Warns about downtime that occurred after a try had ended. */
+function describeLateDowntime({ tries }: TriedSetting): Block[] {
+  const later = greatest(tries.map((tryResult) => tryResult.later));
+  if (later < MIN_REPORTED_DELAY_MS) return [];
   return [
     text(
       `Writes failed for another ${formatMeasuredSeconds(later)} after a trial had ended. This downtime is not counted in any trial. Increase --calm to include it.`,
@@ -285,19 +316,19 @@ function aboutLater({ tries }: TriedSetting): Block[] {
   ];
 }
 
-const VERDICTS = { pass: 'Passed', fail: 'Failed', inconclusive: 'Inconclusive' } as const;
+const VERDICT_LABELS = { pass: 'Passed', fail: 'Failed', inconclusive: 'Inconclusive' } as const;
 
-function checkText(check: TriesCheck): Text {
+function buildCheckBlock(check: TriesCheck): Text {
   return text(verdictSentence(check), check.verdict);
 }
 
 export function verdictSentence({ text: limit, verdict, why, setting }: TriesCheck): string {
   const which = setting === undefined ? '' : ` with ${setting}`;
   const name = limit.replace(/ for each try$/, ' per trial');
-  return `${VERDICTS[verdict]}: ${name}${which}. ${sentence(why)}.`;
+  return `${VERDICT_LABELS[verdict]}: ${name}${which}. ${sentence(why)}.`;
 }
 
-function triesSection(setting: TriedSetting, result: OutageResult): Section {
+function buildTriesSection(setting: TriedSetting, result: OutageResult): Section {
   const { name, tries } = setting;
   return {
     heading: name ?? pluralize(tries.length, 'trial'),
@@ -309,17 +340,18 @@ function triesSection(setting: TriedSetting, result: OutageResult): Section {
           tries.some(({ gaps }) => gaps.length > 0) ? triesChart(setting, result.settings) : undefined,
         narrow: () => triesChart(setting, result.settings, true),
       },
-      tableOf(tries, COLUMNS, { notes: notesOn(setting, result) }),
+      tableOf(tries, COLUMNS, { notes: buildTableNotes(setting, result) }),
     ],
   };
 }
 
-/** Less important than the phases. */
-function minor(...given: Parameters<typeof figures<TryResult>>): ColumnOf<TryResult> {
-  return { ...figures(...given), minor: true };
+/** Defines a numeric column that formats with little room may drop. */
+function defineMinorColumn(...args: Parameters<typeof figures<TryResult>>): ColumnOf<TryResult> {
+  return { ...figures(...args), minor: true };
 }
 
-const optional = (time: Ms | undefined): string => (time === undefined ? '–' : formatMeasuredSeconds(time));
+const formatOptionalSeconds = (time: Ms | undefined): string =>
+  time === undefined ? '–' : formatMeasuredSeconds(time);
 
 const COLUMNS: readonly ColumnOf<TryResult>[] = [
   words('', (_, i) => `trial ${i + 1}`),
@@ -330,49 +362,49 @@ const COLUMNS: readonly ColumnOf<TryResult>[] = [
   ),
   figures(
     'detected',
-    ({ noticed }) => optional(noticed),
+    ({ noticed: detectedAfter }) => formatOptionalSeconds(detectedAfter),
     'Time from the last successful write to the first suspicion in a log.',
   ),
   figures(
     'new leader',
-    ({ tookOver }) => optional(tookOver),
+    ({ tookOver }) => formatOptionalSeconds(tookOver),
     'Time from the last successful write until a log first named a new leader.',
   ),
-  minor(
+  defineMinorColumn(
     'outages',
     ({ gaps }) => String(gaps.length),
     'Number of separate outages after the fault. Write downtime is the longest of them.',
   ),
-  minor(
+  defineMinorColumn(
     'lost writes',
     ({ lost }) => (lost ? String(lost.total) : '–'),
     'Acknowledged writes that were missing when flatline read them back.',
   ),
-  minor(
+  defineMinorColumn(
     'loss window',
-    ({ forgotten }) => optional(forgotten ?? undefined),
+    ({ forgotten }) => formatOptionalSeconds(forgotten ?? undefined),
     'Length of the period, before or after the fault, in which the lost writes were acknowledged.',
   ),
-  minor(
+  defineMinorColumn(
     'degraded',
     ({ trouble }) => formatMeasuredSeconds(trouble),
     'Time from the first failed or slow write to the last one.',
   ),
-  minor(
+  defineMinorColumn(
     'slowest write',
     ({ stuck }) => formatMeasuredSeconds(stuck),
     'Maximum time that a client waited for a response.',
   ),
-  minor(
+  defineMinorColumn(
     'after heal',
     ({ healed }) => (healed ? formatMeasuredSeconds(healed.failed) : ''),
     'Write downtime caused by --heal.',
   ),
-  minor('errors', ({ refused }) => String(refused), 'Writes that returned an error.'),
-  minor('timeouts', ({ unanswered }) => String(unanswered), 'Writes that timed out.'),
+  defineMinorColumn('errors', ({ refused }) => String(refused), 'Writes that returned an error.'),
+  defineMinorColumn('timeouts', ({ unanswered }) => String(unanswered), 'Writes that timed out.'),
 ];
 
-function notesOn({ tries }: TriedSetting, { pace }: OutageResult): string[] {
+function buildTableNotes({ tries }: TriedSetting, { pace }: OutageResult): string[] {
   const errors = tries.filter(({ failed }) => failed > 0).map(({ error }) => error);
   const often = `A write started every ${formatDurationSpaced(pace)}`;
   return [
@@ -388,15 +420,15 @@ function notesOn({ tries }: TriedSetting, { pace }: OutageResult): string[] {
   ];
 }
 
-function reasonsOf({ reasons }: OutageResult): Section {
-  const all = sum(reasons.map(([, count]) => count));
+function buildWriteErrorsSection({ reasons }: OutageResult): Section {
+  const total = sum(reasons.map(([, count]) => count));
   return {
     heading: 'Write errors',
     more: true,
     blocks: [
       tableOf(reasons, [
         words('error', ([why]) => why),
-        figures('writes', ([, count]) => `${count} (${formatPercent(count / all)})`),
+        figures('writes', ([, count]) => `${count} (${formatPercent(count / total)})`),
       ]),
     ],
   };
@@ -404,7 +436,7 @@ function reasonsOf({ reasons }: OutageResult): Section {
 
 export function triesComparisonText(comparison: TriesComparison): string {
   const { a, b, regressions } = comparison;
-  const sentences = [downtimeComparison(comparison)];
+  const sentences = [compareDowntime(comparison)];
   if (regressions.includes('recovery'))
     sentences.unshift(
       `Regression: the cluster did not recover in ${b.unrecovered} of ${pluralize(b.tries, 'trial')} (${b.name}), but recovered in every trial of the baseline (${a.name}).`,
@@ -413,24 +445,27 @@ export function triesComparisonText(comparison: TriesComparison): string {
     sentences.unshift(
       `Regression: writes acknowledged over 1 s before the fault were lost: ${b.lost!.old} (${b.name}), compared with none (${a.name}).`,
     );
-  const lostIn = ({ lost, name }: ComparedTries): string => `${lost?.total ?? 'not checked'} (${name})`;
+  const formatLostWrites = ({ lost, name }: ComparedTries): string =>
+    `${lost?.total ?? 'not checked'} (${name})`;
   sentences.push(
-    a.lost || b.lost ? `Lost writes: ${lostIn(b)}, ${lostIn(a)}.` : 'Lost writes were not checked.',
+    a.lost || b.lost
+      ? `Lost writes: ${formatLostWrites(b)}, ${formatLostWrites(a)}.`
+      : 'Lost writes were not checked.',
   );
   return sentences.join(' ');
 }
 
-function downtimeComparison({ a, b, chance, difference }: TriesComparison): string {
+function compareDowntime({ a, b, chance, difference }: TriesComparison): string {
   if (chance === null) return `Nothing to compare: ${a.tries === 0 ? a.name : b.name} has no trials.`;
   if (a.outages === 0 && b.outages === 0) return `No write downtime in any trial of ${a.name} or ${b.name}.`;
-  const seen = `Write downtime: ${downtimeIn(b)}, compared with ${downtimeIn(a)}.`;
+  const seen = `Write downtime: ${formatDowntime(b)}, compared with ${formatDowntime(a)}.`;
   const pValue = chance < 0.001 ? 'p < 0.001' : `p = ${Number(chance.toPrecision(2))}`;
   return difference
     ? `${seen} The downtime is significantly ${difference} (${pValue}).`
     : `${seen} The difference is not significant (${pValue}). Run more trials to detect a smaller difference.`;
 }
 
-function downtimeIn(side: ComparedTries): string {
+function formatDowntime(side: ComparedTries): string {
   const { name, tries, outages } = side;
   const among = pluralize(tries, 'trial');
   if (outages === 0) return `none in ${among} (${name})`;

@@ -1,4 +1,7 @@
-/** Text that fills a number of columns on a terminal: some characters take two of them, others none. */
+/**
+ * Pads and truncates text by its width in terminal columns. Some characters take two columns, and others
+ * none.
+ */
 import stringWidth from 'string-width';
 import { withoutControls } from '../../harness/base/util/escape.ts';
 
@@ -9,9 +12,9 @@ export function escapeForScreen(text: string): string {
   return withoutControls(text).replaceAll('\n', '\\n');
 }
 
-/** Exactly `width` columns. What is too long loses its end. */
+/** Left-aligns text in exactly `width` columns. Longer text is truncated with an ellipsis. */
 export function left(text: string, width: number): string {
-  const shown = stringWidth(text) > width ? `${start(text, width - 1)}…` : text;
+  const shown = stringWidth(text) > width ? `${takeColumns(text, width - 1)}…` : text;
   return shown + ' '.repeat(Math.max(0, width - stringWidth(shown)));
 }
 
@@ -19,18 +22,21 @@ export function right(text: string, width: number): string {
   return ' '.repeat(Math.max(0, width - stringWidth(text))) + text;
 }
 
-/** Exactly `width` columns. Names of one cluster often begin or end alike, so a long one loses its middle. */
+/**
+ * Fits a name into exactly `width` columns. A long name is shortened in the middle, because the names in one
+ * cluster often share a prefix or a suffix.
+ */
 export function name(text: string, width: number): string {
   if (stringWidth(text) <= width) return left(text, width);
-  const end = reversed(start(reversed(text), (width - 1) >> 1));
-  return left(`${start(text, width - 1 - stringWidth(end))}…${end}`, width);
+  const end = reverseGraphemes(takeColumns(reverseGraphemes(text), (width - 1) >> 1));
+  return left(`${takeColumns(text, width - 1 - stringWidth(end))}…${end}`, width);
 }
 
 export function widthOf(text: string): number {
   return stringWidth(text);
 }
 
-function start(text: string, width: number): string {
+function takeColumns(text: string, width: number): string {
   let room = width;
   let taken = '';
   for (const { segment } of graphemes.segment(text)) {
@@ -41,7 +47,7 @@ function start(text: string, width: number): string {
   return taken;
 }
 
-function reversed(text: string): string {
+function reverseGraphemes(text: string): string {
   return Array.from(graphemes.segment(text), ({ segment }) => segment)
     .reverse()
     .join('');

@@ -1,26 +1,30 @@
-/** What the reader of the screen has chosen to see, and the peers that follow from it. */
+/**
+ * The user's view state on the watch screen (page, selection, filter and sort order), and the list of peers
+ * that results from it.
+ */
 import { compareNames } from './peer-name.ts';
 import type { PeerState } from './snapshot.ts';
 
 export interface Choices {
   readonly page: 'peers' | 'peer' | 'help';
-  /** See `keyOf`. */
+  /** The selected peer, as returned by `keyOf`. */
   readonly selected?: string | undefined;
-  /** The first line that is shown of a page with text. */
+  /** The index of the first visible line on a text page. */
   readonly scroll: number;
-  /** A part of the names of peers. */
+  /** Only peers whose name contains this text are shown. */
   readonly filter: string;
-  /** Whether the filter is being typed. */
+  /** Whether the user is typing the filter. */
   readonly typing: boolean;
   readonly order: (typeof ORDERS)[number];
   readonly paused: boolean;
 }
 
+/** The view state, together with the other input that the screen needs about the user's session. */
 export interface Reader {
   readonly choices: Choices;
-  /** Whether keys can be read. */
+  /** Whether keyboard input is available. */
   readonly hasKeys: boolean;
-  /** Of the last incident of the selected peer, once it is known. */
+  /** The explanation of the selected peer's last incident, once it has been computed. */
   readonly explanation?: string | undefined;
 }
 
@@ -35,29 +39,32 @@ export const START: Choices = {
   paused: false,
 };
 
+/** Returns a key that identifies a peer on the screen, even if several observers monitor it. */
 export function keyOf({ where, name }: Pick<PeerState, 'where' | 'name'>): string {
   return `${name} ${where}`;
 }
 
-/** The peers that match the filter, in order. */
+/** Returns the peers that match the filter, in the selected sort order. */
 export function chosen(peers: readonly PeerState[], { filter, order }: Choices): PeerState[] {
   const wanted = filter.toLowerCase();
-  return peers.filter((peer) => keyOf(peer).toLowerCase().includes(wanted)).sort(COMPARE[order]);
+  return peers.filter((peer) => keyOf(peer).toLowerCase().includes(wanted)).sort(COMPARATORS[order]);
 }
 
 const byName = (a: PeerState, b: PeerState): number => compareNames(keyOf(a), keyOf(b));
 
-const COMPARE: Readonly<Record<Choices['order'], (a: PeerState, b: PeerState) => number>> = {
-  // then those with close calls, the others by name; so rows rarely move
+const COMPARATORS: Readonly<Record<Choices['order'], (a: PeerState, b: PeerState) => number>> = {
+  // Sort by state, then by closest call, then by name, so that rows rarely move.
   trouble: (a, b) =>
-    URGENCY[b.state] - URGENCY[a.state] || difference(closestCall(a), closestCall(b)) || byName(a, b),
+    URGENCY[b.state] - URGENCY[a.state] ||
+    difference(getClosestMargin(a), getClosestMargin(b)) ||
+    byName(a, b),
   name: byName,
   'time left': (a, b) => difference(a.left, b.left) || byName(a, b),
 };
 
 const URGENCY = { suspected: 2, late: 1, fine: 0 } as const;
 
-/** Also of two infinite values. */
+/** Returns `a - b`, but 0 instead of NaN if both are the same infinity. */
 function difference(a: number, b: number): number {
   return a === b ? 0 : a - b;
 }
@@ -66,6 +73,6 @@ export function hadCloseCall({ nearMisses, falsePositives }: PeerState): boolean
   return nearMisses + falsePositives > 0;
 }
 
-function closestCall(peer: PeerState): number {
+function getClosestMargin(peer: PeerState): number {
   return hadCloseCall(peer) ? (peer.closest?.left ?? 0) : Number.POSITIVE_INFINITY;
 }

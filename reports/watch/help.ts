@@ -1,9 +1,9 @@
-/** What the words on the screen mean, and what keys do. */
+/** The help page of the watch screen, which explains its keys, symbols and column headings. */
 import { wrapText } from '../../harness/base/util/text.ts';
 import { left } from './cells.ts';
 import type { Line } from './line.ts';
 
-const WORDS: readonly (readonly [word: string, meaning: string])[] = [
+const GLOSSARY: readonly (readonly [word: string, meaning: string])[] = [
   ['!', 'suspected: the peer has exceeded the current timeout'],
   [
     '~',
@@ -38,17 +38,17 @@ const KEYS: readonly (readonly [key: string, what: string])[] = [
   ['space', 'pause the display (monitoring continues)'],
 ];
 
-export function helpPage(leaving: string, columns: number): Line[] {
-  const keys = [...KEYS, ['q', `${leaving}, leaving the last screen in the terminal`]] as const;
+export function helpPage(quitAction: string, columns: number): Line[] {
+  const keys = [...KEYS, ['q', `${quitAction}, leaving the last screen in the terminal`]] as const;
   return [
     { text: '' },
-    ...keys.flatMap(explained(columns)),
+    ...keys.flatMap(createEntryRenderer(columns)),
     { text: '' },
-    ...WORDS.flatMap(explained(columns)),
+    ...GLOSSARY.flatMap(createEntryRenderer(columns)),
   ];
 }
 
-function explained(columns: number) {
+function createEntryRenderer(columns: number) {
   return ([word, meaning]: readonly [string, string]): Line[] =>
     wrapText(meaning, columns - 14).map((line, i) => ({ text: `  ${left(i === 0 ? word : '', 10)}${line}` }));
 }

@@ -1,4 +1,7 @@
-/** A line of the screen. Its tone repeats what the text says, so it can be read without colour. */
+/**
+ * A line of the watch screen. Its tone only emphasises what the text says, so the screen is readable without
+ * colour.
+ */
 export interface Line {
   readonly text: string;
   readonly tone?: 'suspected' | 'late' | 'strong' | 'weak' | undefined;

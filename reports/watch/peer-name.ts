@@ -5,5 +5,5 @@ export function peerName({ name, where }: { readonly name: NodeId; readonly wher
   return escapeForScreen(where === '' ? name : `${name} ${where}`);
 }
 
-/** db2 before db10. */
+/** Compares names in natural order, so that `db2` sorts before `db10`. */
 export const { compare: compareNames } = new Intl.Collator('en', { numeric: true });

@@ -1,4 +1,7 @@
-/** What shorter and longer timeouts would have done with the same heartbeats, and what they think now. */
+/**
+ * The configuration table of the watch screen: how shorter and longer timeouts would have handled the same
+ * heartbeats, and which peers they suspect now.
+ */
 
 import { formatDurationTwoUnits } from '../../harness/base/util/format-time.ts';
 import { escapeForScreen, left, right, widthOf } from './cells.ts';
@@ -6,24 +9,27 @@ import type { Line } from './line.ts';
 import type { SettingState, Snapshot } from './snapshot.ts';
 import { clock } from './words.ts';
 
-const GAP = 3;
-const LEAST_NAMES = 8;
+const COLUMN_GAP = 3;
+const MIN_SUSPECTS_WIDTH = 8;
 
-/** @param rows with the head, at least 2 */
+/**
+ * Renders the configurations around the current one.
+ * @param rows the number of rows including the heading; at least 2
+ */
 export function settingTable(snapshot: Snapshot, columns: number, rows: number): Line[] {
   const { param, settings, since, now, inUse } = snapshot;
   const first = `${param}, since ${clock(since, now)}`;
   const heads = columns >= 76 ? ['false positives', 'detection time'] : ['false', 'detection'];
-  const widths = heads.map((head) => widthOf(head) + GAP);
+  const widths = heads.map((head) => widthOf(head) + COLUMN_GAP);
   const names = settings.map(({ name, isToday }) => `${escapeForScreen(name)}${isToday ? ` ${inUse}` : ''}`);
   const room = columns - 2 - widths[0]! - widths[1]!;
   const width = Math.min(room, Math.max(...[first, ...names].map(widthOf)));
-  const hasNames = room - width >= LEAST_NAMES + GAP;
+  const hasNames = room - width >= MIN_SUSPECTS_WIDTH + COLUMN_GAP;
   const line = (name: string, cells: readonly string[], suspects: string): string =>
-    `${left(name, width)}${cells.map((cell, i) => right(cell, widths[i]!)).join('')}${hasNames ? `${' '.repeat(GAP)}${suspects}` : ''}`;
+    `${left(name, width)}${cells.map((cell, i) => right(cell, widths[i]!)).join('')}${hasNames ? `${' '.repeat(COLUMN_GAP)}${suspects}` : ''}`;
   return [
     { text: `  ${line(first, heads, 'suspects')}`, tone: 'weak' },
-    ...aroundToday(settings, rows - 1).map((setting): Line => {
+    ...selectAroundCurrent(settings, rows - 1).map((setting): Line => {
       const { isToday, falsePositives, wait, suspects } = setting;
       const cells = [String(falsePositives), wait === undefined ? '-' : formatDurationTwoUnits(wait)];
       const text = line(names[settings.indexOf(setting)]!, cells, suspects.join(', '));
@@ -32,11 +38,11 @@ export function settingTable(snapshot: Snapshot, columns: number, rows: number):
   ];
 }
 
-function aroundToday(settings: readonly SettingState[], most: number): readonly SettingState[] {
-  const today = Math.max(
+function selectAroundCurrent(settings: readonly SettingState[], maxCount: number): readonly SettingState[] {
+  const currentIndex = Math.max(
     0,
     settings.findIndex(({ isToday }) => isToday),
   );
-  const first = Math.max(0, Math.min(today - (most >> 1), settings.length - most));
-  return settings.slice(first, first + most);
+  const first = Math.max(0, Math.min(currentIndex - (maxCount >> 1), settings.length - maxCount));
+  return settings.slice(first, first + maxCount);
 }

@@ -1,4 +1,7 @@
-/** What watches know at one moment, as plain values. So a paused display can still be scrolled, sorted and resized. */
+/**
+ * Captures the state of one or more watches as plain values, so that a paused display can still be scrolled,
+ * sorted and resized.
+ */
 import type { Ms, NodeId } from '../../harness/base/model.ts';
 import { sumBy } from '../../harness/base/stats/arrays.ts';
 import type { Minute, PeerWatch, WatchEvent } from '../../harness/judge/watch/peer.ts';
@@ -7,55 +10,67 @@ import { compareNames, peerName } from './peer-name.ts';
 import { sentence } from './words.ts';
 
 export interface Snapshot {
-  /** Such as `flatline watch`. */
+  /** The title of the screen, such as `flatline watch`. */
   readonly title: string;
-  /** Such as the folder of the recording. */
+  /** Extra text for the title bar, such as the directory being recorded to. */
   readonly note: string;
-  /** In ms since 1970, like all times here. */
+  /** The time of the snapshot. All timestamps in a snapshot are in ms since 1970. */
   readonly now: number;
-  /** When the counts of peers and settings began. */
+  /** The start of the period that the counts of peers and configurations cover. */
   readonly since: number;
   readonly interval: Ms;
   readonly peers: readonly PeerState[];
-  /** What the names of settings are values of, such as `timeout`. */
+  /** The name of the parameter in which the configurations differ, such as `timeout`. */
   readonly param: string;
   readonly settings: readonly SettingState[];
-  /** What marks the setting whose deadlines the peers have. */
+  /** The word that marks the configuration whose deadlines the peer table shows. */
   readonly inUse: 'current' | 'shown';
-  /** The newest last. */
+  /** The recent events, oldest first. */
   readonly events: readonly ShownEvent[];
-  /** Such as `last 7 days: 2 near misses`. */
+  /** A line with the event counts, such as `last 7 days: 2 near misses`. */
   readonly totals: string;
-  /** What to do while there are no heartbeats. */
+  /** The advice to show until the first heartbeat arrives. */
   readonly hint: string;
-  /** What the key `q` does. */
+  /** The description of what the `q` key does. */
   readonly leaving: 'stops the watch' | 'closes this view';
-  /** Why the rest may not be true any more. */
+  /** A warning that the displayed state may be out of date. */
   readonly warning?: string;
-  /** Such as the fault that a run injects now. */
+  /** A status line, such as the fault that a run is currently injecting. */
   readonly status?: string;
 }
 
 export interface PeerState {
-  /** Tells apart peers of the same name, such as `→ n2` if n2 hears it, or `(trial 2)`; may be empty. */
+  /**
+   * A suffix that distinguishes peers with the same name, such as `→ n2` for the observer or `(trial 2)`. May
+   * be empty.
+   */
   readonly where: string;
   readonly name: NodeId;
   readonly state: 'suspected' | 'late' | 'fine';
   readonly silence: Ms;
-  /** Until the deadline of the setting in use; below 0 for a new peer that is not judged yet. */
+  /**
+   * The time left until the current configuration's deadline. Can be negative for a new peer whose detectors
+   * are still warming up.
+   */
   readonly left: Ms;
   readonly lost: number;
   readonly closest: { readonly left: Ms; readonly at: number } | undefined;
   readonly nearMisses: number;
   readonly falsePositives: number;
-  /** Computed when it is shown, because there may be thousands of peers. */
-  readonly past: () => Past;
+  /**
+   * Returns the peer's gap statistics and history. Computed on demand, because there may be thousands of
+   * peers.
+   */
+  readonly past: () => PeerHistory;
 }
 
-interface Past {
-  /** The median gap, the 99th percentile and the longest. */
+interface PeerHistory {
+  /** The median, p99 and maximum of the recent gaps between heartbeats. */
   readonly gaps: readonly [Ms, Ms, Ms];
-  /** Parts of the allowed silence that were used in each minute, the newest last; undefined where nothing was heard. */
+  /**
+   * The largest fraction of the timeout that was used in each minute, oldest first. Undefined for minutes
+   * without data.
+   */
   readonly minutes: readonly (number | undefined)[];
 }
 
@@ -63,27 +78,33 @@ export interface SettingState {
   readonly name: string;
   readonly isToday: boolean;
   readonly falsePositives: number;
-  /** How long a crash stays unnoticed now; undefined before the first heartbeat. */
+  /**
+   * How long this configuration would now take to detect a crash, as the median over all peers. Undefined
+   * before the first heartbeat.
+   */
   readonly wait: Ms | undefined;
-  /** Peers that it takes for dead now. */
+  /** The peers that this configuration suspects now. */
   readonly suspects: readonly string[];
 }
 
 export interface ShownEvent {
   readonly time: number;
-  /** The peer, or `flatline` itself. */
+  /** The peer that the event is about, or `flatline` for the watch itself. */
   readonly name: NodeId;
   readonly where: string;
   readonly words: string;
 }
 
-/** One of possibly several who hear peers. */
+/** One observer's watch. A snapshot can combine several observers. */
 export interface Listening {
   readonly where: string;
   readonly watch: Watch;
-  /** On the clock of its heartbeats. */
+  /** The current time, on the clock of this observer's heartbeats. */
   readonly now: Ms;
-  /** Peers that the observer suspects itself, with the date of their last heartbeats, if it says so before it passes on heartbeats. */
+  /**
+   * The peers that the observer has reported as suspected, with the time of their last heartbeat. Set if the
+   * observer reports suspicions before it saves the heartbeats.
+   */
   readonly suspected?: { readonly last: ReadonlyMap<NodeId, number>; readonly date: number };
 }
 
@@ -91,28 +112,34 @@ export function shownEvent(event: WatchEvent, where = ''): ShownEvent {
   return { time: event.at, name: event.peer, where, words: sentence(event) };
 }
 
-/** Watches that are shown together have the same settings. */
+/** Captures the state of one or more watches, which must all have the same configurations. */
 export function snapshotOf(
-  all: readonly Listening[],
+  sources: readonly Listening[],
   others: Omit<Snapshot, 'interval' | 'peers' | 'param' | 'settings'>,
 ): Snapshot {
-  const { interval, settings } = all[0]!.watch;
-  return { ...others, interval, peers: peerStates(all), param: settings.param, settings: settingStates(all) };
+  const { interval, settings } = sources[0]!.watch;
+  return {
+    ...others,
+    interval,
+    peers: capturePeers(sources),
+    param: settings.param,
+    settings: captureConfigurations(sources),
+  };
 }
 
-function peerStates(all: readonly Listening[]): PeerState[] {
-  return all.flatMap((listening) =>
-    [...listening.watch.peers.values()].map((peer) => stateOf(peer, listening)),
+function capturePeers(sources: readonly Listening[]): PeerState[] {
+  return sources.flatMap((listening) =>
+    [...listening.watch.peers.values()].map((peer) => capturePeer(peer, listening)),
   );
 }
 
-function stateOf(peer: PeerWatch, { where, watch, now, suspected }: Listening): PeerState {
+function capturePeer(peer: PeerWatch, { where, watch, now, suspected }: Listening): PeerState {
   const time = watch.timeOf(peer, now);
   const last = suspected?.last.get(peer.name);
-  // clocks of two processes can differ by a moment
+  // Clamp the silence at zero, because the clocks of two processes can differ slightly.
   const silence = Math.max(0, last === undefined ? watch.silenceOf(peer, now) : suspected!.date - last);
   const left = peer.deadline - time;
-  let past: Past | undefined;
+  let past: PeerHistory | undefined;
   return {
     where,
     name: peer.name,
@@ -128,33 +155,33 @@ function stateOf(peer: PeerWatch, { where, watch, now, suspected }: Listening): 
     closest: peer.closest,
     nearMisses: peer.nearMisses,
     falsePositives: peer.falsePositives[peer.today]!,
-    past: () => (past ??= { gaps: peer.gaps(), minutes: minutesOf(peer.minutes, time) }),
+    past: () => (past ??= { gaps: peer.gaps(), minutes: buildMinuteHistory(peer.minutes, time) }),
   };
 }
 
-/** More than half of the time from when the heartbeat was due to the deadline is gone. */
+/** Whether more than half of the time between when the heartbeat was due and the deadline has passed. */
 function isLate(silence: Ms, left: Ms, interval: Ms): boolean {
   return left < (silence + left - interval) / 2;
 }
 
-const MINUTES = 60;
+const HISTORY_MINUTES = 60;
 
-function minutesOf(minutes: readonly Minute[], time: Ms): (number | undefined)[] {
+function buildMinuteHistory(minutes: readonly Minute[], time: Ms): (number | undefined)[] {
   const current = Math.floor(time / 60_000);
   const used = new Map(minutes.map(({ start, used }) => [current - start / 60_000, used]));
-  return Array.from({ length: MINUTES }, (_, i) => used.get(MINUTES - 1 - i));
+  return Array.from({ length: HISTORY_MINUTES }, (_, i) => used.get(HISTORY_MINUTES - 1 - i));
 }
 
-/** What each setting would have done with the same heartbeats. */
-function settingStates(all: readonly Listening[]): SettingState[] {
-  const peers = all.flatMap(({ where, watch, now }) =>
+/** Summarises how each configuration has handled the same heartbeats. */
+function captureConfigurations(sources: readonly Listening[]): SettingState[] {
+  const peers = sources.flatMap(({ where, watch, now }) =>
     [...watch.peers.values()].map((peer) => {
       const { name, allowed, falsePositives } = peer;
       const silence = watch.silenceOf(peer, now);
       return { name: peerName({ name, where }), allowed, falsePositives, silence };
     }),
   );
-  return all[0]!.watch.settings.all.map(({ name, isToday }, i) => {
+  return sources[0]!.watch.settings.all.map(({ name, isToday }, i) => {
     const waits = peers.map(({ allowed }) => allowed[i]!).sort((a, b) => a - b);
     return {
       name,

@@ -1,4 +1,6 @@
-/** The answer to «is a node about to be thrown out?», in words. */
+/**
+ * The status lines at the top of the watch screen, which say whether any peer is suspected or about to be.
+ */
 import type { Ms } from '../../harness/base/model.ts';
 import { formatDurationTwoUnits } from '../../harness/base/util/format-time.ts';
 import { widthOf } from './cells.ts';
@@ -7,7 +9,7 @@ import { peerName } from './peer-name.ts';
 import type { PeerState, Snapshot } from './snapshot.ts';
 import { clock } from './words.ts';
 
-/** Always two lines, so that the lines below never move. */
+/** Renders the status as exactly two lines, so that the content below never moves. */
 export function verdict(snapshot: Snapshot, columns: number): readonly [Line, Line] {
   const { peers, hint, status = '', warning, interval } = snapshot;
   if (peers.length === 0) return [{ text: 'No heartbeats yet.' }, { text: hint }];
@@ -15,9 +17,9 @@ export function verdict(snapshot: Snapshot, columns: number): readonly [Line, Li
   const late = peers.filter(({ state }) => state === 'late').sort((a, b) => a.left - b.left);
   const lines: Line[] = warning === undefined ? [] : [{ text: warning, tone: 'late' }];
   if (suspected.length > 0)
-    lines.push({ text: wrong(suspected, peers, interval, columns), tone: 'suspected' });
+    lines.push({ text: describeSuspectedPeers(suspected, peers, interval, columns), tone: 'suspected' });
   if (late.length > 0) {
-    const text = listed(
+    const text = formatPeerList(
       'LATE: ',
       late,
       columns,
@@ -26,21 +28,21 @@ export function verdict(snapshot: Snapshot, columns: number): readonly [Line, Li
     );
     lines.push({ text, tone: 'late' });
   }
-  if (lines.length === 0) lines.push({ text: calm(snapshot) });
+  if (lines.length === 0) lines.push({ text: describeAllOnTime(snapshot) });
   return [lines[0]!, lines[1] ?? { text: status }];
 }
 
-function wrong(
+function describeSuspectedPeers(
   suspected: readonly PeerState[],
   { length: count }: readonly PeerState[],
   interval: Ms,
   columns: number,
 ): string {
-  const middle = suspected[suspected.length >> 1]!.silence;
-  const together = suspected.filter(({ silence }) => Math.abs(silence - middle) < 5 * interval).length;
+  const medianSilence = suspected[suspected.length >> 1]!.silence;
+  const together = suspected.filter(({ silence }) => Math.abs(silence - medianSilence) < 5 * interval).length;
   if (count > 2 && together > count / 2)
     return `SUSPECTED: ${together} of ${count} at once. Check this host's network.`;
-  return listed(
+  return formatPeerList(
     'SUSPECTED: ',
     suspected,
     columns,
@@ -48,26 +50,26 @@ function wrong(
   );
 }
 
-/** As many as fit, and how many more there are. */
-function listed(
-  start: string,
+/** Lists as many peers as fit on the line, followed by the number of the rest. */
+function formatPeerList(
+  prefix: string,
   peers: readonly PeerState[],
   columns: number,
-  detailsOf: (peer: PeerState) => string,
+  formatDetails: (peer: PeerState) => string,
 ): string {
   const items = peers.map((peer) =>
-    columns < 60 ? peerName(peer) : `${peerName(peer)}, ${detailsOf(peer)}`,
+    columns < 60 ? peerName(peer) : `${peerName(peer)}, ${formatDetails(peer)}`,
   );
-  const textOf = (count: number): string => {
+  const formatLine = (count: number): string => {
     const more = items.length - count;
-    return `${start}${items.slice(0, count).join('; ')}${more > 0 ? `; and ${more} more` : ''}`;
+    return `${prefix}${items.slice(0, count).join('; ')}${more > 0 ? `; and ${more} more` : ''}`;
   };
   let count = items.length;
-  while (count > 1 && widthOf(textOf(count)) > columns) count--;
-  return textOf(count);
+  while (count > 1 && widthOf(formatLine(count)) > columns) count--;
+  return formatLine(count);
 }
 
-function calm({ peers, now }: Snapshot): string {
+function describeAllOnTime({ peers, now }: Snapshot): string {
   const closest = peers
     .flatMap((peer) => (peer.closest ? { peer, ...peer.closest } : []))
     .sort((a, b) => a.left - b.left)[0];

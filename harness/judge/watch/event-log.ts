@@ -1,9 +1,9 @@
-/** Saves the events of a watch at once. While the disk is full, they wait in memory. */
+/** Appends the events of `flatline watch` to disk as they happen, and buffers them while the disk is full. */
 import { hasRoom } from '../../base/util/files.ts';
 import { appendEvents } from './events.ts';
 import type { WatchEvent } from './peer.ts';
 
-const MOST_WAITING = 10_000;
+const MAX_BUFFERED_EVENTS = 10_000;
 
 export class EventLog {
   readonly #folder: string;
@@ -13,17 +13,21 @@ export class EventLog {
     this.#folder = folder;
   }
 
+  /** The number of buffered events that have not been written yet. */
   get waiting(): number {
     return this.#waiting.length;
   }
 
   add(event: WatchEvent): void {
     const count = this.#waiting.push(event);
-    if (count > MOST_WAITING) this.#waiting.shift();
+    if (count > MAX_BUFFERED_EVENTS) this.#waiting.shift();
     if (count === 1) this.save();
   }
 
-  /** Only if there is room: each try in vain shows half a line to whoever follows the file. */
+  /**
+   * Writes the buffered events if the disk has room. A failed attempt would briefly expose a partial line to
+   * any program that tails the file.
+   */
   retry(): void {
     if (this.waiting > 0 && hasRoom(this.#folder)) this.save();
   }
@@ -33,7 +37,7 @@ export class EventLog {
       appendEvents(this.#folder, this.#waiting);
       this.#waiting = [];
     } catch {
-      // they wait, and `waiting` says so
+      // The events stay in the buffer, and `waiting` reports the backlog.
     }
   }
 }

@@ -1,4 +1,7 @@
-/** `events.jsonl` in the folder of a watch: one event per line, for totals on the screen, the letter, and tools of your own. */
+/**
+ * Reads and writes `events.jsonl`, the event log in a watch directory. It has one event per line, and feeds
+ * the totals on the screen, the weekly letter and the user's own tools.
+ */
 import {
   appendFileSync,
   closeSync,
@@ -17,9 +20,10 @@ import { DAY } from '../../base/util/units.ts';
 import type { WatchEvent, What } from './peer.ts';
 
 export const EVENTS_FILE = 'events.jsonl';
-/** Events are kept for a year, and never more than so many bytes: half a million events. */
-const KEPT: Ms = 365 * DAY;
-const MOST_BYTES = 50_000_000;
+/** Events older than this are deleted. */
+const RETENTION_MS: Ms = 365 * DAY;
+/** The size limit of the event log, enough for about half a million events. */
+const MAX_LOG_BYTES = 50_000_000;
 
 interface EventLine {
   readonly time: string;
@@ -44,13 +48,16 @@ export function eventAsJson({ at, peer, what, silence, left, missing, text }: Wa
   return JSON.stringify(line);
 }
 
-/** Writes all of them or none, so that the file has only whole lines. Only the watch of the folder writes there. */
+/**
+ * Appends all of the events or none, so that the log contains only complete lines. Assumes a single writer:
+ * the watch that owns the directory.
+ */
 export function appendEvents(folder: string, events: readonly WatchEvent[]): void {
   if (events.length === 0) return;
   const path = join(folder, EVENTS_FILE);
   const file = openSync(path, 'a+');
   try {
-    const size = endLastLine(file);
+    const size = repairLastLine(file);
     try {
       appendFileSync(file, events.map((event) => `${eventAsJson(event)}\n`).join(''));
     } catch (error) {
@@ -60,43 +67,59 @@ export function appendEvents(folder: string, events: readonly WatchEvent[]): voi
   } finally {
     closeSync(file);
   }
-  if (sizeOf(path) > MOST_BYTES) deleteOldEvents(folder, events.at(-1)!.at);
+  if (sizeOf(path) > MAX_LOG_BYTES) deleteOldEvents(folder, events.at(-1)!.at);
 }
 
-/** Removes what a power failure has left of the last line. Returns the size of the file. */
-function endLastLine(file: number): number {
+/** Repairs a last line that a power failure left unterminated, and returns the new size of the file. */
+function repairLastLine(file: number): number {
   const { size } = fstatSync(file);
-  const last = Buffer.alloc(1);
-  if (size === 0 || (readSync(file, last, 0, 1, size - 1) === 1 && last.toString() === '\n')) return size;
-  if (last.toString() === '}') appendFileSync(file, '\n');
+  const lastByte = Buffer.alloc(1);
+  if (size === 0 || (readSync(file, lastByte, 0, 1, size - 1) === 1 && lastByte.toString() === '\n'))
+    return size;
+  if (lastByte.toString() === '}') appendFileSync(file, '\n');
   else ftruncateSync(file, readFileSync(file).lastIndexOf('\n') + 1);
   return fstatSync(file).size;
 }
 
-/** The events of a watch, also of one that is going on, in order. @param since in ms since 1970 */
+/**
+ * Reads the event log in order. The watch may still be running.
+ * @param since the earliest event time to return, in ms since 1970
+ */
 export function readEvents(folder: string, since = 0): WatchEvent[] {
-  return linesSince(folder, since).flatMap((line) => {
+  return readLinesSince(folder, since).flatMap((line) => {
     try {
-      // in files of version 0.2, a full disk can have cut off a line, and the next one follows at once
-      const whole = line.slice(line.lastIndexOf(START));
-      const { time, peer, event, silence_s = 0, left_s = 0, lost = 0, text } = JSON.parse(whole) as EventLine;
+      // In logs written by version 0.2, a line truncated by a full disk runs straight into the next line.
+      const lastRecord = line.slice(line.lastIndexOf(LINE_PREFIX));
+      const {
+        time,
+        peer,
+        event,
+        silence_s = 0,
+        left_s = 0,
+        lost = 0,
+        text,
+      } = JSON.parse(lastRecord) as EventLine;
       const silences = { silence: 1000 * silence_s, left: 1000 * left_s, missing: lost };
       return [{ what: event, peer, at: Date.parse(time), ...silences, ...(text !== undefined && { text }) }];
     } catch {
-      // a kill has cut it off
+      // Skip a line that was truncated when the process was killed.
       return [];
     }
   });
 }
 
-/** On a full disk, they stay until the next time. @param now in ms since 1970 */
+/**
+ * Deletes events past the retention period, and the older half of a log that exceeds its size limit. If the
+ * disk is full, the log stays unchanged until the next call.
+ * @param now in ms since 1970
+ */
 export function deleteOldEvents(folder: string, now: number): void {
   const path = join(folder, EVENTS_FILE);
   if (!existsSync(path)) return;
-  const isLarge = sizeOf(path) > MOST_BYTES;
-  const all = linesSince(folder, 0);
-  const kept = linesSince(folder, now - KEPT).slice(isLarge ? all.length >> 1 : 0);
-  if (kept.length === all.length) return;
+  const isLarge = sizeOf(path) > MAX_LOG_BYTES;
+  const lines = readLinesSince(folder, 0);
+  const kept = readLinesSince(folder, now - RETENTION_MS).slice(isLarge ? lines.length >> 1 : 0);
+  if (kept.length === lines.length) return;
   try {
     writeFiles(folder, { [EVENTS_FILE]: kept.map((line) => `${line}\n`).join('') });
   } catch (error) {
@@ -104,12 +127,12 @@ export function deleteOldEvents(folder: string, now: number): void {
   }
 }
 
-const START = '{"time":"';
+const LINE_PREFIX = '{"time":"';
 
-function linesSince(folder: string, since: number): string[] {
+function readLinesSince(folder: string, since: number): string[] {
   const path = join(folder, EVENTS_FILE);
   if (!existsSync(path)) return [];
-  const first = `${START}${new Date(since).toISOString()}`;
+  const first = `${LINE_PREFIX}${new Date(since).toISOString()}`;
   return readFileSync(path, 'utf8')
     .split('\n')
     .filter((line) => line !== '' && line >= first);

@@ -1,13 +1,17 @@
-/** Finds renewals of leases in what kubectl prints, as JSON or YAML, once or while it watches. */
+/** Extracts Kubernetes lease renewals from kubectl output: JSON or YAML, with or without `--watch`. */
 import type { NodeId } from '../../base/model.ts';
 import { endsObject, type KubernetesObject, leasesIn, startsObject } from '../../trace/import/leases.ts';
 import type { HeartbeatFields } from '../../trace/record/receiver.ts';
 
+/** Receives lease renewals as heartbeats of the lease holder. */
 export interface LeaseListener {
   heard(heartbeat: HeartbeatFields & { readonly peer: NodeId }): void;
-  /** The peer was there before. @param date in ms since 1970 */
+  /**
+   * Reports a heartbeat that the peer sent before the watch first saw it.
+   * @param date in ms since 1970
+   */
   lastHeard(peer: NodeId, date: number): void;
-  /** Nobody expects heartbeats from it any more. */
+  /** Reports that no more heartbeats are expected from the peer, because it no longer holds its lease. */
   gone(peer: NodeId): void;
 }
 
@@ -17,10 +21,13 @@ interface HeldLease {
   readonly renewed: number;
 }
 
-/** The fields of a lease in YAML, where they are sorted by name: the time of the renewal is the last one. */
-const YAML = /^ +(name|holderIdentity|renewTime): "?([^"]*)"?$/;
-/** Characters of an object. Whatever is longer is no list of leases. */
-const MOST = 2 ** 24;
+/**
+ * Matches the lease fields that are needed from YAML output. kubectl sorts fields by name, so `renewTime`
+ * comes last.
+ */
+const YAML_FIELD = /^ +(name|holderIdentity|renewTime): "?([^"]*)"?$/;
+/** A JSON object longer than this cannot be a list of leases, and is discarded. */
+const MAX_OBJECT_CHARS = 2 ** 24;
 
 export class LeaseLines {
   readonly #listener: LeaseListener;
@@ -32,60 +39,60 @@ export class LeaseLines {
     this.#listener = listener;
   }
 
-  /** Whether the line belongs to an object of Kubernetes. */
+  /** Consumes a line of output. Returns false if the line is not part of a Kubernetes object. */
   line(text: string): boolean {
-    if (this.#json !== '' || (startsObject(text) && !isMessage(text))) this.#addJson(text);
+    if (this.#json !== '' || (startsObject(text) && !isJsonLogLine(text))) this.#addJson(text);
     else if (this.#yaml || /^(?:apiVersion: |---$)/.test(text)) this.#addYaml(text);
     else return false;
     return true;
   }
 
   #addJson(text: string): void {
-    // one that was cut off is followed by the next
+    // The start of a new object discards a previous object that was truncated.
     this.#json = startsObject(text) ? text : this.#json + text;
     if (!endsObject(text)) {
-      if (this.#json.length > MOST) this.#json = '';
+      if (this.#json.length > MAX_OBJECT_CHARS) this.#json = '';
       return;
     }
-    const whole = this.#json;
+    const json = this.#json;
     this.#json = '';
     let object: KubernetesObject & { readonly type?: string };
     try {
-      object = JSON.parse(whole) as KubernetesObject;
+      object = JSON.parse(json) as KubernetesObject;
     } catch {
       return;
     }
     for (const { metadata, spec } of leasesIn(object)) {
       const name = `${metadata?.namespace}/${metadata?.name}`;
       if (object.type === 'DELETED') this.#release(name);
-      else if (spec) this.#renewal(name, spec.holderIdentity ?? '', spec.renewTime ?? '');
+      else if (spec) this.#handleRenewal(name, spec.holderIdentity ?? '', spec.renewTime ?? '');
     }
   }
 
   #addYaml(text: string): void {
     this.#yaml ??= {};
-    const [, field, value] = YAML.exec(text) ?? [];
+    const [, field, value] = YAML_FIELD.exec(text) ?? [];
     if (field === undefined) return;
-    // owners have names too, after that of the lease
+    // Keep the first value: owner references have a `name` too, after the name of the lease.
     this.#yaml[field] ??= value!;
     if (field !== 'renewTime') return;
     const { name = '', holderIdentity = '', renewTime = '' } = this.#yaml;
     this.#yaml = {};
-    this.#renewal(name, holderIdentity, renewTime);
+    this.#handleRenewal(name, holderIdentity, renewTime);
   }
 
-  #renewal(name: string, holder: string, time: string): void {
+  #handleRenewal(name: string, holder: string, time: string): void {
     const renewed = Date.parse(time);
     const lease = this.#leases.get(name);
-    // released, or taken over: nobody expects renewals from the one before
+    // The lease was released or taken over, so no more renewals are expected from the previous holder.
     if (lease && lease.holder !== holder) this.#release(name);
     if (holder === '' || Number.isNaN(renewed)) return;
-    const known = lease?.holder === holder ? lease : undefined;
-    if (known && renewed <= known.renewed) return;
-    const peer = known?.peer ?? this.#nameFor(holder, name);
+    const held = lease?.holder === holder ? lease : undefined;
+    if (held && renewed <= held.renewed) return;
+    const peer = held?.peer ?? this.#choosePeerName(holder, name);
     this.#leases.set(name, { peer, holder, renewed });
-    // what kubectl shows first was renewed some time ago
-    if (known) this.#listener.heard({ peer, sentAt: renewed });
+    // The first renewal that kubectl prints happened in the past, so it does not count as a new heartbeat.
+    if (held) this.#listener.heard({ peer, sentAt: renewed });
     else this.#listener.lastHeard(peer, renewed);
   }
 
@@ -95,14 +102,16 @@ export class LeaseLines {
     this.#leases.delete(name);
   }
 
-  /** A holder of several leases has a name for each. */
-  #nameFor(holder: string, lease: string): NodeId {
+  /**
+   * Returns the peer name for a lease: its holder, or `holder/lease` if the holder already has another lease.
+   */
+  #choosePeerName(holder: string, lease: string): NodeId {
     const isTaken = [...this.#leases.values()].some(({ peer }) => peer === holder);
     return isTaken ? `${holder}/${lease}` : holder;
   }
 }
 
-/** Docker and others keep the lines of logs as JSON. */
-function isMessage(text: string): boolean {
+/** Whether a line is a log message wrapped in JSON, as Docker and other log collectors write them. */
+function isJsonLogLine(text: string): boolean {
   return /^\{.*"(?:log|line|message|msg)"\s*:/i.test(text);
 }

@@ -1,4 +1,7 @@
-/** Finds heartbeats in what other programs print: ping, kubectl, the watched system itself, or anything with a line for each. */
+/**
+ * Extracts heartbeats from the output of other programs: ping, kubectl, the log of the watched system, or any
+ * program that prints one line per heartbeat.
+ */
 import { basename } from 'node:path';
 import type { NodeId } from '../../base/model.ts';
 import type { LogEvent } from '../../catalogue/systems/logs/events.ts';
@@ -12,50 +15,56 @@ import { LeaseLines, type LeaseListener } from './lease-lines.ts';
 import type { What } from './peer.ts';
 
 export interface LineListener extends LeaseListener {
-  /** What the log of the system says. @param silence in ms, if the log says it */
+  /**
+   * Reports that the system's own log suspected a peer, trusted it again or found it late.
+   * @param silence the time without a heartbeat in ms, if the log states it
+   */
   decided(peer: NodeId, what: What, silence?: number): void;
 }
 
-/** What heartbeats look like that flatline sends. */
-const NUMBERED = /^\S+[ \t]+\d{1,10}(?:[ \t]+[\d.]+)?$/;
-/** A date or a number is nobody's name. */
-const TIME = /^[\d.,:TZ+-]+$/;
-const ADDRESS = /^\d+\.\d+\.\d+\.\d+$/;
+/** Matches flatline's own heartbeat format, `peer seq [sent_ms]`. */
+const NUMBERED_HEARTBEAT = /^\S+[ \t]+\d{1,10}(?:[ \t]+[\d.]+)?$/;
+/** Matches a timestamp or a number, which must not be taken for a peer name. */
+const TIME_OR_NUMBER = /^[\d.,:TZ+-]+$/;
+const IPV4_ADDRESS = /^\d+\.\d+\.\d+\.\d+$/;
 
-const DECISIONS: Partial<Record<LogEvent['state'], What>> = {
+const EVENT_KIND_BY_LOG_STATE: Partial<Record<LogEvent['state'], What>> = {
   suspect: 'suspected by the system',
   trust: 'trusted by the system',
   late: 'late for the system',
 };
 
-/** Reads one file, line by line. */
+/** Parses the lines of one file or pipe, and reports the heartbeats in them to a listener. */
 export class LineReader {
   readonly #listener: LineListener;
   readonly #log: System['log'];
   readonly #leases: LeaseLines;
-  /** The name of a peer that its lines do not name. */
-  #peer: NodeId;
-  /** The last request that ping sent. */
-  #newest: number | undefined;
-  /** Whom the log has named last. */
-  #named: NodeId;
-  /** Whether only answers are heartbeats: ping and kubectl print other lines too. */
-  #isKnown = false;
+  /** The peer name for lines that contain none: the pinged host, or else the name of the file. */
+  #defaultPeer: NodeId;
+  /** The highest ping sequence number seen so far, with wrap-around removed. */
+  #highestSeq: number | undefined;
+  /** The peer that the system's log named most recently. Log events without a peer refer to it. */
+  #lastNamedPeer: NodeId;
+  /**
+   * Whether the input was recognised as ping or kubectl output. Both also print lines that are not
+   * heartbeats.
+   */
+  #isKnownFormat = false;
 
-  /** @param system whose log this may be */
+  /** @param system the system whose log format to recognise, if any */
   constructor(file: string, system: System | undefined, listener: LineListener) {
-    this.#peer = basename(file).replace(/\.\w+$/, '') || file;
-    this.#named = this.#peer;
+    this.#defaultPeer = basename(file).replace(/\.\w+$/, '') || file;
+    this.#lastNamedPeer = this.#defaultPeer;
     this.#log = system?.log;
     this.#listener = listener;
     this.#leases = new LeaseLines(listener);
   }
 
-  /** Lines that are no news, but say what follows. */
+  /** Reads header lines, which do not count as heartbeats but can reveal the format and the pinged host. */
   head(lines: readonly string[]): void {
-    this.#isKnown ||= lines.some(isOfPing);
+    this.#isKnownFormat ||= lines.some(isPingLine);
     const host = lines.map(pingedIn).find((name) => name !== undefined);
-    if (host !== undefined) this.#peer = host;
+    if (host !== undefined) this.#defaultPeer = host;
   }
 
   line(bytes: Uint8Array): void {
@@ -66,47 +75,47 @@ export class LineReader {
     );
     if (text === '') return;
     const reply = replyIn(text);
-    if (this.#leases.line(text)) this.#isKnown = true;
-    else if (reply !== undefined) this.#reply(reply);
-    else if (isWindowsReply(text)) this.#answered({});
+    if (this.#leases.line(text)) this.#isKnownFormat = true;
+    else if (reply !== undefined) this.#handleNumberedReply(reply);
+    else if (isWindowsReply(text)) this.#reportPingReply({});
     else if (isPingTalk(text) || isWindowsHeading(text)) this.head([text]);
-    else if (!this.#isKnown) this.#other(text, bytes);
+    else if (!this.#isKnownFormat) this.#handleOtherLine(text, bytes);
   }
 
-  #answered(heartbeat: HeartbeatFields): void {
-    this.#isKnown = true;
-    this.#listener.heard({ ...heartbeat, peer: this.#peer });
+  #reportPingReply(heartbeat: HeartbeatFields): void {
+    this.#isKnownFormat = true;
+    this.#listener.heard({ ...heartbeat, peer: this.#defaultPeer });
   }
 
-  #reply(printed: number): void {
-    const seq = unwrapped(printed, this.#newest ?? printed);
-    this.#newest = Math.max(this.#newest ?? seq, seq);
-    this.#answered({ seq: Math.max(0, seq) });
+  #handleNumberedReply(icmpSeq: number): void {
+    const seq = unwrapped(icmpSeq, this.#highestSeq ?? icmpSeq);
+    this.#highestSeq = Math.max(this.#highestSeq ?? seq, seq);
+    this.#reportPingReply({ seq: Math.max(0, seq) });
   }
 
-  #other(text: string, bytes: Uint8Array): void {
-    if (NUMBERED.test(text)) {
+  #handleOtherLine(text: string, bytes: Uint8Array): void {
+    if (NUMBERED_HEARTBEAT.test(text)) {
       const { peer = '', malformed, ...fields } = parseHeartbeat(bytes);
-      if (!malformed && (ADDRESS.test(peer) || !TIME.test(peer))) {
+      if (!malformed && (IPV4_ADDRESS.test(peer) || !TIME_OR_NUMBER.test(peer))) {
         this.#listener.heard({ ...fields, peer });
         return;
       }
     }
-    // a log of the system has many lines that are no heartbeats
-    if (this.#log) for (const event of this.#log.read(messageOf(text))) this.#take(event);
-    else this.#listener.heard({ peer: this.#peer });
+    // Most lines of a system's log are not heartbeats, so only the events that its parser finds count.
+    if (this.#log) for (const event of this.#log.read(messageOf(text))) this.#handleLogEvent(event);
+    else this.#listener.heard({ peer: this.#defaultPeer });
   }
 
-  #take(event: LogEvent): void {
+  #handleLogEvent(event: LogEvent): void {
     if (!('peer' in event)) return;
-    const peer = event.peer || this.#named;
-    if (event.state === 'named') this.#named = peer;
+    const peer = event.peer || this.#lastNamedPeer;
+    if (event.state === 'named') this.#lastNamedPeer = peer;
     else if (event.state === 'heartbeat') this.#listener.heard({ peer });
-    const what = DECISIONS[event.state];
+    const what = EVENT_KIND_BY_LOG_STATE[event.state];
     if (what) this.#listener.decided(peer, what, event.state === 'late' ? event.silence : undefined);
   }
 }
 
-function isOfPing(line: string): boolean {
+function isPingLine(line: string): boolean {
   return isPingTalk(line) || replyIn(line) !== undefined || isWindowsHeading(line) || isWindowsReply(line);
 }

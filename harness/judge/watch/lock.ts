@@ -1,4 +1,4 @@
-/** One watch for each folder: two would write into the same files. */
+/** Allows only one watch per directory, because two would write to the same files. */
 import { existsSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -8,19 +8,23 @@ import { makeFolder, sizeOf } from '../../base/util/files.ts';
 import { isRunning } from '../../base/util/host.ts';
 
 export const LOCK_FILE = 'watch.lock';
-/** A watch says at least this often that it is still there. */
+/** A running watch touches its lock file at least this often. */
 export const RENEW_EVERY: Ms = 10_000;
-/** Otherwise, it has ended or hangs. */
+/** A lock file that has not been touched for this long belongs to a watch that has exited or hangs. */
 export const FRESH: Ms = 3 * RENEW_EVERY;
 
 export class FolderLock {
   readonly #path: string;
 
-  /** Makes the folder, and throws if another watch records into it. @param now in ms since 1970 */
+  /**
+   * Creates the directory and takes the lock.
+   * @param now in ms since 1970
+   * @throws if another watch is recording to the directory
+   */
   constructor(folder: string, now: number) {
-    orExplain(folder, () => makeFolder(folder));
+    runWrite(folder, () => makeFolder(folder));
     this.#path = join(folder, LOCK_FILE);
-    const owner = ownerOf(this.#path, now);
+    const owner = describeLiveOwner(this.#path, now);
     if (owner !== undefined)
       throw new FlatlineError(
         'file-exists',
@@ -36,7 +40,7 @@ export class FolderLock {
 
   renew(now: number): void {
     if (!existsSync(this.#path)) return;
-    // the disk was full
+    // The lock file is empty if the disk was full when it was written.
     if (sizeOf(this.#path) === 0) this.#write();
     utimesSync(this.#path, now / 1000, now / 1000);
   }
@@ -47,15 +51,18 @@ export class FolderLock {
 
   #write(): void {
     const owner = JSON.stringify({ process: process.pid, host: hostname() });
-    orExplain(dirname(this.#path), () => writeFileSync(this.#path, owner));
+    runWrite(dirname(this.#path), () => writeFileSync(this.#path, owner));
   }
 }
 
-function orExplain(folder: string, work: () => void): void {
+/**
+ * Runs a write to the directory. Ignores a full disk, and turns any other failure into an error for the user.
+ */
+function runWrite(folder: string, work: () => void): void {
   try {
     work();
   } catch (error) {
-    // a watch goes on without recording
+    // On a full disk, the watch keeps running without recording.
     if (diskFull(error)) return;
     throw new FlatlineError('write-failed', `cannot record: ${messageOf(error)}`, {
       where: folder,
@@ -65,19 +72,22 @@ function orExplain(folder: string, work: () => void): void {
   }
 }
 
-/** Undefined if nobody has the folder: a watch that was killed leaves its file. */
-function ownerOf(path: string, now: number): string | undefined {
+/**
+ * Describes the process that holds the lock. Returns undefined if the lock is free or stale, as after a watch
+ * was killed.
+ */
+function describeLiveOwner(path: string, now: number): string | undefined {
   const age = now - (statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? Number.NEGATIVE_INFINITY);
   if (Math.abs(age) > FRESH) return undefined;
   const owner = readOwner(path);
   if (!owner) return undefined;
-  const { process: id, host } = owner;
-  // in a container that has started again, all processes have the numbers that they had before
-  const isOver = host === hostname() && (id === process.pid || !isRunning(id));
-  return isOver ? undefined : `process ${id} on ${host}`;
+  const { process: pid, host } = owner;
+  // A restarted container reuses process ids, so a lock with this process's own id is stale.
+  const hasExited = host === hostname() && (pid === process.pid || !isRunning(pid));
+  return hasExited ? undefined : `process ${pid} on ${host}`;
 }
 
-/** Undefined if a full disk or a power failure has left none. */
+/** Reads the lock file. Returns undefined if a full disk or a power failure left it unreadable. */
 function readOwner(path: string): { readonly process: number; readonly host: string } | undefined {
   try {
     return JSON.parse(readFileSync(path, 'utf8'));

@@ -152,7 +152,7 @@ test.each(['grafana.json', 'flatline.rules.yml', 'flatline.rules.test.yml'])(
     const known = new Metrics(SECOND).registry.getMetricsAsArray().map((metric) => metric.name);
     const used = [...new Set([...file(`docker/watch/${name}`).matchAll(/\bflatline_[a-z_]+/g)].flat())];
     expect(used.length).toBeGreaterThan(3);
-    expect(used.filter((one) => !known.includes(one.replace(/_(bucket|count|sum)$/, '')))).toEqual([]);
+    expect(used.filter((series) => !known.includes(series.replace(/_(bucket|count|sum)$/, '')))).toEqual([]);
   },
 );
 

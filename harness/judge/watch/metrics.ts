@@ -1,4 +1,7 @@
-/** The watch for Prometheus. Series are bounded: some for each peer that the watch knows, one for each of its few settings. */
+/**
+ * Exports the state of `flatline watch` as Prometheus metrics. Cardinality is bounded: a fixed number of
+ * series per known peer, and one per watched configuration.
+ */
 import { resolve } from 'node:path';
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
 import type { Ms } from '../../base/model.ts';
@@ -7,14 +10,20 @@ import type { PeerWatch, WatchEvent } from './peer.ts';
 import type { WatchSession } from './session.ts';
 import type { Watch, WatchListener } from './watch.ts';
 
-/** Longer than the time between two scrapes, so that no close call is missed. */
-const RECENT: Ms = 5 * 60_000;
-const SECOND: Ms = 1000;
-/** In heartbeat intervals. They are timeouts, so the histogram counts what each of them would have taken for a crash. */
-const BOUNDS = [0.5, 1.5, 2, 3, 4, 5, 8, 10, 15, 30];
+/**
+ * The window of `flatline_margin_seconds`. It is longer than a scrape interval, so that no close call falls
+ * between two scrapes.
+ */
+const MARGIN_WINDOW_MS: Ms = 5 * 60_000;
+const SECOND_MS: Ms = 1000;
+/**
+ * The buckets of the gap histogram, in heartbeat intervals. Each bound is a possible timeout, so the
+ * histogram shows how many gaps that timeout would have taken for a crash.
+ */
+const GAP_BUCKETS_IN_INTERVALS = [0.5, 1.5, 2, 3, 4, 5, 8, 10, 15, 30];
 
-/** One counter per event. */
-const COUNTED = {
+/** The Prometheus counter for each kind of event. */
+const EVENT_COUNTERS = {
   'near miss': {
     name: 'flatline_near_misses_total',
     help: 'Heartbeats that used more than half of the time between when they were due and the timeout.',
@@ -36,14 +45,14 @@ const COUNTED = {
     help: 'Suspicions that ended with a heartbeat that has no sequence number, so the peer may or may not have restarted.',
   },
 } as const;
-type Counted = keyof typeof COUNTED;
+type CountedEvent = keyof typeof EVENT_COUNTERS;
 
-const isCounted = (what: WatchEvent['what']): what is Counted => Object.hasOwn(COUNTED, what);
+const isCounted = (what: WatchEvent['what']): what is CountedEvent => Object.hasOwn(EVENT_COUNTERS, what);
 
 interface PeerGauge {
   readonly name: string;
   readonly help: string;
-  /** Not a number, or infinite, while it is unknown. */
+  /** Returns the gauge's value for a peer. NaN or an infinite value means unknown, and omits the series. */
   readonly value: (peer: PeerWatch, now: Ms) => number;
 }
 
@@ -57,7 +66,8 @@ const GAUGES: readonly PeerGauge[] = [
     name: 'flatline_margin_seconds',
     help: 'Minimum time left before the timeout in the last 5 minutes. Zero or less means that the peer was suspected.',
     value: ({ minutes }, now) =>
-      Math.min(...minutes.filter(({ start }) => start > now - RECENT).map(({ left }) => left)) / 1000,
+      Math.min(...minutes.filter(({ start }) => start > now - MARGIN_WINDOW_MS).map(({ left }) => left)) /
+      1000,
   },
   {
     name: 'flatline_timeout_seconds',
@@ -74,7 +84,7 @@ const GAUGES: readonly PeerGauge[] = [
 export class Metrics implements WatchListener {
   readonly registry = new Registry();
   readonly #gaps: Histogram<'peer'>;
-  readonly #counters: Readonly<Record<Counted, Counter<'peer'>>>;
+  readonly #counters: Readonly<Record<CountedEvent, Counter<'peer'>>>;
   readonly #lastEvent: Gauge<'peer' | 'event'>;
   readonly #gauges: readonly (readonly [Gauge<'peer'>, PeerGauge['value']])[];
   readonly #settings: Counter<'setting'>;
@@ -82,8 +92,11 @@ export class Metrics implements WatchListener {
   readonly #recording: Gauge<'folder'>;
   readonly #ignored: Counter<'reason'>;
   readonly #newcomers: Gauge;
-  /** False positives by setting of forgotten peers, because a counter never falls, without those that an earlier watch has counted. */
-  #elsewhere: readonly number[] = [];
+  /**
+   * A correction to each configuration's false-positive counter. It adds the counts of forgotten peers,
+   * because a counter must never decrease, and subtracts the counts that an earlier watch already exported.
+   */
+  #falsePositiveOffsets: readonly number[] = [];
 
   constructor(interval: Ms) {
     const registers = [this.registry];
@@ -93,11 +106,11 @@ export class Metrics implements WatchListener {
       value,
     ]);
     this.#counters = Object.fromEntries(
-      Object.entries(COUNTED).map(([what, about]) => [
+      Object.entries(EVENT_COUNTERS).map(([what, about]) => [
         what,
         new Counter({ ...about, labelNames, registers }),
       ]),
-    ) as Record<Counted, Counter<'peer'>>;
+    ) as Record<CountedEvent, Counter<'peer'>>;
     this.#lastEvent = new Gauge({
       name: 'flatline_last_event_timestamp_seconds',
       help: 'Unix time of the last event of this kind for the peer.',
@@ -108,7 +121,7 @@ export class Metrics implements WatchListener {
       name: 'flatline_heartbeat_gap_seconds',
       help: 'Time between consecutive heartbeats from the peer.',
       labelNames,
-      buckets: BOUNDS.map((beats) => (beats * interval) / 1000),
+      buckets: GAP_BUCKETS_IN_INTERVALS.map((beats) => (beats * interval) / 1000),
       registers,
     });
     this.#settings = new Counter({
@@ -139,8 +152,9 @@ export class Metrics implements WatchListener {
       help: 'Pending peers: senders that have not yet sent enough heartbeats. If a pending peer expires, its messages count as stray.',
       registers,
     });
-    collectDefaultMetrics({ register: this.registry, eventLoopMonitoringPrecision: SECOND });
-    // `process_` is enough: the others are forty series about Node, some with names that promtool rejects
+    collectDefaultMetrics({ register: this.registry, eventLoopMonitoringPrecision: SECOND_MS });
+    // Keep only the `process_` metrics. The `nodejs_` metrics add forty series, some with names that promtool
+    // rejects.
     for (const { name } of this.registry.getMetricsAsArray())
       if (name.startsWith('nodejs_')) this.registry.removeSingleMetric(name);
   }
@@ -160,17 +174,25 @@ export class Metrics implements WatchListener {
   }
 
   forgot({ name: peer, falsePositives }: PeerWatch): void {
-    this.#elsewhere = falsePositives.map((count, i) => count + (this.#elsewhere[i] ?? 0));
+    this.#falsePositiveOffsets = falsePositives.map(
+      (count, i) => count + (this.#falsePositiveOffsets[i] ?? 0),
+    );
     for (const metric of [this.#gaps, ...Object.values(this.#counters)]) metric.remove({ peer });
-    for (const event of Object.keys(COUNTED)) this.#lastEvent.remove({ peer, event });
+    for (const event of Object.keys(EVENT_COUNTERS)) this.#lastEvent.remove({ peer, event });
   }
 
-  /** What the watch remembers of an earlier one has been counted there. */
+  /**
+   * Starts the false-positive counters at zero. The counts restored from an earlier watch were exported by
+   * that watch.
+   */
   start(watch: Watch): void {
-    this.#elsewhere = falsePositivesIn(watch).map((count) => -count);
+    this.#falsePositiveOffsets = sumFalsePositives(watch).map((count) => -count);
   }
 
-  /** What the watch says about itself. Call it before `text`. */
+  /**
+   * Updates the metrics about the watch itself: its recording state, ignored messages and pending peers. Call
+   * this before `text`.
+   */
   lookAt({ folder, notRecording, ignored, gate }: WatchSession): void {
     this.#recording.set({ folder: resolve(folder) }, Number(notRecording === undefined));
     this.#ignored.reset();
@@ -178,29 +200,29 @@ export class Metrics implements WatchListener {
     this.#newcomers.set(gate.newcomers);
   }
 
-  /** Everything, as Prometheus reads it. */
+  /** Renders all metrics in the Prometheus text format. */
   text(watch: Watch, now: Ms): Promise<string> {
     for (const [gauge, value] of this.#gauges) {
       gauge.reset();
       for (const peer of watch.peers.values()) {
-        const one = value(peer, watch.timeOf(peer, now));
-        if (Number.isFinite(one)) gauge.set({ peer: peer.name }, Math.round(1e6 * one) / 1e6);
+        const sample = value(peer, watch.timeOf(peer, now));
+        if (Number.isFinite(sample)) gauge.set({ peer: peer.name }, Math.round(1e6 * sample) / 1e6);
       }
     }
-    // a counter must exist before it rises, or Prometheus misses the first event
+    // A counter must be exported at zero before it rises, or Prometheus misses the first event.
     for (const peer of watch.peers.keys())
       for (const counter of Object.values(this.#counters)) counter.inc({ peer }, 0);
     this.#settings.reset();
-    const wrong = falsePositivesIn(watch);
+    const totals = sumFalsePositives(watch);
     watch.settings.all.forEach(({ name: setting }, i) => {
-      this.#settings.inc({ setting }, wrong[i]! + (this.#elsewhere[i] ?? 0));
+      this.#settings.inc({ setting }, totals[i]! + (this.#falsePositiveOffsets[i] ?? 0));
     });
     return this.registry.metrics();
   }
 }
 
-/** Of all peers, by setting. */
-function falsePositivesIn({ settings, peers }: Watch): number[] {
-  const all = [...peers.values()];
-  return settings.all.map((_, i) => sumBy(all, ({ falsePositives }) => falsePositives[i]!));
+/** Returns each configuration's false positives, summed over all peers. */
+function sumFalsePositives({ settings, peers }: Watch): number[] {
+  const peerWatches = [...peers.values()];
+  return settings.all.map((_, i) => sumBy(peerWatches, ({ falsePositives }) => falsePositives[i]!));
 }

@@ -1,88 +1,110 @@
-/** How often a sender sends, found from its first heartbeats, and which of them the system that is watched would have sent. */
+/**
+ * Estimates a sender's heartbeat interval from its first heartbeats, and downsamples them to the interval of
+ * the watched system.
+ */
 import type { Ms } from '../../base/model.ts';
 import { isSent, slotFor, thinningFor } from '../tuning/thinning.ts';
 
-/** So many heartbeats show the interval. */
-const FIRST = 6;
-/** Intervals that differ by less are the same. */
-const TOLERANCE = 0.05;
-/** Over so many heartbeats, lateness of less than one interval stays within the tolerance. */
-const MOST = 1 + 1 / TOLERANCE;
-/** Gaps that agree to within this share of the interval show no jitter. */
-const PUNCTUAL = 0.02;
+/** The number of heartbeats needed for a first estimate of the interval. */
+const MIN_SAMPLES = 6;
+/** Two intervals that differ by at most this fraction count as equal. */
+const INTERVAL_TOLERANCE = 0.05;
+/**
+ * Over this many heartbeats, a delay of less than one interval changes the mean gap by less than the
+ * tolerance.
+ */
+const MAX_SAMPLES = 1 + 1 / INTERVAL_TOLERANCE;
+/** A sender whose gaps differ by at most this fraction of the interval counts as free of jitter. */
+const JITTER_THRESHOLD = 0.02;
 
 export class SenderPace {
-  /** Time between heartbeats of the sender, as people choose it. Assumed until `isKnown`. */
+  /**
+   * The sender's heartbeat interval, rounded to a value that a user would configure. An assumption until
+   * `isKnown` is true.
+   */
   interval: Ms;
   isKnown = false;
-  readonly #wanted: Ms | undefined;
-  /** Of so many heartbeats, one counts. */
-  #every = 1;
-  /** False while lateness could explain why the heartbeats differ from `interval`. */
+  readonly #systemInterval: Ms | undefined;
+  /** The downsampling factor: one of this many heartbeats is passed to the detectors. */
+  #downsamplingFactor = 1;
+  /**
+   * Whether the estimate is final. False while jitter could still explain why the gaps differ from
+   * `interval`.
+   */
   #isSettled = false;
-  #first: { readonly seq: number; readonly sentAt: Ms }[] = [];
+  #samples: { readonly seq: number; readonly sentAt: Ms }[] = [];
 
-  /** @param wanted interval of the system; undefined if any will do */
-  constructor(assumed: Ms, wanted: Ms | undefined) {
+  /**
+   * @param assumed the interval to use until it has been estimated
+   * @param systemInterval the heartbeat interval of the watched system; undefined if any interval is
+   * acceptable
+   */
+  constructor(assumed: Ms, systemInterval: Ms | undefined) {
     this.interval = assumed;
-    this.#wanted = wanted;
+    this.#systemInterval = systemInterval;
   }
 
-  /** Whether the sender sends fewer heartbeats than the system. */
+  /** Whether the sender sends less often than the watched system would. */
   get isTooSlow(): boolean {
-    return this.#wanted !== undefined && thinningFor(this.#wanted, this.interval) === undefined;
+    return (
+      this.#systemInterval !== undefined && thinningFor(this.#systemInterval, this.interval) === undefined
+    );
   }
 
-  /** The number that the system would have given to this heartbeat; undefined if it would not have sent it. */
+  /**
+   * Returns a heartbeat's sequence number after downsampling, or undefined if the system would not have sent
+   * that heartbeat.
+   */
   slotOf(seq: number): number | undefined {
-    return isSent(seq, this.#every) ? slotFor(seq, this.#every) : undefined;
+    return isSent(seq, this.#downsamplingFactor) ? slotFor(seq, this.#downsamplingFactor) : undefined;
   }
 
-  /** The sender was replaced by another process, which may send more often or less. */
+  /** Restarts the estimate, because a new sender process may use a different interval. */
   restart(): void {
     this.isKnown = false;
     this.#isSettled = false;
-    this.#first = [];
+    this.#samples = [];
   }
 
-  /** Returns true when the interval turns out to be another one than assumed. */
+  /** Adds a heartbeat to the estimate. Returns true if this changed `interval`. */
   learn(seq: number, sentAt: Ms): boolean {
-    if (this.#isSettled || this.#first.push({ seq, sentAt }) < FIRST) return false;
-    const gaps = this.#first
+    if (this.#isSettled || this.#samples.push({ seq, sentAt }) < MIN_SAMPLES) return false;
+    const gaps = this.#samples
       .slice(1)
-      .map((one, i) => (one.sentAt - this.#first[i]!.sentAt) / (one.seq - this.#first[i]!.seq))
+      .map((sample, i) => (sample.sentAt - this.#samples[i]!.sentAt) / (sample.seq - this.#samples[i]!.seq))
       .sort((a, b) => a - b);
     const median = gaps[gaps.length >> 1]!;
-    // what came together says nothing
+    // Heartbeats that came in a burst reveal nothing about the interval, so start over.
     if (!(median >= 1)) {
-      this.#first = [];
+      this.#samples = [];
       return false;
     }
     this.isKnown = true;
-    const isSame = Math.abs(median / this.interval - 1) <= TOLERANCE;
+    const isSame = Math.abs(median / this.interval - 1) <= INTERVAL_TOLERANCE;
     const mayBeLate = !isSame && this.#mayBeLate(gaps);
-    if (mayBeLate && this.#first.length < MOST) return false;
+    if (mayBeLate && this.#samples.length < MAX_SAMPLES) return false;
     this.#isSettled = true;
-    this.#first = [];
+    this.#samples = [];
     if (isSame || mayBeLate) return false;
-    const every = this.#wanted === undefined ? 1 : thinningFor(this.#wanted, median);
+    const factor = this.#systemInterval === undefined ? 1 : thinningFor(this.#systemInterval, median);
     this.interval =
-      this.#wanted !== undefined && Number.isInteger(every)
-        ? this.#wanted / every!
+      this.#systemInterval !== undefined && Number.isInteger(factor)
+        ? this.#systemInterval / factor!
         : Number(median.toPrecision(2));
-    this.#every = every ?? 1;
+    this.#downsamplingFactor = factor ?? 1;
     return true;
   }
 
   /**
-   * Whether a sender with jitter may still be on the assumed schedule. Lateness changes single gaps, but only another interval adds up.
+   * Whether jitter alone could explain the gaps. Jitter changes individual gaps, but only a different
+   * interval makes the send times drift from the assumed schedule.
    * @param gaps in ascending order
    */
   #mayBeLate(gaps: readonly Ms[]): boolean {
-    const first = this.#first[0]!;
-    const last = this.#first.at(-1)!;
+    const first = this.#samples[0]!;
+    const last = this.#samples.at(-1)!;
     const drift = last.sentAt - first.sentAt - (last.seq - first.seq) * this.interval;
-    const hasJitter = gaps.at(-1)! - gaps[0]! > PUNCTUAL * this.interval;
+    const hasJitter = gaps.at(-1)! - gaps[0]! > JITTER_THRESHOLD * this.interval;
     return hasJitter && Math.abs(drift) < this.interval;
   }
 }

@@ -1,90 +1,116 @@
-/** What the heartbeats of one peer mean for the setting used today, and what they would have meant for others. Uses no clock. */
+/**
+ * Runs the current configuration and its alternatives on the heartbeats of one peer. All times are passed in;
+ * this module reads no clock.
+ */
 import type { Ms, NodeId } from '../../base/model.ts';
 import { MINUTE } from '../../base/util/units.ts';
 import { FreshnessFilter } from '../../trace/trace.ts';
 import { Monitor } from '../candidates/monitor.ts';
 import type { WatchedSetting } from './settings.ts';
 
-/** Until then, detectors still learn: only a silence that is too long for all settings is reported, and none that has ended. */
-const LEARNING = 10;
-const LONG_SILENCE = 3;
-/** For quantiles. */
-const KEPT_GAPS = 1000;
-const MINUTES = 60;
+/**
+ * Detectors are still warming up during a peer's first heartbeats. In that period, a suspicion is reported
+ * only if every configuration has timed out, and no false positive is counted.
+ */
+const WARM_UP_HEARTBEATS = 10;
+/** During the warm-up, a peer must also be silent for this many intervals before it is suspected. */
+const MIN_WARM_UP_SILENT_INTERVALS = 3;
+/** The number of recent gaps that are kept for computing percentiles. */
+const GAP_WINDOW_SIZE = 1000;
+const HISTORY_MINUTES = 60;
 
 export type What =
   | 'near miss'
   | 'suspected'
   | 'false positive'
   | 'restarted'
-  /** The suspicion of a sender without numbers has ended, so nobody knows whether it had restarted. */
+  /**
+   * A suspicion ended, but the sender has no sequence numbers, so a false positive cannot be told from a
+   * restart.
+   */
   | 'came back'
-  /** Nobody expects heartbeats any more: its source has ended, or another one holds the lease. */
+  /**
+   * No more heartbeats are expected from the peer, for example because its input ended or another peer took
+   * over its lease.
+   */
   | 'gone'
-  /** What the log of the system itself says. */
+  /** This kind and the next two come from the watched system's own log, not from flatline's detectors. */
   | 'suspected by the system'
   | 'trusted by the system'
   | 'late for the system'
-  /** Only flatline itself. */
+  /** The flatline process itself was paused. Peers never have this event. */
   | 'paused'
   | 'note';
 
 export interface WatchEvent {
   readonly what: What;
   readonly peer: NodeId;
-  /** In ms since 1970. */
+  /** The time of the event, in ms since 1970. */
   readonly at: number;
-  /** Time without a heartbeat. */
+  /** How long the peer had been silent. For a `paused` event, the length of the pause. */
   readonly silence: Ms;
-  /** Until the deadline when the heartbeat came; negative if it came too late. */
+  /** The time left until the deadline when the heartbeat arrived; negative if it missed the deadline. */
   readonly left: Ms;
-  /** Heartbeats missing in the silence, by their numbers. */
+  /** The number of heartbeats lost during the silence, according to their sequence numbers. */
   readonly missing: number;
-  /** What a `note` says. */
+  /** The message of a `note` event. */
   readonly text?: string;
 }
 
 interface PeerListener {
-  /** In ms since 1970. */
+  /** Converts a time on the peer's clock to ms since 1970. */
   dateOf(time: Ms): number;
   tell(event: WatchEvent): void;
-  /** Between two heartbeats of one process. */
+  /** Reports the gap between two consecutive heartbeats of the same incarnation. */
   gap(length: Ms): void;
 }
 
+/** How close a peer came to being suspected during one minute. */
 export interface Minute {
   readonly start: Ms;
-  /** The largest part of the allowed silence that was used; from 1 on, the peer is suspected. */
+  /** The largest fraction of the timeout that a silence used up. At 1 or more, the peer was suspected. */
   used: number;
+  /** The least time that was left until the deadline. */
   left: Ms;
 }
 
+/**
+ * Tracks one peer: runs a detector per configuration on its heartbeats, keeps statistics and emits events.
+ */
 export class PeerWatch {
   readonly name: NodeId;
+  /** The number of heartbeats received. */
   heard = 0;
+  /** The arrival time of the last heartbeat on the peer's clock, which excludes pauses of flatline. */
   lastAt: Ms = 0;
-  /** The same in ms since 1970. Pauses of flatline are part of it. */
+  /**
+   * The arrival time of the last heartbeat in ms since 1970. Unlike `lastAt`, it includes pauses of flatline.
+   */
   lastDate = Number.NaN;
-  /** False positives, by setting. */
+  /** The number of false positives of each configuration. */
   readonly falsePositives: number[];
   nearMisses = 0;
   missing = 0;
-  /** The silence that came closest to the deadline, or went furthest beyond. */
+  /** The heartbeat that came closest to its deadline, or missed it by the most. */
   closest: { readonly left: Ms; readonly at: number } | undefined;
-  /** Whether the sender numbers its heartbeats. */
+  /** Whether the sender's heartbeats carry sequence numbers. */
   numbered = false;
   readonly minutes: Minute[] = [];
-  /** Time between its heartbeats. */
+  /** The peer's heartbeat interval. */
   readonly interval: Ms;
   readonly #monitors: readonly Monitor[];
+  /** The index of the current configuration. */
   readonly today: number;
   readonly #listener: PeerListener;
-  readonly #fresh = new FreshnessFilter();
-  readonly #gaps = new Float64Array(KEPT_GAPS);
+  readonly #freshnessFilter = new FreshnessFilter();
+  readonly #gaps = new Float64Array(GAP_WINDOW_SIZE);
   #lastSeq: number | undefined;
   #isSuspected = false;
-  /** The heartbeat that is being handled. */
-  #coming: { readonly restarted: boolean; readonly left: Ms; readonly missing: number } | undefined;
+  /**
+   * Details of the heartbeat being processed, for the callbacks that it triggers. Undefined between
+   * heartbeats.
+   */
+  #arriving: { readonly restarted: boolean; readonly left: Ms; readonly missing: number } | undefined;
 
   constructor(name: NodeId, settings: readonly WatchedSetting[], interval: Ms, listener: PeerListener) {
     this.name = name;
@@ -96,7 +122,7 @@ export class PeerWatch {
       ({ create }, i) =>
         new Monitor(
           () => create(interval),
-          (at, opinion) => this.#changed(i, at, opinion === 'suspect'),
+          (at, opinion) => this.#handleOpinionChange(i, at, opinion === 'suspect'),
         ),
     );
   }
@@ -109,7 +135,7 @@ export class PeerWatch {
     return this.#isSuspected;
   }
 
-  /** Of the same peer, with other detectors. */
+  /** Carries over the counts from the same peer's previous tracker, after its detectors were replaced. */
   addCountsOf({ falsePositives, nearMisses, missing, closest }: PeerWatch): void {
     falsePositives.forEach((count, i) => {
       this.falsePositives[i]! += count;
@@ -126,43 +152,48 @@ export class PeerWatch {
     this.closest = undefined;
   }
 
-  /** All that is known of it is when its last heartbeat came. */
+  /** Initialises a peer of which only the time of the last heartbeat is known. */
   lastHeard(at: Ms): void {
     for (const monitor of this.#monitors) monitor.heartbeat(at, 0, at);
-    [this.heard, this.lastAt, this.lastDate] = [1, at, this.#listener.dateOf(at)];
+    this.heard = 1;
+    this.lastAt = at;
+    this.lastDate = this.#listener.dateOf(at);
   }
 
-  /** An earlier watch has said so, perhaps after heartbeats that it could not save. */
+  /**
+   * Restores a suspicion that an earlier watch reported, possibly after heartbeats that it could not record.
+   */
   wasSuspected(): void {
-    if (this.heard > LEARNING) this.#monitors[this.today]!.expire(this.deadline);
+    if (this.heard > WARM_UP_HEARTBEATS) this.#monitors[this.today]!.expire(this.deadline);
     else this.#isSuspected = true;
   }
 
-  /** The silence that each setting allows now. */
+  /** The effective timeout of each configuration, counted from the last heartbeat. */
   get allowed(): readonly Ms[] {
     return this.#monitors.map(({ deadline }) => deadline - this.lastAt);
   }
 
   heartbeat(at: Ms, seq: number, sentAt: Ms, incarnation: number): void {
-    const freshness = this.#fresh.judge(incarnation, seq);
+    const freshness = this.#freshnessFilter.judge(incarnation, seq);
     if (freshness === 'stale') {
-      if (this.#fresh.isOvertaken) for (const monitor of this.#monitors) monitor.overtaken(at, seq, sentAt);
+      if (this.#freshnessFilter.isOvertaken)
+        for (const monitor of this.#monitors) monitor.overtaken(at, seq, sentAt);
       return;
     }
     const restarted = freshness === 'restarted';
     const missing = this.#lastSeq === undefined || restarted ? 0 : seq - this.#lastSeq - 1;
     const left = this.deadline - at;
-    this.#coming = { restarted, left, missing };
-    if (this.heard > LEARNING && !restarted) this.#compare(at, left, missing);
+    this.#arriving = { restarted, left, missing };
+    if (this.heard > WARM_UP_HEARTBEATS && !restarted) this.#checkCloseCall(at, left, missing);
     for (const monitor of this.#monitors) {
       monitor.expire(at);
       if (restarted) monitor.restart();
       monitor.heartbeat(at, seq, sentAt);
     }
-    if (this.#isSuspected && this.heard <= LEARNING) this.#ended(at);
-    this.#coming = undefined;
+    if (this.#isSuspected && this.heard <= WARM_UP_HEARTBEATS) this.#endSuspicion(at);
+    this.#arriving = undefined;
     if (this.heard > 0 && !restarted) {
-      this.#gaps[(this.heard - 1) % KEPT_GAPS] = at - this.lastAt;
+      this.#gaps[(this.heard - 1) % GAP_WINDOW_SIZE] = at - this.lastAt;
       this.#listener.gap(at - this.lastAt);
     }
     this.missing += missing;
@@ -175,70 +206,75 @@ export class PeerWatch {
   expire(now: Ms): void {
     if (this.heard === 0) return;
     for (const monitor of this.#monitors) monitor.expire(now);
-    // how dead a dead peer is says nothing about close calls
-    if (this.heard > LEARNING) this.#use(now, Math.max(0, this.deadline - now));
+    // Clamp the margin at zero: how long a crashed peer stays silent says nothing about close calls.
+    if (this.heard > WARM_UP_HEARTBEATS) this.#recordMargin(now, Math.max(0, this.deadline - now));
     else if (!this.#isSuspected && this.#isLongSilent(now)) this.#suspect(now);
   }
 
   #isLongSilent(now: Ms): boolean {
     return (
-      now - this.lastAt >= LONG_SILENCE * this.interval &&
+      now - this.lastAt >= MIN_WARM_UP_SILENT_INTERVALS * this.interval &&
       this.#monitors.every(({ deadline }) => now >= deadline)
     );
   }
 
-  /** The median gap, the 99th percentile and the longest, of the last thousand. */
+  /** Returns the median, p99 and maximum of the last 1000 gaps. */
   gaps(): readonly [Ms, Ms, Ms] {
-    const sorted = this.#gaps.slice(0, Math.min(this.heard - 1, KEPT_GAPS)).sort();
-    const at = (share: number): Ms => sorted[Math.floor(share * (sorted.length - 1))] ?? Number.NaN;
-    return [at(0.5), at(0.99), at(1)];
+    const sorted = this.#gaps.slice(0, Math.min(this.heard - 1, GAP_WINDOW_SIZE)).sort();
+    const quantile = (fraction: number): Ms =>
+      sorted[Math.floor(fraction * (sorted.length - 1))] ?? Number.NaN;
+    return [quantile(0.5), quantile(0.99), quantile(1)];
   }
 
-  #compare(at: Ms, left: Ms, missing: number): void {
-    this.#use(at, left);
+  #checkCloseCall(at: Ms, left: Ms, missing: number): void {
+    this.#recordMargin(at, left);
     if (!this.closest || left < this.closest.left) this.closest = { left, at: this.#listener.dateOf(at) };
     const silence = at - this.lastAt;
-    // half of the time from when the heartbeat was due to the deadline
+    // A near miss uses at least half of the time between when the heartbeat was due and the deadline.
     if (left <= 0 || left > (silence + left - this.interval) / 2) return;
     this.nearMisses++;
-    this.#tell('near miss', at, { silence, left, missing });
+    this.#emit('near miss', at, { silence, left, missing });
   }
 
-  #use(now: Ms, left: Ms): void {
+  #recordMargin(now: Ms, left: Ms): void {
     const silence = now - this.lastAt;
     const start = now - (now % MINUTE);
     let minute = this.minutes.at(-1);
     if (minute?.start !== start) {
       minute = { start, used: 0, left: Number.POSITIVE_INFINITY };
-      if (this.minutes.push(minute) > MINUTES) this.minutes.shift();
+      if (this.minutes.push(minute) > HISTORY_MINUTES) this.minutes.shift();
     }
     minute.used = Math.max(minute.used, silence / (silence + left));
     minute.left = Math.min(minute.left, left);
   }
 
-  #changed(setting: number, at: Ms, suspects: boolean): void {
-    if (this.heard <= LEARNING) return;
-    // without numbers, most of them are: a restart rarely takes so long
-    if (!suspects && !this.#coming!.restarted) this.falsePositives[setting]!++;
-    if (setting !== this.today) return;
+  #handleOpinionChange(configurationIndex: number, at: Ms, suspects: boolean): void {
+    if (this.heard <= WARM_UP_HEARTBEATS) return;
+    // Without sequence numbers a restart cannot be ruled out. Count a false positive anyway, because a
+    // restart rarely causes a silence of this length.
+    if (!suspects && !this.#arriving!.restarted) this.falsePositives[configurationIndex]!++;
+    if (configurationIndex !== this.today) return;
     if (suspects) this.#suspect(at);
-    else this.#ended(at, this.numbered);
+    else this.#endSuspicion(at, this.numbered);
   }
 
   #suspect(at: Ms): void {
     this.#isSuspected = true;
-    this.#tell('suspected', at, { silence: at - this.lastAt, left: 0, missing: 0 });
+    this.#emit('suspected', at, { silence: at - this.lastAt, left: 0, missing: 0 });
   }
 
-  /** A suspicion has ended. @param isSure whether a restart would have shown */
-  #ended(at: Ms, isSure = false): void {
+  /**
+   * Reports the end of a suspicion.
+   * @param canDetectRestart whether a restart would have been visible in the heartbeats
+   */
+  #endSuspicion(at: Ms, canDetectRestart = false): void {
     this.#isSuspected = false;
-    const { restarted, left, missing } = this.#coming!;
-    const what = restarted ? 'restarted' : isSure ? 'false positive' : 'came back';
-    this.#tell(what, at, { silence: at - this.lastAt, left: Math.min(0, left), missing });
+    const { restarted, left, missing } = this.#arriving!;
+    const what = restarted ? 'restarted' : canDetectRestart ? 'false positive' : 'came back';
+    this.#emit(what, at, { silence: at - this.lastAt, left: Math.min(0, left), missing });
   }
 
-  #tell(what: What, time: Ms, details: Pick<WatchEvent, 'silence' | 'left' | 'missing'>): void {
+  #emit(what: What, time: Ms, details: Pick<WatchEvent, 'silence' | 'left' | 'missing'>): void {
     this.#listener.tell({ what, peer: this.name, at: this.#listener.dateOf(time), ...details });
   }
 }

@@ -69,7 +69,7 @@ test('a peer is paused, one cut, one killed: Prometheus says so, also while flat
   }
   const expected = ['HeartbeatFalsePositive db1', 'HeartbeatNearMisses db2', 'HeartbeatPeerSuspected db3'];
   await expect.poll(firing, { timeout: 60_000 }).toEqual(expected);
-  for (const one of dashboardQueries()) expect(await query(one), one).not.toEqual([]);
+  for (const expression of dashboardQueries()) expect(await query(expression), expression).not.toEqual([]);
 
   // what the alerts tell people to do
   const commands = await commandsIn(web);

@@ -1,4 +1,7 @@
-/** What the last watch knew, so that a restart forgets nothing: dead peers stay suspected, and detectors need not learn again. */
+/**
+ * Restores the state of the previous watch from its directory, so that after a restart crashed peers stay
+ * suspected and detectors need no new warm-up.
+ */
 import { existsSync } from 'node:fs';
 import type { Ms, NodeId } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
@@ -14,90 +17,110 @@ import { replayPeer } from './replay.ts';
 import { diedInRecordingGap } from './unrecorded-death.ts';
 import type { Watch } from './watch.ts';
 
-/** Of each peer: detectors remember a thousand. A system that sends less often than its senders needs more, and few peers get them. */
-const HEARTBEATS = { fewest: 1100, most: 20_000, together: 200_000 };
-/** A detector that gets only the last heartbeats of a peer is wrong about the first ones. */
-const WARM_UP = 100;
+/**
+ * Limits on the number of heartbeats to replay: `fewest` and `most` per peer, `together` over all peers.
+ * Detectors remember 1000 heartbeats. Downsampling to a system's longer interval needs more, which is
+ * affordable only with few peers.
+ */
+const REPLAY_LIMITS = { fewest: 1100, most: 20_000, together: 200_000 };
+/** The first heartbeats of a partial replay are not counted, because the detector has not warmed up yet. */
+const WARM_UP_HEARTBEATS = 100;
 
+/** The state that the previous watch left in its directory. */
 export interface EarlierWatch {
-  /** Time 0, in ms since 1970. */
+  /** The origin of the watch's clock, in ms since 1970. */
   readonly startedAt: number;
-  /** Time between heartbeats of its senders. */
+  /** The heartbeat interval of the recorded senders. Absent if there is no trace. */
   readonly interval?: Ms;
-  /** The last heartbeats of each peer, on its clock. */
+  /**
+   * The last recorded heartbeats of each peer, on the previous watch's clock. Absent if there is no trace.
+   */
   readonly recording?: OneRecording;
-  /** From when on that has the heartbeats of all peers. */
+  /** The time from which `recording` covers all peers, after their warm-up. */
   readonly since: Ms;
-  /** Peers that it had not forgotten, with their last heartbeats as they were recorded. */
+  /** The last recorded heartbeat of each peer that the previous watch had not forgotten. */
   readonly known: ReadonlyMap<NodeId, LastHeartbeat>;
-  /** Peers that it suspected at its end, with the date of their last heartbeats. */
+  /**
+   * The peers that were suspected when the previous watch ended, with the time of their last heartbeat in ms
+   * since 1970.
+   */
   readonly suspected: ReadonlyMap<NodeId, number>;
-  /** Peers that it heard again after a suspicion, but could not record any more. */
+  /**
+   * The peers whose suspicion ended after their last recorded heartbeat, when the previous watch could no
+   * longer record.
+   */
   readonly back: ReadonlySet<NodeId>;
 }
 
 /**
- * @param date in ms since 1970
- * @param forget what is older does not matter
+ * Reads the state of the previous watch from its traces and event log.
+ * @param date the current time, in ms since 1970
+ * @param forget peers that have been silent for longer than this are left out
  */
 export function earlierWatch(folder: string, date: number, forget: Ms): EarlierWatch {
-  // if the clock was set back, the end of a suspicion has an earlier date
+  // Read an extra day: if the clock was set back, the end of a suspicion is dated before its start.
   const events = readEvents(folder, date - forget - DAY);
   const stillSuspected = suspectedAfter(events);
-  const suspected = new Map([...lastDates(stillSuspected)].filter(([, last]) => last >= date - forget));
-  const { trace, each = 0 } = lastHeartbeats(folder, date - Math.max(forget, DAY)) ?? {};
+  const suspected = new Map(
+    [...toLastHeartbeatDates(stillSuspected)].filter(([, last]) => last >= date - forget),
+  );
+  const { trace, each: heartbeatsPerPeer = 0 } =
+    readLastHeartbeats(folder, date - Math.max(forget, DAY)) ?? {};
   if (!trace) {
-    const startedAt = Math.floor([...suspected.values()].reduce((least, one) => Math.min(least, one), date));
+    const startedAt = Math.floor(
+      [...suspected.values()].reduce((least, lastDate) => Math.min(least, lastDate), date),
+    );
     return { startedAt, since: date - startedAt, known: new Map(), suspected, back: new Set() };
   }
   const recording = oneRecording(trace);
   const { about, listened, clock, end } = recording;
-  const written = new Map(observationsIn(trace).flatMap(lastOf));
-  const ends = new Map(events.filter(({ what }) => ENDS.includes(what)).map((one) => [one.peer, one]));
+  const lastRecorded = new Map(observationsIn(trace).flatMap(toLastHeartbeatEntry));
+  const ends = new Map(events.filter(({ what }) => ENDS.includes(what)).map((event) => [event.peer, event]));
   const known = new Map<NodeId, LastHeartbeat>();
   const back = new Set<NodeId>();
   let since = listened[0]!.from;
   for (const { link, heard, until } of observationsIn(recording)) {
     const last = about.startedAt! + clockTime(clock, heard.at.at(-1)!);
-    const told = ends.get(link.from);
-    const isOver = told !== undefined && !stillSuspected.has(link.from);
-    const unrecorded = isOver && told.at > last + SAME_TIME ? told.what : undefined;
+    const endEvent = ends.get(link.from);
+    const hasSuspicionEnded = endEvent !== undefined && !stillSuspected.has(link.from);
+    const unrecorded =
+      hasSuspicionEnded && endEvent.at > last + EVENT_RESOLUTION_MS ? endEvent.what : undefined;
     if (until < end || last <= date - forget || unrecorded === 'gone') continue;
-    known.set(link.from, written.get(link.from)!);
+    known.set(link.from, lastRecorded.get(link.from)!);
     if (unrecorded) back.add(link.from);
-    if (heard.at.length >= each) since = Math.max(since, heard.at[WARM_UP]!);
+    if (heard.at.length >= heartbeatsPerPeer) since = Math.max(since, heard.at[WARM_UP_HEARTBEATS]!);
   }
-  // if the clock was set back, now is after the end all the same
-  const startedAt = Math.min(about.startedAt!, Math.floor(date - end - SAME_TIME));
+  // Keep the current time after the end of the trace, even if the clock was set back.
+  const startedAt = Math.min(about.startedAt!, Math.floor(date - end - EVENT_RESOLUTION_MS));
   return { startedAt, interval: about.interval, recording, since, known, suspected, back };
 }
 
-/** Events have whole milliseconds. */
-const SAME_TIME: Ms = 1;
+/** Event times are rounded to whole milliseconds, so times this close together count as equal. */
+const EVENT_RESOLUTION_MS: Ms = 1;
 
-function lastHeartbeats(folder: string, from: number): { trace: Trace; each: number } | undefined {
+function readLastHeartbeats(folder: string, from: number): { trace: Trace; each: number } | undefined {
   if (!existsSync(folder)) return undefined;
   try {
-    const { fewest, most, together } = HEARTBEATS;
+    const { fewest, most, together } = REPLAY_LIMITS;
     const trace = readParts(folder, { from, last: fewest });
     const peers = new Set(observationsIn(trace).map(({ link }) => link.from)).size;
-    const each = Math.min(most, Math.floor(together / peers));
-    if (each <= fewest) return { trace, each: fewest };
-    return { trace: readParts(folder, { from, last: each }), each };
+    const heartbeatsPerPeer = Math.min(most, Math.floor(together / peers));
+    if (heartbeatsPerPeer <= fewest) return { trace, each: fewest };
+    return { trace: readParts(folder, { from, last: heartbeatsPerPeer }), each: heartbeatsPerPeer };
   } catch (error) {
-    // it has just begun, or is damaged: then there is less to know
+    // The trace is too new to be read, or damaged. The watch then starts without it.
     if (error instanceof FlatlineError) return undefined;
     throw error;
   }
 }
 
-function lastOf({ link, heard: { seq, incarnation } }: Observation): [NodeId, LastHeartbeat][] {
+function toLastHeartbeatEntry({ link, heard: { seq, incarnation } }: Observation): [NodeId, LastHeartbeat][] {
   return seq.length === 0 ? [] : [[link.from, { seq: seq.at(-1)!, incarnation: incarnation?.at(-1) ?? 0 }]];
 }
 
 /**
- * Shows a new watch what earlier ones have heard, up to the end of their recording.
- * @returns the last heartbeats, so that restarts since then are noticed
+ * Replays the heartbeats that earlier watches recorded into a new watch.
+ * @returns the last heartbeat of each peer, so that restarts since then can be detected
  */
 export function recall(watch: Watch, earlier: EarlierWatch): Map<NodeId, LastHeartbeat> {
   const { recording, since, suspected, back } = earlier;
@@ -110,15 +133,16 @@ export function recall(watch: Watch, earlier: EarlierWatch): Map<NodeId, LastHea
     const { link, heard, until } = observation;
     const last = known.get(link.from);
     if (!last || until < end) continue;
-    // the next heartbeat has the number of restarts that the recorder knows
+    // Replay with the incarnation number that the recorder will give to the peer's next heartbeat.
     replayPeer(watch, observation, breaks, { since, incarnation: last.incarnation });
     const peer = watch.peers.get(link.from);
-    const told = suspected.get(link.from);
-    if (told !== undefined) {
+    const lastDate = suspected.get(link.from);
+    if (lastDate !== undefined) {
       peer?.wasSuspected();
-      if (peer && diedInRecordingGap(recording, told)) peer.lastDate = Math.max(peer.lastDate, told);
+      if (peer && diedInRecordingGap(recording, lastDate)) peer.lastDate = Math.max(peer.lastDate, lastDate);
     } else if (peer?.isSuspected && back.has(link.from)) {
-      // it stands for those that were not recorded, or the end of this suspicion would be told twice
+      // Insert one heartbeat in place of the unrecorded ones, or the end of this suspicion would be reported
+      // twice.
       const next = { seq: last.seq + 1, incarnation: last.incarnation };
       const delay = heard.at.at(-1)! - heard.sentAt.at(-1)!;
       watch.heartbeat({ peer: link.from, at: end, sentAt: end - delay, numbered: true, ...next });
@@ -128,19 +152,24 @@ export function recall(watch: Watch, earlier: EarlierWatch): Map<NodeId, LastHea
   return known;
 }
 
-/** Whom the watch of a folder takes for dead, with the dates of their last heartbeats. @param since in ms since 1970 */
+/**
+ * Returns the peers that a directory's event log leaves suspected, with the time of their last heartbeat.
+ * @param since ignore events before this time, in ms since 1970
+ */
 export function suspectedIn(folder: string, since: number): Map<NodeId, number> {
-  return lastDates(suspectedAfter(readEvents(folder, since)));
+  return toLastHeartbeatDates(suspectedAfter(readEvents(folder, since)));
 }
 
-function lastDates(suspected: ReadonlyMap<NodeId, WatchEvent>): Map<NodeId, number> {
+function toLastHeartbeatDates(suspected: ReadonlyMap<NodeId, WatchEvent>): Map<NodeId, number> {
   return new Map(Array.from(suspected, ([peer, { at, silence }]) => [peer, at - silence]));
 }
 
-/** What ends a suspicion. */
+/** The kinds of events that end a suspicion. */
 export const ENDS: readonly What[] = ['false positive', 'came back', 'restarted', 'gone'];
 
-/** Whom a watch takes for dead after these events, and how it said so. */
+/**
+ * Returns the peers that are still suspected after the events, each with the event that began its suspicion.
+ */
 export function suspectedAfter(events: readonly WatchEvent[]): Map<NodeId, WatchEvent> {
   const suspected = new Map<NodeId, WatchEvent>();
   for (const event of events) {

@@ -1,63 +1,72 @@
-/** Shows the recorded heartbeats of one peer to a watch, as if they came now. */
+/** Replays the recorded heartbeats of one peer into a watch, as if they were arriving live. */
 import type { Ms } from '../../base/model.ts';
 import type { Observation } from '../../trace/trace.ts';
 import type { Break } from '../../trace/without-pauses.ts';
 import type { Watch } from './watch.ts';
 
-/** The history of a dead peer has each minute too. */
-const LOOK_EVERY: Ms = 30_000;
+/**
+ * Deadlines are checked this often during a silence, so that a crashed peer's history has an entry for every
+ * minute.
+ */
+const EXPIRY_STEP_MS: Ms = 30_000;
 
-interface Replaying {
-  /** Earlier heartbeats only teach its detectors. */
+interface ReplayOptions {
+  /** Heartbeats before this time only warm up the detectors, and are not counted. */
   readonly since: Ms;
-  /** Whether the sender numbers its heartbeats (default: it does). */
+  /** Whether the sender's heartbeats carry sequence numbers (default: true). */
   readonly numbered?: boolean;
-  /** Of its last heartbeat, if later ones follow that count from there. */
+  /**
+   * The incarnation number to give the last replayed heartbeat, so that live heartbeats can continue from it.
+   */
   readonly incarnation?: number;
 }
 
-/** @param observation of one recording, which has these breaks */
+/**
+ * Replays one peer's observation.
+ * @param breaks the periods of the same trace in which the watch was not listening
+ */
 export function replayPeer(
   watch: Watch,
   { link, heard, until }: Observation,
   breaks: readonly Break[],
-  { since, numbered = true, incarnation: last }: Replaying,
+  { since, numbered = true, incarnation: targetIncarnation }: ReplayOptions,
 ): void {
   const peer = link.from;
   const { at, seq, sentAt, incarnation } = heard;
-  const lives = incarnation?.at(-1) ?? 0;
-  const more = (last ?? lives) - lives;
-  let next = 0;
-  let looked = at[0]!;
-  let isBefore = true;
-  const look = (now: Ms): void => {
-    for (; looked + LOOK_EVERY < now; looked += LOOK_EVERY) watch.expirePeer(peer, looked + LOOK_EVERY);
+  const recordedIncarnation = incarnation?.at(-1) ?? 0;
+  const incarnationOffset = (targetIncarnation ?? recordedIncarnation) - recordedIncarnation;
+  let nextBreak = 0;
+  let checkedUntil = at[0]!;
+  let isWarmingUp = true;
+  const expireUntil = (now: Ms): void => {
+    for (; checkedUntil + EXPIRY_STEP_MS < now; checkedUntil += EXPIRY_STEP_MS)
+      watch.expirePeer(peer, checkedUntil + EXPIRY_STEP_MS);
   };
-  const passTo = (now: Ms): void => {
-    for (; next < breaks.length && breaks[next]!.until <= now; next++) {
-      look(breaks[next]!.from);
-      watch.skipFor(peer, breaks[next]!);
-      looked = Math.max(looked, breaks[next]!.until);
+  const advanceTo = (now: Ms): void => {
+    for (; nextBreak < breaks.length && breaks[nextBreak]!.until <= now; nextBreak++) {
+      expireUntil(breaks[nextBreak]!.from);
+      watch.skipFor(peer, breaks[nextBreak]!);
+      checkedUntil = Math.max(checkedUntil, breaks[nextBreak]!.until);
     }
-    look(now);
-    if (isBefore && now >= since) watch.peers.get(peer)?.forgetCounts();
-    isBefore = now < since;
+    expireUntil(now);
+    if (isWarmingUp && now >= since) watch.peers.get(peer)?.forgetCounts();
+    isWarmingUp = now < since;
   };
   for (let row = 0; row < at.length; row++) {
-    passTo(at[row]!);
-    const life = (incarnation?.[row] ?? 0) + more;
-    // an earlier watch has lost count of its restarts
-    if (life < 0) continue;
+    advanceTo(at[row]!);
+    const shiftedIncarnation = (incarnation?.[row] ?? 0) + incarnationOffset;
+    // The shifted incarnation is negative if an earlier watch lost count of the peer's restarts.
+    if (shiftedIncarnation < 0) continue;
     watch.heartbeat({
       peer,
       at: at[row]!,
       seq: seq[row]!,
       sentAt: sentAt[row]!,
-      incarnation: life,
+      incarnation: shiftedIncarnation,
       numbered,
     });
-    looked = at[row]!;
+    checkedUntil = at[row]!;
   }
-  passTo(until);
+  advanceTo(until);
   watch.expirePeer(peer, until);
 }

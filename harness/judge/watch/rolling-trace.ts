@@ -1,4 +1,7 @@
-/** A recording for weeks: one trace per day, and the oldest are deleted. A gap that crosses midnight is in the later trace. */
+/**
+ * Records for weeks by rotating trace files: one per day, with the oldest deleted. A gap that spans midnight
+ * belongs to the later file.
+ */
 import { existsSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Link, Ms } from '../../base/model.ts';
@@ -14,9 +17,12 @@ import { TraceWriter } from '../../trace/write.ts';
 
 type Heartbeat = readonly [seq: number, sentAt: Ms, at: Ms, incarnation?: number];
 
-interface Open {
+interface OpenObservation {
   readonly link: Link;
-  /** In the current trace; undefined until the peer is heard there. */
+  /**
+   * The observation's number in the current trace file. Undefined until that file has a heartbeat from the
+   * peer.
+   */
   number: number | undefined;
   last: Heartbeat | undefined;
 }
@@ -24,73 +30,89 @@ interface Open {
 export interface Rolling {
   readonly folder: string;
   readonly about: Omit<About, 'name' | 'startedAt'>;
-  /** Time 0 of the recorder, in ms since 1970. */
+  /** The origin of the recorder's clock, in ms since 1970. */
   readonly startedAt: number;
+  /** The period that one trace file covers. */
   readonly every: Ms;
-  /** Bytes of all traces together. */
+  /** The size limit of all trace files together, in bytes. */
   readonly most: number;
-  /** Traces that ended longer ago are deleted (default: none). */
+  /** Trace files that ended longer ago than this are deleted (default: no age limit). */
   readonly keep?: Ms;
-  /** From when on the watch listens, and until when it has so far. Each trace notes its part of that time, also if no heartbeat comes. */
+  /**
+   * The period in which the watch has been listening. Each trace file records its part of that period, even
+   * if no heartbeat arrives.
+   */
   readonly listens?: { readonly from: Ms; until(): Ms };
-  /** Nothing can be recorded, or it can again. */
+  /** Called with the error when recording stops, and with undefined when it resumes. */
   readonly trouble?: (at: Ms, problem: FlatlineError | undefined) => void;
 }
 
-/** After so many intervals without a heartbeat, nobody knows whether the peer is still there. */
-const SILENT_INTERVALS = 10;
-/** A trace ends early if it would fill so much of the allowed space: then there is something older to delete. */
-const LARGEST_SHARE = 1 / 8;
+/**
+ * When a trace file is closed, the observation of a peer that has been silent for this many intervals ends at
+ * its last heartbeat, because the peer may be gone.
+ */
+const MAX_SILENT_INTERVALS = 10;
+/**
+ * A trace file is rotated early when it exceeds this fraction of the size limit, so that there is always an
+ * older file to delete.
+ */
+const MAX_FILE_FRACTION = 1 / 8;
 
 export class RollingTrace implements RecorderOutput {
-  readonly #how: Rolling;
+  readonly #options: Rolling;
   #startedAt: number;
-  readonly #open = new Map<number, Open>();
+  readonly #open = new Map<number, OpenObservation>();
   #opened = 0;
   #stalls: Span[] = [];
   #writer: TraceWriter | undefined;
   #path = '';
   #about: Rolling['about'];
-  /** Heartbeats that wait until it is known how often they come. */
+  /** Heartbeats that are buffered until the senders' interval is known. Undefined when not buffering. */
   #held: (readonly [observation: number, heartbeat: Heartbeat])[] | undefined;
-  /** On the recorder's clock. */
+  /** The start of the current trace file, on the recorder's clock. */
   #start: Ms = 0;
   #end: Ms = 0;
   #now: Ms = 0;
-  /** Since when the current trace, or else the next one, has all that was heard. Undefined while nothing can be recorded. */
-  #since: Ms | undefined;
-  /** Until when the current trace says so. */
-  #noted: Ms | undefined;
-  /** Peers that were forgotten since then. */
+  /**
+   * The time from which the current trace file, or else the next one, contains every heartbeat. Undefined
+   * while recording has stopped.
+   */
+  #completeSince: Ms | undefined;
+  /** The end of the listening period that was last written to the current trace file. */
+  #savedUntil: Ms | undefined;
+  /** The peers that were forgotten since the last save. */
   #gone: Gone[] = [];
-  /** The place of the newest trace among those of the folder, and whether its date says so. */
-  #place: { readonly sortedAt: number; readonly isByDate: boolean };
-  /** Why nothing is recorded at the moment. */
+  /**
+   * The sort key of the newest trace file in the directory, and whether that key equals the file's start
+   * date.
+   */
+  #sortKey: { readonly sortedAt: number; readonly isByDate: boolean };
+  /** The error that stopped the recording; undefined while recording works. */
   #problem: FlatlineError | undefined;
-  /** Whether it is worth a try. */
+  /** Whether to attempt writes. False after an error, until the disk has room again. */
   #hasRoom = true;
 
-  constructor(how: Rolling) {
-    this.#how = how;
-    this.#startedAt = how.startedAt;
-    this.#about = how.about;
-    makeFolder(how.folder);
+  constructor(options: Rolling) {
+    this.#options = options;
+    this.#startedAt = options.startedAt;
+    this.#about = options.about;
+    makeFolder(options.folder);
     this.#deleteOldest();
-    this.#since = how.listens?.from;
-    const newest = new RecordingParts(how.folder).all.at(-1);
-    this.#place = { sortedAt: newest && how.listens ? sortedAt(newest) : 0, isByDate: true };
+    this.#completeSince = options.listens?.from;
+    const newest = new RecordingParts(options.folder).all.at(-1);
+    this.#sortKey = { sortedAt: newest && options.listens ? sortedAt(newest) : 0, isByDate: true };
   }
 
-  /** It took until now to open the ports. */
+  /** Moves the start of the listening period to `now`, because opening the ports took until then. */
   listensFrom(now: Ms): void {
-    if (this.#since !== undefined) this.#since = now;
+    if (this.#completeSince !== undefined) this.#completeSince = now;
   }
 
   forgot(gone: Gone): void {
     this.#gone.push(gone);
   }
 
-  /** Writes nothing until `release`: the description of a trace has its interval. */
+  /** Buffers heartbeats until `release` is called, because a trace's header needs the heartbeat interval. */
   hold(): void {
     this.#held = [];
   }
@@ -102,16 +124,19 @@ export class RollingTrace implements RecorderOutput {
   }
 
   describe(about: Rolling['about']): void {
-    // a trace has one interval
+    // A trace file has a single heartbeat interval, so a change starts a new file.
     if (about.interval !== this.#about.interval) this.#endTrace(this.#latest());
     this.#about = about;
-    this.#orStop(() => this.#writer?.describe(this.#aboutTrace()));
+    this.#tryWrite(() => this.#writer?.describe(this.#buildHeader()));
   }
 
-  /** The clock of this machine was set, so another trace begins. @param startedAt time 0 of the recorder */
+  /**
+   * Starts a new trace file after the system clock was changed.
+   * @param startedAt the new origin of the recorder's clock, in ms since 1970
+   */
   dateIs(startedAt: number): void {
     this.#endTrace(this.#latest());
-    if (this.#since !== undefined && !this.#held) this.#since = this.#latest();
+    if (this.#completeSince !== undefined && !this.#held) this.#completeSince = this.#latest();
     this.#startedAt = startedAt;
   }
 
@@ -127,12 +152,13 @@ export class RollingTrace implements RecorderOutput {
       this.#held.push([observation, heartbeat]);
       return;
     }
-    this.#orStop(() => {
+    this.#tryWrite(() => {
       const writer = this.#writerAt(this.#now);
       if (!writer) return;
       if (open.number === undefined) {
         const first = open.last ?? heartbeat;
-        // the last one of the day before starts the first gap of this day
+        // Repeat the peer's last heartbeat from the previous file, because it starts the first gap of this
+        // file.
         open.number = writer.startObservation(open.link, Math.max(0, first[2] - this.#start));
         if (open.last && open.last[2] >= this.#start) this.#write(open.number, open.last);
       }
@@ -143,71 +169,73 @@ export class RollingTrace implements RecorderOutput {
 
   lost(observation: number, seq: number, sentAt: Ms): void {
     const { number } = this.#open.get(observation)!;
-    if (number !== undefined) this.#orStop(() => this.#writer?.lost(number, seq, sentAt - this.#start));
+    if (number !== undefined) this.#tryWrite(() => this.#writer?.lost(number, seq, sentAt - this.#start));
   }
 
   events({ marks = [] }: Parameters<TraceWriter['events']>[0]): void {
-    const own = marks.map(({ at, text }) => ({ at: at - this.#start, text }));
-    this.#orStop(() => this.#writer?.events({ marks: own }));
+    const shifted = marks.map(({ at, text }) => ({ at: at - this.#start, text }));
+    this.#tryWrite(() => this.#writer?.events({ marks: shifted }));
   }
 
   paused(from: Ms, until: Ms): void {
     this.#stalls.push({ from, until });
-    this.#orStop(() => this.#writer?.paused(from - this.#start, until - this.#start));
+    this.#tryWrite(() => this.#writer?.paused(from - this.#start, until - this.#start));
   }
 
   ended(observation: number, until: Ms): void {
     this.release();
     const { number } = this.#open.get(observation)!;
     this.#open.delete(observation);
-    if (number !== undefined) this.#orStop(() => this.#endObservation(number, until));
+    if (number !== undefined) this.#tryWrite(() => this.#endObservation(number, until));
   }
 
   flush(): void {
-    const { most, folder, listens, trouble } = this.#how;
-    this.#orStop(() => {
-      if (listens && !this.#held && this.#latest() !== this.#since) this.#writerAt(this.#latest());
+    const { most, folder, listens, trouble } = this.#options;
+    this.#tryWrite(() => {
+      if (listens && !this.#held && this.#latest() !== this.#completeSince) this.#writerAt(this.#latest());
       if (!this.#writer) return;
       this.#save(this.#latest());
       if (this.#problem) trouble?.(this.#latest(), undefined);
       this.#problem = undefined;
-      if (statSync(`${this.#path}${PART}`).size > most * LARGEST_SHARE) this.#endTrace(this.#latest());
+      if (statSync(`${this.#path}${PART}`).size > most * MAX_FILE_FRACTION) this.#endTrace(this.#latest());
     });
     if (!this.#hasRoom) this.#hasRoom = hasRoom(folder);
   }
 
   finish(): void {
-    this.#orStop(() => this.#writer?.finish());
+    this.#tryWrite(() => this.#writer?.finish());
     this.#writer = undefined;
   }
 
   #latest(): Ms {
-    return Math.max(this.#now, this.#how.listens?.until() ?? 0);
+    return Math.max(this.#now, this.#options.listens?.until() ?? 0);
   }
 
   #save(now: Ms): void {
     this.#writer!.flush();
-    if (!this.#how.listens || (now === this.#noted && this.#gone.length === 0)) return;
-    const gone = this.#gone.map((one) => ({ ...one, at: one.at - this.#start }));
-    this.#writer!.listened({ from: this.#since! - this.#start, until: now - this.#start }, gone);
-    this.#noted = now;
+    if (!this.#options.listens || (now === this.#savedUntil && this.#gone.length === 0)) return;
+    const gone = this.#gone.map((departure) => ({ ...departure, at: departure.at - this.#start }));
+    this.#writer!.listened({ from: this.#completeSince! - this.#start, until: now - this.#start }, gone);
+    this.#savedUntil = now;
     this.#gone = [];
   }
 
-  /** After an error, it goes on without recording. */
-  #orStop(work: () => void): void {
+  /**
+   * Runs a write. If the write fails, stops recording and reports the error, so that the watch keeps running.
+   */
+  #tryWrite(work: () => void): void {
     try {
       work();
     } catch (thrown) {
-      const error = problemOf(thrown, this.#how.folder);
+      const error = toWriteError(thrown, this.#options.folder);
       this.#writer?.abandon();
       this.#writer = undefined;
       this.#hasRoom = false;
-      this.#since = undefined;
+      this.#completeSince = undefined;
       for (const open of this.#open.values()) open.number = undefined;
       if (this.#problem) return;
       this.#problem = error;
-      this.#how.trouble?.(this.#latest(), error);
+      this.#options.trouble?.(this.#latest(), error);
     }
   }
 
@@ -220,41 +248,42 @@ export class RollingTrace implements RecorderOutput {
     if (this.#writer && at < this.#end) return this.#writer;
     this.#endTrace(at);
     if (!this.#hasRoom) return undefined;
-    const { every, folder } = this.#how;
-    // a little earlier, so that the last heartbeats of the day before fit in
+    const { every, folder } = this.#options;
+    // Start the file slightly earlier, so that it can include each peer's last heartbeat from the previous
+    // file.
     const earliest = Array.from(this.#open.values(), ({ last }) => last?.[2] ?? at).filter(
       (last) => last > at - every / 10,
     );
-    this.#since ??= at;
-    const first = this.#how.listens ? Math.min(this.#since, at) : at;
+    this.#completeSince ??= at;
+    const first = this.#options.listens ? Math.min(this.#completeSince, at) : at;
     this.#start = Math.floor(earliest.reduce((least, last) => Math.min(least, last), first));
     this.#end = (Math.floor((this.#startedAt + at) / every) + 1) * every - this.#startedAt;
     this.#stalls = this.#stalls.filter(({ until }) => until > this.#start);
-    this.#path = newPath(folder, this.#startedAt + at);
+    this.#path = findUnusedPath(folder, this.#startedAt + at);
     const began = Math.max(this.#startedAt + this.#start, dateInName(this.#path)!);
-    const place = Math.max(began, this.#place.sortedAt + 1);
-    this.#place = { sortedAt: place, isByDate: place === began };
-    this.#writer = new TraceWriter(this.#path, this.#aboutTrace());
-    this.#noted = undefined;
+    const sortKey = Math.max(began, this.#sortKey.sortedAt + 1);
+    this.#sortKey = { sortedAt: sortKey, isByDate: sortKey === began };
+    this.#writer = new TraceWriter(this.#path, this.#buildHeader());
+    this.#savedUntil = undefined;
     for (const { from, until } of this.#stalls) this.#writer.paused(from - this.#start, until - this.#start);
     return this.#writer;
   }
 
-  /** Another one begins with the next heartbeat. */
+  /** Closes the current trace file. The next heartbeat opens a new one. */
   #endTrace(at: Ms): void {
     if (!this.#writer) return;
-    const silent = SILENT_INTERVALS * this.#about.interval;
-    this.#orStop(() => {
+    const silent = MAX_SILENT_INTERVALS * this.#about.interval;
+    this.#tryWrite(() => {
       for (const open of this.#open.values()) {
         const last = open.last?.[2] ?? at;
         if (open.number !== undefined) this.#endObservation(open.number, at - last > silent ? last : at);
         open.number = undefined;
       }
       this.#save(at);
-      this.#since = at;
+      this.#completeSince = at;
     });
     this.finish();
-    this.#orStop(() => this.#deleteOldest());
+    this.#tryWrite(() => this.#deleteOldest());
   }
 
   #endObservation(number: number, until: Ms): void {
@@ -264,46 +293,49 @@ export class RollingTrace implements RecorderOutput {
     this.#writer?.ended(number, Math.max(0, until - this.#start), stalls);
   }
 
-  #aboutTrace(): About {
+  #buildHeader(): About {
     const startedAt = this.#startedAt + this.#start;
-    const { isByDate, sortedAt } = this.#place;
-    return { ...this.#about, name: nameOf(startedAt), startedAt, ...(!isByDate && { sortedAt }) };
+    const { isByDate, sortedAt } = this.#sortKey;
+    return { ...this.#about, name: formatTraceName(startedAt), startedAt, ...(!isByDate && { sortedAt }) };
   }
 
   #deleteOldest(): void {
-    const { folder, most, keep = Number.POSITIVE_INFINITY } = this.#how;
+    const { folder, most, keep = Number.POSITIVE_INFINITY } = this.#options;
     const now = this.#startedAt + this.#now;
     let total = 0;
     for (const file of tracesOfDays(folder).reverse()) {
       total += statSync(file).size;
-      if (total > most || now - dateInName(file)! > keep + this.#how.every) rmSync(file);
+      if (total > most || now - dateInName(file)! > keep + this.#options.every) rmSync(file);
     }
   }
 }
 
-/** Paths, in order of time. */
+/** Returns the paths of the daily trace files in a directory, oldest first. */
 export function tracesOfDays(folder: string): string[] {
   const names = readdirSync(folder).filter((name) => dateInName(name) !== undefined);
-  // without their ends, a second one of the same second comes after the first
-  const start = (name: string): string => name.slice(0, name.indexOf('.'));
-  return names.sort((a, b) => (start(a) < start(b) ? -1 : 1)).map((name) => join(folder, name));
+  // Compare names without their extension, so that a second file from the same second sorts after the first.
+  const stem = (name: string): string => name.slice(0, name.indexOf('.'));
+  return names.sort((a, b) => (stem(a) < stem(b) ? -1 : 1)).map((name) => join(folder, name));
 }
 
-function nameOf(date: number): string {
+function formatTraceName(date: number): string {
   return formatDateIso(date).replaceAll(':', '-');
 }
 
-/** Two can begin in the same second, and clocks can be set back. */
-function newPath(folder: string, date: number): string {
-  const path = join(folder, nameOf(date));
+/**
+ * Returns an unused path for a trace file. Names can collide if two files start in the same second, or if the
+ * clock was set back.
+ */
+function findUnusedPath(folder: string, date: number): string {
+  const path = join(folder, formatTraceName(date));
   for (let copy = 1; ; copy++) {
-    const own = `${path}${copy === 1 ? '' : `-${copy}`}.fltrace`;
-    if (!existsSync(own) && !existsSync(`${own}${PART}`)) return own;
+    const candidate = `${path}${copy === 1 ? '' : `-${copy}`}.fltrace`;
+    if (!existsSync(candidate) && !existsSync(`${candidate}${PART}`)) return candidate;
   }
 }
 
-/** Whatever the system says about the folder is a problem of the user. Anything else is a bug. */
-function problemOf(error: unknown, folder: string): FlatlineError {
+/** Converts a file system error into an error for the user. Rethrows anything else, which is a bug. */
+function toWriteError(error: unknown, folder: string): FlatlineError {
   if (error instanceof FlatlineError) return error;
   if (!(error instanceof Error && 'syscall' in error)) throw error;
   return new FlatlineError('write-failed', messageOf(error), { where: folder, cause: error });

@@ -1,4 +1,7 @@
-/** What `flatline watch` does with heartbeats: it judges and records them, and tells what happens. Uses no clock of its own. */
+/**
+ * The core of `flatline watch`: evaluates and records incoming heartbeats, and emits events. All times are
+ * passed in; this module reads no clock.
+ */
 import type { Ms, NodeId } from '../../base/model.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import { version } from '../../base/util/host.ts';
@@ -20,31 +23,34 @@ import { Watch, type WatchListener, type WatchSetup } from './watch.ts';
 interface SessionOptions extends Omit<WatchSetup, 'startedAt'> {
   /** Which clock the senders' timestamps use. */
   readonly clock: SenderClock;
-  /** Time 0 on the host's monotonic clock, which senders with a shared clock use. */
+  /** The start of the session on the host's monotonic clock, for senders that share that clock. */
   readonly origin: Ms;
-  /** Who may send to its ports (default: everybody). */
+  /** The peers that may send heartbeats to the session's ports (default: any). */
   readonly allowed?: AllowedPeers | undefined;
-  /** Where it records. */
+  /** The directory for the traces and the event log. */
   readonly folder: string;
-  /** What the recording says about the setting in use. */
+  /** The current configuration, which is stored in each trace's header. */
   readonly setting?: About['setting'];
-  /** How long traces are kept. */
+  /** How long trace files are kept. */
   readonly keep: Ms;
-  /** Bytes of all traces together. */
+  /** The size limit of all trace files together, in bytes. */
   readonly most: number;
-  /** The clock of this one begins with it. */
+  /** The state of the previous watch. The new session continues its clock. */
   readonly earlier: EarlierWatch;
   readonly listeners: readonly WatchListener[];
 }
 
-const RECENT = 100;
-/** Limits memory. */
-const MOST_PEERS = 1000;
-/** The recording begins when it is known how often senders send, at the latest after this time. */
-const LONGEST_HOLD: Ms = 60_000;
-const LOOK_EVERY: Ms = 60_000;
-/** By so much, the clock of this machine can differ from that of the watch before it counts as set. */
-const CLOCK_SET: Ms = 1000;
+const MAX_RECENT_EVENTS = 100;
+/** Bounds the memory that the tracked peers use. */
+const MAX_PEERS = 1000;
+/** Recording starts once the senders' interval is known, or after this time at the latest. */
+const MAX_HOLD_MS: Ms = 60_000;
+const INTERVAL_CHECK_PERIOD_MS: Ms = 60_000;
+/**
+ * If the system clock differs from the watch's clock by this much or more, the system clock counts as
+ * changed.
+ */
+const MIN_CLOCK_JUMP_MS: Ms = 1000;
 
 export class WatchSession {
   readonly watch: Watch;
@@ -52,23 +58,28 @@ export class WatchSession {
   readonly ignored = new Ignored((line, at) => this.watch.note(at, line));
   readonly gate: Gate;
   readonly events: EventLog;
-  /** The last events, the newest at the end. */
+  /** The most recent events, oldest first. */
   readonly recent: WatchEvent[] = [];
-  /** Something has happened to a peer since everything was saved, and somebody may want it explained. */
-  #hasNews = false;
-  #listens = false;
-  /** Why heartbeats are not recorded. */
+  /**
+   * Whether an event has occurred since the last save. The user may want to run `explain` on it, which needs
+   * the heartbeats on disk.
+   */
+  #hasUnsavedEvents = false;
+  #isListening = false;
+  /** The reason why heartbeats are not being recorded; undefined while recording works. */
   #traceProblem: string | undefined;
   readonly #setting: About['setting'];
   readonly #recorder: Recorder;
   readonly #trace: RollingTrace;
-  /** Time between heartbeats of the senders. */
+  /** The heartbeat interval of most senders. */
   #interval: Ms;
-  /** When to look at it again: at first soon, because the recording waits for it. */
-  #lookAt: Ms;
+  /**
+   * When to check the senders' interval next. The first check is due at once, because recording waits for it.
+   */
+  #nextIntervalCheck: Ms;
   readonly #begin: Ms;
 
-  /** @param now when it begins, on the clock of the earlier watch */
+  /** @param now the start of the session, on the previous watch's clock */
   constructor(options: SessionOptions, now: Ms) {
     const { interval, folder, keep, most, earlier, clock, origin } = options;
     const { startedAt } = earlier;
@@ -77,18 +88,18 @@ export class WatchSession {
     this.#begin = now;
     this.#setting = options.setting;
     this.#interval = earlier.interval ?? interval;
-    this.#lookAt = now;
-    const own: WatchListener = {
-      event: (event) => this.#event(event),
+    this.#nextIntervalCheck = now;
+    const sessionListener: WatchListener = {
+      event: (event) => this.#handleEvent(event),
       forgot: ({ name }) => {
         this.#recorder.forget(name);
         this.#trace.forgot({ peer: name, at: this.watch.judgedUntil });
       },
     };
-    this.watch = new Watch({ ...options, startedAt }, [own, ...options.listeners]);
+    this.watch = new Watch({ ...options, startedAt }, [sessionListener, ...options.listeners]);
     this.#trace = new RollingTrace({
       folder,
-      about: this.#about('unknown'),
+      about: this.#buildHeader('unknown'),
       startedAt,
       most,
       keep,
@@ -108,54 +119,64 @@ export class WatchSession {
       interval,
       clock,
       origin,
-      known: this.#recall(earlier, now),
-      about: (sendTimes) => ({ name: '', ...this.#about(sendTimes) }),
+      known: this.#restore(earlier, now),
+      about: (sendTimes) => ({ name: '', ...this.#buildHeader(sendTimes) }),
       open: (about) => {
         this.#trace.describe(about);
         return this.#trace;
       },
-      // peers of an earlier watch keep their places
+      // Peers restored from an earlier watch are admitted even at the peer limit.
       hasRoom: (name, recorded) =>
-        this.watch.peers.has(name) || Math.max(recorded, this.watch.peers.size) < MOST_PEERS,
-      heard: (heartbeat) => this.#judge(heartbeat),
+        this.watch.peers.has(name) || Math.max(recorded, this.watch.peers.size) < MAX_PEERS,
+      heard: (heartbeat) => this.#evaluateHeartbeat(heartbeat),
       ignored: this.ignored,
-      // the watch has its own words for what happens to a peer
+      // The watch emits its own events about peers, so the recorder's messages are dropped.
       say: () => undefined,
     });
     const isPeer = (name: NodeId): boolean => this.#recorder.has(name) || this.watch.peers.has(name);
     this.gate = new Gate({ interval, allowed: options.allowed, ignored: this.ignored, isPeer });
   }
 
-  /** Why heartbeats or events are not saved at the moment; undefined if they are. */
+  /** The reason why heartbeats or events are not being saved; undefined while both are. */
   get notRecording(): string | undefined {
     return this.#traceProblem ?? (this.events.waiting > 0 ? `cannot write ${EVENTS_FILE}` : undefined);
   }
 
-  /** Heartbeats can be heard from now on. Peers of an earlier watch were not silent before. */
+  /**
+   * Marks the moment from which heartbeats can be received. The start-up time before it does not count as
+   * silence of restored peers.
+   */
   listens(now: Ms): void {
-    this.#listens = true;
+    this.#isListening = true;
     if (this.watch.judgedUntil > this.#begin) return;
     this.watch.skip({ from: this.#begin, until: now, interval: this.#interval });
     this.#trace.listensFrom(now);
   }
 
-  /** @param bytes a datagram or a line, as `peer seq sent_ms` */
+  /**
+   * Handles a message from the network.
+   * @param bytes a datagram or a line, in the format `peer seq sent_ms`
+   */
   received(bytes: Uint8Array, source: string, at: Ms): void {
-    // a peer begins with the heartbeat that makes it one: the time of a watch never runs backwards
+    // When the gate admits a new peer, use only its latest heartbeat, because the watch's time must not run
+    // backwards.
     const arrival = this.gate.received(bytes, source, at).at(-1);
     if (arrival) this.heard(arrival.heartbeat, source, at);
   }
 
-  /** @param source the name of the peer, if the heartbeat has none */
+  /**
+   * Handles a parsed heartbeat.
+   * @param source the peer name to use if the heartbeat contains none
+   */
   heard(fields: HeartbeatFields, source: string, at: Ms): void {
-    // a heartbeat can come while other ports are opened
-    if (!this.#listens) this.listens(at);
+    // A heartbeat can arrive while other ports are still being opened.
+    if (!this.#isListening) this.listens(at);
     this.#recorder.heard(fields, source, at);
   }
 
-  /** This process did not run. Call it before anything else that happens after that. */
+  /** Reports a pause of this process. Call this before handling anything that happened after the pause. */
   paused(from: Ms, until: Ms): void {
-    // not through the recorder, which writes nothing before its first heartbeat
+    // Bypass the recorder, which writes nothing before its first heartbeat.
     this.#trace.paused(from, until);
     this.watch.paused(from, until);
     const length = until - from;
@@ -164,11 +185,14 @@ export class WatchSession {
     this.watch.tell({ what: 'paused', peer: 'flatline', at, silence: length, left: 0, missing: 0 });
   }
 
-  /** Tells the date from time to time, in ms since 1970: the clock of this machine can be set, and a suspended machine has none. */
+  /**
+   * Detects a changed system clock or a suspended host. Call this periodically.
+   * @param date the system clock's reading at `now`, in ms since 1970
+   */
   dateIs(now: Ms, date: number): void {
     const ahead = date - this.watch.dateOf(now);
-    if (Math.abs(ahead) < CLOCK_SET) return;
-    // a gap, as in the recording: nobody has listened on a suspended machine
+    if (Math.abs(ahead) < MIN_CLOCK_JUMP_MS) return;
+    // Mark a break, as the trace does, because a suspended host receives no heartbeats.
     this.watch.skip({ from: now, until: now, interval: this.#interval });
     this.watch.dateIs(now, date);
     this.#trace.dateIs(date - now);
@@ -177,18 +201,21 @@ export class WatchSession {
     this.watch.note(now, `detected that the system clock was ${text}`);
   }
 
-  /** Saves everything heard so far. */
+  /** Writes all heartbeats and events received so far to disk. */
   save(): void {
-    this.#hasNews = false;
+    this.#hasUnsavedEvents = false;
     this.#recorder.flush();
-    // also if no peer has sent anything
+    // Flush the trace even if no peer has sent anything, so that it records the listening period.
     this.#trace.flush();
     this.events.retry();
   }
 
-  /** Saves the heartbeats around new events. */
+  /**
+   * Saves only if an event has occurred since the last save, so that the heartbeats around the event are on
+   * disk.
+   */
   saveNews(): void {
-    if (this.#hasNews) this.save();
+    if (this.#hasUnsavedEvents) this.save();
   }
 
   end(now: Ms): void {
@@ -199,13 +226,13 @@ export class WatchSession {
     this.events.save();
   }
 
-  #judge(heartbeat: RecordedHeartbeat): void {
+  #evaluateHeartbeat(heartbeat: RecordedHeartbeat): void {
     this.watch.heartbeat(heartbeat);
     const { at } = heartbeat;
-    if (at < this.#lookAt) return;
+    if (at < this.#nextIntervalCheck) return;
     const { sentEvery } = this.watch;
-    if (sentEvery === undefined && at - this.#begin < LONGEST_HOLD) return;
-    this.#lookAt = at + LOOK_EVERY;
+    if (sentEvery === undefined && at - this.#begin < MAX_HOLD_MS) return;
+    this.#nextIntervalCheck = at + INTERVAL_CHECK_PERIOD_MS;
     if (sentEvery !== undefined && sentEvery !== this.#interval) {
       this.#interval = sentEvery;
       this.#recorder.describe();
@@ -213,7 +240,7 @@ export class WatchSession {
     this.#trace.release();
   }
 
-  #about(sendTimes: 'stamped' | 'unknown'): Rolling['about'] {
+  #buildHeader(sendTimes: 'stamped' | 'unknown'): Rolling['about'] {
     return {
       interval: this.#interval,
       sendTimes,
@@ -224,22 +251,22 @@ export class WatchSession {
     };
   }
 
-  #event(event: WatchEvent): void {
-    this.#hasNews ||= event.what !== 'note';
-    if (this.recent.push(event) > RECENT) this.recent.shift();
+  #handleEvent(event: WatchEvent): void {
+    this.#hasUnsavedEvents ||= event.what !== 'note';
+    if (this.recent.push(event) > MAX_RECENT_EVENTS) this.recent.shift();
     this.events.add(event);
   }
 
-  /** Returns the last heartbeats, by peer. */
-  #recall(earlier: EarlierWatch, now: Ms): Map<NodeId, LastHeartbeat> {
+  /** Restores the previous watch's state, and returns the last heartbeat of each peer. */
+  #restore(earlier: EarlierWatch, now: Ms): Map<NodeId, LastHeartbeat> {
     const { watch } = this;
     const { recording, suspected } = earlier;
     return watch.recall(() => {
-      const known = recall(watch, earlier);
+      const lastHeartbeats = recall(watch, earlier);
       watch.skip({ from: recording?.end ?? now, until: now, interval: this.#interval });
       for (const [peer, date] of suspected) watch.lastHeard(peer, date);
       watch.expire(now);
-      return known;
+      return lastHeartbeats;
     });
   }
 }

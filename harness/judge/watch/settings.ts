@@ -1,4 +1,7 @@
-/** The setting that is used today, and the shorter and longer ones beside it. */
+/**
+ * Builds the configurations that a watch compares: the current one, and its neighbours with shorter and
+ * longer timeouts.
+ */
 import type { Detector } from '../../base/detector.ts';
 import type { Candidate, Ms } from '../../base/model.ts';
 import { asWritten } from '../../base/util/params.ts';
@@ -11,50 +14,54 @@ import { namedCandidate } from '../candidates/resolve.ts';
 import { valuesBeside } from '../tuning/answer.ts';
 
 export interface WatchedSetting {
-  /** Short, for tables and labels: `5s`, or `8` for a threshold. */
+  /** A short name for tables and labels: the value of the varied parameter, such as `5s` or `8`. */
   readonly name: string;
+  /** Whether this is the current configuration. */
   readonly isToday: boolean;
   /**
-   * @param interval of the heartbeats (default: the nominal one)
-   * @param phase of periodic checks, as for detectors
+   * Creates a detector with this configuration.
+   * @param interval the heartbeat interval (default: the nominal interval)
+   * @param phase the phase of the detector's periodic checks
    */
   create(interval?: Ms, phase?: number): Detector;
 }
 
 export interface WatchedSettings {
-  /** What the names are values of, such as `timeout`. */
+  /** The name of the parameter in which the configurations differ, such as `timeout`. */
   readonly param: string;
-  /** From fast to slow. */
+  /** The configurations, from the fastest to the slowest. */
   readonly all: readonly WatchedSetting[];
 }
 
-const FLAG = 'flag --detector';
-const EACH_SIDE = 2;
+const DETECTOR_FLAG = 'flag --detector';
+const DEFAULT_NEIGHBOURS_PER_SIDE = 2;
 
 /**
- * The values that `tune` would compare, and that the system accepts.
- * @param eachSide so many shorter and longer ones
+ * Builds a system's current configuration and its neighbours, from the values that `tune` would compare and
+ * that the system accepts.
+ * @param eachSide the number of neighbours in each direction
  */
 export async function settingsOfSystem(
   system: System,
-  today: Values,
-  eachSide = EACH_SIDE,
+  currentValues: Values,
+  eachSide = DEFAULT_NEIGHBOURS_PER_SIDE,
 ): Promise<{ interval: Ms; settings: WatchedSettings }> {
-  const options = valuesBeside(system, today);
-  const at = options.indexOf(today);
-  const near = options.slice(Math.max(0, at - eachSide), at + eachSide + 1);
+  const options = valuesBeside(system, currentValues);
+  const currentIndex = options.indexOf(currentValues);
+  const neighbours = options.slice(Math.max(0, currentIndex - eachSide), currentIndex + eachSide + 1);
   const [main = Object.keys(system.settings)[0]!] = tunable(system);
-  const { interval, holder } = system.model(today);
-  const all = near.map(async (values) => {
+  const { interval, holder } = system.model(currentValues);
+  const all = neighbours.map(async (values) => {
     const model = system.model(values);
-    // the holder of a lease gives up before others notice
-    const { use, ...own } = model.holder ?? model;
+    // A lease holder steps down before the other nodes detect its failure, so the holder's timeout is the one
+    // to watch.
+    const { use, ...detectorModel } = model.holder ?? model;
     const definition = await loadDetector({ detector: use });
-    const params = parsedParams({ use, ...own });
+    const params = parsedParams({ use, ...detectorModel });
     return {
       name: writeValue(system.settings[main]!, values[main]!),
-      isToday: values === today,
-      create: (_?: Ms, phase = 0) => definition.create(params, { interval: own.interval, phase }),
+      isToday: values === currentValues,
+      create: (_?: Ms, phase = 0) => definition.create(params, { interval: detectorModel.interval, phase }),
     };
   });
   return {
@@ -63,15 +70,19 @@ export async function settingsOfSystem(
   };
 }
 
-/** @param today as `--detector` takes it: `fixed:timeout=5s` or `phi` */
-export async function settingsAround(today: string, interval: Ms): Promise<WatchedSettings> {
-  return settingsBeside(await namedCandidate(today, interval, FLAG), interval);
+/**
+ * Builds a detector's current configuration and its neighbours.
+ * @param spec the value of `--detector`, such as `fixed:timeout=5s` or `phi`
+ */
+export async function settingsAround(spec: string, interval: Ms): Promise<WatchedSettings> {
+  return settingsBeside(await namedCandidate(spec, interval, DETECTOR_FLAG), interval);
 }
 
+/** Builds a candidate's configuration and its neighbours in the detector's parameter grid. */
 export async function settingsBeside(
   candidate: Candidate,
   interval: Ms,
-  eachSide = EACH_SIDE,
+  eachSide = DEFAULT_NEIGHBOURS_PER_SIDE,
 ): Promise<WatchedSettings> {
   const definition = await loadDetector(candidate);
   const grid = definition.grid({ interval }) as Readonly<Record<string, readonly unknown[]>>;
@@ -79,7 +90,7 @@ export async function settingsBeside(
   const param = definition.family?.param ?? numeric ?? '';
   const current = candidate.params[param];
   const values = (grid[param] ?? []).filter((value) => typeof value === 'number');
-  const near =
+  const neighbours =
     typeof current === 'number'
       ? [
           ...values.filter((value) => value < current).slice(-eachSide),
@@ -87,12 +98,13 @@ export async function settingsBeside(
           ...values.filter((value) => value > current).slice(0, eachSide),
         ]
       : [current];
-  const all = near.map((value) => {
+  const all = neighbours.map((value) => {
     const params = param === '' ? candidate.params : { ...candidate.params, [param]: value };
     return {
       name: String(asWritten(definition.params, params)[param] ?? candidate.label),
       isToday: value === current,
-      create: (own = interval, phase = 0) => definition.create(params, { interval: own, phase }),
+      create: (peerInterval = interval, phase = 0) =>
+        definition.create(params, { interval: peerInterval, phase }),
     };
   });
   return { param, all };

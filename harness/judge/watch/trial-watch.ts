@@ -1,6 +1,6 @@
 /**
- * Watches a live trial of `flatline run`. It reads what the observers record anyway, so they do no more than in any other run, and the
- * result stays the same.
+ * Watches a live trial of `flatline run` by reading the journals that the observers write anyway. Watching
+ * therefore adds no work to the observers, and does not affect the result.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -21,7 +21,10 @@ import { loadDetector } from '../candidates/load.ts';
 import type { WatchedSettings } from './settings.ts';
 import { Watch, type WatchListener } from './watch.ts';
 
-/** Undefined if no detector runs in the observers. The first one has the place of the setting in use. */
+/**
+ * Converts a run's candidates into configurations to watch, with the first one marked as current. Returns
+ * undefined if no detector runs in the observers.
+ */
 export async function settingsOfRun(
   candidates: readonly Candidate[],
   interval: Ms,
@@ -32,34 +35,35 @@ export async function settingsOfRun(
     return {
       name: candidate.label,
       isToday: i === 0,
-      create: () => unbroken(() => definition.create(candidate.params, { interval })),
+      create: () => createGuardedDetector(() => definition.create(candidate.params, { interval })),
     };
   });
   return running.length === 0 ? undefined : { param: 'detector', all: await Promise.all(all) };
 }
 
-/** The run itself reports detectors that throw. */
-function unbroken(create: () => Detector): Detector {
-  const orNever = <T>(work: () => T): T | undefined => {
+/** Wraps a detector so that its exceptions are ignored. The run itself reports detectors that throw. */
+function createGuardedDetector(create: () => Detector): Detector {
+  const attempt = <T>(work: () => T): T | undefined => {
     try {
       return work();
     } catch {
       return undefined;
     }
   };
-  const detector = orNever(create);
+  const detector = attempt(create);
   return {
-    heartbeat: (...heartbeat) => orNever(() => detector?.heartbeat(...heartbeat)) ?? Number.POSITIVE_INFINITY,
+    heartbeat: (...heartbeat) => attempt(() => detector?.heartbeat(...heartbeat)) ?? Number.POSITIVE_INFINITY,
   };
 }
 
+/** Follows the journals of a live trial, with one `Watch` per observer. */
 export class TrialWatch {
   readonly #folder: string;
   readonly #plan: TrialPlan;
   readonly #observers: Observer[];
-  readonly #excuses = new Map<string, readonly Span[]>();
+  readonly #excusedSpans = new Map<string, readonly Span[]>();
 
-  /** @param startedAt time 0 of the trial, in ms since 1970 */
+  /** @param startedAt the start of the trial, in ms since 1970 */
   constructor(
     folder: string,
     plan: TrialPlan,
@@ -82,13 +86,13 @@ export class TrialWatch {
     return this.#observers;
   }
 
-  /** Reads what has been recorded since the last call. */
+  /** Reads the journal records that were written since the last call. */
   update(now: Ms): void {
     for (const observer of this.#observers) {
       const pathOf = (incarnation: number): string =>
         join(this.#folder, `${observer.name}.${incarnation}.journal`);
       if (existsSync(pathOf(observer.incarnation))) this.#read(observer, pathOf(observer.incarnation));
-      // the observer has crashed and started again
+      // A journal with the next incarnation number means that the observer crashed and restarted.
       while (existsSync(pathOf(observer.incarnation + 1))) {
         observer.incarnation++;
         observer.read = 0;
@@ -98,10 +102,10 @@ export class TrialWatch {
     }
   }
 
-  /** When the scenario wants the peer to be suspected, although it is alive. */
-  #excusesOf({ from, to }: Link): readonly Span[] {
+  /** Returns the periods in which the scenario's `truth` makes it correct to suspect a link's live peer. */
+  #findExcusedSpans({ from, to }: Link): readonly Span[] {
     const name = linkName({ from, to });
-    let spans = this.#excuses.get(name);
+    let spans = this.#excusedSpans.get(name);
     if (spans) return spans;
     const { faultEvents, scenario } = this.#plan;
     const { partitioned, paused } = scenario.truth;
@@ -110,7 +114,7 @@ export class TrialWatch {
         (partitioned === 'suspect' && linksCutBy(effect).some((link) => linkName(link) === name)) ||
         (paused === 'suspect' && nodeStalledBy(effect) === from),
     );
-    this.#excuses.set(name, spans);
+    this.#excusedSpans.set(name, spans);
     return spans;
   }
 
@@ -128,8 +132,8 @@ export class TrialWatch {
         seq: journal.seq(i),
         sentAt: journal.other(i),
         incarnation: journal.incarnation(i),
-        // whoever should suspect it then has made no mistake
-        numbered: !this.#excusesOf({ from: peer, to: observer.name }).some(
+        // Treat the heartbeat as unnumbered after an excused silence, so that no false positive is reported.
+        numbered: !this.#findExcusedSpans({ from: peer, to: observer.name }).some(
           ({ from, until }) => from < at && until > last,
         ),
       });
@@ -141,6 +145,6 @@ interface Observer {
   readonly name: NodeId;
   readonly watch: Watch;
   incarnation: number;
-  /** Records of the journal of this incarnation. */
+  /** The number of records already read from the current incarnation's journal. */
   read: number;
 }

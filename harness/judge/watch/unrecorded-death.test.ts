@@ -16,7 +16,7 @@ const recording = {
   end: 130_000,
 };
 
-/** Its last recorded heartbeat came half a second before the gap, in which its time stands still. */
+/** The peer's last recorded heartbeat came half a second before the gap, which its clock excludes. */
 const peer = { clock: [{ from: 30_000, by: 70_000 }], lastHeartbeat: 29_500, interval: INTERVAL };
 
 function decide(loggedHeartbeat: number): { byGap: boolean; byHeartbeats: boolean } {

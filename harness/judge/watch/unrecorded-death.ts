@@ -28,9 +28,9 @@ export function diedInRecordingGap(
   );
 }
 
-/** The end of what a recording holds of one peer. */
+/** The end of one peer's heartbeats in a trace. */
 interface RecordedPeer {
-  /** Converts the peer's time, which stands still in pauses and gaps, to the time that the clock showed. */
+  /** Converts the peer's time, which excludes pauses and breaks in the recording, to wall-clock time. */
   readonly clock: readonly Shift[];
   /** The last recorded heartbeat, in the peer's time. */
   readonly lastHeartbeat: Ms;

@@ -1,4 +1,7 @@
-/** Watches all peers while their heartbeats are recorded. Each has a time of its own, without that in which nobody listened. */
+/**
+ * Runs failure detectors on the heartbeats of all peers as they arrive. Each peer has its own clock, which
+ * excludes the time in which flatline was not listening.
+ */
 import type { Ms, NodeId } from '../../base/model.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import { DAY } from '../../base/util/units.ts';
@@ -8,23 +11,29 @@ import { SenderPace } from './pace.ts';
 import { PeerWatch, type WatchEvent } from './peer.ts';
 import type { WatchedSettings } from './settings.ts';
 
-/** What the screen, pipes, metrics and the log of events have in common. */
+/**
+ * Receives a watch's events. The screen, piped output, Prometheus metrics and the event log all listen
+ * through this interface.
+ */
 export interface WatchListener {
   event(event: WatchEvent): void;
   gap?(peer: NodeId, gap: Ms): void;
   paused?(from: Ms, length: Ms): void;
-  /** Nobody expects heartbeats from this peer any more. */
+  /** Called when the watch stops tracking a peer. */
   forgot?(peer: PeerWatch): void;
 }
 
 export interface WatchSetup {
   readonly settings: WatchedSettings;
   readonly interval: Ms;
-  /** Whether senders may have other intervals than this one. */
+  /** Whether senders may use any heartbeat interval, instead of being downsampled to `interval`. */
   readonly anyInterval?: boolean | undefined;
-  /** Time 0, in ms since 1970. */
+  /** The origin of the watch's clock, in ms since 1970. */
   readonly startedAt: number;
-  /** A peer that is silent for so long was removed on purpose. Until then, it stays suspected (default: a day). */
+  /**
+   * A peer that is silent for this long is assumed to have been removed on purpose, and is forgotten. Until
+   * then it stays suspected (default: one day).
+   */
   readonly forget?: Ms | undefined;
 }
 
@@ -32,34 +41,41 @@ interface Sender {
   readonly pace: SenderPace;
   incarnation: number;
   readonly unpaused: UnpausedPeer;
-  /** What was counted while it had another interval. */
+  /** The peer's previous tracker, whose counts carry over after the estimated interval changed. */
   before?: PeerWatch | undefined;
 }
 
+/**
+ * Tracks a set of peers from their heartbeats, and reports suspicions, false positives and near misses to its
+ * listeners.
+ */
 export class Watch {
   readonly peers = new Map<NodeId, PeerWatch>();
   readonly settings: WatchedSettings;
   readonly interval: Ms;
   readonly #anyInterval: boolean;
-  readonly #forget: Ms;
+  readonly #forgetAfter: Ms;
   readonly #listeners: readonly WatchListener[];
   readonly #senders = new Map<NodeId, Sender>();
-  /** The first heartbeats of a new peer may have waited in it. */
+  /**
+   * The most recent period in which flatline was not listening. A new peer's first heartbeats may have been
+   * queued during it.
+   */
   #latestBreak: Break | undefined;
   #startedAt: number;
-  /** From when on it counts, in ms since 1970. */
+  /** The start of the period that the counts cover, in ms since 1970. */
   since: number;
-  /** It has told all that happened until then. */
+  /** All events up to this time have been emitted. */
   judgedUntil: Ms = 0;
-  /** Whether events are of an earlier watch. */
-  #isRecalling = false;
+  /** Whether an earlier watch's heartbeats are being replayed, in which case listeners are not notified. */
+  #isRestoring = false;
 
   constructor(setup: WatchSetup, listeners: readonly WatchListener[]) {
     const { settings, interval, anyInterval = false, startedAt, forget = DAY } = setup;
     this.settings = settings;
     this.interval = interval;
     this.#anyInterval = anyInterval;
-    this.#forget = forget;
+    this.#forgetAfter = forget;
     this.#startedAt = startedAt;
     this.since = startedAt;
     this.#listeners = listeners;
@@ -67,13 +83,14 @@ export class Watch {
 
   heartbeat({ peer: name, at, seq, sentAt, incarnation, numbered }: RecordedHeartbeat): void {
     this.judgedUntil = Math.max(this.judgedUntil, at);
-    const sender = this.#senderNamed(name);
+    const sender = this.#getOrCreateSender(name);
     const { pace, unpaused } = sender;
-    const own = unpaused.heartbeat(at, seq, sentAt, incarnation);
-    if (!own) return;
+    const adjusted = unpaused.heartbeat(at, seq, sentAt, incarnation);
+    if (!adjusted) return;
     if (incarnation !== sender.incarnation) pace.restart();
     sender.incarnation = incarnation;
-    // detectors that have learnt another interval start again
+    // Replace the peer's detectors when its estimated interval changes, because they have learnt the wrong
+    // interval.
     if (!unpaused.hasWaited(at) && pace.learn(seq, sentAt)) {
       sender.before = this.peers.get(name);
       this.peers.delete(name);
@@ -84,27 +101,30 @@ export class Watch {
           name,
         );
     }
-    const slot = pace.slotOf(own.seq);
+    const slot = pace.slotOf(adjusted.seq);
     if (slot === undefined) return;
     const peer = this.peers.get(name) ?? this.#addPeer(name, sender);
     peer.numbered = numbered;
-    peer.heartbeat(own.at, slot, own.sentAt, incarnation);
+    peer.heartbeat(adjusted.at, slot, adjusted.sentAt, incarnation);
   }
 
-  /** How often most senders send; undefined until it is known. */
+  /** The most common heartbeat interval among the senders; undefined until one has been estimated. */
   get sentEvery(): Ms | undefined {
-    const known = [...this.#senders.values()].filter(({ pace }) => pace.isKnown);
-    const groups = [...Map.groupBy(known, ({ pace }) => pace.interval)];
+    const estimated = [...this.#senders.values()].filter(({ pace }) => pace.isKnown);
+    const groups = [...Map.groupBy(estimated, ({ pace }) => pace.interval)];
     return groups.sort(([, a], [, b]) => b.length - a.length)[0]?.[0];
   }
 
-  /** Call it before anything else that happens after the pause: a silence that this process slept through says nothing. */
+  /**
+   * Reports a pause of this process, during which silence says nothing about the peers. Call this before
+   * handling anything that happened after the pause.
+   */
   paused(from: Ms, until: Ms): void {
     this.skip({ from, until });
-    if (!this.#isRecalling) for (const listener of this.#listeners) listener.paused?.(from, until - from);
+    if (!this.#isRestoring) for (const listener of this.#listeners) listener.paused?.(from, until - from);
   }
 
-  /** Nobody listened, so this is no silence. */
+  /** Excludes a period in which flatline was not listening from the silence of every peer. */
   skip(time: Break): void {
     for (const name of this.#senders.keys()) this.skipFor(name, time);
     this.#latestBreak = time;
@@ -113,14 +133,14 @@ export class Watch {
 
   skipFor(name: NodeId, time: Break): void {
     this.expirePeer(name, time.from);
-    this.#senderNamed(name).unpaused.skip(time);
+    this.#getOrCreateSender(name).unpaused.skip(time);
   }
 
   expire(now: Ms): void {
     this.judgedUntil = Math.max(this.judgedUntil, now);
     for (const peer of this.peers.values()) {
       this.expirePeer(peer.name, now);
-      if (this.silenceOf(peer, now) >= this.#forget) this.forget(peer.name, now);
+      if (this.silenceOf(peer, now) >= this.#forgetAfter) this.forget(peer.name, now);
     }
   }
 
@@ -130,69 +150,83 @@ export class Watch {
   }
 
   /**
-   * Nobody expects heartbeats from this peer any more.
-   * @param isNews whether anybody wants to know
+   * Stops tracking a peer.
+   * @param shouldReport whether to emit a `gone` event
    */
-  forget(name: NodeId, now: Ms, isNews = true): void {
+  forget(name: NodeId, now: Ms, shouldReport = true): void {
     const peer = this.peers.get(name);
     const silence = peer ? this.silenceOf(peer, now) : 0;
     this.peers.delete(name);
     this.#senders.delete(name);
     if (!peer) return;
-    if (isNews) this.tell({ what: 'gone', peer: name, at: this.dateOf(now), silence, left: 0, missing: 0 });
-    if (!this.#isRecalling) for (const listener of this.#listeners) listener.forgot?.(peer);
+    if (shouldReport)
+      this.tell({ what: 'gone', peer: name, at: this.dateOf(now), silence, left: 0, missing: 0 });
+    if (!this.#isRestoring) for (const listener of this.#listeners) listener.forgot?.(peer);
   }
 
-  /** A peer that was there before this watch. @param date of its last heartbeat, in ms since 1970 */
+  /**
+   * Adds a peer whose last heartbeat was sent before this watch saw it.
+   * @param date the time of that heartbeat, in ms since 1970
+   */
   lastHeard(name: NodeId, date: number): void {
-    if (this.peers.has(name) || date < this.dateOf(this.judgedUntil) - this.#forget) return;
-    const sender = this.#senderNamed(name);
+    if (this.peers.has(name) || date < this.dateOf(this.judgedUntil) - this.#forgetAfter) return;
+    const sender = this.#getOrCreateSender(name);
     this.#addPeer(name, sender).lastHeard(date - this.#startedAt - sender.unpaused.behind);
   }
 
-  /** Runs without telling anybody: it is about heartbeats of an earlier watch. */
+  /** Runs `work` without notifying the listeners, to replay the heartbeats of an earlier watch. */
   recall<T>(work: () => T): T {
-    this.#isRecalling = true;
+    this.#isRestoring = true;
     const result = work();
-    this.#isRecalling = false;
+    this.#isRestoring = false;
     return result;
   }
 
   tell(event: WatchEvent): void {
-    if (!this.#isRecalling) for (const listener of this.#listeners) listener.event(event);
+    if (!this.#isRestoring) for (const listener of this.#listeners) listener.event(event);
   }
 
-  /** @param peer that it is about (default: flatline itself) */
+  /**
+   * Emits a free-text event.
+   * @param peer the peer that the note is about (default: flatline itself)
+   */
   note(at: Ms, text: string, peer: NodeId = 'flatline'): void {
     this.tell({ what: 'note', peer, at: this.dateOf(at), silence: 0, left: 0, missing: 0, text });
   }
 
-  /** In ms since 1970. */
+  /** Converts a time on the watch's clock to ms since 1970. */
   dateOf(at: Ms): number {
     return this.#startedAt + at;
   }
 
-  /** The clock of this machine was set. @param date in ms since 1970 */
+  /**
+   * Realigns the watch's dates after the system clock was changed.
+   * @param date the system clock's reading at `now`, in ms since 1970
+   */
   dateIs(now: Ms, date: number): void {
-    // the clock of a process stands still while its machine is suspended, so this is all that shows of it
+    // The monotonic clock stops while the host is suspended, so a forward jump is the only sign of a
+    // suspension.
     const ahead = date - this.dateOf(now);
     if (ahead > 0) for (const listener of this.#listeners) listener.paused?.(now, ahead);
     this.#startedAt = date - now;
   }
 
-  /** On the clock of this peer. */
+  /** Converts a time on the watch's clock to the peer's clock, which excludes pauses of flatline. */
   timeOf({ name }: PeerWatch, now: Ms): Ms {
     return this.#senders.get(name)!.unpaused.time(now);
   }
 
-  /** Whoever is dead is so also while flatline does not run. */
+  /**
+   * Returns how long a peer has been silent. For a suspected peer this includes pauses of flatline, because a
+   * crashed peer stays down during them.
+   */
   silenceOf(peer: PeerWatch, now: Ms): Ms {
     return peer.isSuspected ? this.dateOf(now) - peer.lastDate : this.timeOf(peer, now) - peer.lastAt;
   }
 
-  #senderNamed(name: NodeId): Sender {
-    const known = this.#senders.get(name);
-    if (known) return known;
+  #getOrCreateSender(name: NodeId): Sender {
+    const existing = this.#senders.get(name);
+    if (existing) return existing;
     const pace = new SenderPace(this.interval, this.#anyInterval ? undefined : this.interval);
     const sender = { pace, incarnation: 0, unpaused: new UnpausedPeer(this.interval) };
     if (this.#latestBreak) sender.unpaused.skip(this.#latestBreak);
@@ -201,12 +235,12 @@ export class Watch {
   }
 
   #addPeer(name: NodeId, { pace, before, unpaused }: Sender): PeerWatch {
-    const own = this.#anyInterval || pace.isTooSlow ? pace.interval : undefined;
-    const peer = new PeerWatch(name, this.settings.all, own ?? this.interval, {
+    const peerInterval = this.#anyInterval || pace.isTooSlow ? pace.interval : undefined;
+    const peer = new PeerWatch(name, this.settings.all, peerInterval ?? this.interval, {
       dateOf: (time) => this.dateOf(time + unpaused.behind),
       tell: (event) => this.tell(event),
       gap: (gap) => {
-        if (!this.#isRecalling) for (const listener of this.#listeners) listener.gap?.(name, gap);
+        if (!this.#isRestoring) for (const listener of this.#listeners) listener.gap?.(name, gap);
       },
     });
     if (before) peer.addCountsOf(before);

@@ -1,4 +1,7 @@
-/** The peers of which a file or a pipe tells. When nobody writes to it any more, it says nothing about them, so nobody is suspected. */
+/**
+ * Feeds the heartbeats from a file or pipe into a watch. When the input ends, its peers are forgotten rather
+ * than suspected, because their state is unknown.
+ */
 import type { Ms, NodeId } from '../../base/model.ts';
 import type { System } from '../../catalogue/systems/model/define.ts';
 import type { HeartbeatFields } from '../../trace/record/receiver.ts';
@@ -11,10 +14,10 @@ export class WatchedFile implements LineListener {
   readonly #session: WatchSession;
   readonly #reader: LineReader;
   readonly #peers = new Set<NodeId>();
-  /** When the current line came. */
+  /** The arrival time of the line being parsed. */
   #at: Ms = 0;
 
-  /** @param system whose log this may be */
+  /** @param system the system whose log format to recognise, if any */
   constructor(name: string, session: WatchSession, system: System | undefined) {
     this.#name = name;
     this.#session = session;
@@ -33,10 +36,10 @@ export class WatchedFile implements LineListener {
   ended(at: Ms): void {
     const { watch } = this.#session;
     const count = this.#peers.size;
-    const whom = count === 1 ? 'its peer is' : `its ${count} peers are`;
+    const subject = count === 1 ? 'its peer is' : `its ${count} peers are`;
     watch.note(
       at,
-      `${this.#name} has ended: ${count === 0 ? 'it contained no heartbeats' : `${whom} no longer watched`}`,
+      `${this.#name} has ended: ${count === 0 ? 'it contained no heartbeats' : `${subject} no longer watched`}`,
     );
     for (const peer of this.#peers) watch.forget(peer, at, watch.peers.get(peer)?.isSuspected);
     this.#peers.clear();

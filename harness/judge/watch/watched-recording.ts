@@ -1,4 +1,7 @@
-/** Looks at what another watch records, such as the one beside another node. It is as new as what that watch has saved. */
+/**
+ * Follows the directory of another watch, such as one that runs on another node. The view is only as fresh as
+ * that watch's last save.
+ */
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Ms, NodeId } from '../../base/model.ts';
@@ -13,17 +16,20 @@ import { earlierWatch, recall, suspectedIn } from './recall.ts';
 import { tracesOfDays } from './rolling-trace.ts';
 import { Watch, type WatchSetup } from './watch.ts';
 
-/** Heartbeats for which it waits a millisecond before it reads them again: that takes a tenth of this time. */
-const WAIT = 40;
+/**
+ * Throttles rereading: the next read waits 1 ms for every this many heartbeats. Reading them takes about a
+ * tenth of that wait.
+ */
+const HEARTBEATS_PER_WAIT_MS = 40;
 
-/** Whether a watch has recorded into this folder. */
+/** Whether a path is a directory that contains the daily traces of a watch. */
 export function isRecording(path: string): boolean {
   return statSync(path, { throwIfNoEntry: false })?.isDirectory() === true && tracesOfDays(path).length > 0;
 }
 
-/** Of a folder that has one. */
+/** Reads the header of the newest trace in a directory, which must contain a trace. */
 export function aboutRecording(folder: string): About {
-  const file = new TraceFile(newestTrace(folder)!);
+  const file = new TraceFile(findNewestTrace(folder)!);
   file.close();
   return file.about;
 }
@@ -32,57 +38,64 @@ export class WatchedRecording {
   readonly folder: string;
   readonly #setup: Omit<WatchSetup, 'startedAt'>;
   #watch: Watch | undefined;
-  /** Until when it has saved what it heard, on the clock of the watch: nothing is known of the time after that. */
+  /** The end of the saved heartbeats, on the followed watch's clock. Nothing is known about later times. */
   heardUntil: Ms = 0;
-  /** Peers that it suspects, with the date of their last heartbeats. It says so at once, and saves heartbeats later. */
+  /**
+   * The peers that the followed watch suspects, with the time of their last heartbeat. Its event log has
+   * suspicions at once, whereas heartbeats are saved later.
+   */
   suspected: ReadonlyMap<NodeId, number> = new Map();
-  /** In ms since 1970. */
+  /** When the followed watch last wrote its trace or event log, in ms since 1970. */
   savedAt = 0;
-  /** Its watch has ended or hangs, so nobody knows how its peers are. */
+  /** Whether the followed watch has exited or hangs, so that the state of its peers is unknown. */
   isOver = false;
   #size = 0;
-  /** Whether there is something to read, and from when on, in ms since 1970. */
-  #isNew = false;
-  #readAgain = 0;
-  #toldUntil: number;
+  /** Whether the files have changed since the heartbeats were last read. */
+  #hasUnreadData = false;
+  /** The earliest time for the next read, in ms since 1970. */
+  #nextReadDate = 0;
+  #reportedUntil: number;
 
-  /** @param since in ms since 1970; earlier events are no news */
+  /** @param since only events after this time are reported, in ms since 1970 */
   constructor(folder: string, setup: Omit<WatchSetup, 'startedAt'>, since: number) {
     this.folder = folder;
     this.#setup = setup;
-    this.#toldUntil = since;
+    this.#reportedUntil = since;
   }
 
-  /** Undefined before the first update. */
+  /** The state that was rebuilt from the saved heartbeats. Undefined before the first update. */
   get watch(): Watch | undefined {
     return this.#watch;
   }
 
-  /** Reads what was saved since the last call, and returns new events. @param date in ms since 1970 */
+  /**
+   * Reads what was saved since the last call, and returns the new events.
+   * @param date the current time, in ms since 1970
+   */
   update(date: number): WatchEvent[] {
-    const files = [newestTrace(this.folder) ?? [], join(this.folder, EVENTS_FILE)]
+    const files = [findNewestTrace(this.folder) ?? [], join(this.folder, EVENTS_FILE)]
       .flat()
       .flatMap((path) => statSync(path, { throwIfNoEntry: false }) ?? []);
     const savedAt = Math.max(this.savedAt, ...files.map(({ mtimeMs }) => mtimeMs));
-    // two changes can have the same time
-    const size = sumBy(files, (one) => one.size);
-    const change = this.#signOfLife(date, savedAt);
-    // of a folder that is gone, what was read stays
+    // Compare sizes too, because two writes can have the same modification time.
+    const size = sumBy(files, (file) => file.size);
+    const change = this.#checkLiveness(date, savedAt);
+    // If the directory was deleted, keep the state that was last read.
     if (files.length === 0) return change;
-    let news: WatchEvent[] = [];
+    let newEvents: WatchEvent[] = [];
     if (savedAt !== this.savedAt || size !== this.#size) {
       this.savedAt = savedAt;
       this.#size = size;
-      this.#isNew = true;
-      news = readEvents(this.folder, this.#toldUntil).filter(({ at }) => at > this.#toldUntil);
-      this.#toldUntil = news.at(-1)?.at ?? this.#toldUntil;
+      this.#hasUnreadData = true;
+      newEvents = readEvents(this.folder, this.#reportedUntil).filter(({ at }) => at > this.#reportedUntil);
+      this.#reportedUntil = newEvents.at(-1)?.at ?? this.#reportedUntil;
       this.suspected = suspectedIn(this.folder, date - DAY);
     }
-    if (this.#isNew && date >= this.#readAgain) this.#read(date);
-    return [...news, ...change];
+    if (this.#hasUnreadData && date >= this.#nextReadDate) this.#read(date);
+    return [...newEvents, ...change];
   }
 
-  /** The heartbeats that were saved so far. */
+  /** Rebuilds the watch from the heartbeats that have been saved so far. */
   #read(date: number): void {
     const earlier = earlierWatch(this.folder, date, DAY);
     const { startedAt, recording, suspected } = earlier;
@@ -92,13 +105,13 @@ export class WatchedRecording {
     for (const [peer, last] of suspected) watch.lastHeard(peer, last);
     watch.expire(this.heardUntil);
     this.#watch = watch;
-    this.#isNew = false;
+    this.#hasUnreadData = false;
     const count = sumBy(watch.peers.values(), ({ heard }) => heard);
-    this.#readAgain = date + count / WAIT;
+    this.#nextReadDate = date + count / HEARTBEATS_PER_WAIT_MS;
   }
 
-  /** Says so when there is none any more, or again. */
-  #signOfLife(date: number, savedAt: number): WatchEvent[] {
+  /** Returns a note if the followed watch has stopped or resumed since the last call. */
+  #checkLiveness(date: number, savedAt: number): WatchEvent[] {
     const renewed = statSync(join(this.folder, LOCK_FILE), { throwIfNoEntry: false })?.mtimeMs ?? 0;
     const isOver = date - Math.max(savedAt, renewed) > FRESH;
     if (isOver === this.isOver) return [];
@@ -108,6 +121,6 @@ export class WatchedRecording {
   }
 }
 
-function newestTrace(folder: string): string | undefined {
+function findNewestTrace(folder: string): string | undefined {
   return existsSync(folder) ? tracesOfDays(folder).at(-1) : undefined;
 }

@@ -1,4 +1,7 @@
-/** The weekly letter: what changed since the week before, and whether to keep the settings. */
+/**
+ * Computes the weekly summary of `flatline letter`: what changed since the previous week, and whether to keep
+ * the current settings.
+ */
 import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
@@ -19,17 +22,21 @@ export const LETTER_SCHEMA = 'flatline-letter/1';
 export interface LetterResult {
   readonly schema: typeof LETTER_SCHEMA;
   readonly flatline: string;
-  /** Of the watch. */
+  /** The directory that the watch records to. */
   readonly folder: string;
-  /** The time that the letter is about, in ms since 1970. */
+  /** The start of the week that the letter covers, in ms since 1970. */
   readonly from: number;
   readonly until: number;
-  /** null: nothing was recorded. */
+  /** The week's statistics, or null if nothing was recorded. */
   readonly week: Week | null;
+  /** The previous week's statistics, or null if there are none. */
   readonly before: Week | null;
-  /** Keep or change? The answer of `flatline tune` on all that is recorded. Absent without a system, or if there is nothing to compare. */
+  /**
+   * The recommendation of `flatline tune`, based on all recorded traces. Absent without a system, or if there
+   * is nothing to compare.
+   */
   readonly advice?: AdviceResult;
-  /** Why there is none. */
+  /** The reason why no recommendation could be computed. */
   readonly noAdvice?: string;
 }
 
@@ -38,25 +45,28 @@ interface LetterRequest {
   /** The end of the week, in ms since 1970. */
   readonly until: number;
   readonly setting: JudgedBy;
-  /** Whose settings may change. */
+  /** The system to recommend settings for. Without a system, the letter has no recommendation. */
   readonly system?: SystemInUse | undefined;
   readonly targets: readonly Target[];
   readonly stop: AbortSignal;
 }
 
-/** What the newest trace of a watch says about itself. There must be one, unless people say which setting they use. */
+/**
+ * Reads the header of the newest trace in a watch directory.
+ * @throws if there is no trace, unless the directory exists and the user named a system or detector
+ */
 export function latestAbout(
   folder: string,
   { system, detector }: { readonly system?: string | undefined; readonly detector?: string | undefined },
 ): Partial<About> {
-  const isThere = existsSync(folder);
-  const parts = isThere ? new RecordingParts(folder) : undefined;
+  const folderExists = existsSync(folder);
+  const parts = folderExists ? new RecordingParts(folder) : undefined;
   const about = parts?.all.at(-1)?.about;
-  if (about || (isThere && (system ?? detector) !== undefined)) return about ?? {};
+  if (about || (folderExists && (system ?? detector) !== undefined)) return about ?? {};
   if (parts?.problem) throw parts.problem;
   throw new FlatlineError(
     'file-not-found',
-    isThere ? 'this directory contains no traces' : 'no such directory',
+    folderExists ? 'this directory contains no traces' : 'no such directory',
     {
       where: folder,
       fix: 'pass the directory that flatline watch records to',
@@ -74,11 +84,11 @@ export async function letterOf(request: LetterRequest): Promise<LetterResult> {
     const { file, problem } = week.damaged![0]!;
     throw new FlatlineError('invalid-file', problem, { where: join(folder, file) });
   }
-  const advice = week ? await adviceFor(request) : {};
+  const advice = week ? await computeRecommendation(request) : {};
   return { schema: LETTER_SCHEMA, flatline: version(), folder, from, until, week, before, ...advice };
 }
 
-async function adviceFor({
+async function computeRecommendation({
   folder,
   until,
   system,
@@ -91,11 +101,11 @@ async function adviceFor({
     const threads = { jobs: availableParallelism(), cache: undefined, stop, progress: () => undefined };
     return { advice: await advise({ ...system, ...threads, trace, file: folder, targets }) };
   } catch (error) {
-    // the rest of the letter is true all the same
-    const isKnown =
+    // The rest of the letter is still valid without a recommendation.
+    const isExpected =
       error instanceof FlatlineError &&
       ['not-enough-data', 'unsupported', 'invalid-file'].includes(error.code);
-    if (!isKnown) throw error;
+    if (!isExpected) throw error;
     return { noAdvice: error.message };
   }
 }

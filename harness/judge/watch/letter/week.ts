@@ -1,4 +1,4 @@
-/** What happened to each peer in a week: from the events of a watch, and from its traces. */
+/** Summarises one week for each peer, from the event log and the traces of a watch. */
 import { basename } from 'node:path';
 import type { Ms, NodeId } from '../../../base/model.ts';
 import { lowerBound } from '../../../base/stats/arrays.ts';
@@ -15,11 +15,11 @@ import { replayPeer } from '../replay.ts';
 import type { WatchedSettings } from '../settings.ts';
 import { Watch } from '../watch.ts';
 
-/** All times are in ms since 1970. */
+/** What a watch observed in one week. All times are in ms since 1970. */
 export interface Week extends Span {
-  /** When the watch was there. */
+  /** The periods in which the watch was recording. */
   readonly recorded: readonly Span[];
-  /** When it did not run, although it was there. */
+  /** The periods in which the watch process was paused. */
   readonly paused: readonly Span[];
   readonly peers: readonly PeerWeek[];
   readonly damaged?: Trace['damaged'];
@@ -27,83 +27,98 @@ export interface Week extends Span {
 
 export interface PeerWeek {
   readonly peer: NodeId;
-  /** Its first and its last heartbeat, or event. */
+  /** The time of the peer's first heartbeat or event in the week. */
   readonly first: number;
   readonly last: number;
-  /** The heartbeat that came closest to its deadline, or furthest beyond. Absent if the detector was still learning. */
+  /**
+   * The heartbeat that came closest to its deadline, or missed it by the most. Absent if the detector was
+   * still warming up.
+   */
   readonly closest?: CloseCall;
   readonly nearMisses: number;
   readonly falsePositives: number;
-  /** Suspicions that ended, of a sender without numbers: nobody knows whether it had restarted. */
+  /**
+   * The number of ended suspicions of a sender without sequence numbers, which may be false positives or
+   * restarts.
+   */
   readonly cameBack: number;
-  /** Suspicions that were right. */
+  /** The number of correct suspicions, which ended with a heartbeat from a new process. */
   readonly restarts: number;
-  /** It was suspected at the end of the week. */
+  /** Set if the peer was still suspected at the end of the week. */
   readonly isSuspected?: true;
 }
 
+/** A heartbeat that came close to its deadline, or missed it. */
 export interface CloseCall {
   readonly at: number;
-  /** Until the deadline; negative if the heartbeat came too late. */
+  /** The time left until the deadline; negative if the heartbeat missed it. */
   readonly left: Ms;
 }
 
-/** The setting in use. */
+/** The configuration and heartbeat interval with which a week's heartbeats are replayed. */
 export interface JudgedBy {
   readonly interval: Ms;
   readonly settings: WatchedSettings;
 }
 
-/** Undefined if the folder knows nothing of this time. Without peers, everything is damaged. */
+/**
+ * Summarises a period of a watch directory. Returns undefined if the directory has no data for it, and a
+ * summary without peers if all of that data is damaged.
+ */
 export function readWeek(folder: string, span: Span, setting: JudgedBy): Week | undefined {
-  const told = readEvents(folder);
-  // before the first line of the log of events, the traces have to tell; it has whole milliseconds
-  const since = told.reduce((first, { at }) => Math.min(first, at), Number.POSITIVE_INFINITY) - 1;
+  const events = readEvents(folder);
+  // Events before the first logged one must be replayed from the traces. Subtract 1 ms, because the log has
+  // whole milliseconds.
+  const since = events.reduce((first, { at }) => Math.min(first, at), Number.POSITIVE_INFINITY) - 1;
   const peers = new Map<NodeId, PeerTally>();
-  const tallyOf = (peer: NodeId): PeerTally => {
-    const known = peers.get(peer) ?? new PeerTally(peer);
-    peers.set(peer, known);
-    return known;
+  const getTally = (peer: NodeId): PeerTally => {
+    const tally = peers.get(peer) ?? new PeerTally(peer);
+    peers.set(peer, tally);
+    return tally;
   };
-  const { recording, damaged } = recordingOf(folder, span);
-  if (recording) replay(recording, span, setting, tallyOf, since);
-  const dated = (spans: readonly Span[] = []): Span[] => {
+  const { recording, damaged } = readRecording(folder, span);
+  if (recording) replay(recording, span, setting, getTally, since);
+  const toDateSpans = (spans: readonly Span[] = []): Span[] => {
     const byClock = spans.map(({ from, until }) => {
-      const date = dateIn(recording!, from);
+      const date = toDate(recording!, from);
       return { from: date, until: date + until - from };
     });
     return intersection(union(byClock), [span]);
   };
-  for (const event of told)
-    if (event.at >= span.from && event.at < span.until && event.peer !== FLATLINE)
-      tallyOf(event.peer).add(event);
-  const heard = Array.from(peers.values(), (tally) => tally.result()).filter((one) => one !== undefined);
-  if (heard.length === 0 && !damaged) return undefined;
+  for (const event of events)
+    if (event.at >= span.from && event.at < span.until && event.peer !== SELF_PEER_NAME)
+      getTally(event.peer).add(event);
+  const peerSummaries = Array.from(peers.values(), (tally) => tally.result()).filter(
+    (summary) => summary !== undefined,
+  );
+  if (peerSummaries.length === 0 && !damaged) return undefined;
   return {
     ...span,
-    recorded: dated(recording?.listened),
-    paused: dated(recording?.pauses),
-    peers: heard,
+    recorded: toDateSpans(recording?.listened),
+    paused: toDateSpans(recording?.pauses),
+    peers: peerSummaries,
     ...(damaged && { damaged }),
   };
 }
 
-/** The name under which a watch tells of itself. */
-const FLATLINE = 'flatline';
+/** The peer name of events that are about the watch itself. */
+const SELF_PEER_NAME = 'flatline';
 
-/** Detectors learn from the heartbeats before the week, or a silence at its beginning would not count. */
-const LEARNING: Ms = 600_000;
+/**
+ * Detectors warm up on this much time before the week, or a silence at the start of the week would not count.
+ */
+const WARM_UP_MS: Ms = 600_000;
 
-function recordingOf(
+function readRecording(
   folder: string,
   { from, until }: Span,
 ): Pick<Trace, 'damaged'> & { recording?: OneRecording } {
   try {
-    const recording = oneRecording(readParts(folder, { from: from - LEARNING, until }));
+    const recording = oneRecording(readParts(folder, { from: from - WARM_UP_MS, until }));
     return { recording, ...(recording.damaged && { damaged: recording.damaged }) };
   } catch (error) {
     if (!(error instanceof FlatlineError)) throw error;
-    // the events are readable all the same
+    // A damaged trace is not fatal, because the event log can still be read.
     const { code, where = folder, message } = error;
     if (code === 'invalid-file') return { damaged: [{ file: basename(where), problem: message }] };
     if (code === 'not-enough-data') return {};
@@ -111,23 +126,24 @@ function recordingOf(
   }
 }
 
-/** In ms since 1970. */
-function dateIn({ about, clock }: OneRecording, at: Ms): number {
+/** Converts a time in the trace to ms since 1970. */
+function toDate({ about, clock }: OneRecording, at: Ms): number {
   return about.startedAt! + clockTime(clock, at);
 }
 
 /**
- * Shows the heartbeats to a watch, as if they came now. Those before the week only teach its detector.
- * @param toldSince later events are in the log
+ * Replays the recorded heartbeats through the current configuration. Heartbeats before the week only warm up
+ * the detector.
+ * @param loggedSince replayed events from this time on are ignored, because the event log already has them
  */
 function replay(
   recording: OneRecording,
   span: Span,
   { interval, settings }: JudgedBy,
-  tallyOf: (peer: NodeId) => PeerTally,
-  toldSince: number,
+  getTally: (peer: NodeId) => PeerTally,
+  loggedSince: number,
 ): void {
-  const today = { ...settings, all: settings.all.filter(({ isToday }) => isToday) };
+  const currentOnly = { ...settings, all: settings.all.filter(({ isToday }) => isToday) };
   const breaks = breaksIn(recording);
   const since = span.from - recording.about.startedAt!;
   for (const observation of observationsIn(recording)) {
@@ -135,18 +151,19 @@ function replay(
     const { at, seq, incarnation } = heard;
     const first = lowerBound(at, since);
     if (first === at.length) continue;
-    const tally = tallyOf(link.from);
-    const tell = (event: WatchEvent): void => {
-      const date = dateIn(recording, event.at);
-      if (date >= span.from && date < Math.min(span.until, toldSince)) tally.add({ ...event, at: date });
+    const tally = getTally(link.from);
+    const countEvent = (event: WatchEvent): void => {
+      const date = toDate(recording, event.at);
+      if (date >= span.from && date < Math.min(span.until, loggedSince)) tally.add({ ...event, at: date });
     };
-    const watch = new Watch({ settings: today, interval, startedAt: 0 }, [{ event: tell }]);
-    // where heartbeats are counted as they come, no number is missing
+    const watch = new Watch({ settings: currentOnly, interval, startedAt: 0 }, [{ event: countEvent }]);
+    // Numbers that flatline assigned on arrival are consecutive, so a hole or a restart shows that the sender
+    // numbers its heartbeats.
     const numbered = lost.seq.length > 0 || incarnation !== undefined || seq.at(-1)! - seq[0]! >= at.length;
     replayPeer(watch, observation, breaks, { since, numbered });
-    for (const row of [first, at.length - 1]) tally.heard(dateIn(recording, at[row]!));
+    for (const row of [first, at.length - 1]) tally.heard(toDate(recording, at[row]!));
     const closest = watch.peers.get(link.from)?.closest;
-    if (closest) tally.compare({ ...closest, at: dateIn(recording, closest.at) });
+    if (closest) tally.compare({ ...closest, at: toDate(recording, closest.at) });
   }
 }
 
@@ -174,14 +191,14 @@ class PeerTally {
   add(event: WatchEvent): void {
     if (event.what === 'suspected') this.#isSuspected = true;
     if (ENDS.includes(event.what)) this.#isSuspected = false;
-    const counted = COUNTED[event.what as keyof typeof COUNTED];
+    const counted = COUNTER_BY_EVENT[event.what as keyof typeof COUNTER_BY_EVENT];
     if (!counted) return;
     this.#counts[counted]++;
     this.heard(event.at);
     if (counted === 'nearMisses' || counted === 'falsePositives') this.compare(event);
   }
 
-  /** Undefined if the peer was not there. */
+  /** Returns the peer's summary, or undefined if the peer had no heartbeat or counted event in the week. */
   result(): PeerWeek | undefined {
     if (this.#last === Number.NEGATIVE_INFINITY) return undefined;
     return {
@@ -195,7 +212,7 @@ class PeerTally {
   }
 }
 
-const COUNTED = {
+const COUNTER_BY_EVENT = {
   'near miss': 'nearMisses',
   'false positive': 'falsePositives',
   'came back': 'cameBack',
