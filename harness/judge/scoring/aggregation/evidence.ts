@@ -5,9 +5,9 @@ import { joinedLists, listOf, type ViewList } from '../../../base/stats/restrict
 import type { Outcome } from '../../../base/stats/survival.ts';
 import { Most, Tallies } from '../../../base/stats/tally.ts';
 import type { ClusterEvidence } from '../cluster.ts';
-import type { Wait } from '../observation.ts';
 import { type Lateness, sumOfLateness } from '../overhead/lateness.ts';
 import type { SentTraffic } from '../overhead/traffic.ts';
+import type { Wait } from '../partition-waits.ts';
 import { groups, type ScopeScore } from '../scope.ts';
 import { type Columns, columnsOf } from './columns.ts';
 import { type Crashes, CrashTally, type Events, EventTally, sumOfEvents } from './events.ts';

@@ -1,0 +1,46 @@
+/** Collects the data for the timeline charts of a scenario, while its trials are scored. */
+import type { PlannedScenario } from '../../base/model.ts';
+import type { LinkPicture } from '../../base/result.ts';
+import type { RecordedTrial } from '../../trace/trace.ts';
+import { linkPictures } from './description.ts';
+import type { PairOpinions } from './pairs.ts';
+
+/** Draws the first trial of each protocol. These trials have the same faults, so they share the charts. */
+export class LinkPictureCollector {
+  readonly #planned: PlannedScenario;
+  /** The labels of the protocols that have been drawn; '' stands for plain heartbeats. */
+  readonly #drawnProtocols = new Set<string>();
+  #pictures: ReturnType<typeof linkPictures> = { links: [], linksLeftOut: 0 };
+
+  constructor(planned: PlannedScenario) {
+    this.#planned = planned;
+  }
+
+  get pictures(): ReturnType<typeof linkPictures> {
+    return this.#pictures;
+  }
+
+  /** Draws the trial if it is the first of its protocol. `getOpinions` is called only in that case. */
+  add(trial: RecordedTrial, getOpinions: () => PairOpinions): void {
+    const protocol = trial.plan.pattern?.label ?? '';
+    if (!this.#canDraw(trial) || this.#drawnProtocols.has(protocol)) return;
+    const added = linkPictures(trial, getOpinions(), this.#planned.candidates);
+    this.#pictures =
+      this.#drawnProtocols.size === 0 ? added : { ...this.#pictures, links: this.#overlay(added.links) };
+    this.#drawnProtocols.add(protocol);
+  }
+
+  /** In a real system, faults strike the current leader, so only one trial of a real system fits the charts. */
+  #canDraw({ plan }: RecordedTrial): boolean {
+    if (this.#planned.cluster !== 'real') return true;
+    return plan.pattern?.isProduct === true && this.#drawnProtocols.size === 0;
+  }
+
+  /** Returns the existing charts, with the suspicions of another protocol added. */
+  #overlay(added: readonly LinkPicture[]): LinkPicture[] {
+    return this.#pictures.links.map((picture) => {
+      const other = added.find(({ link }) => link === picture.link);
+      return other ? { ...picture, suspected: [...picture.suspected, ...other.suspected] } : picture;
+    });
+  }
+}

@@ -1,0 +1,66 @@
+/** Measures how long an observer takes to suspect a partitioned peer, and to trust it again after the heal. */
+import type { Ms, Opinion } from '../../base/model.ts';
+import type { Span, Timeline } from '../../trace/timeline.ts';
+import type { PairTruth } from './truth.ts';
+
+/** How long an observer took to change its opinion after a partition began or healed. */
+export interface Wait {
+  /** The time at which the partition began. */
+  readonly cut: Ms;
+  readonly time: Ms;
+  /** False if the opinion did not change in time. `time` is then only a lower bound. */
+  readonly seen: boolean;
+}
+
+/** An observer's reaction times to the partitions of one link. */
+export interface PartitionWaits {
+  /** For each partition, the time from its start until the peer was suspected. */
+  readonly unreachable: readonly Wait[];
+  /** For each partition that healed while the peer was suspected, the time until the peer was trusted. */
+  readonly retrust: readonly Wait[];
+}
+
+interface PartitionedPair {
+  readonly truth: PairTruth;
+  readonly scored: readonly Span[];
+  readonly end: Ms;
+}
+
+const NO_WAITS: PartitionWaits = { unreachable: [], retrust: [] };
+
+/**
+ * Measures the reaction to each partition that began in a scored phase, and during which both nodes stayed up.
+ * @param up the spans in which the peer was running, without the rewarm periods
+ */
+export function measurePartitionWaits(
+  { truth, scored, end }: PartitionedPair,
+  opinion: Timeline,
+  up: readonly Span[],
+): PartitionWaits {
+  const { observed, blocked: partitions } = truth;
+  if (partitions.length === 0) return NO_WAITS;
+  const unreachable: Wait[] = [];
+  const retrust: Wait[] = [];
+  for (const [i, partition] of partitions.entries()) {
+    // Each incarnation of the observer has its own observation, which covers its own partitions.
+    if (partition.from < observed.from || partition.until > observed.until) continue;
+    const uptime = up.find(({ from, until }) => from <= partition.from && partition.until <= until);
+    const isScored = scored.some(({ from, until }) => from <= partition.from && partition.from < until);
+    if (!uptime || !isScored) continue;
+    unreachable.push({
+      cut: partition.from,
+      ...waitFor('suspect', opinion, partition.from, partition.until),
+    });
+
+    const healedAt = Math.min(partition.until, end);
+    const horizon = Math.min(partitions[i + 1]?.from ?? end, uptime.until, observed.until, end);
+    if (opinion.at(healedAt) === 'suspect' && healedAt < horizon)
+      retrust.push({ cut: partition.from, ...waitFor('trust', opinion, healedAt, horizon) });
+  }
+  return { unreachable, retrust };
+}
+
+function waitFor(wanted: Opinion, opinion: Timeline, from: Ms, until: Ms): Omit<Wait, 'cut'> {
+  const first = opinion.spans(wanted, from, until)[0];
+  return first ? { time: first.from - from, seen: true } : { time: until - from, seen: false };
+}

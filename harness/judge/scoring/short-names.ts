@@ -1,0 +1,41 @@
+/** Shortens the labels of configurations for headlines and charts, as from `fixed timeout=1s` to `fixed 1s`. */
+
+import type { Row } from '../../base/result.ts';
+import { partsOfLabel } from '../candidates/label.ts';
+
+type LabelParts = ReturnType<typeof partsOfLabel>;
+
+/** Returns a short, unique name for each row. The model of a real system is named after that system. */
+export function abbreviateLabels(rows: readonly Row[]): string[] {
+  const labels = rows.map((row) => partsOfLabel(row));
+  const shortNames = rows.map((row, i) => abbreviateLabel(row, labels[i]!, labels));
+  const names = shortNames.map((name, i) =>
+    shortNames.indexOf(name) === shortNames.lastIndexOf(name) ? name : rows[i]!.label,
+  );
+  return rows.map(({ modelOf }, i) => {
+    const systemIndex = modelOf === undefined ? -1 : rows.findIndex(({ label }) => label === modelOf);
+    return systemIndex < 0 ? names[i]! : `model of ${names[systemIndex]!}`;
+  });
+}
+
+/** Drops the parameters that all configurations of a subject share, and the key of a lone remaining one. */
+function abbreviateLabel(row: Row, label: LabelParts, labels: readonly LabelParts[]): string {
+  const { name, params } = label;
+  const siblings = labels.filter((other) => other.name === name);
+  const distinguishing =
+    siblings.length === 1 && params.length === 1
+      ? params
+      : params.filter((param) => !siblings.every((sibling) => sibling.params.includes(param)));
+  // A bare value is clear only if all siblings set the same parameters. For a protocol, it is never clear.
+  const isProtocol = Object.keys(row.traffic ?? {}).length > 0 && row.modelOf === undefined;
+  const canDropKey =
+    distinguishing.length === 1 &&
+    !isProtocol &&
+    siblings.every((sibling) => joinParameterKeys(sibling) === joinParameterKeys(label));
+  const shown = canDropKey ? [distinguishing[0]!.replace(/^[^=]*=/, '')] : distinguishing;
+  return [name, ...shown].join(' ');
+}
+
+function joinParameterKeys({ params }: LabelParts): string {
+  return params.map((param) => param.replace(/=.*$/s, '')).join();
+}
