@@ -5,17 +5,21 @@ import { defineSystem, number, type System, seconds } from './model/define.ts';
 const VERSION = 'apache/airflow 3';
 const file = { name: 'airflow.cfg', format: 'properties', own: /^(?:dags_folder|executor)\s*=/m } as const;
 
-/** In the section [scheduler]. Airflow 2 calls some of them differently. */
-const at = (name: string, before?: string) => ({
-  path: [name, ...(before === undefined ? [] : [before])].map((one) => `scheduler.${one}`),
-  ...(before !== undefined && { formerly: [before] }),
+/** Locates a setting in the `[scheduler]` section. Some settings have a different name in Airflow 2. */
+const schedulerKey = (name: string, formerName?: string) => ({
+  path: [name, ...(formerName === undefined ? [] : [formerName])].map((key) => `scheduler.${key}`),
+  ...(formerName !== undefined && { formerly: [formerName] }),
 });
 
 /**
- * Until a task ends itself: each heartbeat that fails was tried five times, for five seconds each if nothing answers, with random pauses of 4 to
- * 15 s in all. The next one follows at once or after an interval.
+ * Returns the shortest and the longest time until a task terminates itself. Each failed heartbeat is
+ * attempted five times. An attempt takes 5 s if nothing responds, and the random pauses between the attempts
+ * add up to between 4 and 15 s. The next heartbeat follows immediately or after one interval.
  */
-function patience(failures: number, interval: Ms): { readonly shortest: Ms; readonly longest: Ms } {
+function timeToSelfTermination(
+  failures: number,
+  interval: Ms,
+): { readonly shortest: Ms; readonly longest: Ms } {
   const shortest = interval + failures * 29_000;
   return { shortest, longest: shortest + failures * 11_000 + (failures - 1) * interval };
 }
@@ -28,7 +32,7 @@ export default {
       'config_templates/config.yml; scheduler_job_runner.py; task-sdk execution_time/supervisor.py, api/client.py',
     verified: 'partly',
     protocol: 'heartbeat',
-    // a request that fails is sent again on a new connection
+    // A failed request is retried on a new connection.
     transport: 'oneshot',
     crash: { who: 'a worker', next: 'its tasks fail and are retried' },
     settings: {
@@ -37,7 +41,7 @@ export default {
         'Time without a heartbeat before a task is marked as failed.',
         {
           tune: ['30s', '60s', '120s', '300s', '600s', '900s', '1800s'],
-          ...at('task_instance_heartbeat_timeout', 'scheduler_zombie_task_threshold'),
+          ...schedulerKey('task_instance_heartbeat_timeout', 'scheduler_zombie_task_threshold'),
         },
       ),
       max_failed_heartbeats: number(
@@ -51,7 +55,7 @@ export default {
       task_instance_heartbeat_timeout_detection_interval: seconds(
         '10s',
         'How often the scheduler checks for tasks whose heartbeat has timed out.',
-        at('task_instance_heartbeat_timeout_detection_interval', 'zombie_detection_interval'),
+        schedulerKey('task_instance_heartbeat_timeout_detection_interval', 'zombie_detection_interval'),
       ),
       min_heartbeat_interval: seconds('5s', 'Heartbeat interval.', {
         path: ['workers.min_heartbeat_interval', 'scheduler.job_heartbeat_sec'],
@@ -62,8 +66,8 @@ export default {
       const interval = values.min_heartbeat_interval;
       const timeout = values.task_instance_heartbeat_timeout;
       const check = values.task_instance_heartbeat_timeout_detection_interval;
-      const { shortest, longest } = patience(values.max_failed_heartbeats, interval);
-      const from = Math.min(shortest, timeout);
+      const { shortest, longest } = timeToSelfTermination(values.max_failed_heartbeats, interval);
+      const holderTimeout = Math.min(shortest, timeout);
       return {
         interval,
         use: 'fixed',
@@ -71,7 +75,7 @@ export default {
         holder: {
           interval,
           use: 'fixed',
-          with: { timeout: from, check: Math.min(longest, timeout + check) - from },
+          with: { timeout: holderTimeout, check: Math.min(longest, timeout + check) - holderTimeout },
         },
       };
     },
@@ -87,7 +91,8 @@ export default {
     log: logLines({
       suspicion: 'Detected a task instance without a heartbeat',
       means: ['Airflow failed a task for missing heartbeats', 'Airflow failed tasks for missing heartbeats'],
-      // a DAG and its task, of which several runs and parts can be lost; up to version 2.3, a dot is between the two
+      // The peer is a DAG and its task, and the instance tells the task's runs and parts apart. Up to Airflow
+      // 2.3, a dot separates the DAG from the task.
       suspect: [
         /Detected (?:zombie job|a task instance without a heartbeat)(?:.*?(?:'DAG Id': '|<TaskInstance: )(?<peer>[^'\s]+)(?:', 'Task Id': '(?<port>[^']+)')?(?:'?,? (?<instance>[^>}]*?))?(?: \[\w+\]|, 'Hostname'|[>}]))?/,
       ],
@@ -108,15 +113,15 @@ export default {
           'Time without a heartbeat before a task is marked as failed.',
           {
             tune: ['30s', '60s', '120s', '300s', '600s', '900s', '1800s'],
-            ...at('scheduler_zombie_task_threshold'),
+            ...schedulerKey('scheduler_zombie_task_threshold'),
           },
         ),
         zombie_detection_interval: seconds(
           '10s',
           'How often the scheduler checks for tasks whose heartbeat has timed out.',
-          at('zombie_detection_interval'),
+          schedulerKey('zombie_detection_interval'),
         ),
-        job_heartbeat_sec: seconds('5s', 'Heartbeat interval.', at('job_heartbeat_sec')),
+        job_heartbeat_sec: seconds('5s', 'Heartbeat interval.', schedulerKey('job_heartbeat_sec')),
       },
       model: (values) => ({
         interval: values.job_heartbeat_sec,
@@ -143,14 +148,21 @@ export default {
         scheduler_health_check_threshold: seconds(
           '30s',
           'Time without a heartbeat before other schedulers adopt a scheduler’s tasks.',
-          { tune: ['15s', '30s', '60s', '120s', '300s'], ...at('scheduler_health_check_threshold') },
+          {
+            tune: ['15s', '30s', '60s', '120s', '300s'],
+            ...schedulerKey('scheduler_health_check_threshold'),
+          },
         ),
         orphaned_tasks_check_interval: seconds(
           '300s',
           'How often schedulers check for orphaned tasks.',
-          at('orphaned_tasks_check_interval'),
+          schedulerKey('orphaned_tasks_check_interval'),
         ),
-        scheduler_heartbeat_sec: seconds('5s', 'Heartbeat interval.', at('scheduler_heartbeat_sec')),
+        scheduler_heartbeat_sec: seconds(
+          '5s',
+          'Heartbeat interval.',
+          schedulerKey('scheduler_heartbeat_sec'),
+        ),
       },
       model: (values) => ({
         interval: values.scheduler_heartbeat_sec,

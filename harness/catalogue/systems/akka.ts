@@ -1,18 +1,20 @@
 import { logLines } from './logs/lines.ts';
 import { defineSystem, duration, number, type System } from './model/define.ts';
 
-type About = Pick<System, 'title' | 'version' | 'source'>;
+type SystemMetadata = Pick<System, 'title' | 'version' | 'source'>;
 
 const file = {
   akka: { name: 'application.conf', format: 'hocon', own: /^[\s{"]*akka\b/m },
   pekko: { name: 'application.conf', format: 'hocon', own: /^[\s{"]*pekko\b/m },
 } as const;
 
-/** Akka and Pekko have the same settings under another name. */
-export function clusterOf(product: 'akka' | 'pekko', about: About): System {
-  const cluster = `${product}.cluster`;
+/**
+ * Defines the model of Akka Cluster or Pekko Cluster. Both have the same settings under a different prefix.
+ */
+export function clusterOf(prefix: 'akka' | 'pekko', about: SystemMetadata): System {
+  const cluster = `${prefix}.cluster`;
   const detector = `${cluster}.failure-detector`;
-  const name = product === 'akka' ? 'Akka' : 'Pekko';
+  const name = prefix === 'akka' ? 'Akka' : 'Pekko';
   return defineSystem({
     ...about,
     verified: 'source',
@@ -21,8 +23,9 @@ export function clusterOf(product: 'akka' | 'pekko', about: About): System {
     crash: {
       who: 'a node',
       next: 'its shards and singletons move',
-      // the split brain resolver waits for stable-after, and then for as long again (down-removal-margin)
-      takes: (noticed, _, values) => noticed() + 2 * values['stable-after']!,
+      // The split brain resolver waits for stable-after, and then for the same time again
+      // (down-removal-margin).
+      takes: (detectionTime, _, values) => detectionTime() + 2 * values['stable-after']!,
     },
     settings: {
       'acceptable-heartbeat-pause': duration('3s', 'Heartbeat pause that is tolerated without suspicion.', {
@@ -71,14 +74,14 @@ export function clusterOf(product: 'akka' | 'pekko', about: About): System {
     besides:
       'Shards and singletons move only after stable-after has elapsed, which usually takes longer than detection.',
     note: `With the defaults, a peer times out after 4.5 s of silence. ${name} marks it as unreachable at the next periodic check, up to 1 s later. Its shards and singletons move only after stable-after, which adds 20 s.`,
-    file: file[product],
+    file: file[prefix],
     log: logLines({
       suspicion: 'Marking node as UNREACHABLE',
-      // not "Marking exiting node(s)", which are expected to go
+      // This pattern skips "Marking exiting node(s)", because exiting nodes are expected to leave.
       suspect: [/Marking node(?:\(s\))? as UNREACHABLE \[(?<peers>.*)/],
       trust: [
         /Marking node(?:\(s\))? as REACHABLE \[(?<peers>.*)/,
-        // it has started again
+        // A join request shows that the peer has restarted.
         /Received InitJoin message from \[Actor\[(?<peer>\w+:\/\/[^/]+)/,
       ],
       routine: [/Marking exiting node/],
@@ -94,8 +97,8 @@ export function clusterOf(product: 'akka' | 'pekko', about: About): System {
   });
 }
 
-function crossDc(product: 'akka' | 'pekko', about: About): System {
-  const detector = `${product}.cluster.multi-data-center.failure-detector`;
+function defineCrossDc(prefix: 'akka' | 'pekko', about: SystemMetadata): System {
+  const detector = `${prefix}.cluster.multi-data-center.failure-detector`;
   return defineSystem({
     ...about,
     verified: 'source',
@@ -121,12 +124,12 @@ function crossDc(product: 'akka' | 'pekko', about: About): System {
     }),
     limits: 'none',
     note: 'The log does not distinguish members of remote data centers from local members.',
-    file: file[product],
+    file: file[prefix],
   });
 }
 
-function remoteWatch(product: 'akka' | 'pekko', about: About): System {
-  const detector = `${product}.remote.watch-failure-detector`;
+function defineRemoteWatch(prefix: 'akka' | 'pekko', about: SystemMetadata): System {
+  const detector = `${prefix}.remote.watch-failure-detector`;
   return defineSystem({
     ...about,
     verified: 'source',
@@ -158,23 +161,23 @@ function remoteWatch(product: 'akka' | 'pekko', about: About): System {
       },
     }),
     problem: ({ threshold }) => (threshold > 0 ? undefined : 'threshold must be above 0'),
-    file: file[product],
+    file: file[prefix],
   });
 }
 
-/** The failure detectors that a cluster has besides the usual one. */
+/** Defines the models of the cross-data-center and remote death watch detectors of Akka or Pekko. */
 export function otherDetectors(
-  product: 'akka' | 'pekko',
+  prefix: 'akka' | 'pekko',
   { version, name }: { readonly version: string; readonly name: string },
   sources: { readonly crossDc: string; readonly remoteWatch: string },
 ): Record<'cross-dc' | 'remote-watch', System> {
   return {
-    'cross-dc': crossDc(product, {
+    'cross-dc': defineCrossDc(prefix, {
       title: `${name} Cluster across data centers`,
       version,
       source: `${sources.crossDc}; DeadlineFailureDetector.scala`,
     }),
-    'remote-watch': remoteWatch(product, {
+    'remote-watch': defineRemoteWatch(prefix, {
       title: `${name} remote death watch`,
       version,
       source: sources.remoteWatch,
@@ -183,19 +186,19 @@ export function otherDetectors(
 }
 
 const VERSION = 'akka/akka@9892c5e, 2025-10';
-const CLUSTER = 'akka-cluster/src/main/resources/reference.conf';
+const CLUSTER_REFERENCE_CONF = 'akka-cluster/src/main/resources/reference.conf';
 
 export default {
   ...clusterOf('akka', {
     title: 'Akka Cluster',
     version: VERSION,
-    source: `${CLUSTER} l.181–225, 410; PhiAccrualFailureDetector.scala`,
+    source: `${CLUSTER_REFERENCE_CONF} l.181–225, 410; PhiAccrualFailureDetector.scala`,
   }),
   variants: otherDetectors(
     'akka',
     { version: VERSION, name: 'Akka' },
     {
-      crossDc: `${CLUSTER} l.253–274`,
+      crossDc: `${CLUSTER_REFERENCE_CONF} l.253–274`,
       remoteWatch: 'akka-remote/src/main/resources/reference.conf l.178–223',
     },
   ),

@@ -1,6 +1,6 @@
 import { defineSystem, milliseconds, number, type System } from './model/define.ts';
 
-const settingsWith = (renewals: number) => ({
+const defineWorkerSettings = (renewals: number) => ({
   lockDuration: milliseconds('30s', 'Time without a renewal before a job’s lock expires.', {
     tune: ['15s', '30s', '60s', '2m', '4m'],
   }),
@@ -21,8 +21,11 @@ const settingsWith = (renewals: number) => ({
   maxStalledCount: number(1, 'Number of times a job can stall without being marked as failed.'),
 });
 
-/** @param renewals in each `lockRenewTime` */
-function workers(
+/**
+ * Defines the model of BullMQ or Bull workers.
+ * @param renewals the number of lock renewals per `lockRenewTime`
+ */
+function defineWorkers(
   about: Pick<System, 'title' | 'version' | 'source' | 'call' | 'note'>,
   renewals: number,
 ): System {
@@ -32,13 +35,14 @@ function workers(
     protocol: 'lease',
     transport: 'stream',
     crash: { who: 'a worker', next: 'another worker picks up its job' },
-    settings: settingsWith(renewals),
-    model({ lockDuration: lock, lockRenewTime: renewed, stalledInterval: check }) {
-      const interval = (renewed || lock / 2) / renewals;
+    settings: defineWorkerSettings(renewals),
+    model({ lockDuration: lock, lockRenewTime: renewTime, stalledInterval: check }) {
+      const interval = (renewTime || lock / 2) / renewals;
       return {
         interval,
         use: 'fixed',
-        // a check only moves jobs that the one before it had marked, and each renewal removes the mark
+        // A check for stalled jobs requeues only the jobs that the previous check marked, and each lock
+        // renewal removes the mark.
         with: { timeout: Math.max(lock, check), check },
         holder: { interval, use: 'fixed', with: { timeout: lock }, final: true },
       };
@@ -47,8 +51,8 @@ function workers(
       stalledInterval > 0 && maxStalledCount >= 0
         ? undefined
         : 'stalledInterval must be above 0, and maxStalledCount must not be negative',
-    warning({ lockDuration: lock, lockRenewTime: renewed, stalledInterval: check }) {
-      if (renewed / renewals >= lock)
+    warning({ lockDuration: lock, lockRenewTime: renewTime, stalledInterval: check }) {
+      if (renewTime / renewals >= lock)
         return 'lockRenewTime is so long that locks expire before they are renewed';
       return lock < check
         ? 'lockDuration is shorter than stalledInterval, so more jobs run twice, and recovery from a crash is no faster'
@@ -61,7 +65,7 @@ function workers(
 }
 
 export default {
-  ...workers(
+  ...defineWorkers(
     {
       title: 'BullMQ workers',
       version: 'taskforcesh/bullmq@352d3c7',
@@ -73,7 +77,7 @@ export default {
   ),
   variants: {
     bull: {
-      ...workers(
+      ...defineWorkers(
         {
           title: 'Bull queues',
           version: 'OptimalBits/bull@18004a0',
@@ -83,7 +87,7 @@ export default {
         },
         1,
       ),
-      // BullMQ has them in its workers
+      // Bull takes these options in the `settings` of a queue, whereas BullMQ takes them in its workers.
       recognized:
         /\bnew\s+(?:Bull|Queue)\s*\([^;]{0,2000}\bsettings:\s*\{|require\(["']bull["']\)|from\s+["']bull["']/,
     },

@@ -18,7 +18,7 @@ export default defineSystem({
       },
     ),
   },
-  // the rest is fixed, or set by JVM options that hardly anyone changes
+  // The other parameters are constants in Cassandra, or JVM options that are rarely changed.
   model: ({ phi_convict_threshold: threshold }) => ({
     interval: 1000,
     use: 'cassandra',

@@ -23,7 +23,8 @@ export default {
         'Heartbeat timeout. RabbitMQ closes a connection after two such periods without traffic.',
         {
           tune: ['10s', '20s', '30s', '60s', '120s'],
-          // amqp 5.4.2, connection.py l.442: the heartbeat of the broker does not count then
+          // If the client disables heartbeats, the broker's value is ignored (amqp 5.4.2, connection.py
+          // l.442).
           off: { 0: HEARTBEATS_OFF, none: HEARTBEATS_OFF },
         },
       ),
@@ -32,13 +33,13 @@ export default {
         'Heartbeat timeout configured in RabbitMQ. The shorter of the two applies, unless this value is 0.',
       ),
     },
-    model({ broker_heartbeat: own, heartbeat: offered }) {
-      // amqp 5.4.2, connection.py l.436
-      const period = offered === 0 ? own : Math.min(own, offered);
+    model({ broker_heartbeat: requested, heartbeat: offered }) {
+      // The shorter of the two values applies, unless the broker offers 0 (amqp 5.4.2, connection.py l.436).
+      const period = offered === 0 ? requested : Math.min(requested, offered);
       return { interval: period / 2, use: 'missed', with: { mode: 'slot', misses: 2, period, grace: 0 } };
     },
-    warning: ({ broker_heartbeat: own, heartbeat: offered }) =>
-      offered > 0 && own > offered
+    warning: ({ broker_heartbeat: requested, heartbeat: offered }) =>
+      offered > 0 && requested > offered
         ? 'broker_heartbeat is longer than RabbitMQ’s heartbeat, so RabbitMQ’s value applies'
         : undefined,
     falsePositive:
@@ -104,7 +105,7 @@ export default {
           'Duration of your longest task, including its countdown. This is a model input, not a Celery setting.',
         ),
       },
-      // nothing renews it, so a worker shows a sign of life only when it is done
+      // Workers never renew the visibility timeout, so finishing a task is a worker's only sign of life.
       model: ({ visibility_timeout: timeout, 'longest-task': task }) => ({
         interval: task,
         use: 'fixed',

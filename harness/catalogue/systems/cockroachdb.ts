@@ -4,7 +4,7 @@ import { defineSystem, duration, number, type System } from './model/define.ts';
 
 const about = { version: 'cockroachdb, 2024', source: 'pkg/base/config.go' };
 
-/** Clocks differ, so the holder of a lease stops that much earlier than others may take over. */
+/** To allow for clock skew, a leaseholder stops serving this much earlier than other nodes may take over. */
 const maxOffset = duration('500ms', 'Maximum clock offset between nodes (the --max-offset flag).');
 
 export default {
@@ -75,7 +75,7 @@ export default {
         ),
         'max-offset': maxOffset,
       },
-      // renewed at half of its duration
+      // A node renews its lease after half of the lease duration.
       model: ({ COCKROACH_RANGE_LEASE_DURATION: lease, 'max-offset': offset }) => ({
         interval: lease / 2,
         use: 'fixed',
@@ -105,7 +105,7 @@ export default {
         COCKROACH_RAFT_HEARTBEAT_INTERVAL_TICKS: number(2, 'Ticks between heartbeats.'),
         COCKROACH_RAFT_TICK_INTERVAL: duration('500ms', 'Length of a tick.'),
       },
-      // each replica waits for a random time of one to two timeouts
+      // Each replica waits for a random time between one and two election timeouts.
       model: (values) => {
         const tick = values.COCKROACH_RAFT_TICK_INTERVAL;
         const timeout = values.COCKROACH_RAFT_ELECTION_TIMEOUT_TICKS * tick;

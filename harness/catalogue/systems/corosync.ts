@@ -1,10 +1,10 @@
 import { logLines } from './logs/lines.ts';
 import { defineSystem, milliseconds, type System } from './model/define.ts';
 
-/** The token is sent again after this part of its timeout, and not more often than every 30 ms. */
-const RETRANSMITS = 4.2;
+/** Corosync retransmits the token every `token timeout / 4.2`, but at most once every 30 ms. */
+const RETRANSMITS_PER_TIMEOUT = 4.2;
 
-function cluster(title: string, nodes: number, note: string): System {
+function defineCluster(title: string, nodes: number, note: string): System {
   return defineSystem({
     title,
     version: 'corosync@65235a8',
@@ -15,8 +15,8 @@ function cluster(title: string, nodes: number, note: string): System {
     crash: {
       who: 'a node',
       next: 'the cluster continues without it',
-      // consensus takes 1.2 times as long as the token
-      takes: (noticed) => 2.2 * noticed(),
+      // After the token timeout, reaching consensus takes another 1.2 token timeouts.
+      takes: (detectionTime) => 2.2 * detectionTime(),
     },
     prefixes: ['runtime', 'totem'],
     settings: {
@@ -25,13 +25,15 @@ function cluster(title: string, nodes: number, note: string): System {
       }),
       token_coefficient: milliseconds('650ms', 'Time added to the token timeout for each node beyond two.'),
     },
-    model: ({ token, token_coefficient: each }) => ({
-      interval: Math.floor((token + (nodes - 2) * each) / RETRANSMITS),
+    model: ({ token, token_coefficient: perNode }) => ({
+      interval: Math.floor((token + (nodes - 2) * perNode) / RETRANSMITS_PER_TIMEOUT),
       use: 'fixed',
-      with: { timeout: token + (nodes - 2) * each },
+      with: { timeout: token + (nodes - 2) * perNode },
     }),
-    problem: ({ token, token_coefficient: each }) =>
-      (token + (nodes - 2) * each) / RETRANSMITS < 30 ? 'token must be at least 126' : undefined,
+    problem: ({ token, token_coefficient: perNode }) =>
+      (token + (nodes - 2) * perNode) / RETRANSMITS_PER_TIMEOUT < 30
+        ? 'token must be at least 126'
+        : undefined,
     note,
     log: logLines({
       suspicion: 'Failed to receive the leave message',
@@ -44,13 +46,13 @@ function cluster(title: string, nodes: number, note: string): System {
 }
 
 export default {
-  ...cluster(
+  ...defineCluster(
     'Corosync with two nodes',
     2,
     'The model covers the time until the token is declared lost. The nodes then need another 3.6 s to agree on a new membership.',
   ),
   variants: {
-    '16-nodes': cluster(
+    '16-nodes': defineCluster(
       'Corosync with sixteen nodes',
       16,
       'The model covers the time until the token is declared lost. The nodes then need another 14.5 s to agree on a new membership.',

@@ -1,7 +1,7 @@
 import { defineSystem, duration } from './model/define.ts';
 
-/** With up to ten workers. */
-const HEARTBEAT = 500;
+/** Dask's heartbeat interval in clusters of up to ten workers. */
+const HEARTBEAT_INTERVAL_MS = 500;
 
 const TTL = 'distributed.scheduler.worker-ttl';
 
@@ -20,14 +20,16 @@ export default defineSystem({
       off: { none: 'a dead worker is never detected', null: 'a dead worker is never detected' },
     }),
   },
-  // checked as often as it is long
+  // The scheduler checks for expired workers once per worker-ttl.
   model: (values) => ({
-    interval: HEARTBEAT,
+    interval: HEARTBEAT_INTERVAL_MS,
     use: 'fixed',
-    with: { timeout: Math.max(values[TTL], 10 * HEARTBEAT), check: values[TTL] },
+    with: { timeout: Math.max(values[TTL], 10 * HEARTBEAT_INTERVAL_MS), check: values[TTL] },
   }),
   warning: (values) =>
-    values[TTL] < 10 * HEARTBEAT ? 'Dask always waits for at least ten heartbeat intervals (5 s)' : undefined,
+    values[TTL] < 10 * HEARTBEAT_INTERVAL_MS
+      ? 'Dask always waits for at least ten heartbeat intervals (5 s)'
+      : undefined,
   falsePositive: 'work is duplicated: the worker’s results are lost, and its tasks are rescheduled',
   note: 'The model holds for up to ten workers. Larger clusters use a longer heartbeat interval. A task that holds Python’s GIL blocks its worker’s heartbeats.',
   file: { name: 'distributed.yaml', format: 'yaml', own: /^distributed:/m },

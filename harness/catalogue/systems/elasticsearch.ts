@@ -1,13 +1,16 @@
 import { logLines } from './logs/lines.ts';
 import { defineSystem, duration, number, type System } from './model/define.ts';
 
-type About = Pick<System, 'title' | 'version' | 'source' | 'file' | 'verified' | 'besides'>;
+type SystemMetadata = Pick<System, 'title' | 'version' | 'source' | 'file' | 'verified' | 'besides'>;
 
 const slow = {
   'stood still': [/timer thread slept for \[[^\]]*?\/(?<ms>\d+)ms\] on absolute clock/],
   'collected garbage': [/\[gc\].* overhead, spent \[(?<time>[\w.]+)\] collecting/],
 };
-/** Nodes whose connection closed are no matter of timeouts. */
+/**
+ * The log patterns of both checks. They ignore nodes that left because their connection closed, since no
+ * timeout is involved in that.
+ */
 const logs = {
   follower_check: logLines({
     suspicion: 'followers check retry count exceeded',
@@ -29,18 +32,26 @@ const logs = {
   }),
 };
 
-/** Elasticsearch and OpenSearch check in both directions, with settings of the same kind. */
-function checks(
+/**
+ * Defines the model of the follower checks or the leader checks. Elasticsearch and OpenSearch check in both
+ * directions, with the same three settings for each.
+ */
+function defineChecks(
   kind: 'follower_check' | 'leader_check',
-  { longest, before, ...about }: About & { readonly longest?: number; readonly before: string },
+  {
+    longest: maxTimeout,
+    before: noteIntro,
+    ...about
+  }: SystemMetadata & { readonly longest?: number; readonly before: string },
 ): System {
   const check = `cluster.fault_detection.${kind}`;
   const timeout = `${check}.timeout`;
   const count = `${check}.retry_count`;
   const interval = `${check}.interval`;
-  // up to version 6, nodes and masters had the same settings
-  const old = (name: string): string[] => (kind === 'follower_check' ? [`"discovery.zen.fd.${name}"`] : []);
-  const subject = kind === 'follower_check' ? 'the node is removed' : 'a new master is elected';
+  // Up to version 6, the checks of nodes and of the master shared the discovery.zen.fd settings.
+  const legacyPaths = (name: string): string[] =>
+    kind === 'follower_check' ? [`"discovery.zen.fd.${name}"`] : [];
+  const consequence = kind === 'follower_check' ? 'the node is removed' : 'a new master is elected';
   return defineSystem({
     ...about,
     protocol: 'probe',
@@ -53,14 +64,14 @@ function checks(
     settings: {
       [timeout!]: duration('10s', 'Timeout of one check.', {
         tune: ['2s', '3s', '5s', '10s', '15s', '20s', '30s'],
-        path: [`"${timeout}"`, ...old('ping_timeout')],
+        path: [`"${timeout}"`, ...legacyPaths('ping_timeout')],
       }),
-      [count!]: number(3, `Number of consecutive failed checks before ${subject}.`, {
+      [count!]: number(3, `Number of consecutive failed checks before ${consequence}.`, {
         tune: [1, 2, 3, 4, 5, 6, 10],
-        path: [`"${count}"`, ...old('ping_retries')],
+        path: [`"${count}"`, ...legacyPaths('ping_retries')],
       }),
       [interval!]: duration('1s', 'Delay between a reply and the next check.', {
-        path: [`"${interval}"`, ...old('ping_interval')],
+        path: [`"${interval}"`, ...legacyPaths('ping_interval')],
       }),
     },
     model: (values) => ({
@@ -74,19 +85,27 @@ function checks(
     problem(values) {
       if (values[interval!]! < 100) return `${interval} must be at least 100ms`;
       if (values[count!]! < 1) return `${count} must be at least 1`;
-      return longest !== undefined && values[timeout!]! > longest
-        ? `${timeout} must be at most ${longest / 1000}s`
+      return maxTimeout !== undefined && values[timeout!]! > maxTimeout
+        ? `${timeout} must be at most ${maxTimeout / 1000}s`
         : undefined;
     },
-    note: `${before} If the connection closes, ${subject} immediately.`,
+    note: `${noteIntro} If the connection closes, ${consequence} immediately.`,
     log: logs[kind],
   });
 }
 
-/** @param longest timeout for checks of other nodes */
-export function faultDetection(about: About & { readonly longest?: number }, master: About): System {
+/**
+ * Defines the model of Elasticsearch or OpenSearch, with the checks of the master as a variant.
+ * @param about describes the follower checks; `longest` is the largest timeout that the system accepts for
+ * them
+ * @param master describes the leader checks
+ */
+export function faultDetection(
+  about: SystemMetadata & { readonly longest?: number },
+  master: SystemMetadata,
+): System {
   return {
-    ...checks('follower_check', {
+    ...defineChecks('follower_check', {
       ...about,
       besides:
         'Nodes detect an unresponsive master with the leader_check settings. To evaluate those, use the leader-check variant of this system.',
@@ -94,7 +113,7 @@ export function faultDetection(about: About & { readonly longest?: number }, mas
         'The model covers unresponsive nodes. For an unresponsive master, see the leader-check variant.',
     }),
     variants: {
-      'leader-check': checks('leader_check', {
+      'leader-check': defineChecks('leader_check', {
         ...master,
         before: 'The model covers an unresponsive master, which affects every node.',
       }),

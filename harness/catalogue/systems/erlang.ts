@@ -36,7 +36,7 @@ export default defineSystem({
   log: logLines({
     suspicion: '** Node … not responding **',
     suspect: [/\*\* Node '?(?<peer>[^\s']+)'? not responding/],
-    // RabbitMQ
+    // RabbitMQ writes this line when a node is back.
     trust: [/rabbit on node '?(?<peer>[^\s']+)'? up/],
   }),
 });

@@ -26,7 +26,7 @@ export default {
       ),
       'heartbeat-interval': milliseconds('100ms', 'Interval between the leader’s heartbeats.'),
     },
-    // each member waits for a random time of one to two timeouts
+    // Each node waits for a random time between one and two election timeouts.
     model: (values) => {
       const timeout = values['election-timeout'];
       return { interval: values['heartbeat-interval'], use: 'fixed', with: { timeout, check: timeout } };
@@ -37,7 +37,7 @@ export default {
         ? 'election-timeout must be at least 5 × heartbeat-interval'
         : undefined;
     },
-    // etcd-io/website@0d9360f, content/en/docs/v3.5/tuning.md, "Time parameters"
+    // This rule is from etcd-io/website@0d9360f, content/en/docs/v3.5/tuning.md, "Time parameters".
     roundTrips: {
       timeout: 'election-timeout',
       atLeast: 10,
@@ -54,7 +54,8 @@ export default {
     log: logLines({
       suspicion: 'lost leader',
       suspect: [/raft\.node: (\w+) lost leader (?!\1)(?<peer>\w+)/, /changed leader from (?<peer>\w+) to/],
-      // "peer became inactive" is about connections, which close without any timeout
+      // "peer became inactive" is not read as a suspicion: it reports a closed connection, which involves no
+      // timeout.
       trust: [
         /elected leader (?<peer>\w+)/,
         /changed leader from \w+ to (?<peer>\w+)/,
@@ -65,18 +66,18 @@ export default {
         leaderKnown: /elected leader \w+|changed leader from \w+ to|became leader at term/,
         leaderUnknown: /newRaft \w+|(?:re)?starting (?:local )?member|lost leader/,
       },
-      // up to version 0.4
+      // etcd logs late heartbeats only up to version 0.4.
       late: [/heartbeat near election timeout: (?<time>\S+)/],
       slow: {
         'sent its heartbeats late': [
           /failed to send out heartbeat on time.*exceeded-duration\W+(?<time>[\w.]+)/,
-          // the usual format of 3.4
+          // This pattern matches the usual log format of etcd 3.4.
           /failed to send out heartbeat on time.*timeout for (?<time>[\w.]+)/,
-          // version 2
+          // This pattern matches the log format of etcd 2.
           /failed to send out heartbeat on time \(deadline exceeded for (?<time>[\w.]+)/,
         ],
         'waited for its disk': [/slow fdatasync.*took\W+(?<time>[\w.]+)/],
-        // shorter ones are frequent and harmless
+        // Only requests of a second or more are matched, because shorter delays are frequent and harmless.
         'took long for requests': [/request took too long.*"took\W+(?<time>(?:\d+m)?[\d.]+s)/],
       },
       inForce: {
@@ -87,7 +88,8 @@ export default {
         ],
       },
     }),
-    // etcdserver/api/rafthttp/probing_status.go; storage/wal/wal.go; the loop in etcdserver/raft.go sends nothing while it writes
+    // The histograms come from etcdserver/api/rafthttp/probing_status.go and storage/wal/wal.go. Disk writes
+    // matter because the loop in etcdserver/raft.go sends nothing while it writes.
     metrics: {
       timeout: 'election-timeout',
       histograms: {

@@ -49,7 +49,7 @@ export default {
       }),
       'receive-interval': milliseconds('300ms', 'Minimum interval between received packets.'),
     },
-    // the slower side decides; then each interval is shortened at random, by up to a quarter
+    // BFD uses the interval of the slower router, and shortens each interval by a random amount of up to 25%.
     model(values) {
       const interval = Math.max(values['transmit-interval'], values['receive-interval']);
       return {

@@ -31,7 +31,7 @@ export default defineSystem({
       check: values['evs.inactive_check_period'],
     },
   }),
-  // a running node accepts the first two, and fails at its next start
+  // A running node accepts values that violate the first two rules, but then fails at its next start.
   problem(values) {
     const suspect = values['evs.suspect_timeout'];
     if (values['evs.keepalive_period'] > suspect / 3)

@@ -1,12 +1,14 @@
 import type { Ms } from '../../base/model.ts';
 import { defineSystem, duration } from './model/define.ts';
 
-/** Servers written with gRPC-Go do not ping more often than this. */
+/** Returns a warning if the keepalive interval is below 1 s, the minimum that gRPC-Go servers enforce. */
 export function slowPings(interval: Ms): string | undefined {
   return interval < 1000 ? 'gRPC-Go raises a keepalive time below 1 s to 1 s' : undefined;
 }
 
-/** Of Java, and of all languages that share the core in C. */
+/**
+ * Maps the option names of gRPC for Java, and of the languages built on the C core, to the gRPC-Go settings.
+ */
 const names = {
   'keep-alive-time': 'Time',
   'keep-alive-timeout': 'Timeout',

@@ -23,7 +23,7 @@ export default {
     model(values) {
       const interval = values['dfs.heartbeat.interval'];
       const recheck = values['dfs.namenode.heartbeat.recheck-interval'];
-      // the loop around the check adds up to five seconds
+      // The monitor loop that runs the check adds up to 5 s to the recheck interval.
       const check = recheck + 5000;
       return {
         interval,

@@ -4,14 +4,20 @@ import { defineSystem, duration, number, type System } from './model/define.ts';
 const VERSION = 'hashicorp/raft@1837036';
 const SOURCE = 'config.go DefaultConfig, ValidateConfig; raft.go runFollower; util.go l.29';
 
-/** A follower checks at random intervals of one to two timeouts, and heartbeats do not restart that timer. */
-function follower(timeout: number, interval: number) {
+/**
+ * Models a Raft follower, which checks for contact with the leader at random intervals of one to two
+ * timeouts. Heartbeats do not reset that timer.
+ */
+function followerModel(timeout: number, interval: number) {
   return { interval, use: 'fixed', with: { timeout, check: 2 * timeout } };
 }
 
-/** Servers of Consul and Nomad multiply all times of Raft by one setting. */
+/**
+ * Defines the model of Consul or Nomad servers, which scale all Raft timings by one setting,
+ * `raft_multiplier`.
+ */
 export function raftServers(
-  usual: number,
+  defaultMultiplier: number,
   path: string,
   about: Pick<System, 'title' | 'version' | 'source'> & Partial<System>,
 ): System {
@@ -22,12 +28,16 @@ export function raftServers(
     crash: election('the leader'),
     ...about,
     settings: {
-      raft_multiplier: number(usual, 'Scales the 150 ms heartbeat interval and the 1 s timeout.', {
-        tune: [1, 2, 3, 5, 7, 10],
-        path,
-      }),
+      raft_multiplier: number(
+        defaultMultiplier,
+        'Scales the 150 ms heartbeat interval and the 1 s timeout.',
+        {
+          tune: [1, 2, 3, 5, 7, 10],
+          path,
+        },
+      ),
     },
-    model: ({ raft_multiplier: factor }) => follower(1000 * factor, 150 * factor),
+    model: ({ raft_multiplier: factor }) => followerModel(1000 * factor, 150 * factor),
     problem: ({ raft_multiplier: factor }) =>
       Number.isInteger(factor) && factor >= 1 && factor <= 10
         ? undefined
@@ -54,8 +64,8 @@ export default defineSystem({
     ElectionTimeout: duration('1s', 'Time before an election without a winner is retried.'),
     LeaderLeaseTimeout: duration('500ms', 'Time without contact with a quorum before the leader steps down.'),
   },
-  // the leader sends every tenth to fifth of the timeout
-  model: ({ HeartbeatTimeout: timeout }) => follower(timeout, 0.15 * timeout),
+  // The leader sends heartbeats at intervals between a tenth and a fifth of the timeout.
+  model: ({ HeartbeatTimeout: timeout }) => followerModel(timeout, 0.15 * timeout),
   problem({ HeartbeatTimeout: timeout, ElectionTimeout: election, LeaderLeaseTimeout: lease }) {
     if (lease > timeout) return 'LeaderLeaseTimeout must be at most HeartbeatTimeout';
     if (election < timeout) return 'ElectionTimeout must be at least HeartbeatTimeout';

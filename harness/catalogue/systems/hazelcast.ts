@@ -3,18 +3,18 @@ import { defineSystem, milliseconds, number, type System, seconds, type Values }
 
 const PHI = 'hazelcast.heartbeat.phiaccrual.failuredetector';
 
-/** Names of properties contain dots. */
-const place = (property: string): string => `hazelcast.properties."${property}"`;
+/** Returns the path of a property in hazelcast.yaml. The name is quoted because it contains dots. */
+const propertyPath = (property: string): string => `hazelcast.properties."${property}"`;
 
 const silence = seconds('60s', 'Heartbeat pause that is tolerated without suspicion.', {
   tune: ['5s', '10s', '15s', '20s', '30s', '60s', '90s', '120s'],
-  path: place('hazelcast.max.no.heartbeat.seconds'),
+  path: propertyPath('hazelcast.max.no.heartbeat.seconds'),
 });
 const interval = seconds('5s', 'Heartbeat interval.', {
-  path: place('hazelcast.heartbeat.interval.seconds'),
+  path: propertyPath('hazelcast.heartbeat.interval.seconds'),
 });
-/** It starts with any values. */
-function tooShort(values: Values): string | undefined {
+/** Warns if the timeout does not exceed the heartbeat interval. Hazelcast itself starts with any values. */
+function getShortTimeoutWarning(values: Values): string | undefined {
   return values['hazelcast.max.no.heartbeat.seconds']! <= values['hazelcast.heartbeat.interval.seconds']!
     ? 'hazelcast.max.no.heartbeat.seconds is not longer than hazelcast.heartbeat.interval.seconds, so healthy members are suspected between heartbeats'
     : undefined;
@@ -25,7 +25,7 @@ const log = logLines({
   suspect: [/(?:Suspecting|Removing) Member (?<peer>\[\S+\]:\d+).* has not sent any heartbeats/],
   trust: [
     /Removed suspicion (?:of|from) (?:Member )?(?<peer>\[\S+\]:\d+)/,
-    // the list of members that it writes after each change
+    // Hazelcast logs its member list after each change, so a listed member counts as trusted.
     /^\s*Member (?<peer>\[\S+\]:\d+)(?: - [\w-]+)?(?: this| lite)*$/,
   ],
   heartbeat: [/Received heartbeat from (?:Member )?(?<peer>\[[^\]]+\]:\d+)/],
@@ -40,7 +40,7 @@ const log = logLines({
 const file = {
   name: 'hazelcast.yaml',
   format: 'yaml',
-  // in the values of its Helm chart, there is another block around that
+  // This pattern skips the values file of Hazelcast's Helm chart, which nests these keys in another block.
   own: /^hazelcast:\s+(?:cluster-name|instance-name|network|properties|jet|map):/m,
   note: 'Use the same values on all members.',
 } as const;
@@ -59,17 +59,17 @@ export default {
       'hazelcast.heartbeat.interval.seconds': interval,
     },
     model: (values) => {
-      const every = values['hazelcast.heartbeat.interval.seconds'];
+      const heartbeatInterval = values['hazelcast.heartbeat.interval.seconds'];
       return {
-        interval: every,
+        interval: heartbeatInterval,
         use: 'fixed',
-        with: { timeout: values['hazelcast.max.no.heartbeat.seconds'], check: every },
+        with: { timeout: values['hazelcast.max.no.heartbeat.seconds'], check: heartbeatInterval },
       };
     },
-    warning: tooShort,
+    warning: getShortTimeoutWarning,
     libraries: [
       {
-        // CAS
+        // CAS embeds Hazelcast, with its own property name and default.
         used: /^cas\./m,
         names: { 'max-no-heartbeat-seconds': 'hazelcast.max.no.heartbeat.seconds' },
         defaults: { 'hazelcast.max.no.heartbeat.seconds': 300_000 },
@@ -98,36 +98,36 @@ export default {
       settings: {
         'hazelcast.max.no.heartbeat.seconds': silence,
         [`${PHI}.threshold`]: number(10, 'Suspicion level φ at which a member is suspected.', {
-          path: place(`${PHI}.threshold`),
+          path: propertyPath(`${PHI}.threshold`),
         }),
         'hazelcast.heartbeat.interval.seconds': interval,
         [`${PHI}.sample.size`]: number(200, 'Number of heartbeat gaps in the sample window.', {
-          path: place(`${PHI}.sample.size`),
+          path: propertyPath(`${PHI}.sample.size`),
         }),
         [`${PHI}.min.std.dev.millis`]: milliseconds(
           '100ms',
           'Minimum standard deviation of the gaps between heartbeats.',
           {
-            path: place(`${PHI}.min.std.dev.millis`),
+            path: propertyPath(`${PHI}.min.std.dev.millis`),
           },
         ),
       },
       model(values) {
-        const every = values['hazelcast.heartbeat.interval.seconds']!;
+        const heartbeatInterval = values['hazelcast.heartbeat.interval.seconds']!;
         return {
-          interval: every,
+          interval: heartbeatInterval,
           use: 'hazelcast',
           with: {
             threshold: values[`${PHI}.threshold`]!,
             window: values[`${PHI}.sample.size`]!,
             minStd: values[`${PHI}.min.std.dev.millis`]!,
             pause: values['hazelcast.max.no.heartbeat.seconds']!,
-            firstEstimate: every,
-            check: every,
+            firstEstimate: heartbeatInterval,
+            check: heartbeatInterval,
           },
         };
       },
-      warning: tooShort,
+      warning: getShortTimeoutWarning,
       note: 'Requires hazelcast.heartbeat.failuredetector.type: phi-accrual. With default values, phi-accrual detects a crash later than the default detector.',
       file,
       log,

@@ -1,4 +1,7 @@
-/** All systems by name. A system with several failure detectors has variants, such as `akka:cross-dc`. */
+/**
+ * The registry of built-in systems. A system with several failure detectors has variants, such as
+ * `akka:cross-dc`.
+ */
 import airflow from './airflow.ts';
 import akka from './akka.ts';
 import bullmq from './bullmq.ts';
@@ -49,7 +52,7 @@ import temporal from './temporal.ts';
 import tikv from './tikv.ts';
 import zookeeper from './zookeeper.ts';
 
-const files: Readonly<Record<string, System>> = {
+const baseSystems: Readonly<Record<string, System>> = {
   airflow,
   akka,
   bullmq,
@@ -102,8 +105,8 @@ const files: Readonly<Record<string, System>> = {
 
 /** The built-in system models by name. */
 export const systems: Readonly<Record<string, System>> = Object.fromEntries(
-  Object.entries(files).flatMap(([name, system]) => [
+  Object.entries(baseSystems).flatMap(([name, system]) => [
     [name, system],
-    ...Object.entries(system.variants ?? {}).map(([variant, own]) => [`${name}:${variant}`, own]),
+    ...Object.entries(system.variants ?? {}).map(([variant, model]) => [`${name}:${variant}`, model]),
   ]),
 );

@@ -2,16 +2,16 @@ import { logLines } from './logs/lines.ts';
 import type { AfterCrash } from './model/crash-effect.ts';
 import { defineSystem, milliseconds, type System, withDefaults } from './model/define.ts';
 
-type About = Pick<System, 'title' | 'version' | 'source' | 'note'>;
+type SystemMetadata = Pick<System, 'title' | 'version' | 'source' | 'note'>;
 
 const crash: AfterCrash = {
   who: 'a member',
   next: 'the cluster continues without it',
-  // VERIFY_SUSPECT2
-  takes: (noticed, luck) => noticed() + 1000 + 500 * luck(),
+  // After the suspicion, the final probe of VERIFY_SUSPECT2 adds 1 to 1.5 s.
+  takes: (detectionTime, random) => detectionTime() + 1000 + 500 * random(),
 };
 
-/** At debug level. */
+/** JGroups writes these lines at debug level. */
 const log = logLines({
   suspicion: 'haven’t received a heartbeat from',
   each: /([^\s,]+)/g,
@@ -22,8 +22,8 @@ const log = logLines({
   trust: [/: unsuspecting (?<peer>\S+)/],
 });
 
-/** Infinispan uses JGroups with the same values. */
-export function failureDetection(about: About): System {
+/** Defines the model of JGroups' FD_ALL3 protocol. Infinispan uses JGroups with the same values. */
+export function failureDetection(about: SystemMetadata): System {
   return defineSystem({
     ...about,
     verified: 'source',
@@ -53,8 +53,8 @@ export function failureDetection(about: About): System {
   });
 }
 
-/** What Infinispan used up to version 13. */
-export function olderFailureDetection(about: About): System {
+/** Defines the model of JGroups' FD_ALL protocol, which Infinispan used up to version 13. */
+export function olderFailureDetection(about: SystemMetadata): System {
   return defineSystem({
     ...about,
     verified: 'partly',
@@ -84,7 +84,7 @@ export function olderFailureDetection(about: About): System {
 const VERSION = 'belaban/JGroups@06c847b';
 const note =
   'The model covers the time until FD_ALL3 suspects a member. VERIFY_SUSPECT2 then sends a final probe, which adds 1 to 1.5 s.';
-const usual = failureDetection({
+const jgroups = failureDetection({
   title: 'JGroups',
   version: VERSION,
   source: 'FailureDetection.java l.31–34; FD_ALL3.java; VERIFY_SUSPECT2.java l.35',
@@ -92,10 +92,10 @@ const usual = failureDetection({
 });
 
 export default {
-  ...usual,
+  ...jgroups,
   variants: {
     tcp: withDefaults(
-      usual,
+      jgroups,
       { title: 'JGroups with its tcp.xml', source: 'conf/tcp.xml l.18–19', note },
       { 'FD_ALL3.interval': '5s' },
     ),

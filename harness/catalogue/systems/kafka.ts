@@ -6,56 +6,62 @@ import { kafka } from './run/kafka.ts';
 const VERSION = 'apache/kafka@1eb7644, 2024-10';
 const GROUP = 'group.consumer';
 
-const brokers = {
+const brokerFile = {
   name: 'server.properties',
   format: 'properties',
   own: /^(?:broker\.id|node\.id|process\.roles|log\.dirs)\s*=/m,
 } as const;
 
-/** The settings in force that a consumer writes when it starts. */
+/** Matches the log line in which a consumer prints the effective value of a setting at startup. */
 const settingLine = (name: string): RegExp =>
   new RegExp(String.raw`(?<![.\w])${name.replaceAll('.', String.raw`\.`)} = (?<ms>\d+)`);
-const written = (name: string): Record<string, RegExp[]> => ({ [name]: [settingLine(name)] });
+const settingPatterns = (name: string): Record<string, RegExp[]> => ({ [name]: [settingLine(name)] });
 
 const UUID = String.raw`[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}`;
-/** A consumer has a new id, with another UUID at its end, each time it joins. */
-const ID = String.raw`(?<peer>[^\s,)\]]+?)(?:-(?<instance>${UUID}))?`;
+/** Matches a consumer's member id, which ends in a new UUID each time the consumer joins. */
+const MEMBER_ID_IN_TEXT = String.raw`(?<peer>[^\s,)\]]+?)(?:-(?<instance>${UUID}))?`;
 
-/** librdkafka, rdkafka_cgrp.c. */
+/** Matches the message that librdkafka logs when a session times out (rdkafka_cgrp.c). */
 const SESSION_TIMED_OUT = String.raw`Consumer group session timed out \(in join-state [\w-]+\) after (?<ms>\d+) ms`;
 const POLL_EXCEEDED = String.raw`Application maximum poll interval \((?<ms>\d+)ms\) exceeded`;
 
-/** KafkaJS writes its fields as JSON behind the message. A member id is the client id and a suffix, which people shorten in logs that they share. */
-const MEMBER_ID = `"memberId": ?"(?<peer>[^"]+?)(?:-(?<instance>${UUID}|[^"-]+))?"`;
+/**
+ * Matches the member id in the JSON fields that KafkaJS appends to a message. A member id is the client id
+ * plus a suffix, which users often shorten when they share a log.
+ */
+const MEMBER_ID_IN_JSON = `"memberId": ?"(?<peer>[^"]+?)(?:-(?<instance>${UUID}|[^"-]+))?"`;
 
 const SLOW_POLL = 'took longer than max.poll.interval.ms for its messages';
 
-/** Of a broker, or of a consumer, which also writes each heartbeat at debug level. */
+/** The log patterns of brokers and consumers. A consumer also logs each heartbeat at debug level. */
 const log = logLines({
   suspicion: 'Member … has failed, removing it from the group',
   means: ['Kafka evicted an unresponsive consumer', 'Kafka evicted unresponsive consumers'],
   heartbeats: 'heartbeat.interval.ms',
   suspect: [
-    new RegExp(`Member ${ID} in group .* has failed, removing it`),
-    new RegExp(`Member ${ID} fenced from the group because .*session expired`),
+    new RegExp(`Member ${MEMBER_ID_IN_TEXT} in group .* has failed, removing it`),
+    new RegExp(`Member ${MEMBER_ID_IN_TEXT} fenced from the group because .*session expired`),
     /clientId=(?<peer>[^,\]]+).* session timed out without receiving a heartbeat/,
     /clientId=(?<peer>[^,\]]+).* failed due to UNKNOWN_MEMBER_ID/,
-    // bindings with a logger of their own can leave out the name of the client
+    // The client name is optional, because librdkafka bindings with their own logger can omit it.
     new RegExp(
       String.raw`(?:SESSTMOUT\W{1,3}(?<peer>[^\s|#]{1,200}#consumer-\d+).{0,80}?)?${SESSION_TIMED_OUT}.{0,250}: revoking assignment`,
     ),
   ],
-  // KafkaJS: src/network/connection.js and src/consumer/runner.js
+  // KafkaJS writes these lines in src/network/connection.js and src/consumer/runner.js.
   belated: [
     /Response (?:Heartbeat|OffsetCommit|SyncGroup|JoinGroup)\(key: .{0,400}?"clientId": ?"(?<peer>[^"]+)", ?"error": ?"The coordinator is not aware of this member"/,
-    new RegExp(`The coordinator is not aware of this member, re-joining the group.{0,400}?${MEMBER_ID}`),
+    new RegExp(
+      `The coordinator is not aware of this member, re-joining the group.{0,400}?${MEMBER_ID_IN_JSON}`,
+    ),
   ],
   trust: [
-    // only the first member that comes back is a reason to rebalance
-    new RegExp(`Created a new member id ${ID} `),
-    new RegExp(`Adding new member ${ID}[ )]`),
+    // Only the first returning consumer is logged as the reason for a rebalance, so new member ids are
+    // matched too.
+    new RegExp(`Created a new member id ${MEMBER_ID_IN_TEXT} `),
+    new RegExp(`Adding new member ${MEMBER_ID_IN_TEXT}[ )]`),
     /clientId=(?<peer>[^,\]]+).* Successfully joined group/,
-    new RegExp(`Consumer has joined the group.{0,400}?${MEMBER_ID}`),
+    new RegExp(`Consumer has joined the group.{0,400}?${MEMBER_ID_IN_JSON}`),
   ],
   heartbeat: [/clientId=(?<peer>[^,\]]+).* Received successful [Hh]eartbeat response/],
   started: [/clientId=(?<peer>[^,\]]+).* Successfully joined group/],
@@ -67,8 +73,8 @@ const log = logLines({
   },
   cures: { [SLOW_POLL]: 'Raise max.poll.interval.ms or lower max.poll.records.' },
   inForce: {
-    ...written('session.timeout.ms'),
-    ...written('heartbeat.interval.ms'),
+    ...settingPatterns('session.timeout.ms'),
+    ...settingPatterns('heartbeat.interval.ms'),
     'max.poll.interval.ms': [settingLine('max.poll.interval.ms'), new RegExp(POLL_EXCEEDED)],
   },
   fired: { 'session.timeout.ms': [new RegExp(SESSION_TIMED_OUT)] },
@@ -84,8 +90,8 @@ const consumers = defineSystem({
   crash: {
     who: 'a consumer',
     next: 'its partitions are reassigned',
-    // they hear of it with their next heartbeat
-    takes: (noticed, luck, values) => noticed() + luck() * values['heartbeat.interval.ms']!,
+    // The other consumers learn of the rebalance with their next heartbeat.
+    takes: (detectionTime, random, values) => detectionTime() + random() * values['heartbeat.interval.ms']!,
   },
   spring: 'spring.kafka.consumer.properties',
   prefixes: ['mp', 'consumer', 'connect', 'client', 'streams', 'main', 'cfg'],
@@ -153,8 +159,9 @@ export default {
       crash: {
         who: 'a consumer',
         next: 'its partitions are reassigned',
-        // they hear of it with their next heartbeat
-        takes: (noticed, luck, values) => noticed() + luck() * values[`${GROUP}.heartbeat.interval.ms`]!,
+        // The other consumers learn of the new assignment with their next heartbeat.
+        takes: (detectionTime, random, values) =>
+          detectionTime() + random() * values[`${GROUP}.heartbeat.interval.ms`]!,
       },
       settings: {
         [`${GROUP}.session.timeout.ms`]: milliseconds(
@@ -181,16 +188,16 @@ export default {
       }),
       problem(values) {
         for (const name of ['session.timeout.ms', 'heartbeat.interval.ms'] as const) {
-          const own = values[`${GROUP}.${name}`];
-          if (own < values[`${GROUP}.min.${name}`])
+          const value = values[`${GROUP}.${name}`];
+          if (value < values[`${GROUP}.min.${name}`])
             return `${GROUP}.${name} must be at least ${GROUP}.min.${name}`;
-          if (own > values[`${GROUP}.max.${name}`])
+          if (value > values[`${GROUP}.max.${name}`])
             return `${GROUP}.${name} must be at most ${GROUP}.max.${name}`;
         }
         return undefined;
       },
       note: 'The brokers set these values for all consumers. Since 4.0, you can override them per group: kafka-configs --entity-type groups --alter --add-config consumer.session.timeout.ms=…',
-      file: { ...brokers, note: 'Use the same values on all brokers.' },
+      file: { ...brokerFile, note: 'Use the same values on all brokers.' },
     }),
     broker: defineSystem({
       title: 'Kafka brokers (KRaft)',
@@ -218,7 +225,7 @@ export default {
           ? 'broker.heartbeat.interval.ms is not shorter than broker.session.timeout.ms, so brokers are fenced repeatedly'
           : undefined,
       file: {
-        ...brokers,
+        ...brokerFile,
         note: 'Set broker.session.timeout.ms on the controllers, because they fence the brokers. Set broker.heartbeat.interval.ms on the brokers.',
       },
       log: logLines({
@@ -227,10 +234,13 @@ export default {
         suspect: [/Fencing broker (?<peer>\d+) (?:at epoch \d+ )?because its session has timed out/],
         trust: [
           /request from broker (?<peer>\d+) to unfence has been granted/,
-          // all controllers write this, also one that fenced the broker before another took over
+          // Every controller logs this line, including a former active controller that fenced the broker.
           /modifying the registration for broker (?<peer>\d+): .*fenced=-1/,
         ],
-        inForce: { ...written('broker.session.timeout.ms'), ...written('broker.heartbeat.interval.ms') },
+        inForce: {
+          ...settingPatterns('broker.session.timeout.ms'),
+          ...settingPatterns('broker.heartbeat.interval.ms'),
+        },
       }),
       run: kafka,
     }),
@@ -259,7 +269,7 @@ export default {
           'Maximum random backoff before an election is retried.',
         ),
       },
-      // followers fetch all the time, and each fetch can wait for half a second
+      // Followers fetch continuously, and each fetch can wait for up to 500 ms.
       model: (values) => ({
         interval: 500,
         use: 'fixed',
@@ -267,7 +277,7 @@ export default {
       }),
       limits: 'none',
       note: 'The election starts as soon as the fetch timeout expires. If it has no winner, the next election starts 1 to 2 s later.',
-      file: brokers,
+      file: brokerFile,
     }),
     zookeeper: defineSystem({
       title: 'Kafka brokers with ZooKeeper',
@@ -286,7 +296,8 @@ export default {
           },
         ),
       },
-      // clients ping three times per session, and servers look for expired sessions once per tick
+      // ZooKeeper clients ping three times per session timeout, and servers check for expired sessions once
+      // per tick.
       model: ({ 'zookeeper.session.timeout.ms': session }) => ({
         interval: session / 3,
         use: 'fixed',
@@ -297,7 +308,7 @@ export default {
           ? 'ZooKeeper clamps session timeouts to between 2 and 20 ticks, usually 4 to 40 s'
           : undefined,
       note: 'Up to Kafka 2.4, the default is 6 s.',
-      file: brokers,
+      file: brokerFile,
     }),
   },
 } satisfies System;

@@ -21,13 +21,13 @@ export default defineSystem({
       'VRRP version. The priority-based skew time is a fraction of advert_int in version 3, and of one second in version 2.',
     ),
   },
-  model({ advert_int: every, priority, down_timer_adverts: misses, vrrp_version: version }) {
-    const skew = ((256 - priority) / 256) * (version === 3 ? every : 1000);
-    return { interval: every, use: 'fixed', with: { timeout: misses * every + skew } };
+  model({ advert_int: interval, priority, down_timer_adverts: misses, vrrp_version: version }) {
+    const skew = ((256 - priority) / 256) * (version === 3 ? interval : 1000);
+    return { interval, use: 'fixed', with: { timeout: misses * interval + skew } };
   },
-  problem({ advert_int: every, priority, down_timer_adverts: misses, vrrp_version: version }) {
+  problem({ advert_int: interval, priority, down_timer_adverts: misses, vrrp_version: version }) {
     if (version !== 2 && version !== 3) return 'vrrp_version must be 2 or 3';
-    if (every < 10 || every > 255_000) return 'advert_int must be from 0.01 to 255';
+    if (interval < 10 || interval > 255_000) return 'advert_int must be from 0.01 to 255';
     if (misses < 1 || misses > 100) return 'down_timer_adverts must be from 1 to 100';
     return priority < 1 || priority > 255 ? 'priority must be from 1 to 255' : undefined;
   },

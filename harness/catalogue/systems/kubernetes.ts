@@ -1,16 +1,22 @@
 import { logLines } from './logs/lines.ts';
 import { defineSystem, duration, number, type System, seconds, withDefaults } from './model/define.ts';
 
-const DEFAULTS = 'kubernetes@0d17311';
+const VERSION = 'kubernetes@0d17311';
 
-/** As text, and since client-go 0.32 with fields: `"Failed to renew lease" lock="app/operator"`. */
-const lease = (event: string): RegExp =>
+/**
+ * Matches a log line about a lease, either as plain text or with the structured fields that client-go uses
+ * since 0.32: `"Failed to renew lease" lock="app/operator"`.
+ */
+const leaseLine = (event: string): RegExp =>
   new RegExp(String.raw`${event} lease(?:",? ?"?lock"?[=:] ?"| )(?<peer>[^\s":,]+)`, 'i');
 
-/** Programs write their flags when they start. */
-const flag = (name: string): RegExp => new RegExp(`FLAG: --leader-elect(?:ion)?-${name}="(?<time>\\w+)"`);
+/** Matches the log line in which a program prints a leader-election flag at startup. */
+const flagLine = (name: string): RegExp => new RegExp(`FLAG: --leader-elect(?:ion)?-${name}="(?<time>\\w+)"`);
 
-/** Both sides of a lease: the holder renews it and gives up at the renew deadline; others take over when it expires. */
+/**
+ * Models both sides of a lease. The holder renews the lease and steps down at the renew deadline, and other
+ * replicas take over when the lease expires.
+ */
 const leaderElection = defineSystem({
   title: 'Kubernetes leader election',
   version: 'kubernetes/client-go@32ce75a, kubernetes-sigs/controller-runtime@86a0d40',
@@ -23,10 +29,11 @@ const leaderElection = defineSystem({
     who: 'the leader',
     next: 'another replica takes over',
     needs: 'the API server',
-    // it looks at the lease once to see the last renewal, and again when that has expired
-    takes: (_, luck, values) => {
-      const look = () => luck() * values['retry-period']! * (1 + 1.2 * luck());
-      return values['lease-duration']! + look() + look();
+    // A standby replica polls the lease twice: once to see the last renewal, and again after that has
+    // expired.
+    takes: (_, random, values) => {
+      const pollDelay = () => random() * values['retry-period']! * (1 + 1.2 * random());
+      return values['lease-duration']! + pollDelay() + pollDelay();
     },
   },
   prefixes: ['leader', 'elect', 'election', 'manager', 'controller', 'operator'],
@@ -37,7 +44,7 @@ const leaderElection = defineSystem({
       {
         tune: ['10s', '15s', '20s', '30s', '45s', '60s', '90s', '120s'],
         path: ['leader-elect-lease-duration', 'leader-election-lease-duration', 'lease-duration'],
-        // Go writes durations with a unit, so a number is a flag of the program's own
+        // Go durations need a unit, so a bare number belongs to a flag that the program defines itself.
         bare: 's',
       },
     ),
@@ -54,9 +61,9 @@ const leaderElection = defineSystem({
   model: (values) => ({
     interval: values['retry-period'],
     use: 'fixed',
-    // other replicas wait between 1 and 2.2 retry periods before they look at the lease again
+    // Standby replicas poll the lease at intervals of 1 to 2.2 retry periods, which is 1.6 on average.
     with: { timeout: values['lease-duration'], check: 1.6 * values['retry-period'] },
-    // the deadline starts with the next renewal
+    // The renew deadline starts with the next renewal attempt, one retry period after the last renewal.
     holder: {
       interval: values['retry-period'],
       use: 'fixed',
@@ -70,7 +77,7 @@ const leaderElection = defineSystem({
     if (lease <= deadline) return 'lease-duration must be longer than renew-deadline';
     return deadline <= 1.2 * retry ? 'renew-deadline must be longer than 1.2 × retry-period' : undefined;
   },
-  // the deadline starts with the next renewal, one retry period after the last one
+  // The renew deadline starts with the next renewal attempt, one retry period after the last renewal.
   warning: (values) =>
     values['renew-deadline'] + values['retry-period'] > values['lease-duration']
       ? 'renew-deadline plus retry-period is longer than lease-duration, so the old leader can keep running after a new leader has acquired the lease'
@@ -78,7 +85,7 @@ const leaderElection = defineSystem({
   inUse: /--leader-elect(?:ion)?\b(?!["']?[=\s,"']+false)|\blease[-_]?duration/i,
   libraries: [
     {
-      // kube-vip, in its environment
+      // kube-vip takes these settings as environment variables.
       used: /\bvip_(?:leaseduration|renewdeadline|retryperiod)\b/,
       names: {
         vip_leaseduration: 'lease-duration',
@@ -94,15 +101,15 @@ const leaderElection = defineSystem({
     suspicion: 'failed to renew lease',
     means: ['A leader gave up its lease', 'Leaders gave up their lease'],
     heartbeats: 'retry-period',
-    suspect: [lease('failed to renew')],
-    trust: [lease('successfully acquired')],
-    // with --v=5
-    heartbeat: [lease('successfully renewed'), lease('successfully acquired')],
-    started: [lease('successfully acquired')],
+    suspect: [leaseLine('failed to renew')],
+    trust: [leaseLine('successfully acquired')],
+    // Successful renewals are logged only with --v=5.
+    heartbeat: [leaseLine('successfully renewed'), leaseLine('successfully acquired')],
+    started: [leaseLine('successfully acquired')],
     inForce: {
-      'lease-duration': [flag('lease-duration')],
-      'renew-deadline': [flag('renew-deadline')],
-      'retry-period': [flag('retry-period')],
+      'lease-duration': [flagLine('lease-duration')],
+      'renew-deadline': [flagLine('renew-deadline')],
+      'retry-period': [flagLine('retry-period')],
     },
   }),
 });
@@ -110,7 +117,7 @@ const leaderElection = defineSystem({
 const nodes = defineSystem({
   title: 'Kubernetes nodes',
   earlier: 'kubernetes:node-1.31',
-  version: `${DEFAULTS} and the reference of kube-controller-manager`,
+  version: `${VERSION} and the reference of kube-controller-manager`,
   source:
     'nodelifecycle/config/v1alpha1/defaults.go; kubelet/apis/config/v1beta1/defaults.go@030891d; node-monitor-grace-period in the reference',
   verified: 'partly',
@@ -128,7 +135,7 @@ const nodes = defineSystem({
     ),
     'node-monitor-period': duration('5s', 'How often nodes are checked.'),
   },
-  // a kubelet renews its lease of 40 s every 10 s
+  // A kubelet renews its 40 s lease every 10 s.
   model: (values) => ({
     interval: 10_000,
     use: 'fixed',
@@ -149,15 +156,17 @@ const nodes = defineSystem({
     suspicion: 'status is now: NodeNotReady',
     means: ['A node became NotReady', 'Nodes became NotReady'],
     suspect: [
-      // an event: since December 2023, kube-controller-manager logs those only from --v=3
+      // This line is a Kubernetes event. Since December 2023, kube-controller-manager logs events only at
+      // --v=3 or higher.
       /Node (?<peer>\S+) status is now: NodeNotReady/,
-      // RecordNodeStatusChange, with --v=2: as text, as JSON, and before structured logging
+      // RecordNodeStatusChange logs these lines with --v=2. The first pattern matches text and JSON, and the
+      // second matches versions before structured logging.
       /Recording status change event message for node".{0,200}?\bstatus(?:=|":)"NodeNotReady"[ ,]"?node(?:=|":)"(?<peer>[^"]+)"/,
       /Recording status change NodeNotReady event message for node (?<peer>\S+)/,
     ],
     trust: [
       /Node (?<peer>\S+) status is now: NodeReady/,
-      // with --v=2
+      // The next two lines are logged with --v=2.
       /Node is healthy again, remov\w+ all taints".{0,200}?\bnode(?:=|":(?:\{"name":)?)"(?<peer>[^"]+)"/,
       /Node (?<peer>\S+) is healthy again, removing all taints/,
     ],
@@ -259,7 +268,7 @@ export default {
         }),
         periodSeconds: seconds('10s', 'Time between probes.', { path: 'livenessProbe.periodSeconds' }),
       },
-      // the next probe starts when the last one has ended
+      // A probe starts only after the previous probe has ended.
       model: ({ periodSeconds: period, timeoutSeconds: limit, failureThreshold: failures }) => ({
         interval: period,
         use: 'fixed',
@@ -269,7 +278,7 @@ export default {
         Math.min(periodSeconds / 1000, timeoutSeconds / 1000, failureThreshold) < 1
           ? 'periodSeconds, timeoutSeconds and failureThreshold must be at least 1'
           : undefined,
-      // pkg/kubelet/prober/worker.go, doProbe
+      // The kubelet records these metrics in `doProbe` (pkg/kubelet/prober/worker.go).
       metrics: {
         timeout: 'timeoutSeconds',
         histograms: { prober_probe_duration_seconds: 'answers' },

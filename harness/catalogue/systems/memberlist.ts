@@ -7,22 +7,23 @@ import type { RealSystem } from './run/shared/define.ts';
 type Pool = 'lan' | 'wan';
 
 /**
- * What memberlist, Serf and Consul write about their peers. Not "Suspect … has failed": the log does not say how such a suspicion ends.
- * @param own servers of Consul are in two pools, and write about both
+ * Builds the log parser for memberlist, Serf and Consul. "Suspect … has failed" does not count as a
+ * suspicion, because the log never says how that state ends.
+ * @param ownPool the gossip pool whose lines are read; Consul servers belong to two pools and log about both
  */
-function membershipLog(own?: Pool): SystemLog {
+function buildMembershipLog(ownPool?: Pool): SystemLog {
   const { read, ...log } = logLines({
     suspicion: 'EventMemberFailed',
     suspect: [
       /(?:EventMemberFailed:|memberlist: Marking) (?<peer>\S+)/,
-      // programs with a logger of their own, such as Loki, drop the prefix
+      // Programs with their own logger, such as Loki, omit the "memberlist:" prefix.
       /(?<!memberlist: )\bMarking (?<peer>\S+) as failed, suspect timeout reached/,
     ],
     trust: [/EventMemberJoin: (?<peer>\S+)/],
     routine: [
       /\bSuspect \S+ has failed, no acks received/,
       /\bRefuting an? \w+ message/,
-      // Raft in Consul, which has timeouts of its own
+      // Consul also logs about Raft, which has separate timeouts.
       /\braft: /,
     ],
   });
@@ -30,13 +31,16 @@ function membershipLog(own?: Pool): SystemLog {
     ...log,
     read(line) {
       const [, pool] = /\.(lan|wan): (?:serf|memberlist):/.exec(line) ?? [];
-      return own && pool && pool !== own ? [] : read(line);
+      return ownPool && pool && pool !== ownPool ? [] : read(line);
     },
   };
 }
 
-/** How often a dead node is probed in vain before the first probe reaches it: e / (e − 1), from the SWIM paper. */
-const UNTIL_SUSPECTED = 1.6;
+/**
+ * The expected number of probe intervals until some node first probes a crashed node: e / (e − 1), from the
+ * SWIM paper.
+ */
+const INTERVALS_UNTIL_FIRST_PROBE = 1.6;
 
 interface Profile {
   readonly title: string;
@@ -44,17 +48,20 @@ interface Profile {
   readonly timeout: string;
   readonly multiplier: number;
   readonly names: Readonly<Record<'interval' | 'timeout' | 'multiplier', string>>;
-  /** The block of the settings file that has them. */
+  /** The block of the settings file that contains these settings, such as `gossip_lan`. */
   readonly place?: string;
   readonly file?: System['file'];
   readonly pool?: Pool;
   readonly run?: RealSystem;
 }
 
-/** SWIM with Lifeguard, as a timeout: a node is dead when other nodes have confirmed the suspicion and it did not refute it in time. */
+/**
+ * Defines a model of memberlist (SWIM with Lifeguard) as a fixed timeout. A node is declared dead when other
+ * nodes have confirmed the suspicion and the node has not refuted it in time.
+ */
 export function membership(profile: Profile): System {
   const { title, interval, timeout, multiplier, names, place, file, pool, run } = profile;
-  const at = (name: string) => (place === undefined ? {} : { path: `${place}.${name}` });
+  const pathOption = (name: string) => (place === undefined ? {} : { path: `${place}.${name}` });
   return defineSystem({
     title,
     version: 'hashicorp/memberlist@1b4c746, serf@a24f620',
@@ -69,22 +76,25 @@ export function membership(profile: Profile): System {
         'Time that a node has to refute a suspicion, in probe intervals.',
         {
           tune: [2, 3, 4, 5, 6, 8, 12, 20],
-          ...at(names.multiplier),
+          ...pathOption(names.multiplier),
         },
       ),
-      [names.interval]: duration(interval, 'Time between probes.', at(names.interval)),
+      [names.interval]: duration(interval, 'Time between probes.', pathOption(names.interval)),
       [names.timeout]: duration(
         timeout,
         'Timeout of a direct probe. The rest of the interval is used for indirect probes through other nodes.',
-        at(names.timeout),
+        pathOption(names.timeout),
       ),
     },
     model(values) {
-      const every = values[names.interval]!;
+      const probeInterval = values[names.interval]!;
       return {
-        interval: every,
+        interval: probeInterval,
         use: 'fixed',
-        with: { timeout: (UNTIL_SUSPECTED + values[names.multiplier]!) * every, check: every },
+        with: {
+          timeout: (INTERVALS_UNTIL_FIRST_PROBE + values[names.multiplier]!) * probeInterval,
+          check: probeInterval,
+        },
       };
     },
     warning: (values) =>
@@ -93,7 +103,7 @@ export function membership(profile: Profile): System {
         : undefined,
     note: `The model holds for up to ten nodes. In larger clusters, a node has more time to refute a suspicion. With ${multiplier} or more nodes, a suspicion that no other node confirms lasts up to six times as long.`,
     ...(file && { file }),
-    log: membershipLog(pool),
+    log: buildMembershipLog(pool),
     ...(run && { run }),
   });
 }

@@ -21,7 +21,7 @@ export default defineSystem({
       },
     ),
   },
-  // members wait up to 15 % longer, at random
+  // Each secondary adds a random delay of up to 15% to the election timeout.
   model: ({ 'settings.electionTimeoutMillis': timeout }) => ({
     interval: 2000,
     use: 'fixed',

@@ -6,7 +6,7 @@ const VERSION = 'hashicorp/nomad@aa026cc';
 const file = {
   name: 'nomad.hcl',
   format: 'hcl',
-  // nginx has a block with this name, too
+  // nginx also has a `server` block, so the pattern requires one of Nomad's keys inside it.
   own: /^server\s*\{\s+(?:enabled|bootstrap_expect)\b/m,
   note: 'Apply the change with a rolling restart of the servers.',
 } as const;
@@ -47,10 +47,11 @@ export default {
         },
       ),
     },
-    // a client sends when its time is over, so a heartbeat can always be late by the grace
-    model({ heartbeat_grace: grace, min_heartbeat_ttl: least }) {
-      const usual = 1.5 * least;
-      return { interval: usual, use: 'fixed', with: { timeout: usual + grace } };
+    // A client sends its heartbeat when its TTL runs out, so every heartbeat may be late by
+    // `heartbeat_grace`.
+    model({ heartbeat_grace: grace, min_heartbeat_ttl: minTtl }) {
+      const meanTtl = 1.5 * minTtl;
+      return { interval: meanTtl, use: 'fixed', with: { timeout: meanTtl + grace } };
     },
     limits: 'none',
     besides: 'After a leader election, failover_heartbeat_ttl applies instead.',

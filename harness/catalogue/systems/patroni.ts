@@ -2,15 +2,18 @@ import { logLines } from './logs/lines.ts';
 import { defineSystem, seconds, type Values } from './model/define.ts';
 import { patroni } from './run/patroni.ts';
 
-/** In patroni.yml, in what `patronictl show-config` prints, and in the operator of Crunchy Data. */
-const places = (name: string, ...others: readonly string[]): string[] => [
+/**
+ * Lists the paths at which a setting can appear: in patroni.yml, in the output of `patronictl show-config`,
+ * and under other names in Crunchy Data's operator.
+ */
+const settingPaths = (name: string, ...others: readonly string[]): string[] => [
   `bootstrap.dcs.${name}`,
   name,
   ...others,
 ];
 
-/** What Patroni makes of these values since version 3.2.0. */
-function inForce(values: Values): { ttl: number; wait: number; retry: number } {
+/** Applies the adjustments that Patroni makes to out-of-range values since version 3.2.0. */
+function effectiveValues(values: Values): { ttl: number; wait: number; retry: number } {
   const ttl = Math.max(20_000, values['ttl']!);
   const retry = Math.max(3000, values['retry_timeout']!);
   const wait = Math.max(1000, values['loop_wait']!);
@@ -29,38 +32,41 @@ export default defineSystem({
     who: 'the primary',
     next: 'a replica takes over',
     needs: 'etcd or Consul',
-    // replicas compare their positions, and one is promoted, within 1 to 4 s of the end of the lease
-    takes: (noticed, luck) => noticed() + 1000 + 3000 * luck(),
+    // Within 1 to 4 s after the lease expires, the replicas compare their positions and one replica is
+    // promoted.
+    takes: (detectionTime, random) => detectionTime() + 1000 + 3000 * random(),
   },
   prefixes: ['dcs'],
   settings: {
     ttl: seconds('30s', 'Time without a renewal before the leader lock expires and failover starts.', {
       tune: ['20s', '30s', '45s', '60s', '90s', '120s'],
-      path: places('ttl', 'leaderLeaseDurationSeconds'),
+      path: settingPaths('ttl', 'leaderLeaseDurationSeconds'),
     }),
     retry_timeout: seconds('10s', 'How long the leader retries a failed renewal before it demotes itself.', {
       tune: ['3s', '5s', '10s', '15s', '20s', '30s', '45s'],
-      path: places('retry_timeout'),
+      path: settingPaths('retry_timeout'),
     }),
-    loop_wait: seconds('10s', 'Time between renewals.', { path: places('loop_wait', 'syncPeriodSeconds') }),
+    loop_wait: seconds('10s', 'Time between renewals.', {
+      path: settingPaths('loop_wait', 'syncPeriodSeconds'),
+    }),
     primary_race_backoff: seconds(
       '0s',
       'Extra delay before the leader race while replicas are still receiving WAL from the primary.',
-      { path: places('primary_race_backoff') },
+      { path: settingPaths('primary_race_backoff') },
     ),
     primary_start_timeout: seconds(
       '300s',
       'Time before failover if PostgreSQL crashes but Patroni keeps running.',
-      { path: [...places('primary_start_timeout'), ...places('master_start_timeout')] },
+      { path: [...settingPaths('primary_start_timeout'), ...settingPaths('master_start_timeout')] },
     ),
   },
   model(values) {
-    const { ttl, wait, retry } = inForce(values);
+    const { ttl, wait, retry } = effectiveValues(values);
     return {
       interval: wait,
       use: 'fixed',
       with: { timeout: ttl },
-      // it tries again and again within retry_timeout, from when a renewal is due
+      // Once a renewal is due, the leader keeps retrying it for retry_timeout.
       holder: {
         interval: 1000,
         use: 'fixed',
@@ -70,7 +76,7 @@ export default defineSystem({
     };
   },
   warning(values) {
-    const { ttl, wait, retry } = inForce(values);
+    const { ttl, wait, retry } = effectiveValues(values);
     const changes = Object.entries({ ttl, retry_timeout: retry, loop_wait: wait }).flatMap(([name, used]) =>
       used === values[name as 'ttl'] ? [] : [`${name} ${used / 1000}`],
     );
@@ -101,9 +107,9 @@ export default defineSystem({
       /Demoting self \((?:immediate-nolock|offline)\)/,
       /demoted self because (?:failed to update|DCS)/,
     ],
-    // after it gave up, it can still own the lock for a while
+    // A leader that has demoted itself can still own the lock for a while.
     trust: [/no action\..* leader with the lock/, /promoted self to leader/],
-    // each member, leader or not, writes this after it has reached the store that holds the lock
+    // Every node, leader or not, logs one of these lines after it has reached the store that holds the lock.
     heartbeat: [
       /\bno action\.|promoted self to leader|following (?:a different|new) leader|not healthy enough for leader race|updated leader lock/,
     ],

@@ -29,7 +29,7 @@ export default {
       transport: 'stream',
       crash: { who: 'a node', next: 'its connection is closed' },
       settings: {},
-      // checked whenever a heartbeat is due
+      // The transport checks the timeout whenever a heartbeat is due.
       model: () => ({ interval: 4000, use: 'fixed', with: { timeout: 124_000, check: 4000 } }),
       limits: 'none',
     }),

@@ -18,7 +18,7 @@ export default {
       }),
       keep_alive_interval: seconds('5s', 'Heartbeat interval.'),
     },
-    // each node looks at the others when it sends a heartbeat
+    // Each node checks the other nodes whenever it sends its own heartbeat.
     model: ({ keep_alive_max_attempt: misses, keep_alive_interval: interval }) => ({
       interval,
       use: 'fixed',

@@ -19,11 +19,17 @@ const file = {
   own: /^(?:listeners|loopback_users|cluster_formation|default_|management|disk_free_limit|vm_memory_high_watermark)\S*\s*=/m,
 } as const;
 
-/** Its library calls it `aten`, as advanced.config does. */
-const named = (name: string) => ({ path: [`${ATEN}.${name}`, `aten.${name}`], formerly: [`aten.${name}`] });
+/**
+ * Locates a setting of the adaptive failure detector. In advanced.config, the prefix is `aten`, the name of
+ * the library that implements the detector.
+ */
+const atenKey = (name: string) => ({ path: [`${ATEN}.${name}`, `aten.${name}`], formerly: [`aten.${name}`] });
 
-/** The shorter heartbeat of client and broker counts, except for pika. */
-const agreed = {
+/**
+ * Shared by the clients that negotiate the heartbeat timeout with the broker, so that the shorter value
+ * applies. pika is the exception.
+ */
+const negotiatingClient = {
   names: { 'requested-heartbeat': 'heartbeat' },
   note: () =>
     'This file configures a client. The client and the broker negotiate the shorter of their heartbeat timeouts',
@@ -39,13 +45,13 @@ const clients: readonly Library[] = [
     note: () => 'pika overrides the broker’s heartbeat timeout with this value',
   },
   {
-    ...agreed,
+    ...negotiatingClient,
     used: /\bamqp091-go\b|\bstreadway\/amqp\b|\bamqp\.(?:Dial|Config)/,
     defaults: { heartbeat: 10_000 },
   },
   {
-    // amqp-connection-manager, also in NestJS
-    ...agreed,
+    // This entry covers amqp-connection-manager, which NestJS also uses.
+    ...negotiatingClient,
     used: /\bamqp-connection-manager\b|\bTransport\.RMQ\b/,
     names: { heartbeatIntervalInSeconds: 'heartbeat' },
     defaults: { heartbeat: 5000 },
@@ -56,7 +62,7 @@ const clients: readonly Library[] = [
       set.length > 0 ? undefined : 'this client takes its heartbeat as a positional argument',
   },
   {
-    ...agreed,
+    ...negotiatingClient,
     used: /amqps?:\/\/|\bamqp(?:lib)?\.|requested.?heartbeat|spring[.:]\s*rabbitmq|\bkombu\b|\bbunny\b|["'](?:amqp|rabbitmq)["']\s*=>/i,
   },
 ];
@@ -93,7 +99,7 @@ export default {
     log: logLines({
       suspicion: 'missed heartbeats from client',
       means: ['RabbitMQ timed out a connection', 'RabbitMQ timed out connections'],
-      // the line before names the client
+      // The "missed heartbeats" line has no client address, so the address is taken from the preceding line.
       named: [/closing AMQP connection <\S+> \((?<peer>\S+):(?<instance>\d+) ->/],
       suspect: [/missed heartbeats from client|^\{heartbeat_timeout,running\}/],
       trust: [/accepting AMQP connection (?:<\S+> \()?(?<peer>\S+):\d+ ->/],
@@ -132,21 +138,21 @@ export default {
       settings: {
         [`${ATEN}.poll_interval`]: milliseconds('5s', 'How often nodes are checked.', {
           tune: ['500ms', '1s', '2s', '3s', '5s', '10s'],
-          ...named('poll_interval'),
+          ...atenKey('poll_interval'),
         }),
         [`${ATEN}.scaling_factor`]: number(1.5, 'Factor applied to the sampled heartbeat gaps.', {
           tune: [1.2, 1.5, 2, 3, 5, 10],
-          ...named('scaling_factor'),
+          ...atenKey('scaling_factor'),
         }),
         [`${ATEN}.detection_threshold`]: number(
           0.99,
           'Fraction of sampled gaps that the current silence must exceed.',
-          named('detection_threshold'),
+          atenKey('detection_threshold'),
         ),
         [`${ATEN}.heartbeat_interval`]: milliseconds(
           '100ms',
           'Heartbeat interval.',
-          named('heartbeat_interval'),
+          atenKey('heartbeat_interval'),
         ),
       },
       model: (values) => ({

@@ -16,7 +16,7 @@ export default defineSystem({
   model: ({ failureDetectorIntervalInMs: interval }) => ({
     interval,
     use: 'missed',
-    // GrpcClient.java waits a second for the answer to a probe
+    // Rapid waits 1 s for the response to a probe (GrpcClient.java).
     with: { mode: 'slot', misses: 10, period: interval, grace: 0, reset: 'never', answerTimeout: 1000 },
   }),
   limits: 'none',

@@ -12,8 +12,9 @@ const redis = defineSystem({
   crash: {
     who: 'the master',
     next: 'a replica takes over',
-    // the others agree within a second, and one of them starts up to a second later
-    takes: (noticed, luck) => noticed() + 1000 * (luck() + luck()),
+    // The other Sentinels agree within a second, and one Sentinel starts the failover up to a second after
+    // that.
+    takes: (detectionTime, random) => detectionTime() + 1000 * (random() + random()),
   },
   recognized: /^[ \t\uFEFF]*sentinel\s+(?:monitor|down-after-milliseconds|known-sentinel)\s/im,
   settings: {
@@ -26,14 +27,14 @@ const redis = defineSystem({
       },
     ),
   },
-  // a Sentinel counts from the first ping without a reply, which is sent up to a second after the last reply
+  // A Sentinel measures from the first unanswered ping, which it sends up to a second after the last reply.
   model: (values) => {
-    const after = values['down-after-milliseconds'];
-    const interval = Math.min(1000, after);
-    return { interval, use: 'fixed', with: { timeout: after + interval, check: 100 } };
+    const downAfter = values['down-after-milliseconds'];
+    const interval = Math.min(1000, downAfter);
+    return { interval, use: 'fixed', with: { timeout: downAfter + interval, check: 100 } };
   },
   limits: 'none',
-  // sentinel.c reads it with atoi
+  // Sentinel parses the value with `atoi` (sentinel.c).
   ignoresUnits: true,
   note: 'The model covers the time until one Sentinel marks the node as subjectively down. A failover also requires a quorum of Sentinels to agree.',
   file: {
@@ -45,7 +46,8 @@ const redis = defineSystem({
   log: logLines({
     suspicion: '+sdown',
     suspect: [/\+sdown \w+ \S+ (?<peer>\S+) (?<port>\d+)/],
-    // after a failover, the old master is another instance at the same address, and has to be converted when it is back
+    // After a failover, Sentinel tracks the old master as a new instance at the same address, and converts it
+    // to a replica when it returns.
     trust: [/(?:-sdown|\+convert-to-slave|-role-change) \w+ \S+ (?<peer>\S+) (?<port>\d+)/],
     failover: [/\+switch-master\b/],
     slow: { 'stood still, or its clock jumped': [/\+tilt\b/] },

@@ -74,7 +74,8 @@ export default {
           },
         ),
       },
-      // a node that was silent for half of the timeout gets a ping, and the timeout starts then
+      // A node is pinged after it has been silent for half of the timeout, and the timeout starts only with
+      // that ping.
       model: ({ 'cluster-node-timeout': timeout }) => ({
         interval: timeout / 2,
         use: 'fixed',

@@ -22,7 +22,7 @@ export default {
         },
       ),
     },
-    // nodes are probed every 2 s
+    // ScyllaDB probes each node every 2 s.
     model({ failure_detector_timeout_in_ms: silence }) {
       const timeout = 2000 + silence;
       return { interval: 2000, use: 'fixed', with: { timeout, check: 2000, answerTimeout: timeout } };
@@ -32,7 +32,8 @@ export default {
     file,
     log: logLines({
       suspicion: 'InetAddress … is now DOWN',
-      // a line about DOWN names the host id alone, or also the address, as one about UP does; nodes that stop on purpose say so
+      // A DOWN line names either the host id alone or, like an UP line, also the address. A node that stops
+      // on purpose is logged with "status = shutdown", which is not a suspicion.
       suspect: [/InetAddress \/?(?<peer>[^\s/]+)\S* is now DOWN(?!, status = shutdown)/],
       trust: [/InetAddress \/?(?<peer>[^\s/]+)\S* is now UP/],
       slow: {

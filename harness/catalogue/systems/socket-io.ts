@@ -2,7 +2,10 @@ import { defineSystem, milliseconds } from './model/define.ts';
 
 const ABOUT = { version: 'socketio/engine.io@0898a49', source: 'packages/engine.io/lib/server.ts l.184–185' };
 
-/** `onHandshake` in socket.js of engine.io-client 6.6.9; client.py l.227 of python-engineio 4.16.0. */
+/**
+ * The reason why these options have no effect in a client. Sources: `onHandshake` in socket.js of
+ * engine.io-client 6.6.9, and client.py l.227 of python-engineio 4.16.0.
+ */
 const FROM_SERVER = 'a Socket.IO client gets pingInterval and pingTimeout from its server';
 
 const CLIENT =
@@ -11,8 +14,11 @@ const SERVER =
   /["'](?:socket|engine)\.io["']|\bnew Server\b|\bsocketio\.(?:Async)?Server\(|\bflask_socketio\b|@WebSocketGateway\b/;
 const ONLY_CLIENT = String.raw`^(?![\s\S]*(?:${SERVER.source}))[\s\S]*(?:${CLIENT.source})`;
 
-/** `io('https://…', { pingTimeout })`, also in a file that starts a server. A server takes no URL. */
-const OPTION_OF_CLIENT =
+/**
+ * Matches ping options that are passed to a client, as in `io('https://…', { pingTimeout })`, even in a file
+ * that also starts a server. The URL identifies a client, because a server takes no URL.
+ */
+const CLIENT_OPTION =
   /\b(?:io\.connect\(|(?:io|ioc|ioClient|Client)\(\s*(?:["'`]|[\w.]{0,50}(?:url|Url|URL)\b))[^;()]{0,1000}\bping(?:Interval|Timeout)\b/;
 
 export default defineSystem({
@@ -38,14 +44,14 @@ export default defineSystem({
   limits: 'none',
   libraries: [
     {
-      used: new RegExp(`${ONLY_CLIENT}|${OPTION_OF_CLIENT.source}`),
+      used: new RegExp(`${ONLY_CLIENT}|${CLIENT_OPTION.source}`),
       ignores: { pingTimeout: FROM_SERVER, pingInterval: FROM_SERVER },
       client: {
         ...ABOUT,
         besides: `This file configures a client, and ${FROM_SERVER}. Check the server’s options.`,
       },
     },
-    // Python counts in seconds
+    // The Python packages take these values in seconds.
     { used: /\bping_(?:interval|timeout)["']?\s*[=:]/, bare: 's' },
   ],
 });

@@ -1,6 +1,6 @@
 import { defineSystem, milliseconds, seconds } from './model/define.ts';
 
-const OWN = 'spark.storage.blockManagerHeartbeatTimeoutMs';
+const TIMEOUT_OVERRIDE = 'spark.storage.blockManagerHeartbeatTimeoutMs';
 
 export default defineSystem({
   title: 'Apache Spark executors',
@@ -24,18 +24,18 @@ export default defineSystem({
       { tune: ['10s', '30s', '60s'] },
     ),
     'spark.executor.heartbeatInterval': milliseconds('10s', 'Heartbeat interval.'),
-    [OWN]: milliseconds('0s', 'Overrides spark.network.timeout for executors, unless it is 0.'),
+    [TIMEOUT_OVERRIDE]: milliseconds('0s', 'Overrides spark.network.timeout for executors, unless it is 0.'),
   },
   model: (values) => ({
     interval: values['spark.executor.heartbeatInterval']!,
     use: 'fixed',
     with: {
-      timeout: values[OWN] || values['spark.network.timeout']!,
+      timeout: values[TIMEOUT_OVERRIDE] || values['spark.network.timeout']!,
       check: values['spark.network.timeoutInterval']!,
     },
   }),
   problem(values) {
-    const name = values[OWN] ? OWN : 'spark.network.timeout';
+    const name = values[TIMEOUT_OVERRIDE] ? TIMEOUT_OVERRIDE : 'spark.network.timeout';
     const timeout = values[name]!;
     if (values['spark.network.timeoutInterval']! > timeout)
       return `spark.network.timeoutInterval must be at most ${name}`;
@@ -44,6 +44,8 @@ export default defineSystem({
       : undefined;
   },
   warning: (values) =>
-    values[OWN] ? `${OWN} is set, so spark.network.timeout does not apply to executor heartbeats` : undefined,
+    values[TIMEOUT_OVERRIDE]
+      ? `${TIMEOUT_OVERRIDE} is set, so spark.network.timeout does not apply to executor heartbeats`
+      : undefined,
   file: { name: 'spark-defaults.conf', format: 'words', own: /^spark\./m },
 });

@@ -30,11 +30,11 @@ export default defineSystem({
     probeInterval: probe,
     'lifeguard.suspicionTimeoutMax': longest,
     'lifeguard.suspicionTimeoutMin': shortest,
-    'lifeguard.maxIndependentSuspicions': enough,
+    'lifeguard.maxIndependentSuspicions': maxSuspicions,
   }) {
-    // the node that suspects counts itself as the first one
-    const suspicion = longest - (longest - shortest) / Math.log2(enough + 1);
-    // until a probe fails, two intervals pass
+    // The suspecting node counts its own suspicion as the first independent suspicion.
+    const suspicion = longest - (longest - shortest) / Math.log2(maxSuspicions + 1);
+    // Two probe intervals pass before a probe fails and the suspicion begins.
     return { interval: probe, use: 'fixed', with: { timeout: 2 * probe + suspicion, check: probe } };
   },
   problem: (values) =>

@@ -10,7 +10,8 @@ export default {
     transport: 'stream',
     crash: { who: 'a host', next: 'its peers declare it faulty' },
     settings: {},
-    // a ping and the pings of three other hosts fail after 1.5 s each, and then the host has 5 s to refute the suspicion
+    // The 8 s are 1.5 s for a direct ping, 1.5 s for indirect pings through three other hosts, and 5 s in
+    // which the host can refute the suspicion.
     model: () => ({ interval: 200, use: 'fixed', with: { timeout: 8000, check: 200 } }),
     limits: 'none',
     note: 'The model covers Temporal server hosts, with the defaults of the ringpop library. For activity heartbeats, see temporal:activities.',
@@ -37,8 +38,8 @@ export default {
           'Upper limit on heartbeat throttling. The SDK sends at this interval or at 0.8 × HeartbeatTimeout, whichever is shorter.',
         ),
       },
-      model: ({ HeartbeatTimeout: timeout, MaxHeartbeatThrottleInterval: longest }) => ({
-        interval: Math.min(0.8 * timeout, longest),
+      model: ({ HeartbeatTimeout: timeout, MaxHeartbeatThrottleInterval: maxInterval }) => ({
+        interval: Math.min(0.8 * timeout, maxInterval),
         use: 'fixed',
         with: { timeout },
       }),

@@ -1,7 +1,7 @@
 import { election } from './model/crash-effect.ts';
 import { defineSystem, duration, number, type System } from './model/define.ts';
 
-const PD = 'tikv/pd@a186e0c';
+const PD_VERSION = 'tikv/pd@a186e0c';
 
 const heartbeats = duration('10s', 'Interval between a store’s heartbeats to PD.');
 
@@ -30,7 +30,7 @@ export default {
       ),
     },
     file: { name: 'tikv.toml', format: 'properties', own: /^\[(?:raftstore|storage|rocksdb|raftdb)\b/m },
-    // each peer waits for a random time of one to two timeouts
+    // Each peer waits for a random time between one and two election timeouts.
     model(values) {
       const tick = values['raftstore.raft-base-tick-interval'];
       const timeout = values['raftstore.raft-election-timeout-ticks'] * tick;
@@ -44,8 +44,8 @@ export default {
       const ticks = values['raftstore.raft-election-timeout-ticks'];
       if (ticks <= values['raftstore.raft-heartbeat-ticks'])
         return 'raft-election-timeout-ticks must be greater than raft-heartbeat-ticks';
-      const longest = (ticks - 1) * values['raftstore.raft-base-tick-interval'];
-      return values['raftstore.raft-store-max-leader-lease'] > longest
+      const maxLease = (ticks - 1) * values['raftstore.raft-base-tick-interval'];
+      return values['raftstore.raft-store-max-leader-lease'] > maxLease
         ? 'raft-store-max-leader-lease must be at least one tick shorter than the election timeout'
         : undefined;
     },
@@ -54,7 +54,7 @@ export default {
   variants: {
     'store-disconnected': defineSystem({
       title: 'TiKV stores, disconnected from PD',
-      version: PD,
+      version: PD_VERSION,
       source: 'pkg/core/store.go l.662–673',
       verified: 'source',
       protocol: 'heartbeat',
@@ -71,7 +71,7 @@ export default {
     }),
     'store-down': defineSystem({
       title: 'TiKV stores, down for PD',
-      version: PD,
+      version: PD_VERSION,
       source: 'schedule/config/config.go l.83',
       verified: 'source',
       protocol: 'heartbeat',
@@ -94,7 +94,7 @@ export default {
     }),
     pd: defineSystem({
       title: 'TiDB PD servers',
-      version: PD,
+      version: PD_VERSION,
       source: 'server/config/config.go l.178–200, 697; etcd server/embed/config.go l.987',
       verified: 'source',
       protocol: 'heartbeat',
@@ -110,7 +110,7 @@ export default {
         ),
         'tick-interval': duration('500ms', 'Interval between the leader’s heartbeats.'),
       },
-      // each server waits for a random time of one to two timeouts
+      // Each server waits for a random time between one and two election timeouts.
       model: (values) => {
         const timeout = values['election-interval'];
         return { interval: values['tick-interval'], use: 'fixed', with: { timeout, check: timeout } };

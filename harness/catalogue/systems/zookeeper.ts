@@ -10,7 +10,10 @@ const file = {
   note: 'Use the same values on all servers.',
 } as const;
 
-/** Nearly all files are copies of zoo_sample.cfg, which sets 2 s. */
+/**
+ * ZooKeeper uses a tickTime of 3 s if zoo.cfg sets none. The model's default is 2 s, because nearly every
+ * zoo.cfg is a copy of zoo_sample.cfg, which sets that value.
+ */
 const tick = { absent: '3s' };
 
 export default {
@@ -44,17 +47,17 @@ export default {
       suspicion: 'closing socket to learner',
       suspect: [
         /closing socket to learner (?<peer>\d+)/,
-        // up to version 3.6, by address
+        // Up to version 3.6, the leader names a dropped follower by its address.
         /\*{7} GOODBYE [^/ ]*\/(?<peer>\S+):\d+ \*{8}/,
         /Disconnected from leader \(with address: [^/]*\/(?<peer>[\d.:]+)/,
       ],
       trust: [
         /\[LearnerHandler-[^/ ]*\/(?<peer>[^\s\]]+?):\d+:\S* - Follower sid: \d+ /,
-        // a vote: it has come back, or looks for a leader itself
+        // A vote from a peer shows that the peer is back, or is looking for a leader itself.
         /Notification: my state:.* n\.sid:(?<peer>\d+)/,
         /connected to leader, using address: [^/]*\/(?<peer>[\d.:]+)/,
       ],
-      // sessions of clients, which have timeouts of their own
+      // These lines are about client sessions, which have separate timeouts.
       routine: [/\bsession(?:id)?:? 0x[\da-f]+/i],
       slow: { 'waited for its disk': [/fsync-ing the write ahead log in .* took (?<ms>\d+)ms/] },
       inForce: {
@@ -85,21 +88,22 @@ export default {
         minSessionTimeout: milliseconds('0s', 'Minimum session timeout. 0 means 2 ticks.'),
         maxSessionTimeout: milliseconds('0s', 'Maximum session timeout. 0 means 20 ticks.'),
       },
-      // clients ping three times per session, and servers look for expired sessions once per tick
-      model({ tickTime, minSessionTimeout: least }) {
-        const session = least || 2 * tickTime;
+      // ZooKeeper clients ping three times per session timeout, and servers check for expired sessions once
+      // per tick.
+      model({ tickTime, minSessionTimeout: minTimeout }) {
+        const session = minTimeout || 2 * tickTime;
         return {
           interval: Math.floor(session / 3),
           use: 'fixed',
           with: { timeout: session, check: tickTime },
         };
       },
-      problem: ({ tickTime, minSessionTimeout: least, maxSessionTimeout: most }) =>
-        (least || 2 * tickTime) > (most || 20 * tickTime)
+      problem: ({ tickTime, minSessionTimeout: minTimeout, maxSessionTimeout: maxTimeout }) =>
+        (minTimeout || 2 * tickTime) > (maxTimeout || 20 * tickTime)
           ? 'minSessionTimeout must not be longer than maxSessionTimeout'
           : undefined,
-      warning: ({ minSessionTimeout: least }) =>
-        least
+      warning: ({ minSessionTimeout: minTimeout }) =>
+        minTimeout
           ? 'minSessionTimeout is set, so tickTime does not determine the minimum session timeout'
           : undefined,
       note: 'The model uses the minimum session timeout. Clients can request any timeout from 2 to 20 ticks.',

@@ -1,26 +1,33 @@
-/** Program that changes the cluster as the user says. If flatline ends without warning, it lets the last command end, and heals the cluster. */
+/**
+ * The helper process that runs the user's commands for changing the cluster. If flatline exits unexpectedly,
+ * this process lets the current command finish and then heals the cluster.
+ */
 import { TERMINAL_SIGNALS } from '../cluster/terminal-signals.ts';
 import { type CommandEnd, endOf, killAll, startInShell } from './shell.ts';
 
+/** A message from flatline to the helper process: run a command, set the heal command, or exit. */
 export type ChangeOrder =
   | { readonly make: string; readonly id: number }
   | { readonly healWith: string | null }
   | 'end';
 
+/** The helper process's reply when the command with this `id` has ended. */
 export interface ChangeEnd {
   readonly id: number;
   readonly end: CommandEnd;
 }
 
-/** For a command that never ends. An upgrade can take long. */
-const LONGEST = 3_600_000;
+/**
+ * The time after which a hanging command is killed. The limit is generous, because an upgrade can take long.
+ */
+const MAX_COMMAND_TIME_MS = 3_600_000;
 
-let last: Promise<CommandEnd> | undefined;
+let lastCommand: Promise<CommandEnd> | undefined;
 let healWith: string | null = null;
 
-async function make(command: string): Promise<CommandEnd> {
+async function runCommand(command: string): Promise<CommandEnd> {
   const child = startInShell(command, ['ignore', 'pipe', 'pipe']);
-  const timer = setTimeout(() => killAll(child), LONGEST);
+  const timer = setTimeout(() => killAll(child), MAX_COMMAND_TIME_MS);
   try {
     return await endOf(child);
   } catch (error) {
@@ -30,19 +37,19 @@ async function make(command: string): Promise<CommandEnd> {
   }
 }
 
-process.on('message', (order: ChangeOrder) => {
-  if (order === 'end') process.exit(0);
-  if ('healWith' in order) {
-    healWith = order.healWith;
+process.on('message', (request: ChangeOrder) => {
+  if (request === 'end') process.exit(0);
+  if ('healWith' in request) {
+    healWith = request.healWith;
     return;
   }
-  const { id } = order;
-  last = make(order.make);
-  void last.then((end) => process.connected && process.send!({ id, end } satisfies ChangeEnd));
+  const { id } = request;
+  lastCommand = runCommand(request.make);
+  void lastCommand.then((end) => process.connected && process.send!({ id, end } satisfies ChangeEnd));
 });
 process.on('disconnect', () => {
-  void Promise.resolve(last)
-    .then(() => (healWith === null ? undefined : make(healWith)))
+  void Promise.resolve(lastCommand)
+    .then(() => (healWith === null ? undefined : runCommand(healWith)))
     .then(() => process.exit(0));
 });
 for (const signal of TERMINAL_SIGNALS) process.on(signal, () => undefined);

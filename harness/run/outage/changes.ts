@@ -1,13 +1,22 @@
-/** Runs the commands that change the cluster, in a process that outlives flatline. */
+/**
+ * Runs the commands that change the cluster (`--before`, `--break` and `--heal`) in a process that outlives
+ * flatline.
+ */
 import { fork } from 'node:child_process';
 import { entry } from '../../base/util/host.ts';
 import type { ChangeEnd, ChangeOrder } from './changes-process.ts';
 import type { CommandEnd } from './shell.ts';
 
+/** A handle on the helper process that runs the commands that break and heal the cluster. */
 export interface Changes {
-  /** Resolves when the command has ended. Nothing stops it: half of `pause; sleep 20; unpause` would be worse than all of it. */
+  /**
+   * Runs a command, and resolves when it has ended. The command cannot be cancelled, because running half of
+   * `pause; sleep 20; unpause` would be worse than running all of it.
+   */
   make(command: string): Promise<CommandEnd>;
-  /** From now on, the cluster is healed with this command if flatline is killed; undefined: it need not be. */
+  /**
+   * Sets the command that heals the cluster if flatline is killed. Pass undefined when no healing is needed.
+   */
   healWith(command: string | undefined): void;
   close(): Promise<void>;
 }
@@ -28,14 +37,14 @@ export async function startChanges(): Promise<Changes> {
   const killed = ended.then(
     (): CommandEnd => ({ code: null, output: 'the process that runs the command was killed' }),
   );
-  const send = (order: ChangeOrder): void => void child.send(order, () => undefined);
-  let last = 0;
+  const send = (request: ChangeOrder): void => void child.send(request, () => undefined);
+  let lastId = 0;
   return {
     make: (command) =>
       new Promise((resolve) => {
-        waiting.set(++last, resolve);
+        waiting.set(++lastId, resolve);
         void killed.then(resolve);
-        send({ make: command, id: last });
+        send({ make: command, id: lastId });
       }),
     healWith: (command) => send({ healWith: command ?? null }),
     async close() {

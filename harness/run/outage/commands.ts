@@ -1,4 +1,7 @@
-/** Commands of the user that only write, read or look. Whatever is left of them ends with flatline, even if flatline is killed. */
+/**
+ * Runs the user's commands that only write, read or observe. Their processes end with flatline, even if
+ * flatline is killed.
+ */
 import type { ChildProcess } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import type { Reaper } from '../cluster/live/reaper.ts';
@@ -12,21 +15,21 @@ export class Commands {
     this.#reaper = reaper;
   }
 
-  /** Ends with its children when `stop` is aborted. */
+  /** Runs a command to completion. Aborting `stop` kills the command and its children. */
   async run(command: string, stop: AbortSignal): Promise<CommandEnd> {
     const child = this.#start(command, 'ignore', stop);
     return endOf(child);
   }
 
-  /** A command that stays open. */
+  /** Starts a long-running command, and passes each line of its output to `onLine`. */
   open(
     command: string,
     stop: AbortSignal,
-    heard: (line: string, from: 'stdout' | 'stderr') => void,
+    onLine: (line: string, from: 'stdout' | 'stderr') => void,
   ): ChildProcess {
     const child = this.#start(command, 'pipe', stop);
     for (const from of ['stdout', 'stderr'] as const)
-      createInterface(child[from]!).on('line', (line) => heard(line, from));
+      createInterface(child[from]!).on('line', (line) => onLine(line, from));
     child.stdin!.on('error', () => undefined);
     return child;
   }
@@ -35,14 +38,14 @@ export class Commands {
     const child = startInShell(command, [input, 'pipe', 'pipe']);
     const group = groupOf(child);
     if (group === undefined) return child;
-    const end = (): void => killAll(child);
-    if (stop.aborted) end();
-    else stop.addEventListener('abort', end, { once: true });
+    const kill = (): void => killAll(child);
+    if (stop.aborted) kill();
+    else stop.addEventListener('abort', kill, { once: true });
     this.#reaper.watch(group);
     const ended = new Promise<void>((resolve) =>
       child.once('exit', () => {
-        stop.removeEventListener('abort', end);
-        end();
+        stop.removeEventListener('abort', kill);
+        kill();
         this.#reaper.forget(group);
         this.#running.delete(child);
         resolve();
@@ -53,8 +56,8 @@ export class Commands {
   }
 
   async close(): Promise<void> {
-    const all = [...this.#running];
-    for (const [child] of all) killAll(child);
-    await Promise.all(all.map(([, ended]) => ended));
+    const running = [...this.#running];
+    for (const [child] of running) killAll(child);
+    await Promise.all(running.map(([, ended]) => ended));
   }
 }

@@ -1,4 +1,7 @@
-/** Keeps two measurements from writing to one directory at once. The lock of a process that was killed does not block. */
+/**
+ * Prevents two measurements from writing to the same directory at once. A lock left by a killed process is
+ * ignored.
+ */
 import { randomUUID } from 'node:crypto';
 import { readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { hostname } from 'node:os';
@@ -13,32 +16,40 @@ import { WRITES_JOURNAL } from '../../trace/outage/format.ts';
 interface LockOwner {
   readonly pid: number;
   readonly host: string;
-  /** On Linux: tells the owner from a later process with the same pid. */
+  /**
+   * The start time of the process, on Linux only. It distinguishes the owner from a later process with the
+   * same pid.
+   */
   readonly startTime?: string | undefined;
 }
 
 const LOCK_NAME = /^outage-[\w-]+\.lock$/;
-/** A measurement journals its writes all the time, so a directory that has not changed for this long is abandoned. */
-const MAX_IDLE_TIME: Ms = 30_000;
-/** How long a contender waits for another one that started at the same moment to withdraw. */
-const WITHDRAWAL_TIME: Ms = 500;
-const POLL_INTERVAL: Ms = 20;
+/**
+ * A running measurement journals its writes continuously, so a directory that has not changed for this long
+ * is abandoned.
+ */
+const MAX_IDLE_MS: Ms = 30_000;
+/** How long a process waits for a rival that requested the lock at the same moment to withdraw. */
+const WITHDRAWAL_WAIT_MS: Ms = 500;
+const POLL_INTERVAL_MS: Ms = 20;
 
 /**
- * Each contender creates a lock file of its own and then looks for others, so two can never both miss each other, and removing a stale lock
- * cannot remove a live one. If two see each other, the one whose file name sorts later withdraws.
- * @param now in ms since 1970
+ * Locks a directory, or throws if another measurement holds the lock. Each contender creates its own lock
+ * file and then looks for other lock files. Two contenders therefore cannot both miss each other, and
+ * removing a stale lock cannot remove a live lock. If two see each other, the contender whose file name sorts
+ * later withdraws.
+ * @param now the current time, in ms since 1970
  * @returns a function that releases the lock
  */
 export async function lockDirectory(folder: string, now: number): Promise<() => void> {
   const name = `outage-${randomUUID()}.lock`;
-  const self: LockOwner = { pid: process.pid, host: hostname(), startTime: startTimeOf(process.pid) };
+  const self: LockOwner = { pid: process.pid, host: hostname(), startTime: readStartTime(process.pid) };
   writeFiles(folder, { [name]: JSON.stringify(self) });
   const release = (): void => rmSync(join(folder, name), { force: true });
-  for (let waited = 0; ; waited += POLL_INTERVAL) {
-    const [rival] = liveLocks(folder, now).filter((lock) => lock.name !== name);
+  for (let waited = 0; ; waited += POLL_INTERVAL_MS) {
+    const [rival] = collectLiveLocks(folder, now).filter((lock) => lock.name !== name);
     if (!rival) return release;
-    if (rival.name < name || waited >= WITHDRAWAL_TIME) {
+    if (rival.name < name || waited >= WITHDRAWAL_WAIT_MS) {
       release();
       const { pid, host } = rival.owner;
       const message = `another measurement is writing to this directory: process ${pid} on ${host}`;
@@ -47,12 +58,12 @@ export async function lockDirectory(folder: string, now: number): Promise<() => 
         fix: 'choose another directory, or omit --out to create a new one',
       });
     }
-    await sleep(POLL_INTERVAL);
+    await sleep(POLL_INTERVAL_MS);
   }
 }
 
-/** Sorted by name. Removes stale locks. */
-function liveLocks(folder: string, now: number): { name: string; owner: LockOwner }[] {
+/** Returns the directory's live locks, sorted by name, and deletes the stale locks. */
+function collectLiveLocks(folder: string, now: number): { name: string; owner: LockOwner }[] {
   const names = readdirSync(folder).filter((name) => LOCK_NAME.test(name));
   return names.sort().flatMap((name) => {
     const path = join(folder, name);
@@ -65,16 +76,19 @@ function liveLocks(folder: string, now: number): { name: string; owner: LockOwne
 }
 
 function isAlive({ pid, host, startTime }: LockOwner, idleTime: Ms): boolean {
-  if (host !== hostname()) return idleTime < MAX_IDLE_TIME;
-  if (startTime !== undefined) return startTimeOf(pid) === startTime;
-  return isRunning(pid) && idleTime < MAX_IDLE_TIME;
+  if (host !== hostname()) return idleTime < MAX_IDLE_MS;
+  if (startTime !== undefined) return readStartTime(pid) === startTime;
+  return isRunning(pid) && idleTime < MAX_IDLE_MS;
 }
 
 function modifiedAt(path: string): number {
   return statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
 }
 
-/** Undefined if the lock was just released, or a power failure has left it empty. */
+/**
+ * Reads a lock file. Returns undefined if the lock has just been released, or if a power failure left the
+ * file empty.
+ */
 function readOwner(path: string): LockOwner | undefined {
   try {
     return JSON.parse(readFileSync(path, 'utf8'));
@@ -83,11 +97,15 @@ function readOwner(path: string): LockOwner | undefined {
   }
 }
 
-/** Undefined without /proc, and for a process that has exited, including a zombie. */
-function startTimeOf(pid: number): string | undefined {
+/**
+ * Returns the start time of a process from /proc. Returns undefined if there is no /proc, or if the process
+ * has exited or is a zombie.
+ */
+function readStartTime(pid: number): string | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-    // fields 3 (state) and 22 (starttime) of proc(5); the command name before them can contain spaces
+    // The state and the start time are fields 3 and 22 in proc(5). The command name before them can contain
+    // spaces.
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
     return fields[0] === 'Z' ? undefined : fields[19];
   } catch {

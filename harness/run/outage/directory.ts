@@ -1,4 +1,4 @@
-/** Reserves the directory of a measurement. */
+/** Creates and reserves the output directory of an outage measurement. */
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { FlatlineError, writeFailed } from '../../base/util/errors.ts';
@@ -7,7 +7,10 @@ import { makeFolder } from '../../base/util/files.ts';
 import { TRIES_FILE, WRITES_JOURNAL } from '../../trace/outage/format.ts';
 import { lockDirectory } from './directory-lock.ts';
 
-/** Creates `path`, or `path-2`, `path-3` … if it exists, and returns the one that it created. */
+/**
+ * Creates the directory `path`, or `path-2`, `path-3` and so on if that name is taken. Returns the created
+ * path.
+ */
 export function createUniqueDirectory(path: string): string {
   for (let number = 1; ; number++) {
     const candidate = number === 1 ? path : `${path}-${number}`;
@@ -28,8 +31,9 @@ export function createUniqueDirectory(path: string): string {
 }
 
 /**
- * Locks the directory, and removes the journal of an earlier attempt that completed no try.
- * @param now in ms since 1970
+ * Locks the directory for a new measurement, and deletes the journal of an earlier attempt that completed no
+ * try. Throws if the directory already contains a measurement.
+ * @param now the current time, in ms since 1970
  * @returns a function that releases the directory
  */
 export async function reserveDirectory(folder: string, now: number): Promise<() => void> {

@@ -1,19 +1,25 @@
-/** Which programs tell with their exit code whether a write is stored. Some end with 0 although it failed. */
+/**
+ * Lists the client programs whose exit code shows whether a write was stored. Some programs exit with 0 after
+ * a failed write.
+ */
 import { FlatlineError } from '../../base/util/errors.ts';
 
 interface KnownProgram {
   readonly name: RegExp;
-  /** What it prints if a write has failed, although its exit code is 0. */
+  /** Matches the program's output after a failed write that still exits with 0. */
   readonly failed?: RegExp;
-  /** What to change if it would hide a failure. */
+  /** Tells the user how to change the command. Set if the command, as written, would hide a failure. */
   readonly fix?: string;
 }
 
-/** The first one that is part of the command counts, also inside of `kubectl exec` and `docker exec`, which end as their command does. */
+/**
+ * The known client programs. The first entry that matches any part of the command applies, even inside
+ * `kubectl exec` or `docker exec`, which pass on the exit code of their command.
+ */
 const PROGRAMS: readonly KnownProgram[] = [
-  // an error begins with its code, as in "READONLY You can't write against a read only replica."
+  // A Redis error begins with its code, as in "READONLY You can't write against a read only replica."
   { name: /\b(?:redis|valkey|keydb)-cli\b/, failed: /^(?:\(error\) )?[A-Z]{3,} \S|^Could not connect/m },
-  // with a file or standard input, it goes on after errors
+  // When psql reads a file or standard input, it continues after errors.
   { name: /\bpsql\b/, failed: /^(?:psql:.*)?(?:ERROR|FATAL): /m },
   {
     name: /\bcurl\b(?!.*(?:\s-\w*f|--fail))/s,
@@ -24,12 +30,16 @@ const PROGRAMS: readonly KnownProgram[] = [
   { name: /\bmongosh\b/, failed: /\bMongo\w*Error\b|acknowledged: false/ },
 ];
 
-/** @returns what the output of a write looks like that has failed although its command ended with 0 */
+/**
+ * Returns the pattern of the output with which a write command reports a failure while exiting with 0, as
+ * redis-cli does. Returns undefined if the exit code can be trusted.
+ * @throws if flatline cannot tell for this command, so that the user must pass --ok
+ */
 export function misleading(command: string): RegExp | undefined {
-  const known = PROGRAMS.find(({ name }) => name.test(command));
-  if (known && known.fix === undefined) return known.failed;
+  const program = PROGRAMS.find(({ name }) => name.test(command));
+  if (program && program.fix === undefined) return program.failed;
   throw new FlatlineError('invalid-value', 'flatline cannot tell whether this write command succeeded', {
     where: 'flag --write',
-    fix: `${known ? `${known.fix}; or ` : ''}match the output of a successful write, such as --ok '^OK'. To rely on the exit code alone, use --ok '.*'`,
+    fix: `${program ? `${program.fix}; or ` : ''}match the output of a successful write, such as --ok '^OK'. To rely on the exit code alone, use --ok '.*'`,
   });
 }

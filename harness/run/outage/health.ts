@@ -1,4 +1,6 @@
-/** What the writes so far say about a cluster: whether it is back, and whether it may be broken again. */
+/**
+ * Judges from the writes so far whether a cluster has recovered, and whether it is ready for the next fault.
+ */
 import type { Clock, Ms } from '../../base/model.ts';
 import { messageOf } from '../../base/util/errors.ts';
 import { shortestOutage } from '../../trace/outage/format.ts';
@@ -7,20 +9,20 @@ import type { FinishedWrite, WriteLoop } from '../cluster/write-loop.ts';
 import { Streaks } from './streaks.ts';
 
 export class Health {
-  /** Why writes failed, and how many. */
+  /** The number of failed writes for each error message. */
   readonly reasons = new Map<string, number>();
   readonly #clock: Pick<Clock, 'now'>;
   readonly #loop: Pick<WriteLoop, 'waitingSince'>;
-  readonly #shortest: Ms;
+  readonly #minOutage: Ms;
   readonly #calm: Ms;
   readonly #streaks = new Streaks();
-  #back: Ms = 0;
-  #lastGood = Number.NEGATIVE_INFINITY;
-  /** When the last write began that failed. */
-  #lastBad = Number.NEGATIVE_INFINITY;
-  /** Of the writes that began after the last good one. */
+  #recoveredAt: Ms = 0;
+  #lastSuccessAt = Number.NEGATIVE_INFINITY;
+  /** The time at which the most recent failed write began. */
+  #lastFailureAt = Number.NEGATIVE_INFINITY;
+  /** Whether any write that began after the last successful write has failed. */
   #hasFailed = false;
-  #lastWhy: string | undefined;
+  #lastError: string | undefined;
 
   constructor(
     clock: Pick<Clock, 'now'>,
@@ -29,69 +31,82 @@ export class Health {
   ) {
     this.#clock = clock;
     this.#loop = loop;
-    this.#shortest = shortestOutage(pace);
+    this.#minOutage = shortestOutage(pace);
     this.#calm = calm;
   }
 
   saw({ seq, began, at, isStored }: FinishedWrite, why?: unknown): void {
     if (isStored) {
-      // as in the report: on a busy machine, there are gaps in which nothing failed, or nobody tried
-      const gap = at - this.#lastGood;
-      const isOutage = gap > this.#shortest && (this.#hasFailed || Math.min(gap, this.#waited) >= TOO_LONG);
-      if (isOutage || !this.hasWritten) this.#back = at;
+      // A gap is an outage only if a write failed or hung, as in the report. A busy machine also causes gaps
+      // in which no write failed or none was attempted.
+      const gap = at - this.#lastSuccessAt;
+      const isOutage =
+        gap > this.#minOutage && (this.#hasFailed || Math.min(gap, this.#longestWait) >= TOO_LONG);
+      if (isOutage || !this.hasWritten) this.#recoveredAt = at;
       this.#streaks.add({ seq, began });
-      this.#lastGood = at;
+      this.#lastSuccessAt = at;
       this.#hasFailed = false;
       return;
     }
-    this.#hasFailed ||= began >= this.#lastGood;
-    this.#lastBad = Math.max(this.#lastBad, began);
-    this.#lastWhy = messageOf(why);
-    this.reasons.set(this.#lastWhy, (this.reasons.get(this.#lastWhy) ?? 0) + 1);
+    this.#hasFailed ||= began >= this.#lastSuccessAt;
+    this.#lastFailureAt = Math.max(this.#lastFailureAt, began);
+    this.#lastError = messageOf(why);
+    this.reasons.set(this.#lastError, (this.reasons.get(this.#lastError) ?? 0) + 1);
   }
 
-  /** Writes until now no longer show that it is back. */
+  /** Restarts the calm period, so that earlier writes do not count as evidence of a recovery. */
   doubt(): void {
-    this.#back = this.#clock.now();
+    this.#recoveredAt = this.#clock.now();
   }
 
-  /** Since when somebody can always write. */
+  /** The time since which writes have succeeded without an outage. */
   get back(): Ms {
-    return this.#back;
+    return this.#recoveredAt;
   }
 
   get hasWritten(): boolean {
-    return Number.isFinite(this.#lastGood);
+    return Number.isFinite(this.#lastSuccessAt);
   }
 
   get canWrite(): boolean {
-    return this.#clock.now() - this.#lastGood <= this.#shortest;
+    return this.#clock.now() - this.#lastSuccessAt <= this.#minOutage;
   }
 
-  /** Whether somebody can always write. Some clients can still be stuck, or ask a member that is silent. */
+  /**
+   * Whether writes have succeeded without an outage for the calm period. Some writes may still hang or go to
+   * an unresponsive node.
+   */
   get isBack(): boolean {
-    return this.canWrite && this.#clock.now() - this.#back >= this.#calm;
+    return this.canWrite && this.#clock.now() - this.#recoveredAt >= this.#calm;
   }
 
-  /** Whether it is back, and every write has succeeded for the calm time. Writes may be slow, and earlier ones may still hang. */
+  /**
+   * Whether the cluster has recovered and every write has succeeded for the calm period. Writes may be slow,
+   * and earlier writes may still hang.
+   */
   get isFullyBack(): boolean {
-    return this.isBack && this.#streaks.longestSince(Math.max(this.#back, this.#lastBad)) >= this.#calm;
+    return (
+      this.isBack &&
+      this.#streaks.longestSince(Math.max(this.#recoveredAt, this.#lastFailureAt)) >= this.#calm
+    );
   }
 
-  /** Whether nobody has any trouble. */
+  /**
+   * Whether the cluster has recovered, no write has failed during the calm period, and no write is hanging.
+   */
   get isWell(): boolean {
-    const isQuiet = this.#clock.now() - this.#lastBad >= this.#calm;
-    return this.isBack && isQuiet && this.#waited <= this.#shortest;
+    const isQuiet = this.#clock.now() - this.#lastFailureAt >= this.#calm;
+    return this.isBack && isQuiet && this.#longestWait <= this.#minOutage;
   }
 
-  /** Why it is not well. */
+  /** The reason why the cluster is not healthy, for messages to the user. */
   get trouble(): string {
-    if (this.#lastWhy !== undefined) return this.#lastWhy;
+    if (this.#lastError !== undefined) return this.#lastError;
     return this.hasWritten ? 'writes succeed, but some are slow' : 'no write has completed yet';
   }
 
-  /** For how long the oldest write has had no answer. */
-  get #waited(): Ms {
+  /** How long the oldest pending write has been waiting for a response. */
+  get #longestWait(): Ms {
     const now = this.#clock.now();
     return now - (this.#loop.waitingSince ?? now);
   }

@@ -3,14 +3,19 @@ import { FlatlineError } from '../../base/util/errors.ts';
 import { PACE } from '../cluster/write-loop.ts';
 import { numbered, type RunningWriter } from './writer.ts';
 
-/** The only redirect that answers a request which was carried out. Others usually come from an ingress, which stays up. */
+/**
+ * 303 is the only redirect that confirms that a request was carried out. Other redirects usually come from an
+ * ingress, which stays up while the cluster is down.
+ */
 const SEE_OTHER = 303;
 
+/** An HTTP write was answered with a redirect that does not show that the write was stored. */
 export class RedirectError extends Error {}
 
 /**
- * A write is stored if its status is 2xx or 303.
- * @param ok accepts other redirects whose status line it matches, such as `302 Found`
+ * Creates a writer that sends one HTTP request per write. A write counts as stored if the status is 2xx or
+ * 303.
+ * @param ok matches the status lines of other redirects that count as stored, such as `302 Found`
  */
 export function httpWriter(method: string, { login, withoutLogin }: Address, ok?: RegExp): RunningWriter {
   const url = URL.parse(withoutLogin);
@@ -20,30 +25,33 @@ export function httpWriter(method: string, { login, withoutLogin }: Address, ok?
       fix: "name one host, as in --write 'POST https://shop.example/orders/{n}'",
     });
   const headers = login && { authorization: basicAuthorization(login) };
-  // URL encodes braces
+  // URL parsing percent-encodes braces, so the `{n}` placeholder has to be restored.
   const address = url.href.replaceAll(/%7Bn%7D/gi, '{n}');
   return {
     pace: PACE,
     atOnce: 200,
     async write(number, signal) {
-      const answer = await fetch(numbered(address, number), {
+      const response = await fetch(numbered(address, number), {
         method,
         signal,
         redirect: 'manual',
         ...(headers && { headers }),
       });
-      await answer.arrayBuffer();
-      const { status, statusText } = answer;
+      await response.arrayBuffer();
+      const { status, statusText } = response;
       const statusLine = `${status} ${statusText}`;
       if (status >= 400) throw new Error(statusLine);
       if (status < 300 || status === SEE_OTHER || ok?.test(statusLine)) return;
-      const target = redirectTarget(answer)?.replace(new RegExp(`(?<=/)${number}(?=/|$)`), '{n}');
+      const target = redirectTarget(response)?.replace(new RegExp(`(?<=/)${number}(?=/|$)`), '{n}');
       throw new RedirectError(target === undefined ? statusLine : `${statusLine} to ${target}`);
     },
   };
 }
 
-/** Without login and query, which can contain secrets. */
+/**
+ * Returns the URL to which a response redirects, without credentials and query string, which can contain
+ * secrets.
+ */
 function redirectTarget({ headers, url }: Response): string | undefined {
   const location = headers.get('location');
   const target = location === null ? null : URL.parse(location, url);

@@ -1,4 +1,7 @@
-/** Hears from the logs of a cluster when somebody was suspected, and when another one took over. */
+/**
+ * Follows a cluster's logs during an outage measurement, to find when a node was suspected and when another
+ * took over.
+ */
 import type { Clock, Ms } from '../../base/model.ts';
 import { messageOf } from '../../catalogue/systems/logs/read.ts';
 import type { System } from '../../catalogue/systems/model/define.ts';
@@ -6,34 +9,49 @@ import { LogClock } from '../../trace/import/log-clock.ts';
 import type { Milestone } from '../../trace/outage/format.ts';
 import type { Commands } from './commands.ts';
 
-interface Heard extends Omit<Milestone, 'at' | 'log'> {
+interface ObservedMilestone extends Omit<Milestone, 'at' | 'log'> {
   readonly arrived: Ms;
-  /** What the line says itself. */
+  /** The timestamp in the log line itself, if the line has a timestamp. */
   readonly written: Ms | undefined;
 }
 
-/** `kubectl logs -f` ends with its pod, and can follow the next one. */
-const AGAIN: Ms = 1000;
-/** Logs without fractions of a second say less than their arrival. */
-const EXACT: Ms = 1;
-/** Lines that are older when they arrive were written before somebody followed the log again. */
-const OLD: Ms = 2000;
-const LONGEST_LINE = 300;
+/**
+ * The delay before a log command that has exited is restarted. `kubectl logs -f` exits with its pod, and can
+ * then follow the next pod.
+ */
+const RESTART_DELAY_MS: Ms = 1000;
+/**
+ * The coarsest timestamp precision that is used. If a log has only whole seconds, a line's arrival time is
+ * more precise.
+ */
+const MAX_TIMESTAMP_RESOLUTION_MS: Ms = 1;
+/**
+ * A line that is older than this on arrival is history: it was written before the log command was restarted.
+ */
+const MAX_LINE_AGE_MS: Ms = 2000;
+const MAX_LINE_CHARS = 300;
 
+/** Follows one log, and collects the times at which it reports a suspicion or a failover. */
 export class LogListener {
-  readonly #log: number;
+  readonly #logIndex: number;
   readonly #system: System;
   readonly #clock: Clock;
-  readonly #times = new LogClock();
-  readonly #heard: Heard[] = [];
-  #isKnown = false;
-  /** By how much the clock here is ahead of that of the log: lines can only arrive late. */
-  #ahead = Number.POSITIVE_INFINITY;
-  /** Some members judge nobody for a while after they stood still. A crash in that time takes longer. */
+  readonly #logClock = new LogClock();
+  readonly #observed: ObservedMilestone[] = [];
+  #isFormatKnown = false;
+  /**
+   * How far the local clock is ahead of the log's clock. The smallest difference seen is the best estimate,
+   * because lines can only arrive late.
+   */
+  #clockOffset = Number.POSITIVE_INFINITY;
+  /**
+   * Whether the node has suspended failure detection, as some systems do after a pause. A crash during that
+   * time takes longer to detect.
+   */
   isBlind = false;
 
-  constructor(log: number, system: System, clock: Clock) {
-    this.#log = log;
+  constructor(logIndex: number, system: System, clock: Clock) {
+    this.#logIndex = logIndex;
     this.#system = system;
     this.#clock = clock;
   }
@@ -42,19 +60,22 @@ export class LogListener {
     const child = commands.open(command, stop, (line) => this.hear(line));
     child.once('exit', () => {
       if (!stop.aborted)
-        this.#clock.at(this.#clock.now() + AGAIN, () => stop.aborted || this.follow(command, commands, stop));
+        this.#clock.at(
+          this.#clock.now() + RESTART_DELAY_MS,
+          () => stop.aborted || this.follow(command, commands, stop),
+        );
     });
   }
 
   hear(line: string): void {
     const arrived = this.#clock.now();
-    if (!this.#isKnown) this.#times.recognize([line]);
-    const written = this.#times.read(line);
-    this.#isKnown ||= written !== undefined;
-    if (written !== undefined) this.#ahead = Math.min(this.#ahead, arrived - written);
+    if (!this.#isFormatKnown) this.#logClock.recognize([line]);
+    const written = this.#logClock.read(line);
+    this.#isFormatKnown ||= written !== undefined;
+    if (written !== undefined) this.#clockOffset = Math.min(this.#clockOffset, arrived - written);
     const message = messageOf(line);
     const add = (what: Milestone['what']): void =>
-      void this.#heard.push({ what, arrived, written, line: line.slice(0, LONGEST_LINE) });
+      void this.#observed.push({ what, arrived, written, line: line.slice(0, MAX_LINE_CHARS) });
     const { run, log } = this.#system;
     if (run?.blind?.to.test(message)) this.isBlind = false;
     else if (run?.blind?.from.test(message)) this.isBlind = true;
@@ -64,13 +85,16 @@ export class LogListener {
     if (leads || events.some(({ state }) => state === 'failover')) add('took over');
   }
 
-  /** A log that is followed again repeats its old lines, but with their old times. */
+  /**
+   * The suspicions and failovers so far, on the local clock. A restarted log command repeats old lines, which
+   * keep their original times.
+   */
   get milestones(): Milestone[] {
-    const isExact = this.#times.precision <= EXACT;
-    return this.#heard.map(({ arrived, written, ...rest }) => {
-      const said = written === undefined ? arrived : written + this.#ahead;
-      const isOld = arrived - said > OLD;
-      return { ...rest, log: this.#log, at: isExact || isOld ? said : arrived };
+    const isExact = this.#logClock.precision <= MAX_TIMESTAMP_RESOLUTION_MS;
+    return this.#observed.map(({ arrived, written, ...rest }) => {
+      const loggedAt = written === undefined ? arrived : written + this.#clockOffset;
+      const isOld = arrived - loggedAt > MAX_LINE_AGE_MS;
+      return { ...rest, log: this.#logIndex, at: isExact || isOld ? loggedAt : arrived };
     });
   }
 }

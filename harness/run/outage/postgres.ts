@@ -5,14 +5,19 @@ import { inTurn, staying } from '../cluster/system-writes.ts';
 import type { RunningWriter } from './writer.ts';
 
 const MISSING_TABLE = '42P01';
-const READ_LIMIT: Ms = 10_000;
+const READ_TIMEOUT_MS: Ms = 10_000;
 
 /**
- * Inserts into a table of its own. Of several hosts, it tries one after another until it finds the primary, as libpq does.
+ * Creates a writer that inserts into its own PostgreSQL table. Given several hosts, the writer tries them in
+ * turn until it finds the primary, as libpq does.
  */
 export function postgresWriter(address: Address, patience: Ms): RunningWriter {
   const { scheme, login, hosts, rest, withoutLogin } = address;
-  const ask = async <T>(to: string, limit: Ms, question: (sql: postgres.Sql) => Promise<T>): Promise<T> => {
+  const withConnection = async <T>(
+    to: string,
+    limit: Ms,
+    query: (sql: postgres.Sql) => Promise<T>,
+  ): Promise<T> => {
     const sql = postgres(to, {
       max: 1,
       connect_timeout: limit / 1000,
@@ -20,25 +25,26 @@ export function postgresWriter(address: Address, patience: Ms): RunningWriter {
       fetch_types: false,
       ...(login?.user && { user: login.user }),
       ...(login?.password && { password: login.password }),
-      // with `read-write`, this library takes a standby too
+      // With `read-write`, the postgres library would also accept a standby.
       ...(hosts.length > 1 && { target_session_attrs: 'primary' as const }),
       onnotice: () => undefined,
     });
     try {
-      return await question(sql);
+      return await query(sql);
     } finally {
       close(sql);
     }
   };
-  // a silent host would hold up all writes that begin with it
+  // Each search for the primary starts at another host, because an unresponsive host would delay every write
+  // that tries it first.
   const stay = staying(async (turn) => `${scheme}://${inTurn(hosts, turn).join(',')}${rest}`);
   return {
-    // a login costs both sides some milliseconds
+    // Writes are spaced out, because each write logs in, which costs client and server a few milliseconds.
     pace: 100,
     atOnce: 20,
-    write: (number, stop) => stay((to) => ask(to, patience, (sql) => insert(sql, number, stop))),
+    write: (number, stop) => stay((to) => withConnection(to, patience, (sql) => insert(sql, number, stop))),
     read: () =>
-      ask(withoutLogin, READ_LIMIT, async (sql) =>
+      withConnection(withoutLogin, READ_TIMEOUT_MS, async (sql) =>
         (await sql`SELECT n FROM flatline`).map(({ n }) => Number(n)),
       ),
   };
@@ -46,11 +52,11 @@ export function postgresWriter(address: Address, patience: Ms): RunningWriter {
 
 async function insert(sql: postgres.Sql, number: number, stop: AbortSignal): Promise<void> {
   stop.addEventListener('abort', () => close(sql), { once: true });
-  const once = () => sql`INSERT INTO flatline VALUES (${number})`;
-  await once().catch(async (error: postgres.PostgresError) => {
+  const insertRow = () => sql`INSERT INTO flatline VALUES (${number})`;
+  await insertRow().catch(async (error: postgres.PostgresError) => {
     if (error.code !== MISSING_TABLE) throw error;
     await sql`CREATE TABLE IF NOT EXISTS flatline (n bigint PRIMARY KEY)`;
-    await once();
+    await insertRow();
   });
 }
 

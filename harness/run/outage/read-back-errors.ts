@@ -1,9 +1,15 @@
-/** Why `flatline outage` breaks nothing: the read-back does not work while the cluster is still healthy. */
+/**
+ * The errors with which `flatline outage` refuses to inject a fault, because writes cannot be read back even
+ * from the healthy cluster.
+ */
 import type { Ms } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 
-/** @param read the command of `--read`; undefined if the client of an address reads */
+/**
+ * Creates the error for a read-back that fails before the first fault.
+ * @param read the `--read` command, or undefined if a built-in client reads from the `--write` address
+ */
 export function unreadableWritesError(failure: string, read: string | undefined): FlatlineError {
   const remedy = 'give --read a command that prints the numbers of all stored writes';
   return new FlatlineError(
@@ -27,6 +33,7 @@ interface MissingWrites {
   readonly read: string | undefined;
 }
 
+/** Creates the error for acknowledged writes that are missing before any fault was injected. */
 export function missingWritesError({ missing, acknowledged, waited, read }: MissingWrites): FlatlineError {
   const check =
     read === undefined

@@ -1,4 +1,7 @@
-/** Breaks a cluster again and again, as its user says, while a client writes. */
+/**
+ * Runs the tries of `flatline outage`: breaks a cluster repeatedly with the user's commands while a client
+ * writes to it.
+ */
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Ms } from '../../base/model.ts';
@@ -31,31 +34,39 @@ import { type AcknowledgedWrite, hasStoredStreak } from './storage-check.ts';
 import type { RunningWriter } from './writer.ts';
 import { type WriterOrder, writerOf } from './writers.ts';
 
+/** The options of an outage measurement. */
 export interface TryOrder extends WriterOrder {
+  /** The command that injects the fault. */
   readonly break: string;
-  /** Undoes it, if it does not end by itself. */
+  /** The command that undoes the fault. Omitted if the fault ends by itself. */
   readonly heal?: string | undefined;
-  /** Ends with 0 when the cluster is well. */
+  /** A command that exits with 0 when the cluster is healthy. */
   readonly ready?: string | undefined;
-  /** Settings to compare. Each is a command that comes before a try. */
+  /** One command for each configuration to compare. The command applies its configuration before a try. */
   readonly before: readonly string[];
+  /** The commands that follow the cluster's logs, such as `kubectl logs -f`. */
   readonly logs: readonly string[];
   readonly system?: System | undefined;
-  /** For each setting. */
+  /** The number of tries for each configuration. */
   readonly times: number;
   readonly pace?: Ms | undefined;
-  /** For how long somebody has to be able to write until a try is over. */
+  /** How long writes must succeed without an outage before a try counts as over. */
   readonly calm: Ms;
-  /** After that, the cluster does not recover by itself. */
+  /** The longest time to wait for a recovery. After that, the cluster is assumed not to recover by itself. */
   readonly limit: Ms;
-  /** Set if the measurement has limits to check. It then waits for full recoveries, and also reads the writes back before each fault. */
+  /**
+   * Set if the measurement has thresholds to check. The measurement then waits for full recoveries, and also
+   * reads the writes back before each fault.
+   */
   readonly gate?: Gate | undefined;
-  /** Tries begin at a random moment of this length, because heartbeats have a rhythm too. */
+  /**
+   * The longest random delay before a try. The delay keeps the faults from synchronising with the heartbeats.
+   */
   readonly spread: Ms;
   readonly random: Rng;
-  /** Of the first write. Numbers of earlier measurements may still be stored. */
+  /** The number of the first write. Numbers from earlier measurements may still be stored in the cluster. */
   readonly first: number;
-  /** A new one, for the recording. */
+  /** A new directory in which the measurement is recorded. */
   readonly folder: string;
   readonly stop: AbortSignal;
   say(line: string): void;
@@ -64,37 +75,50 @@ export interface TryOrder extends WriterOrder {
 }
 
 interface Gate {
-  /** The longest outage that the limits accept. */
+  /** The longest outage that the thresholds accept. */
   readonly acceptedOutage: Ms;
-  /** With a limit on lost writes, nothing is broken unless the writes can be read back. */
+  /**
+   * The limit on lost writes, if any. With such a limit, no fault is injected unless the writes can be read
+   * back.
+   */
   readonly maxLost: number | undefined;
 }
 
-/** What was recorded until a command failed, or the cluster did not get well again. */
+/**
+ * The tries that were recorded, with the error that ended the measurement early if a command failed or the
+ * cluster did not recover.
+ */
 export interface EndedTries {
   readonly recorded: RecordedTries;
   readonly failure?: FlatlineError;
 }
 
-const LOOK_EVERY: Ms = 20;
-const ASK_EVERY: Ms = 1000;
-/** After so long, people want to know what it waits for: sooner if no write has ever succeeded, because the command may be wrong. */
-const SILENCE: Ms = 30_000;
-const FIRST_SILENCE: Ms = 3000;
-const MOST_REASONS = 5;
-/** A verdict depends on the reading, and a cluster that has just recovered can refuse one. */
+const HEALTH_POLL_INTERVAL_MS: Ms = 20;
+const RETRY_INTERVAL_MS: Ms = 1000;
+/**
+ * How long to wait before telling the user what flatline is waiting for. The notice comes sooner if no write
+ * has ever succeeded, because the write command may be wrong.
+ */
+const WAIT_NOTICE_DELAY_MS: Ms = 30_000;
+const FIRST_WRITE_NOTICE_DELAY_MS: Ms = 3000;
+const MAX_RECORDED_REASONS = 5;
+/**
+ * How often a read-back is attempted when a verdict depends on it. A cluster that has just recovered can
+ * refuse a read.
+ */
 const GATED_READ_ATTEMPTS = 3;
-const MIN_READ_TIMEOUT: Ms = 120_000;
+const MIN_READ_TIMEOUT_MS: Ms = 120_000;
 
-export async function breakAgainAndAgain(order: TryOrder): Promise<EndedTries> {
+/** Runs all tries of an outage measurement, and stops every process that it started before it returns. */
+export async function breakAgainAndAgain(options: TryOrder): Promise<EndedTries> {
   const reaper = await startReaper();
   const commands = new Commands(reaper);
   const over = new AbortController();
   let changes: Changes | undefined;
   try {
-    const writer = await writerOf(order, commands, over.signal);
+    const writer = await writerOf(options, commands, over.signal);
     changes = await startChanges();
-    return await new Stopwatch(order, { writer, commands, changes, over: over.signal }).run();
+    return await new OutageTryRunner(options, { writer, commands, changes, over: over.signal }).run();
   } finally {
     over.abort();
     await commands.close();
@@ -110,8 +134,8 @@ interface Tools {
   readonly over: AbortSignal;
 }
 
-class Stopwatch {
-  readonly #order: TryOrder;
+class OutageTryRunner {
+  readonly #options: TryOrder;
   readonly #tools: Tools;
   readonly #clock = LiveClock.fromNow();
   readonly #journal: JournalWriter;
@@ -122,20 +146,23 @@ class Stopwatch {
   readonly #tries: RecordedTry[] = [];
   readonly #health: Health;
   readonly #checksum = new RunningChecksum();
-  #well: Ms = 0;
+  #firstHealthyAt: Ms = 0;
   #lastWriteError: unknown;
   #newestAcknowledged = 0;
   readonly #acknowledged: AcknowledgedWrite[] = [];
-  /** Of this measurement, in the last reading; undefined if no reading has succeeded. */
+  /**
+   * The highest write number of this measurement in the last read-back. Undefined until a read-back has
+   * succeeded.
+   */
   #newestFound: number | undefined;
   #readFailure: string | undefined;
 
-  constructor(order: TryOrder, tools: Tools) {
-    this.#order = order;
+  constructor(options: TryOrder, tools: Tools) {
+    this.#options = options;
     this.#tools = tools;
     const { writer } = tools;
-    this.#pace = order.pace ?? writer.pace;
-    this.#journal = new JournalWriter(join(order.folder, WRITES_JOURNAL));
+    this.#pace = options.pace ?? writer.pace;
+    this.#journal = new JournalWriter(join(options.folder, WRITES_JOURNAL));
     const journal = {
       write: (record: JournalRecord): void => {
         this.#journal.write(record);
@@ -143,8 +170,8 @@ class Stopwatch {
       },
     };
     this.#readings = new ReadBack(journal);
-    this.#logs = order.logs.map((_, i) => new LogListener(i, order.system!, this.#clock));
-    const { patience, first } = order;
+    this.#logs = options.logs.map((_, i) => new LogListener(i, options.system!, this.#clock));
+    const { patience, first } = options;
     this.#loop = new WriteLoop({
       clock: this.#clock,
       journal,
@@ -160,20 +187,20 @@ class Stopwatch {
         this.#health.saw(write, why);
       },
     });
-    this.#health = new Health(this.#clock, this.#loop, { pace: this.#pace, calm: order.calm });
+    this.#health = new Health(this.#clock, this.#loop, { pace: this.#pace, calm: options.calm });
   }
 
   async run(): Promise<EndedTries> {
-    const { logs, stop } = this.#order;
+    const { logs, stop } = this.#options;
     for (const [i, log] of this.#logs.entries()) log.follow(logs[i]!, this.#tools.commands, this.#tools.over);
     this.#loop.start();
     let failure: FlatlineError | undefined;
     try {
-      await this.#untilWell();
-      this.#well = this.#health.back;
+      await this.#waitUntilHealthy();
+      this.#firstHealthyAt = this.#health.back;
       await this.#tryAll();
     } catch (error) {
-      // what was measured before still counts
+      // The tries that completed before the error still count.
       if (this.#tries.length === 0) throw error;
       if (error instanceof FlatlineError) failure = error;
       else if (!stop.aborted) throw error;
@@ -185,41 +212,45 @@ class Stopwatch {
   }
 
   async #tryAll(): Promise<void> {
-    const { before, times, stop, tried } = this.#order;
-    const settings = before.length > 0 ? before : [undefined];
-    // in turn, so that a change of the surroundings strikes all settings alike
-    for (let i = 0; i < times * settings.length && !stop.aborted; i++) {
-      const setting = i % settings.length;
-      if (settings[setting] !== undefined) await this.#change('before', settings[setting]);
-      const isWell = await this.#try(setting);
+    const { before, times, stop, tried } = this.#options;
+    const setupCommands = before.length > 0 ? before : [undefined];
+    // The configurations take turns, so that a change in the environment affects all of them equally.
+    for (let i = 0; i < times * setupCommands.length && !stop.aborted; i++) {
+      const setting = i % setupCommands.length;
+      if (setupCommands[setting] !== undefined) await this.#change('before', setupCommands[setting]);
+      const shouldContinue = await this.#try(setting);
       if (!stop.aborted) tried?.(this.#recorded);
-      if (!isWell) return;
+      if (!shouldContinue) return;
     }
   }
 
-  /** @returns whether somebody can write afterwards */
+  /**
+   * Runs one try: injects the fault, waits for the recovery, heals the cluster and reads the writes back.
+   * @returns whether the cluster accepts writes afterwards, so that the next try can run
+   */
   async #try(setting: number): Promise<boolean> {
-    const { heal, spread, random, stop, say, gate } = this.#order;
+    const { heal, spread, random, stop, say, gate } = this.#options;
     await this.#readBeforeFault();
     do {
-      await this.#untilWell();
+      await this.#waitUntilHealthy();
       await sleep(spread * random.float(), undefined, { signal: stop });
-    } while (!this.#isWell());
+    } while (!this.#isHealthy());
     const struck = this.#clock.now();
     let broken = struck;
     let healed: Ms | undefined;
     let afterFault: GaveUp | undefined;
     try {
       this.#tools.changes.healWith(heal);
-      await this.#change('break', this.#order.break);
+      await this.#change('break', this.#options.break);
       broken = this.#clock.now();
       afterFault = await this.#awaitRecovery();
     } finally {
-      // also after Ctrl-C, and if the command that breaks has failed halfway
+      // The cluster is healed even after Ctrl-C, and even if the --break command failed halfway.
       if (heal !== undefined) {
         if (stop.aborted) say(`healing the cluster first: ${heal}`);
         healed = this.#clock.now();
-        // once it has begun, it also ends without flatline
+        // Once the heal command has started, it finishes even if flatline is killed, so it must not run a
+        // second time.
         this.#tools.changes.healWith(undefined);
         await this.#change('heal', heal);
       }
@@ -237,11 +268,11 @@ class Stopwatch {
     });
     if (stop.aborted) return false;
     const { end } = this.#tries.at(-1)!;
-    // clients that are still stuck tell for how long
-    while (!stop.aborted && (this.#loop.waitingSince ?? end) < end) await sleep(LOOK_EVERY);
+    // Writes that are still hanging are awaited, so that the journal shows how long they hung.
+    while (!stop.aborted && (this.#loop.waitingSince ?? end) < end) await sleep(HEALTH_POLL_INTERVAL_MS);
     const acknowledged = this.#newestAcknowledged;
     await this.#readBack();
-    const isDiscarding = !atEnd && gate && !(await this.#storesAgain(acknowledged));
+    const isDiscarding = !atEnd && gate && !(await this.#awaitStoredWrites(acknowledged));
     if (isDiscarding && gate.maxLost === undefined) {
       this.#giveUpOnLastTry('discarding');
       say('the cluster acknowledges writes without storing them, so the remaining trials are skipped');
@@ -257,34 +288,40 @@ class Stopwatch {
   }
 
   /**
-   * A deposed primary can acknowledge writes for a while that the new one never gets, and a replica can lag. Reads until every
-   * write of a calm time is found, up to the write `seq` or a later one.
-   * @returns false if that did not happen within the limit
+   * Reads the writes back until the cluster has stored every write of one calm period, up to the write `seq`
+   * or later. One read is not enough: a deposed primary can acknowledge writes that the new primary never
+   * receives, and a replica can lag.
+   * @returns false if that did not happen within the recovery limit
    */
-  async #storesAgain(seq: number): Promise<boolean> {
-    const { calm, gate, stop } = this.#order;
+  async #awaitStoredWrites(seq: number): Promise<boolean> {
+    const { calm, gate, stop } = this.#options;
     if (this.#newestFound === undefined) return true;
-    // a cache may evict any write within its own limit, and waiting would only add to its losses
+    // With a limit on lost writes, no streak is required: a cache may evict any write, and waiting would only
+    // add to its losses.
     const lasts = gate?.maxLost === undefined ? calm : 0;
-    const check = { isFound: (one: number): boolean => this.#readings.has(one), reaches: seq, lasts };
+    const check = { isFound: (number: number): boolean => this.#readings.has(number), reaches: seq, lasts };
     const deadline = this.#clock.now() + this.#recoveryLimit + lasts;
     while (!stop.aborted && this.#readFailure === undefined && !hasStoredStreak(this.#acknowledged, check)) {
       if (this.#clock.now() > deadline) return false;
-      await sleep(ASK_EVERY);
+      await sleep(RETRY_INTERVAL_MS);
       await this.#readBack();
     }
     return true;
   }
 
-  /** Before the first fault, tests the read-back. Before later ones, tells losses of the last try from those of the next one. */
+  /**
+   * Reads the writes back before a fault. Before the first fault, this tests the read-back. Before later
+   * faults, it separates the losses of the previous try from those of the next.
+   */
   async #readBeforeFault(): Promise<void> {
-    const { gate, stop } = this.#order;
+    const { gate, stop } = this.#options;
     const isFirst = this.#tries.length === 0;
     if (!this.#tools.writer.read || !(gate || isFirst)) return;
-    await this.#untilWell();
+    await this.#waitUntilHealthy();
     if (gate) {
-      // a fault that loses everything must find writes that are too old to be excused
-      const oldEnoughAt = this.#well + 2 * REPLICATION_GRACE;
+      // Some writes must be older than the replication grace period, so that a fault that loses all data is
+      // not excused.
+      const oldEnoughAt = this.#firstHealthyAt + 2 * REPLICATION_GRACE;
       await sleep(Math.max(0, oldEnoughAt - this.#clock.now()), undefined, { signal: stop });
     }
     if (isFirst) await this.#verifyReadBack();
@@ -292,9 +329,12 @@ class Stopwatch {
     stop.throwIfAborted();
   }
 
-  /** Writes that are missing without any fault would be blamed on the fault. A lagging replica gets as long as a recovery to show them. */
+  /**
+   * Throws if writes are missing before any fault, because they would later be blamed on the fault. A lagging
+   * replica has until the recovery limit to show the writes.
+   */
   async #verifyReadBack(): Promise<void> {
-    const { gate, read, stop, say } = this.#order;
+    const { gate, read, stop, say } = this.#options;
     const expected = this.#acknowledged.map(({ seq }) => seq);
     const deadline = this.#clock.now() + this.#recoveryLimit;
     for (let attempt = 1; ; attempt++) {
@@ -306,7 +346,7 @@ class Stopwatch {
         return;
       }
       const missing = expected.filter((seq) => !this.#readings.has(seq));
-      // a cache may evict as many writes as its limit allows
+      // A cache may evict as many writes as --max-lost allows.
       const tolerated = Math.max(0, Math.min(gate?.maxLost ?? 0, expected.length - 1));
       if (missing.length <= tolerated) return;
       if (this.#clock.now() > deadline)
@@ -320,42 +360,55 @@ class Stopwatch {
         const limit = formatDuration(this.#recoveryLimit);
         say(`${describeMissing(missing, expected.length)}: waiting up to ${limit}, in case a replica lags`);
       }
-      await sleep(ASK_EVERY, undefined, { signal: stop });
+      await sleep(RETRY_INTERVAL_MS, undefined, { signal: stop });
     }
   }
 
-  /** Whether nobody has any trouble, so that the next one has only one cause. */
-  #isWell(): boolean {
+  /**
+   * Returns whether the cluster is healthy and detects failures, so that the next outage has the fault as its
+   * only cause.
+   */
+  #isHealthy(): boolean {
     return this.#health.isWell && !this.#logs.some((log) => log.isBlind);
   }
 
-  /** An outage can begin up to `calm` after the command that breaks has ended, and gets all the time that the limits accept from then on. */
+  /**
+   * The longest time to wait for a recovery. An outage can begin up to `calm` after the --break command has
+   * ended, and may then last as long as the thresholds accept.
+   */
   get #recoveryLimit(): Ms {
-    const { limit, calm, gate } = this.#order;
+    const { limit, calm, gate } = this.#options;
     return gate?.acceptedOutage ? Math.max(limit, gate.acceptedOutage + calm) : limit;
   }
 
-  /** @returns undefined if the cluster has recovered, or the measurement was interrupted */
+  /**
+   * Waits until the cluster has recovered, or until the recovery limit has passed.
+   * @returns the state in which flatline gave up, or undefined after a recovery or an interruption
+   */
   async #awaitRecovery(): Promise<GaveUp | undefined> {
-    const { stop, calm, gate } = this.#order;
+    const { stop, calm, gate } = this.#options;
     const health = this.#health;
     const limit = this.#recoveryLimit;
     const from = this.#clock.now();
-    // nothing may happen at all, or only a moment later
+    // The fault may take effect a moment later or not at all, so only writes from this point on show a
+    // recovery.
     health.doubt();
     while (!stop.aborted && !(gate ? health.isFullyBack : health.isBack)) {
       const at = this.#clock.now();
       const waited = at - from;
       if (waited > limit + calm || (waited > limit && !health.canWrite))
         return { state: health.isBack ? 'partial' : 'down', at };
-      await sleep(LOOK_EVERY);
+      await sleep(HEALTH_POLL_INTERVAL_MS);
     }
     return undefined;
   }
 
-  /** Writes that fail for good between two tries count against the last one, unless a command of `before` may have caused that. */
+  /**
+   * Blames the previous try if writes fail permanently between two tries, unless a --before command may be
+   * the cause.
+   */
   #recordRelapse(): void {
-    if (this.#order.before.length === 0 && !this.#health.isFullyBack) this.#giveUpOnLastTry('relapsed');
+    if (this.#options.before.length === 0 && !this.#health.isFullyBack) this.#giveUpOnLastTry('relapsed');
   }
 
   #giveUpOnLastTry(state: GaveUp['state']): void {
@@ -363,19 +416,19 @@ class Stopwatch {
     if (last) this.#tries.push({ ...last, gaveUp: last.gaveUp ?? { state, at: this.#clock.now() } });
   }
 
-  async #untilWell(): Promise<void> {
-    const { limit, calm, ready, stop, say, client } = this.#order;
+  async #waitUntilHealthy(): Promise<void> {
+    const { limit, calm, ready, stop, say, client } = this.#options;
     const { commands } = this.#tools;
     const from = this.#clock.now();
-    let hasSaid = false;
+    let hasNotified = false;
     let unready: string | undefined;
     for (;;) {
       stop.throwIfAborted();
-      if (this.#isWell()) {
+      if (this.#isHealthy()) {
         const end = ready === undefined ? undefined : await commands.run(ready, stop);
         if (!end || end.code === 0) return;
         unready = `--ready exited with code ${end.code}`;
-        await sleep(ASK_EVERY, undefined, { signal: stop });
+        await sleep(RETRY_INTERVAL_MS, undefined, { signal: stop });
       }
       const waited = this.#clock.now() - from;
       const why = this.#logs.some((log) => log.isBlind)
@@ -383,16 +436,20 @@ class Stopwatch {
         : (unready ?? this.#health.trouble);
       const isFirst = !this.#health.hasWritten;
       const isOverdue = waited > limit + calm;
-      if (isFirst && this.#lastWriteError instanceof RedirectError && (isOverdue || waited > FIRST_SILENCE))
+      if (
+        isFirst &&
+        this.#lastWriteError instanceof RedirectError &&
+        (isOverdue || waited > FIRST_WRITE_NOTICE_DELAY_MS)
+      )
         throw new FlatlineError('invalid-run', `writes are redirected, so no fault was injected: ${why}`, {
           where: 'flag --write',
           fix: "write to the redirect target. If this status means that the write is stored, accept it with --ok, such as --ok '^302'",
         });
-      if (!hasSaid && waited > (isFirst ? FIRST_SILENCE : SILENCE)) {
+      if (!hasNotified && waited > (isFirst ? FIRST_WRITE_NOTICE_DELAY_MS : WAIT_NOTICE_DELAY_MS)) {
         say(
           `${isFirst ? 'no write has succeeded yet' : 'waiting for the cluster to become healthy'}: ${why}`,
         );
-        hasSaid = true;
+        hasNotified = true;
       }
       if (isOverdue) {
         this.#recordRelapse();
@@ -407,11 +464,14 @@ class Stopwatch {
           },
         );
       }
-      await sleep(LOOK_EVERY, undefined, { signal: stop });
+      await sleep(HEALTH_POLL_INTERVAL_MS, undefined, { signal: stop });
     }
   }
 
-  /** Resolves when the command has ended, also after Ctrl-C: it may undo what it did. */
+  /**
+   * Runs a command that changes the cluster, and throws if it fails. The command is awaited even after
+   * Ctrl-C, because it may still undo its own change.
+   */
   async #change(flag: 'before' | 'break' | 'heal', command: string): Promise<void> {
     const end = await this.#tools.changes.make(command);
     if (end.code === 0) return;
@@ -421,14 +481,17 @@ class Stopwatch {
     });
   }
 
-  /** @returns why it failed */
+  /**
+   * Reads all stored write numbers from the cluster and records them.
+   * @returns the reason if the read failed
+   */
   async #readBack(): Promise<string | undefined> {
-    const { gate, read, limit, stop, say } = this.#order;
+    const { gate, read, limit, stop, say } = this.#options;
     const { writer, over } = this.#tools;
     if (!writer.read) return undefined;
     for (let attempt = 1; !stop.aborted; attempt++) {
       const at = this.#clock.now();
-      const timeout = AbortSignal.timeout(Math.ceil(Math.max(limit, MIN_READ_TIMEOUT)));
+      const timeout = AbortSignal.timeout(Math.ceil(Math.max(limit, MIN_READ_TIMEOUT_MS)));
       try {
         const numbers = await writer.read(AbortSignal.any([over, stop, timeout]));
         this.#readings.found(numbers, at);
@@ -438,12 +501,13 @@ class Stopwatch {
       } catch (error) {
         if (stop.aborted) break;
         if (gate && attempt < GATED_READ_ATTEMPTS && !timeout.aborted) {
-          await sleep(ASK_EVERY);
+          await sleep(RETRY_INTERVAL_MS);
           continue;
         }
         const failure = timeout.aborted ? 'timed out' : messageOf(error);
         say(`cannot read the writes back: ${failure}`);
-        // an account that may only write has never been able to read, and its user has not asked for it
+        // The failure is not recorded if no read has ever worked and the user gave no --read: the account may
+        // be write-only.
         if (read !== undefined || this.#newestFound !== undefined) this.#readFailure = failure;
         return failure;
       }
@@ -452,12 +516,12 @@ class Stopwatch {
   }
 
   get #recorded(): RecordedTries {
-    const reasons = [...this.#health.reasons].sort(([, a], [, b]) => b - a).slice(0, MOST_REASONS);
-    const { patience } = this.#order;
+    const reasons = [...this.#health.reasons].sort(([, a], [, b]) => b - a).slice(0, MAX_RECORDED_REASONS);
+    const { patience } = this.#options;
     return {
       pace: this.#pace,
       patience,
-      well: this.#well,
+      well: this.#firstHealthyAt,
       tries: [...this.#tries],
       reasons,
       milestones: this.#logs.flatMap(({ milestones }) => milestones).sort((a, b) => a.at - b.at),

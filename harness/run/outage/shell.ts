@@ -1,26 +1,29 @@
-/** Starts what users type, in their shell. */
+/** Starts the user's commands in a shell, collects their output and kills their process groups. */
 import { type ChildProcess, type StdioOptions, spawn } from 'node:child_process';
 
 export interface CommandEnd {
-  /** Null after a signal. */
+  /** The exit code, or null if a signal ended the command. */
   readonly code: number | null;
-  /** The end of what it wrote, to both outputs. */
+  /** The command's stdout and stderr combined. Very long output is truncated to its end. */
   readonly output: string;
 }
 
-const MOST_OUTPUT = 64_000_000;
+const MAX_OUTPUT_BYTES = 64_000_000;
 const isWindows = process.platform === 'win32';
 
 export function startInShell(command: string, stdio: StdioOptions): ChildProcess {
   return spawn(command, { shell: true, detached: !isWindows, windowsHide: true, stdio });
 }
 
-/** What to kill, so that its children end too. */
+/**
+ * Returns the id to kill so that the child's own children end too: the negated pid (its process group), or
+ * the pid on Windows.
+ */
 export function groupOf({ pid }: ChildProcess): number | undefined {
   return pid !== undefined && !isWindows ? -pid : pid;
 }
 
-/** Also ends what it has left in the background. */
+/** Kills a command, including any processes that it left running in the background. */
 export function killAll(child: ChildProcess): void {
   const group = groupOf(child);
   if (group === undefined) return;
@@ -28,14 +31,19 @@ export function killAll(child: ChildProcess): void {
     if (isWindows) spawn('taskkill', ['/pid', String(group), '/t', '/f'], { stdio: 'ignore' });
     else process.kill(group, 'SIGKILL');
   } catch {
-    // it has ended already
+    // The process group has already exited.
   }
 }
 
-/** Something in the background can keep the output open for so long. */
-const LAST_OUTPUT = 200;
+/**
+ * How long to wait for more output after a command has exited. A background process can keep the pipes open.
+ */
+const OUTPUT_GRACE_MS = 200;
 
-/** @param child with pipes as outputs */
+/**
+ * Waits for a command to end, and resolves with its exit code and output.
+ * @param child a process whose stdout and stderr are pipes
+ */
 export function endOf(child: ChildProcess): Promise<CommandEnd> {
   return new Promise((resolve, reject) => {
     const parts: Buffer[] = [];
@@ -44,21 +52,24 @@ export function endOf(child: ChildProcess): Promise<CommandEnd> {
       stream.on('data', (part: Buffer) => {
         parts.push(part);
         size += part.length;
-        while (size > MOST_OUTPUT && parts.length > 1) size -= parts.shift()!.length;
+        while (size > MAX_OUTPUT_BYTES && parts.length > 1) size -= parts.shift()!.length;
       });
     const finish = (code: number | null): void =>
       resolve({ code, output: Buffer.concat(parts).toString().trim() });
     child.once('error', reject);
     child.once('close', finish);
-    child.once('exit', (code) => setTimeout(() => finish(code), LAST_OUTPUT).unref());
+    child.once('exit', (code) => setTimeout(() => finish(code), OUTPUT_GRACE_MS).unref());
   });
 }
 
-/** The line that says it, as far as anybody can tell. */
-const PROBLEM = /error|fatal|fail|refused|denied|^[A-Z]{3,} /i;
+/** A heuristic for the line of a command's output that explains a failure. */
+const ERROR_LINE = /error|fatal|fail|refused|denied|^[A-Z]{3,} /i;
 
+/**
+ * Returns the line of output that best explains why a command failed, or the exit code if there is no output.
+ */
 export function reasonIn({ output, code }: CommandEnd): string {
   const lines = output.split('\n').filter((line) => line.trim() !== '');
-  const line = lines.find((one) => PROBLEM.test(one)) ?? lines.at(-1);
+  const line = lines.find((text) => ERROR_LINE.test(text)) ?? lines.at(-1);
   return line?.trim().slice(0, 200) ?? `exit code ${code}`;
 }

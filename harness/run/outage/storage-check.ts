@@ -1,4 +1,4 @@
-/** Whether a cluster stores the writes that it acknowledges. */
+/** Checks whether a cluster stores the writes that it acknowledges. */
 import type { Ms } from '../../base/model.ts';
 
 export interface AcknowledgedWrite {
@@ -7,16 +7,18 @@ export interface AcknowledgedWrite {
 }
 
 interface StorageCheck {
-  /** Whether the last reading found this write. */
+  /** Returns whether the last read-back found the write with this number. */
   isFound(seq: number): boolean;
-  /** The streak has to reach this write, or a later one. */
+  /** The number of the write that the streak must reach or pass. */
   readonly reaches: number;
+  /** The minimum duration of the streak. */
   readonly lasts: Ms;
 }
 
 /**
- * Whether there is a streak in which every acknowledged write was stored. Writes after it may be missing, because a replica can lag.
- * @param writes in the order of their acknowledgements
+ * Returns whether there is a long enough streak in which every acknowledged write was stored. Writes after
+ * the streak may be missing, because a replica can lag.
+ * @param writes the acknowledged writes, in the order of their acknowledgements
  */
 export function hasStoredStreak(
   writes: readonly AcknowledgedWrite[],

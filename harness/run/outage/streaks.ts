@@ -1,12 +1,15 @@
-/** Finds stretches of consecutive writes that were all acknowledged. A write that failed or still hangs ends a streak. */
+/**
+ * Tracks streaks of consecutive writes that were all acknowledged. A failed or pending write ends a streak.
+ */
 import type { Ms } from '../../base/model.ts';
 import type { FinishedWrite } from '../cluster/write-loop.ts';
 
 interface Streak {
   readonly firstSeq: number;
   readonly lastSeq: number;
-  /** When its first and its last write began. */
+  /** The time at which the streak's first write began. */
   readonly from: Ms;
+  /** The time at which the streak's last write began. */
   readonly until: Ms;
 }
 
@@ -14,7 +17,10 @@ export class Streaks {
   readonly #byFirstSeq = new Map<number, Streak>();
   readonly #byLastSeq = new Map<number, Streak>();
 
-  /** Adds an acknowledged write. Answers can arrive in any order. */
+  /**
+   * Adds an acknowledged write, and merges it with adjacent streaks. Acknowledgements can arrive in any
+   * order.
+   */
   add({ seq, began }: Pick<FinishedWrite, 'seq' | 'began'>): void {
     const earlier = this.#byLastSeq.get(seq - 1);
     const later = this.#byFirstSeq.get(seq + 1);
@@ -30,7 +36,7 @@ export class Streaks {
     this.#byLastSeq.set(streak.lastSeq, streak);
   }
 
-  /** The length of the longest streak, counting only the time after `start`. */
+  /** Returns the duration of the longest streak, counting only the time after `start`. */
   longestSince(start: Ms): Ms {
     let longest = 0;
     for (const { from, until } of this.#byFirstSeq.values())

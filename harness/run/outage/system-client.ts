@@ -1,4 +1,7 @@
-/** The clients of systems that flatline can start, for clusters that others have started: with ports, passwords and TLS. */
+/**
+ * Adapts the clients of the systems that flatline can start to clusters that already run, by adding custom
+ * ports, passwords and TLS.
+ */
 import type { Ms } from '../../base/model.ts';
 import type { Address } from '../../base/secrets/address.ts';
 import { FlatlineError, messageOf } from '../../base/util/errors.ts';
@@ -10,14 +13,23 @@ import { readsOf, writesOf } from '../cluster/system-writes.ts';
 import { PACE } from '../cluster/write-loop.ts';
 import type { RunningWriter } from './writer.ts';
 
-const READ_LIMIT: Ms = 10_000;
-/** A member that takes longer is passed over. */
-const FIND_LIMIT: Ms = 500;
-/** The same before a read, which can wait for a busy member. */
-const READ_FIND_LIMIT: Ms = 2000;
-const REDIS = 6379;
+const READ_TIMEOUT_MS: Ms = 10_000;
+/**
+ * While the client looks for the node that accepts writes, it skips a node that takes longer than this to
+ * respond.
+ */
+const FIND_TIMEOUT_MS: Ms = 500;
+/**
+ * The timeout for finding the leader before a read-back. It is longer than for writes, because a read can
+ * wait for a busy node.
+ */
+const READ_FIND_TIMEOUT_MS: Ms = 2000;
+const REDIS_PORT = 6379;
 
-/** `redis://host` writes to one server. `redis-sentinel://a,b,c` and the like find out where to write, as the clients of the system do. */
+/**
+ * Creates a writer for a system's address. `redis://host` writes to a single server. Addresses such as
+ * `redis-sentinel://a,b,c` first discover where to write, as the system's own clients do.
+ */
 export async function systemWriter(
   { scheme, login, hosts, rest }: Address,
   patience: Ms,
@@ -29,7 +41,7 @@ export async function systemWriter(
       where: 'flag --write',
       fix: 'write with a command instead, such as --write "etcdctl --user … put key {n}"',
     });
-  const client = await clientOf(scheme, hosts, path);
+  const client = await loadClient(scheme, hosts, path);
   const members = hosts.map(
     (host, i): Member => ({
       number: i + 1,
@@ -39,17 +51,15 @@ export async function systemWriter(
     }),
   );
   const tls = scheme.startsWith('rediss');
-  const within = (limit: Ms): Ask => {
-    const ask = reaching(askWithin(limit), tls);
-    return login?.password === undefined ? ask : loggedIn(ask, login.user, login.password);
+  const createAsk = (limit: Ms): Ask => {
+    const ask = withPortsAndTls(askWithin(limit), tls);
+    return login?.password === undefined ? ask : withRedisLogin(ask, login.user, login.password);
   };
-  const [ask, quickly, patiently] = [patience, Math.min(patience, FIND_LIMIT), READ_LIMIT].map(within) as [
-    Ask,
-    Ask,
-    Ask,
-  ];
-  const stored = readsOf(client, members);
-  const write = writesOf(client, members, ask, quickly);
+  const askForWrite = createAsk(patience);
+  const askForFind = createAsk(Math.min(patience, FIND_TIMEOUT_MS));
+  const askForRead = createAsk(READ_TIMEOUT_MS);
+  const readStored = readsOf(client, members);
+  const write = writesOf(client, members, askForWrite, askForFind);
   return {
     pace: PACE,
     atOnce: 200,
@@ -60,13 +70,13 @@ export async function systemWriter(
           ? new Error(`${why} Put the password in the address: ${scheme}://:$PASSWORD@…`)
           : error;
       }),
-    read: () => stored(patiently, within(READ_FIND_LIMIT)),
+    read: () => readStored(askForRead, createAsk(READ_FIND_TIMEOUT_MS)),
   };
 }
 
-async function clientOf(scheme: string, hosts: readonly string[], path: string): Promise<SystemClient> {
+async function loadClient(scheme: string, hosts: readonly string[], path: string): Promise<SystemClient> {
   if (/^(?:redis|valkey)s?$/.test(scheme)) {
-    const [address, port = REDIS] = hosts[0]!.split(':') as [string, string?];
+    const [address, port = REDIS_PORT] = hosts[0]!.split(':') as [string, string?];
     const { write, read } = sentinelClient('');
     return { write, read, find: async () => ({ address, port: Number(port) }) };
   }
@@ -80,29 +90,32 @@ async function clientOf(scheme: string, hosts: readonly string[], path: string):
   });
 }
 
-/** Members may have ports of their own, as `db1:26380`. */
-function reaching(ask: Ask, tls: boolean): Ask {
-  const placed = (to: Endpoint): Endpoint => {
+/** Wraps `ask` so that it applies TLS, and honours a port in a node's address, as in `db1:26380`. */
+function withPortsAndTls(ask: Ask, tls: boolean): Ask {
+  const resolveEndpoint = (to: Endpoint): Endpoint => {
     const [, address = to.address, port = to.port] = /^([^:]+):(\d+)$/.exec(to.address) ?? [];
     return { address, port: Number(port), ...(tls ? { tls: 'trusted' } : to.tls && { tls: to.tls }) };
   };
-  return Object.assign((to: Endpoint, ...said: Parameters<Say>) => ask(placed(to), ...said), {
-    talk: <T>(to: Endpoint, turns: (say: Say) => Promise<T>) => ask.talk(placed(to), turns),
+  return Object.assign((to: Endpoint, ...args: Parameters<Say>) => ask(resolveEndpoint(to), ...args), {
+    talk: <T>(to: Endpoint, turns: (say: Say) => Promise<T>) => ask.talk(resolveEndpoint(to), turns),
   });
 }
 
-/** Sentinels often need no password although Redis does. */
-const NEEDLESS = /without any password configured|no password is set/;
+/**
+ * Matches the reply to AUTH from a server without a password. Sentinels often need no password even if Redis
+ * does.
+ */
+const NO_PASSWORD_REPLY = /without any password configured|no password is set/;
 
-/** Each connection to Redis begins with a login. */
-function loggedIn(ask: Ask, user: string, password: string): Ask {
+/** Wraps `ask` so that each connection to Redis begins with an AUTH command. */
+function withRedisLogin(ask: Ask, user: string, password: string): Ask {
   const words = ['AUTH', ...(user === '' ? [] : [user]), password];
   const request = `*${words.length}\r\n${words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`).join('')}`;
   const talk = <T>(to: Endpoint, turns: (say: Say) => Promise<T>): Promise<T> =>
     ask.talk(to, async (say) => {
-      const answer = new TextDecoder().decode(await say(request, (all) => all.at(-1) === 10));
-      if (!answer.startsWith('+') && !NEEDLESS.test(answer)) throw new Error(answer.slice(1).trim());
+      const answer = new TextDecoder().decode(await say(request, (bytes) => bytes.at(-1) === 10));
+      if (!answer.startsWith('+') && !NO_PASSWORD_REPLY.test(answer)) throw new Error(answer.slice(1).trim());
       return turns(say);
     });
-  return Object.assign((to: Endpoint, ...said: Parameters<Say>) => talk(to, (say) => say(...said)), { talk });
+  return Object.assign((to: Endpoint, ...args: Parameters<Say>) => talk(to, (say) => say(...args)), { talk });
 }

@@ -1,17 +1,21 @@
 import type { Ms } from '../../base/model.ts';
 
+/** Writes numbers to the cluster that `flatline outage` measures, and reads them back if it can. */
 export interface RunningWriter {
-  /** Time from one write to the next, if nobody says otherwise. */
+  /** The default time between two writes. */
   readonly pace: Ms;
-  /** How many writes may hang. */
+  /** The largest number of writes that may be pending at once. */
   readonly atOnce: number;
-  /** Resolves when the number is stored. */
+  /** Writes a number, and resolves when the cluster has stored it. */
   write(number: number, stop: AbortSignal): Promise<void>;
-  /** All numbers that are stored. */
+  /** Returns all stored numbers. Absent if the writer cannot read. */
   read?(stop: AbortSignal): Promise<readonly number[]>;
 }
 
-/** Each write has a number, which later tells whether it is still there. */
+/**
+ * Replaces each `{n}` in a command or URL with the write's number, by which a read-back later finds the
+ * write.
+ */
 export function numbered(text: string, number: number): string {
   return text.replaceAll('{n}', String(number));
 }

@@ -81,7 +81,10 @@ test('a client that has no passwords refuses one', async () => {
   await expect(write('etcd://me:secret@127.0.0.1')).rejects.toMatchObject({ code: 'unsupported' });
 });
 
-/** It lets everybody log in, as PostgreSQL does since version 14, and refuses each statement with its role. */
+/**
+ * A fake server that accepts every login, as PostgreSQL does since version 14, and rejects each statement
+ * with its role.
+ */
 function postgresServer(role: 'primary' | 'standby'): Promise<number> {
   const message = (kind: string, body: string): Buffer =>
     Buffer.from(`${kind}\0\0\0${String.fromCharCode(body.length + 4)}${body}`, 'latin1');

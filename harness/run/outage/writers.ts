@@ -1,4 +1,7 @@
-/** Who writes to a cluster that already runs: a command, a program that stays open, or the client of an address. */
+/**
+ * Creates the writer for an outage measurement: a command per write, a long-running client program, or a
+ * built-in client for an address.
+ */
 import type { ChildProcess } from 'node:child_process';
 import type { Ms } from '../../base/model.ts';
 import { parseAddress } from '../../base/secrets/address.ts';
@@ -12,47 +15,54 @@ import { systemWriter } from './system-client.ts';
 import { numbered, type RunningWriter } from './writer.ts';
 
 export interface WriterOrder {
-  /** A command for each write, or an address. */
+  /** The command to run for each write, or the address to write to. */
   readonly write?: string | undefined;
-  /** A program that stays open, and gets a number for each write. */
+  /** A long-running program that receives one number on stdin for each write. */
   readonly client?: string | undefined;
-  /** A command that prints the numbers that are stored. */
+  /** A command that prints all stored numbers. */
   readonly read?: string | undefined;
-  /** What a command prints if the write is stored. For an HTTP address: the redirects that count as stored. */
+  /**
+   * Matches a command's output if the write was stored. For an HTTP address, matches the redirects that count
+   * as stored.
+   */
   readonly ok?: RegExp | undefined;
+  /** How long a write may wait for its response before it counts as failed. */
   readonly patience: Ms;
 }
 
 const ADDRESS = /^(?:(?<method>[A-Z]+) )?(?<written>[a-z][\w-]*:\/\/.+)$/s;
 
-/** Whether the writer of this order can list the stored writes. Commands, clients and HTTP addresses need `read` for that. */
+/**
+ * Returns whether the writer for these options can list the stored writes. Commands, client programs and HTTP
+ * addresses need `read` for that.
+ */
 export function canReadBack({ write = '', client, read }: WriterOrder): boolean {
   if (read !== undefined) return true;
-  const written = client === undefined ? ADDRESS.exec(write)?.groups?.['written'] : undefined;
-  return written !== undefined && !/^https?:/.test(written);
+  const url = client === undefined ? ADDRESS.exec(write)?.groups?.['written'] : undefined;
+  return url !== undefined && !/^https?:/.test(url);
 }
 
 export async function writerOf(
-  order: WriterOrder,
+  options: WriterOrder,
   commands: Commands,
   over: AbortSignal,
 ): Promise<RunningWriter> {
-  const { write = '', client, read, patience } = order;
-  const reader = read === undefined ? {} : { read: readerOf(read, commands) };
-  if (client !== undefined) return { ...clientWriter(client, commands, over), ...reader };
-  const { method = 'GET', written } = ADDRESS.exec(write)?.groups ?? {};
-  if (written === undefined) return { ...commandWriter(order, commands), ...reader };
-  const address = parseAddress(written, 'flag --write');
+  const { write = '', client, read, patience } = options;
+  const reader = read === undefined ? {} : { read: createCommandReader(read, commands) };
+  if (client !== undefined) return { ...createClientWriter(client, commands, over), ...reader };
+  const { method = 'GET', written: url } = ADDRESS.exec(write)?.groups ?? {};
+  if (url === undefined) return { ...createCommandWriter(options, commands), ...reader };
+  const address = parseAddress(url, 'flag --write');
   const { scheme } = address;
-  if (/^https?$/.test(scheme)) return { ...httpWriter(method, address, order.ok), ...reader };
+  if (/^https?$/.test(scheme)) return { ...httpWriter(method, address, options.ok), ...reader };
   if (/^postgres(ql)?$/.test(scheme)) return { ...postgresWriter(address, patience), ...reader };
   return { ...(await systemWriter(address, patience)), ...reader };
 }
 
-function commandWriter({ write = '', ok }: WriterOrder, commands: Commands): RunningWriter {
+function createCommandWriter({ write = '', ok }: WriterOrder, commands: Commands): RunningWriter {
   const failed = ok ? undefined : misleading(write);
   return {
-    // each write starts a process
+    // Writes are spaced out and limited in number, because each write starts a process.
     pace: 100,
     atOnce: 20,
     async write(number, stop) {
@@ -63,10 +73,10 @@ function commandWriter({ write = '', ok }: WriterOrder, commands: Commands): Run
   };
 }
 
-/** Numbers of writes have 32 bits, and are never 0. */
+/** Returns whether a number can identify a write. Write numbers have 32 bits and are never 0. */
 const isWriteNumber = (number: number): boolean => number > 0 && number < 2 ** 32;
 
-function readerOf(command: string, commands: Commands): NonNullable<RunningWriter['read']> {
+function createCommandReader(command: string, commands: Commands): NonNullable<RunningWriter['read']> {
   return async (stop) => {
     const end = await commands.run(command, stop);
     if (end.code !== 0) throw new Error(reasonIn(end));
@@ -74,36 +84,43 @@ function readerOf(command: string, commands: Commands): NonNullable<RunningWrite
   };
 }
 
-/** A program that ends at once is not started for each write. */
-const AGAIN: Ms = 1000;
+/**
+ * The minimum time between two starts of the client, so that a client that exits immediately is not restarted
+ * for each write.
+ */
+const MIN_RESTART_INTERVAL_MS: Ms = 1000;
 
-/** It gets a number in each line. It answers `17` when that is stored, and `17 why` if not, in any order. */
-function clientWriter(command: string, commands: Commands, over: AbortSignal): RunningWriter {
+/**
+ * Creates a writer that sends one number per line to a long-running program. The program replies `17` if that
+ * write was stored, or `17 reason` if it failed. Replies can come in any order.
+ */
+function createClientWriter(command: string, commands: Commands, over: AbortSignal): RunningWriter {
   const waiting = new Map<number, (why?: string) => void>();
   let child: ChildProcess | undefined;
   let opened = Number.NEGATIVE_INFINITY;
-  let last = 'the client has not started yet';
+  let lastMessage = 'the client has not started yet';
   const open = (): ChildProcess => {
     opened = performance.now();
-    const own = commands.open(command, over, (line, from) => {
+    const started = commands.open(command, over, (line, from) => {
       const [, number, why] = /^(\d+)(?:\s+(.+))?$/.exec(line.trim()) ?? [];
-      if (from === 'stderr' || number === undefined) last = line;
+      if (from === 'stderr' || number === undefined) lastMessage = line;
       else waiting.get(Number(number))?.(why);
     });
-    own.once('exit', (code) => {
+    started.once('exit', (code) => {
       child = undefined;
-      last = `the client exited with code ${code}: ${last}`;
-      for (const end of waiting.values()) end(last);
+      lastMessage = `the client exited with code ${code}: ${lastMessage}`;
+      for (const end of waiting.values()) end(lastMessage);
     });
-    return own;
+    return started;
   };
   return {
-    // only a line waits, and a client that works them off in order answers all of them at last
+    // Pending writes are unlimited: each costs only a line of input, and a client that handles them in order
+    // answers them all eventually.
     pace: PACE,
     atOnce: Number.POSITIVE_INFINITY,
     write: (number, stop) =>
       new Promise((resolve, reject) => {
-        if (!child && performance.now() - opened < AGAIN) throw new Error(last);
+        if (!child && performance.now() - opened < MIN_RESTART_INTERVAL_MS) throw new Error(lastMessage);
         child ??= open();
         waiting.set(number, (why) => {
           waiting.delete(number);

@@ -1,16 +1,26 @@
-/** Infers a timeout from lines that say after how long it fired, which is at the timeout or later. */
+/**
+ * Infers a timeout setting from log lines that report how long it took to fire. A timeout never fires early,
+ * so each such line gives an upper bound.
+ */
 import type { Ms } from '../../../base/model.ts';
 
+/** An upper bound on a timeout setting, inferred from how long the timeout took to fire. */
 export interface TimeoutBound {
-  /** The shortest of those times, rounded down to a whole second: the timeout is no longer than that. */
+  /** The shortest logged time to fire, rounded down to whole seconds. The timeout is at most this long. */
   readonly value: Ms;
-  /** When it first fired after that time. */
+  /** The time in the log at which the timeout first fired after `value`. */
   readonly at: Ms;
-  /** It fired after the same time in another incident, which stalls of random length would not do. */
+  /**
+   * Whether the timeout fired after the same time in a separate incident. Stalls of random length would not
+   * do that, so the bound is probably the timeout itself.
+   */
   readonly isRepeated: boolean;
 }
 
-/** @param bound from the lines before */
+/**
+ * Updates the bound with one more line that reports a fired timeout.
+ * @param bound the bound from the earlier lines, if there were any
+ */
 export function tightenBound(bound: TimeoutBound | undefined, firedAfter: Ms, at: Ms): TimeoutBound {
   const value = firedAfter < 1000 ? firedAfter : 1000 * Math.floor(firedAfter / 1000);
   if (!bound || value < bound.value) return { value, at, isRepeated: false };
@@ -18,16 +28,19 @@ export function tightenBound(bound: TimeoutBound | undefined, firedAfter: Ms, at
   return isRepeat ? { ...bound, isRepeated: true } : bound;
 }
 
-interface Assumed {
+interface AssumedTimeout {
   readonly value: Ms;
-  /** The user gave it; otherwise it is a default. */
+  /** True if the user supplied the value, false if it is a default. */
   readonly isGiven: boolean;
-  /** Values that people commonly choose. */
+  /** The values that operators commonly choose for this timeout. */
   readonly usual: readonly Ms[];
 }
 
-/** Undefined if the log is no reason to doubt the assumed value: a stalled process reports its timeout late. */
-export function timeoutInForce({ value, isRepeated }: TimeoutBound, assumed: Assumed): Ms | undefined {
+/**
+ * Returns the effective timeout that the bound implies, or undefined if the log gives no reason to doubt the
+ * assumed value. A longer bound alone is no such reason, because a stalled process reports its timeout late.
+ */
+export function timeoutInForce({ value, isRepeated }: TimeoutBound, assumed: AssumedTimeout): Ms | undefined {
   if (value < assumed.value) return value <= assumed.value - 1000 ? value : undefined;
   if (value === assumed.value) return value;
   return !assumed.isGiven && (isRepeated || assumed.usual.includes(value)) ? value : undefined;

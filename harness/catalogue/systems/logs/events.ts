@@ -1,60 +1,82 @@
-/** What the log of a system says of its peers. */
+/** Types for the events that flatline extracts from a system's log, such as suspicions of peers. */
 import type { Ms } from '../../../base/model.ts';
 
-/** Most systems describe it with `logLines()`. */
+/** The parser for a system's log. Most systems build it with `logLines()`. */
 export interface SystemLog {
-  /** What it writes when it suspects a peer, for messages. */
+  /** The text that the system logs when it suspects a peer. Error messages quote this text. */
   readonly suspicion: string;
-  /** What that means (default: that it suspected a peer), once and several times. */
+  /** How reports describe one suspicion and several suspicions (default: the system suspected a peer). */
   readonly means?: readonly [once: string, often: string];
-  /** The setting that says how often it sends heartbeats, if it writes a line about each. */
+  /** The name of the heartbeat interval setting. Set only if the system logs a line for each heartbeat. */
   readonly heartbeats?: string;
-  /** What helps against something that the node did too slowly, where that is a setting. */
+  /** Advice for each kind of slowness that a setting can fix, keyed by the `what` of a `slow` event. */
   readonly cures?: Readonly<Record<string, string>>;
-  /** It says whether another one took over from a peer, which a suspicion alone need not lead to. */
+  /** Set if the log reports failovers. A suspicion does not always lead to a failover. */
   readonly showsFailovers?: true;
-  /** A pattern that finds suspicions, but not the peer. Members of a real cluster write into logs of their own, so nobody would know whom they mean. */
+  /**
+   * A suspicion or trust pattern that does not capture the peer, if there is such a pattern. The system then
+   * cannot be run live, because each node has a separate log and flatline could not tell which peer a line
+   * means.
+   */
   readonly nameless?: RegExp;
-  /** No line says that a peer is trusted again, so nobody can tell how long a suspicion lasted. */
+  /** Set if no line reports that a peer is trusted again, so the duration of a suspicion is unknown. */
   readonly lacksTrust?: true;
-  /** An election while there is a leader follows from a suspicion, even if the log lacks the line about that. */
+  /**
+   * Patterns for leader elections. An election that starts while a leader is known implies a suspicion, even
+   * if the log has no line for that suspicion.
+   */
   readonly elections?: {
     readonly started: RegExp;
     readonly leaderKnown: RegExp;
-    /** The node has started, or has given up its leader. */
+    /** Matches a line that shows that the node has just started or has lost its leader. */
     readonly leaderUnknown: RegExp;
   };
-  /** Whether a line that `read` does not use only sounds like a suspicion: a healthy cluster writes it too. */
+  /**
+   * Returns whether a line that `read` ignores only resembles a suspicion, and also appears in a healthy
+   * cluster.
+   */
   isRoutine?(line: string): boolean;
-  /** What a line says: nothing, for most lines. */
+  /** Parses one log line into events. Most lines yield no event. */
   read(line: string): readonly LogEvent[];
 }
 
-/** A peer can be one of several with the same name, such as a connection of a host. One that comes back is another instance. */
+/**
+ * A peer as a log line identifies it. `instance` distinguishes peers with the same name, such as the
+ * connections of one host. A peer that comes back is a new instance.
+ */
 export interface LoggedPeer {
   readonly peer: string;
   readonly instance?: string;
 }
 
-/** Without a name, an event is about the peer that was named last. */
+/**
+ * An event parsed from one log line. If `peer` is empty, the event refers to the peer of the last `named`
+ * event.
+ */
 export type LogEvent =
   | (LoggedPeer & {
       readonly state: 'suspect' | 'trust';
-      /** The peer learned of the suspicion afterwards, so the log does not show how long it lasted. */
+      /**
+       * Set if the peer only learned of the suspicion afterwards, so the log does not show how long it
+       * lasted.
+       */
       readonly isBelated?: true;
     })
-  /** A heartbeat came late, but before the peer was suspected. */
+  /** A heartbeat arrived late, but before the peer was suspected. */
   | { readonly peer: string; readonly state: 'late'; readonly silence: Ms }
-  /** The following lines are about this one, if they name nobody. */
+  /** The line names the peer to which later lines without a peer refer. */
   | (LoggedPeer & { readonly state: 'named' })
   | { readonly peer: string; readonly state: 'heartbeat' }
-  /** Nobody expected heartbeats from it before. */
+  /** The peer has started, so no heartbeats were expected from it before this line. */
   | { readonly peer: string; readonly state: 'started' }
-  /** After a suspicion, another one has taken over. */
+  /** Another node has taken over from a suspected peer. */
   | { readonly state: 'failover' }
-  /** The node that writes the log was slow itself, as in "stood still". Hardly any setting cures that. */
+  /**
+   * The logging node itself was slow. `what` describes how, as in "stood still". A setting can rarely fix
+   * this.
+   */
   | { readonly state: 'slow'; readonly what: string; readonly took?: Ms }
-  /** A timeout fired after this time, so the setting is no longer than that. */
+  /** A timeout fired after the time `after`, which is therefore an upper bound on the setting. */
   | { readonly state: 'fired'; readonly setting: string; readonly after: Ms }
-  /** The value of a setting with which the system runs. */
+  /** The line states the effective value of a setting. */
   | { readonly state: 'in force'; readonly setting: string; readonly value: number };

@@ -1,4 +1,6 @@
-/** Some systems write a line about each heartbeat. Their logs are recordings, as long as they go back. */
+/**
+ * Imports the logs of systems that write a line for each heartbeat, so that such a log can serve as a trace.
+ */
 import type { Ms } from '../../../base/model.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { shellQuoted } from '../../../base/util/escape.ts';
@@ -14,47 +16,55 @@ interface Sender {
   readonly row: number;
   count: number;
   last: Ms;
-  /** Added to its times since clocks were changed. */
+  /** The offset that is added to the sender's timestamps to undo daylight saving time changes. */
   shift: Ms;
 }
 
-/** No system sends heartbeats less often. */
-const LONGEST_INTERVAL: Ms = 2 * MINUTE;
+/** No system sends heartbeats at a longer interval than this. */
+const MAX_HEARTBEAT_INTERVAL_MS: Ms = 2 * MINUTE;
 
-/** Numbers the heartbeats of each process. */
+/** Collects the heartbeats of a log as trace rows, and numbers them consecutively for each process. */
 export class LogHeartbeats {
   count = 0;
   readonly #rows: Rows;
   readonly #senders = new Map<string, Sender>();
-  #isNew = false;
+  #isNewProcess = false;
 
   constructor(rows: Rows) {
     this.#rows = rows;
   }
 
-  /** Some logs have only the few heartbeats with which another one took over. */
+  /**
+   * Whether the log has a line for every heartbeat. Some logs contain only the few heartbeats with which a
+   * node took over.
+   */
   get areComplete(): boolean {
     const { medianGap } = this.#rows;
-    return medianGap > 0 && medianGap <= 1000 * LONGEST_INTERVAL;
+    return medianGap > 0 && medianGap <= 1000 * MAX_HEARTBEAT_INTERVAL_MS;
   }
 
   started(): void {
-    this.#isNew = true;
+    this.#isNewProcess = true;
   }
 
-  /** Lines are missing, so that nobody knows of a silence. */
+  /**
+   * Marks a place where log lines are missing, so that the missing time does not count as a gap between
+   * heartbeats.
+   */
   interrupted(): void {
     this.#senders.clear();
   }
 
   heard(peer: string, at: Ms): void {
-    const known = this.#senders.get(peer);
-    const shift = known ? known.shift + changeOfClocks(known.last, at + known.shift) : 0;
-    const time = Math.max(at + shift, known?.last ?? Number.NEGATIVE_INFINITY);
-    // nobody expected heartbeats while the process was not there
+    const previous = this.#senders.get(peer);
+    const shift = previous ? previous.shift + daylightSavingOffset(previous.last, at + previous.shift) : 0;
+    const time = Math.max(at + shift, previous?.last ?? Number.NEGATIVE_INFINITY);
+    // A restarted process gets a new row, because no heartbeats were expected while it was down.
     const sender =
-      known && !this.#isNew ? known : { row: this.#rows.addPeer(peer), count: 0, last: 0, shift };
-    this.#isNew = false;
+      previous && !this.#isNewProcess
+        ? previous
+        : { row: this.#rows.addPeer(peer), count: 0, last: 0, shift };
+    this.#isNewProcess = false;
     this.#senders.set(peer, sender);
     this.#rows.heard(sender.row, sender.count++, 1000 * time, 1000 * time);
     Object.assign(sender, { last: time, shift });
@@ -62,15 +72,18 @@ export class LogHeartbeats {
   }
 }
 
-/** Logs in local time leave out an hour in spring, and have one twice in autumn, each time at a full hour. */
-function changeOfClocks(last: Ms, at: Ms): Ms {
+/**
+ * Returns the offset that undoes a daylight saving time change between two timestamps, or 0. A log in local
+ * time skips an hour in spring and repeats an hour in autumn, in both cases on the full hour.
+ */
+function daylightSavingOffset(last: Ms, at: Ms): Ms {
   const hours = (at - last) / HOUR;
   const isFullHour = at % HOUR < 2 * MINUTE && last % HOUR > HOUR - 2 * MINUTE;
   if (isFullHour && hours > 1 && hours < 1 + 4 / 60) return -HOUR;
   return isFullHour && hours < 0 && hours > -1 ? HOUR : 0;
 }
 
-/** How the heartbeats of a log became those of a trace. */
+/** Returns the trace metadata that describes how the heartbeats were converted from a system's log. */
 export function conversionOf({ title, log }: System, interval: Ms, epoch: Ms): Conversion {
   return {
     interval,
@@ -82,7 +95,7 @@ export function conversionOf({ title, log }: System, interval: Ms, epoch: Ms): C
   };
 }
 
-/** By the name of the system. */
+/** The `trace import` formats for the systems that log each heartbeat, keyed by system name. */
 export const heartbeatLogs: Readonly<Record<string, ImportFormat>> = Object.fromEntries(
   Object.entries(systems).flatMap(([name, system]): [string, ImportFormat][] => {
     const { log, title } = system;
@@ -102,10 +115,10 @@ export const heartbeatLogs: Readonly<Record<string, ImportFormat>> = Object.from
                 fix: 'remove --peer',
               });
             const heartbeats = new LogHeartbeats(job.rows);
-            const one = async function* () {
+            const singleLog = async function* () {
               yield job.log;
             };
-            const { epoch, unread } = await readSystemLog(system, one(), {
+            const { epoch, unread } = await readSystemLog(system, singleLog(), {
               heartbeats,
               ignoreUnread: job.ignoreUnread,
             });

@@ -1,50 +1,61 @@
-/** Inspects the log lines that a reader did not use, and decides which of them could change the answer. One pass, in constant memory. */
+/**
+ * Inspects the log lines that the parser did not recognise, and decides which of them could change the
+ * result. The inspection takes one pass and constant memory.
+ */
 import type { Ms } from '../../../base/model.ts';
 import { hideSecretsInLine, type Leftover, type Leftovers } from '../../../base/unread.ts';
 import { MINUTE } from '../../../base/util/units.ts';
 import type { SystemLog } from './events.ts';
 import { rateWording, type WordingLevel } from './wording.ts';
 
+/** A log line from which the parser extracted no event about a peer or about the node. */
 export interface UnusedLine {
   readonly file: string;
   readonly line: number;
   readonly text: string;
-  /** The text without the record that a log collector put around it. */
+  /** The line's text, without the JSON record in which a log collector may have wrapped it. */
   readonly message: string;
-  /** NaN before the first line with a time. */
+  /** The most recent timestamp in the log, or NaN before the first line that has a timestamp. */
   readonly at: Ms;
 }
 
-/** The most that the reader recognised in the whole log. `evidence` is suspicions, or a line for each heartbeat. */
+/**
+ * How much the parser recognised in the whole log. `evidence` means at least one suspicion, or a line for
+ * every heartbeat.
+ */
 export type Recognized = 'nothing' | 'no suspicion' | 'evidence';
 
-/** One failure causes many lines. Those that follow one another within this time are one incident. */
-const INCIDENT_GAP: Ms = 2 * MINUTE;
-const KEPT_LINES = 5;
-/** A failure word further into the line would be cut off in messages. */
-const VISIBLE = 90;
-const CONTEXT = 40;
-const LONGEST_KEPT = 4000;
+/**
+ * Lines that follow each other within this time belong to one incident, since one failure causes many lines.
+ */
+const MAX_INCIDENT_GAP_MS: Ms = 2 * MINUTE;
+const MAX_SAMPLE_LINES = 5;
+/** Messages truncate long lines, which would hide a failure word that starts after this column. */
+const MAX_VISIBLE_COLUMN = 90;
+const CONTEXT_CHARS = 40;
+const MAX_KEPT_CHARS = 4000;
 
 interface KeptLine extends Omit<Leftover, 'isDecisive'> {
-  /** Where to look in a long line. */
+  /** The word that made the line match. The excerpt of a long line starts shortly before this word. */
   readonly word: string;
 }
 
-/** The first lines of a kind, and how many there are. */
+/** Counts the lines of one category, and keeps the first few as examples. */
 class Sample {
   readonly lines: KeptLine[] = [];
   count = 0;
 
   add(lines: readonly KeptLine[], count = lines.length): void {
-    this.lines.push(...lines.slice(0, KEPT_LINES - this.lines.length));
+    this.lines.push(...lines.slice(0, MAX_SAMPLE_LINES - this.lines.length));
     this.count += count;
   }
 }
 
 interface Incident {
   readonly verdicts: Sample;
-  /** Beside a recognised suspicion they are expected, and need no warning. */
+  /**
+   * The lines that report an election. Next to a recognised suspicion they are expected and need no warning.
+   */
   readonly elections: Sample;
   isExplained: boolean;
   last: Ms;
@@ -54,35 +65,48 @@ function newIncident(): Incident {
   return { verdicts: new Sample(), elections: new Sample(), isExplained: false, last: Number.NaN };
 }
 
+/**
+ * Collects the unrecognised log lines that mention failures, and ranks them by how likely they are to be
+ * suspicions.
+ */
 export class LogLeftovers {
   readonly #log: SystemLog;
-  readonly #isOfOtherDetector: (message: string) => boolean;
-  /** The fixed parts of what the system writes for a suspicion, in lower case. */
+  readonly #isFromOtherDetector: (message: string) => boolean;
+  /** The fixed parts of the system's suspicion message, in lower case. */
   readonly #suspicion: readonly string[];
   readonly #failures = new Sample();
   readonly #peerFailures = new Sample();
-  /** Verdicts in incidents of which the reader recognised nothing. */
+  /** The lines that look like suspicions, from incidents in which the parser recognised no suspicion. */
   readonly #unexplained = new Sample();
   #incident = newIncident();
   #hasLeader = false;
 
-  /** @param isOfOtherDetector whether flatline reads a line as a suspicion of another system, which can share the log */
-  constructor(log: SystemLog, isOfOtherDetector: (message: string) => boolean) {
+  /**
+   * @param isFromOtherDetector returns whether flatline reads a line as a suspicion by another system, which
+   * may write to the same log
+   */
+  constructor(log: SystemLog, isFromOtherDetector: (message: string) => boolean) {
     this.#log = log;
-    this.#isOfOtherDetector = isOfOtherDetector;
+    this.#isFromOtherDetector = isFromOtherDetector;
     this.#suspicion = log.suspicion
       .toLowerCase()
       .split('…')
       .map((part) => part.trim());
   }
 
-  /** The reader recognised a suspicion, which explains the verdicts around it. */
+  /**
+   * Records that the parser recognised a suspicion at `at`, which accounts for the similar lines around that
+   * time.
+   */
   explain(at: Ms): void {
     this.#advanceTo(at);
     this.#incident.isExplained = true;
   }
 
-  /** Takes every line, also those that the reader used. */
+  /**
+   * Tracks whether the node knows a leader. Call this for every line, including lines that the parser
+   * recognised.
+   */
   trackLeader(message: string): void {
     const { elections } = this.#log;
     if (elections?.leaderKnown.test(message)) this.#hasLeader = true;
@@ -93,20 +117,22 @@ export class LogLeftovers {
     const election = this.#hasLeader && this.#log.elections?.started.exec(message);
     if (election) {
       this.#advanceTo(at);
-      this.#incident.elections.add([{ file, line, text: message.slice(0, LONGEST_KEPT), word: election[0] }]);
+      this.#incident.elections.add([
+        { file, line, text: message.slice(0, MAX_KEPT_CHARS), word: election[0] },
+      ]);
       return;
     }
-    const ofMessage = rateWording(message);
-    // other fields of a record can hold the error
-    const wording = ofMessage ?? (message === text ? undefined : rateWording(text));
+    const messageWording = rateWording(message);
+    // In a JSON record, the error can be in a field other than the message.
+    const wording = messageWording ?? (message === text ? undefined : rateWording(text));
     const isNearMiss = this.resemblesSuspicion(message);
     if (!wording && !isNearMiss) return;
     const isRoutine = this.#log.isRoutine?.(message) ?? false;
     let level: WordingLevel | undefined = isNearMiss && !isRoutine ? 'verdict' : wording?.level;
     if (level === undefined) return;
-    if (level === 'verdict' && (isRoutine || this.#isOfOtherDetector(message))) level = 'peer failure';
-    const shown = ofMessage || isNearMiss ? message : text;
-    const kept = [{ file, line, text: shown.slice(0, LONGEST_KEPT), word: wording?.word ?? '' }];
+    if (level === 'verdict' && (isRoutine || this.#isFromOtherDetector(message))) level = 'peer failure';
+    const shown = messageWording || isNearMiss ? message : text;
+    const kept = [{ file, line, text: shown.slice(0, MAX_KEPT_CHARS), word: wording?.word ?? '' }];
     if (level === 'verdict') {
       this.#advanceTo(at);
       this.#incident.verdicts.add(kept);
@@ -114,8 +140,9 @@ export class LogLeftovers {
   }
 
   /**
-   * The less was recognised, the less it takes for a line to be decisive. The most telling lines come first.
-   * @param title of the system
+   * Returns the collected lines, with the likeliest suspicions first. The less the parser recognised, the
+   * more readily a line counts as decisive.
+   * @param title the system's display name
    */
   finish(recognized: Recognized, title: string): Leftovers {
     this.#closeIncident();
@@ -129,7 +156,7 @@ export class LogLeftovers {
     for (const { sample, isDecisive } of samples) {
       counts[isDecisive ? 'decisive' : 'other'] += sample.count;
       for (const kept of sample.lines)
-        lines.push({ file: kept.file, line: kept.line, text: excerptOf(kept), isDecisive });
+        lines.push({ file: kept.file, line: kept.line, text: buildExcerpt(kept), isDecisive });
     }
     const mayBeSuspicions = counts.decisive > 0 && this.#unexplained.count + this.#peerFailures.count > 0;
     const description = mayBeSuspicions
@@ -138,14 +165,17 @@ export class LogLeftovers {
     return { description, lines, counts };
   }
 
-  /** Whether it has the fixed words of the system's own line. Another version can word the rest differently. */
+  /**
+   * Returns whether a message contains the fixed words of the system's suspicion line. Other versions of the
+   * system may word the rest of that line differently.
+   */
   resemblesSuspicion(message: string): boolean {
     const lower = message.toLowerCase();
     return this.#suspicion.join('') !== '' && this.#suspicion.every((part) => lower.includes(part));
   }
 
   #advanceTo(at: Ms): void {
-    if (Math.abs(at - this.#incident.last) > INCIDENT_GAP) this.#closeIncident();
+    if (Math.abs(at - this.#incident.last) > MAX_INCIDENT_GAP_MS) this.#closeIncident();
     this.#incident.last = at;
   }
 
@@ -157,9 +187,12 @@ export class LogLeftovers {
   }
 }
 
-/** Secrets are hidden first: the cut could separate one from the name by which it is found. */
-function excerptOf({ text, word }: KeptLine): string {
+/**
+ * Returns the part of a line to show to the user. Secrets are masked before truncating, because truncation
+ * could remove the key by which a secret is recognised.
+ */
+function buildExcerpt({ text, word }: KeptLine): string {
   const hidden = hideSecretsInLine(text);
   const index = hidden.toLowerCase().indexOf(word);
-  return index > VISIBLE ? `…${hidden.slice(index - CONTEXT)}` : hidden;
+  return index > MAX_VISIBLE_COLUMN ? `…${hidden.slice(index - CONTEXT_CHARS)}` : hidden;
 }

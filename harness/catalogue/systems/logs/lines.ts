@@ -1,4 +1,4 @@
-/** Describes the log of a system with patterns, which name what they find. */
+/** Builds the parser for a system's log from regular expressions with named groups. */
 import type { Ms } from '../../../base/model.ts';
 import { parseDuration } from '../../../base/util/units.ts';
 import type { LogEvent, LoggedPeer, SystemLog } from './events.ts';
@@ -6,8 +6,12 @@ import type { LogEvent, LoggedPeer, SystemLog } from './events.ts';
 type Patterns = readonly RegExp[];
 
 /**
- * Groups of patterns: `peer`, perhaps with its `port`, or `peers` for several; `instance` tells peers with the same name apart; for times `ms`, `s`, `ns`, or `time` with a unit; `number` for other values.
- * A time can have a part that was `expected`, in the same unit.
+ * The patterns that describe a system's log. They capture values in these named groups:
+ * - `peer`, optionally with `port`, or `peers` for a list of peers;
+ * - `instance`, which distinguishes peers with the same name;
+ * - `ms`, `s` or `ns` for a time in that unit, or `time` for a time that includes its unit;
+ * - `expected` for a part of the time that is subtracted, in the same unit;
+ * - `number` for any other value.
  */
 interface LogLines
   extends Omit<SystemLog, 'read' | 'isRoutine' | 'nameless' | 'lacksTrust' | 'showsFailovers'> {
@@ -39,46 +43,46 @@ interface LogLines
   readonly each?: RegExp;
 }
 
-type Found = Readonly<Record<string, string | undefined>>;
+type Groups = Readonly<Record<string, string | undefined>>;
 
 /** Builds a log parser for `defineSystem()` from regular expressions. */
 export function logLines(lines: LogLines): SystemLog {
   const { suspicion, means, heartbeats, cures, elections, each, routine } = lines;
-  const peersIn = ({ peer = '', port, peers }: Found): string[] => {
-    if (peers !== undefined && each) return Array.from(peers.matchAll(each), ([, one]) => one!);
+  const listPeers = ({ peer = '', port, peers }: Groups): string[] => {
+    if (peers !== undefined && each) return Array.from(peers.matchAll(each), ([, name]) => name!);
     return [port === undefined ? peer : `${peer}:${port}`];
   };
-  const rules: (readonly [RegExp, (found: Found) => readonly LogEvent[]])[] = [];
-  const add = (patterns: Patterns = [], event: (found: Found) => readonly LogEvent[]): void => {
+  const rules: (readonly [RegExp, (groups: Groups) => readonly LogEvent[]])[] = [];
+  const add = (patterns: Patterns = [], event: (groups: Groups) => readonly LogEvent[]): void => {
     for (const pattern of patterns) rules.push([pattern, event]);
   };
-  const loggedPeers = (found: Found): LoggedPeer[] => {
-    const { instance } = found;
-    return peersIn(found).map((peer) => ({ peer, ...(instance !== undefined && { instance }) }));
+  const loggedPeers = (groups: Groups): LoggedPeer[] => {
+    const { instance } = groups;
+    return listPeers(groups).map((peer) => ({ peer, ...(instance !== undefined && { instance }) }));
   };
   for (const state of ['named', 'started', 'suspect', 'trust', 'heartbeat'] as const)
-    add(lines[state], (found) => loggedPeers(found).map((peer) => ({ ...peer, state })));
-  add(lines.belated, (found) =>
-    loggedPeers(found).map((peer) => ({ ...peer, state: 'suspect', isBelated: true })),
+    add(lines[state], (groups) => loggedPeers(groups).map((peer) => ({ ...peer, state })));
+  add(lines.belated, (groups) =>
+    loggedPeers(groups).map((peer) => ({ ...peer, state: 'suspect', isBelated: true })),
   );
   add(lines.failover, () => [{ state: 'failover' }]);
-  add(lines.late, (found) => {
-    const silence = timeIn(found);
-    return silence === undefined ? [] : [{ peer: found['peer'] ?? '', state: 'late', silence }];
+  add(lines.late, (groups) => {
+    const silence = parseCapturedTime(groups);
+    return silence === undefined ? [] : [{ peer: groups['peer'] ?? '', state: 'late', silence }];
   });
   for (const [what, patterns] of Object.entries(lines.slow ?? {}))
-    add(patterns, (found) => {
-      const took = timeIn(found);
+    add(patterns, (groups) => {
+      const took = parseCapturedTime(groups);
       return [{ state: 'slow', what, ...(took !== undefined && { took }) }];
     });
   for (const [setting, patterns] of Object.entries(lines.inForce ?? {}))
-    add(patterns, (found) => {
-      const value = found['number'] === undefined ? timeIn(found) : Number(found['number']);
+    add(patterns, (groups) => {
+      const value = groups['number'] === undefined ? parseCapturedTime(groups) : Number(groups['number']);
       return value === undefined ? [] : [{ state: 'in force', setting, value }];
     });
   for (const [setting, patterns] of Object.entries(lines.fired ?? {}))
-    add(patterns, (found) => {
-      const after = timeIn(found);
+    add(patterns, (groups) => {
+      const after = parseCapturedTime(groups);
       return after === undefined ? [] : [{ state: 'fired', setting, after }];
     });
   const nameless = [...lines.suspect, ...(lines.trust ?? [])].find(
@@ -96,24 +100,27 @@ export function logLines(lines: LogLines): SystemLog {
     ...(routine && { isRoutine: (line: string) => routine.some((pattern) => pattern.test(line)) }),
     read: (line) =>
       rules.flatMap(([pattern, event]) => {
-        const found = pattern.exec(line);
-        return found ? event(found.groups ?? {}) : [];
+        const match = pattern.exec(line);
+        return match ? event(match.groups ?? {}) : [];
       }),
   };
 }
 
-const UNITS = { ms: 1, s: 1000, ns: 1e-6 } as const;
+const MS_PER_UNIT = { ms: 1, s: 1000, ns: 1e-6 } as const;
 
-/** Undefined if the line has no time. */
-function timeIn(found: Found): Ms | undefined {
-  if (found['time'] !== undefined) return parseDuration(found['time']);
-  const [unit, size] = Object.entries(UNITS).find(([name]) => found[name] !== undefined) ?? [];
+/**
+ * Returns the time that a pattern captured, minus the `expected` part, or undefined if the line has no time.
+ */
+function parseCapturedTime(groups: Groups): Ms | undefined {
+  if (groups['time'] !== undefined) return parseDuration(groups['time']);
+  const [unit, size] = Object.entries(MS_PER_UNIT).find(([name]) => groups[name] !== undefined) ?? [];
   if (unit === undefined) return undefined;
-  const time = size! * (numberIn(found[unit]!) - numberIn(found['expected'] ?? '0'));
+  const time =
+    size! * (parseLocalizedNumber(groups[unit]!) - parseLocalizedNumber(groups['expected'] ?? '0'));
   return Number.isFinite(time) ? time : undefined;
 }
 
-/** Some write decimals as their country does. */
-function numberIn(text: string): number {
+/** Parses a number that may have a decimal comma, as in logs that are formatted for a locale. */
+function parseLocalizedNumber(text: string): number {
   return Number(text.replace(',', '.'));
 }

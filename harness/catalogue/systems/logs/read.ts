@@ -1,4 +1,6 @@
-/** Reads what a system wrote into its log: about its peers, about itself, and perhaps each heartbeat. */
+/**
+ * Reads a system's log, and extracts its suspicions of peers, the node's own slow periods and any heartbeats.
+ */
 import type { Ms } from '../../../base/model.ts';
 import { sum } from '../../../base/stats/arrays.ts';
 import { accountForLeftovers } from '../../../base/unread.ts';
@@ -14,52 +16,60 @@ import { type TimeoutBound, tightenBound } from './bounds.ts';
 import type { LogEvent, LoggedPeer, SystemLog } from './events.ts';
 import { LogLeftovers, type Recognized } from './leftovers.ts';
 
+/** Everything that `readSystemLog` extracts from a system's log. */
 export interface SystemLogEvents {
-  /** In order, with the time since the first line. */
+  /** The events about peers in chronological order, timed from the first line of the log. */
   readonly events: readonly TimedEvent[];
-  /** From the first line to the last. */
+  /** The time from the first line of the log to the last. */
   readonly length: Ms;
-  /** When the node was slow itself. */
+  /** The times at which the logging node itself was slow. */
   readonly slow: readonly SlowTime[];
-  /** How often another one has taken over from a peer. */
+  /** The number of times that another node took over from a peer. */
   readonly failovers: number;
-  /** The settings that the log states, with their last values. */
+  /** The last value that the log states for each setting. */
   readonly inForce: Values;
-  /** By setting: what follows from the times after which it fired. */
+  /** Upper bounds on timeouts, inferred from how long they took to fire, keyed by setting. */
   readonly bounds: Readonly<Record<string, TimeoutBound>>;
-  /** The first line with a suspicion, which can show the client library that wrote it. */
+  /**
+   * The first line that reports a suspicion. Its wording can identify the client library that wrote the log.
+   */
   readonly firstSuspicion: string | undefined;
-  /** A warning about lines with failure words that the reader did not use. */
+  /** A warning about lines that mention failures but that the parser did not recognise, if there are any. */
   readonly unread: string | undefined;
-  /** Without dates, days without a line are missing in all times. */
+  /** Whether the timestamps include dates. If not, days without a log line are missing from all times. */
   readonly hasDates: boolean;
-  /** Time 0 of the clock of the log, in milliseconds since 1970. NaN if it has no years. */
+  /** Time 0 of the log's clock, in milliseconds since 1970. NaN if the timestamps have no year. */
   readonly epoch: Ms;
 }
 
+/** A suspicion, a recovery or a late heartbeat of a peer, timed from the first line of the log. */
 export type TimedEvent = Extract<LogEvent, { state: 'suspect' | 'trust' | 'late' }> & { readonly at: Ms };
+/** A log entry in which the node reports that it was slow itself, timed from the first line of the log. */
 export type SlowTime = Omit<Extract<LogEvent, { state: 'slow' }>, 'state'> & { readonly at: Ms };
 
-/** Takes the heartbeats of a log, with times since 1970 in the time zone of the log. */
+/** Receives the heartbeats found in a log. Times are milliseconds since 1970, in the log's time zone. */
 interface HeartbeatSink {
   readonly count: number;
   /** Whether the log has a line for each heartbeat. */
   readonly areComplete: boolean;
   heard(peer: string, at: Ms): void;
-  /** The next heartbeat is the first one of a new process. */
+  /** Signals that the next heartbeat is the first from a new process. */
   started(): void;
-  /** Lines are missing. */
+  /** Signals that lines are missing at this point of the log. */
   interrupted(): void;
 }
 
 interface ReadOptions {
   readonly heartbeats?: HeartbeatSink;
-  /** Answer although lines that were not understood could change the answer. */
+  /** Return a result even if unrecognised lines could change it. */
   readonly ignoreUnread?: boolean | undefined;
 }
 
-/** They say what happened to a peer or to the node. A line that only states a setting can still be an unread suspicion. */
-const USES_LINE: ReadonlySet<LogEvent['state']> = new Set([
+/**
+ * The event types that make a line count as recognised, because they say what happened to a peer or to the
+ * node. A line that only states a setting can still be an unrecognised suspicion.
+ */
+const RECOGNIZING_STATES: ReadonlySet<LogEvent['state']> = new Set([
   'suspect',
   'trust',
   'late',
@@ -70,35 +80,41 @@ const USES_LINE: ReadonlySet<LogEvent['state']> = new Set([
   'slow',
 ]);
 
-/** Some systems write whole configurations into one line. */
-const MAX_LINE = 16 * 1024 * 1024;
+/** The line limit is high, because some systems log their whole configuration on one line. */
+const MAX_LINE_LENGTH = 16 * 1024 * 1024;
 
-/** @param logs of one node, or of several if it has heartbeats */
+/**
+ * Parses the log files of a system into events. Throws if the logs contain nothing usable.
+ * @param logs the logs of one node, or of several nodes if the logs contain heartbeats
+ */
 export async function readSystemLog(
   system: System,
   logs: AsyncIterable<Log>,
   { heartbeats, ignoreUnread = false }: ReadOptions = {},
 ): Promise<SystemLogEvents> {
-  const reader = system.log;
-  if (!reader) throw await unreadable(system, logs);
+  const parser = system.log;
+  if (!parser) throw await unsupportedLogError(system, logs);
   const clock = new LogClock();
   const events: TimedEvent[] = [];
   const slow: SlowTime[] = [];
   const inForce: Record<string, number> = {};
   const bounds: Record<string, TimeoutBound> = {};
-  const leftovers = new LogLeftovers(reader, (line) => systemReading([line], isSuspicion) !== undefined);
+  const leftovers = new LogLeftovers(
+    parser,
+    (line) => findSystemWithEvent([line], isSuspicion) !== undefined,
+  );
   let firstSuspicion: string | undefined;
   let failovers = 0;
   const files: string[] = [];
   const heads: string[] = [];
   let first = Number.NaN;
   let last = Number.NaN;
-  for (const log of await inOrder(logs)) {
+  for (const log of await sortLogsByStart(logs)) {
     files.push(log.file);
     heads.push(...log.head);
     clock.recognize(log.head);
     let named: LoggedPeer = { peer: log.file };
-    const take = (event: LogEvent, fields: Fields): void => {
+    const handleEvent = (event: LogEvent, fields: Fields): void => {
       if (event.state === 'in force') {
         inForce[event.setting] = event.value;
         return;
@@ -107,7 +123,7 @@ export async function readSystemLog(
         bounds[event.setting] = tightenBound(bounds[event.setting], event.after, last);
         return;
       }
-      if (Number.isNaN(last)) throw withoutTimes(fields.where);
+      if (Number.isNaN(last)) throw missingTimestampsError(fields.where);
       if (event.state === 'failover') {
         failovers++;
         return;
@@ -119,121 +135,140 @@ export async function readSystemLog(
       }
       const peer = event.peer || named.peer;
       if (event.state === 'named') {
-        const { state: _, ...who } = event;
-        named = who;
+        const { state: _, ...loggedPeer } = event;
+        named = loggedPeer;
       } else if (event.state === 'heartbeat') heartbeats?.heard(peer, last);
       else if (event.state === 'started') heartbeats?.started();
       else {
-        // as late as it can have been, because a longer suspicion is harder to avoid
+        // A recovery gets the latest time that its timestamp allows, which is conservative: a longer
+        // suspicion is harder to avoid.
         const at = last - first + (event.state === 'trust' ? clock.precision - 1 : 0);
-        if (!heartbeats?.count && at < (events.at(-1)?.at ?? 0) - SLACK) throw outOfOrder(fields.where);
+        if (!heartbeats?.count && at < (events.at(-1)?.at ?? 0) - SLACK) throw outOfOrderError(fields.where);
         events.push({ ...event, ...(event.peer === '' && named), at });
       }
     };
     const handle = (line: string, fields: Fields): void => {
-      // what grep writes between lines that were apart
+      // grep prints "--" between groups of lines that were not adjacent.
       if (line === '--') heartbeats?.interrupted();
       last = clock.read(line) ?? last;
       if (Number.isNaN(first)) first = last;
       const message = messageOf(line);
-      const found = reader.read(message);
-      for (const event of found) take(event, fields);
+      const lineEvents = parser.read(message);
+      for (const event of lineEvents) handleEvent(event, fields);
       leftovers.trackLeader(message);
-      if (!found.some(({ state }) => USES_LINE.has(state))) {
+      if (!lineEvents.some(({ state }) => RECOGNIZING_STATES.has(state))) {
         leftovers.inspect({ file: log.file, line: fields.line, text: line, message, at: last });
         return;
       }
-      // for some systems, the line that counts is about the node's own slowness
-      if (found.some(isSuspicion) || leftovers.resemblesSuspicion(message)) {
+      // Some systems' `suspicion` text is a line about the node's own slowness, which yields no suspect
+      // event.
+      if (lineEvents.some(isSuspicion) || leftovers.resemblesSuspicion(message)) {
         firstSuspicion ??= message;
         leftovers.explain(last);
       }
     };
-    await eachLine(log, handle, MAX_LINE);
+    await eachLine(log, handle, MAX_LINE_LENGTH);
   }
   const isEmpty = events.length === 0 && slow.length === 0 && failovers === 0 && !heartbeats?.count;
   const hasTimes = !Number.isNaN(last);
   if (isEmpty && !hasTimes && systemsIn(heads.join('\n'), files.join(' ')).length > 0)
-    throw settingsAsLog(files);
+    throw settingsFileAsLogError(files);
   let recognized: Recognized = isEmpty ? 'nothing' : 'no suspicion';
   if (firstSuspicion !== undefined || heartbeats?.areComplete) recognized = 'evidence';
   const unused = leftovers.finish(recognized, system.title);
   const settle =
-    otherSystem([...unused.lines.map(({ text }) => text), ...(isEmpty ? heads : [])], reader) ??
-    `check that the log is from ${system.title} and that its log level includes “${reader.suspicion}”`;
+    suggestOtherSystem([...unused.lines.map(({ text }) => text), ...(isEmpty ? heads : [])], parser) ??
+    `check that the log is from ${system.title} and that its log level includes “${parser.suspicion}”`;
   const unread = accountForLeftovers({ ...unused, settle }, ignoreUnread);
-  if (isEmpty && (unread === undefined || !hasTimes)) throw nothingIn(files, heads, system);
+  if (isEmpty && (unread === undefined || !hasTimes)) throw noSuspicionsError(files, heads, system);
   const { hasDates, epoch } = clock;
   events.sort((a, b) => a.at - b.at);
   const length = Math.max(last - first, events.at(-1)?.at ?? 0);
   return { events, length, slow, failovers, inForce, bounds, firstSuspicion, unread, hasDates, epoch };
 }
 
-/** `app.log*` names the newest file first. Without years, nobody knows which one that is. */
-async function inOrder(logs: AsyncIterable<Log>): Promise<Log[]> {
-  const all: { readonly log: Log; readonly start: Ms }[] = [];
+/**
+ * Sorts log files by their first timestamp, because a glob such as `app.log*` lists the newest file first. If
+ * the timestamps have no year, the order is unknown and is left as given.
+ */
+async function sortLogsByStart(logs: AsyncIterable<Log>): Promise<Log[]> {
+  const datedLogs: { readonly log: Log; readonly start: Ms }[] = [];
   for await (const given of logs) {
     const log = await withRecords(given);
     const clock = new LogClock();
     clock.recognize(log.head);
     const times = log.head.map((line) => clock.read(line)).filter((at) => at !== undefined);
     const steps = times.map((at, i) => Math.sign(at - (times[i - 1] ?? at)));
-    if (sum(steps) < Math.min(-1, -steps.filter((step) => step > 0).length)) throw newestFirst(log);
-    all.push({ log, start: (times[0] ?? Number.NaN) + clock.epoch });
+    if (sum(steps) < Math.min(-1, -steps.filter((step) => step > 0).length)) throw newestFirstError(log);
+    datedLogs.push({ log, start: (times[0] ?? Number.NaN) + clock.epoch });
   }
-  if (all.every(({ start }) => Number.isFinite(start))) all.sort((a, b) => a.start - b.start);
-  return all.map(({ log }) => log);
+  if (datedLogs.every(({ start }) => Number.isFinite(start))) datedLogs.sort((a, b) => a.start - b.start);
+  return datedLogs.map(({ log }) => log);
 }
 
-function newestFirst({ file }: Log): FlatlineError {
+function newestFirstError({ file }: Log): FlatlineError {
   return new FlatlineError('invalid-file', 'this log is in reverse order (newest first)', {
     where: file,
     fix: `reverse it: tac ${shellQuoted(file)} > in-order.log`,
   });
 }
 
-/** Docker, journald, stores of logs and some programs keep their lines as JSON. */
-const WRAPPED = /^(?:\{.*"(?:log|line|@?message|textPayload|_raw)"\s*:\s*"|\["1\d{18}",)/i;
-/** The record itself is in one of these. */
-const ENVELOPES = ['_source', 'result', 'jsonPayload'];
+/**
+ * Matches a log line that is wrapped in a JSON record, as Docker, journald, log stores and some programs
+ * write them.
+ */
+const JSON_RECORD = /^(?:\{.*"(?:log|line|@?message|textPayload|_raw)"\s*:\s*"|\["1\d{18}",)/i;
+/** The keys under which a log store may nest the actual record. */
+const ENVELOPE_KEYS = ['_source', 'result', 'jsonPayload'];
 
-/** What the program wrote, without what others have put around it. */
+/**
+ * Returns the message that the program logged, without the JSON record in which a log collector may have
+ * wrapped it.
+ */
 export function messageOf(line: string): string {
-  if (!WRAPPED.test(line)) return line;
+  if (!JSON_RECORD.test(line)) return line;
   try {
-    const message = messageIn(JSON.parse(line) as Readonly<Record<string, unknown>>);
+    const message = findRecordMessage(JSON.parse(line) as Readonly<Record<string, unknown>>);
     return typeof message === 'string' ? message.trimEnd() : line;
   } catch {
     return line;
   }
 }
 
-function messageIn(record: Readonly<Record<string, unknown>>): unknown {
-  const { log, line: own = log, MESSAGE = own, message = MESSAGE } = record;
-  const { textPayload, _raw = textPayload, '@message': found = _raw } = record;
-  // KafkaJS has the error and the member in other fields
+function findRecordMessage(record: Readonly<Record<string, unknown>>): unknown {
+  const { log, line = log, MESSAGE = line, message = MESSAGE } = record;
+  const { textPayload, _raw = textPayload, '@message': exportedMessage = _raw } = record;
+  // KafkaJS logs the error and the member id in separate fields, so the whole record is kept.
   if (record['logger'] === 'kafkajs') return JSON.stringify(record);
-  // Loki: a time and a line
+  // Loki exports each entry as a pair of timestamp and line.
   if (Array.isArray(record)) return record[1];
-  const inside = ENVELOPES.map((name) => record[name]).find((one) => typeof one === 'object' && one !== null);
-  return message ?? found ?? (inside && messageIn(inside as Readonly<Record<string, unknown>>));
+  const inside = ENVELOPE_KEYS.map((name) => record[name]).find(
+    (value) => typeof value === 'object' && value !== null,
+  );
+  return (
+    message ?? exportedMessage ?? (inside && findRecordMessage(inside as Readonly<Record<string, unknown>>))
+  );
 }
 
-async function unreadable({ title }: System, logs: AsyncIterable<Log>): Promise<FlatlineError> {
+async function unsupportedLogError({ title }: System, logs: AsyncIterable<Log>): Promise<FlatlineError> {
   const heads: string[] = [];
   for await (const { head } of logs) heads.push(...head);
   return new FlatlineError('unsupported', `flatline cannot read logs of ${title}`, {
     where: 'flag --system',
-    fix: otherSystem(heads) ?? 'record heartbeats instead: flatline trace record --help',
+    fix: suggestOtherSystem(heads) ?? 'record heartbeats instead: flatline trace record --help',
   });
 }
 
-/** Enough to see whether several systems write into the same log. */
-const LINES_AFTER_FIRST = 10_000;
+/**
+ * How many lines are scanned after the first match: enough to see whether several systems write to the same
+ * log.
+ */
+const MAX_LINES_AFTER_FIRST_MATCH = 10_000;
 
 /**
- * The names of systems that write such lines about their peers or themselves. Of variants that write the same ones, the first.
- * @param among the names of those that are possible (default: all)
+ * Returns the names of the systems whose patterns match lines of this log. If several variants of a system
+ * match the same line, only the first variant is listed.
+ * @param among the names of the systems to consider (default: all)
  */
 export async function systemsWriting(
   log: Log,
@@ -242,29 +277,40 @@ export async function systemsWriting(
   const readers = new Map(
     among.toReversed().flatMap((name) => (systems[name]!.log ? [[systems[name]!.log, name]] : [])),
   );
-  const found = new Set<string>();
-  let left = LINES_AFTER_FIRST;
+  const matchedSystems = new Set<string>();
+  let linesLeft = MAX_LINES_AFTER_FIRST_MATCH;
   const handle = (line: string): void => {
-    if (left === 0) return;
-    if (found.size > 0) left--;
+    if (linesLeft === 0) return;
+    if (matchedSystems.size > 0) linesLeft--;
     const message = messageOf(line);
     const names = [...readers].flatMap(([reader, name]) =>
-      reader.read(message).some(({ state }) => OF_ITS_OWN.has(state)) ? [name] : [],
+      reader.read(message).some(({ state }) => IDENTIFYING_STATES.has(state)) ? [name] : [],
     );
     const families = Map.groupBy(names.toReversed(), familyOf);
-    for (const [first] of families.values()) found.add(first!);
+    for (const [first] of families.values()) matchedSystems.add(first!);
   };
-  await eachLine(await withRecords(log), handle, MAX_LINE);
-  return [...found];
+  await eachLine(await withRecords(log), handle, MAX_LINE_LENGTH);
+  return [...matchedSystems];
 }
 
-/** Programs also write settings of others, and whom they are connected to. */
-const OF_ITS_OWN: ReadonlySet<LogEvent['state']> = new Set(['suspect', 'slow', 'heartbeat', 'failover']);
+/**
+ * The event types that identify the system that wrote a log. Settings and connections do not, because
+ * programs also log those for other systems.
+ */
+const IDENTIFYING_STATES: ReadonlySet<LogEvent['state']> = new Set([
+  'suspect',
+  'slow',
+  'heartbeat',
+  'failover',
+]);
 
-/** The first system that reads such an event in one of the lines. */
-function systemReading(lines: readonly string[], counts: (event: LogEvent) => boolean): string | undefined {
+/** Returns the first system whose parser finds an event that satisfies `isRelevant` in any of the lines. */
+function findSystemWithEvent(
+  lines: readonly string[],
+  isRelevant: (event: LogEvent) => boolean,
+): string | undefined {
   return Object.keys(systems).find((name) =>
-    lines.some((line) => systems[name]!.log?.read(line).some(counts)),
+    lines.some((line) => systems[name]!.log?.read(line).some(isRelevant)),
   );
 }
 
@@ -272,15 +318,20 @@ function isSuspicion({ state }: LogEvent): boolean {
   return state === 'suspect';
 }
 
-/** @param given the reader in use. Lines that it reads are no sign of another system, so it is never offered. */
-function otherSystem(lines: readonly string[], given?: SystemLog): string | undefined {
+/**
+ * Returns a hint to pass another `--system` if the lines look like that system's log.
+ * @param given the parser in use. The lines that it recognises are ignored, so its own system is never
+ * suggested.
+ */
+function suggestOtherSystem(lines: readonly string[], given?: SystemLog): string | undefined {
   const unread = lines.map(messageOf).filter((line) => !given?.read(line).length);
   const other =
-    systemReading(unread, ({ state }) => OF_ITS_OWN.has(state)) ?? systemReading(unread, () => true);
+    findSystemWithEvent(unread, ({ state }) => IDENTIFYING_STATES.has(state)) ??
+    findSystemWithEvent(unread, () => true);
   return other && `this looks like the log of another system: --system ${other}`;
 }
 
-function nothingIn(
+function noSuspicionsError(
   files: readonly string[],
   heads: readonly string[],
   { title, log }: System,
@@ -288,26 +339,26 @@ function nothingIn(
   return new FlatlineError('not-enough-data', `found no suspicions by ${title} in this log`, {
     where: files.join(', '),
     fix:
-      otherSystem(heads, log) ??
+      suggestOtherSystem(heads, log) ??
       `check that the log is from this system and that its log level includes “${log!.suspicion}”. If the file lists heartbeats, import it: flatline trace import --help`,
   });
 }
 
-function settingsAsLog(files: readonly string[]): FlatlineError {
+function settingsFileAsLogError(files: readonly string[]): FlatlineError {
   return new FlatlineError('invalid-file', 'this is a settings file, not a log', {
     where: files.join(', '),
     fix: 'write --settings before each settings file, as in --settings a.conf --settings b.yaml',
   });
 }
 
-function withoutTimes(where: string): FlatlineError {
+function missingTimestampsError(where: string): FlatlineError {
   return new FlatlineError('invalid-file', 'cannot parse the timestamps in this log', {
     where,
     fix: 'use a log with timestamps such as 2026-12-01 08:00:00.123, for example from kubectl logs --timestamps',
   });
 }
 
-function outOfOrder(where: string): FlatlineError {
+function outOfOrderError(where: string): FlatlineError {
   return new FlatlineError('invalid-file', 'this line is older than the previous line', {
     where,
     fix: 'pass the logs of a single node, oldest first',

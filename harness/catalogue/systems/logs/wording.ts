@@ -1,15 +1,20 @@
-/** Rates by its wording alone how much a log line looks like the verdict of a failure detector. It knows no log format. */
+/**
+ * Rates how closely a log line resembles the verdict of a failure detector. The rating uses only the words of
+ * the line, and assumes no log format.
+ */
 
 /**
- * - `failure`: it has a failure word, as lines of every real log do.
- * - `peer failure`: that word is near one for a peer or a liveness check, as in "lost connection to peer".
- * - `verdict`: it says that a liveness check timed out, or that a peer is suspected.
+ * How strongly a log line suggests that a peer was suspected, from weakest to strongest:
+ * - `failure`: the line contains a failure word, as some lines of every real log do.
+ * - `peer failure`: the failure word is near a word for a peer or a liveness check, as in "lost connection to
+ * peer".
+ * - `verdict`: the line says that a liveness check timed out, or that a peer is suspected.
  */
 export type WordingLevel = 'failure' | 'peer failure' | 'verdict';
 
 export interface Wording {
   readonly level: WordingLevel;
-  /** A word of the line that made it match, in lower case. */
+  /** A word from the phrase that matched, in lower case. */
   readonly word: string;
 }
 
@@ -26,23 +31,26 @@ const CHECKS = 'heart ?beats?|keep ?alives?|sessions?|leases?|pings?|pong|probes
 const PEERS =
   'members?|nodes?|peers?|leaders?|leadership|masters?|primary|followers?|replicas?|slaves?|coordinator|quorum|brokers?|silo|workers?';
 
-/** Most lines have no failure word, and are not split into words. */
+/** A cheap test that spares most lines, which contain no failure word, from being split into words. */
 const PREFILTER = new RegExp(`${FAILURE_WORDS}|heart beat`.replaceAll(/ \??/g, '[ _-]?'), 'i');
-/** As in "has not sent any heartbeats" and "haven't received a heartbeat". */
+/** Matches phrases such as "has not sent any heartbeats" and "haven't received a heartbeat". */
 const NO_HEARTBEAT = String.raw`(?:no|not|without|\w+n t)(?: (?:sent|received?|seen|got|get|an?|any)){0,3} heart ?beats?`;
 const FAILURE = new RegExp(String.raw`\b(?:${FAILURE_WORDS}|${NO_HEARTBEAT})\b`);
 
-/** Both in either order, with at most so many words between them. */
-function near(one: string, other: string, words: number): string {
-  const gap = String.raw`(?: \w+){0,${words}} `;
-  return String.raw`\b(?:(?:${one})${gap}(?:${other})|(?:${other})${gap}(?:${one}))\b`;
+/**
+ * Builds a pattern that matches `first` and `second` in either order, with at most `maxWords` words between
+ * them.
+ */
+function near(first: string, second: string, maxWords: number): string {
+  const gap = String.raw`(?: \w+){0,${maxWords}} `;
+  return String.raw`\b(?:(?:${first})${gap}(?:${second})|(?:${second})${gap}(?:${first}))\b`;
 }
 
-/** Only peers are called that, so the line need not say "node" beside a name. */
-const ONLY_OF_PEERS =
+/** Failure words that are only said of peers, so a line needs no word such as "node" next to them. */
+const PEER_ONLY_WORDS =
   'suspect(?:s|ed|ing)?|unreachable|unresponsive|not responding|dead|expelled|quarantined|zombie';
 const PEER_FAILURE = new RegExp(
-  String.raw`${near(FAILURE_WORDS, `${CHECKS}|${PEERS}`, 12)}|\b(?:${ONLY_OF_PEERS})\b`,
+  String.raw`${near(FAILURE_WORDS, `${CHECKS}|${PEERS}`, 12)}|\b(?:${PEER_ONLY_WORDS})\b`,
 );
 const STATES = 'dead|[so]?down|failed|failing|unreachable|not ready|offline';
 const VERDICT = new RegExp(
@@ -59,10 +67,16 @@ const VERDICT = new RegExp(
   ].join('|'),
 );
 
-/** After the value of a timeout, this says that it fired. `elapsed=3` is only another field. */
+/**
+ * Matches a timeout value that is followed by a word that says it fired, as in "5s elapsed". A field such as
+ * `elapsed=3` does not match.
+ */
 const HAS_FIRED = String.raw`[\d.]{1,12} ?[a-z]{0,12}[)\]]? (?:has )?(?:elapsed|passed|expired)\b(?! ?[=:\d])`;
 
-/** Failure words that report no failure: settings, counters at zero, shutdowns, dead letters. */
+/**
+ * Matches failure words that report no failure: timeout settings, counters at zero, shutdowns and dead
+ * letters.
+ */
 const HARMLESS = new RegExp(
   [
     String.raw`time_?outs?(?:[._-]?(?:ms|millis|secs?|seconds))?\\?["']?\s{0,3}(?:[=:]|is|of|set to)?\s{0,3}\\?["'[]?(?!${HAS_FIRED})(?:-?\d|PT\d|null)`,
@@ -75,7 +89,10 @@ const HARMLESS = new RegExp(
 );
 const STACK_FRAME = /^\s+at [\w$<]/;
 
-/** Undefined for a line without a failure word. Linear in the length of the line. */
+/**
+ * Rates how closely a line resembles a suspicion, or returns undefined if the line has no failure word. Takes
+ * time linear in the length of the line.
+ */
 export function rateWording(line: string): Wording | undefined {
   if (!PREFILTER.test(line) || STACK_FRAME.test(line)) return undefined;
   const words = splitIntoWords(line.replaceAll(HARMLESS, ' '));
@@ -87,7 +104,10 @@ export function rateWording(line: string): Wording | undefined {
   return { level: verdict === undefined ? 'peer failure' : 'verdict', word: firstWord(phrase) };
 }
 
-/** `NodeNotReady` and `NODE_NOT_READY` become `node not ready`. Numbers and ids are dropped, so that they add no distance. */
+/**
+ * Normalises a line to lower-case words, so that `NodeNotReady` and `NODE_NOT_READY` both become `node not
+ * ready`. Numbers and ids are dropped, so they do not add to the distance between words.
+ */
 function splitIntoWords(line: string): string {
   return line
     .replaceAll(/(?<=[a-z])(?=[A-Z])/g, ' ')

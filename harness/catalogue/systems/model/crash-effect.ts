@@ -1,24 +1,35 @@
-/** What a crash leads to in a system. `tune` without a recording says when. */
+/**
+ * Describes how a system recovers from a crash. `tune` uses this to predict the failover time without a
+ * trace.
+ */
 import type { Ms } from '../../../base/model.ts';
 
+/** What a system does after a crash, and how long that takes. */
 export interface AfterCrash {
-  /** As in "a consumer". */
+  /** What crashes, as reports word it, such as "a consumer". */
   readonly who: string;
-  /** As in "its partitions are reassigned". */
+  /** What happens after the crash is detected, such as "its partitions are reassigned". */
   readonly next: string;
-  /** What it notices, as in "a hang" (default: "a crash"). */
+  /** The kind of failure that the system detects, such as "a hang" (default: "a crash"). */
   readonly after?: string;
-  /** What the holder of a lease must reach to keep it, as in "the API server". */
+  /** The service that a lease holder must reach to renew its lease, such as "the API server". */
   readonly needs?: string;
   /**
-   * Time from the last heartbeat until then (default: until others notice the crash).
-   * @param noticed the time until one of the others notices it, which is another one at each call
-   * @param luck a new number from 0 to 1 at each call
+   * Returns the time from the last heartbeat until `next` has happened (default: the detection time).
+   * @param noticed samples the detection time; each call stands for a different observer
+   * @param luck returns a new random number between 0 and 1 on each call
    */
-  takes?(noticed: () => Ms, luck: () => number, values: Readonly<Record<string, number>>): Ms;
+  takes?(detectionTime: () => Ms, luck: () => number, values: Readonly<Record<string, number>>): Ms;
 }
 
-/** Of three members, two are left. Each waits for a time of its own, and the first one wins. */
+/**
+ * Describes recovery by leader election in a cluster of three nodes. Each of the two survivors has its own
+ * random timeout, and the first to expire wins the election.
+ */
 export function election(who: string): AfterCrash {
-  return { who, next: 'a successor is elected', takes: (noticed) => Math.min(noticed(), noticed()) };
+  return {
+    who,
+    next: 'a successor is elected',
+    takes: (detectionTime) => Math.min(detectionTime(), detectionTime()),
+  };
 }

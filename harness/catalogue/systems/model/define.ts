@@ -1,4 +1,7 @@
-/** What flatline knows of a real system: its heartbeat settings, the detector that models them, and its settings file. */
+/**
+ * Types and helpers for defining a system: its heartbeat settings, the detector that models them, and its
+ * settings file.
+ */
 import type { Ms, Transport } from '../../../base/model.ts';
 import { parseDuration } from '../../../base/util/units.ts';
 import type { SystemLog } from '../logs/events.ts';
@@ -94,136 +97,192 @@ export interface System {
   readonly limits?: 'none';
 }
 
+/** A vendor's rule for sizing timeouts by the network's round-trip time. */
 export interface RoundTripRule {
-  /** The setting that must last several round trips. */
+  /** The name of the timeout setting that must span several round trips. */
   readonly timeout: string;
-  /** How many. */
+  /** The minimum number of round trips that the timeout must span. */
   readonly atLeast: number;
-  /** A setting that should last about one: from so many round trips to so many. */
+  /**
+   * The name of an interval setting that should be about one round trip, with its recommended range in round
+   * trips.
+   */
   readonly interval?: { readonly name: string; readonly from: number; readonly to: number };
-  /** Who says so, as in "etcd’s tuning guide". */
+  /** The document that states the rule, such as "etcd’s tuning guide". */
   readonly source: string;
 }
 
+/** The Prometheus metrics of a system from which `tune` can evaluate a timeout. */
 export interface SystemMetrics {
-  /** The setting that the times of the histograms are compared with. */
+  /** The name of the timeout setting with which the durations in the histograms are compared. */
   readonly timeout: string;
-  /** Names without `_bucket`, each with what it counts, as in "disk writes". */
+  /** Maps the name of each histogram, without `_bucket`, to what it measures, such as "disk writes". */
   readonly histograms: Readonly<Record<string, string>>;
-  /** What all its series have. */
+  /** The labels that select the relevant series, such as `probe_type: 'Liveness'`. */
   readonly labels?: Readonly<Record<string, string>>;
-  /** Series that differ in these labels can have different settings. */
+  /**
+   * The labels by which series are evaluated separately, because series that differ in them can have
+   * different settings.
+   */
   readonly apart?: readonly string[];
-  /** Which of the histograms `roundTrips` of the system is about. */
+  /**
+   * The name of the histogram that measures round-trip times, to which the system's `roundTrips` rule
+   * applies.
+   */
   readonly roundTrips?: string;
-  /** A counter of the times that a member found a leader. */
+  /** The name of a counter of the leader changes that a node has seen. */
   readonly leaders?: string;
-  /** A counter of every probe by its `result`, and the setting that says how many must fail in a row. Histograms lack those that failed. */
+  /**
+   * The name of a counter of all probes by their `result` label, and the setting for the number of
+   * consecutive failures (`inRow`). The counter is needed because the histograms omit failed probes.
+   */
   readonly probes?: { readonly counter: string; readonly inRow: string };
-  /** What these metrics cannot show, in sentences. */
+  /** What these metrics cannot show, as full sentences for the report. */
   readonly hidden: string;
 }
 
+/** A client library or program that names or interprets a system's settings in its own way. */
 export interface Library {
-  /** What a file that uses it has. */
+  /** Matches the text of a file that uses the library. */
   readonly used: RegExp;
-  /** Its own names, with the settings that they are. */
+  /** Maps the library's option names to the names of the system's settings. */
   readonly names?: Readonly<Record<string, string>>;
-  /** What a number without a unit means there. */
+  /** The unit that the library assumes for a number without a unit. */
   readonly bare?: 'ms' | 's';
-  /** Its own defaults, durations in ms. */
+  /** The library's own default values, with durations in milliseconds. */
   readonly defaults?: Values;
-  /** It implements the protocol itself, so what is true of the system's own client need not be true of it. */
+  /**
+   * Set if the library implements the protocol itself, so that facts about the system's official client may
+   * not apply.
+   */
   readonly client?: ClientFacts;
-  /** Settings that have no effect in a file that uses it, each with the reason. */
+  /** Maps each setting that has no effect with this library to the reason. */
   readonly ignores?: Readonly<Record<string, string>>;
-  /** What these values mean there, as a sentence. */
+  /** Returns a sentence that explains what these values mean for this library. */
   note?(values: Values): string | undefined;
-  /** Why other values may be in force than those in the file. */
+  /**
+   * Returns a reason why the effective values may differ from the values in the file.
+   * @param set the names of the settings that the file sets
+   */
   doubt?(values: Values, set: readonly string[]): string | undefined;
 }
 
-/** Replaces these facts of the system where a settings file uses the library. */
+/** Facts about a client library that replace the system's own when a settings file uses that library. */
 export interface ClientFacts extends Pick<System, 'version' | 'source' | 'besides' | 'note'> {
-  /** Settings of the system that it does not have. The model must not need them. */
+  /** The system's settings that the library does not have. The model must not depend on these settings. */
   readonly lacks?: readonly string[];
-  /** Why it does not start with these values, in addition to the limits of the system. */
+  /** Returns the reason why the library rejects these values, in addition to the system's own limits. */
   problem?(values: Values): string | undefined;
 }
 
-/** The value of each setting: durations in ms, others as they are. */
+/** The value of each setting of a system, keyed by name. Durations are in milliseconds. */
 export type Values = Readonly<Record<string, number>>;
 
+/** The definition of one setting of a system. */
 export interface SystemSetting {
   readonly default: number;
-  /** How the settings file writes it: as `3s`, as a number of milliseconds or seconds, or as a plain number. */
+  /**
+   * How the settings file writes the value: with a unit (`3s`), in milliseconds, in seconds, or as a plain
+   * number.
+   */
   readonly unit: 'duration' | 'ms' | 's' | 'number';
   readonly description: string;
-  /** Values to compare with the current one. Without any, `tune` does not change the setting. */
+  /**
+   * The alternative values that `tune` evaluates. If the list is empty, `tune` does not change the setting.
+   */
   readonly values: readonly number[];
-  /** Where it is in the settings file (default: its name). Of several places, the first one is usual. */
+  /**
+   * The paths of the setting in the settings file, with the usual path first (default: the setting's name).
+   */
   readonly path: readonly string[];
-  /** Earlier names, which still work wherever people write or stored them. */
+  /** Former names of the setting, which are still accepted wherever users have written or stored them. */
   readonly formerly?: readonly string[] | undefined;
-  /** The one of its names that counts only if a file has none of the others, and the blocks in which that name means something else. */
+  /**
+   * A name that applies only if the file uses none of the setting's other names. `notIn` lists the blocks in
+   * which that name means something else.
+   */
   readonly fallback?: { readonly name: string; readonly notIn?: readonly string[] } | undefined;
-  /** The value in force if a settings file lacks it, where nearly all files have another one than that (default: `default`). */
+  /**
+   * The effective value if a settings file omits the setting (default: `default`). Set it if nearly all files
+   * contain a different value, which `default` then holds.
+   */
   readonly absent?: number | undefined;
-  /** What a number without a unit means where others write `3s`, as in `--lease-duration=15`. */
+  /** The unit of a bare number for a setting that normally has a unit, as in `--lease-duration=15`. */
   readonly bare?: 'ms' | 's' | undefined;
-  /** Values that switch the check off, with what follows from that. */
+  /** Maps each value that disables failure detection to a description of the consequence. */
   readonly off?: Readonly<Record<string, string>> | undefined;
 }
 
-/** The detector that behaves like the system. */
+/** The detector and the heartbeat interval that reproduce a system's behaviour for given setting values. */
 export interface Model extends ModelledDetector {
   /** Time between heartbeats. */
   readonly interval: Ms;
-  /** For leases: the holder gives up before others notice, so false positives are those of this second detector. */
+  /**
+   * For leases, the detector that models the lease holder. The holder steps down before other nodes detect
+   * anything, so this detector determines the false positives.
+   */
   readonly holder?: ModelledDetector & {
     readonly interval: Ms;
-    /** It cannot renew an expired lease, even if nobody has taken over yet. */
+    /** Set if the holder cannot renew an expired lease, even if no other node has taken over yet. */
     readonly final?: true;
-    /** The same on a recording of renewals, if the holder tries more often than that to renew the lease. */
+    /**
+     * The holder's detector for a trace of renewals. Needed if the holder retries more often than it renews.
+     */
     readonly renewals?: ModelledDetector & { readonly interval: Ms };
   };
 }
 
+/** A built-in detector with the parameter values that model a system. */
 export interface ModelledDetector {
-  /** Name of a built-in detector. */
+  /** The name of a built-in detector, such as `fixed`. */
   readonly use: string;
-  /** Its parameters, durations in ms. Includes every duration, because a model can be scaled as a whole. */
+  /**
+   * The detector's parameters, with durations in milliseconds. List every duration explicitly, because the
+   * whole model can be scaled to another heartbeat interval.
+   */
   readonly with: Readonly<Record<string, string | number>>;
 }
 
+/** Describes a system's settings file: its usual name, its format, and how to recognise it. */
 export interface SettingsFile {
   readonly name: string;
-  /** The language of new files. Those that exist are read in any language, unless you bring a reader of your own. */
+  /**
+   * The format in which new files are written. Existing files are read in any format, unless this is a custom
+   * format.
+   */
   readonly format: FormatName | SettingsFormat;
-  /** What such a file has, and those of other programs lack (default: its name). Only there, a line is added that has no similar one yet. */
+  /**
+   * Matches content that only this system's settings file has (default: the file is recognised by its name).
+   * A setting that has no similar line yet is added only to such a file.
+   */
   readonly own?: RegExp;
-  /** Something to know before a change takes effect. */
+  /** What the user must know to apply a change, such as "Use the same values on all members." */
   readonly note?: string;
-  /** Values that count only when the system starts for the first time. */
+  /** Describes bootstrap values, which the system reads only when it starts for the first time. */
   readonly initial?: {
-    /** What a file with such values has. */
+    /** Matches a file that contains bootstrap values. */
     readonly found: RegExp;
-    /** As in "it reads them only then". */
+    /**
+     * Why editing the file is not enough, such as "Patroni reads bootstrap.dcs only when it creates a
+     * cluster".
+     */
     readonly why: string;
-    /** The command that prints the values in force. */
+    /** The command that prints the effective values. */
     readonly inForce: string;
   };
 }
 
-/** For a file of your own that nothing else has a syntax like. */
+/** A custom reader and writer for a settings file whose syntax matches none of the built-in formats. */
 export interface SettingsFormat {
-  /** The value that is in force, if the file sets it. */
+  /**
+   * Returns the effective value of the setting at `path` and its position in the text, if the file sets it.
+   */
   find(text: string, path: string): { value: string; from: number; to: number } | undefined;
-  /** The line that would set it, and the line below which it belongs. */
+  /** Returns the line that sets the value, and the existing line below which to insert it. */
   add(text: string, path: string, value: string): { text: string; below: number; replaces?: true };
 }
 
-/** Your own system needs only `settings` and `model`. */
+/** The argument of `defineSystem()`. A custom system needs only `settings` and `model`. */
 interface Description<S extends Readonly<Record<string, SystemSetting>>>
   extends Partial<Omit<System, 'settings' | 'model' | 'problem' | 'warning' | 'together' | 'run'>> {
   /** The system's settings, by the names that its documentation uses. */
@@ -240,7 +299,10 @@ interface Description<S extends Readonly<Record<string, SystemSetting>>>
   together?(values: Readonly<Record<keyof S, number>>, changed: string): Values;
 }
 
-/** `properties` has `key=value` in a line, `words` has `key value`. */
+/**
+ * The built-in formats of settings files. `properties` has `key=value` lines, and `words` has `key value`
+ * lines.
+ */
 export const formatNames = ['yaml', 'properties', 'words', 'hocon', 'hcl', 'flags'] as const;
 export type FormatName = (typeof formatNames)[number];
 
@@ -253,14 +315,14 @@ export type FormatName = (typeof formatNames)[number];
 export function defineSystem<const S extends Readonly<Record<string, SystemSetting>>>(
   description: Description<S>,
 ): System {
-  const about = { title: '', version: '', source: '', verified: 'source', protocol: 'heartbeat' };
-  return { ...about, ...description } as unknown as System;
+  const defaults = { title: '', version: '', source: '', verified: 'source', protocol: 'heartbeat' };
+  return { ...defaults, ...description } as unknown as System;
 }
 
 interface SettingOptions<V> {
-  /** Values to compare with the current one. */
+  /** The alternative values that `tune` evaluates. */
   readonly tune?: readonly V[];
-  /** Where it is in the settings file, if not under its name. */
+  /** The path of the setting in the settings file (default: the setting's name). */
   readonly path?: string | readonly string[];
   readonly formerly?: SystemSetting['formerly'];
   readonly fallback?: SystemSetting['fallback'];
@@ -269,41 +331,41 @@ interface SettingOptions<V> {
   readonly off?: SystemSetting['off'];
 }
 
-/** A setting that the settings file writes with a unit, such as `3s`. */
+/** Declares a setting that the settings file writes with a unit, such as `3s`. */
 export function duration(
-  usual: string,
+  defaultValue: string,
   description: string,
   options: SettingOptions<string> = {},
 ): SystemSetting {
-  return timeSetting('duration', usual, description, options);
+  return timeSetting('duration', defaultValue, description, options);
 }
 
-/** A setting that the settings file writes as a number of milliseconds. */
+/** Declares a setting that the settings file writes as a number of milliseconds. */
 export function milliseconds(
-  usual: string,
+  defaultValue: string,
   description: string,
   options: SettingOptions<string> = {},
 ): SystemSetting {
-  return timeSetting('ms', usual, description, options);
+  return timeSetting('ms', defaultValue, description, options);
 }
 
-/** A setting that the settings file writes as a number of seconds. */
+/** Declares a setting that the settings file writes as a number of seconds. */
 export function seconds(
-  usual: string,
+  defaultValue: string,
   description: string,
   options: SettingOptions<string> = {},
 ): SystemSetting {
-  return timeSetting('s', usual, description, options);
+  return timeSetting('s', defaultValue, description, options);
 }
 
-/** A setting without a unit. */
+/** Declares a setting that has no unit, such as a count or a threshold. */
 export function number(
-  usual: number,
+  defaultValue: number,
   description: string,
   options: SettingOptions<number> = {},
 ): SystemSetting {
   const { tune = [], path = [], ...rest } = options;
-  return { default: usual, unit: 'number', description, values: tune, path: [path].flat(), ...rest };
+  return { default: defaultValue, unit: 'number', description, values: tune, path: [path].flat(), ...rest };
 }
 
 /**
@@ -314,22 +376,22 @@ export const setting = { duration, milliseconds, seconds, number };
 
 function timeSetting(
   unit: SystemSetting['unit'],
-  usual: string,
+  defaultValue: string,
   description: string,
   { tune = [], path = [], absent, ...rest }: SettingOptions<string>,
 ): SystemSetting {
-  const ms = (text: string): Ms => {
-    // files of users are not always checked by a compiler
+  const toMs = (text: string): Ms => {
+    // Users' system files are not always type-checked, so a number can arrive here.
     if (typeof text === 'string') return parseDuration(text)!;
     throw new TypeError(`a duration needs its unit: write '${String(text)}s' or '${String(text)}ms'`);
   };
   return {
-    default: ms(usual),
+    default: toMs(defaultValue),
     unit,
     description,
-    values: tune.map(ms),
+    values: tune.map(toMs),
     path: [path].flat(),
-    ...(absent !== undefined && { absent: ms(absent) }),
+    ...(absent !== undefined && { absent: toMs(absent) }),
     ...rest,
   };
 }
@@ -338,34 +400,43 @@ export function defaultsOf({ settings }: System): Values {
   return Object.fromEntries(Object.entries(settings).map(([name, setting]) => [name, setting.default]));
 }
 
-/** What is in force where a settings file sets nothing. */
+/** Returns the effective value of each setting for a settings file that sets nothing. */
 export function absentFrom({ settings }: System): Values {
   return Object.fromEntries(
-    Object.entries(settings).map(([name, { absent, default: usual }]) => [name, absent ?? usual]),
+    Object.entries(settings).map(([name, { absent, default: defaultValue }]) => [
+      name,
+      absent ?? defaultValue,
+    ]),
   );
 }
 
-/** The same system with other defaults, as earlier versions and some programs have them. Write durations as `3s`. */
+/**
+ * Returns a copy of a system with different defaults, as in an older version or in a program that embeds the
+ * system. The copy has no variants. Write durations with a unit, such as `3s`.
+ */
 export function withDefaults(
   system: System,
   about: Pick<System, 'title'> & Partial<System>,
   defaults: Readonly<Record<string, string | number>>,
 ): System {
-  const { variants: _, ...same } = system;
+  const { variants: _, ...base } = system;
   const settings = Object.fromEntries(
     Object.entries(system.settings).map(([name, setting]) => {
-      const own = defaults[name];
-      if (own === undefined) return [name, setting];
-      const usual = typeof own === 'number' ? own : parseDuration(own)!;
-      const values = [...new Set([...setting.values, usual])].sort((a, b) => a - b);
-      return [name, { ...setting, default: usual, values: setting.values.length > 0 ? values : [] }];
+      const override = defaults[name];
+      if (override === undefined) return [name, setting];
+      const defaultValue = typeof override === 'number' ? override : parseDuration(override)!;
+      const values = [...new Set([...setting.values, defaultValue])].sort((a, b) => a - b);
+      return [name, { ...setting, default: defaultValue, values: setting.values.length > 0 ? values : [] }];
     }),
   );
-  return { ...same, ...about, settings };
+  return { ...base, ...about, settings };
 }
 
-/** The current name of a setting, which may have had others; undefined if there is none. */
+/**
+ * Resolves the current or a former name of a setting to its current name. Returns undefined for an unknown
+ * name.
+ */
 export function settingNamed({ settings }: System, name: string): string | undefined {
   if (Object.hasOwn(settings, name)) return name;
-  return Object.keys(settings).find((one) => settings[one]!.formerly?.includes(name));
+  return Object.keys(settings).find((key) => settings[key]!.formerly?.includes(name));
 }

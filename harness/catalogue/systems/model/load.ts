@@ -1,4 +1,4 @@
-/** Finds a system: a built-in one by its name, or your own by the path of its file. */
+/** Loads a system: a built-in system by its name, or a custom system by the path of its file. */
 import { basename, extname, resolve } from 'node:path';
 import { detectors } from '../../../../detectors/index.ts';
 import { FlatlineError, messageOf } from '../../../base/util/errors.ts';
@@ -10,7 +10,7 @@ import { firstProcesses, sourcesOf } from '../run/shared/processes.ts';
 import { defaultsOf, type FormatName, formatNames, type Model, type System } from './define.ts';
 import { definitionOf, writtenParams } from './modelled-detector.ts';
 
-/** Short names that have no letters in common with the right one. */
+/** Common names whose spelling is too far from the system's name for the usual "did you mean" suggestion. */
 const ALIASES: Readonly<Record<string, string>> = {
   k8s: 'kubernetes',
   postgres: 'patroni',
@@ -19,52 +19,61 @@ const ALIASES: Readonly<Record<string, string>> = {
 };
 
 interface NamedSystem {
-  /** For reports: `akka:cross-dc`, or the name of the file. */
+  /**
+   * The name that reports show: a built-in name such as `akka:cross-dc`, or the base name of the system's
+   * file.
+   */
   readonly name: string;
   readonly system: System;
 }
 
-/** @param folder paths of files are relative to it */
+/**
+ * Loads a built-in or custom system, and throws if it is unknown or invalid.
+ * @param folder the directory against which a relative path is resolved
+ */
 export async function loadSystem(name: string, folder: string): Promise<NamedSystem> {
-  const found = await findSystem(name, folder);
-  if ('message' in found) throw FlatlineError.from(found.error);
-  return found;
+  const result = await findSystem(name, folder);
+  if ('message' in result) throw FlatlineError.from(result.error);
+  return result;
 }
 
-/** As `loadSystem`, for callers that report several problems at once. */
+/**
+ * Loads a system like `loadSystem`, but returns the problem instead of throwing, so callers can report
+ * several at once.
+ */
 export async function findSystem(name: string, folder: string): Promise<NamedSystem | UnusableFile> {
   if (Object.hasOwn(systems, name)) return { name, system: systems[name]! };
   const isName = !/[./\\]/.test(name) || Object.hasOwn(systems, name.split(':')[0]!);
   if (isName) {
-    const known = Object.keys(systems);
-    const alike = ALIASES[name] ?? known.find((one) => one.includes(name));
-    const hint = alike === undefined ? didYouMean(name, known) : `; did you mean "${alike}"?`;
+    const builtInNames = Object.keys(systems);
+    const alike = ALIASES[name] ?? builtInNames.find((builtIn) => builtIn.includes(name));
+    const hint = alike === undefined ? didYouMean(name, builtInNames) : `; did you mean "${alike}"?`;
     const message = `unknown system "${name}"${hint}`;
     const fix = 'run flatline list systems to see all names. For a custom system, give the path of its file';
     return { message: `${message} (${fix})`, error: { code: 'unknown-name', message, fix } };
   }
   const file = resolve(folder, name);
-  const found = await importNamed(name, file, {
+  const imported = await importNamed(name, file, {
     kind: 'system',
     helper: 'defineSystem',
     isValid: isSystem,
     load: async (path) => {
       const { default: system } = await importModule(path);
-      if (isSystem(system as System)) check(system as System);
+      if (isSystem(system as System)) assertValidSystem(system as System);
       return system;
     },
   });
-  if ('message' in found) return found;
-  const own = basename(file, extname(file));
-  return { name: own, system: { ...found.value, title: found.value.title || own } };
+  if ('message' in imported) return imported;
+  const baseName = basename(file, extname(file));
+  return { name: baseName, system: { ...imported.value, title: imported.value.title || baseName } };
 }
 
 function isSystem(value: Partial<System> | undefined): value is System {
   return typeof value?.model === 'function' && typeof value.settings === 'object';
 }
 
-/** Throws if the system cannot be used with its defaults. */
-function check(system: System): void {
+/** Throws if a custom system is malformed or does not work with its own defaults. */
+function assertValidSystem(system: System): void {
   for (const [name, setting] of Object.entries(system.settings)) {
     if (!Number.isFinite((setting as Partial<typeof setting> | undefined)?.default))
       throw new TypeError(
@@ -74,22 +83,23 @@ function check(system: System): void {
   const format: unknown = system.file?.format;
   if (typeof format === 'string' && !formatNames.includes(format as FormatName))
     throw new TypeError(`file.format must be one of ${formatNames.join(', ')}, not ${format}`);
-  if (system.run) checkRun(system);
-  const model = modelOf(system);
-  for (const { use } of detectorsOf(model)) {
+  if (system.run) assertValidRun(system);
+  const model = buildDefaultModel(system);
+  for (const { use } of listDetectors(model)) {
     if (!Object.hasOwn(detectors, use))
       throw new TypeError(
         `model() uses the unknown detector "${use}"${didYouMean(use, Object.keys(detectors))}`,
       );
   }
-  const wrong = modelProblem(model);
-  if (wrong) throw new TypeError(`model() returns an invalid ${pathName(wrong.path)}: ${wrong.message}`);
+  const invalidParam = modelProblem(model);
+  if (invalidParam)
+    throw new TypeError(`model() returns an invalid ${pathName(invalidParam.path)}: ${invalidParam.message}`);
   const problem = system.problem?.(defaultsOf(system));
   if (problem !== undefined) throw new TypeError(`problem() rejects the defaults: ${problem}`);
 }
 
-/** Without opinions of its members, a run would say nothing. */
-function checkRun(system: System): void {
+/** Throws if the system's `run` is malformed, or if its log cannot show which node suspects which peer. */
+function assertValidRun(system: System): void {
   const { log, run } = system;
   if (!log)
     throw new TypeError(
@@ -110,16 +120,19 @@ function checkRun(system: System): void {
   firstProcesses(system, defaultsOf(system));
 }
 
-function detectorsOf({ use, with: params, holder }: Model): Pick<Model, 'use' | 'with'>[] {
+function listDetectors({ use, with: params, holder }: Model): Pick<Model, 'use' | 'with'>[] {
   return [{ use, with: params }, ...(holder ? [holder] : [])];
 }
 
-/** Why no detector can run like this. */
+/**
+ * Returns the first problem with a model's heartbeat interval or detector parameters, or undefined if they
+ * are valid.
+ */
 export function modelProblem(model: Model): Problem | undefined {
   const { interval } = model;
   if (!(interval > 0 && Number.isFinite(interval)))
     return { path: ['interval'], message: `must be greater than 0, not ${interval}` };
-  return detectorsOf(model)
+  return listDetectors(model)
     .flatMap(({ use, with: params }) => {
       const model = { use, with: params };
       const { params: schema } = definitionOf(model);
@@ -130,7 +143,7 @@ export function modelProblem(model: Model): Problem | undefined {
     .map((problem) => ({ ...problem, path: ['with', ...problem.path] }))[0];
 }
 
-function modelOf(system: System): Model {
+function buildDefaultModel(system: System): Model {
   try {
     return system.model(defaultsOf(system));
   } catch (error) {

@@ -1,4 +1,7 @@
-/** The detector that models a system: its parameters as texts, as numbers, and for other heartbeat intervals, and the silence that it allows. */
+/**
+ * Helpers for the detector that models a system. They format, parse and scale its parameters, and compute the
+ * longest silence that it tolerates.
+ */
 import { detectors } from '../../../../detectors/index.ts';
 import { wrappers } from '../../../../detectors/wrappers/index.ts';
 import { type DetectorDefinition, wrappable } from '../../../base/detector.ts';
@@ -12,33 +15,38 @@ export function definitionOf({ use }: ModelledDetector): DetectorDefinition {
   return wrappable(detectors[use]!, wrappers);
 }
 
-/** As in scenarios, where durations have a unit. */
+/** Returns the detector's parameters as a scenario writes them, where durations have a unit. */
 export function writtenParams(model: ModelledDetector): Record<string, unknown> {
   return asWritten(definitionOf(model).params, model.with);
 }
 
-/** As the detector takes them. */
+/** Returns the detector's parameters after validation, in the form that its `create` function takes. */
 export function parsedParams(model: ModelledDetector): Record<string, unknown> {
   return definitionOf(model).params.parse(writtenParams(model)) as Record<string, unknown>;
 }
 
-/** Whether the detector takes these parameters. */
+/** Returns whether the detector accepts the model's parameters. */
 export function isPossible(model: ModelledDetector): boolean {
   return definitionOf(model).params.safeParse(writtenParams(model)).success;
 }
 
-/** How long a system can wait before it looks at its deadlines again. */
+/**
+ * Returns the interval at which the system checks its deadlines, or 0 if it reacts to a deadline immediately.
+ */
 export function checkPeriodOf(model: ModelledDetector): Ms {
   return (parsedParams(model)['check'] as Ms | undefined) ?? 0;
 }
 
-/** The same detector for heartbeats that come `factor` times as far apart: all durations are multiplied. */
+/**
+ * Returns the detector's parameters for a heartbeat interval that is `factor` times as long, by scaling the
+ * durations.
+ */
 export function scaledParams(model: ModelledDetector, factor: number): Record<string, unknown> {
   const durations = durationsOf(definitionOf(model).params);
   return Object.fromEntries(
     Object.entries(model.with).map(([name, value]) => {
-      if (typeof value === 'string') return [name, scaledText(value, factor)];
-      // how long answers take has nothing to do with how often they come
+      if (typeof value === 'string') return [name, scaleDurationsInText(value, factor)];
+      // `answerTimeout` is not scaled, because response times do not depend on the heartbeat interval.
       return [
         name,
         durations.has(name)
@@ -49,8 +57,10 @@ export function scaledParams(model: ModelledDetector, factor: number): Record<st
   );
 }
 
-/** Systems of users may write durations as texts, such as `2s` or `drop-above:2s`. */
-function scaledText(text: string, factor: number): string {
+/**
+ * Scales the durations in a string parameter. Custom systems may write them as in `2s` or `drop-above:2s`.
+ */
+function scaleDurationsInText(text: string, factor: number): string {
   return text
     .split(':')
     .map((part) => {
@@ -60,17 +70,20 @@ function scaledText(text: string, factor: number): string {
     .join(':');
 }
 
-/** No system remembers more heartbeats than this. */
+/** The largest window of past heartbeats that any system's detector uses. */
 export const REMEMBERED = 1000;
 
-/** The longest silence until the system suspects a peer whose heartbeats were regular. */
+/** Returns the longest silence before the system suspects a peer whose heartbeats had been regular. */
 export function toleratedSilence(system: System, values: Values = defaultsOf(system)): Ms {
   const model = system.model(values);
-  // a check can come just before the deadline, and the next one is a whole period later
+  // A periodic check can run just before the deadline, and the next check is then a whole period later.
   return toleratedBy(model) + checkPeriodOf(model);
 }
 
-/** The same if a check comes at once. */
+/**
+ * Returns the longest timeout that the detector sets after regular heartbeats, without the delay of a
+ * periodic check.
+ */
 export function toleratedBy(model: ModelledDetector & { readonly interval: Ms }): Ms {
   const { interval } = model;
   const { check: _, ...params } = parsedParams(model);

@@ -1,4 +1,7 @@
-/** A system as people write it after `--system`: `akka`, or with values, as in `akka:acceptable-heartbeat-pause=5s,threshold=10`. */
+/**
+ * Parses and formats the value of `--system`: a name such as `akka`, optionally with settings, as in
+ * `akka:acceptable-heartbeat-pause=5s,threshold=10`.
+ */
 import { parseAssignments } from '../../../base/util/assignments.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { formatDurationExact } from '../../../base/util/format-time.ts';
@@ -6,22 +9,25 @@ import { readValue } from '../settings/check.ts';
 import { type System, settingNamed, type Values } from './define.ts';
 import { loadSystem } from './load.ts';
 
-/** A setting that is given more than once, also under a former name, has its last value and is listed in `repeated`. */
+/**
+ * Parses a `--system` value and loads the system. If a setting is given more than once, under any of its
+ * names, the last value wins and the setting is listed in `repeated`.
+ */
 export async function systemAsWritten(
-  written: string,
+  spec: string,
   folder: string,
   where = 'flag --system',
 ): Promise<{ name: string; system: System; values: Values; repeated: string[] }> {
-  const [, own = '', given] = /^((?:[A-Za-z]:[\\/])?[^=]*?)(?::([^:=]+=.*))?$/.exec(written) ?? [];
-  const { name, system } = await loadSystem(own, folder);
-  const values = parseAssignments(given ?? []).map(({ name: own, value = '' }) => {
-    const key = settingNamed(system, own);
+  const [, systemName = '', assignments] = /^((?:[A-Za-z]:[\\/])?[^=]*?)(?::([^:=]+=.*))?$/.exec(spec) ?? [];
+  const { name, system } = await loadSystem(systemName, folder);
+  const values = parseAssignments(assignments ?? []).map(({ name: settingName, value = '' }) => {
+    const key = settingNamed(system, settingName);
     if (key === undefined)
-      throw new FlatlineError('unknown-name', `${own} is not a setting of ${system.title}`, {
+      throw new FlatlineError('unknown-name', `${settingName} is not a setting of ${system.title}`, {
         where,
         fix: `use ${Object.keys(system.settings).join(', ')}`,
       });
-    // a settings file may leave out the unit, but here nobody knows which one it means
+    // A settings file may omit the unit, but on the command line a bare number is ambiguous.
     if (system.settings[key]!.unit === 'duration' && /^[\d.]+$/.test(value))
       throw new FlatlineError('invalid-value', `${key}=${value} has no unit`, {
         where,
@@ -34,11 +40,11 @@ export async function systemAsWritten(
   return { name, system, values: Object.fromEntries(values), repeated };
 }
 
-/** As `systemAsWritten` reads it, without defaults. */
+/** Formats a system and its non-default values as a `--system` value, which `systemAsWritten` can parse. */
 export function writeSystem(name: string, { settings }: System, values: Values): string {
-  const given = Object.entries(values).filter(([key, value]) => value !== settings[key]?.default);
-  const written = given.map(
+  const changed = Object.entries(values).filter(([key, value]) => value !== settings[key]?.default);
+  const assignments = changed.map(
     ([key, value]) => `${key}=${settings[key]!.unit === 'number' ? value : formatDurationExact(value)}`,
   );
-  return [name, ...(written.length > 0 ? [written.join(',')] : [])].join(':');
+  return [name, ...(assignments.length > 0 ? [assignments.join(',')] : [])].join(':');
 }

@@ -1,61 +1,82 @@
-/** Which values flatline offers to operators. */
+/** Chooses the alternative setting values that flatline may recommend for a system. */
 import type { Ms } from '../../../base/model.ts';
 import type { System, Values } from './define.ts';
 
-/** Whether the system starts with these values, and does what they say. */
+/** Returns whether the system accepts these values, and none of them is harmful or without effect. */
 export function isSensible(system: System, values: Values): boolean {
   return system.problem?.(values) === undefined && system.warning?.(values) === undefined;
 }
 
-/** Sets one value, and what has to change with it. */
+/** Returns the values with one setting changed, along with any settings that must change with it. */
 export function withValue(system: System, values: Values, name: string, value: number): Values {
   const changed = { ...values, [name]: value };
   return value === values[name] ? values : { ...changed, ...system.together?.(changed, name) };
 }
 
-/** Changes of more values would be hard to explain. */
-const MOST_CHANGES = 2;
+/**
+ * The most settings that one recommendation varies. A judgement call: larger changes would be hard to
+ * explain.
+ */
+const MAX_TUNED_SETTINGS = 2;
 
-/** The settings that operators change, the usual one first. */
+/**
+ * Returns the names of the settings that `tune` varies, starting with the setting that operators usually
+ * change.
+ */
 export function tunable({ settings }: System): string[] {
   return Object.keys(settings)
     .filter((name) => settings[name]!.values.length > 0)
-    .slice(0, MOST_CHANGES);
+    .slice(0, MAX_TUNED_SETTINGS);
 }
 
-/** Other values of these settings, in all combinations that make sense. */
-export function otherValues(system: System, today: Values): Values[] {
-  let all: Values[] = [today];
+/**
+ * Returns every recommendable combination of values for the tunable settings, except the current combination.
+ */
+export function otherValues(system: System, current: Values): Values[] {
+  let combinations: Values[] = [current];
   for (const name of tunable(system)) {
-    const others = system.settings[name]!.values.filter((value) => value !== today[name]);
-    all = all.flatMap((one) => [one, ...others.map((value) => withValue(system, one, name, value))]);
+    const others = system.settings[name]!.values.filter((value) => value !== current[name]);
+    combinations = combinations.flatMap((combination) => [
+      combination,
+      ...others.map((value) => withValue(system, combination, name, value)),
+    ]);
   }
-  return all.slice(1).filter((values) => isSensible(system, values));
+  return combinations.slice(1).filter((values) => isSensible(system, values));
 }
 
-/** Hardly any more work for senders, and enough for all slower systems. */
-const USUAL_RECORDING: Ms = 1000;
+/**
+ * The default heartbeat interval for recording a trace. A judgement call: it adds almost no load on the
+ * senders, and it is short enough for every system with a longer interval.
+ */
+const DEFAULT_RECORDING_INTERVAL_MS: Ms = 1000;
 
-/** The heartbeat interval of a recording that can show these values and all others that are offered. */
-export function recordingInterval(system: System, today: Values): Ms {
-  const intervals = [today, ...otherValues(system, today)].flatMap((values) => {
+/**
+ * Returns the heartbeat interval at which to record a trace, so that the trace can evaluate the current
+ * values and all alternatives.
+ */
+export function recordingInterval(system: System, current: Values): Ms {
+  const intervals = [current, ...otherValues(system, current)].flatMap((values) => {
     const { interval, holder } = system.model(values);
     return [interval, holder?.interval ?? interval];
   });
-  return Math.min(USUAL_RECORDING, Math.floor(Math.min(...intervals)));
+  return Math.min(DEFAULT_RECORDING_INTERVAL_MS, Math.floor(Math.min(...intervals)));
 }
 
-/** Values that are not offered, not even with another change, by the reason. */
-export function leftOut(system: System, today: Values): ReadonlyMap<string, readonly [string, number][]> {
-  const offered = otherValues(system, today);
-  const all = tunable(system).flatMap((name) =>
+/**
+ * Returns the setting values that are never recommended, not even together with another change, grouped by
+ * the reason.
+ */
+export function leftOut(system: System, current: Values): ReadonlyMap<string, readonly [string, number][]> {
+  const alternatives = otherValues(system, current);
+  const exclusions = tunable(system).flatMap((name) =>
     system.settings[name]!.values.flatMap((value): { why: string; what: [string, number] }[] => {
-      const values = withValue(system, today, name, value);
-      const isOffered = value === today[name] || offered.some((one) => one[name] === value);
-      const why = isOffered ? undefined : (system.problem?.(values) ?? system.warning?.(values));
+      const values = withValue(system, current, name, value);
+      const isIncluded =
+        value === current[name] || alternatives.some((alternative) => alternative[name] === value);
+      const why = isIncluded ? undefined : (system.problem?.(values) ?? system.warning?.(values));
       return why === undefined ? [] : [{ why, what: [name, value] }];
     }),
   );
-  const reasons = Map.groupBy(all, ({ why }) => why);
-  return new Map([...reasons].map(([why, same]) => [why, same.map(({ what }) => what)]));
+  const reasons = Map.groupBy(exclusions, ({ why }) => why);
+  return new Map([...reasons].map(([why, group]) => [why, group.map(({ what }) => what)]));
 }

@@ -1,6 +1,7 @@
 /**
- * What a system survives, and what follows a crash: found by replaying its model, so without a recording. Much depends on luck, such as how much
- * of a heartbeat interval has passed when trouble begins.
+ * Predicts which disruptions a system survives and how long its failover takes, by replaying its model
+ * without a trace. The results depend on chance, such as how much of a heartbeat interval has passed when the
+ * disruption begins.
  */
 import type { Ms } from '../../../base/model.ts';
 import { sumBy } from '../../../base/stats/arrays.ts';
@@ -8,83 +9,114 @@ import { surelyRepeatedBefore } from '../../../trace/generate/tcp.ts';
 import type { ModelledDetector, System, Values } from './define.ts';
 import { checkPeriodOf, definitionOf, parsedParams, REMEMBERED } from './modelled-detector.ts';
 
-/** A new number from 0 to 1 at each call. The first is the part of a heartbeat interval that has passed. */
-type Luck = () => number;
+/**
+ * Returns a new number between 0 and 1 on each call. The first number is the fraction of the heartbeat
+ * interval that has passed when the fault begins.
+ */
+type RandomSource = () => number;
 
-/** What can keep heartbeats away although nobody has crashed. */
-type Trouble =
-  /** The process stands still. */
+/** A fault that delays or drops heartbeats although no node has crashed. */
+type Disruption =
+  /** The process is frozen. */
   | 'pause'
-  /** The network loses everything. */
+  /** The network drops all packets. */
   | 'outage'
-  /** What the holder of a lease must reach refuses connections, as during a restart. */
+  /** The service that a lease holder must reach refuses connections, as it does during a restart. */
   | 'refusal';
 
+/**
+ * Predictions for one configuration of a system. Each prediction depends on the random numbers that it is
+ * given.
+ */
 export interface Outlook {
-  /** The longest trouble of a kind that does no harm. */
-  survives(trouble: Trouble, luck: Luck, roundTrip?: Ms): Ms;
-  /** Time from a crash until what follows has happened. */
-  takeover(luck: Luck): Ms;
-  /** How many heartbeats in a row must get lost for a suspicion; Infinity if the network sends them again. */
-  losses(luck: Luck): number;
+  /** Returns the longest disruption of this kind that causes no false positive. */
+  survives(disruption: Disruption, random: RandomSource, roundTrip?: Ms): Ms;
+  /** Returns the time from a crash until the system has recovered, for example by electing a new leader. */
+  takeover(random: RandomSource): Ms;
+  /**
+   * Returns how many consecutive heartbeats must be lost to cause a suspicion, or Infinity if the transport
+   * retransmits lost heartbeats.
+   */
+  losses(random: RandomSource): number;
 }
 
-/** @param repeated the longest outage after which TCP delivers lost data in time */
+/**
+ * Builds the predictions for a system with the given setting values.
+ * @param repeated returns the longest network outage after which TCP still retransmits lost data by the time
+ * `end`
+ */
 export function outlookOf(
   system: System,
   values: Values,
   repeated: (end: Ms, roundTrip: Ms) => Ms = surelyRepeatedBefore,
 ): Outlook {
-  const { holder, ...own } = system.model(values);
-  const others = silencesOf(own);
-  const leader = holder && silencesOf(holder);
-  // one that tries more often than it renews tries again and again
-  const triesAlways = holder !== undefined && holder.interval < own.interval;
-  const { interval } = holder ?? own;
-  const isAlone = system.transport === 'oneshot';
-  const outage = (passed: number, silence: Ms, roundTrip: Ms, alone: boolean): Ms => {
-    if (triesAlways) return silence;
-    const kept = alone
-      ? beatsWithin(silence, interval) - 1
+  const { holder, ...observer } = system.model(values);
+  const observerTimeout = createTimeoutSampler(observer);
+  const holderTimeout = holder && createTimeoutSampler(holder);
+  // A holder whose interval is shorter than the renewal interval retries continuously.
+  const retriesContinuously = holder !== undefined && holder.interval < observer.interval;
+  const { interval } = holder ?? observer;
+  const isOneshot = system.transport === 'oneshot';
+  const survivableOutage = (passed: number, silence: Ms, roundTrip: Ms, dropsHeartbeats: boolean): Ms => {
+    if (retriesContinuously) return silence;
+    const spareIntervals = dropsHeartbeats
+      ? countHeartbeatsWithin(silence, interval) - 1
       : repeated(silence - interval, roundTrip) / interval;
-    return Math.max(0, (1 - passed + kept) * interval);
+    return Math.max(0, (1 - passed + spareIntervals) * interval);
   };
   return {
-    survives(trouble, luck, roundTrip = 0) {
-      const passed = luck();
-      // if a leader pauses, it usually loses its lease only when the others take it
-      const lost = holder?.final ? leader! : others;
-      if (trouble === 'pause') return Math.max(0, lost(luck) - passed * own.interval);
-      return outage(passed, (leader ?? others)(luck), roundTrip, isAlone || trouble === 'refusal');
+    survives(disruption, random, roundTrip = 0) {
+      const passed = random();
+      // A paused leader usually loses its lease only when another node acquires it.
+      const leaseTimeout = holder?.final ? holderTimeout! : observerTimeout;
+      if (disruption === 'pause') return Math.max(0, leaseTimeout(random) - passed * observer.interval);
+      return survivableOutage(
+        passed,
+        (holderTimeout ?? observerTimeout)(random),
+        roundTrip,
+        isOneshot || disruption === 'refusal',
+      );
     },
-    takeover(luck) {
-      const passed = luck();
-      const noticed = (): Ms => others(luck);
-      const all = system.crash?.takes?.(noticed, luck, values) ?? noticed();
-      return all - passed * own.interval;
+    takeover(random) {
+      const passed = random();
+      const detectionTime = (): Ms => observerTimeout(random);
+      const sinceLastHeartbeat = system.crash?.takes?.(detectionTime, random, values) ?? detectionTime();
+      return sinceLastHeartbeat - passed * observer.interval;
     },
-    losses(luck) {
-      luck();
-      return isAlone ? beatsWithin(others(luck), own.interval) : Number.POSITIVE_INFINITY;
+    losses(random) {
+      random();
+      return isOneshot
+        ? countHeartbeatsWithin(observerTimeout(random), observer.interval)
+        : Number.POSITIVE_INFINITY;
     },
   };
 }
 
-/** How many more heartbeats can arrive in time. One that arrives at the very end is too late. */
-function beatsWithin(silence: Ms, interval: Ms): number {
+/**
+ * Returns how many further heartbeats can arrive before the timeout. A heartbeat exactly at the deadline is
+ * too late.
+ */
+function countHeartbeatsWithin(silence: Ms, interval: Ms): number {
   return Math.ceil(silence / interval - 1e-9) - 1;
 }
 
-/** When a detector that counts periods starts to count, as parts of a period. */
+/**
+ * The offsets, as fractions of a period, at which a detector that counts missed periods may start counting.
+ */
 const PHASES = [...Array.from({ length: 8 }, (_, i) => i / 8), 1 - 1e-9];
 
-/** The silence that a detector tolerates after regular heartbeats. */
-function silencesOf(model: ModelledDetector & { readonly interval: Ms }): (luck: Luck) => Ms {
+/**
+ * Returns a function that samples the silence that the detector tolerates after regular heartbeats. The
+ * samples vary with the detector's phase and with the timing of its periodic check.
+ */
+function createTimeoutSampler(
+  model: ModelledDetector & { readonly interval: Ms },
+): (random: RandomSource) => Ms {
   const { check: _, ...params } = parsedParams(model);
   const { interval } = model;
   const check = checkPeriodOf(model);
   const definition = definitionOf(model);
-  const all = PHASES.map((phase) => {
+  const timeouts = PHASES.map((phase) => {
     const detector = definition.create(params, { interval, phase });
     let silence = 0;
     for (let seq = 0; seq <= REMEMBERED; seq++) {
@@ -93,49 +125,60 @@ function silencesOf(model: ModelledDetector & { readonly interval: Ms }): (luck:
     }
     return silence;
   }).sort((a, b) => a - b);
-  const depends = all.at(-1)! > all[0]!;
-  return (luck) =>
-    (depends ? all[Math.floor(luck() * all.length)]! : all[0]!) + (check > 0 ? luck() * check : 0);
+  const dependsOnPhase = timeouts.at(-1)! > timeouts[0]!;
+  return (random) =>
+    (dependsOnPhase ? timeouts[Math.floor(random() * timeouts.length)]! : timeouts[0]!) +
+    (check > 0 ? random() * check : 0);
 }
 
-// All kinds of luck.
+// The functions below evaluate a prediction over many sets of random numbers.
 
-/** More than any system needs. */
-const DRAWS = 7;
+/** The size of each set of random numbers, which is more than any system's prediction draws. */
+const MAX_DRAWS = 7;
 const ALMOST_ONE = 1 - 1e-9;
 
-function lucky(numbers: readonly number[]): Luck {
+function replayNumbers(numbers: readonly number[]): RandomSource {
   let next = 0;
   return () => numbers[next++]!;
 }
 
-/** The best and the worst of each kind. */
-const corners = Array.from({ length: 2 ** DRAWS }, (_, i) =>
-  Array.from({ length: DRAWS }, (__, j) => ((i >> j) & 1 ? ALMOST_ONE : 0)),
+/** Every combination of the lowest and the highest value for each random number. */
+const corners = Array.from({ length: 2 ** MAX_DRAWS }, (_, i) =>
+  Array.from({ length: MAX_DRAWS }, (__, j) => ((i >> j) & 1 ? ALMOST_ONE : 0)),
 );
 
-/** Spread evenly, and the same at each call: multiples of the powers of the root of x^(n+1) = x + 1. */
-const spread = (() => {
+/**
+ * Evenly spread, deterministic sets of numbers (a low-discrepancy sequence): the multiples of the inverse
+ * powers of the root of x^(n+1) = x + 1, modulo 1.
+ */
+const evenSamples = (() => {
   let root = 1.1;
-  for (let i = 0; i < 50; i++) root = (1 + root) ** (1 / (DRAWS + 1));
+  for (let i = 0; i < 50; i++) root = (1 + root) ** (1 / (MAX_DRAWS + 1));
   return Array.from({ length: 500 }, (_, i) =>
-    Array.from({ length: DRAWS }, (__, j) => (0.5 + (i + 1) * root ** -(j + 1)) % 1),
+    Array.from({ length: MAX_DRAWS }, (__, j) => (0.5 + (i + 1) * root ** -(j + 1)) % 1),
   );
 })();
 
-/** However unlucky the moment. */
-export function always(time: (luck: Luck) => Ms): Ms {
-  return Math.min(...corners.map((one) => time(lucky(one))));
+/**
+ * Returns the minimum of a predicted time over the extremes of chance, which is the time that is guaranteed.
+ */
+export function always(time: (random: RandomSource) => Ms): Ms {
+  return Math.min(...corners.map((draws) => time(replayNumbers(draws))));
 }
 
-export function atWorst(time: (luck: Luck) => Ms): Ms {
-  return Math.max(...corners.map((one) => time(lucky(one))));
+/** Returns the maximum of a predicted time over the extremes of chance. */
+export function atWorst(time: (random: RandomSource) => Ms): Ms {
+  return Math.max(...corners.map((draws) => time(replayNumbers(draws))));
 }
 
-export function typically(time: (luck: Luck) => Ms): Ms {
-  return spread.map((one) => time(lucky(one))).sort((a, b) => a - b)[spread.length / 2]!;
+/** Returns the median of a predicted time over evenly spread random numbers. */
+export function typically(time: (random: RandomSource) => Ms): Ms {
+  return evenSamples.map((draws) => time(replayNumbers(draws))).sort((a, b) => a - b)[
+    evenSamples.length / 2
+  ]!;
 }
 
-export function onAverage(value: (luck: Luck) => number): number {
-  return sumBy(spread, (one) => value(lucky(one))) / spread.length;
+/** Returns the mean of a predicted value over evenly spread random numbers. */
+export function onAverage(value: (random: RandomSource) => number): number {
+  return sumBy(evenSamples, (draws) => value(replayNumbers(draws))) / evenSamples.length;
 }

@@ -1,6 +1,6 @@
 import type { Ask, Endpoint, Member, ProgramSource, RealSystem } from './shared/define.ts';
 
-const CLIENTS = 2379;
+const CLIENT_PORT = 2379;
 
 export const ETCD: ProgramSource = {
   program: 'etcd',
@@ -14,24 +14,25 @@ export const ETCD: ProgramSource = {
 export const etcd: RealSystem = {
   install: ETCD,
   members: 3,
-  start: (me, all) => [
+  start: (node, nodes) => [
     {
       command: ['etcd', '--config-file', 'etcd.yaml'],
-      files: { 'etcd.yaml': etcdFile(me, all) },
+      files: { 'etcd.yaml': etcdFile(node, nodes) },
       ready: /ready to serve client requests|serving client traffic/,
     },
   ],
   settle: 3000,
-  // logs name members by ids, and each writes its own when it starts
+  // etcd's log names nodes by id, and each node logs its own id at startup.
   idOf: (line) => /"local-member-id":"(\w+)"/.exec(line)?.[1],
   judges: 'leader',
   leads: [/elected leader (?<peer>\w+)/, /changed leader from \w+ to (?<peer>\w+)/],
   client: {
     usual: { name: 'etcdctl 3.6', patience: 5000 },
-    // as its own client does: the first member that answers, and another one after a failure
-    async find(all, ask) {
-      for (const { address } of all) {
-        const to = { address, port: CLIENTS };
+    // Like etcd's own client, this uses the first node that responds, and switches to another node after a
+    // failure.
+    async find(nodes, ask) {
+      for (const { address } of nodes) {
+        const to = { address, port: CLIENT_PORT };
         const answer = await call(ask, to, '/v3/maintenance/status', {}).catch(() => undefined);
         if (answer) return to;
       }
@@ -41,31 +42,35 @@ export const etcd: RealSystem = {
       await call(ask, to, '/v3/kv/put', { key: btoa(`flatline/${number}`), value: '' });
     },
     async read(from, ask) {
-      const all = { key: btoa('flatline/'), range_end: btoa('flatline0'), keys_only: true };
-      const { kvs = [] } = await call(ask, from, '/v3/kv/range', all);
+      const range = { key: btoa('flatline/'), range_end: btoa('flatline0'), keys_only: true };
+      const { kvs = [] } = await call(ask, from, '/v3/kv/range', range);
       return kvs.map(({ key }) => Number(atob(key).split('/')[1]));
     },
   },
 };
 
-/** With a file, etcd ignores all flags. */
-export function etcdFile({ name, address }: Member, all: readonly Member[]): string {
+/**
+ * Returns the contents of etcd.yaml for one node. Every option is in this file, because etcd ignores all
+ * flags when it has a config file.
+ */
+export function etcdFile({ name, address }: Member, nodes: readonly Member[]): string {
   const peers = `http://${address}:2380`;
-  const clients = `http://${address}:${CLIENTS}`;
+  const clients = `http://${address}:${CLIENT_PORT}`;
   return [
     `name: ${name}`,
     'data-dir: data',
     'logger: zap',
-    // on by default, except with a file
+    // The gRPC gateway is on by default, except when etcd reads a config file.
     'enable-grpc-gateway: true',
-    `initial-cluster: ${all.map((one) => `${one.name}=http://${one.address}:2380`).join(',')}`,
+    `initial-cluster: ${nodes.map((peer) => `${peer.name}=http://${peer.address}:2380`).join(',')}`,
     `initial-advertise-peer-urls: ${peers}`,
     `listen-peer-urls: ${peers}`,
     `advertise-client-urls: ${clients}`,
     `listen-client-urls: ${clients}`,
     'heartbeat-interval: 100',
     'election-timeout: 1000',
-    // as since 3.5 by default: a member that was cut off does not disturb the others when it comes back
+    // Pre-vote, the default since etcd 3.5, keeps a partitioned node from disrupting the cluster when it
+    // returns.
     'pre-vote: true',
     '',
   ].join('\n');
@@ -75,9 +80,12 @@ interface Answer {
   readonly kvs?: readonly { readonly key: string }[];
 }
 
-/** With HTTP/1.0, the server closes the connection behind its answer. */
-async function call(ask: Ask, to: Endpoint, path: string, what: object): Promise<Answer> {
-  const body = JSON.stringify(what);
+/**
+ * Posts a JSON request to etcd's gRPC gateway. With HTTP/1.0, the server closes the connection after its
+ * response.
+ */
+async function call(ask: Ask, to: Endpoint, path: string, payload: object): Promise<Answer> {
+  const body = JSON.stringify(payload);
   const request = `POST ${path} HTTP/1.0\r\nHost: ${to.address}\r\nContent-Length: ${body.length}\r\n\r\n${body}`;
   const answer = new TextDecoder().decode(await ask(to, request));
   const [head = '', json = ''] = answer.split('\r\n\r\n');

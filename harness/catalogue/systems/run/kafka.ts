@@ -1,11 +1,14 @@
 import { int, intAt, sized } from './shared/big-endian.ts';
 import type { Ask, Endpoint, RealSystem } from './shared/define.ts';
 
-const CLIENTS = 9092;
-const CONTROLLERS = 9093;
+const CLIENT_PORT = 9092;
+const CONTROLLER_PORT = 9093;
 const TOPIC = 'flatline';
 
-/** Each member is a broker and a controller. One of the controllers judges all brokers, and tells the others. */
+/**
+ * Starts a Kafka cluster in which every node is both a broker and a controller. The active controller
+ * monitors all brokers and informs the other controllers.
+ */
 export const kafka: RealSystem = {
   install: {
     program: 'kafka',
@@ -14,7 +17,7 @@ export const kafka: RealSystem = {
     megabytes: 44,
   },
   members: 3,
-  start: ({ number, address }, all) => [
+  start: ({ number, address }, nodes) => [
     {
       command: [
         'kafka',
@@ -30,9 +33,9 @@ export const kafka: RealSystem = {
         'server.properties': [
           'process.roles=broker,controller',
           `node.id=${number}`,
-          `controller.quorum.voters=${all.map((one) => `${one.number}@${one.address}:${CONTROLLERS}`).join(',')}`,
+          `controller.quorum.voters=${nodes.map((peer) => `${peer.number}@${peer.address}:${CONTROLLER_PORT}`).join(',')}`,
           'controller.listener.names=CONTROLLER',
-          `listeners=PLAINTEXT://${address}:${CLIENTS},CONTROLLER://${address}:${CONTROLLERS}`,
+          `listeners=PLAINTEXT://${address}:${CLIENT_PORT},CONTROLLER://${address}:${CONTROLLER_PORT}`,
           'log.dirs=data',
           'default.replication.factor=3',
           'min.insync.replicas=2',
@@ -40,7 +43,7 @@ export const kafka: RealSystem = {
           'broker.heartbeat.interval.ms=2000',
           '',
         ].join('\n'),
-        // what `kafka-storage format` writes
+        // This file replaces a run of `kafka-storage format`, which would write it.
         'data/meta.properties': `version=1\ncluster.id=ZmxhdGxpbmVmbGF0bGluZQ\nnode.id=${number}\n`,
       },
       ready: /Kafka Server started/,
@@ -51,41 +54,47 @@ export const kafka: RealSystem = {
   judges: 'one',
   controls: [/Becoming the active controller at epoch/],
   announcesShutdown: true,
-  // if the controller that judges crashes, the next one gives all brokers a new session
+  // If the active controller crashes, its successor starts a new session for every broker, which delays
+  // detection.
   slower: 5000,
-  // the partition that the client writes to
+  // The leader that counts is the leader of the partition to which the client writes.
   leads: [/Leader flatline-0 with topic id .* starts at leader epoch/],
   client: {
     usual: { name: 'Kafka’s Java producer', patience: 30_000 },
-    async find(all, ask) {
-      const to = { address: all[0]!.address, port: CLIENTS };
-      // this also creates the topic
-      const answer = await call(ask, to, METADATA, [...int(1), ...text(TOPIC)]);
-      const leader = intAt(answer, behindTopic(answer) + 11);
-      const member = all.find(({ number }) => number === leader);
+    async find(nodes, ask) {
+      const to = { address: nodes[0]!.address, port: CLIENT_PORT };
+      // The metadata request also creates the topic.
+      const answer = await call(ask, to, METADATA, [...int(1), ...encodeString(TOPIC)]);
+      const leader = intAt(answer, findOffsetAfterTopic(answer) + 11);
+      const member = nodes.find(({ number }) => number === leader);
       if (!member) throw new Error('the partition has no leader');
-      return { address: member.address, port: CLIENTS };
+      return { address: member.address, port: CLIENT_PORT };
     },
     write: (number, to, ask) => produce(ask, to, `write ${number};`),
     async read(from, ask) {
-      // a new leader shows what was confirmed before only when it has confirmed something itself
+      // A new leader exposes earlier acknowledged records only after it has acknowledged a record itself.
       await produce(ask, from, 'end');
-      // as a consumer, without waiting, from the first record on
-      const options = [...int(-1), ...int(0), ...int(0), ...MOST, 0];
-      const partition = [...int(1), ...int(0), ...int(0, 8), ...MOST];
-      const answer = await call(ask, from, FETCH, [...options, ...int(1), ...text(TOPIC), ...partition]);
+      // The request fetches as a consumer, without waiting, starting at the first record.
+      const options = [...int(-1), ...int(0), ...int(0), ...MAX_FETCH_BYTES, 0];
+      const partition = [...int(1), ...int(0), ...int(0, 8), ...MAX_FETCH_BYTES];
+      const answer = await call(ask, from, FETCH, [
+        ...options,
+        ...int(1),
+        ...encodeString(TOPIC),
+        ...partition,
+      ]);
       return Array.from(latin1(answer).matchAll(/write (\d+);/g), ([, number]) => Number(number));
     },
   },
 };
 
-/** Types of requests, with their oldest versions that Kafka 4 still knows. */
+/** Kafka request types, as pairs of API key and the oldest version that Kafka 4 supports. */
 const PRODUCE = [0, 3] as const;
 const FETCH = [1, 4] as const;
 const METADATA = [3, 1] as const;
 
-/** Bytes to read. */
-const MOST = int(1e9);
+/** The encoded limit on the number of bytes that a fetch returns. */
+const MAX_FETCH_BYTES = int(1e9);
 
 async function call(
   ask: Ask,
@@ -93,50 +102,67 @@ async function call(
   [type, version]: readonly [number, number],
   request: readonly number[],
 ): Promise<Uint8Array> {
-  const message = sized([...int(type, 2), ...int(version, 2), ...int(0), ...text('flatline'), ...request]);
+  const message = sized([
+    ...int(type, 2),
+    ...int(version, 2),
+    ...int(0),
+    ...encodeString('flatline'),
+    ...request,
+  ]);
   const isWhole = (answer: Uint8Array): boolean =>
     answer.length >= 4 && answer.length >= 4 + intAt(answer, 0);
   return ask(to, Uint8Array.from(message), isWhole);
 }
 
-/** Resolves when all replicas in sync have the record. */
+/** Writes one record, and resolves when all in-sync replicas have it. */
 async function produce(ask: Ask, to: Endpoint, value: string): Promise<void> {
   const noTransaction = int(-1, 2);
   const allReplicas = int(-1, 2);
   const timeout = int(500);
-  const partition = [...int(1), ...int(0), ...sized(batchOf(value))];
+  const partition = [...int(1), ...int(0), ...sized(encodeBatch(value))];
   const options = [...noTransaction, ...allReplicas, ...timeout];
-  const answer = await call(ask, to, PRODUCE, [...options, ...int(1), ...text(TOPIC), ...partition]);
-  const problem = intAt(answer, behindTopic(answer) + 8, 2);
+  const answer = await call(ask, to, PRODUCE, [...options, ...int(1), ...encodeString(TOPIC), ...partition]);
+  const problem = intAt(answer, findOffsetAfterTopic(answer) + 8, 2);
   if (problem !== 0) throw new Error(`error ${problem}`);
 }
 
-/** Answers say of the topic how many partitions it has, and then what they know of the only one. */
-function behindTopic(answer: Uint8Array): number {
-  const found = latin1(answer).indexOf(TOPIC);
-  if (found < 0) throw new Error('the topic does not exist');
-  return found + TOPIC.length;
+/**
+ * Returns the offset just after the topic name in a response. The partition count and the data of the only
+ * partition follow from there.
+ */
+function findOffsetAfterTopic(answer: Uint8Array): number {
+  const topicOffset = latin1(answer).indexOf(TOPIC);
+  if (topicOffset < 0) throw new Error('the topic does not exist');
+  return topicOffset + TOPIC.length;
 }
 
-/** One record without a key, a time, headers, and a producer that would send it again. */
-function batchOf(value: string): number[] {
-  const record = [0, 0, 0, small(-1), small(value.length), ...new TextEncoder().encode(value), small(0)];
+/** Encodes a record batch with a single record that has no key, timestamp, headers or producer id. */
+function encodeBatch(value: string): number[] {
+  const record = [
+    0,
+    0,
+    0,
+    smallVarint(-1),
+    smallVarint(value.length),
+    ...new TextEncoder().encode(value),
+    smallVarint(0),
+  ];
   const attributes = int(0, 6);
   const times = int(-1, 16);
   const producer = int(-1, 14);
-  const content = [...attributes, ...times, ...producer, ...int(1), small(record.length), ...record];
+  const content = [...attributes, ...times, ...producer, ...int(1), smallVarint(record.length), ...record];
   const offset = int(0, 8);
   const epoch = int(-1);
   const format = 2;
   return [...offset, ...sized([...epoch, format, ...int(crc32c(content)), ...content])];
 }
 
-/** A number from -64 to 63 in one byte. */
-function small(value: number): number {
+/** Encodes a number from -64 to 63 as a one-byte zigzag varint. */
+function smallVarint(value: number): number {
   return value < 0 ? -2 * value - 1 : 2 * value;
 }
 
-/** Node.js only has another checksum. */
+/** Computes the CRC-32C checksum that Kafka requires. Node.js provides only plain CRC-32. */
 function crc32c(bytes: readonly number[]): number {
   let rest = ~0;
   for (const byte of bytes) {
@@ -146,7 +172,7 @@ function crc32c(bytes: readonly number[]): number {
   return ~rest;
 }
 
-function text(value: string): number[] {
+function encodeString(value: string): number[] {
   return [...int(value.length, 2), ...new TextEncoder().encode(value)];
 }
 

@@ -23,11 +23,14 @@ export const mongodb: RealSystem = {
       ready: /Waiting for connections/,
     },
   ],
-  /** The settings are no file, but part of the replica set. */
-  async form(all, values, ask) {
-    const members = all.map(({ number, address }) => ({ _id: number, host: `${address}:${PORT}` }));
+  /**
+   * Initiates the replica set. The settings under test are part of the replica set's configuration, not of a
+   * file.
+   */
+  async form(nodes, values, ask) {
+    const members = nodes.map(({ number, address }) => ({ _id: number, host: `${address}:${PORT}` }));
     const settings = { electionTimeoutMillis: values['settings.electionTimeoutMillis'] };
-    const to = { address: all[0]!.address, port: PORT };
+    const to = { address: nodes[0]!.address, port: PORT };
     await command(ask, to, { replSetInitiate: { _id: 'flatline', members, settings }, $db: 'admin' });
   },
   settle: 15_000,
@@ -37,15 +40,15 @@ export const mongodb: RealSystem = {
   ],
   client: {
     usual: { name: 'PyMongo 4.20', patience: 20_000 },
-    async find(all, ask) {
-      for (const { address } of all) {
+    async find(nodes, ask) {
+      for (const { address } of nodes) {
         const reply = await command(ask, { address, port: PORT }, { hello: 1, $db: 'admin' }).catch(() => '');
-        const [primary, port] = textIn(reply, 'primary')?.split(':') ?? [];
+        const [primary, port] = findStringField(reply, 'primary')?.split(':') ?? [];
         if (primary !== undefined) return { address: primary, port: Number(port) };
       }
       throw new Error('no member reports a primary');
     },
-    findNewest: (all, ask) => findNewestLeader(all, (member) => viewOf(member, ask)),
+    findNewest: (nodes, ask) => findNewestLeader(nodes, (member) => fetchLeaderView(member, ask)),
     async write(number, to, ask) {
       const documents = [{ _id: `write ${number};` }];
       await command(ask, to, {
@@ -56,47 +59,56 @@ export const mongodb: RealSystem = {
       });
     },
     async read(from, ask) {
-      const all = { find: 'writes', batchSize: 1_000_000, $db: 'flatline' };
-      return Array.from((await command(ask, from, all)).matchAll(/write (\d+);/g), ([, number]) =>
+      const query = { find: 'writes', batchSize: 1_000_000, $db: 'flatline' };
+      return Array.from((await command(ask, from, query)).matchAll(/write (\d+);/g), ([, number]) =>
         Number(number),
       );
     },
   },
 };
 
-/** Only a primary has an `electionId`: an ObjectId of 12 bytes that ends with its election term. */
-async function viewOf({ address }: Member, ask: Ask): Promise<LeaderView | undefined> {
+/**
+ * Returns the node's claim to be the primary, if it makes such a claim. Only a primary has an `electionId`, a
+ * 12-byte ObjectId that ends with the election term.
+ */
+async function fetchLeaderView({ address }: Member, ask: Ask): Promise<LeaderView | undefined> {
   const leader = { address, port: PORT };
   const answer = await send(ask, leader, { hello: 1, $db: 'admin' });
   const label = '\u0007electionId\0';
-  const found = new TextDecoder('latin1').decode(answer).indexOf(label);
-  return found < 0 ? undefined : { leader, epoch: intAt(answer, found + label.length + 8) };
+  const offset = new TextDecoder('latin1').decode(answer).indexOf(label);
+  return offset < 0 ? undefined : { leader, epoch: intAt(answer, offset + label.length + 8) };
 }
 
-/** Sends a command without MongoDB's driver. */
-function send(ask: Ask, to: Endpoint, what: object): Promise<Uint8Array> {
-  const message = [...int(0), 0, ...bson(what)];
-  const header = [message.length + 16, 1, 0, 2013].flatMap(int);
+/** Sends a command over MongoDB's wire protocol, without the driver, and resolves with the raw response. */
+function send(ask: Ask, to: Endpoint, document: object): Promise<Uint8Array> {
+  const message = [...encodeInt32(0), 0, ...bson(document)];
+  const header = [message.length + 16, 1, 0, 2013].flatMap(encodeInt32);
   return ask(to, Uint8Array.from([...header, ...message]), isWhole);
 }
 
-/** The texts in an answer can be read as they are. */
-async function command(ask: Ask, to: Endpoint, what: object): Promise<string> {
-  const reply = new TextDecoder('latin1').decode(await send(ask, to, what));
-  const problem = textIn(reply, 'errmsg');
+/**
+ * Runs a command, and throws if it fails. The response is decoded as Latin-1, in which BSON strings are
+ * searchable.
+ */
+async function command(ask: Ask, to: Endpoint, document: object): Promise<string> {
+  const reply = new TextDecoder('latin1').decode(await send(ask, to, document));
+  const problem = findStringField(reply, 'errmsg');
   if (problem !== undefined) throw new Error(problem);
   return reply;
 }
 
-/** Its type and its name stand before a text, and the length in four bytes. */
-function textIn(reply: string, name: string): string | undefined {
+/**
+ * Finds a string field in a BSON response. The value is preceded by a type byte, the field name and a 4-byte
+ * length.
+ */
+function findStringField(reply: string, name: string): string | undefined {
   const label = `\u0002${name}\0`;
-  const found = reply.indexOf(label);
-  const from = found + label.length + 4;
-  return found < 0 ? undefined : reply.slice(from, reply.indexOf('\0', from));
+  const offset = reply.indexOf(label);
+  const from = offset + label.length + 4;
+  return offset < 0 ? undefined : reply.slice(from, reply.indexOf('\0', from));
 }
 
-/** A message begins with its length. */
+/** Returns whether a response is complete. Each message begins with its own length. */
 function isWhole(answer: Uint8Array): boolean {
   const { buffer, byteOffset, length } = answer;
   return length >= 4 && length >= new DataView(buffer, byteOffset).getInt32(0, true);
@@ -104,25 +116,26 @@ function isWhole(answer: Uint8Array): boolean {
 
 type Field = string | number | object | undefined;
 
-/** Enough of BSON for whole numbers, texts, objects and lists. */
+/** Encodes a BSON document. Only integers, strings, objects and arrays are supported. */
 function bson(value: object): number[] {
   const fields = Object.entries(value as Record<string, Field>).flatMap(([name, field]) => {
-    const [type, bytes] = encoded(field);
-    return [type, ...text(name), ...bytes];
+    const [type, bytes] = encodeField(field);
+    return [type, ...encodeCString(name), ...bytes];
   });
-  return [...int(fields.length + 5), ...fields, 0];
+  return [...encodeInt32(fields.length + 5), ...fields, 0];
 }
 
-function encoded(field: Field): [type: number, bytes: number[]] {
-  if (typeof field === 'number') return [16, int(field)];
-  if (typeof field === 'string') return [2, [...int(text(field).length), ...text(field)]];
+function encodeField(field: Field): [type: number, bytes: number[]] {
+  if (typeof field === 'number') return [16, encodeInt32(field)];
+  if (typeof field === 'string')
+    return [2, [...encodeInt32(encodeCString(field).length), ...encodeCString(field)]];
   return [Array.isArray(field) ? 4 : 3, bson(field ?? {})];
 }
 
-function int(value: number): number[] {
+function encodeInt32(value: number): number[] {
   return [0, 8, 16, 24].map((bits) => (value >> bits) & 255);
 }
 
-function text(value: string): number[] {
+function encodeCString(value: string): number[] {
   return [...new TextEncoder().encode(value), 0];
 }

@@ -1,7 +1,7 @@
 import type { Ask, Endpoint, RealSystem } from './shared/define.ts';
 
-const CLIENTS = 4222;
-const ROUTES = 6222;
+const CLIENT_PORT = 4222;
+const ROUTE_PORT = 6222;
 
 export const nats: RealSystem = {
   install: {
@@ -9,22 +9,22 @@ export const nats: RealSystem = {
     version: '2.12.0',
     go: 'github.com/nats-io/nats-server/v2',
     megabytes: 23,
-    // logs say since then whose connection was closed
+    // Only since NATS 2.12 does the log name the server whose connection was closed.
     oldest: '2.12',
   },
   members: 3,
-  start: ({ name, address }, all) => [
+  start: ({ name, address }, nodes) => [
     {
       command: ['nats-server', '--config', 'nats-server.conf'],
       files: {
         'nats-server.conf': [
           `server_name: ${name}`,
-          `listen: ${address}:${CLIENTS}`,
+          `listen: ${address}:${CLIENT_PORT}`,
           'jetstream { store_dir: data }',
           'cluster {',
           '  name: flatline',
-          `  listen: ${address}:${ROUTES}`,
-          `  routes: [${all.map((one) => `"nats://${one.address}:${ROUTES}"`).join(', ')}]`,
+          `  listen: ${address}:${ROUTE_PORT}`,
+          `  routes: [${nodes.map((peer) => `"nats://${peer.address}:${ROUTE_PORT}"`).join(', ')}]`,
           '  ping_interval: 30s',
           '  ping_max: 2',
           '}',
@@ -35,14 +35,14 @@ export const nats: RealSystem = {
     },
   ],
   settle: 10_000,
-  // the stream that the client writes to
+  // The leader that counts is the leader of the stream to which the client writes.
   leads: [/new stream leader for '\$G > flatline'/],
   client: {
     usual: { name: 'nats.go 1.48', patience: 5000 },
-    async find(all, ask) {
-      const to = { address: all[0]!.address, port: CLIENTS };
+    async find(nodes, ask) {
+      const to = { address: nodes[0]!.address, port: CLIENT_PORT };
       const stream = { name: 'flatline', subjects: ['flatline.*'], num_replicas: 3, storage: 'file' };
-      // changes nothing if it is there
+      // Creating the stream has no effect if it already exists.
       await request(ask, to, '$JS.API.STREAM.CREATE.flatline', stream);
       return to;
     },
@@ -51,23 +51,24 @@ export const nats: RealSystem = {
     },
     async read(from, ask) {
       const numbers: number[] = [];
-      // an answer has at most 100,000
+      // A response lists at most 100,000 subjects, so the subjects are read page by page.
       for (;;) {
         const wanted = { subjects_filter: '>', offset: numbers.length };
         const info = await request(ask, from, '$JS.API.STREAM.INFO.flatline', wanted);
-        const found = Array.from(info.matchAll(/"flatline\.(\d+)":/g), ([, number]) => Number(number));
-        for (const number of found) numbers.push(number);
+        const page = Array.from(info.matchAll(/"flatline\.(\d+)":/g), ([, number]) => Number(number));
+        for (const number of page) numbers.push(number);
         const total = Number(/"total":(\d+)/.exec(info)?.[1] ?? 0);
-        if (found.length === 0 || numbers.length >= total) return numbers;
+        if (page.length === 0 || numbers.length >= total) return numbers;
       }
     },
   },
 };
 
-/** Publishes something, and resolves with what the server sends to the inbox of the answer. */
-async function request(ask: Ask, to: Endpoint, subject: string, what: object): Promise<string> {
-  const body = JSON.stringify(what);
-  // whoever listens to an inbox gets all answers in it, also those for other clients
+/** Publishes a request, and resolves with the reply that the server sends to the request's inbox. */
+async function request(ask: Ask, to: Endpoint, subject: string, payload: object): Promise<string> {
+  const body = JSON.stringify(payload);
+  // Each subject has its own inbox, because a subscriber receives every reply to an inbox, even those for
+  // other clients.
   const inbox = `answer.${subject}`;
   const lines = [
     'CONNECT {"verbose":false}',
@@ -76,17 +77,17 @@ async function request(ask: Ask, to: Endpoint, subject: string, what: object): P
     body,
     '',
   ];
-  const answer = answerIn(await ask(to, lines.join('\r\n'), (bytes) => answerIn(bytes) !== undefined))!;
+  const answer = parseReply(await ask(to, lines.join('\r\n'), (bytes) => parseReply(bytes) !== undefined))!;
   const [, problem] = /"description":"([^"]*)"/.exec(answer) ?? [];
   if (problem !== undefined) throw new Error(problem);
   return answer;
 }
 
-/** Undefined until the whole of it is there. */
-function answerIn(bytes: Uint8Array): string | undefined {
+/** Returns the body of the reply, or undefined if the reply has not arrived completely. */
+function parseReply(bytes: Uint8Array): string | undefined {
   const text = new TextDecoder('latin1').decode(bytes);
-  const found = /^MSG answer\S+ 1 (\d+)\r\n/m.exec(text);
-  if (!found) return undefined;
-  const body = text.slice(found.index + found[0].length);
-  return body.length >= Number(found[1]) ? body.slice(0, Number(found[1])) : undefined;
+  const header = /^MSG answer\S+ 1 (\d+)\r\n/m.exec(text);
+  if (!header) return undefined;
+  const body = text.slice(header.index + header[0].length);
+  return body.length >= Number(header[1]) ? body.slice(0, Number(header[1])) : undefined;
 }

@@ -1,12 +1,12 @@
-/** Patroni with PostgreSQL, and an etcd beside each, as many people deploy them. */
+/** Starts Patroni with PostgreSQL and an etcd on each node, which is a common deployment. */
 import { logLines } from '../logs/lines.ts';
 import { ETCD, etcdFile } from './etcd.ts';
 import { int } from './shared/big-endian.ts';
 import type { Ask, Endpoint, Member, RealSystem } from './shared/define.ts';
 import { findNewestLeader, type LeaderView } from './shared/newest-leader.ts';
 
-const POSTGRES = 5432;
-const API = 8008;
+const POSTGRES_PORT = 5432;
+const API_PORT = 8008;
 
 export const patroni: RealSystem = {
   install: [
@@ -30,20 +30,20 @@ export const patroni: RealSystem = {
     ETCD,
   ],
   members: 3,
-  start: (me, all) => [
+  start: (node, nodes) => [
     {
       command: ['etcd', '--config-file', 'etcd.yaml'],
-      files: { 'etcd.yaml': etcdFile(me, all) },
+      files: { 'etcd.yaml': etcdFile(node, nodes) },
       ready: /ready to serve client requests|serving client traffic/,
     },
     {
       command: ['patroni', 'patroni.yml'],
-      files: { 'patroni.yml': patroniFile(me, all) },
+      files: { 'patroni.yml': renderPatroniConfig(node, nodes) },
       ready: /no action\. I am/,
     },
   ],
   judges: 'leader',
-  // a replica notices the leader’s end when it looks whether it may take over
+  // A replica detects the loss of the leader only when it next checks whether it may take over.
   slower: 5000,
   log: logLines({
     suspicion: 'Request failed to',
@@ -51,75 +51,98 @@ export const patroni: RealSystem = {
     trust: [/Got response from (?<peer>\S+) /, /following a leader \((?<peer>[^)]+)\)/],
   }),
   leads: [/promoted self to leader/, /initialized a new cluster/, /, the leader with the lock/],
-  async form(all, _, ask) {
-    const { address } = await findPrimary(all, ask);
+  async form(nodes, _, ask) {
+    const { address } = await findPrimary(nodes, ask);
     await query(ask, address, 'CREATE TABLE flatline (n int PRIMARY KEY)');
   },
   settle: 12_000,
   client: {
-    // libpq sets no limit: Linux gives up after about 15 minutes
+    // libpq has no timeout of its own, and Linux gives up on the connection after about 15 minutes.
     usual: { name: 'libpq', patience: 900_000 },
     find: findPrimary,
-    findNewest: (all, ask) => findNewestLeader(all, (member) => viewOf(member, ask)),
+    findNewest: (nodes, ask) => findNewestLeader(nodes, (member) => fetchLeaderView(member, ask)),
     async write(number, { address }, ask) {
       await query(ask, address, `INSERT INTO flatline VALUES (${number})`);
     },
     async read({ address }, ask) {
-      const all = await query(ask, address, `SELECT '<' || string_agg(n::text, ',') || '>' FROM flatline`);
-      return (/<([\d,]*)>/.exec(all)?.[1] ?? '').split(',').filter(Boolean).map(Number);
+      const response = await query(
+        ask,
+        address,
+        `SELECT '<' || string_agg(n::text, ',') || '>' FROM flatline`,
+      );
+      return (/<([\d,]*)>/.exec(response)?.[1] ?? '').split(',').filter(Boolean).map(Number);
     },
   },
 };
 
-/** As a load balancer does. */
-async function findPrimary(all: readonly Member[], ask: Ask): Promise<Endpoint> {
-  for (const member of all) {
-    const view = await viewOf(member, ask).catch(() => undefined);
+/** Finds the primary as a load balancer does, by asking the REST API of each node in turn. */
+async function findPrimary(nodes: readonly Member[], ask: Ask): Promise<Endpoint> {
+  for (const member of nodes) {
+    const view = await fetchLeaderView(member, ask).catch(() => undefined);
     if (view) return view.leader;
   }
   throw new Error('no member is the primary');
 }
 
-/** Only a member that takes itself for the primary answers 200. Each promotion starts a new timeline. */
-async function viewOf({ address }: Member, ask: Ask): Promise<LeaderView | undefined> {
-  const answer = await ask({ address, port: API }, 'GET /primary HTTP/1.0\r\n\r\n');
+/**
+ * Returns the node's claim to be the primary, if it makes such a claim. Only a node that considers itself the
+ * primary responds with 200. The timeline serves as the epoch, because each promotion starts a new timeline.
+ */
+async function fetchLeaderView({ address }: Member, ask: Ask): Promise<LeaderView | undefined> {
+  const answer = await ask({ address, port: API_PORT }, 'GET /primary HTTP/1.0\r\n\r\n');
   const reply = new TextDecoder('latin1').decode(answer);
   if (!/^HTTP\S+ 200/.test(reply)) return undefined;
   const [, timeline = 0] = /"timeline": *(\d+)/.exec(reply) ?? [];
-  return { leader: { address, port: POSTGRES }, epoch: Number(timeline) };
+  return { leader: { address, port: POSTGRES_PORT }, epoch: Number(timeline) };
 }
 
-const QUERY = 81;
-const END = 88;
+const QUERY_MESSAGE = 81;
+const TERMINATE_MESSAGE = 88;
 
-/** Start, query and end in one go: PostgreSQL asks for no password here. */
+/**
+ * Runs one SQL statement. The startup, query and terminate messages are sent together, which works because
+ * this cluster asks for no password.
+ */
 async function query(ask: Ask, address: string, sql: string): Promise<string> {
-  const start = sized([0, 3, 0, 0, ...['user', 'postgres', 'database', 'postgres'].flatMap(zeroEnded), 0]);
-  const request = Uint8Array.from([...start, QUERY, ...sized(zeroEnded(sql)), END, ...sized([])]);
-  const answer = new TextDecoder('latin1').decode(await ask({ address, port: POSTGRES }, request));
+  const start = withInclusiveLength([
+    0,
+    3,
+    0,
+    0,
+    ...['user', 'postgres', 'database', 'postgres'].flatMap(encodeCString),
+    0,
+  ]);
+  const request = Uint8Array.from([
+    ...start,
+    QUERY_MESSAGE,
+    ...withInclusiveLength(encodeCString(sql)),
+    TERMINATE_MESSAGE,
+    ...withInclusiveLength([]),
+  ]);
+  const answer = new TextDecoder('latin1').decode(await ask({ address, port: POSTGRES_PORT }, request));
   if (/S(ERROR|FATAL|PANIC)\0/.test(answer))
     throw new Error(/\0M([^\0]+)\0/.exec(answer)?.[1] ?? 'PostgreSQL rejected the query');
   if (!/(INSERT 0 1|SELECT 1|CREATE TABLE)\0/.test(answer)) throw new Error('no response');
   return answer;
 }
 
-function zeroEnded(text: string): number[] {
+function encodeCString(text: string): number[] {
   return [...new TextEncoder().encode(text), 0];
 }
 
-/** With its length in front, which counts itself. */
-function sized(bytes: readonly number[]): number[] {
+/** Prefixes a message with its length, which in PostgreSQL's protocol includes the four length bytes. */
+function withInclusiveLength(bytes: readonly number[]): number[] {
   return [...int(bytes.length + 4), ...bytes];
 }
 
-function patroniFile({ name, address }: Member, all: readonly Member[]): string {
+function renderPatroniConfig({ name, address }: Member, nodes: readonly Member[]): string {
   return `scope: flatline
 name: ${name}
 restapi:
-  listen: ${address}:${API}
-  connect_address: ${address}:${API}
+  listen: ${address}:${API_PORT}
+  connect_address: ${address}:${API_PORT}
 etcd3:
-  hosts: [${all.map((one) => `'${one.address}:2379'`).join(', ')}]
+  hosts: [${nodes.map((peer) => `'${peer.address}:2379'`).join(', ')}]
 bootstrap:
   dcs:
     ttl: 30
@@ -131,8 +154,8 @@ bootstrap:
       use_pg_rewind: true
   initdb: [encoding: UTF8, locale: C]
 postgresql:
-  listen: ${address},127.0.0.1:${POSTGRES}
-  connect_address: ${address}:${POSTGRES}
+  listen: ${address},127.0.0.1:${POSTGRES_PORT}
+  connect_address: ${address}:${POSTGRES_PORT}
   data_dir: postgres
   pgpass: pgpass
   authentication:

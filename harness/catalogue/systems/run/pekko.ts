@@ -1,8 +1,11 @@
 import type { Member, RealSystem } from './shared/define.ts';
 
-const nodeOf = ({ address }: Member): string => `pekko://Main@${address}:25520`;
+const actorSystemAddress = ({ address }: Member): string => `pekko://Main@${address}:25520`;
 
-/** Needs no code: Pekko's own main class starts an actor that does nothing, and the settings file makes a cluster of them. */
+/**
+ * Starts a Pekko cluster without any application code. On each node, Pekko's own main class runs an empty
+ * actor, and the settings file joins the nodes into a cluster.
+ */
 export const pekko: RealSystem = {
   install: {
     program: 'pekko',
@@ -11,7 +14,7 @@ export const pekko: RealSystem = {
     megabytes: 22,
   },
   members: 3,
-  start: (me, all) => [
+  start: (node, nodes) => [
     {
       command: [
         'pekko',
@@ -27,8 +30,8 @@ export const pekko: RealSystem = {
           'pekko {',
           '  extensions = ["org.apache.pekko.cluster.Cluster"]',
           '  actor.provider = cluster',
-          `  remote.artery.canonical { hostname = "${me.address}", port = 25520 }`,
-          `  cluster.seed-nodes = [${all.map((one) => `"${nodeOf(one)}"`).join(', ')}]`,
+          `  remote.artery.canonical { hostname = "${node.address}", port = 25520 }`,
+          `  cluster.seed-nodes = [${nodes.map((peer) => `"${actorSystemAddress(peer)}"`).join(', ')}]`,
           '}',
           '',
         ].join('\n'),

@@ -1,6 +1,6 @@
 import type { Ask, Endpoint, RealSystem } from './shared/define.ts';
 
-const STOMP = 61_613;
+const STOMP_PORT = 61_613;
 
 export const rabbitmq: RealSystem = {
   install: {
@@ -13,11 +13,11 @@ export const rabbitmq: RealSystem = {
     debian: 'rabbitmq-server',
   },
   members: 3,
-  start: ({ name, folder }, all) => [
+  start: ({ name, folder }, nodes) => [
     {
       command: ['rabbitmq-server'],
       environment: {
-        // of the cookie that all nodes need
+        // HOME is where Erlang keeps the cookie that all nodes need.
         HOME: folder,
         RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: '-setcookie flatline',
         RABBITMQ_NODENAME: `rabbit@${name}`,
@@ -32,7 +32,9 @@ export const rabbitmq: RealSystem = {
         'rabbitmq.conf': [
           'loopback_users = none',
           'cluster_formation.peer_discovery_backend = classic_config',
-          ...all.map((one) => `cluster_formation.classic_config.nodes.${one.number} = rabbit@${one.name}`),
+          ...nodes.map(
+            (peer) => `cluster_formation.classic_config.nodes.${peer.number} = rabbit@${peer.name}`,
+          ),
           '',
         ].join('\n'),
       },
@@ -40,32 +42,32 @@ export const rabbitmq: RealSystem = {
     },
   ],
   settle: 5000,
-  // the queue that the client writes to
+  // The leader that counts is the leader of the queue to which the client writes.
   leads: [/queue 'flatline' in vhost '\/': candidate -> leader/],
-  /** STOMP is text, and comes with RabbitMQ. */
+  /** The client uses STOMP, a text protocol that ships with RabbitMQ. */
   client: {
-    find: async (all) => ({ address: all[0]!.address, port: STOMP }),
+    find: async (nodes) => ({ address: nodes[0]!.address, port: STOMP_PORT }),
     async write(number, to, ask) {
       await send(ask, to, `write ${number}`);
     },
-    // it drops messages that come back too often
+    // The queue is read only once, because RabbitMQ drops messages that are redelivered too often.
     readsOnce: true,
     async read(from, ask) {
-      // messages keep their order, so this one is the last
+      // The queue preserves order, so this marker is the last message that the subscription delivers.
       await send(ask, from, 'end');
-      const subscribe = `SUBSCRIBE\nid:0\nack:client\n${QUEUE}\n\n\0`;
+      const subscribe = `SUBSCRIBE\nid:0\nack:client\n${QUEUE_HEADERS}\n\n\0`;
       const messages = await talk(ask, from, subscribe, (answer) => answer.includes('\n\nend\0'));
       return Array.from(messages.matchAll(/\n\nwrite (\d+)\0/g), ([, number]) => Number(number));
     },
   },
 };
 
-/** Its nodes agree by Raft, so that messages survive. */
-const QUEUE = 'destination:/queue/flatline\ndurable:true\nauto-delete:false\nx-queue-type:quorum';
+/** The STOMP headers for a quorum queue, which is replicated with Raft so that messages survive a crash. */
+const QUEUE_HEADERS = 'destination:/queue/flatline\ndurable:true\nauto-delete:false\nx-queue-type:quorum';
 
-/** Resolves when most nodes have the message. */
+/** Publishes a message, and resolves when a majority of the nodes have it. */
 async function send(ask: Ask, to: Endpoint, text: string): Promise<void> {
-  const message = `SEND\n${QUEUE}\npersistent:true\nreceipt:stored\n\n${text}\0`;
+  const message = `SEND\n${QUEUE_HEADERS}\npersistent:true\nreceipt:stored\n\n${text}\0`;
   await talk(ask, to, message, (answer) => answer.includes('receipt-id:stored'));
 }
 

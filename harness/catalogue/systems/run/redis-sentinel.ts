@@ -1,17 +1,18 @@
-/** Each member runs a data node and a Sentinel, as people deploy them. */
+/** Starts Redis or Valkey with a data server and a Sentinel on each node, which is the usual deployment. */
 import type { Ask, Endpoint, Member, ProgramSource, RealSystem, SystemClient } from './shared/define.ts';
 import { findNewestLeader, type LeaderView } from './shared/newest-leader.ts';
 
-const DATA = 6379;
-const SENTINEL = 26_379;
+const DATA_PORT = 6379;
+const SENTINEL_PORT = 26_379;
 
 export function redisSentinel(server: string, install: Omit<ProgramSource, 'program'>): RealSystem {
   return {
     install: { program: server, ...install },
     members: 3,
-    start(me, [first]) {
-      // the others tell a restarted master to follow the new one, and it keeps that in its file
-      const follows = me === first ? [] : [`replicaof ${first!.address} ${DATA}`];
+    start(node, [first]) {
+      // The first node starts as the master. When it restarts after a failover, the Sentinels tell it to
+      // follow the new master, and it saves that in its config file.
+      const follows = node === first ? [] : [`replicaof ${first!.address} ${DATA_PORT}`];
       return [
         {
           command: [server, 'data.conf'],
@@ -22,9 +23,10 @@ export function redisSentinel(server: string, install: Omit<ProgramSource, 'prog
           command: [server, 'sentinel.conf', '--sentinel'],
           files: {
             'sentinel.conf': lines(
-              // the only line about a member that is back as what it was before a failover
+              // Only the verbose level logs that a node has returned in the role that it had before a
+              // failover.
               'loglevel verbose',
-              `sentinel monitor mymaster ${first!.address} ${DATA} 2`,
+              `sentinel monitor mymaster ${first!.address} ${DATA_PORT} 2`,
               'sentinel down-after-milliseconds mymaster 30000',
             ),
           },
@@ -32,35 +34,38 @@ export function redisSentinel(server: string, install: Omit<ProgramSource, 'prog
         },
       ];
     },
-    // Sentinels find one another by messages every 2 s, and replicas by questions every 10 s
+    // Sentinels discover each other through messages every 2 s, and discover replicas by polling every 10 s.
     settle: 12_000,
     leads: [/\+switch-master \S+ \S+ \d+ (?<peer>\S+)/],
-    // the old master stays suspected until a replica was made of it
+    // After a failover, the old master remains suspected until it has been converted to a replica.
     renews: /\+switch-master \S+ (?<peer>\S+) (?<port>\d+)/,
     blind: { from: /\+tilt\b/, to: /-tilt\b/ },
     client: sentinelClient('mymaster'),
   };
 }
 
-/** @param master its name in the files of the Sentinels */
+/**
+ * Creates a client that asks the Sentinels for the master and writes to that master.
+ * @param master the name of the master in the Sentinels' config files
+ */
 export function sentinelClient(master: string): SystemClient {
   return {
     usual: { name: 'redis-py 8.2', patience: 5000 },
-    find: (all, ask) => findMaster(all, ask, master),
-    findNewest: (all, ask) => findNewestLeader(all, (member) => viewOf(member, ask, master)),
+    find: (nodes, ask) => findMaster(nodes, ask, master),
+    findNewest: (nodes, ask) => findNewestLeader(nodes, (member) => fetchLeaderView(member, ask, master)),
     async write(number, to, ask) {
-      expect(await command(ask, to, `SADD flatline ${number}`), /^:1/);
+      requireReply(await command(ask, to, `SADD flatline ${number}`), /^:1/);
     },
     async read(from, ask) {
-      const reply = expect(await command(ask, from, 'SMEMBERS flatline'), /^[*~]/);
+      const reply = requireReply(await command(ask, from, 'SMEMBERS flatline'), /^[*~]/);
       return Array.from(reply.matchAll(/^\d+$/gm), Number);
     },
   };
 }
 
-/** Clients believe the first Sentinel that answers. */
-async function findMaster(all: readonly Member[], ask: Ask, name: string): Promise<Endpoint> {
-  for (const member of all) {
+/** Returns the master that the first responding Sentinel names, as Redis clients do. */
+async function findMaster(nodes: readonly Member[], ask: Ask, name: string): Promise<Endpoint> {
+  for (const member of nodes) {
     const master = await askForMaster(member, ask, name).catch(() => undefined);
     if (master) return master;
   }
@@ -68,15 +73,26 @@ async function findMaster(all: readonly Member[], ask: Ask, name: string): Promi
 }
 
 async function askForMaster({ address }: Member, ask: Ask, name: string): Promise<Endpoint | undefined> {
-  const reply = await command(ask, { address, port: SENTINEL }, `SENTINEL get-master-addr-by-name ${name}`);
+  const reply = await command(
+    ask,
+    { address, port: SENTINEL_PORT },
+    `SENTINEL get-master-addr-by-name ${name}`,
+  );
   const [, master, port] = /^\*2\r\n\$\d+\r\n(\S+)\r\n\$\d+\r\n(\d+)/.exec(reply) ?? [];
   return master === undefined ? undefined : { address: master, port: Number(port) };
 }
 
-/** During a failover, `SENTINEL MASTER` already has the new epoch but still the old address. So the address is asked for afterwards. */
-async function viewOf(member: Member, ask: Ask, name: string): Promise<LeaderView | undefined> {
-  const reply = await command(ask, { address: member.address, port: SENTINEL }, `SENTINEL MASTER ${name}`);
-  const [, epoch] = /\nconfig-epoch\r\n\$\d+\r\n(\d+)/.exec(expect(reply, /^\*/)) ?? [];
+/**
+ * Returns the master and the config epoch that one Sentinel reports. During a failover, `SENTINEL MASTER`
+ * already shows the new epoch but still the old address, so the address is requested afterwards.
+ */
+async function fetchLeaderView(member: Member, ask: Ask, name: string): Promise<LeaderView | undefined> {
+  const reply = await command(
+    ask,
+    { address: member.address, port: SENTINEL_PORT },
+    `SENTINEL MASTER ${name}`,
+  );
+  const [, epoch] = /\nconfig-epoch\r\n\$\d+\r\n(\d+)/.exec(requireReply(reply, /^\*/)) ?? [];
   const leader = await askForMaster(member, ask, name);
   return leader && { leader, epoch: Number(epoch ?? 0) };
 }
@@ -85,18 +101,20 @@ async function command(ask: Ask, to: Endpoint, text: string): Promise<string> {
   return new TextDecoder().decode(await ask(to, `${text}\r\n`, isWhole));
 }
 
-/** One line, or two more for each element of a list. */
+/**
+ * Returns whether a Redis reply is complete: one line, plus two lines for each element of an array or set.
+ */
 function isWhole(answer: Uint8Array): boolean {
   const text = new TextDecoder().decode(answer);
   const [, elements] = /^[*~](\d+)/.exec(text) ?? [];
   return text.split('\r\n').length > 1 + 2 * Number(elements ?? 0);
 }
 
-function expect(reply: string, wanted: RegExp): string {
+function requireReply(reply: string, wanted: RegExp): string {
   if (!wanted.test(reply)) throw new Error(reply.split('\r\n')[0] || 'no response');
   return reply;
 }
 
-function lines(...all: string[]): string {
-  return `${all.join('\n')}\n`;
+function lines(...texts: string[]): string {
+  return `${texts.join('\n')}\n`;
 }

@@ -30,7 +30,9 @@ describe.each(products)('%s', (_, system) => {
     const values = Object.fromEntries(
       Object.entries(settings).map(([name, { default: usual, values }]) => [name, values.at(-1) ?? usual]),
     );
-    const files = processesOf(system, all[1]!, all, values).flatMap((one) => Object.entries(one.files ?? {}));
+    const files = processesOf(system, all[1]!, all, values).flatMap((nodeProcess) =>
+      Object.entries(nodeProcess.files ?? {}),
+    );
     const text = files.find(([name]) => name === file!.name)![1];
     expect(readSettings(system, text, { path: file!.name }).values).toEqual(values);
   });

@@ -10,18 +10,18 @@ export function serf(profile: 'lan' | 'wan' | 'local'): RealSystem {
     },
     members: 5,
     fixed: 'Serf supports only the profiles memberlist, memberlist:wan and memberlist:local',
-    start(me, all) {
-      const [first, second] = all;
-      const other = me === first ? second : first;
+    start(node, nodes) {
+      const [first, second] = nodes;
+      const other = node === first ? second : first;
       return [
         {
-          // `-join` ends the agent if the other is not up yet
+          // The agent uses `-retry-join`, because with `-join` it exits if the other node is not up yet.
           command: [
             'serf',
             'agent',
             `-profile=${profile}`,
-            `-node=${me.name}`,
-            `-bind=${me.address}:7946`,
+            `-node=${node.name}`,
+            `-bind=${node.address}:7946`,
             '-log-level=debug',
             `-retry-join=${other!.address}`,
             '-retry-interval=1s',

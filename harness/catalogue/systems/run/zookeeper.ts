@@ -1,7 +1,7 @@
 import { int, intAt, sized } from './shared/big-endian.ts';
 import type { Ask, Endpoint, RealSystem } from './shared/define.ts';
 
-const CLIENTS = 2181;
+const CLIENT_PORT = 2181;
 
 export const zookeeper: RealSystem = {
   install: {
@@ -9,7 +9,7 @@ export const zookeeper: RealSystem = {
     version: '3.9.3',
     maven: [
       'org.apache.zookeeper:zookeeper:3.9.3',
-      // it does not start without these, and does not bring them
+      // ZooKeeper does not start without the following libraries, and does not pull them in itself.
       'io.dropwizard.metrics:metrics-core:4.1.12.1',
       'org.xerial.snappy:snappy-java:1.1.10.5',
       'org.slf4j:slf4j-simple:1.7.30',
@@ -17,7 +17,7 @@ export const zookeeper: RealSystem = {
     megabytes: 13,
   },
   members: 3,
-  start: ({ number }, all) => [
+  start: ({ number }, nodes) => [
     {
       command: [
         'zookeeper',
@@ -36,10 +36,11 @@ export const zookeeper: RealSystem = {
           'initLimit=10',
           'syncLimit=5',
           'dataDir=data',
-          // the client has a session for each write, which members would vote on
+          // The client opens a session for each write. Without local sessions, the servers would vote on
+          // every session.
           'localSessionsEnabled=true',
-          `clientPort=${CLIENTS}`,
-          ...all.map((one) => `server.${one.number}=${one.address}:2888:3888`),
+          `clientPort=${CLIENT_PORT}`,
+          ...nodes.map((peer) => `server.${peer.number}=${peer.address}:2888:3888`),
           '',
         ].join('\n'),
         'data/myid': `${number}\n`,
@@ -52,51 +53,64 @@ export const zookeeper: RealSystem = {
   judges: 'both',
   leads: [/Have quorum of supporters/],
   client: {
-    // as its own client does: any member, and another one after a failure
-    find: async ([first]) => ({ address: first!.address, port: CLIENTS }),
+    // Like ZooKeeper's own client, this uses any node, and switches to another node after a failure.
+    find: async ([first]) => ({ address: first!.address, port: CLIENT_PORT }),
     async write(number, to, ask) {
-      // without data, and not ephemeral
-      await call(ask, to, CREATE, [...text(`/write-${number}`), ...text(''), ...EVERYBODY, ...int(0)]);
+      // Each write creates a persistent znode without data.
+      await call(ask, to, CREATE, [
+        ...encodeString(`/write-${number}`),
+        ...encodeString(''),
+        ...OPEN_ACL,
+        ...int(0),
+      ]);
     },
     async read(from, ask) {
-      // others may have confirmed writes that this member has not heard of yet
-      await call(ask, from, SYNC, text('/'));
-      const names = new TextDecoder('latin1').decode(await call(ask, from, GET_CHILDREN, [...text('/'), 0]));
+      // The sync makes this node catch up on writes that other nodes have acknowledged.
+      await call(ask, from, SYNC, encodeString('/'));
+      const names = new TextDecoder('latin1').decode(
+        await call(ask, from, GET_CHILDREN, [...encodeString('/'), 0]),
+      );
       return Array.from(names.matchAll(/write-(\d+)/g), ([, number]) => Number(number));
     },
   },
 };
 
-/** Types of requests. */
+/** The opcodes of ZooKeeper's requests. */
 const CREATE = 1;
 const GET_CHILDREN = 8;
 const SYNC = 9;
 const CLOSE = -11;
 
-/** One rule: whoever it is may do everything. */
-const EVERYBODY = [...int(1), ...int(31), ...text('world'), ...text('anyone')];
+/** An encoded ACL with a single entry, which grants all permissions to `world:anyone`. */
+const OPEN_ACL = [...int(1), ...int(31), ...encodeString('world'), ...encodeString('anyone')];
 
-/** What a client says first: it knows no change and no session yet. */
-const HELLO = [...int(0), ...int(0, 8), ...int(10_000), ...int(0, 8), ...text('\0'.repeat(16))];
+/** The connect request of a new client, which has seen no transaction and has no session yet. */
+const CONNECT_REQUEST = [
+  ...int(0),
+  ...int(0, 8),
+  ...int(10_000),
+  ...int(0, 8),
+  ...encodeString('\0'.repeat(16)),
+];
 
-/** Sends a request in a session of its own, and resolves with what the server says to it. */
+/** Sends one request in a new session, and resolves with the server's response to that request. */
 async function call(ask: Ask, to: Endpoint, type: number, request: readonly number[]): Promise<Uint8Array> {
-  const messages = [HELLO, [...int(1), ...int(type), ...request], [...int(2), ...int(CLOSE)]];
-  // the server closes the connection behind its last answer
-  const [, answer] = messagesIn(await ask(to, Uint8Array.from(messages.flatMap(sized))));
+  const messages = [CONNECT_REQUEST, [...int(1), ...int(type), ...request], [...int(2), ...int(CLOSE)]];
+  // The server closes the connection after its last response, which marks the end of the data.
+  const [, answer] = splitMessages(await ask(to, Uint8Array.from(messages.flatMap(sized))));
   if (!answer) throw new Error('no response');
-  // behind the number of the request and that of the last change
+  // The error code follows the request id (4 bytes) and the id of the last transaction (8 bytes).
   const problem = intAt(answer, 12);
   if (problem !== 0) throw new Error(`error ${problem}`);
   return answer;
 }
 
-function messagesIn(answer: Uint8Array): Uint8Array[] {
+function splitMessages(answer: Uint8Array): Uint8Array[] {
   if (answer.length < 4) return [];
   const end = 4 + intAt(answer, 0);
-  return end > answer.length ? [] : [answer.subarray(4, end), ...messagesIn(answer.subarray(end))];
+  return end > answer.length ? [] : [answer.subarray(4, end), ...splitMessages(answer.subarray(end))];
 }
 
-function text(value: string): number[] {
+function encodeString(value: string): number[] {
   return sized([...new TextEncoder().encode(value)]);
 }

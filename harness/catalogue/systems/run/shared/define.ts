@@ -1,6 +1,7 @@
 /**
- * How a real product is started, and how its own clients write. Files in systems/ say what to do; the lab in cluster/real/ starts the processes and
- * opens the connections.
+ * Types that describe how to start a real system and how its clients write to it. The files in
+ * catalogue/systems/ hold the descriptions, and run/cluster/real/ starts the processes and opens the
+ * connections.
  */
 import type { Ms } from '../../../../base/model.ts';
 import type { SystemLog } from '../../logs/events.ts';
@@ -17,86 +18,137 @@ export interface Member {
   readonly folder: string;
 }
 
+/** Describes one process that a node of a real system runs. */
 export interface MemberProcess {
-  /** The name of the program, which is found or installed, and its arguments. */
+  /** The program and its arguments. flatline finds the program on this machine or installs it. */
   readonly command: readonly string[];
   /**
-   * By name, in the folder of the member. Written before the first start only, because products change their files. The settings under test are
-   * written into the one that is called as the settings file of the system.
+   * The contents of the files to create in the node's directory, keyed by file name. They are written only
+   * before the first start, because systems modify their own files. The settings under test go into the file
+   * that has the name of the system's settings file.
    */
   readonly files?: Readonly<Record<string, string>>;
   readonly environment?: Readonly<Record<string, string>>;
-  /** A line of its output. */
+  /** Matches the line of output that shows that the process is ready. */
   readonly ready: RegExp;
 }
 
-/** Where the program comes from if this machine does not have it. */
+/** Describes how to install a program if this machine does not have it. */
 export interface ProgramSource {
-  /** The command that has to be there. */
+  /** The name of the executable that must be available. */
   readonly program: string;
-  /** The version that flatline installs. It uses others that are there, and reports say which. */
-  readonly version: string;
-  /** The command that prints its version (default: the program with `--version`). */
-  readonly asked?: readonly string[];
-  /** Earlier versions behave or write differently, so that results would be wrong. */
-  readonly oldest?: string;
   /**
-   * One of these: a package of conda-forge, a package of Go, packages of PyPI, or packages of Maven, as `group:name:version`. Those of Maven
-   * become a program that is Java.
+   * The version that flatline installs. If another version is already present, flatline uses it and reports
+   * which.
    */
+  readonly version: string;
+  /** The command that prints the program's version (default: the program with `--version`). */
+  readonly asked?: readonly string[];
+  /**
+   * The oldest supported version. Older versions behave or log differently, which would make the results
+   * wrong.
+   */
+  readonly oldest?: string;
+  /** The conda-forge package that provides the program. Set only one of `conda`, `go`, `pypi` and `maven`. */
   readonly conda?: string;
+  /** The Go package that provides the program. */
   readonly go?: string;
+  /** The PyPI packages that provide the program. */
   readonly pypi?: readonly string[];
+  /**
+   * The Maven artifacts, as `group:name:version`. The installed program is then Java with these artifacts.
+   */
   readonly maven?: readonly string[];
-  /** Size of the download, in MB. */
+  /** The size of the download, in megabytes. */
   readonly megabytes: number;
-  /** A folder that has it although it is not on the PATH, such as `/usr/lib/postgresql/<version>/bin`. The newest version counts. */
+  /**
+   * A directory outside the PATH in which to look for the program, such as
+   * `/usr/lib/postgresql/<version>/bin`. If several versions exist, the newest is used.
+   */
   readonly beside?: string;
-  /** The package of Debian and Ubuntu, for people who install it themselves. */
+  /** The name of the Debian and Ubuntu package, for users who install the program themselves. */
   readonly debian?: string;
 }
 
+/** Describes how to install and start a real system, and how to interpret the logs of its nodes. */
 export interface RealSystem<Setting extends string = string> {
-  /** The main program comes first. What `start` calls and nobody lists has to be on the PATH. */
+  /**
+   * The programs to install, with the main program first. Any other program that `start` uses must be on the
+   * PATH.
+   */
   readonly install?: ProgramSource | readonly ProgramSource[];
   readonly members: number;
-  /** Why only the defaults can run. */
+  /**
+   * Set if the system can run only with its default settings. The value is the reason, for the error message.
+   */
   readonly fixed?: string;
-  /** All processes of a member, in the order in which they start. Also called when it starts again. */
+  /**
+   * Returns the processes of the node `me`, in the order in which they start. Also called when the node
+   * restarts.
+   */
   start(
     me: Member,
     all: readonly Member[],
     values: Readonly<Record<Setting, number>>,
   ): readonly MemberProcess[];
-  /** Once, when all members are ready: makes a cluster of them, if they do not do so themselves. */
+  /**
+   * Joins the nodes into a cluster, for systems that do not do so themselves. Called once, when all nodes are
+   * ready.
+   */
   form?(all: readonly Member[], values: Readonly<Record<Setting, number>>, ask: Ask): Promise<void>;
-  /** From then on, until the members know one another (default: 5 s). */
+  /** How long to wait after the cluster has formed, until all nodes know each other (default: 5 s). */
   readonly settle?: Ms;
-  /** What members write of one another, if the `log` of the system says something else. */
+  /**
+   * The parser for what the nodes log about each other. Set it if the system's own `log` reports something
+   * else.
+   */
   readonly log?: SystemLog;
-  /** The id of the member that writes this line, if logs name members by ids. */
+  /**
+   * Returns the id of the node that wrote this line, if the line states it. Needed if the logs name nodes by
+   * id.
+   */
   idOf?(line: string): string | undefined;
   /**
-   * Who watches whom; only those pairs are scored. All members watch their `leader`; `one` member watches all others; `both`; or `all`
-   * watch each other. (default: `all`, except for clients of the only member that accepts connections)
+   * Which nodes monitor which; only those pairs are scored. With `leader`, all nodes monitor the leader. With
+   * `one`, a single node monitors all others. `both` combines these, and with `all` every node monitors every
+   * other. The default is `all`, except that clients do not monitor each other if only one node accepts
+   * connections.
    */
   readonly judges?: 'all' | 'leader' | 'one' | 'both';
-  /** A member that gets SIGTERM tells the others that it leaves. If they do not suspect it, they have missed no crash. */
+  /**
+   * Set if a node announces its departure when it receives SIGTERM. Peers that do not suspect such a node
+   * have not missed a crash.
+   */
   readonly announcesShutdown?: true;
-  /** By how much it can notice a crash later than its model says (default: 0). Faults last longer by that. */
+  /**
+   * How much later than its model the real system may detect a crash (default: 0). Faults are extended by
+   * this time.
+   */
   readonly slower?: Ms;
-  /** Finds the `peer` that leads from now on. Without such a group, it is the member that writes the line. */
+  /**
+   * Patterns for the log lines that announce a new leader. The leader is the group `peer` or, without that
+   * group, the node that wrote the line.
+   */
   readonly leads?: readonly RegExp[];
-  /** The same for the member that watches all others, if that role moves and is not the leader's. */
+  /**
+   * Patterns like `leads` for the node that monitors all others, if that role can move and is separate from
+   * the leader.
+   */
   readonly controls?: readonly RegExp[];
   /**
-   * After such a line, a member has new records of the processes at the same `port`, and suspects none of them, except at the `peer`. It does
-   * not say so.
+   * Matches a log line after which the node silently drops its suspicions of all processes on the captured
+   * `port`, except on the captured `peer`. The node has replaced its records of those processes, as Sentinel
+   * does after a failover.
    */
   readonly renews?: RegExp;
-  /** Between these lines, a member judges nobody. */
+  /**
+   * Matches the log lines at which a node suspends and resumes failure detection, as in Sentinel's TILT mode.
+   */
   readonly blind?: { readonly from: RegExp; readonly to: RegExp };
-  /** Products without one have nothing to write. Reports say instead when all other members knew of a crash. */
+  /**
+   * The client that writes during a trial. Omit it if the system stores nothing; reports then show when all
+   * other nodes knew of a crash.
+   */
   readonly client?: SystemClient;
 }
 

@@ -1,34 +1,41 @@
-/** What the members of a real cluster think of one another, from the lines that they write. */
+/** Tracks which nodes of a real cluster suspect which peers, based on the nodes' log lines. */
 import type { SystemLog } from '../../logs/events.ts';
 import type { Member, RealSystem } from './define.ts';
 
-interface MemberOpinion {
-  /** Number of the member. */
+interface OpinionChange {
+  /** The number of the node that is suspected or trusted. */
   readonly about: number;
   readonly state: 'suspect' | 'trust';
 }
 
+/** Turns the log lines of all nodes into changes of opinion and of leadership. */
 export class MemberOpinions {
   readonly #log: SystemLog;
   readonly #run: RealSystem;
   readonly #members: readonly Member[];
   readonly #ids = new Map<string, number>();
-  /** By observer and member: what it suspects there, because a member can have several processes. */
+  /**
+   * The suspected processes, keyed by observer and peer node. Each value is a set, because a node can run
+   * several processes.
+   */
   readonly #suspected = new Map<string, Set<string>>();
-  /** Whether any member has said anything about another one. */
+  /** Whether any node has logged a suspicion or a recovery of another node. */
   hasAny = false;
-  /** What a line called a peer that is no member. */
+  /** The first peer name in a log line that matched no node of the cluster. */
   stranger: string | undefined;
 
-  /** @param log of the system, if what it starts has none of its own */
+  /** @param log the system's log parser, which is used unless `run` has its own parser */
   constructor(log: SystemLog, run: RealSystem, members: readonly Member[]) {
     this.#log = run.log ?? log;
     this.#run = run;
     this.#members = members;
   }
 
-  /** What a line of a member changes. Lines about itself change nothing. */
-  hear(observer: number, line: string): MemberOpinion[] {
+  /**
+   * Processes one log line of an observer, and returns the opinions that changed. Lines about the observer
+   * itself are ignored.
+   */
+  hear(observer: number, line: string): OpinionChange[] {
     const id = this.#run.idOf?.(line);
     if (id !== undefined) this.#ids.set(id, observer);
     const renewed = this.#run.renews?.exec(line)?.groups;
@@ -42,17 +49,17 @@ export class MemberOpinions {
       const key = `${observer} ${about}`;
       const suspected = this.#suspected.get(key) ?? new Set();
       this.#suspected.set(key, suspected);
-      const before = suspected.size > 0;
+      const wasSuspected = suspected.size > 0;
       if (event.state === 'suspect') suspected.add(event.peer);
-      // an id means the whole member
+      // An id stands for the whole node, so all of the node's processes are trusted again.
       else if (this.#ids.has(event.peer)) suspected.clear();
       else suspected.delete(event.peer);
-      return before === suspected.size > 0 ? [] : [{ about, state: event.state }];
+      return wasSuspected === suspected.size > 0 ? [] : [{ about, state: event.state }];
     });
   }
 
-  #renew(observer: number, except: string, port: string): MemberOpinion[] {
-    return this.#members.flatMap(({ number: about }): MemberOpinion[] => {
+  #renew(observer: number, except: string, port: string): OpinionChange[] {
+    return this.#members.flatMap(({ number: about }): OpinionChange[] => {
       const suspected = this.#suspected.get(`${observer} ${about}`);
       if (!suspected?.size || about === this.memberOf(except)) return [];
       for (const peer of suspected) if (peer.endsWith(`:${port}`)) suspected.delete(peer);
@@ -60,37 +67,47 @@ export class MemberOpinions {
     });
   }
 
-  /** A member that starts again remembers nothing. */
+  /** Clears an observer's suspicions, because a restarted node remembers nothing. */
   forget(observer: number): void {
     for (const key of this.#suspected.keys()) if (key.startsWith(`${observer} `)) this.#suspected.delete(key);
   }
 
-  /** Who leads from now on, if the line says so. */
+  /** Returns the number of the new leader, if the line announces a leader. */
   leader(observer: number, line: string): number | undefined {
-    return this.#holder(this.#run.leads, observer, line);
+    return this.#findRoleHolder(this.#run.leads, observer, line);
   }
 
-  /** Who watches all others from now on, if the line says so. */
+  /**
+   * Returns the number of the node that monitors all others from this line on, if the line announces such a
+   * node.
+   */
   controller(observer: number, line: string): number | undefined {
-    return this.#holder(this.#run.controls, observer, line);
+    return this.#findRoleHolder(this.#run.controls, observer, line);
   }
 
-  /** The members that a member has logged an opinion of since it started. */
+  /** Returns the nodes about which the observer has logged an opinion since it last started. */
   reportedBy(observer: number): number[] {
     return this.#members
       .map(({ number }) => number)
       .filter((about) => this.#suspected.has(`${observer} ${about}`));
   }
 
-  #holder(patterns: readonly RegExp[] | undefined, observer: number, line: string): number | undefined {
+  #findRoleHolder(
+    patterns: readonly RegExp[] | undefined,
+    observer: number,
+    line: string,
+  ): number | undefined {
     for (const pattern of patterns ?? []) {
-      const found = pattern.exec(line);
-      if (found) return found.groups?.['peer'] ? this.memberOf(found.groups['peer']) : observer;
+      const match = pattern.exec(line);
+      if (match) return match.groups?.['peer'] ? this.memberOf(match.groups['peer']) : observer;
     }
     return undefined;
   }
 
-  /** The member that a log calls by its address, its name, or its id, perhaps as a part of a longer name such as `rabbit@n2`. */
+  /**
+   * Returns the number of the node that a log identifies by address, name or id. An address or name can be
+   * part of a longer string, such as `rabbit@n2`.
+   */
   memberOf(peer: string): number | undefined {
     const words = peer.split(/[^\w.-]+/);
     const named = this.#members.find(({ address, name }) => words.includes(address) || words.includes(name));

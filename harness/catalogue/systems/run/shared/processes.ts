@@ -1,18 +1,21 @@
-/** The processes of a member, with the settings under test in the product's own file. */
+/**
+ * Builds the processes of a real system's node, and writes the settings under test into the system's settings
+ * file.
+ */
 import { FlatlineError } from '../../../../base/util/errors.ts';
 import { defaultsOf, type System, type Values } from '../../model/define.ts';
 import { changeSettings } from '../../settings/write.ts';
 import type { Member, MemberProcess, ProgramSource } from './define.ts';
 
-/** Rejects values with which the product cannot be started. */
+/** Returns the processes that one node runs. Throws if the system cannot be started with these values. */
 export function processesOf(
   system: System,
-  me: Member,
-  all: readonly Member[],
+  node: Member,
+  nodes: readonly Member[],
   values: Values,
 ): readonly MemberProcess[] {
-  rejectFixed(system, values);
-  const processes = system.run!.start(me, all, values);
+  rejectChangedFixedSettings(system, values);
+  const processes = system.run!.start(node, nodes, values);
   if (!Array.isArray(processes) || processes.length === 0 || !processes.every(isComplete))
     throw new TypeError(
       'run.start() must return a list like [{ command: ["program", "--flag"], ready: /ready/ }]',
@@ -33,26 +36,31 @@ function isComplete({ command, ready }: Partial<MemberProcess>): boolean {
   return isCommand && command.every((word) => typeof word === 'string') && ready instanceof RegExp;
 }
 
-/** Those of its first member, to know before anything starts whether they can be described. */
+/**
+ * Builds the processes of a placeholder first node, which validates the system's `run` before anything is
+ * started.
+ */
 export function firstProcesses(system: System, values: Values): readonly MemberProcess[] {
-  const all = Array.from({ length: system.run!.members }, (_, i): Member => {
+  const nodes = Array.from({ length: system.run!.members }, (_, i): Member => {
     return { number: i + 1, name: `n${i + 1}`, address: `10.0.0.${i + 1}`, folder: '/tmp' };
   });
-  return processesOf(system, all[0]!, all, values);
+  return processesOf(system, nodes[0]!, nodes, values);
 }
 
-/** A program that a member needs. Without a source, it has to be on the PATH. */
+/** A program that a node needs. If it has no install source, the program must be on the PATH. */
 export interface NeededProgram extends Partial<ProgramSource> {
   readonly program: string;
-  /** Somebody named this version. */
+  /** Set if the user asked for this specific version. */
   readonly isPinned?: true;
 }
 
-/** The main one comes first. */
+/** Lists the programs that the system's nodes need, with the main program first. */
 export function programsOf(system: System): readonly NeededProgram[] {
   const sources = sourcesOf(system);
   const called = firstProcesses(system, defaultsOf(system)).map(({ command }) => command[0]!);
-  const others = [...new Set(called)].filter((program) => !sources.some((one) => one.program === program));
+  const others = [...new Set(called)].filter(
+    (program) => !sources.some((source) => source.program === program),
+  );
   return [...sources, ...others.map((program) => ({ program }))];
 }
 
@@ -60,9 +68,11 @@ export function sourcesOf({ run }: System): readonly ProgramSource[] {
   return [run!.install ?? []].flat();
 }
 
-function rejectFixed(system: System, values: Values): void {
+function rejectChangedFixedSettings(system: System, values: Values): void {
   const { fixed } = system.run!;
-  const changed = Object.entries(defaultsOf(system)).find(([name, usual]) => values[name] !== usual);
+  const changed = Object.entries(defaultsOf(system)).find(
+    ([name, defaultValue]) => values[name] !== defaultValue,
+  );
   if (fixed === undefined || !changed) return;
   throw new FlatlineError(
     'unsupported',
@@ -74,7 +84,9 @@ function rejectFixed(system: System, values: Values): void {
   );
 }
 
-/** As `tune --write` changes a file of a user. */
+/**
+ * Writes the values into the text of a settings file, in the same way as `tune --write` edits a user's file.
+ */
 function withValues(system: System, name: string, text: string, values: Values): string {
   const changed = changeSettings(system, text, values, { path: name });
   if (changed.notes.length === 0) return changed.text;

@@ -1,22 +1,27 @@
 import { systems } from '../../index.ts';
 
-/** A product as people write it, such as `redis-sentinel@7.2:down-after-milliseconds=5s`. */
+/**
+ * A `--system` value such as `redis-sentinel@7.2:down-after-milliseconds=5s`, split into system and version.
+ */
 export interface WrittenProduct {
-  /** Without the version, and with its settings. */
+  /** The system's name and settings, without the version. */
   readonly system: string;
   readonly version?: string;
 }
 
 const VERSION = /@(?<version>\d[\w.]*)(?=:|$)/;
 
-/** The name of a product means the part of it that can be started: `kafka` is `kafka:broker`. */
-export function startable(written: string): WrittenProduct {
-  const { version } = VERSION.exec(written)?.groups ?? {};
-  const text = written.replace(VERSION, '');
+/**
+ * Splits off the version, and resolves the name to the variant that can be started: `kafka` becomes
+ * `kafka:broker`.
+ */
+export function startable(spec: string): WrittenProduct {
+  const { version } = VERSION.exec(spec)?.groups ?? {};
+  const text = spec.replace(VERSION, '');
   const settings = /:[^:=]+=.*$/s.exec(text)?.[0] ?? '';
   const name = text.slice(0, text.length - settings.length);
-  const part = systems[name]?.run
+  const variant = systems[name]?.run
     ? name
-    : Object.keys(systems).find((one) => one.startsWith(`${name}:`) && systems[one]!.run);
-  return { system: `${part ?? name}${settings}`, ...(version !== undefined && { version }) };
+    : Object.keys(systems).find((key) => key.startsWith(`${name}:`) && systems[key]!.run);
+  return { system: `${variant ?? name}${settings}`, ...(version !== undefined && { version }) };
 }
