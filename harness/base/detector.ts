@@ -1,4 +1,4 @@
-/** The contract of detectors and wrappers: defineDetector(), defineWrapper(). */
+/** The interfaces that detectors and wrappers implement, and the functions that define them. */
 import type * as z from 'zod';
 import type { Ms } from './model.ts';
 import {
@@ -122,7 +122,7 @@ export interface LevelDetector {
 /** The three ways to define a detector: `create`, `family` or `level`. Use exactly one. */
 export type Behaviour<P> =
   | {
-      /** Creates the detector of one peer. */
+      /** Creates the detector's state for one peer. */
       create(params: P, context: DetectorContext): Detector;
       threshold?(params: P): number;
       family?: never;
@@ -133,7 +133,7 @@ export type Behaviour<P> =
       threshold?(params: P): number;
       /** For a deadline that is `centre + margin · spread`: `flatline tune` computes its whole curve in one pass. */
       family: Family<P> & {
-        /** The level for a margin: the inverse of `margin`. */
+        /** Returns the suspicion level for a margin. This is the inverse of `margin`. */
         level?(margin: number, params: P, context: DetectorContext): number;
       };
       create?: never;
@@ -149,7 +149,7 @@ export type Behaviour<P> =
       family?: never;
     };
 
-/** What a detector says of itself. */
+/** The metadata and parameters that a detector declares, besides its behaviour. */
 interface Description<S extends ParamFields> {
   /** The detector's name in results (default: the file name). */
   readonly name?: string;
@@ -193,21 +193,21 @@ export interface DefinedDetector<S extends ParamFields = ParamFields> extends De
 
 /** Parameters that every detector accepts, in addition to its own. `detectors/wrappers/` implements them. */
 export interface CommonParams {
-  /** Shortest silence before a peer is suspected. */
+  /** The shortest timeout, whatever the detector computes. */
   readonly minTimeout?: string | Ms;
-  /** Longest silence before a peer is suspected. */
+  /** The longest timeout, whatever the detector computes. */
   readonly maxTimeout?: string | Ms;
-  /** Time between two checks, for systems that suspect only then. */
+  /** The time between two checks, for systems that suspect a peer only at a periodic check. */
   readonly check?: string | Ms;
-  /** Longest delay of a heartbeat that counts. */
+  /** The longest delay with which a heartbeat still counts. */
   readonly cutoff?: string | Ms;
-  /** Longest time for an answer to a probe. One that takes longer is none. */
+  /** The longest time to wait for the answer to a probe. A later answer is ignored. */
   readonly answerTimeout?: string | Ms;
   /** Ignores pauses of the observer that are longer than this. */
   readonly pauseGuard?: string | Ms;
-  /** Gaps to learn, such as `'skip-if-suspected'`. */
+  /** Which gaps the detector learns from, such as `'skip-if-suspected'`. */
   readonly samples?: string;
-  /** Highest health score of Lifeguard. */
+  /** The maximum of Lifeguard's local health score. */
   readonly health?: number;
 }
 
@@ -223,6 +223,12 @@ export interface DetectorSettings {
  * Defines a detector. Make the result the default export of its file.
  *
  * Besides the fields below, pass exactly one of `create`, `family` and `level` (see `Behaviour`).
+ *
+ * @example
+ * export default defineDetector({
+ *   params: { misses: 5 },
+ *   create: ({ misses }, { interval }) => ({ heartbeat: (at) => at + misses * interval }),
+ * });
  */
 export function defineDetector<const S extends ParamFields>(
   source: Description<S> & Behaviour<ParamValues<S>>,
@@ -235,10 +241,12 @@ export function defineDetector<const S extends ParamFields>(
     cite,
     rule,
     ...(formula && { formula }),
-    params: problem ? withProblem(schema, problem as (params: unknown) => ParamProblem | undefined) : schema,
+    params: problem
+      ? withCrossValidation(schema, problem as (params: unknown) => ParamProblem | undefined)
+      : schema,
     ...(memory && { memory }),
-    grid: source.grid ?? (() => gridAround(schema, source.family?.param)),
-    ...behaviourOf<ParamValues<S>>(source),
+    grid: source.grid ?? (() => buildDefaultGrid(schema, source.family?.param)),
+    ...normaliseBehaviour<ParamValues<S>>(source),
   } as unknown as DetectorDefinition;
   return Object.assign(detector, { with: (params: ParamInputs<S> & CommonParams) => ({ detector, params }) });
 }
@@ -248,39 +256,48 @@ interface ParamProblem {
   readonly message: string;
 }
 
-function withProblem(
+function withCrossValidation(
   schema: ParamSchema,
   problem: (params: unknown) => ParamProblem | undefined,
 ): ParamSchema {
   return schema.superRefine((params, context) => {
-    const found = problem(params);
-    if (found) context.addIssue({ code: 'custom', path: [found.param], message: found.message });
+    const violation = problem(params);
+    if (violation) context.addIssue({ code: 'custom', path: [violation.param], message: violation.message });
   });
 }
 
-/** As a factor of the default. */
-const FAR = 100;
+/**
+ * A parameter's limit joins the default grid only if it is within this factor of the default value. A
+ * judgement call: limits further away only guard against invalid input.
+ */
+const MAX_LIMIT_RATIO = 100;
 
-/** @param param (default: the first one that is a number) */
-function gridAround(schema: ParamSchema, param?: string): Record<string, number[]> {
+/**
+ * Returns the default grid for `tune`: valid multiples of one parameter's default value, and its nearby
+ * limits.
+ * @param param the parameter to vary (default: the first numeric one)
+ */
+function buildDefaultGrid(schema: ParamSchema, param?: string): Record<string, number[]> {
   const defaults = schema.safeParse({}).data ?? {};
   const name = param ?? Object.keys(defaults).find((key) => typeof defaults[key] === 'number');
-  const usual = name === undefined ? undefined : defaults[name];
-  if (name === undefined || typeof usual !== 'number' || usual === 0) return {};
-  const around = [0.25, 0.5, 0.75, 1, 1.5, 2, 3, 4].map((factor) => factor * usual);
-  // limits further away only rule out mistakes
-  const limits = limitsOf(schema, name).filter((limit) => limit / usual > 1 / FAR && limit / usual < FAR);
-  const values = [...new Set([...around, ...limits])].sort((a, b) => a - b);
+  const defaultValue = name === undefined ? undefined : defaults[name];
+  if (name === undefined || typeof defaultValue !== 'number' || defaultValue === 0) return {};
+  const multiples = [0.25, 0.5, 0.75, 1, 1.5, 2, 3, 4].map((factor) => factor * defaultValue);
+  const limits = limitsOf(schema, name).filter(
+    (limit) => limit / defaultValue > 1 / MAX_LIMIT_RATIO && limit / defaultValue < MAX_LIMIT_RATIO,
+  );
+  const values = [...new Set([...multiples, ...limits])].sort((a, b) => a - b);
   return { [name]: values.filter((value) => schema.safeParse(asWritten(schema, { [name]: value })).success) };
 }
 
-function behaviourOf<P>(
+/** Converts any of the three ways to define a detector into the fields of a `DetectorDefinition`. */
+function normaliseBehaviour<P>(
   source: Behaviour<P>,
 ): Pick<DetectorDefinition<P>, 'create' | 'threshold' | 'family'> {
   const { family, level } = source;
   if (family) {
     const { level: levelAt } = family;
-    const margin = rememberingLast(family.margin);
+    const margin = memoizeLastMargin(family.margin);
     const { threshold } = source;
     return {
       family,
@@ -299,15 +316,18 @@ function behaviourOf<P>(
   if (level) {
     return {
       threshold: level.threshold,
-      create: (params, context) => levelDetector(level.create(params, context), level.threshold(params)),
+      create: (params, context) => adaptLevelDetector(level.create(params, context), level.threshold(params)),
     };
   }
   const { create, threshold } = source;
   return { create, ...(threshold && { threshold }) };
 }
 
-/** Remembers the margin of the last parameters: to compute it may take longer than all heartbeats of a short trial. */
-function rememberingLast<P>(margin: Family<P>['margin']): Family<P>['margin'] {
+/**
+ * Caches the margin for the most recent parameters. Computing it can take longer than replaying a short
+ * trial.
+ */
+function memoizeLastMargin<P>(margin: Family<P>['margin']): Family<P>['margin'] {
   let last: { readonly params: P; readonly interval: Ms; readonly margin: number } | undefined;
   return (params, context) => {
     const { interval } = context;
@@ -317,14 +337,16 @@ function rememberingLast<P>(margin: Family<P>['margin']): Family<P>['margin'] {
   };
 }
 
-/** The detector of a family with a given margin. Where speed matters, replays use `state` and `margin` themselves. */
+/** The member of a `Family` with one fixed margin. Hot replay loops read `state` and `margin` directly. */
 export class FamilyDetector implements Detector {
   readonly state: FamilyState;
   readonly margin: number;
   readonly overtaken?: (at: Ms, seq: number, sentAt: Ms) => void;
   readonly suspicion?: (now: Ms) => number;
 
-  /** @param level for a margin (default: the state has its own, or none) */
+  /**
+   * @param level converts a margin to a suspicion level (default: the state's own `suspicion`, if it has one)
+   */
   constructor(state: FamilyState, margin: number, level?: (margin: number) => number) {
     this.state = state;
     this.margin = margin;
@@ -341,14 +363,17 @@ export class FamilyDetector implements Detector {
 
   #marginAt(now: Ms): number {
     const { centre, spread } = this.state;
-    // without spread, the level jumps from lowest to highest
+    // With no spread, the level jumps from its minimum to its maximum at the centre.
     if (spread === 0) return now < centre ? Number.NEGATIVE_INFINITY : Number.POSITIVE_INFINITY;
     return (now - centre) / spread;
   }
 }
 
-/** Finds when the level reaches the threshold, to a thousandth of a millisecond. */
-function levelDetector(inner: LevelDetector, threshold: number): Detector {
+/**
+ * Adapts a `LevelDetector` to a `Detector`. Finds the time at which the level reaches the threshold by
+ * bisection, to within 1 µs. A threshold that is not reached within 30 days gives an infinite deadline.
+ */
+function adaptLevelDetector(inner: LevelDetector, threshold: number): Detector {
   const horizon: Ms = 30 * 24 * 3_600_000;
   const level = (now: Ms): number => {
     const suspicion = inner.suspicion(now);
@@ -369,7 +394,7 @@ function levelDetector(inner: LevelDetector, threshold: number): Detector {
       let suspected = at + step;
       while (suspected - trusted > 0.001) {
         const middle = (trusted + suspected) / 2;
-        // very large times have no number between them
+        // At very large times, no floating-point number lies between the two bounds.
         if (middle <= trusted || middle >= suspected) break;
         if (level(middle) >= threshold) suspected = middle;
         else trusted = middle;
@@ -379,25 +404,28 @@ function levelDetector(inner: LevelDetector, threshold: number): Detector {
   };
 }
 
-/** Changes the behaviour of any detector, controlled by one more parameter that every detector accepts. */
+/**
+ * A decorator that changes the behaviour of any detector. It is controlled by one parameter, such as
+ * `minTimeout`, which every detector accepts.
+ */
 export interface Wrapper<V = unknown> {
-  /** The name of the parameter. */
+  /** The name of the parameter that enables the wrapper. */
   readonly name: string;
-  /** The system or paper that it models. */
+  /** The system or paper that the wrapper models. */
   readonly cite: string;
-  /** Describes its effect. */
+  /** The schema of the parameter. Its description explains the wrapper's effect. */
   readonly value: z.ZodType<V>;
   wrap(inner: Detector, value: V, context: DetectorContext): Detector;
 }
 
-/** Defines a wrapper: the default export of files in detectors/wrappers/. */
+/** Defines a wrapper. Each file in `detectors/wrappers/` exports one as its default. */
 export function defineWrapper<V>(wrapper: Wrapper<V>): Wrapper {
   return wrapper as unknown as Wrapper;
 }
 
 /**
- * A wrapper that only moves the deadline of the wrapped detector.
- * @param move gets the new deadline, the last arrival, and the previous deadline that it returned
+ * Returns a detector that behaves like `inner`, except that `move` adjusts each deadline.
+ * @param move receives the inner deadline, the last arrival time, and the deadline that it returned last
  */
 export function movingDeadline(inner: Detector, move: (deadline: Ms, at: Ms, previous: Ms) => Ms): Detector {
   let previous = Number.POSITIVE_INFINITY;
@@ -417,7 +445,10 @@ export function movingDeadline(inner: Detector, move: (deadline: Ms, at: Ms, pre
   };
 }
 
-/** The detector with the parameters of all wrappers added; the first wrapper is the innermost. */
+/**
+ * Returns a definition that also accepts the parameters of the wrappers, and applies those that are set. The
+ * first wrapper is the innermost.
+ */
 export function wrappable(definition: DetectorDefinition, wrappers: readonly Wrapper[]): DetectorDefinition {
   const taken = wrappers.find(({ name }) => Object.hasOwn(definition.params.shape, name));
   if (taken) {
@@ -438,7 +469,10 @@ export function wrappable(definition: DetectorDefinition, wrappers: readonly Wra
   };
 }
 
-/** The definition without family and threshold if `params` use a wrapper: a wrapper moves deadlines, so neither is valid. */
+/**
+ * Removes `family` and `threshold` from a definition if `params` enable a wrapper. A wrapper moves the
+ * deadlines, so neither field would describe them.
+ */
 export function asWrapped(
   definition: DetectorDefinition,
   params: Readonly<Record<string, unknown>>,

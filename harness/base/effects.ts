@@ -1,22 +1,26 @@
 /**
- * What effects mean to everyone who does not carry them out: planning, recordings, scoring and reports. Ask here instead of comparing
- * kinds, so that a new kind is forgotten nowhere. The type checker asks for its row.
+ * Answers questions about the effects of faults, for planning, traces, scoring and reports. Call these
+ * functions instead of comparing `effect.kind`: the compiler then demands one new table row for a new kind,
+ * and no caller can overlook it.
  */
 import type { Effect, Impairment, Link, Ms, NodeId, Scenario, TrialPlan } from './model.ts';
 import { formatPercent } from './util/units.ts';
 
 interface EffectKind {
   readonly strikes: 'links' | 'node' | 'host';
-  /** What stands still. A node that stops is down; a process or its event loop goes on afterwards. */
+  /**
+   * What the effect stops. A stopped node is down, whereas a stopped process or event loop resumes
+   * afterwards.
+   */
   readonly stops?: 'node' | 'process' | 'event loop';
-  /** The node handles messages and timers late, by a law. */
+  /** Set if the node handles messages and timers after a random delay. */
   readonly slows?: true;
   readonly changesClock?: true;
-  /** The links, the node or the host are … */
+  /** The state of the affected links, node or host, in words that complete "n1 is …". */
   readonly state: string;
 }
 
-const KINDS: Readonly<Record<Effect['kind'], EffectKind>> = {
+const EFFECT_KINDS: Readonly<Record<Effect['kind'], EffectKind>> = {
   impairment: { strikes: 'links', state: 'impaired' },
   down: { strikes: 'node', stops: 'node', state: 'down' },
   paused: { strikes: 'node', stops: 'process', state: 'paused' },
@@ -28,69 +32,79 @@ const KINDS: Readonly<Record<Effect['kind'], EffectKind>> = {
 };
 
 export function strikesLinks(effect: Effect): effect is Extract<Effect, { links: readonly Link[] }> {
-  return KINDS[effect.kind].strikes === 'links';
+  return EFFECT_KINDS[effect.kind].strikes === 'links';
 }
 
 export function strikesNode(effect: Effect): effect is Extract<Effect, { node: NodeId }> {
-  return KINDS[effect.kind].strikes === 'node';
+  return EFFECT_KINDS[effect.kind].strikes === 'node';
 }
 
-/** The same effect on another node. Links get the other one at both of their ends, and this one in its place. */
+/**
+ * Returns the effect moved from the node `from` to `node`. In the links of an impairment, the two nodes swap
+ * places.
+ */
 export function movedTo(node: NodeId, effect: Effect, from: NodeId): Effect {
   if (strikesNode(effect)) return { ...effect, node };
   if (!strikesLinks(effect)) return effect;
-  const other = (one: NodeId): NodeId => (one === from ? node : one === node ? from : one);
-  return { ...effect, links: effect.links.map((link) => ({ from: other(link.from), to: other(link.to) })) };
+  const swap = (end: NodeId): NodeId => (end === from ? node : end === node ? from : end);
+  return { ...effect, links: effect.links.map((link) => ({ from: swap(link.from), to: swap(link.to) })) };
 }
 
-/** All nodes share the host, so it strikes everyone. */
+/** Whether an effect acts on the host, which all nodes share. */
 export function strikesHost(effect: Effect): effect is Extract<Effect, { cores: number }> {
-  return KINDS[effect.kind].strikes === 'host';
+  return EFFECT_KINDS[effect.kind].strikes === 'host';
 }
 
+/** Returns the node that an effect takes down, or undefined if the effect is not a crash. */
 export function nodeCrashedBy(effect: Effect): NodeId | undefined {
-  return strikesNode(effect) && KINDS[effect.kind].stops === 'node' ? effect.node : undefined;
+  return strikesNode(effect) && EFFECT_KINDS[effect.kind].stops === 'node' ? effect.node : undefined;
 }
 
-/** How a node goes down: its process is killed, it falls silent without closing its connections, or it is asked to stop. */
+/**
+ * Returns how an effect takes a node down: `killed`, `silent` (its sockets stay open) or `stopped` (it is
+ * asked to shut down). Returns undefined for other effects.
+ */
 export function wayDownBy(effect: Effect): 'killed' | 'silent' | 'stopped' | undefined {
   if (effect.kind !== 'down') return undefined;
   if (effect.grace !== undefined) return 'stopped';
   return effect.silent ? 'silent' : 'killed';
 }
 
-/** Whether peers of a node that crashes see closed connections. Only real systems look at them. */
+/** Whether a trial has a crash that closes the node's sockets. Only real systems react to closed sockets. */
 export function closesSockets({ faultEvents }: Pick<TrialPlan, 'faultEvents'>): boolean {
   return faultEvents.some(({ effect }) => effect.kind === 'down' && !effect.silent);
 }
 
-/** The node that is paused or stalled: it does nothing while the effect lasts, and goes on afterwards. */
+/** Returns the node that an effect pauses or stalls, or undefined for other effects. */
 export function nodeStalledBy(effect: Effect): NodeId | undefined {
-  const { stops = 'node' } = KINDS[effect.kind];
+  const { stops = 'node' } = EFFECT_KINDS[effect.kind];
   return strikesNode(effect) && stops !== 'node' ? effect.node : undefined;
 }
 
-/** The node of which a single process was killed. */
+/** Returns the node in which an effect kills a single process, or undefined for other effects. */
 export function nodeLackingProcess(effect: Effect): NodeId | undefined {
   return effect.kind === 'process' ? effect.node : undefined;
 }
 
-/** After a blocked event loop, Node.js runs timers before it reads messages. After a stopped process it is the other way round. */
+/**
+ * Whether an effect is a stall rather than a pause. The difference matters: after a stall, Node.js runs
+ * timers before it reads messages, and after a pause it reads messages first.
+ */
 export function blocksEventLoop(effect: Effect): boolean {
-  return KINDS[effect.kind].stops === 'event loop';
+  return EFFECT_KINDS[effect.kind].stops === 'event loop';
 }
 
 export function slowsNode(effect: Effect): effect is Extract<Effect, { node: NodeId; law: string }> {
-  return KINDS[effect.kind].slows ?? false;
+  return EFFECT_KINDS[effect.kind].slows ?? false;
 }
 
 export function changesClock(effect: Effect): effect is Extract<Effect, { ahead: Ms }> {
-  return KINDS[effect.kind].changesClock ?? false;
+  return EFFECT_KINDS[effect.kind].changesClock ?? false;
 }
 
 /**
- * The links that are partitioned: nothing gets through while the effect lasts, whichever fault causes it. Effects are judged one by
- * one, because independent losses lose everything only if one of them does.
+ * Returns the links on which an effect lets nothing through, whichever fault causes it. Each effect can be
+ * judged alone, because independent losses add up to 100% only if one of them is 100%.
  */
 export function linksCutBy(effect: Effect): readonly Link[] {
   if (!strikesLinks(effect)) return [];
@@ -98,28 +112,37 @@ export function linksCutBy(effect: Effect): readonly Link[] {
   return impairment.cut === 'hold' || lossOf(impairment) === 1 ? links : [];
 }
 
-/** Probability that a link loses a heartbeat. One that is held back arrives later. */
+/**
+ * Returns the probability that an impairment loses a heartbeat. A heartbeat that is held back is not lost.
+ */
 export function lossOf({ cut, reset, loss = 0, delay, jitter, rate, draws, ...others }: Impairment): number {
+  // This fails to compile if `Impairment` gains a field that is not considered here.
   others satisfies Record<string, never>;
   return cut === 'drop' || cut === 'refuse' || reset ? 1 : loss;
 }
 
-/** A forgotten connection is reset by the next heartbeat, so a reset lasts until one is due. Timers can be a little late. */
+/**
+ * Returns the shortest time that an effect lasts. A persistent connection is reset only by its next
+ * heartbeat, so a reset lasts one interval, plus 2% for late timers. Other effects have no minimum.
+ */
 export function leastTimeOf(effect: Effect, { interval, transport }: Scenario['heartbeat']): Ms {
   return transport === 'stream' && strikesLinks(effect) && effect.impairment.reset ? 1.02 * interval : 0;
 }
 
-/** How long a link delays a heartbeat at most, apart from delays that are drawn at random; Infinity if until the effect ends. */
+/**
+ * Returns the longest delay that an impairment adds, apart from random draws; Infinity if it holds heartbeats
+ * until it ends.
+ */
 export function longestDelayOf({ cut, delay = 0, jitter = 0 }: Impairment): Ms {
   return cut === 'hold' ? Number.POSITIVE_INFINITY : delay + jitter;
 }
 
-/** What the links, the node or the host are meanwhile: `paused`, or `losing 10%`. */
+/** Describes the state of the links, node or host during an effect, as in `paused` or `losing 10%`. */
 export function stateOf(effect: Effect): string {
-  return (strikesLinks(effect) && stateOfLinks(effect.impairment)) || KINDS[effect.kind].state;
+  return (strikesLinks(effect) && describeImpairment(effect.impairment)) || EFFECT_KINDS[effect.kind].state;
 }
 
-function stateOfLinks({ cut, loss, delay, rate }: Impairment): string | undefined {
+function describeImpairment({ cut, loss, delay, rate }: Impairment): string | undefined {
   if (cut !== undefined || loss === 1) return 'partitioned';
   if (loss !== undefined) return `losing ${formatPercent(loss)}`;
   return delay !== undefined || rate !== undefined ? 'slow' : undefined;

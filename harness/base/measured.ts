@@ -1,11 +1,11 @@
 /**
- * What detectors cost in CPU time and memory. These measurements vary between runs and machines, so they are kept apart from `Result`,
- * which a simulation reproduces byte for byte.
+ * The CPU time and memory that detectors use. These measurements vary between runs and machines, so they are
+ * kept out of `Result`, which a simulation reproduces byte for byte.
  */
 import type { Estimate } from './stats/intervals.ts';
 
 export const OVERHEAD_SCHEMA = 'flatline-overhead/1';
-/** Files in the folder of a run. */
+/** The names of the overhead files in a run's directory. */
 export const OVERHEAD_JSON = 'overhead.json';
 export const OVERHEAD_CSV = 'overhead.csv';
 
@@ -15,13 +15,18 @@ export interface MeasuredOverhead {
   readonly detectors: readonly DetectorOverhead[];
 }
 
-/** One configuration. Both estimates are absent if `notMeasured` gives the reason. */
+/**
+ * The CPU time and memory of one configuration. If they were not measured, `notMeasured` gives the reason.
+ */
 export interface DetectorOverhead {
-  /** The label of its rows in the result. */
+  /** The label of the configuration's rows in the result. */
   readonly label: string;
-  /** CPU time for one heartbeat, in nanoseconds: the median of `n` timing rounds. */
+  /** The CPU time per heartbeat, in nanoseconds: the median of `n` timing rounds. */
   readonly cpuPerHeartbeat?: Estimate;
-  /** Heap for one monitored peer, in bytes: the mean of `n` instances. Its value is null if `note` gives the reason. */
+  /**
+   * The heap memory per monitored peer, in bytes: the mean of `n` instances. If the value is null, `note`
+   * gives the reason.
+   */
   readonly memoryPerPeer?: Estimate;
   readonly notMeasured?: string;
 }

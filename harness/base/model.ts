@@ -1,98 +1,139 @@
-/** The vocabulary of flatline, from time and nodes up to planned scenarios. It imports nothing, so every file can import it. */
+/**
+ * The vocabulary of flatline, as types. Each section builds on the earlier ones:
+ *
+ *  1. A cluster has nodes, and links that carry heartbeats.
+ * 2. A candidate is a configuration under test, which forms an opinion of each peer.
+ * 3. A fault is a list of timed effects on nodes and links.
+ * 4. A scenario describes a cluster and its faults, and checks say what its results must satisfy.
+ * 5. Planning turns a scenario into trials, in which the time of every fault is fixed.
+ *
+ * This file imports nothing, so every other file can import it. docs/concepts.md defines the terms for users.
+ */
+
+// Time, nodes and links
 
 /** Milliseconds. A point in time is measured from the start of the trial or trace. */
 export type Ms = number;
 
-/** Time inside a cluster, which is virtual if the cluster is simulated. */
+/** The source of time inside a cluster: real time in a live cluster, and virtual time in a simulated one. */
 export interface Clock {
   now(): Ms;
-  /** Calls back at that time or later, never before. Returns a function that cancels. */
+  /**
+   * Schedules `call` for `time`. It may run late, but never early. Returns a function that cancels the call.
+   */
   at(time: Ms, call: () => void): () => void;
 }
 
-/** A node is a process that sends heartbeats, observes others, or both. */
+/** The name of a node, such as `n1`. A node is a process that sends heartbeats, observes others, or both. */
 export type NodeId = string;
 
-/** Carries heartbeats in one direction. */
+/** The one-way path that carries heartbeats from a peer to an observer. */
 export interface Link {
   readonly from: NodeId;
   readonly to: NodeId;
 }
 
+/** Returns the name of a link, as in `n1-n2`. */
 export function linkName(link: Link): string {
   return `${link.from}-${link.to}`;
 }
 
-/** `oneshot` opens a connection for each heartbeat; `stream` keeps one open per link. */
+/** How heartbeats travel: `oneshot` opens a connection for each, and `stream` keeps one open per link. */
 export type Transport = 'oneshot' | 'stream';
 
-/** What an observer should think of a peer. */
+// Opinions and candidates
+
+/** An observer's opinion of a peer: it either trusts the peer or suspects that the peer is down. */
 export type Opinion = 'trust' | 'suspect';
 
-/** What an observer thinks of a peer. Detectors know two states; protocols such as SWIM suspect before they declare a peer dead. */
+/**
+ * An opinion, or `dead`. Detectors have two states, but protocols such as SWIM first suspect a peer and later
+ * declare it dead.
+ */
 export type OpinionState = Opinion | 'dead';
 
-/** What is judged: a detector with its settings. It is one row of every table. */
+/**
+ * A configuration under test: a detector, protocol or system with its parameter values. Each candidate is one
+ * row of a report.
+ */
 export interface Candidate {
-  /** Unique within a scenario, for example `fixed timeout=500ms`. */
+  /** The name of the candidate's row, such as `fixed timeout=500ms`. Unique within a scenario. */
   readonly label: string;
   readonly detector: string;
-  /** Absolute path of a user's detector, or `object:1` for one that code passed as an object; absent if it is built in. */
+  /**
+   * The absolute path of a user's detector, or an ID such as `object:1` if code passed it as an object.
+   * Absent for built-in detectors.
+   */
   readonly file?: string;
   readonly params: Record<string, unknown>;
-  /** How the nodes that it judges exchange heartbeats (default: each node sends to its observers). */
+  /** The protocol with which the nodes exchange heartbeats (default: each node sends to its observers). */
   readonly pattern?: PatternUse;
-  /** It is no setting to choose, but what flatline's model says of the product in the row with this label. */
+  /** For the model of a real system: the label of that system's row. A model is never chosen as the best. */
   readonly modelOf?: string;
 }
 
-/** A heartbeat pattern with its settings. A real system is one that decides by itself. */
+/**
+ * A protocol with its parameter values. A real system is represented as a protocol that forms its own
+ * opinions.
+ */
 export interface PatternUse {
-  /** Unique within a scenario, for example `swim helpers=1`. */
+  /** The protocol's name with its parameters, such as `swim helpers=1`. Unique within a scenario. */
   readonly label: string;
   readonly name: string;
-  /** Absolute path of a user's pattern; absent if it is built in. */
+  /** The absolute path of a user's protocol. Absent for built-in protocols. */
   readonly file?: string;
   readonly params: Record<string, unknown>;
-  /** The opinion that counts, if the pattern decides by itself. Otherwise, detectors judge what nodes hear. */
+  /**
+   * For a protocol with its own failure detection: the state that is scored as a suspicion. Absent if
+   * detectors judge the heartbeats that the nodes receive.
+   */
   readonly counts?: 'suspect' | 'dead';
   /**
-   * The longest time that it needs to trust, or to hear from, a peer that is up and reachable again. Absent if that is unknown, as in
-   * traces of flatline 0.3 and earlier.
+   * The longest time that the protocol needs to trust, or to hear from, a peer that is up and reachable
+   * again. Absent if unknown, as in traces from flatline 0.3 and earlier.
    */
   readonly allowance?: Ms;
-  /** The pattern declares no allowance, so flatline estimated it from its timers. */
+  /** Set if the protocol declares no allowance, so that flatline estimated `allowance` from its timers. */
   readonly isAllowanceEstimate?: true;
-  /** Set if these are the processes of a real system, which has this name. */
+  /** Set if the nodes are the processes of a real system. `name` is then the name of that system. */
   readonly isProduct?: true;
-  /** Set if its settings file yielded no value: the sentence that says so. */
+  /**
+   * The notice to show if the system's settings file contained no known setting, so that the defaults apply.
+   */
   readonly defaultsNotice?: string;
-  /** The real system has no client that writes. */
+  /** Set if the real system has no client that writes to it, so that write downtime cannot be measured. */
   readonly lacksClient?: true;
-  /** The one to start, as `7.2` (default: what is there). */
+  /** The version of the real system to start, such as `7.2` (default: the installed version). */
   readonly version?: string;
-  /** Its members notice the crash of their leader, and of no other one. */
+  /** Set if the system's nodes detect only the crash of their leader. */
   readonly judgesLeader?: true;
-  /** Each crash is noticed by one of its members, as by a controller. */
+  /** Set if a single node of the system, such as a controller, detects each crash. */
   readonly oneJudges?: true;
-  /** A member that shuts down gracefully tells the others, so they need not suspect it. */
+  /** Set if a node that shuts down gracefully tells the others, so that they need not suspect it. */
   readonly announcesShutdown?: true;
-  /** Real systems and their models have heartbeats of their own (default: as the scenario says). */
+  /** The heartbeat interval and transport of a real system or its model (default: those of the scenario). */
   readonly heartbeat?: Pick<ScenarioBody['heartbeat'], 'interval' | 'transport'>;
 }
 
+// Kinds of cluster
+
 /**
- * A cluster is the nodes and links that faults act on: processes of flatline (live), a simulation in virtual time, or the processes of a
- * product (real).
+ * What the nodes of a cluster are: flatline's own processes (`live`), a simulation in virtual time
+ * (`simulated`), or the processes of a real system (`real`).
  */
 export type ClusterKind = 'live' | 'simulated' | 'real';
 
-/** Where the trials of a pattern run. Beside real products, their models are simulated. */
+/**
+ * Returns the kind of cluster on which a protocol's trials run. In a run of real systems, their models are
+ * simulated.
+ */
 export function clusterFor(cluster: ClusterKind, pattern: PatternUse | undefined): ClusterKind {
   return cluster === 'real' && !pattern?.isProduct ? 'simulated' : cluster;
 }
 
-/** The scenario as the nodes of a pattern see it. */
+/**
+ * Returns the scenario with the protocol's own heartbeat interval and transport, if the protocol has them.
+ */
 export function scenarioFor(scenario: Scenario, pattern: PatternUse | undefined): Scenario {
   if (!pattern?.heartbeat) return scenario;
   return { ...scenario, heartbeat: { ...scenario.heartbeat, ...pattern.heartbeat } };
@@ -101,7 +142,7 @@ export function scenarioFor(scenario: Scenario, pattern: PatternUse | undefined)
 /** Where heartbeats come from: a cluster, or a recorded trace that is replayed. */
 export type Origin = ClusterKind | 'recorded';
 
-/** What a fault may need from a cluster. Live clusters lack some of these. */
+/** A feature that a fault can require of a cluster. Live clusters lack some of these features. */
 export type Capability =
   | 'kill'
   | 'pause'
@@ -122,46 +163,59 @@ export type Capability =
   | 'slow'
   | 'clock';
 
-/** What a link does to heartbeats besides its normal delay. Several impairments of one link add up. */
+// Faults
+
+/**
+ * What a fault does to the heartbeats on a link, beyond the link's normal delay. Several impairments of one
+ * link add up.
+ */
 export interface Impairment {
   readonly delay?: Ms;
-  /** Added to the delay: uniform between −jitter and +jitter. */
+  /** A random addition to the delay, drawn uniformly between −jitter and +jitter. */
   readonly jitter?: Ms;
-  /** Probability of losing a heartbeat, independent of all others. */
+  /** The probability that a heartbeat is lost, independently of all others. */
   readonly loss?: number;
-  readonly cut?: Cut;
-  /** Kilobytes (1000 bytes) per second. */
+  readonly cut?: PartitionMode;
+  /** The bandwidth limit, in kilobytes (1000 bytes) per second. */
   readonly rate?: number;
-  /** Resets every connection that carries a heartbeat. */
+  /** Set if the link resets every connection that carries a heartbeat. */
   readonly reset?: true;
-  /** Drawn for each heartbeat, independent of one another. Their delays add up. */
+  /** Random delays and duplicates, drawn independently for each heartbeat. The delays add up. */
   readonly draws?: readonly RandomImpairment[];
 }
 
-/** `drop` loses heartbeats, `hold` delivers them in a burst afterwards, `refuse` closes and refuses connections. */
-type Cut = 'drop' | 'hold' | 'refuse';
+/**
+ * How a partition treats heartbeats: `drop` loses them, `hold` delivers them in a burst after the heal, and
+ * `refuse` closes and refuses connections.
+ */
+type PartitionMode = 'drop' | 'hold' | 'refuse';
 
+/** A delay or a duplicate that hits a random fraction of the heartbeats on a link. */
 export interface RandomImpairment {
-  /** Delays the heartbeat, or delivers a copy of it later. */
+  /** Whether the heartbeat itself is delayed, or a copy of it is delivered later. */
   readonly adds: 'delay' | 'copy';
-  /** Share of heartbeats that it affects, from 0 to 1. */
+  /** The fraction of heartbeats that are affected, from 0 to 1. */
   readonly share: number;
-  /** Distribution of that time, as `parseDistribution` reads it. */
+  /** The distribution of the delay, in the syntax of `parseDistribution`. */
   readonly law: string;
 }
 
-/** One thing that a fault does to a cluster. What it means to planning, scoring and reports is in effects.ts. */
+/**
+ * One thing that a fault does to a cluster. `effects.ts` interprets effects for planning, scoring and
+ * reports.
+ */
 export type Effect =
   | {
       readonly kind: 'impairment';
       readonly links: readonly Link[];
       readonly impairment: Impairment;
-      /** It strikes each link by itself. Otherwise, all of them fail together. */
+      /** Set if each link is impaired independently. By default, all of the links fail together. */
       readonly independent?: true;
     }
   /**
-   * It begins up to one heartbeat interval later than planned, unless it is exact. Peers see closed sockets, unless it is silent: then the
-   * whole machine is down. With `grace`, the node is asked to end, and is killed after that time.
+   * The node crashes. Unless `exact` is set, the crash comes up to one heartbeat interval later than planned.
+   * Peers see their sockets close, unless `silent` makes it a host failure. With `grace`, the node is asked
+   * to shut down, and is killed after that time.
    */
   | {
       readonly kind: 'down';
@@ -171,31 +225,39 @@ export type Effect =
       readonly grace?: Ms;
     }
   | { readonly kind: 'paused'; readonly node: NodeId }
-  /** One of its processes is killed, and the others go on. */
+  /** One of the node's processes is killed, while its other processes keep running. */
   | { readonly kind: 'process'; readonly node: NodeId; readonly process: string }
   | { readonly kind: 'stalled'; readonly node: NodeId }
   | { readonly kind: 'busy'; readonly cores: number }
-  /** Each message and each timer of the node takes a time from that distribution. */
+  /** The node handles each message and timer after a delay drawn from the distribution `law`. */
   | { readonly kind: 'slow'; readonly node: NodeId; readonly law: string }
-  /** The clock is ahead by that much until the effect ends. It also gains `ppm`, and keeps what it gained. */
+  /**
+   * The node's clock is `ahead` until the effect ends. The clock also drifts by `ppm` parts per million, and
+   * keeps the accumulated drift afterwards.
+   */
   | { readonly kind: 'clock'; readonly node: NodeId; readonly ahead: Ms; readonly ppm: number };
 
-/** An effect with its time. A fault is a list of fault events, fixed before the trial starts. */
+/**
+ * An effect with its start and end time. Planning turns each fault into fault events before the trial starts.
+ */
 export interface FaultEvent {
   readonly fault: string;
   readonly from: Ms;
-  /** Infinity if it lasts until the trial ends. */
+  /** The time at which the effect ends; Infinity if it lasts until the end of the trial. */
   readonly until: Ms;
   readonly effect: Effect;
-  /** In a real system, it strikes whoever leads at that moment instead of this node, if anybody does. */
+  /** In a real system, the effect hits the current leader instead of this node, if there is a leader. */
   readonly leaderInsteadOf?: NodeId;
 }
 
-/** The right opinion of a peer that is paused or cut off. A crashed peer must always be suspected. */
+/** The correct opinion of a peer that is paused or partitioned. A crashed peer must always be suspected. */
 export interface TruthPolicy {
   readonly paused: Opinion;
   readonly partitioned: Opinion;
-  /** How long a subject may go on suspecting a peer that is up and reachable (default: follows from the subject). */
+  /**
+   * How long a subject may keep suspecting a peer that is up and reachable again (default: derived from the
+   * subject).
+   */
   readonly allowance?: Ms | undefined;
 }
 
@@ -213,7 +275,12 @@ export interface FaultSpec {
   readonly [param: string]: unknown;
 }
 
-/** The content of a scenario file, with all defaults filled in. */
+// Scenarios
+
+/**
+ * The content of a scenario file, with all defaults filled in. docs/reference/scenario-keys.md describes each
+ * key.
+ */
 export interface ScenarioBody {
   readonly $schema?: string | undefined;
   readonly name?: string | undefined;
@@ -221,12 +288,12 @@ export interface ScenarioBody {
   readonly topology:
     | { readonly shape: 'star'; readonly senders: number }
     | { readonly shape: 'all-to-all'; readonly nodes: number }
-    /** The members of a real system. The first one is `observer`, all others are `senders`. */
+    /** The nodes of a real system. The selector `observer` means the first node, and `senders` all others. */
     | { readonly shape: 'members'; readonly nodes: number };
   readonly groups: Readonly<Record<string, string[]>>;
   readonly heartbeat: {
     readonly interval: Ms;
-    /** Names or paths, with settings. Each is compared with the others. */
+    /** The protocols to compare, as names or paths with optional parameters. */
     readonly pattern: readonly string[];
     readonly transport: Transport;
     readonly bytes: number;
@@ -241,9 +308,9 @@ export interface ScenarioBody {
     | undefined;
   readonly warmup: Ms;
   readonly rewarm?: Ms | undefined;
-  /** With a real system. */
+  /** False forbids lengthening the scenario's times for a real system or a longer heartbeat interval. */
   readonly stretch?: boolean | undefined;
-  /** Of its clients. */
+  /** The request timeouts of the clients that write to a real system. */
   readonly patience?: readonly Ms[] | undefined;
   readonly background: FaultSpec[];
   readonly phases: readonly {
@@ -260,7 +327,7 @@ export interface ScenarioBody {
   readonly trials: number;
   readonly observe?: Ms | undefined;
   readonly thresholds: Readonly<Record<string, ThresholdBody | ThresholdBody[]>>;
-  /** Distributions, as `parseDistribution` reads them. */
+  /** The delay distributions of a simulated cluster, in the syntax of `parseDistribution`. */
   readonly simulated: { readonly delay: string; readonly lag: string; readonly restart: string };
   readonly seed: number;
   readonly lateness: number;
@@ -275,40 +342,52 @@ interface ExpectedOpinion {
 
 type ThresholdBody = string | { limit: string; level: 'fail' | 'warn'; abortOnFail: boolean };
 
-/** A valid scenario. */
+/** A validated scenario, with its name and the file that it came from. */
 export interface Scenario extends ScenarioBody {
   readonly name: string;
-  /** Its path; `scenario "name"` if code passed it as an object. */
+  /** The path of the scenario file, or `scenario "name"` if code passed the scenario as an object. */
   readonly file: string;
-  /** A hash of all fault events, if some come from fault files: the scenario does not contain those. */
+  /**
+   * A hash of all fault events. Set if the scenario uses faults from the user's files, whose code is not part
+   * of the scenario.
+   */
   readonly faultEvents?: string;
   /**
-   * Set if a limit on detection time stretched it further than its system needs. These times identify it in `compare`, so that a
-   * baseline still fits after a threshold has changed.
+   * The scenario's times as stretched for its system alone. Set if a threshold on detection time stretched
+   * them further. `compare` matches scenarios by these times, so that a baseline still applies after a
+   * threshold changes.
    */
   readonly timesWithoutLimits?: ScenarioTimes;
-  /** Set if `--interval` moved or lengthened its faults. These identify it in `compare`, at any interval. */
+  /**
+   * The faults as written. Set if `--interval` moved or lengthened them, so that `compare` can match the
+   * scenario at any interval.
+   */
   readonly writtenFaults?: Pick<ScenarioBody, 'background' | 'phases'>;
 }
 
-/** The fields that are stretched for a real system. */
+/** The fields of a scenario that contain the times which are stretched for a real system. */
 export type ScenarioTimes = Pick<ScenarioBody, 'warmup' | 'rewarm' | 'background' | 'phases'>;
 
-/** The unit of a metric. A share is a number from 0 to 1. */
+// Checks
+
+/** The unit of a metric. `share` is a fraction from 0 to 1. */
 export type Unit = 'ms' | '1/h' | 'count' | 'share' | '1/s' | 'B/s' | 'us' | 'B' | 'MB' | 'h';
 
-/** What a threshold needs to know of its metric. */
+/** The properties of a metric that are needed to parse a threshold on it. */
 export interface LimitedMetric {
-  /** How it is defined, in a sentence. */
+  /** A one-sentence definition of the metric. */
   readonly definition: string;
   readonly unit: Unit;
   /** The threshold is an upper limit if lower is better, a lower limit if higher is better, and either if neither is. */
   readonly better: 'lower' | 'higher' | 'neither';
-  /** Ways to combine many values into one: a quantile such as `p(99)`, or the mean. Empty if the metric is a single figure. */
+  /**
+   * The aggregates that a threshold can apply: a quantile such as `p(99)`, or the mean. Empty if the metric
+   * is a single value.
+   */
   readonly aggregates: readonly ('p' | 'avg')[];
 }
 
-/** `p(99)` is the quantile 0.99. */
+/** How a threshold reduces many values to one: by their mean, or by a quantile (0.99 for `p(99)`). */
 export type Aggregate = 'avg' | { readonly quantile: number };
 export type Operator = '<' | '<=' | '>' | '>=';
 
@@ -316,89 +395,99 @@ export type Operator = '<' | '<=' | '>' | '>=';
 export interface Expression {
   readonly aggregate?: Aggregate;
   readonly op: Operator;
-  /** In the unit of the metric. */
+  /** The limit, in the unit of the metric. */
   readonly value: number;
   readonly unit: Unit;
-  /** One-sided confidence that a verdict needs; without it the check is inconclusive. */
+  /** The one-sided confidence needed to pass or fail. With less, the check is inconclusive. */
   readonly confidence: number;
 }
 
 /** Restricts a threshold to some detectors, one phase or one cause. */
 export interface Tags {
-  /** The label of a row, or the name of a detector for all its rows. */
+  /** The label of one row, or the name of a detector to select all of its rows. */
   readonly detector?: string;
   readonly phase?: string;
   readonly cause?: 'clean' | 'stall' | 'partition';
 }
 
-/** A limit on a metric that a run must keep. */
+/** A limit on a metric, such as `false_positive_rate: < 5/h`. */
 export interface Threshold extends Expression {
-  /** Its id in the table of metrics. */
+  /** The ID of the metric, such as `false_positive_rate`. */
   readonly metric: string;
   readonly tags: Tags;
-  /** As written: `false_positive_rate{detector:phi} < 0.5/h`. */
+  /** The threshold as written, such as `false_positive_rate{detector:phi} < 0.5/h`. */
   readonly text: string;
   readonly level: 'fail' | 'warn';
-  /** Ends the scenario as soon as the threshold has failed. */
+  /** Whether the scenario ends as soon as the threshold has failed. */
   readonly abortOnFail: boolean;
-  /** A configuration sets it for all its scenarios, so some of them may have nothing for it to judge. */
+  /**
+   * Set if the config file applies the threshold to many scenarios, some of which may not measure its metric.
+   */
   readonly shared?: true;
-  /** Its place in the file, starting with `thresholds`. */
+  /** The key path of the threshold in its file, starting with `thresholds`. */
   readonly path: readonly (string | number)[];
 }
 
-/** Nodes that must be suspected or trusted by some time. */
+/** A rule that specific nodes must be suspected or trusted by a certain time in a phase. */
 export interface Expectation {
   readonly phase: string;
   readonly opinion: 'suspect' | 'trust';
   readonly nodes: readonly NodeId[];
   readonly by: 'any' | 'majority' | 'all';
-  /** The observers must hold this opinion from here … */
+  /** The time in the trial from which the observers must hold the opinion. */
   readonly from: Ms;
-  /** … to here, in the time of the trial. */
+  /** The time in the trial until which the observers must hold the opinion. */
   readonly until: Ms;
-  /** `n1 suspected by all within 2s`. */
+  /** The expectation in words, such as `n1 suspected by all within 2s`. */
   readonly text: string;
   readonly level: 'fail' | 'warn';
-  /** Its place in the file. */
+  /** The key path of the expectation in the scenario file. */
   readonly path: readonly (string | number)[];
 }
 
+/** Adds to a threshold or an expectation the place where the user wrote it. */
 export interface Placed {
-  /** `file:line:column`; `file, key` in a module. */
+  /** The source location: `file:line:column`, or `file, key` for a JavaScript or TypeScript module. */
   readonly where: string;
 }
 
-/** Everything that the result of a scenario is checked against. */
+/** The thresholds and expectations against which the results of a scenario are checked. */
 export interface Checks {
   readonly thresholds: readonly (Threshold & Placed)[];
   readonly expectations: readonly (Expectation & Placed)[];
 }
 
-/** A part of a trial with its own faults. */
+// Plans and runs
+
+/** A named part of a trial with its own faults. Its times are measured from the start of the trial. */
 export interface PlannedPhase {
   readonly name: string;
   readonly from: Ms;
   readonly until: Ms;
-  /** Whether it counts towards the figures. */
+  /** Whether the phase counts towards the results. */
   readonly score: boolean;
 }
 
-/** One repetition of a scenario. Time 0 is the start of the warm-up. */
+/** Everything that will happen in one trial, fixed in advance. Time 0 is the start of the warm-up. */
 export interface TrialPlan {
   readonly scenario: Scenario;
-  /** From 0. */
+  /** The position of the trial in its scenario, counted from 0. */
   readonly trialIndex: number;
   readonly seed: number;
-  /** Heartbeats of a node are due at `offset`, and every interval from there. */
+  /**
+   * The nodes. A node's first heartbeat is due at its `offset`, and another one every interval after that.
+   */
   readonly nodes: readonly { readonly id: NodeId; readonly offset: Ms }[];
   readonly links: readonly Link[];
   readonly phases: readonly PlannedPhase[];
   readonly faultEvents: readonly FaultEvent[];
   readonly end: Ms;
-  /** Absent if each node just sends to its observers. */
+  /** The protocol of this trial. Absent if each node simply sends to its observers. */
   readonly pattern?: PatternUse;
-  /** Counts the trials of its pattern from 0. Those with the same number have the same faults and random numbers. */
+  /**
+   * The position of the trial among those of its protocol, counted from 0. Trials with the same number have
+   * the same faults and random numbers.
+   */
   readonly repetition?: number;
 }
 
@@ -437,10 +526,10 @@ export interface ScenarioId {
   readonly budget?: number;
 }
 
-/** The seed of scenarios that name none. */
+/** The seed of a scenario that does not set one. The value is arbitrary. */
 export const DEFAULT_SEED = 42;
 
-/** Drops all fields that do not belong to the identity. */
+/** Returns a copy of a scenario with only the fields of `ScenarioId`. */
 export function identityOf<C extends Origin>({
   id,
   title,
@@ -469,60 +558,69 @@ export function identityOf<C extends Origin>({
   };
 }
 
-/** Trials with their plans. Each plan is made when somebody asks for it, because all plans of a long run would take too much memory. */
+/**
+ * The trials of a scenario. Plans are built on demand, because all plans of a long run would take too much
+ * memory.
+ */
 export interface PlannedTrials {
-  /** Their indexes, in order: those of all trials, or of a shard. */
+  /** The indexes of the trials to run, in order: all of them, or those of one shard. */
   readonly trials: readonly number[];
-  /** The same each time. */
+  /** Builds the plan of a trial. Every call with the same index returns an equal plan. */
   planOf(trialIndex: number): TrialPlan;
 }
 
-/** All at once, for few trials. */
+/** Builds the plans of all trials at once. Suitable only for a small number of trials. */
 export function plansOf({ trials, planOf }: PlannedTrials): TrialPlan[] {
   return trials.map(planOf);
 }
 
-/** Trials whose plans are in memory anyway. */
+/** Wraps plans that are already in memory as `PlannedTrials`. */
 export function plannedBy(plans: readonly TrialPlan[]): PlannedTrials {
   const byIndex = new Map(plans.map((plan) => [plan.trialIndex, plan]));
   return { trials: [...byIndex.keys()], planOf: (trialIndex) => byIndex.get(trialIndex)! };
 }
 
-/** A scenario that is ready to run: trials planned, detectors resolved. `scenario.trials` counts the trials of all shards. */
+/**
+ * A scenario that is ready to run: its trials are planned and its candidates are resolved. `scenario.trials`
+ * counts the trials of all shards.
+ */
 export interface PlannedScenario extends ScenarioId, PlannedTrials {
   readonly cluster: ClusterKind;
   readonly scenario: Scenario;
   readonly candidates: readonly Candidate[];
-  /** Why some heartbeat patterns do not run. */
+  /** The reasons why some of the requested protocols do not run. */
   readonly leftOut?: readonly string[];
-  /** About the settings file of its real systems. */
+  /** Warnings about the settings file of the real systems. */
   readonly settingsWarnings?: readonly string[];
-  /** How many times as long everything takes as the scenario says, so that a real system has time to notice (default: once). */
+  /**
+   * The factor by which the scenario's times were stretched, so that a real system has time to detect a crash
+   * (default: 1).
+   */
   readonly stretched?: number;
-  /** Most trials to run at once (default: depends on the processor cores). */
+  /** The maximum number of trials that run at the same time (default: depends on the number of CPU cores). */
   readonly jobs?: number;
   readonly checks: Checks;
 }
 
-/** One part of a run that several machines share. `index` counts from 1. */
+/** One part of a run that is split across several machines. `index` counts from 1. */
 export interface Shard {
   readonly index: number;
   readonly count: number;
 }
 
 /**
- * Decides whether a scenario can end early.
- * @param completed number of trials that have run
- * @param look how often this was decided before, plus 1
+ * Decides whether a scenario should end early.
+ * @param completed the number of trials that have run
+ * @param look the number of this check, counted from 1
  */
 export type EarlyStopCheck = (completed: number, look: number) => Promise<boolean>;
 
-/** A scenario ended early because a threshold with `abortOnFail` had failed. */
+/** The record of a scenario that ended early, because a threshold with `abortOnFail` had failed. */
 export interface EarlyStop {
   /** The threshold, as written. */
   readonly condition: string;
-  /** The row that failed it. */
+  /** The label of the row that failed the threshold. */
   readonly row: string;
-  /** Number of trials that had run. */
+  /** The number of trials that had run when the scenario ended. */
   readonly trials: number;
 }

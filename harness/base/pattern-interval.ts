@@ -1,6 +1,9 @@
 import type { Ms, PatternUse } from './model.ts';
 
-/** The interval of `-p push:interval=50ms`, which overrides that of the scenario. */
+/**
+ * Returns a protocol's own heartbeat interval, as in `-p push:interval=50ms`, which overrides the scenario's.
+ * Returns undefined if it has none.
+ */
 export function ownIntervalOf(pattern: PatternUse | undefined): Ms | undefined {
   const interval = pattern?.isProduct ? undefined : pattern?.params['interval'];
   return typeof interval === 'number' ? interval : undefined;

@@ -1,32 +1,36 @@
-/** What a run tells its caller while it goes on. */
+/** The callbacks through which a run reports its progress to the caller. */
 import type { EarlyStop, Ms, Origin, PlannedScenario, TrialPlan } from './model.ts';
 import type { Result } from './result.ts';
 
 /** Receives the progress of a run. */
 export interface Progress {
-  /** Trials or replays start in this cluster. Called again if the run continues in another one. */
+  /** Called when trials or replays start on a cluster, and again if the run continues on another cluster. */
   recording(
     folder: string,
     engine: { readonly name: string; readonly origin: string },
     cluster: Origin,
   ): void;
-  /** A trial has reached time 0. */
+  /** Called when a trial reaches time 0, the start of its warm-up. */
   begun(trial: TrialName): void;
   ended(trial: TrialName, how: 'complete' | 'interrupted' | 'failed', why?: string): void;
-  /** The scenario ends early; `again` is the command that repeats it. */
+  /** Called when a scenario ends early. `again` is the command that reruns it. */
   cutShort?(scenario: string, cut: EarlyStop, again: string): void;
-  /** Simulated only: `reached` returns the virtual time that all trials together have passed. */
+  /** Called for simulated trials only. `reached` returns the virtual time so far, summed over all trials. */
   advancing?(reached: () => Ms): void;
-  /** Virtual time has an answer, and real processes repeat the same now. */
+  /** Called with the simulated results, just before their live repeats start. */
   answered?(result: Pick<Result, 'scenarios' | 'findings' | 'tookMs'>): void;
-  /** All trials are over, and scoring starts. */
+  /** Called when all trials are over and scoring starts. */
   judging(): void;
-  /** Something that takes time or changes the machine. */
+  /** Reports a step that takes time or changes the machine. */
   log(line: string): void;
-  /** Something that may take minutes, such as installing Toxiproxy (default: only logs the line). */
+  /**
+   * Reports a step that may take minutes, such as installing Toxiproxy, until `work` settles (default:
+   * `log`).
+   */
   working?(line: string, work: Promise<unknown>): void;
 }
 
+/** A progress receiver that ignores every event. */
 export const silent: Progress = {
   recording: () => undefined,
   begun: () => undefined,
@@ -35,21 +39,25 @@ export const silent: Progress = {
   log: () => undefined,
 };
 
+/** Describes a trial for the progress display. */
 export interface TrialName {
   /** The scenario's title. */
   readonly scenario: string;
-  /** From 0. */
+  /** The position of the trial, counted from 0. */
   readonly trialIndex: number;
-  /** How many trials the scenario has. */
+  /** The number of trials in the scenario, or of this real system. */
   readonly trialCount: number;
   readonly length: Ms;
   /** The command that runs the scenario again. */
   readonly again: string;
-  /** The real system that runs, with its settings. Each has its own trials. */
+  /** The label of the real system that runs in this trial. Each system has its own trials. */
   readonly system?: string;
 }
 
-/** Trials of models are not shown, so those of each real system are counted by themselves. */
+/**
+ * Describes a trial for the progress display. The display omits the trials of models, so each real system's
+ * trials are numbered separately.
+ */
 export function trialNameOf(
   { title, again, candidates }: Pick<PlannedScenario, 'title' | 'again' | 'candidates'>,
   { trialIndex, repetition = trialIndex, scenario, pattern, end: length }: TrialPlan,

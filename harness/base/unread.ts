@@ -1,12 +1,13 @@
 /**
- * What a reader did not understand must not count as absent. Readers of settings, logs and tables list the leftover lines that look
- * relevant, and this decides for all of them: refuse if a leftover could change the answer, and otherwise warn once.
+ * Handles input that a parser did not understand, so that it is never silently treated as absent. The parsers
+ * of settings, logs and tables list the unparsed lines that look relevant. This file applies one rule to all
+ * of them: throw if such a line could change the result, and otherwise warn once.
  */
 import { secretHider } from './secrets/hide.ts';
 import { FlatlineError } from './util/errors.ts';
 import { oneLine } from './util/escape.ts';
 
-/** What the user accepts instead of a refusal. */
+/** The options with which the user accepts input that flatline would otherwise reject. */
 export interface Reading {
   /** Continue even if relevant lines of the input could not be parsed (default: false). */
   readonly ignoreUnread?: boolean | undefined;
@@ -14,80 +15,95 @@ export interface Reading {
   readonly useDefaults?: boolean | undefined;
 }
 
+/** A line of input that looks relevant, but could not be parsed. */
 export interface Leftover {
   readonly file: string;
-  /** Counted from 1. */
+  /** The line number, counted from 1. */
   readonly line: number;
   readonly text: string;
-  /** Nothing else was recognised, or it stands in the block or table that was read. */
+  /**
+   * True if the line could change the result: nothing else was recognised, or it lies in the block or table
+   * that was read.
+   */
   readonly isDecisive: boolean;
 }
 
+/** The unparsed lines of one input, with the texts that an error about them needs. */
 export interface Leftovers {
-  /** What they look like, in the plural: `lines that may set a timeout of Kafka`. */
+  /** A plural description of the lines, as in `lines that may set a timeout of Kafka`. */
   readonly description: string;
-  /** The first ones, of both kinds. */
+  /** The unparsed lines, decisive or not. A long list may be truncated. */
   readonly lines: readonly Leftover[];
-  /** How many are decisive and how many are not, if `lines` does not have all of them. */
+  /** The total numbers of decisive and other lines. Set only if `lines` is truncated. */
   readonly counts?: { readonly decisive: number; readonly other: number };
-  /** How to tell flatline what they mean: `give the value with --system kafka:session.timeout.ms=…`. */
+  /**
+   * How the user can supply the missing information, as in `give the value with --system
+   * kafka:session.timeout.ms=…`.
+   */
   readonly settle?: string;
-  /** The flag that accepts them, and what it does (default: `--ignore-unread`). */
+  /** The advice that names the flag which accepts the lines (default: add `--ignore-unread`). */
   readonly accept?: string;
 }
 
 const MAX_SHOWN_LINES = 5;
 const MAX_LINE_LENGTH = 160;
-const IGNORE = 'add --ignore-unread to skip these lines';
+const IGNORE_UNREAD_ADVICE = 'add --ignore-unread to skip these lines';
 
 /**
- * @param isAccepted whether the user gave the flag that accepts them
- * @returns a warning, if there are leftovers that do not stop the answer
- * @throws `unread-input` if one is decisive and not accepted
+ * Rejects unparsed lines that could change the result, and warns about the others.
+ * @param isAccepted whether the user passed the flag that accepts unparsed lines
+ * @returns a warning, or undefined if there are no unparsed lines
+ * @throws `unread-input` if a line is decisive and the user has not accepted it
  */
 export function accountForLeftovers(leftovers: Leftovers, isAccepted: boolean): string | undefined {
-  const { description, lines, counts, settle, accept = IGNORE } = leftovers;
+  const { description, lines, counts, settle, accept = IGNORE_UNREAD_ADVICE } = leftovers;
   const decisive = lines.filter(({ isDecisive }) => isDecisive);
   const [first = lines[0]] = decisive;
   if (!first) return undefined;
   if (decisive.length === 0 || isAccepted) {
     const count = counts ? counts.decisive + counts.other : lines.length;
     const more = count > 1 ? ` (and ${count - 1} more)` : '';
-    return `ignored ${description}: ${placeOf(first)}: ${quote(first)}${more}`;
+    return `ignored ${description}: ${formatLocation(first)}: ${quote(first)}${more}`;
   }
   const shown = decisive.slice(0, MAX_SHOWN_LINES);
   const rest = (counts?.decisive ?? decisive.length) - shown.length;
   const message = [
     `found ${description}, but could not parse them:`,
-    ...shown.map((leftover) => `  ${placeOf(leftover)}: ${quote(leftover)}`),
+    ...shown.map((leftover) => `  ${formatLocation(leftover)}: ${quote(leftover)}`),
     ...(rest > 0 ? [`  and ${rest} more`] : []),
   ];
   throw new FlatlineError('unread-input', message.join('\n'), {
-    where: placeOf(first),
+    where: formatLocation(first),
     fix: settle === undefined ? accept : `${settle}, or ${accept}`,
   });
 }
 
-function placeOf({ file, line }: Leftover): string {
+function formatLocation({ file, line }: Leftover): string {
   return `${oneLine(file)}:${line}`;
 }
 
-/** `password: value` as YAML, properties and logs write it. Commands do not, so `secretHider()` leaves it. */
+/**
+ * Matches `password: value` as YAML, properties files and logs write it. `secretHider` covers only the forms
+ * used in commands.
+ */
 const SECRET_AFTER_COLON =
   /((?:password|passwd|passphrase|secret|api[_.-]?key|access[_.-]?token)\\?["']?[ \t]{0,9}:[ \t]{0,9})(?:"[^"]*"?|'[^']*'?|[^\s"'\\]\S*)/gi;
 
-/** A line of a file without its secrets. */
+/** Returns a line of a file with its passwords, keys and tokens masked. */
 export function hideSecretsInLine(line: string): string {
   return secretHider([], {})(line).replaceAll(SECRET_AFTER_COLON, '$1•••');
 }
 
-/** Secrets are hidden before the line is cut, which could otherwise leave half of one. */
+/**
+ * Formats a line for a message. Secrets are masked before the line is shortened, so that no half of a secret
+ * remains.
+ */
 function quote({ text }: Leftover): string {
   const hidden = oneLine(hideSecretsInLine(text.trim().slice(0, 20 * MAX_LINE_LENGTH)));
   return hidden.length > MAX_LINE_LENGTH ? `${hidden.slice(0, MAX_LINE_LENGTH - 1)}…` : hidden;
 }
 
-/** For commands that flatline suggests. */
+/** Returns the command-line flags for these options, for use in the commands that flatline suggests. */
 export function readingFlags({ ignoreUnread, useDefaults }: Reading): string[] {
   return [...(ignoreUnread ? ['--ignore-unread'] : []), ...(useDefaults ? ['--use-defaults'] : [])];
 }

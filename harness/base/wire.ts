@@ -1,10 +1,11 @@
 /**
- * What one message puts on the wire: IPv4 packets in both directions, without the link layer, on a path with an MTU of
- * 1500 bytes that loses nothing. The constants are those of Linux; `app/cli/wire.live.test.ts` checks them against its counters.
+ * Computes the network cost of one message: the IPv4 packets in both directions, without the link layer, on a
+ * lossless path with an MTU of 1500 bytes. The constants are Linux's, and `app/cli/wire.live.test.ts` checks
+ * them against the kernel's counters.
  */
 import type { Transport } from './model.ts';
 
-/** Scenarios send over TCP. `datagram` is UDP, which `flatline trace send` uses. */
+/** A TCP transport of scenarios, or `datagram` for the UDP that `flatline trace send` uses. */
 export type WireTransport = Transport | 'datagram';
 
 export interface WireCost {
@@ -15,17 +16,18 @@ export interface WireCost {
 export const MTU = 1500;
 const IP_HEADER = 20;
 const UDP_HEADER = 8;
-/** The IP header, and the TCP header with the timestamp option. An ACK or a FIN consists of nothing else. */
+/** The IP header plus the TCP header with the timestamp option. A bare ACK or FIN has exactly this size. */
 const TCP_HEADERS = IP_HEADER + 32;
-/** A SYN or SYN-ACK has more options. */
+/** The size of a SYN or SYN-ACK, which carries more TCP options than other segments. */
 const SYN_BYTES = IP_HEADER + 40;
-/** RFC 5681, section 4.2. */
+/** A receiver acknowledges at least every second full segment (RFC 5681, section 4.2). */
 const SEGMENTS_PER_ACK = 2;
-/** SYN, SYN-ACK and ACK to open it; FIN, FIN and ACK to close it. */
+/** The cost of opening a connection (SYN, SYN-ACK, ACK) and closing it (FIN, FIN, ACK). */
 const CONNECTION: WireCost = { packets: 6, bytes: 2 * SYN_BYTES + 4 * TCP_HEADERS };
 
 /**
- * @param payload in bytes
+ * Returns the packets and bytes that one message puts on the wire.
+ * @param payload the size of the message in bytes
  * @example wireCostOf('oneshot', 64) // { packets: 8, bytes: 496 }
  */
 export function wireCostOf(transport: WireTransport, payload: number): WireCost {

@@ -1,6 +1,6 @@
 /**
- * The product's own code for pages: it plans a scenario, simulates it, and scores detectors on the recording. Nothing here
- * decides anything by itself, so a page shows the same numbers as `flatline run --simulate`.
+ * The entry point for the interactive pages of the docs. It plans a scenario, simulates it and scores
+ * detectors with flatline's own code, so a page shows the same numbers as `flatline run --simulate`.
  */
 import { chen, fixed, phi } from '../../detectors/index.ts';
 import { type DetectorDefinition, FamilyDetector } from '../base/detector.ts';
@@ -20,14 +20,14 @@ export type { Ms, TrialPlan } from '../base/model.ts';
 export { Rng } from '../base/stats/random.ts';
 export type { ScenarioInput } from './scenario/schema.ts';
 
-/** A recorded trial, ready for any detector. */
+/** A simulated trial, prepared so that any detector can be scored on it. */
 export interface Recording {
   readonly trial: RecordedTrial;
   readonly pairs: readonly Pair[];
   readonly scope: TrialScope;
 }
 
-/** Plans a trial that `flatline run <name>.yaml --simulate` runs for a file with that content. */
+/** Plans the trial that `flatline run <name>.yaml --simulate` would run for a file with this content. */
 export function plan(name: string, input: ScenarioInput, seed = 42, trialIndex = 0): TrialPlan {
   const body = scenarioSchema.parse(input);
   const scenario = { ...body, name, file: name } as Scenario;
@@ -36,7 +36,10 @@ export function plan(name: string, input: ScenarioInput, seed = 42, trialIndex =
   return planOf(trialIndex);
 }
 
-/** The same trial, ended after its first phase. What happens until then is the same, because every random stream has a name. */
+/**
+ * Shortens a trial to its first phase. The events of that phase do not change, because random streams are
+ * derived by name.
+ */
 export function firstPhase(whole: TrialPlan): TrialPlan {
   const phases = whole.phases.slice(0, 1);
   const end = phases[0]!.until;
@@ -44,81 +47,89 @@ export function firstPhase(whole: TrialPlan): TrialPlan {
   return { ...whole, phases, end, faultEvents };
 }
 
+/** Simulates a trial, and prepares its heartbeats for scoring. */
 export async function record(plan: TrialPlan): Promise<Recording> {
   const trial = await simulatePush(plan, { stopped: () => false, reached: () => undefined });
   const pairs = pairsOf(trial);
   return { trial, pairs, scope: scopeOf(trial, pairs, scoredPhases(trial)) };
 }
 
+/** The detection times and false positives of one detector in one trial. */
 export interface Judgement {
-  /** Detection time of each crash, in order; Infinity if it was not noticed. */
+  /** The detection time of each crash, in order; Infinity for a crash that was not detected. */
   readonly crashes: readonly Ms[];
-  /** Median and longest, as in the summary of a run; null without any. */
+  /** The median detection time, as in the summary of a run; null if too few crashes were detected. */
   readonly typical: Ms | null;
   readonly slowest: Ms | null;
   readonly unnoticed: number;
   readonly falsePositives: readonly FalsePositive[];
-  /** When the sender of the first link was suspected. */
+  /** The spans in which the sender of the first link was suspected. */
   readonly suspected: readonly Span[];
 }
 
-/** What a detector thinks of a recording, and how right it is. */
+/** Replays a trial through a detector, and scores the detector's opinions. */
 export function judge(
   { trial, pairs, scope }: Recording,
   detector: string,
   params: Record<string, unknown>,
 ): Judgement {
-  const definition = definitionOf(detector);
+  const definition = getDetectorDefinition(detector);
   const candidate = { label: detector, detector, params: definition.params.parse(params) } as Candidate;
   const opinions = pairs.map(({ observation, fresh }) =>
     opinionTimeline(replayOpinions(trial, observation, fresh, definition, candidate), trial.end.end),
   );
   const scores = scope.views.map((view, i) => scoreObservation(view, opinions[i]!));
-  const { crashes: seen } = scoreScope(scope, scores);
-  const crashes = seen.map(({ kind, time }) => (kind === 'detected' ? time : Number.POSITIVE_INFINITY));
-  const noticed = crashes.filter(Number.isFinite);
-  const middle = [...crashes].sort((a, b) => a - b)[Math.ceil(crashes.length / 2) - 1];
+  const { crashes: outcomes } = scoreScope(scope, scores);
+  const crashes = outcomes.map(({ kind, time }) => (kind === 'detected' ? time : Number.POSITIVE_INFINITY));
+  const detected = crashes.filter(Number.isFinite);
+  const median = [...crashes].sort((a, b) => a - b)[Math.ceil(crashes.length / 2) - 1];
   return {
     crashes,
-    typical: middle !== undefined && Number.isFinite(middle) ? middle : null,
-    slowest: noticed.length > 0 ? Math.max(...noticed) : null,
-    unnoticed: crashes.length - noticed.length,
+    typical: median !== undefined && Number.isFinite(median) ? median : null,
+    slowest: detected.length > 0 ? Math.max(...detected) : null,
+    unnoticed: crashes.length - detected.length,
     falsePositives: scores.flatMap((score) => score.falsePositives.filter(({ excused }) => !excused)),
     suspected: opinions[0]?.spans('suspect', 0, trial.end.end) ?? [],
   };
 }
 
-/** Only those that pages show: each one adds to what a reader loads. */
+/**
+ * The detectors that the pages show. The list is short because each entry adds to the size of the download.
+ */
 const detectors = { chen, fixed, phi };
 
-function definitionOf(detector: string): DetectorDefinition {
+function getDetectorDefinition(detector: string): DetectorDefinition {
   return (detectors as Record<string, DetectorDefinition>)[detector]!;
 }
 
+/** A heartbeat as a page draws it: when it was sent, when it arrived, and the deadline that it set. */
 export interface SeenBeat {
   readonly sentAt: Ms;
-  /** undefined if it was lost. */
+  /** The arrival time; undefined if the heartbeat was lost. */
   readonly at: Ms | undefined;
-  /** Until when the detector is patient after it. */
+  /** The deadline that the detector returned for this heartbeat; undefined if the heartbeat was lost. */
   readonly deadline: Ms | undefined;
 }
 
-/** All heartbeats of the first link, with the deadline that each one leads to. */
+/**
+ * Returns all heartbeats of the first link in send order, each with the deadline that the detector set after
+ * it.
+ */
 export function beats(
   { trial, pairs }: Recording,
   detector: string,
   params: Record<string, unknown>,
 ): SeenBeat[] {
   const { observation, fresh } = pairs[0]!;
-  const definition = definitionOf(detector);
+  const definition = getDetectorDefinition(detector);
   const context = { interval: trial.plan.scenario.heartbeat.interval };
   const parsed = definition.params.parse(params);
-  let judged = definition.create(parsed, context);
+  let instance = definition.create(parsed, context);
   const starts = new Set(fresh.starts);
   const heard = Array.from(fresh.at, (at, i): SeenBeat => {
-    if (i > 0 && starts.has(i)) judged = definition.create(parsed, context);
+    if (i > 0 && starts.has(i)) instance = definition.create(parsed, context);
     const sentAt = fresh.sentAt[i]!;
-    return { sentAt, at, deadline: judged.heartbeat(at, fresh.seq[i]!, sentAt) };
+    return { sentAt, at, deadline: instance.heartbeat(at, fresh.seq[i]!, sentAt) };
   });
   const lost = Array.from(
     observation.lost.sentAt,
@@ -127,7 +138,10 @@ export function beats(
   return [...heard, ...lost].sort((a, b) => a.sentAt - b.sentAt);
 }
 
-/** The value of the detector's main parameter with which its deadline after a heartbeat is `wanted`: what a reader drags. */
+/**
+ * Returns the value of a detector's main parameter that puts the deadline after heartbeat `row` at `wanted`,
+ * so that the reader can drag a deadline. Returns undefined unless the detector is a `Family`.
+ */
 export function settingFor(
   recording: Recording,
   detector: string,
@@ -135,14 +149,14 @@ export function settingFor(
   row: number,
   wanted: Ms,
 ): number | undefined {
-  const definition = definitionOf(detector);
+  const definition = getDetectorDefinition(detector);
   const { trial, pairs } = recording;
   const { fresh } = pairs[0]!;
   const context = { interval: trial.plan.scenario.heartbeat.interval };
-  const made = definition.create(definition.params.parse(params), context);
-  if (!(made instanceof FamilyDetector)) return undefined;
-  const start = fresh.starts.findLast((one) => one <= row) ?? 0;
-  for (let i = start; i <= row; i++) made.state.heartbeat(fresh.at[i]!, fresh.seq[i]!, fresh.sentAt[i]!);
-  const margin = (wanted - made.state.centre) / made.state.spread;
-  return detector === 'phi' ? made.suspicion?.(wanted) : margin;
+  const instance = definition.create(definition.params.parse(params), context);
+  if (!(instance instanceof FamilyDetector)) return undefined;
+  const start = fresh.starts.findLast((firstRow) => firstRow <= row) ?? 0;
+  for (let i = start; i <= row; i++) instance.state.heartbeat(fresh.at[i]!, fresh.seq[i]!, fresh.sentAt[i]!);
+  const margin = (wanted - instance.state.centre) / instance.state.spread;
+  return detector === 'phi' ? instance.suspicion?.(wanted) : margin;
 }

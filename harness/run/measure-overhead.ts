@@ -4,7 +4,10 @@ import type { PlannedScenario } from '../base/model.ts';
 import type { Result } from '../base/result.ts';
 import { INTERRUPTED, measureDetectors } from '../judge/candidates/bench/overhead.ts';
 
-/** @param planned the scenarios and traces of the run; those without a result are left out */
+/**
+ * Measures the CPU time and memory of each configuration in a result.
+ * @param planned the scenarios and traces of the run; those without a result are skipped
+ */
 export async function measureOverhead(
   result: Result,
   planned: readonly Pick<PlannedScenario, 'id' | 'candidates'>[],
@@ -20,7 +23,7 @@ export async function measureOverhead(
     }));
   });
   const { detectors } = await measureDetectors(configurations, stop);
-  // a merged run has the results of recorded traces, but not their detectors
+  // A merged run has the results of replayed traces, but not their detectors, so it cannot measure those.
   const labels = new Set(result.scenarios.flatMap(({ rows }) => rows.map(({ label }) => label)));
   for (const { label } of detectors) labels.delete(label);
   const notMeasured = 'flatline merge does not measure detectors that only replayed a trace';

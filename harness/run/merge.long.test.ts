@@ -255,10 +255,10 @@ describe('rejects, and leaves no files behind,', () => {
 
   const withScenarios = (
     manifest: RunManifest,
-    change: (one: RunManifest['scenarios'][number]) => object,
+    change: (scenario: RunManifest['scenarios'][number]) => object,
   ) => ({
     ...manifest,
-    scenarios: manifest.scenarios.map((one) => ({ ...one, ...change(one) })),
+    scenarios: manifest.scenarios.map((scenario) => ({ ...scenario, ...change(scenario) })),
   });
   test.each<[string, (manifest: RunManifest) => unknown]>([
     ['flatline version', (manifest) => ({ ...manifest, flatline: '0.0.1' })],

@@ -28,18 +28,18 @@ import type { RunOutcome } from './request.ts';
 import { formatIntervals } from './scenario/interval-option.ts';
 
 interface MergeRequest {
-  /** Folders of runs, or folders that contain some. */
+  /** The directories of the runs to merge, or directories that contain them. */
   readonly folders: readonly string[];
-  /** The folder for all runs. */
+  /** The parent directory in which the merged run gets its own directory. */
   readonly out: string;
-  /** Name of the new folder (default: an automatic id). */
+  /** The name of the merged run's directory (default: a generated ID). */
   readonly name?: string | undefined;
   readonly stop: AbortSignal;
   say(line: string): void;
 }
 
 /** Runs that share scenarios, such as the shards of one run, in order. */
-type Group = readonly [RunPart, ...RunPart[]];
+type RunGroup = readonly [RunPart, ...RunPart[]];
 
 /** A scenario of the merged run, with the traces that hold its trials. */
 interface MergedScenario {
@@ -48,7 +48,10 @@ interface MergedScenario {
   readonly traces: readonly string[];
 }
 
-/** Writes nothing if the runs do not belong together, and leaves nothing behind if it fails. */
+/**
+ * Merges runs into a new run. Writes nothing if the runs do not belong together, and removes the new
+ * directory if merging fails.
+ */
 export async function merge({ folders, out, name, stop, say }: MergeRequest): Promise<RunOutcome> {
   const parts = partsIn(folders);
   const groups = groupParts(parts);
@@ -71,19 +74,19 @@ export async function merge({ folders, out, name, stop, say }: MergeRequest): Pr
   };
   try {
     writeManifest(run.folder, manifest);
-    const known = new Map<string, ScoredScenario>();
+    const scoreCache = new Map<string, ScoredScenario>();
     for (const scenario of merged) {
       say(`merging ${scenario.planned.title}`);
-      known.set(scenario.planned.id, await joinTraces(scenario, run.folder, stop));
+      scoreCache.set(scenario.planned.id, await joinTraces(scenario, run.folder, stop));
     }
     const { scenarios, pooled } = await scoreRun(
       merged.map(({ planned }) => planned),
       run.folder,
-      known,
+      scoreCache,
     );
-    const scored = [...scenarios, ...traces.flatMap((trace) => replayedIn(parts, trace))];
-    const result = resultOf(manifest, { scenarios: scored, pooled }, endingOf(parts), run.folder);
-    const failure = partFailure(result) ?? detectorFailure(result);
+    const scored = [...scenarios, ...traces.flatMap((trace) => findReplayResults(parts, trace))];
+    const result = resultOf(manifest, { scenarios: scored, pooled }, mergeEndings(parts), run.folder);
+    const failure = failedPartError(result) ?? detectorFailure(result);
     const measured = await measureOverhead(
       result,
       merged.map(({ planned }) => planned),
@@ -97,67 +100,77 @@ export async function merge({ folders, out, name, stop, say }: MergeRequest): Pr
   }
 }
 
-/** Leaves out scenarios without any trial. */
-function mergeScenarios(group: Group): MergedScenario[] {
+/**
+ * Combines the trials of each scenario across the runs of a group. Omits scenarios without any recorded
+ * trial.
+ */
+function mergeScenarios(group: RunGroup): MergedScenario[] {
   return group[0].manifest.scenarios.flatMap((manifest, i): MergedScenario[] => {
-    const found = group.flatMap((part) => {
-      const own = part.manifest.scenarios[i]!;
-      const [planned] = recordedIn(part.folder, [own]);
+    const recordings = group.flatMap((part) => {
+      const partScenario = part.manifest.scenarios[i]!;
+      const [planned] = recordedIn(part.folder, [partScenario]);
       const recorded = new Set(planned?.trials);
-      const scored = part.result?.scenarios.find(({ id }) => id === own.id);
-      const missing = own.trials.find((trialIndex) => !recorded.has(trialIndex));
+      const scored = part.result?.scenarios.find(({ id }) => id === partScenario.id);
+      const missing = partScenario.trials.find((trialIndex) => !recorded.has(trialIndex));
       if (missing !== undefined && part.result?.state === 'complete' && !scored?.cutShort)
-        throw new FlatlineError('file-not-found', `trial ${missing + 1} of ${own.title} is missing`, {
-          where: traceFile(part.folder, own.id),
-          fix: 'copy the whole run directory',
-        });
-      return planned ? [{ planned, trace: traceFile(part.folder, own.id) }] : [];
+        throw new FlatlineError(
+          'file-not-found',
+          `trial ${missing + 1} of ${partScenario.title} is missing`,
+          {
+            where: traceFile(part.folder, partScenario.id),
+            fix: 'copy the whole run directory',
+          },
+        );
+      return planned ? [{ planned, trace: traceFile(part.folder, partScenario.id) }] : [];
     });
-    const [first] = found;
+    const [first] = recordings;
     if (!first) return [];
-    const partOf = new Map(
-      found.flatMap(({ planned }) => planned.trials.map((trialIndex) => [trialIndex, planned] as const)),
+    const plannedByTrial = new Map(
+      recordings.flatMap(({ planned }) => planned.trials.map((trialIndex) => [trialIndex, planned] as const)),
     );
-    const trials = [...partOf.keys()].sort((one, other) => one - other);
-    const planOf = (trialIndex: number): TrialPlan => partOf.get(trialIndex)!.planOf(trialIndex);
+    const trials = [...plannedByTrial.keys()].sort((a, b) => a - b);
+    const planOf = (trialIndex: number): TrialPlan => plannedByTrial.get(trialIndex)!.planOf(trialIndex);
     const directories = group.map((part) => part.manifest.directory);
     return [
       {
         manifest: { ...manifest, trials },
         planned: withLocalDetectors({ ...first.planned, trials, planOf }, manifest, directories),
-        traces: found.map(({ trace }) => trace),
+        traces: recordings.map(({ trace }) => trace),
       },
     ];
   });
 }
 
-/** The result of a replayed trace. One of the runs has replayed all of it, unless that run was stopped. */
-function replayedIn(parts: readonly RunPart[], { id }: ScenarioId): ScenarioResult[] {
+/**
+ * Returns the result of a replayed trace. A single run replays the whole trace, so the list is empty only if
+ * that run was stopped.
+ */
+function findReplayResults(parts: readonly RunPart[], { id }: ScenarioId): ScenarioResult[] {
   return parts.flatMap(
     ({ result }) =>
       result?.scenarios.filter((scenario) => scenario.cluster === 'recorded' && scenario.id === id) ?? [],
   );
 }
 
-/** Adds the cluster to the id of scenarios that ran both live and simulated. */
+/** Adds the kind of cluster to the ID and title of scenarios that ran both live and simulated. */
 function withUniqueIds(merged: readonly MergedScenario[]): MergedScenario[] {
   const ids = merged.map(({ manifest }) => manifest.id);
   return merged.map((scenario) => {
     const { manifest } = scenario;
     const { id, title, cluster } = manifest;
     if (ids.filter((other) => other === id).length === 1) return scenario;
-    const own = { id: `${cluster}.${id}`, title: `${title}, ${cluster}` };
+    const names = { id: `${cluster}.${id}`, title: `${title}, ${cluster}` };
     return {
       ...scenario,
-      manifest: { ...manifest, ...own },
-      planned: { ...scenario.planned, ...own },
+      manifest: { ...manifest, ...names },
+      planned: { ...scenario.planned, ...names },
     };
   });
 }
 
 /**
- * Writes one trace with all trials and scores it, as a single run would: without the trials that it would not have started, because a
- * threshold had failed.
+ * Writes all trials of a scenario to one trace, and scores them. Trials that an unsharded run would have
+ * skipped after a failed `abortOnFail` threshold are dropped.
  */
 async function joinTraces(
   { planned, traces }: MergedScenario,
@@ -169,13 +182,13 @@ async function joinTraces(
   const recorder = ScenarioRecorder.create(run, planned, engine);
   const scorer = await ScenarioScorer.create(planned);
   let earlyStop: EarlyStop | undefined;
-  const look = watchThresholds(planned, scorer, (cut) => {
-    earlyStop = cut;
+  const checkEarlyStop = watchThresholds(planned, scorer, (decision) => {
+    earlyStop = decision;
   });
-  const trials = inOrder(open);
+  const trials = mergeTrialsByIndex(open);
   await inRounds(
     planned.trials,
-    look,
+    checkEarlyStop,
     () => stop.aborted,
     async (round) => {
       for (let i = 0; i < round.length && !stop.aborted; i++) {
@@ -185,7 +198,7 @@ async function joinTraces(
       }
     },
   );
-  // after its last trial, a trace says whether the run ended early
+  // A trace reveals whether its run ended early only when it is read past its last trial.
   if (!stop.aborted) trials.next();
   trials.return(undefined);
   stop.throwIfAborted();
@@ -195,8 +208,8 @@ async function joinTraces(
   return scorer.score(engine, earlyStop, () => new ScenarioTrace(traceFile(run, planned.id)).trials());
 }
 
-/** The trials of several traces by index. Each trace has its own in order. */
-function* inOrder(traces: readonly ScenarioTrace[]): Generator<RecordedTrial, undefined> {
+/** Merges the trials of several traces in order of their index. Each trace must already be sorted. */
+function* mergeTrialsByIndex(traces: readonly ScenarioTrace[]): Generator<RecordedTrial, undefined> {
   const sources = traces.map((trace) => trace.trials());
   const heads = sources.map((source) => source.next());
   try {
@@ -223,7 +236,9 @@ function withLocalDetectors(
   directories: readonly string[],
 ): PlannedScenario {
   const candidates = scenario.candidates.map((candidate) =>
-    candidate.file === undefined ? candidate : { ...candidate, file: localFile(candidate.file, directories) },
+    candidate.file === undefined
+      ? candidate
+      : { ...candidate, file: findLocalFile(candidate.file, directories) },
   );
   if (detectorsHash(candidates) === manifest.wrote.detectors) return { ...scenario, candidates };
   const files = candidates.flatMap(({ file }) => file ?? []);
@@ -237,11 +252,14 @@ function withLocalDetectors(
   );
 }
 
-/** On another machine, a file has the same path relative to the working directory. */
-function localFile(file: string, directories: readonly string[]): string {
+/**
+ * Finds a detector file on this machine: at the same path relative to the working directory, or else at its
+ * original path.
+ */
+function findLocalFile(file: string, directories: readonly string[]): string {
   const places = [...directories.map((directory) => resolve(relative(directory, file))), file];
-  const found = places.find((place) => existsSync(place));
-  if (found !== undefined) return found;
+  const existing = places.find((place) => existsSync(place));
+  if (existing !== undefined) return existing;
   throw new FlatlineError(
     'file-not-found',
     'a detector file that these runs used is missing on this machine',
@@ -252,8 +270,8 @@ function localFile(file: string, directories: readonly string[]): string {
   );
 }
 
-/** The merged run is as complete as the least complete of its parts. */
-function endingOf(parts: readonly RunPart[]): Pick<Result, 'tookMs' | 'state' | 'failure' | 'parts'> {
+/** Combines how the parts ended. The merged run has failed or is interrupted if any of its parts is. */
+function mergeEndings(parts: readonly RunPart[]): Pick<Result, 'tookMs' | 'state' | 'failure' | 'parts'> {
   const failures = parts.flatMap(({ folder, manifest: { shard }, result }) => {
     const name = shard ? `shard ${shard.index}/${shard.count}` : folder;
     if (!result) return [`${name}: ${NO_RESULT}`];
@@ -273,25 +291,25 @@ function endingOf(parts: readonly RunPart[]): Pick<Result, 'tookMs' | 'state' | 
   };
 }
 
-function partFailure({ state, failure }: Result): FlatlineError | undefined {
+function failedPartError({ state, failure }: Result): FlatlineError | undefined {
   return state === 'failed' ? new FlatlineError('invalid-run', failure!) : undefined;
 }
 
 /**
- * Groups runs that share scenarios. Throws if they cannot be merged: other versions, policies or settings, or shards
- * that are missing or duplicate.
+ * Groups the runs that share scenarios. Throws if runs differ in their version, policy or options, or if a
+ * shard is missing or duplicated.
  */
-function groupParts(parts: readonly RunPart[]): Group[] {
-  const [first, ...others] = parts as Group;
+function groupParts(parts: readonly RunPart[]): RunGroup[] {
+  const [first, ...others] = parts as RunGroup;
   for (const other of others) {
     requireSame('flatline version', first, other, ({ flatline }) => flatline);
     requireSame('policy for inconclusive checks', first, other, ({ inconclusive }) => inconclusive);
   }
   const groups: [RunPart, ...RunPart[]][] = [];
   for (const part of parts) {
-    const keys = new Set(scenariosIn(part.manifest).map(keyOf));
-    const group = groups.find(([one]) =>
-      scenariosIn(one.manifest).some((scenario) => keys.has(keyOf(scenario))),
+    const keys = new Set(listScenarios(part.manifest).map(scenarioKey));
+    const group = groups.find(([leader]) =>
+      listScenarios(leader.manifest).some((scenario) => keys.has(scenarioKey(scenario))),
     );
     if (group) group.push(part);
     else groups.push([part]);
@@ -300,37 +318,41 @@ function groupParts(parts: readonly RunPart[]): Group[] {
   return groups;
 }
 
-/** Including recorded traces. */
-function scenariosIn({ scenarios, traces = [] }: RunManifest): ScenarioId[] {
+/** Returns the scenarios of a run, including its recorded traces. */
+function listScenarios({ scenarios, traces = [] }: RunManifest): ScenarioId[] {
   return [...scenarios, ...traces];
 }
 
-/** The same file in another cluster is another scenario. */
-function keyOf({ cluster, project, name }: ScenarioId): string {
+/**
+ * Returns the key by which scenarios are matched across runs. The same file on another kind of cluster is a
+ * different scenario.
+ */
+function scenarioKey({ cluster, project, name }: ScenarioId): string {
   return JSON.stringify([cluster, project, name]);
 }
 
-/** What must be the same for each scenario of a group. */
-const FIELDS: readonly (readonly [field: string, fieldOf: (scenario: ScenarioManifest) => string])[] = [
-  ['seed', ({ seed }) => String(seed)],
-  ['intervals', ({ sweep }) => (sweep ? formatIntervals(sweep.intervals) : 'no sweep')],
-  ['budget', ({ budget }) => (budget === undefined ? 'none' : exactRate(budget))],
-  ['number of trials', ({ trialCount }) => String(trialCount)],
-  ['content', ({ wrote }) => wrote.scenario],
-  ['detectors', ({ wrote }) => wrote.detectors],
+/** The properties of a scenario that must be equal in all shards, each with its name for error messages. */
+const SHARED_FIELDS: readonly (readonly [field: string, fieldOf: (scenario: ScenarioManifest) => string])[] =
   [
-    'checks',
-    ({ checks }) =>
-      JSON.stringify([...checks.thresholds, ...checks.expectations].map(({ where: _, ...check }) => check)),
-  ],
-];
+    ['seed', ({ seed }) => String(seed)],
+    ['intervals', ({ sweep }) => (sweep ? formatIntervals(sweep.intervals) : 'no sweep')],
+    ['budget', ({ budget }) => (budget === undefined ? 'none' : exactRate(budget))],
+    ['number of trials', ({ trialCount }) => String(trialCount)],
+    ['content', ({ wrote }) => wrote.scenario],
+    ['detectors', ({ wrote }) => wrote.detectors],
+    [
+      'checks',
+      ({ checks }) =>
+        JSON.stringify([...checks.thresholds, ...checks.expectations].map(({ where: _, ...check }) => check)),
+    ],
+  ];
 
-function validateGroup(group: Group): void {
+function validateGroup(group: RunGroup): void {
   const [first, ...others] = group;
   for (const other of others) {
     requireSame('number of shards', first, other, ({ shard }) => String(shard?.count ?? 'not a shard'));
     requireSame('list of scenarios', first, other, (manifest) =>
-      scenariosIn(manifest)
+      listScenarios(manifest)
         .map(({ title }) => title)
         .join(', '),
     );
@@ -342,8 +364,8 @@ function validateGroup(group: Group): void {
         ({ traces }) => traces![i]!.wrote,
       );
     for (const [i, { title }] of first.manifest.scenarios.entries())
-      for (const [field, fieldOf] of FIELDS)
-        requireSame(`${field} of ${title}`, first, other, ({ scenarios }) => fieldOf(scenarios[i]!));
+      for (const [field, readField] of SHARED_FIELDS)
+        requireSame(`${field} of ${title}`, first, other, ({ scenarios }) => readField(scenarios[i]!));
   }
   rejectDuplicates(group);
   rejectMissing(group);
@@ -353,10 +375,10 @@ function requireSame(
   field: string,
   a: RunPart,
   b: RunPart,
-  fieldOf: (manifest: RunManifest) => string,
+  readField: (manifest: RunManifest) => string,
 ): void {
-  const first = fieldOf(a.manifest);
-  const second = fieldOf(b.manifest);
+  const first = readField(a.manifest);
+  const second = readField(b.manifest);
   if (first === second) return;
   const isHash = /^[0-9a-f]{64}$/.test(first);
   const where = isHash ? [a.folder, b.folder] : [`${a.folder}: ${first}`, `${b.folder}: ${second}`];
@@ -366,17 +388,17 @@ function requireSame(
   });
 }
 
-/** A run without shards is the only shard of itself. */
+/** Returns the shard index of a run. An unsharded run counts as shard 1 of 1. */
 function shardIndex({ manifest }: RunPart): number {
   return manifest.shard?.index ?? 1;
 }
 
-function rejectDuplicates(group: Group): void {
+function rejectDuplicates(group: RunGroup): void {
   group.forEach((part, i) => {
-    const other = group.slice(0, i).find((one) => shardIndex(one) === shardIndex(part));
+    const other = group.slice(0, i).find((earlier) => shardIndex(earlier) === shardIndex(part));
     if (!other) return;
     const { shard } = part.manifest;
-    const what = shard ? `shard ${shard.index}/${shard.count}` : scenariosIn(part.manifest)[0]!.title;
+    const what = shard ? `shard ${shard.index}/${shard.count}` : listScenarios(part.manifest)[0]!.title;
     throw new FlatlineError('conflicting-options', `duplicate run of ${what}`, {
       where: `${other.folder} and ${part.folder}`,
       fix: 'merge only one of them',
@@ -384,10 +406,10 @@ function rejectDuplicates(group: Group): void {
   });
 }
 
-function rejectMissing(group: Group): void {
+function rejectMissing(group: RunGroup): void {
   const { count = 1 } = group[0].manifest.shard ?? {};
-  const all = Array.from({ length: count }, (_, i) => i + 1);
-  const missing = all.filter((index) => !group.some((part) => shardIndex(part) === index));
+  const indexes = Array.from({ length: count }, (_, i) => i + 1);
+  const missing = indexes.filter((index) => !group.some((part) => shardIndex(part) === index));
   if (missing.length === 0) return;
   const names = missing.map((index) => `${index}/${count}`).join(', ');
   throw new FlatlineError('missing-value', `missing ${nounForCount(missing.length, 'shard')} ${names}`, {

@@ -209,7 +209,7 @@ test('shards run each trace once, and merge to the whole run', async () => {
     'wan › home',
     'wan › office',
   ]);
-  const others = traces.map((one) => ({ ...one, wrote: 'other' }));
+  const others = traces.map((trace) => ({ ...trace, wrote: 'other' }));
   const odd = await completed(scenarios, folder, { index: 2, count: 2 }, others);
   await expect(
     merge({

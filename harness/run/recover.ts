@@ -1,4 +1,7 @@
-/** Finds the parts of a run on disk, and scores runs that were killed. */
+/**
+ * Reads runs back from disk: scores runs that were killed before they wrote a result, and finds the runs to
+ * merge.
+ */
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setImmediate as turn } from 'node:timers/promises';
@@ -24,38 +27,38 @@ import {
 import { isTraced, ScenarioTrace, traceFile } from '../trace/run-traces.ts';
 import { resultOf } from './build-result.ts';
 
-/** Why a run without a result is incomplete. */
+/** The message for a run that has no `result.json`. */
 export const NO_RESULT = 'the run was killed or is still running; only the trials recorded so far are scored';
 
-/** Shows that something goes on until the promise settles. */
-type Working = (line: string, work: Promise<unknown>) => void;
+/** Shows a progress message until `work` settles. */
+type ShowProgress = (line: string, work: Promise<unknown>) => void;
 
 /**
- * The result of a killed run: the scores that it had, and those of all other recorded trials. Returns undefined if there is no such run, or
- * if it has a result.
- * @param running the run still goes on: only trials that are over count
+ * Builds the result of a killed run from its saved scores and its other recorded trials. Returns undefined if
+ * the run does not exist, or already has a result.
+ * @param running true if the run is still in progress, so that only its finished trials count
  */
 export async function recoverRun(
   named: string,
   out: string,
   running = false,
-  working: Working = () => undefined,
+  working: ShowProgress = () => undefined,
 ): Promise<{ result: Result; folder: string } | undefined> {
   const unscored = findUnscored(named, out);
   if (!unscored) return undefined;
   const { folder, manifest } = unscored;
   const scored: ScoredScenario[] = [];
-  for (const own of [...manifest.scenarios, ...(manifest.traces ?? [])]) {
-    const known = savedScore(folder, own.id);
-    if (known) scored.push(known);
-    if (known || !('checks' in own)) continue;
-    // one after the other, because each may need most of the memory
-    const [planned] = recordedIn(folder, [own], running);
+  for (const scenario of [...manifest.scenarios, ...(manifest.traces ?? [])]) {
+    const saved = savedScore(folder, scenario.id);
+    if (saved) scored.push(saved);
+    if (saved || !('checks' in scenario)) continue;
+    // Scenarios are scored one at a time, because each may need most of the memory.
+    const [planned] = recordedIn(folder, [scenario], running);
     if (!planned) continue;
     const scoring = scoreRecorded(planned, folder, running);
-    working(`scoring the recorded trials of ${own.title}`, scoring);
-    const found = await scoring;
-    if (found) scored.push(found);
+    working(`scoring the recorded trials of ${scenario.title}`, scoring);
+    const score = await scoring;
+    if (score) scored.push(score);
   }
   if (scored.length === 0)
     throw new FlatlineError('not-enough-data', 'the run ended before it recorded anything', {
@@ -64,32 +67,37 @@ export async function recoverRun(
     });
   const scores = { scenarios: scored.map(({ result }) => result), pooled: pool(scored) };
   const ending = {
-    tookMs: Math.round(lastWrite(folder) - Date.parse(manifest.startedAt)),
-    state: running || isWhole(manifest, scores.scenarios) ? 'complete' : 'interrupted',
+    tookMs: Math.round(findLastWriteTime(folder) - Date.parse(manifest.startedAt)),
+    state: running || hasAllResults(manifest, scores.scenarios) ? 'complete' : 'interrupted',
   } as const;
   return { result: resultOf(manifest, scores, ending, folder), folder };
 }
 
-/** The id of the run that started last, if it was killed before it had a result. */
+/**
+ * Returns the ID of the most recent run if it was killed before it wrote a result, and undefined otherwise.
+ */
 export function lastKilled(out: string): string | undefined {
   const id = newestRun(out);
-  const found = id === undefined ? undefined : findUnscored(join(out, 'runs', id), out);
-  return found && !isRunning(found.manifest.pid) ? id : undefined;
+  const unscored = id === undefined ? undefined : findUnscored(join(out, 'runs', id), out);
+  return unscored && !isRunning(unscored.manifest.pid) ? id : undefined;
 }
 
-/** It may have been killed after its last trial. */
-function isWhole({ scenarios, traces = [] }: RunManifest, found: readonly ScenarioResult[]): boolean {
-  const known = new Map(found.map((one) => [one.id, one]));
+/** Whether all planned trials and traces have results, as when a run was killed after its last trial. */
+function hasAllResults({ scenarios, traces = [] }: RunManifest, results: readonly ScenarioResult[]): boolean {
+  const resultsById = new Map(results.map((result) => [result.id, result]));
   return (
     scenarios.every(({ id, trials }) => {
-      const { state, trialCount, cutShort } = known.get(id) ?? {};
+      const { state, trialCount, cutShort } = resultsById.get(id) ?? {};
       const isOver = state === 'complete' && (cutShort || trialCount?.completed === trials.length);
       return isOver || trials.length === 0;
-    }) && traces.every(({ id, mine }) => known.has(id) || !mine)
+    }) && traces.every(({ id, mine }) => resultsById.has(id) || !mine)
   );
 }
 
-/** Keeps the score for the next time, unless trials may follow. */
+/**
+ * Scores the recorded trials of a scenario. Saves the score for later calls, unless the run may still add
+ * trials.
+ */
 async function scoreRecorded(
   planned: PlannedScenario,
   folder: string,
@@ -108,17 +116,20 @@ async function scoreRecorded(
   for (const trial of trace.trials()) {
     checkHeap();
     scorer.add(trial);
-    // whoever waits sees that it goes on
+    // Yield to the event loop, so that the progress display stays alive.
     await turn();
   }
   if (scorer.trialCount === 0) return undefined;
-  const again = () => new ScenarioTrace(path, running).trials();
-  const scored = await scorer.score(trace.run.engine, trace.earlyStop, again);
+  const rereadTrials = () => new ScenarioTrace(path, running).trials();
+  const scored = await scorer.score(trace.run.engine, trace.earlyStop, rereadTrials);
   if (!running) saveScore(folder, scored);
   return scored;
 }
 
-/** All scenarios with recorded trials. Traces contain their plans and candidates. */
+/**
+ * Rebuilds the planned scenarios of a run from their traces, which contain the plans and candidates. Omits
+ * scenarios without recorded trials.
+ */
 export function recordedIn(
   folder: string,
   scenarios: readonly ScenarioManifest[],
@@ -135,8 +146,8 @@ export function recordedIn(
   });
 }
 
-/** In ms since 1970. */
-function lastWrite(folder: string): number {
+/** Returns the time of the last write to a run's traces, in ms since the Unix epoch. */
+function findLastWriteTime(folder: string): number {
   const files = readdirSync(join(folder, 'traces'), { recursive: true });
   return greatest(files.map((name) => statSync(join(folder, 'traces', String(name))).mtimeMs));
 }
@@ -145,14 +156,17 @@ function lastWrite(folder: string): number {
 export interface RunPart {
   readonly folder: string;
   readonly manifest: RunManifest;
-  /** undefined if the run was killed. */
+  /** The run's result; undefined if the run was killed before it wrote one. */
   readonly result: Result | undefined;
 }
 
-/** Deep enough for CI artifacts: a folder for each, which contains `.flatline/runs/<id>`. */
-const MAX_DEPTH = 6;
+/**
+ * How many directory levels to search for runs. This is enough for CI artifacts, each of which is a directory
+ * that contains `.flatline/runs/<id>`.
+ */
+const MAX_SEARCH_DEPTH = 6;
 
-/** Finds all runs in these folders and below, sorted by shard, then by start. */
+/** Finds all runs in or below these directories, sorted by shard and then by start time. */
 export function partsIn(folders: readonly string[]): RunPart[] {
   const runs = folders.flatMap((folder) => {
     const path = resolve(folder);
@@ -160,23 +174,23 @@ export function partsIn(folders: readonly string[]): RunPart[] {
       throw new FlatlineError('file-not-found', `directory ${folder} not found`, {
         fix: 'pass run directories, or a directory that contains them',
       });
-    const found = runsBelow(path, MAX_DEPTH);
-    if (found.length > 0) return found;
+    const runFolders = findRunFolders(path, MAX_SEARCH_DEPTH);
+    if (runFolders.length > 0) return runFolders;
     throw new FlatlineError('file-not-found', `no run found in ${folder}`, {
       where: path,
       fix: `pass a directory that contains ${MANIFEST} and traces/, or any of its parents`,
     });
   });
-  // the same run can be in several of these folders
+  // The given directories may overlap, and so contain the same run twice.
   return [...new Set(runs)].map(readPart).sort(byShardAndStart);
 }
 
-function runsBelow(folder: string, depth: number): string[] {
+function findRunFolders(folder: string, depth: number): string[] {
   if (existsSync(join(folder, MANIFEST)) && existsSync(join(folder, 'traces'))) return [folder];
   if (depth === 0) return [];
-  // skips links such as `latest`, whose target is found elsewhere
+  // This skips symbolic links such as `latest`, whose targets are found under their own names.
   const below = readdirSync(folder, { withFileTypes: true }).filter((entry) => entry.isDirectory());
-  return below.flatMap(({ name }) => runsBelow(join(folder, name), depth - 1));
+  return below.flatMap(({ name }) => findRunFolders(join(folder, name), depth - 1));
 }
 
 function readPart(folder: string): RunPart {

@@ -191,7 +191,7 @@ function flawed(flaw: {
   const given = run({ times: [100] }, { times: [200] }, { times: [300] });
   const [scenario] = given.scenarios as [Result['scenarios'][0]];
   const [check] = checked.scenarios[0]!.checks as [Check];
-  const checks = (flaw.checks ?? []).map((one) => ({ ...check, ...one }));
+  const checks = (flaw.checks ?? []).map((overrides) => ({ ...check, ...overrides }));
   const changed = { ...given, scenarios: [{ ...scenario, checks, warnings: flaw.warnings ?? [] }] };
   return { ...changed, findings: findingsOf(changed) };
 }
@@ -231,8 +231,8 @@ test('who passed all checks is named, first of all if the run does not say which
     'fixed 2s passed all checks.',
   ]);
   const short = run({ times: [100], hours: 0.1 }, { times: [200], hours: 0.1 });
-  const scenarios = short.scenarios.map((one) => ({
-    ...one,
+  const scenarios = short.scenarios.map((scenario) => ({
+    ...scenario,
     checks: [{ ...checked.scenarios[0]!.checks[0]!, ...pass }],
   }));
   expect(findingsOf({ ...short, scenarios })).toMatchObject([
@@ -296,7 +296,7 @@ test('failed checks come before those that the run is too short for', () => {
 test('another run of a real system would not tell which timeout suits a network', () => {
   const short = run({ times: [100], hours: 0.1 }, { times: [200], hours: 0.1 });
   const again = 'npx flatline run crash --system ./mine.ts:timeout=1s --system ./mine.ts:timeout=2s';
-  const scenarios = short.scenarios.map((one) => ({ ...one, cluster: 'real' as const, again }));
+  const scenarios = short.scenarios.map((scenario) => ({ ...scenario, cluster: 'real' as const, again }));
   const real = { ...short, scenarios };
   const [answer] = statementsOf({ ...real, findings: findingsOf(real) });
   expect(answer!.command).toBe('npx flatline tune --system ./mine.ts --settings <your file>');
@@ -317,7 +317,7 @@ test('a real run that was stopped before its first crash gets no advice about cr
   const [scenario] = scenarios as [Result['scenarios'][0]];
   const rows = scenario.rows.map((row) => ({
     ...row,
-    trials: { ...row.trials!, outcomes: row.trials!.outcomes.map((one) => one.replace(/./g, 'o')) },
+    trials: { ...row.trials!, outcomes: row.trials!.outcomes.map((letters) => letters.replace(/./g, 'o')) },
   }));
   const stopped = {
     ...rest,
