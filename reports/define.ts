@@ -34,6 +34,11 @@ export interface RenderOptions {
 /**
  * Defines a reporter. Make the result the default export of its file.
  * @typeParam R the type of result that the reporter reads (default: the result of a run)
+ *
+ * @example
+ * export default defineReporter({
+ *   render: ({ title }) => ({ 'slack.json': JSON.stringify({ text: title }) }),
+ * });
  */
 export function defineReporter<R = Result>(reporter: Reporter<R>): Reporter<R> {
   return reporter;

@@ -144,7 +144,19 @@ export function defaultAllowance({ size, interval }: PatternCluster): Ms {
   return 10 * Math.max(1, Math.log10(size)) * interval;
 }
 
-/** Defines a protocol for `--pattern`. Make the result the default export of its file. */
+/**
+ * Defines a protocol for `--pattern`. Make the result the default export of its file.
+ *
+ * @example
+ * // A ring: each node sends heartbeats to the next one.
+ * export default definePattern({
+ *   watches: (observer, peer, size) => (peer + 1) % size === observer,
+ *   create(_, node) {
+ *     node.every(node.interval, () => node.send((node.self + 1) % node.size, 'heartbeat'));
+ *     return { heartbeat: (from) => node.heard(from) };
+ *   },
+ * });
+ */
 export function definePattern<const S extends ParamFields>(description: Description<S>): Pattern {
   const { name = '', description: text = '', cite = '', params = {}, counts } = description;
   const defaults = { most: counts ? MOST_MEMBERS : MOST_PAIRS, watches: () => true };

@@ -311,6 +311,20 @@ export type FormatName = (typeof formatNames)[number];
  *
  * Takes the fields of `System`. In the fields below, TypeScript knows the setting names that you declare in
  * `settings`, and rejects any other name.
+ *
+ * @example
+ * export default defineSystem({
+ *   settings: {
+ *     'ping-interval': setting.duration('2s', 'Time between pings.'),
+ *     'missed-pings': setting.number(3, 'Missed pings before a node is marked as down.'),
+ *   },
+ *   model: (values) => ({
+ *     interval: values['ping-interval'],
+ *     use: 'fixed',
+ *     with: { timeout: values['ping-interval'] * values['missed-pings'] },
+ *   }),
+ *   file: { name: 'my-system.yaml', format: 'yaml' },
+ * });
  */
 export function defineSystem<const S extends Readonly<Record<string, SystemSetting>>>(
   description: Description<S>,
