@@ -1,11 +1,13 @@
-/** What is missing of a recording because a file is damaged, for whoever uses the rest. */
+/**
+ * A trace file that could not be read completely. Commands that use the remaining data report it to the user.
+ */
 export interface DamagedFile {
-  /** Its name in the folder. */
+  /** The file name, without its directory. */
   readonly file: string;
   readonly problem: string;
 }
 
-/** A sentence, or nothing. */
+/** Returns one sentence that lists the damaged files, or an empty array if there are none. */
 export function damageNotes(damaged: readonly DamagedFile[] = []): string[] {
   const files = damaged.map(({ file, problem }) => `${file} (${problem})`);
   return files.length === 0 ? [] : [`Damaged traces, not fully read: ${files.join(', ')}.`];

@@ -27,86 +27,108 @@ import type { Heard, LinkMessages, Lost, Observation, OpinionChange } from './tr
 import type { TrialDescription } from './trial.ts';
 
 export interface Reading {
-  /** Leaves out earlier heartbeats, which then take no memory. */
+  /**
+   * If set, only each sender's most recent heartbeats are decoded, so that earlier heartbeats take no memory.
+   */
   readonly last?: LastHeartbeats | undefined;
-  /** Whether heartbeats stay in the store, and are unpacked when somebody reads them (default: those of a large recording). */
+  /**
+   * Whether heartbeats stay packed in memory and are unpacked on access. By default, only large traces are
+   * packed.
+   */
   readonly isPacked?: boolean;
 }
 
-/** The last heartbeats of each sender, also of one that has long been silent. Read the newest trace first. */
+/**
+ * A request for the most recent heartbeats of each sender, including senders that have long been silent. Pass
+ * the same object for each trace file, newest file first.
+ */
 export interface LastHeartbeats {
-  /** At least so many, if there are. */
+  /** The minimum number of heartbeats to read per sender, if that many exist. */
   readonly each: number;
-  /** How many were read so far. */
+  /** The number of heartbeats read so far, by sender. */
   readonly found: Map<NodeId, number>;
 }
 
 export interface Section {
   readonly kind: number;
   readonly rows: number;
-  /** Compressed. */
+  /** The section's content, still compressed with zstd. */
   readonly body: Buffer;
 }
 
-interface Found {
+interface DecodedTrial {
   readonly observations: Observation[];
-  /** Those that belong to no observation. */
+  /** Protocol messages, or heartbeats that no observer could receive. Neither belongs to an observation. */
   readonly others: LinkMessages[];
 }
 
-/** What all observations of a file have in common. */
-interface Shared {
+/** The data that all observations of a file share. */
+interface FileContext {
   readonly links: readonly Link[];
   readonly interval: number;
   readonly stalls: readonly Span[];
 }
 
-/** By trial. First counts the rows of each observation, then fills its columns, so that nothing is copied twice. */
+/**
+ * Decodes the observations of each trial in a batch. The rows of each observation are counted before its
+ * columns are filled, so that nothing is copied twice.
+ */
 export function observationsIn(
   sections: readonly Section[],
-  { links, interval, stalls, last, isPacked }: Reading & Shared,
+  { links, interval, stalls, last, isPacked }: Reading & FileContext,
   descriptions: readonly TrialDescription[],
-): Found[] {
-  const trials = descriptions.map(() => ({ observed: [] as Assembly[], others: [] as Assembly[] }));
-  const chunks = (last ? lastChunks(sections, links, last) : chunksOf(sections)).map((chunk) => ({
-    ...chunk,
-    owners: ownersOf(chunk, links, trials),
+): DecodedTrial[] {
+  const trials = descriptions.map(() => ({
+    observed: [] as ObservationBuilder[],
+    others: [] as ObservationBuilder[],
   }));
-  // some are missing if only the newest heartbeats are read
-  const all = trials.flatMap(({ observed, others }) => [...Object.values(observed), ...others]);
-  const rows = (of: 'heardRows' | 'lostRows'): number => sumBy(all, (one) => one[of]);
-  // a single observation is needed as a whole anyway
-  const isLarge = rows('heardRows') + rows('lostRows') > MOST_UNPACKED && all.length > 1;
+  const chunks = (last ? selectRecentChunks(sections, links, last) : groupIntoChunks(sections)).map(
+    (chunk) => ({
+      ...chunk,
+      owners: assignPieces(chunk, links, trials),
+    }),
+  );
+  // `observed` has holes if only the newest heartbeats are read, and `Object.values` skips them.
+  const builders = trials.flatMap(({ observed, others }) => [...Object.values(observed), ...others]);
+  const rows = (field: 'heardRows' | 'lostRows'): number => sumBy(builders, (builder) => builder[field]);
+  // Packing a single observation saves nothing, because it is always unpacked as a whole.
+  const isLarge = rows('heardRows') + rows('lostRows') > MOST_UNPACKED && builders.length > 1;
   if ((isPacked ?? isLarge) && trials.every(({ others }) => others.length === 0)) {
-    for (const one of all) one.packers = { heard: new Packer(one.heardRows), lost: new Packer(one.lostRows) };
+    for (const builder of builders)
+      builder.packers = { heard: new Packer(builder.heardRows), lost: new Packer(builder.lostRows) };
   } else {
     const restarts = sections.some(({ kind }) => kind === SECTION.heardRestarted);
     const columns = new SharedColumns(rows('heardRows'), rows('lostRows'), restarts);
-    for (const one of all) [one.heard, one.lost] = [columns.heard(one.heardRows), columns.lost(one.lostRows)];
+    for (const builder of builders) {
+      builder.heard = columns.heard(builder.heardRows);
+      builder.lost = columns.lost(builder.lostRows);
+    }
   }
   for (const chunk of chunks) {
     fillHeartbeats(chunk, Math.round(1000 * interval));
     fillOpinions(chunk);
   }
-  return trials.map(({ observed, others: besides }, trial) => ({
-    observations: observed.flatMap((one, i) => one.observation(descriptions[trial]!.stalls?.[i] ?? stalls)),
-    others: besides.map((one) => one.messages()),
+  return trials.map(({ observed, others: unobserved }, trial) => ({
+    observations: observed.flatMap((builder, i) =>
+      builder.observation(descriptions[trial]!.stalls?.[i] ?? stalls),
+    ),
+    others: unobserved.map((builder) => builder.messages()),
   }));
 }
 
 type Table = readonly Float64Array[];
 
-/** A piece table, and what was written with it. */
+/** A table of pieces, together with the sections that hold the rows of those pieces. */
 interface Chunk {
   readonly table: Table;
   readonly heard?: Section;
   readonly lost?: Section;
   readonly opinions?: Section;
-  /** By piece (default: all are). */
+  /** Whether to decode each piece. If absent, all pieces are decoded. */
   readonly isWanted?: readonly boolean[];
 }
 
-function chunksOf(sections: readonly Section[]): Chunk[] {
+function groupIntoChunks(sections: readonly Section[]): Chunk[] {
   const chunks: { table: Table; heard?: Section; lost?: Section; opinions?: Section }[] = [];
   for (const section of sections) {
     const last = chunks.at(-1);
@@ -118,20 +140,23 @@ function chunksOf(sections: readonly Section[]): Chunk[] {
   return chunks;
 }
 
-function lastChunks(
+/** Selects the chunks and pieces that hold each sender's most recent heartbeats. */
+function selectRecentChunks(
   sections: readonly Section[],
   links: readonly Link[],
-  { each, found }: LastHeartbeats,
+  { each: minPerSender, found: readCounts }: LastHeartbeats,
 ): Chunk[] {
   const chunks: Chunk[] = [];
-  for (let [i, end] = [sections.length - 1, sections.length]; i >= 0; i--) {
+  let end = sections.length;
+  for (let i = sections.length - 1; i >= 0; i--) {
     if (sections[i]!.kind !== SECTION.pieces) continue;
-    const chunk = chunksOf(sections.slice(i, end))[0]!;
+    const chunk = groupIntoChunks(sections.slice(i, end))[0]!;
     const { table, heard } = chunk;
     const peers = Array.from(table[PIECE.link]!, (link) => links[link]!.from);
-    const isWanted = peers.map((peer) => (found.get(peer) ?? 0) < each);
+    const isWanted = peers.map((peer) => (readCounts.get(peer) ?? 0) < minPerSender);
     peers.forEach((peer, row) => {
-      if (heard && isWanted[row]) found.set(peer, (found.get(peer) ?? 0) + table[PIECE.heard]![row]!);
+      if (heard && isWanted[row])
+        readCounts.set(peer, (readCounts.get(peer) ?? 0) + table[PIECE.heard]![row]!);
     });
     if (isWanted.includes(true)) chunks.push({ ...chunk, isWanted });
     end = i;
@@ -149,27 +174,29 @@ function readTable({ rows, body }: Section, width: number): Table {
   });
 }
 
-/** The observation that each piece belongs to. */
-function ownersOf(
+/**
+ * Returns the builder that each piece of a chunk belongs to, and adds the piece's row counts to that builder.
+ */
+function assignPieces(
   { table, heard, lost, isWanted }: Chunk,
   links: readonly Link[],
-  trials: readonly { readonly observed: Assembly[]; readonly others: Assembly[] }[],
-): Assembly[] {
+  trials: readonly { readonly observed: ObservationBuilder[]; readonly others: ObservationBuilder[] }[],
+): ObservationBuilder[] {
   return Array.from(table[PIECE.trial]!, (trial, row) => {
     const piece = (column: number): number => table[column]![row]!;
     const { observed, others } = trials[trial]!;
     const life = piece(PIECE.life);
     const link = links[piece(PIECE.link)]!;
-    // it gets no memory
-    if (isWanted?.[row] === false) return new Assembly(link, life, 0);
+    // An unwanted piece gets a throwaway builder, for which no columns are allocated.
+    if (isWanted?.[row] === false) return new ObservationBuilder(link, life, 0);
     const last = others.at(-1);
     let owner = life >= 0 ? observed[piece(PIECE.observation)] : last?.link === link ? last : undefined;
     if (!owner) {
-      owner = new Assembly(link, life, piece(PIECE.from) / 1000);
+      owner = new ObservationBuilder(link, life, piece(PIECE.from) / 1000);
       if (life < 0) others.push(owner);
       else observed[piece(PIECE.observation)] = owner;
     }
-    // an unfinished file may end before the heartbeats, and then nobody knows what came until when
+    // An unfinished file may end before the piece's heartbeats. The end of the observation is then unknown.
     if (heard) owner.heardRows += piece(PIECE.heard);
     if (lost) owner.lostRows += piece(PIECE.lost);
     owner.until = heard || piece(PIECE.heard) === 0 ? piece(PIECE.until) / 1000 : -1;
@@ -177,18 +204,18 @@ function ownersOf(
   });
 }
 
-/** An observation while its pieces are put together. */
-class Assembly {
+/** Assembles an observation from its pieces. */
+class ObservationBuilder {
   readonly link: Link;
   readonly life: number;
   readonly from: number;
-  /** Negative if the observation has not ended. */
+  /** The end time of the observation, or a negative number if it has not ended. */
   until = 0;
   heardRows = 0;
   lostRows = 0;
   heard!: Heard;
   lost!: Lost;
-  /** Instead of these columns. */
+  /** When set, rows go into these packers instead of the `heard` and `lost` columns. */
   packers: { readonly heard: Packer; readonly lost: Packer } | undefined;
   readonly opinions: OpinionChange[][] = [];
   #nextHeard = 0;
@@ -200,15 +227,15 @@ class Assembly {
     this.from = from;
   }
 
-  /** Adds rows `from` to `to` of a chunk. Times are in microseconds. */
+  /** Adds rows `from` to `to` (exclusive) of a chunk. The input times are in microseconds. */
   addHeard(
-    { seq, sent, delay, incarnation }: Columns,
+    { seq, sent, delay, incarnation }: EncodedColumns,
     from: number,
     to: number,
-    first: Sending,
+    first: FirstHeartbeat,
     interval: number,
   ): void {
-    const into = this.packers ? toPack() : this.heard;
+    const into = this.packers ? getPieceBuffer() : this.heard;
     const { at, seq: seqs, sentAt, incarnation: lives } = into;
     let row = this.#nextHeard;
     let slot = first.seq - 1;
@@ -227,8 +254,14 @@ class Assembly {
     else this.packers.heard.add(incarnation ? into : { at, seq: seqs, sentAt }, row);
   }
 
-  addLost({ seq, sent }: Columns, from: number, to: number, first: Sending, interval: number): void {
-    const { seq: seqs, sentAt } = this.packers ? toPack() : this.lost;
+  addLost(
+    { seq, sent }: EncodedColumns,
+    from: number,
+    to: number,
+    first: FirstHeartbeat,
+    interval: number,
+  ): void {
+    const { seq: seqs, sentAt } = this.packers ? getPieceBuffer() : this.lost;
     let row = this.#nextLost;
     let slot = first.seq - 1;
     let time = first.sent - interval;
@@ -250,52 +283,52 @@ class Assembly {
 
   observation(stalls: Observation['stalls']): Observation {
     const { link, life, from, packers } = this;
-    const rowsOf = packers
-      ? unpacking(packers.heard.finish(), packers.lost.finish())
+    const getRows = packers
+      ? createUnpacker(packers.heard.finish(), packers.lost.finish())
       : () => ({ heard: dropUnusedIncarnation(this.heard), lost: this.lost });
-    const until = this.until < 0 ? Math.max(from, rowsOf().heard.at.at(-1) ?? from) : this.until;
-    // candidates without any opinion leave holes
+    const until = this.until < 0 ? Math.max(from, getRows().heard.at.at(-1) ?? from) : this.until;
+    // A candidate without any opinion change leaves a hole in the array.
     const opinions = Array.from(this.opinions, (changes) => changes ?? []);
-    const known = { link, life, from, until, stalls, opinions };
+    const metadata = { link, life, from, until, stalls, opinions };
     const rows = { heard: this.heardRows, lost: this.lostRows };
-    return packers ? store.observation({ ...known, rows }, rowsOf) : { ...known, ...rowsOf() };
+    return packers ? rowCache.observation({ ...metadata, rows }, getRows) : { ...metadata, ...getRows() };
   }
 }
 
-/** For all files: a recording can have hundreds. */
-const store = new OneAtATime();
+/** The cache of unpacked heartbeats. All files share it, because a directory of traces can have hundreds. */
+const rowCache = new OneAtATime();
 
-function unpacking(heard: Packed, lost: Packed): () => ObservedRows {
+function createUnpacker(heard: Packed, lost: Packed): () => ObservedRows {
   return () => {
     const { seq, sentAt } = unpacked(lost);
     return { heard: unpacked(heard), lost: { seq, sentAt } };
   };
 }
 
-let onePiece: Required<Heard> | undefined;
+let pieceBuffer: Required<Heard> | undefined;
 
-/** Memory for one piece on its way into the store. */
-function toPack(): Required<Heard> {
-  onePiece ??= { ...emptyColumns(MAX_ROWS), incarnation: new Uint32Array(MAX_ROWS) };
-  return onePiece;
+/** Returns the reusable buffer into which one piece is decoded before it is packed. */
+function getPieceBuffer(): Required<Heard> {
+  pieceBuffer ??= { ...emptyColumns(MAX_ROWS), incarnation: new Uint32Array(MAX_ROWS) };
+  return pieceBuffer;
 }
 
-interface Sending {
+interface FirstHeartbeat {
   readonly seq: number;
   readonly sent: number;
 }
 
-interface Columns {
+interface EncodedColumns {
   readonly seq: Float64Array;
   readonly sent: Float64Array;
   readonly delay: Float64Array;
   readonly incarnation: Float64Array | undefined;
 }
 
-/** Memory for the columns of one chunk. */
+/** Reusable buffers for the decoded columns of one section. */
 const scratch = Array.from({ length: 4 }, () => new Float64Array(0));
 
-function readColumns({ kind, rows, body }: Section): Columns {
+function readColumns({ kind, rows, body }: Section): EncodedColumns {
   const plain = zstdDecompressSync(body);
   let offset = 0;
   const next = (i: number): Float64Array => {
@@ -312,7 +345,7 @@ function readColumns({ kind, rows, body }: Section): Columns {
 }
 
 function fillHeartbeats(
-  { table, heard, lost, owners }: Chunk & { readonly owners: readonly Assembly[] },
+  { table, heard, lost, owners }: Chunk & { readonly owners: readonly ObservationBuilder[] },
   interval: number,
 ): void {
   const fill = (section: Section, count: number, firstSeq: number, firstSent: number): void => {
@@ -321,7 +354,7 @@ function fillHeartbeats(
     owners.forEach((owner, row) => {
       const to = from + table[count]![row]!;
       if (from === to) return;
-      // it is not among the last ones
+      // Skip a piece that is older than the requested heartbeats.
       if (!owner.heard && !owner.packers) {
         from = to;
         return;
@@ -336,7 +369,11 @@ function fillHeartbeats(
   if (lost) fill(lost, PIECE.lost, PIECE.firstLostSeq, PIECE.firstLostSent);
 }
 
-function fillOpinions({ table, opinions, owners }: Chunk & { readonly owners: readonly Assembly[] }): void {
+function fillOpinions({
+  table,
+  opinions,
+  owners,
+}: Chunk & { readonly owners: readonly ObservationBuilder[] }): void {
   if (!opinions) return;
   const columns = readTable(opinions, OPINION_COLUMNS);
   let row = 0;

@@ -1,4 +1,4 @@
-/** Finds traces by file or run. */
+/** Resolves a file path, directory or run id to traces. */
 import { existsSync, statSync } from 'node:fs';
 import { FlatlineError } from '../base/util/errors.ts';
 import { oneLine } from '../base/util/escape.ts';
@@ -10,28 +10,29 @@ import { readScenarioTrace, tracesIn } from './run-traces.ts';
 import type { Trace } from './trace.ts';
 
 /**
- * Opens a `.fltrace` or `.part` file, the folder of a recording in parts, or the traces of all scenarios of a run.
- * @param name a path, the id of a run, or `latest`
- * @param out where runs are kept
+ * Opens a `.fltrace` or `.part` file, a directory of consecutive trace files, or the traces of all scenarios
+ * of a run.
+ * @param name a path, a run id, or `latest`
+ * @param out the output directory that contains the runs
  */
 export function openTraces(name: string, out: string): Trace[] {
   return findTraces(name, out).map(openTrace);
 }
 
-/** Paths of traces, for callers that open one at a time. Takes what `openTraces` takes. */
+/** Like `openTraces`, but returns only the paths, for callers that open one trace at a time. */
 export function findTraces(name: string, out: string): string[] {
-  const places = runPlaces(name, out);
-  for (const place of places) {
-    const kind = statSync(place, { throwIfNoEntry: false });
-    if (kind?.isFile()) return [place];
-    if (kind?.isDirectory()) {
-      const found = tracesIn(place);
-      if (found.length > 0) return found;
-      const { all, problem } = new RecordingParts(place);
-      if (all.length > 0 || problem) return [place];
+  const searchPaths = runPlaces(name, out);
+  for (const searchPath of searchPaths) {
+    const stats = statSync(searchPath, { throwIfNoEntry: false });
+    if (stats?.isFile()) return [searchPath];
+    if (stats?.isDirectory()) {
+      const runTraces = tracesIn(searchPath);
+      if (runTraces.length > 0) return runTraces;
+      const { all: parts, problem } = new RecordingParts(searchPath);
+      if (parts.length > 0 || problem) return [searchPath];
     }
   }
-  const [path] = places as [string];
+  const [path] = searchPaths as [string];
   if (existsSync(`${path}${PART}`)) {
     throw new FlatlineError('invalid-file', 'the trace is unfinished', {
       where: path,
@@ -42,14 +43,14 @@ export function findTraces(name: string, out: string): string[] {
   if (existsSync(path))
     throw new FlatlineError('invalid-file', 'the directory contains no traces', { where: path, fix });
   throw new FlatlineError('unknown-name', `unknown trace "${oneLine(name)}"`, {
-    where: `searched ${places.join(', ')}`,
+    where: `searched ${searchPaths.join(', ')}`,
     fix,
   });
 }
 
-/** @param path of a file, of a recording in parts, or of the trace of a run that was killed */
+/** Reads a trace file, a directory of consecutive trace files, or the unfinished trace of a killed run. */
 export function openTrace(path: string): Trace {
-  const kind = statSync(path, { throwIfNoEntry: false });
-  if (kind?.isDirectory()) return readParts(path);
-  return kind ? readTrace(path) : readScenarioTrace(path);
+  const stats = statSync(path, { throwIfNoEntry: false });
+  if (stats?.isDirectory()) return readParts(path);
+  return stats ? readTrace(path) : readScenarioTrace(path);
 }

@@ -1,21 +1,22 @@
 /**
- * Work that follows each simulated trial, on the thread that ran it. Clusters know nothing of scoring, so they get the address of its
- * code.
+ * Types for work, such as scoring, that follows each simulated trial on the thread that ran it. Clusters must
+ * not import scoring, so they receive the URL of the module instead.
  */
 import type { RecordedTrial } from './trace.ts';
 
 export interface FollowUp {
-  /** URL of a module that exports `followUp`, a `StartFollowUp`. */
+  /** The URL of a module that exports `followUp`, a function of type `StartFollowUp`. */
   readonly module: string;
-  /** For `followUp`. Plain data, like its results, because both cross threads. */
+  /** The argument of `followUp`. Like the results, it must be plain data, because both cross threads. */
   readonly plan: unknown;
 }
 
-/** Adds up what the trials of a group would give one by one. */
+/** Accumulates the results of a group of trials, so that they need not be returned one by one. */
 export interface GroupSum {
   add(trial: RecordedTrial): void;
-  /** Plain data. */
+  /** The totals so far, as plain data. */
   readonly parts: unknown;
 }
 
+/** Takes the plan of a follow-up, and returns the function to call after each trial. */
 export type StartFollowUp<P, R> = (plan: P) => Promise<(trial: RecordedTrial) => R>;

@@ -1,29 +1,29 @@
-/** What became of each message of a heartbeat pattern, while a trial is recorded. */
+/** Tracks when each protocol message was sent and whether it arrived, while a trial is recorded. */
 import type { Ms, NodeId } from '../base/model.ts';
 import { sumBy } from '../base/stats/arrays.ts';
 import { dropUnusedIncarnation, SharedColumns } from './rows.ts';
 import type { LinkMessages } from './trace.ts';
 
-/** Messages of one life of the sender, in the order of sending. */
-interface Sent {
+/** The messages that one incarnation of a sender sent on a link, in send order. */
+interface IncarnationMessages {
   readonly incarnation: number;
   readonly at: Ms[];
-  /** The first arrival; NaN if there was none. */
+  /** The first arrival time of each message, or NaN if it never arrived. */
   readonly arrival: Ms[];
 }
 
-/** Nodes are numbered as in the plan. */
+/** Logs the send and arrival times of protocol messages. Nodes are identified by their index in the plan. */
 export class MessageLog {
   readonly #size: number;
-  /** By `from * size + to`, then by life of the sender. */
-  readonly #links = new Map<number, Sent[]>();
+  /** The sent messages, keyed by `from * size + to`, with one entry per incarnation of the sender. */
+  readonly #links = new Map<number, IncarnationMessages[]>();
 
   /** @param size the number of nodes */
   constructor(size: number) {
     this.#size = size;
   }
 
-  /** Returns the number of the message, which counts those of this life on the link. */
+  /** Logs a sent message and returns its number, which counts from 0 for each link and incarnation. */
   sent(from: number, to: number, incarnation: number, at: Ms): number {
     const pair = from * this.#size + to;
     const lives = this.#links.get(pair) ?? [];
@@ -37,17 +37,17 @@ export class MessageLog {
     return life.at.push(at) - 1;
   }
 
-  /** Duplicates count once. */
-  arrived(from: number, to: number, incarnation: number, number: number, at: Ms): void {
-    const life = this.#links.get(from * this.#size + to)?.find((one) => one.incarnation === incarnation);
-    if (life && Number.isNaN(life.arrival[number])) life.arrival[number] = at;
+  /** Logs the arrival of a message. Duplicates are ignored. */
+  arrived(from: number, to: number, incarnation: number, messageNumber: number, at: Ms): void {
+    const life = this.#links.get(from * this.#size + to)?.find((entry) => entry.incarnation === incarnation);
+    if (life && Number.isNaN(life.arrival[messageNumber])) life.arrival[messageNumber] = at;
   }
 
   messages(nodes: readonly NodeId[]): LinkMessages[] {
-    const all = [...this.#links.values()].flat();
-    const heardRows = sumBy(all, ({ arrival }) => arrival.filter((at) => at >= 0).length);
-    const rows = sumBy(all, ({ at }) => at.length);
-    const restarts = all.some(({ incarnation }) => incarnation > 0);
+    const allLives = [...this.#links.values()].flat();
+    const heardRows = sumBy(allLives, ({ arrival }) => arrival.filter((at) => at >= 0).length);
+    const rows = sumBy(allLives, ({ at }) => at.length);
+    const restarts = allLives.some(({ incarnation }) => incarnation > 0);
     const columns = new SharedColumns(heardRows, rows - heardRows, restarts);
     return [...this.#links].map(([pair, lives]): LinkMessages => {
       const arrivals = lives.flatMap(({ arrival }) => arrival);
@@ -56,15 +56,15 @@ export class MessageLog {
       let nextHeard = 0;
       let nextLost = 0;
       for (const { incarnation, at, arrival } of lives) {
-        at.forEach((sentAt, number) => {
-          const arrivedAt = arrival[number]!;
+        at.forEach((sentAt, messageNumber) => {
+          const arrivedAt = arrival[messageNumber]!;
           if (Number.isNaN(arrivedAt)) {
-            lost.seq[nextLost] = number;
+            lost.seq[nextLost] = messageNumber;
             lost.sentAt[nextLost++] = sentAt;
             return;
           }
           heard.at[nextHeard] = arrivedAt;
-          heard.seq[nextHeard] = number;
+          heard.seq[nextHeard] = messageNumber;
           heard.sentAt[nextHeard] = sentAt;
           if (heard.incarnation) heard.incarnation[nextHeard] = incarnation;
           nextHeard++;

@@ -1,6 +1,7 @@
 /**
- * The traces of a watch as one recording with gaps: across midnight, restarts, a full disk and a clock that was set. Whatever judges or
- * describes them starts here, also the next watch.
+ * Merges the traces of `flatline watch` into one timeline with gaps, across midnight, restarts, a full disk
+ * and clock changes. All code that scores or describes those traces starts here, and so does a restarted
+ * watch.
  */
 import { linkName, type Ms } from '../base/model.ts';
 import { lastStartedIndex, lowerBound, sumBy } from '../base/stats/arrays.ts';
@@ -9,32 +10,38 @@ import { emptyColumns, OneAtATime } from './store.ts';
 import { BLINK, difference, type Span, union } from './timeline.ts';
 import type { Gone, Heard, Lost, Observation, Shift, Trace, Trial, WatchLog } from './trace.ts';
 
-/** Its time goes on in gaps, and never back. A peer has one observation, and another one after the watch has forgotten it. */
+/**
+ * The traces of a watch as a single trial. Time keeps running during gaps and never goes backwards. Each peer
+ * has one observation, plus another each time that it returns after the watch has forgotten it.
+ */
 export interface OneRecording extends Trace {
   readonly trials: readonly [Trial];
-  /** When the watch recorded, in order. Between two of them is a gap. */
+  /** The periods in which the watch recorded, in order. The time between two periods is a gap. */
   readonly listened: readonly Span[];
-  /** When it did not run, outside of gaps. */
+  /** The periods in which the watch process was paused, excluding gaps. */
   readonly pauses: readonly Span[];
-  /** What the clock of the machine showed: see `clockTime`. */
+  /** The offsets from trace time to the machine's wall clock. Apply them with `clockTime`. */
   readonly clock: readonly Shift[];
   readonly end: Ms;
 }
 
-/** What a clock showed at a time. */
+/** Converts a trace time to the time that a clock with these offsets showed. */
 export function clockTime(shifts: readonly Shift[], at: Ms): Ms {
   return at + (shifts[lastStartedIndex(shifts, at)]?.by ?? 0);
 }
 
-/** When nothing was recorded, in order. */
+/** Returns the periods in which nothing was recorded, in order. */
 export function gapsIn({ listened }: Pick<OneRecording, 'listened'>): Span[] {
   return listened.slice(1).map(({ from }, i) => ({ from: listened[i]!.until, until: from }));
 }
 
-/** Of a trial. Earlier versions of the watch kept no log, and forgot a peer after a day unless they were told otherwise. */
+/**
+ * Returns the watch log of a trial, or reconstructs it for a trace from an earlier version of flatline. Those
+ * versions kept no log, and by default forgot a peer after a day.
+ */
 export function watchLogOf({ watch, observations }: Trial, from: Ms = 0): WatchLog {
   if (watch) return watch;
-  const until = observations.reduce((last, one) => Math.max(last, one.until), from);
+  const until = observations.reduce((last, observation) => Math.max(last, observation.until), from);
   return {
     listened: [{ from, until }],
     pauses: [],
@@ -42,24 +49,26 @@ export function watchLogOf({ watch, observations }: Trial, from: Ms = 0): WatchL
   };
 }
 
-export function movedSpan({ from, until }: Span, by: Ms): Span {
-  return { from: wholeMicroseconds(from + by), until: wholeMicroseconds(until + by) };
+export function movedSpan({ from, until }: Span, offset: Ms): Span {
+  return { from: wholeMicroseconds(from + offset), until: wholeMicroseconds(until + offset) };
 }
 
-/** Dates are less exact than times in a trace. */
-const SAME_TIME: Ms = 0.5;
-/** Where the clock was set back, nobody knows how long the gap was. */
-const SHORTEST_GAP: Ms = 1;
+/**
+ * Times within this tolerance count as equal, because start dates are less precise than times within a trace.
+ */
+const DATE_TOLERANCE_MS: Ms = 0.5;
+/** The gap that is assumed where the clock was set back, because the true length is unknown. */
+const MIN_GAP_MS: Ms = 1;
 
-/** An observation of one trace, and what to add to its times. */
-interface Piece {
+/** An observation from one trace file. `later` is the offset to add to its times. */
+interface ShiftedObservation {
   readonly observation: Observation;
   readonly later: Ms;
-  /** When the trace begins. */
+  /** When the trace file begins, on the merged timeline. */
   readonly from: Ms;
 }
 
-/** Unpacks the heartbeats of one peer at a time, and keeps no others. */
+/** Merges the trials of a watch into one. Only one peer's heartbeats are unpacked in memory at a time. */
 export function oneRecording(trace: Trace): OneRecording {
   const { about } = trace;
   const listened: { from: Ms; until: Ms }[] = [];
@@ -69,30 +78,34 @@ export function oneRecording(trace: Trace): OneRecording {
     const end = listened.at(-1)?.until;
     const dated = trial.startedAt === undefined ? undefined : trial.startedAt - about.startedAt!;
     let later = (dated ?? 0) - (clock.at(-1)?.by ?? 0);
-    if (end !== undefined && later + log.listened[0]!.from < end - SAME_TIME) {
-      later = end + SHORTEST_GAP - log.listened[0]!.from;
-      if (dated !== undefined) clock.push({ from: end + SHORTEST_GAP, by: dated - later });
+    if (end !== undefined && later + log.listened[0]!.from < end - DATE_TOLERANCE_MS) {
+      later = end + MIN_GAP_MS - log.listened[0]!.from;
+      if (dated !== undefined) clock.push({ from: end + MIN_GAP_MS, by: dated - later });
     }
-    for (const span of log.listened.map((one) => movedSpan(one, later))) {
+    for (const span of log.listened.map((period) => movedSpan(period, later))) {
       const last = listened.at(-1);
-      if (last && span.from <= last.until + SAME_TIME) last.until = Math.max(last.until, span.until);
+      if (last && span.from <= last.until + DATE_TOLERANCE_MS) last.until = Math.max(last.until, span.until);
       else listened.push(span);
     }
-    // a trace repeats what came shortly before it, with other dates if the clock was set
-    const from = end === undefined ? Number.NEGATIVE_INFINITY : log.listened[0]!.from + later - SAME_TIME;
+    // A trace repeats the heartbeats just before its start, with different dates if the clock was set. `from`
+    // marks where the new data begins.
+    const from =
+      end === undefined ? Number.NEGATIVE_INFINITY : log.listened[0]!.from + later - DATE_TOLERANCE_MS;
     return { trial, log, later, from };
   });
   const gaps = gapsIn({ listened });
   const stalls = placed.flatMap(({ trial, log, later, from }) =>
-    union([...log.pauses, ...trial.observations.flatMap((one) => one.stalls)])
-      .map((one) => movedSpan(one, later))
-      .filter(({ until }) => until > from + 2 * SAME_TIME),
+    union([...log.pauses, ...trial.observations.flatMap((observation) => observation.stalls)])
+      .map((stall) => movedSpan(stall, later))
+      .filter(({ until }) => until > from + 2 * DATE_TOLERANCE_MS),
   );
   const pauses = difference(union(stalls), gaps);
   const gone = placed
-    .flatMap(({ log, later }) => log.gone.map((one) => ({ ...one, at: wholeMicroseconds(one.at + later) })))
+    .flatMap(({ log, later }) =>
+      log.gone.map((departure) => ({ ...departure, at: wholeMicroseconds(departure.at + later) })),
+    )
     .sort((a, b) => a.at - b.at);
-  const goneByPeer = Map.groupBy(gone, (one) => ('peer' in one ? one.peer : undefined));
+  const goneByPeer = Map.groupBy(gone, (departure) => ('peer' in departure ? departure.peer : undefined));
   const byPeer = Map.groupBy(
     placed.flatMap(({ trial, later, from }) =>
       trial.observations.map((observation) => ({ observation, later, from })),
@@ -102,10 +115,10 @@ export function oneRecording(trace: Trace): OneRecording {
   const end = listened.at(-1)?.until ?? 0;
   const store = new OneAtATime();
   const observations = [...byPeer.values()].flatMap((pieces) => {
-    const heard = store.lazy(() => joined(pieces, gaps));
+    const heard = store.lazy(() => joinHeartbeats(pieces, gaps));
     const { link } = pieces[0]!.observation;
-    const own = [link.from, undefined].flatMap((peer) => goneByPeer.get(peer) ?? []);
-    const stays = staysIn(heard().at, own, end);
+    const departures = [link.from, undefined].flatMap((peer) => goneByPeer.get(peer) ?? []);
+    const stays = splitIntoStays(heard().at, departures, end);
     return stays.map(
       ({ rows, from, until }, i): Observation => ({
         link,
@@ -115,10 +128,10 @@ export function oneRecording(trace: Trace): OneRecording {
         stalls: pauses,
         opinions: [],
         get heard() {
-          return rowsIn(heard(), rows);
+          return sliceRows(heard(), rows);
         },
         get lost() {
-          return lostIn(pieces, i === 0 ? Number.NEGATIVE_INFINITY : from, stays[i + 1]?.from);
+          return collectLost(pieces, i === 0 ? Number.NEGATIVE_INFINITY : from, stays[i + 1]?.from);
         },
       }),
     );
@@ -129,27 +142,27 @@ export function oneRecording(trace: Trace): OneRecording {
   return { ...trace, trials: [{ observations, truth: [], marks }], listened, pauses, clock, end };
 }
 
-/** The heartbeats of one peer, each once, with its restarts counted from 0. */
-function joined(pieces: readonly Piece[], gaps: readonly Span[]): Heard {
+/** Concatenates the heartbeats of one peer without repeats, and renumbers its incarnations from 0. */
+function joinHeartbeats(pieces: readonly ShiftedObservation[], gaps: readonly Span[]): Heard {
   if (pieces.length === 1 && pieces[0]!.later === 0 && gaps.length === 0) return pieces[0]!.observation.heard;
-  const size = sumBy(pieces, ({ observation: one }) => one.rows?.heard ?? one.heard.at.length);
+  const size = sumBy(pieces, ({ observation }) => observation.rows?.heard ?? observation.heard.at.length);
   const { at, seq, sentAt } = emptyColumns(size);
   const lives = new Uint32Array(size);
   let count = 0;
   let life = 0;
   let gap = 0;
-  /** As they were written: the latest incarnation, and its highest number. */
-  let written = 0;
+  /** The latest incarnation as stored in the file, and the highest sequence number seen in it. */
+  let storedIncarnation = 0;
   let highest = -1;
   for (const { observation, later, from } of pieces) {
     const { heard } = observation;
     let isFirst = count > 0;
     for (let row = 0; row < heard.at.length; row++) {
       const time = wholeMicroseconds(heard.at[row]! + later);
-      const number = heard.seq[row]!;
+      const sequenceNumber = heard.seq[row]!;
       const incarnation = heard.incarnation?.[row] ?? 0;
-      // a trace begins with the last heartbeat before it
-      if (isFirst && incarnation === written && number === seq[count - 1]) {
+      // Skip the first heartbeat of a trace if it repeats the last heartbeat of the previous trace.
+      if (isFirst && incarnation === storedIncarnation && sequenceNumber === seq[count - 1]) {
         isFirst = false;
         continue;
       }
@@ -159,25 +172,28 @@ function joined(pieces: readonly Piece[], gaps: readonly Span[]): Heard {
         time < (count > 0 ? Math.max(from, at[count - 1]!) : from)
       )
         continue;
-      // a watch that did not remember the peer counts its restarts from 0 again
-      const isRestart = isFirst ? incarnation > written || number <= highest : incarnation !== written;
+      // A watch that did not remember the peer numbers its incarnations from 0 again, so check the sequence
+      // number too.
+      const isRestart = isFirst
+        ? incarnation > storedIncarnation || sequenceNumber <= highest
+        : incarnation !== storedIncarnation;
       if (isRestart && count > 0) {
         life = life + 1;
         highest = -1;
       }
-      written = incarnation;
-      highest = Math.max(highest, number);
+      storedIncarnation = incarnation;
+      highest = Math.max(highest, sequenceNumber);
       isFirst = false;
       at[count] = time;
-      seq[count] = number;
+      seq[count] = sequenceNumber;
       sentAt[count] = wholeMicroseconds(heard.sentAt[row]! + later);
       lives[count++] = life;
     }
   }
-  return rowsIn({ at, seq, sentAt, ...(life > 0 && { incarnation: lives }) }, [0, count]);
+  return sliceRows({ at, seq, sentAt, ...(life > 0 && { incarnation: lives }) }, [0, count]);
 }
 
-function rowsIn({ at, seq, sentAt, incarnation }: Heard, rows: readonly [number, number]): Heard {
+function sliceRows({ at, seq, sentAt, incarnation }: Heard, rows: readonly [number, number]): Heard {
   return {
     at: at.subarray(...rows),
     seq: seq.subarray(...rows),
@@ -186,24 +202,32 @@ function rowsIn({ at, seq, sentAt, incarnation }: Heard, rows: readonly [number,
   };
 }
 
-/** From a first heartbeat until the watch forgot the peer, or until the end. */
-function staysIn(at: Float64Array, gone: readonly Gone[], end: Ms) {
+/**
+ * Splits a peer's arrivals into periods. Each lasts from a first heartbeat until the watch forgot the peer,
+ * or until `end`.
+ */
+function splitIntoStays(at: Float64Array, gone: readonly Gone[], end: Ms) {
   const ends = new Map<number, Ms>();
-  for (const one of gone) {
-    const rows = lowerBound(at, one.at + BLINK);
-    const isGone = rows > 0 && ('peer' in one || one.at - at[rows - 1]! >= one.silentFor);
-    if (isGone) ends.set(rows, Math.min(one.at, ends.get(rows) ?? end));
+  for (const departure of gone) {
+    const rows = lowerBound(at, departure.at + BLINK);
+    const isGone = rows > 0 && ('peer' in departure || departure.at - at[rows - 1]! >= departure.silentFor);
+    if (isGone) ends.set(rows, Math.min(departure.at, ends.get(rows) ?? end));
   }
   if (at.length > 0 && !ends.has(at.length)) ends.set(at.length, end);
-  const all = [...ends].sort(([a], [b]) => a - b);
-  return all.map(([last, until], i) => {
-    const first = all[i - 1]?.[0] ?? 0;
+  const sortedEnds = [...ends].sort(([a], [b]) => a - b);
+  return sortedEnds.map(([last, until], i) => {
+    const first = sortedEnds[i - 1]?.[0] ?? 0;
     return { rows: [first, last] as const, from: at[first]!, until: Math.max(at[last - 1]!, until) };
   });
 }
 
-function lostIn(pieces: readonly Piece[], from: Ms, until = Number.POSITIVE_INFINITY): Lost {
-  const [seq, sentAt]: [number[], Ms[]] = [[], []];
+function collectLost(
+  pieces: readonly ShiftedObservation[],
+  from: Ms,
+  until = Number.POSITIVE_INFINITY,
+): Lost {
+  const seq: number[] = [];
+  const sentAt: Ms[] = [];
   for (const { observation, later } of pieces) {
     const { lost } = observation;
     for (let row = 0; row < lost.seq.length; row++) {

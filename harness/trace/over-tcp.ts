@@ -1,4 +1,7 @@
-/** How recorded heartbeats would have arrived on a lasting TCP connection, which sends again what the network loses. */
+/**
+ * Estimates how recorded heartbeats would have arrived over a persistent TCP connection, which retransmits
+ * lost packets.
+ */
 import type { Ms } from '../base/model.ts';
 import { TcpStream } from './generate/tcp.ts';
 import { emptyColumns, type ObservedRows, OneAtATime } from './store.ts';
@@ -6,36 +9,46 @@ import type { Observation, Trace } from './trace.ts';
 
 export function overTcp(trace: Trace): Trace {
   const store = new OneAtATime();
-  const carried = (observation: Observation): Observation => {
+  const withRetransmissions = (observation: Observation): Observation => {
     const { link, life, from, until, stalls, opinions, clock } = observation;
     return store.observation({ link, life, from, until, stalls, opinions, ...(clock && { clock }) }, () =>
-      sentAgain(observation),
+      retransmitLost(observation),
     );
   };
-  const trials = trace.trials.map((trial) => ({ ...trial, observations: trial.observations.map(carried) }));
+  const trials = trace.trials.map((trial) => ({
+    ...trial,
+    observations: trial.observations.map(withRetransmissions),
+  }));
   return { ...trace, trials };
 }
 
-/** Nobody knows which connection lost heartbeats belong to if the sender was restarted, so these stay lost. */
-function sentAgain({ heard, lost, until }: Observation): ObservedRows {
+/**
+ * Recomputes the arrivals of one observation with retransmissions. If the sender restarted, the observation
+ * is returned unchanged, because its lost heartbeats cannot be attributed to a connection.
+ */
+function retransmitLost({ heard, lost, until }: Observation): ObservedRows {
   if (lost.seq.length === 0 || heard.incarnation) return { heard, lost };
-  const { seq, sentAt, at } = inOrderOfSending({ heard, lost });
+  const { seq, sentAt, at } = mergeInSendOrder({ heard, lost });
   const network = new SampledNetwork(sentAt, at);
   const stream = new TcpStream(0);
   const arrivals = new Float64Array(at.length);
-  let [delay, newest, count]: [Ms, Ms, number] = [0, 0, 0];
+  let delay: Ms = 0;
+  let newest: Ms = 0;
+  let count = 0;
   for (let i = 0; i < at.length; i++) {
-    const own = sentAt[i]!;
+    const firstSentAt = sentAt[i]!;
     const isLost = Number.isNaN(at[i]!);
-    // a lost heartbeat would have taken as long as the one before
-    if (!isLost) delay = at[i]! - own;
-    const passed = stream.passes(own, (time) => (time === own ? isLost : network.loses(time)));
-    // whole microseconds, like all times of a recording; those with more digits take four times the memory
+    // Assume that a lost heartbeat would have had the same delay as the previous heartbeat.
+    if (!isLost) delay = at[i]! - firstSentAt;
+    const passed = stream.passes(firstSentAt, (time) =>
+      time === firstSentAt ? isLost : network.loses(time),
+    );
+    // Round to whole microseconds, like all times in a trace. Finer times take four times the memory.
     newest = Math.max(newest, Math.round(1000 * (passed + delay)) / 1000);
     arrivals[i] = newest;
     if (newest <= until) count++;
   }
-  // arrivals are in order, so those after the end come last
+  // Arrivals are sorted, so the heartbeats that arrive after the observation ends come last.
   return {
     heard: {
       at: arrivals.subarray(0, count),
@@ -46,15 +59,16 @@ function sentAgain({ heard, lost, until }: Observation): ObservedRows {
   };
 }
 
-/** All heartbeats, the lost ones with NaN as their arrival. */
-function inOrderOfSending({ heard, lost }: ObservedRows) {
+/** Merges received and lost heartbeats in send order. Lost heartbeats have NaN as their arrival time. */
+function mergeInSendOrder({ heard, lost }: ObservedRows) {
   const count = heard.seq.length + lost.seq.length;
   const { seq, sentAt, at } = emptyColumns(count);
   for (let i = 0, row = 0; i < count; i++) {
     const missing = i - row;
     const isLost =
       row === heard.seq.length || (missing < lost.seq.length && lost.sentAt[missing]! <= heard.sentAt[row]!);
-    const [from, place] = isLost ? [lost, missing] : [heard, row];
+    const from = isLost ? lost : heard;
+    const place = isLost ? missing : row;
     seq[i] = from.seq[place]!;
     sentAt[i] = from.sentAt[place]!;
     at[i] = isLost ? Number.NaN : heard.at[row++]!;
@@ -62,7 +76,10 @@ function inOrderOfSending({ heard, lost }: ObservedRows) {
   return { seq, sentAt, at };
 }
 
-/** Heartbeats show when the network lost everything. A single loss shows only that this packet was lost. */
+/**
+ * Infers network outages from the recorded heartbeats. Consecutive losses indicate an outage, whereas a
+ * single loss says nothing about other packets.
+ */
 class SampledNetwork {
   readonly #sentAt: Float64Array;
   readonly #at: Float64Array;
@@ -73,7 +90,7 @@ class SampledNetwork {
     this.#at = at;
   }
 
-  /** Whether it loses what is sent again at this time. Call with ascending times. */
+  /** Returns whether a retransmission at this time would be lost. Call it with ascending times. */
   loses(time: Ms): boolean {
     const sentAt = this.#sentAt;
     while (
@@ -81,7 +98,7 @@ class SampledNetwork {
       sentAt[this.#nearest + 1]! - time <= time - sentAt[this.#nearest]!
     )
       this.#nearest++;
-    // after the last heartbeat, nobody knows
+    // The state of the network after the last heartbeat is unknown, so assume that the packet is delivered.
     if (time > sentAt.at(-1)! || !this.#isLost(this.#nearest)) return false;
     return this.#isLost(this.#nearest - 1) || this.#isLost(this.#nearest + 1);
   }

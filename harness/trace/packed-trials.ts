@@ -1,4 +1,7 @@
-/** Trials on their way from a worker: as a trace, which is a fifth of their size in memory. */
+/**
+ * Serialises trials that a worker sends back. They travel in the trace format, which takes a fifth of their
+ * size in memory.
+ */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,12 +10,15 @@ import type { RecordedTrial, TracedRun } from './trace.ts';
 import { aboutRun, isRecorded } from './trial.ts';
 import { TraceWriter } from './write.ts';
 
-const NAME = 'trials.fltrace';
+const TRACE_FILE_NAME = 'trials.fltrace';
 
-/** @param run of which these are some trials */
+/**
+ * Encodes trials as the bytes of a trace file.
+ * @param run the scenario run that the trials belong to
+ */
 export function packTrials(run: TracedRun, trials: readonly RecordedTrial[]): Buffer {
-  return inFolder((folder) => {
-    const path = join(folder, NAME);
+  return withTempFolder((folder) => {
+    const path = join(folder, TRACE_FILE_NAME);
     const plans = trials.map(({ plan }) => plan);
     const planned = { trials: plans.map((_, i) => i), planOf: (i: number) => plans[i]! };
     const writer = new TraceWriter(path, aboutRun(run, planned), run);
@@ -23,8 +29,8 @@ export function packTrials(run: TracedRun, trials: readonly RecordedTrial[]): Bu
 }
 
 export function unpackTrials(packed: Uint8Array): RecordedTrial[] {
-  return inFolder((folder) => {
-    const path = join(folder, NAME);
+  return withTempFolder((folder) => {
+    const path = join(folder, TRACE_FILE_NAME);
     writeFileSync(path, packed);
     const file = new TraceFile(path);
     try {
@@ -35,7 +41,7 @@ export function unpackTrials(packed: Uint8Array): RecordedTrial[] {
   });
 }
 
-function inFolder<T>(work: (folder: string) => T): T {
+function withTempFolder<T>(work: (folder: string) => T): T {
   const folder = mkdtempSync(join(tmpdir(), 'flatline-trials-'));
   try {
     return work(folder);

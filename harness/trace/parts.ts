@@ -1,4 +1,7 @@
-/** A recording in parts, one after the other, such as the folder of a watch with its trace for each day. */
+/**
+ * Reads a directory of consecutive trace files (parts) as one trace, such as the daily files of `flatline
+ * watch`.
+ */
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { type Link, linkName, type Ms } from '../base/model.ts';
@@ -12,30 +15,42 @@ import { emptyColumns, OneAtATime } from './store.ts';
 import type { Span } from './timeline.ts';
 import type { About, Gone, Heard, Observation, Trace, Trial, WatchLog } from './trace.ts';
 
-/** The newest parts that together have no more are read: eleven days of a hundred peers with a heartbeat a second. */
+/**
+ * Limits memory: only the newest parts are read, up to this many heartbeats in total. The limit equals eleven
+ * days of a hundred peers that each send one heartbeat per second.
+ */
 export const MOST_HEARTBEATS = 100_000_000;
 
 export interface PartFile {
   readonly path: string;
   readonly about: About & { readonly startedAt: number };
-  /** When it was created, in ms since 1970. Its time 0 can be hours earlier, with the last heartbeat of a silent peer. */
+  /**
+   * When the file was created, in ms since 1970. Time 0 of the trace can be hours earlier, because a part
+   * starts with the last heartbeat of each silent peer.
+   */
   readonly began: number;
 }
 
-/** The date in the name that a watch gives to a trace, in ms since 1970. */
+/**
+ * Parses the date in the file name that `flatline watch` gives a trace. Returns ms since 1970, or undefined
+ * if the name has no date.
+ */
 export function dateInName(path: string): number | undefined {
   const [, day, time] = /(\d{4}-\d\d-\d\d)T(\d\d-\d\d-\d\d)(?:-\d+)?\.fltrace(?:\.part)?$/.exec(path) ?? [];
   return time === undefined ? undefined : Date.parse(`${day}T${time.replaceAll('-', ':')}Z`);
 }
 
-/** Decides about its place among the others. */
+/** Returns the date by which a part is sorted among the parts of its directory. */
 export function sortedAt({ about, began }: PartFile): number {
   return about.sortedAt ?? began;
 }
 
-/** The traces of a folder. What is damaged is left out and named, because the others are as good as ever. */
+/**
+ * The trace files of a directory. Damaged files are skipped and reported, because the other files are still
+ * usable.
+ */
 export class RecordingParts {
-  /** In order. Traces without a date, and those of scenarios, are no parts. */
+  /** The parts in chronological order. Traces without a start date and traces of scenarios are excluded. */
   readonly all: readonly PartFile[];
   readonly #damaged = new Map<string, FlatlineError>();
 
@@ -44,30 +59,35 @@ export class RecordingParts {
     this.all = names
       .flatMap((name): PartFile[] => {
         const path = join(folder, name);
-        const file = this.#orDamaged(path, () => new TraceFile(current(path)));
+        const file = this.#readOrRecordDamage(path, () => new TraceFile(resolveCurrentPath(path)));
         if (!file) return [];
         file.close();
         const { startedAt } = file.about;
         if (file.run || startedAt === undefined) return [];
-        const named = file.about.watched ? dateInName(name) : undefined;
-        return [{ path, about: { ...file.about, startedAt }, began: Math.max(startedAt, named || 0) }];
+        const dateFromName = file.about.watched ? dateInName(name) : undefined;
+        return [{ path, about: { ...file.about, startedAt }, began: Math.max(startedAt, dateFromName || 0) }];
       })
       .sort((a, b) => sortedAt(a) - sortedAt(b) || a.path.length - b.path.length);
   }
 
-  /** Undefined if it is damaged. Its heartbeats are packed, however few they are: other parts come on top. */
+  /**
+   * Reads one part, or returns undefined if it is damaged. Heartbeats are packed even in a small part,
+   * because many parts may be in memory at once.
+   */
   read(path: string, last?: LastHeartbeats): Trace | undefined {
-    const trace = this.#orDamaged(path, () => readTrace(current(path), { last, isPacked: true }));
+    const trace = this.#readOrRecordDamage(path, () =>
+      readTrace(resolveCurrentPath(path), { last, isPacked: true }),
+    );
     for (const { problem } of trace?.damaged ?? [])
       this.#damaged.set(path, new FlatlineError('invalid-file', problem, { where: path }));
     return trace;
   }
 
-  /** How many heartbeats it has, without reading them. */
+  /** Counts the received heartbeats of a part without decoding them. */
   heardIn(path: string): number {
     return (
-      this.#orDamaged(path, () => {
-        const file = new TraceFile(current(path));
+      this.#readOrRecordDamage(path, () => {
+        const file = new TraceFile(resolveCurrentPath(path));
         try {
           return file.countHeard();
         } finally {
@@ -77,91 +97,109 @@ export class RecordingParts {
     );
   }
 
-  /** Those that were found so far. */
+  /** The damaged files found so far. */
   get damaged(): DamagedFile[] {
     return Array.from(this.#damaged, ([path, { message }]) => ({ file: basename(path), problem: message }));
   }
 
-  /** Why there are none. */
+  /** The error of the first damaged file, which explains why a directory has no readable parts. */
   get problem(): FlatlineError | undefined {
     return [...this.#damaged.values()][0];
   }
 
-  #orDamaged<T>(path: string, read: () => T): T | undefined {
+  #readOrRecordDamage<T>(path: string, read: () => T): T | undefined {
     try {
       return read();
     } catch (error) {
       if (!(error instanceof FlatlineError)) throw error;
-      // otherwise, it has just begun, or was deleted because it is old
+      // Other errors are not damage: they mean that the file was just created, or has expired and was
+      // deleted.
       if (error.code === 'invalid-file') this.#damaged.set(path, error);
       return undefined;
     }
   }
 }
 
-/** A watch can complete its trace at any time, which renames it. */
-function current(path: string): string {
+/**
+ * Returns the current path of a part. A running watch can finish its trace at any time, which drops the
+ * `.part` suffix.
+ */
+function resolveCurrentPath(path: string): string {
   return existsSync(path) ? path : path.replace(/\.part$/, '');
 }
 
-/** Which parts to read (default: the newest ones that fit into memory). */
+/** Selects the parts to read. By default, the newest parts that fit into memory are read. */
 interface PartChoice {
-  /** In ms since 1970. The part that was being written at this time is read from its beginning. */
+  /**
+   * The start of the period, in ms since 1970. The part that was being written at that time is read from its
+   * beginning.
+   */
   readonly from?: number;
   readonly until?: number;
-  /** Heartbeats. */
+  /** The maximum total number of heartbeats to read. */
   readonly most?: number;
-  /** Of each sender, its last so many heartbeats are enough. */
+  /** If set, only the most recent heartbeats are read: at least this many per sender. */
   readonly last?: number;
 }
 
 /**
- * Its parts as one trace. What was recorded without a break is one trial, in which a gap between two parts counts once.
+ * Reads the parts of a directory as one trace. Parts recorded without interruption form one trial, in which a
+ * gap that spans two parts counts once.
  */
 export function readParts(folder: string, choice: PartChoice = {}): Trace {
-  const { from = 0, until = Number.POSITIVE_INFINITY, most = MOST_HEARTBEATS } = choice;
+  const { from = 0, until = Number.POSITIVE_INFINITY, most: maxHeartbeats = MOST_HEARTBEATS } = choice;
   const files = new RecordingParts(folder);
-  const all = files.all.filter(
+  const partsInPeriod = files.all.filter(
     ({ about, began }, i, { [i + 1]: next }) =>
       about.startedAt < until && (!next || next.began > from || next.began < began),
   );
   if (files.all.length === 0 && files.problem) throw files.problem;
-  if (all.length === 0)
+  if (partsInPeriod.length === 0)
     throw new FlatlineError('not-enough-data', 'nothing was recorded in this period', { where: folder });
-  const parts = newest(all, files, choice.last === undefined ? most : Number.POSITIVE_INFINITY);
+  const parts = selectNewestParts(
+    partsInPeriod,
+    files,
+    choice.last === undefined ? maxHeartbeats : Number.POSITIVE_INFINITY,
+  );
   const trace = joinParts(files, parts, choice);
   if (trace.trials.length === 0 && files.problem) throw files.problem;
   const damage = (trace.damaged ?? []).map(({ file }) => `, with damage in ${file}`).join('');
-  const newestOnly = parts.length < all.length ? `, the newest ${parts.length} of ${all.length} traces` : '';
+  const newestOnly =
+    parts.length < partsInPeriod.length
+      ? `, the newest ${parts.length} of ${partsInPeriod.length} traces`
+      : '';
   return {
     ...trace,
     about: { ...trace.about, name: `${basename(folder)}${newestOnly}${damage}` },
-    parts: { read: parts.length, of: all.length },
+    parts: { read: parts.length, of: partsInPeriod.length },
   };
 }
 
-/** As `readParts`, for parts that follow one another and have the same interval. */
+/**
+ * Joins consecutive parts with the same heartbeat interval into one trace, as `readParts` does for a
+ * directory.
+ */
 export function joinParts(
   files: RecordingParts,
   parts: readonly PartFile[],
   { until = Number.POSITIVE_INFINITY, last: each }: Pick<PartChoice, 'until' | 'last'> = {},
 ): Trace {
   const wanted = each === undefined ? undefined : { each, found: new Map() };
-  const ends =
+  const tails =
     wanted &&
     parts
       .toReversed()
       .map(({ path }) => files.read(path, wanted))
       .reverse();
   const store = new OneAtATime();
-  const stretches: Stretch[] = [];
+  const stretches: ContinuousParts[] = [];
   let unfinished = false;
   for (const [i, part] of parts.entries()) {
-    const trace = ends ? ends[i] : files.read(part.path);
+    const trace = tails ? tails[i] : files.read(part.path);
     for (const trial of trace?.trials ?? []) {
       const last = stretches.at(-1);
       if (last?.isContinuedBy(trial, part.about.startedAt)) last.add(trial, part, !unfinished);
-      else stretches.push(new Stretch(trial, part, until));
+      else stretches.push(new ContinuousParts(trial, part, until));
     }
     unfinished = trace?.unfinished ?? false;
   }
@@ -175,23 +213,30 @@ export function joinParts(
   };
 }
 
-/** With the same heartbeat interval as the last one. */
-function newest(all: readonly PartFile[], files: RecordingParts, most: number): PartFile[] {
-  const { interval } = all.at(-1)!.about;
+/**
+ * Returns the newest parts that fit within the heartbeat limit and have the same heartbeat interval as the
+ * last part.
+ */
+function selectNewestParts(
+  parts: readonly PartFile[],
+  files: RecordingParts,
+  maxHeartbeats: number,
+): PartFile[] {
+  const { interval } = parts.at(-1)!.about;
   let heard = 0;
-  const tooOld = all.findLastIndex(({ path, about }, i) => {
-    if (Number.isFinite(most)) heard += files.heardIn(path);
-    return i < all.length - 1 && (heard > most || about.interval !== interval);
+  const tooOld = parts.findLastIndex(({ path, about }, i) => {
+    if (Number.isFinite(maxHeartbeats)) heard += files.heardIn(path);
+    return i < parts.length - 1 && (heard > maxHeartbeats || about.interval !== interval);
   });
-  return all.slice(tooOld + 1);
+  return parts.slice(tooOld + 1);
 }
 
-/** Parts that follow one another without a break. Their times count from the start of the first one. */
-class Stretch {
+/** A sequence of parts recorded without interruption. Times are relative to the start of the first part. */
+class ContinuousParts {
   readonly #startedAt: number;
-  /** Later heartbeats do not count. */
+  /** The cut-off time. Heartbeats after it are dropped. */
   readonly #until: number;
-  readonly #senders = new Map<string, Joined>();
+  readonly #senders = new Map<string, JoinedObservation>();
   readonly #marks: Trial['marks'][number][] = [];
   readonly #listened: Span[] = [];
   readonly #pauses: Span[] = [];
@@ -204,26 +249,33 @@ class Stretch {
     this.add(first, part, false);
   }
 
-  /** Whether it begins with the last heartbeat of a sender. */
+  /**
+   * Returns whether a trial continues this sequence, that is, begins with the last heartbeat of one of its
+   * senders.
+   */
   isContinuedBy({ observations }: Trial, startedAt: number): boolean {
     return observations.some(
       ({ link, from }) =>
-        this.#senders.get(linkName(link))?.last === movedTime(from, startedAt - this.#startedAt),
+        this.#senders.get(linkName(link))?.last === shiftTime(from, startedAt - this.#startedAt),
     );
   }
 
-  /** @param isSeamless whether the part before it was completed, which it is not on a full disk */
+  /**
+   * Appends the trial of the next part.
+   * @param isSeamless whether the previous part was finished, which is not the case if the disk was full
+   */
   add(trial: Trial, { about, began }: PartFile, isSeamless: boolean): void {
     const { observations, marks } = trial;
     const later = about.startedAt - this.#startedAt;
     const from = isSeamless ? this.#listened.at(-1)!.until - later : began - about.startedAt;
-    this.#note(watchLogOf(trial, from), later);
+    this.#addWatchLog(watchLogOf(trial, from), later);
     const seen = new Set<string>();
     for (const sender of this.#senders.values()) sender.rest();
     for (const observation of observations) {
       const name = linkName(observation.link);
-      const sender = this.#senders.get(name) ?? new Joined(observation.link, observation.from + later);
-      // only a sender that was forgotten begins again
+      const sender =
+        this.#senders.get(name) ?? new JoinedObservation(observation.link, observation.from + later);
+      // A sender has a second observation in one part only if the watch had forgotten it.
       if (seen.has(name) && !trial.watch) this.#gone.push({ peer: observation.link.from, at: sender.last });
       seen.add(name);
       this.#senders.set(name, sender);
@@ -232,42 +284,44 @@ class Stretch {
     for (const { at, text } of marks) this.#marks.push({ at: at + later, text });
   }
 
-  #note({ listened, pauses, gone }: WatchLog, later: Ms): void {
-    for (const { from, until } of listened.map((one) => movedSpan(one, later)))
+  #addWatchLog({ listened, pauses, gone }: WatchLog, later: Ms): void {
+    for (const { from, until } of listened.map((span) => movedSpan(span, later)))
       this.#listened.push({ from, until: Math.max(from, Math.min(until, this.#until)) });
     for (const pause of pauses) this.#pauses.push(movedSpan(pause, later));
-    for (const one of gone) this.#gone.push({ ...one, at: one.at + later });
+    for (const departure of gone) this.#gone.push({ ...departure, at: departure.at + later });
   }
 
   trial(store: OneAtATime): Trial {
-    const observations = Array.from(this.#senders.values(), (one) => one.observation(store));
+    const observations = Array.from(this.#senders.values(), (sender) => sender.observation(store));
     const watch = { listened: this.#listened, pauses: this.#pauses, gone: this.#gone };
     return { observations, truth: [], marks: this.#marks, startedAt: this.#startedAt, watch };
   }
 }
 
-/** Times are whole microseconds, as in a file. */
-function movedTime(time: Ms, by: Ms): Ms {
-  return Math.round(1000 * (time + by)) / 1000;
+/** Shifts a time and rounds it to whole microseconds, the precision of a trace file. */
+function shiftTime(time: Ms, offset: Ms): Ms {
+  return Math.round(1000 * (time + offset)) / 1000;
 }
 
-/** Rows `from` to `to` (exclusive) of an observation in one part, and what to add to their times. */
-interface Piece {
+/**
+ * Rows `from` to `to` (exclusive) of an observation in one part. `later` is the offset to add to their times.
+ */
+interface RowRange {
   readonly observation: Observation;
   readonly from: number;
   readonly to: number;
   readonly later: Ms;
 }
 
-/** What one observer received from one sender, in all parts. */
-class Joined {
+/** Collects the heartbeats that one observer received from one sender across all parts. */
+class JoinedObservation {
   readonly #link: Link;
   readonly #from: Ms;
   #until: Ms = 0;
-  /** The last arrival. */
+  /** The time of the last arrival. */
   last = Number.NEGATIVE_INFINITY;
-  readonly #heard: Piece[] = [];
-  readonly #lost: Piece[] = [];
+  readonly #heard: RowRange[] = [];
+  readonly #lost: RowRange[] = [];
   readonly #stalls: Span[] = [];
 
   constructor(link: Link, from: Ms) {
@@ -275,19 +329,23 @@ class Joined {
     this.#from = from;
   }
 
-  /** Another part begins. Unless the sender is in it, nobody knows when it stopped. */
+  /**
+   * Ends the observation at its last arrival when a new part begins. Unless the sender appears in that part,
+   * it is unknown when the sender stopped.
+   */
   rest(): void {
     this.#until = this.last;
   }
 
   add(observation: Observation, later: Ms, end: Ms): void {
     const { heard, lost, until, stalls } = observation;
-    const to = heard.at.findLastIndex((time) => movedTime(time, later) < end) + 1;
-    // a part begins with the last heartbeat of the one before, so that it has the whole gap between them
-    const from = heard.at.subarray(0, to).findIndex((time) => movedTime(time, later) > this.last);
+    const to = heard.at.findLastIndex((time) => shiftTime(time, later) < end) + 1;
+    // A part repeats the last heartbeat of the previous part, so that it contains the whole gap between them.
+    // Skip that repeat.
+    const from = heard.at.subarray(0, to).findIndex((time) => shiftTime(time, later) > this.last);
     if (from >= 0) {
       this.#heard.push({ observation, from, to, later });
-      this.last = movedTime(heard.at[to - 1]!, later);
+      this.last = shiftTime(heard.at[to - 1]!, later);
     }
     if (lost.seq.length > 0) this.#lost.push({ observation, from: 0, to: lost.seq.length, later });
     this.#until = Math.max(Math.min(until + later, end), this.last);
@@ -295,33 +353,42 @@ class Joined {
   }
 
   observation(store: OneAtATime): Observation {
-    const known = { link: this.#link, life: 0, from: this.#from, until: this.#until, stalls: this.#stalls };
-    const rows = { heard: countOf(this.#heard), lost: countOf(this.#lost) };
-    return store.observation({ ...known, opinions: [], rows }, () => {
-      const { at: _, ...lost } = columnsOf(this.#lost, ({ lost }) => ({ ...lost, at: lost.sentAt }));
-      return { heard: columnsOf(this.#heard, ({ heard }) => heard), lost };
+    const metadata = {
+      link: this.#link,
+      life: 0,
+      from: this.#from,
+      until: this.#until,
+      stalls: this.#stalls,
+    };
+    const rows = { heard: countRows(this.#heard), lost: countRows(this.#lost) };
+    return store.observation({ ...metadata, opinions: [], rows }, () => {
+      const { at: _, ...lost } = concatColumns(this.#lost, ({ lost }) => ({ ...lost, at: lost.sentAt }));
+      return { heard: concatColumns(this.#heard, ({ heard }) => heard), lost };
     });
   }
 }
 
-function countOf(pieces: readonly Piece[]): number {
+function countRows(pieces: readonly RowRange[]): number {
   return sumBy(pieces, ({ from, to }) => to - from);
 }
 
-function columnsOf(pieces: readonly Piece[], rowsOf: (observation: Observation) => Heard): Heard {
-  const { at, seq, sentAt } = emptyColumns(countOf(pieces));
+function concatColumns(
+  pieces: readonly RowRange[],
+  selectColumns: (observation: Observation) => Heard,
+): Heard {
+  const { at, seq, sentAt } = emptyColumns(countRows(pieces));
   let incarnation: Uint32Array | undefined;
   let next = 0;
   for (const { observation, from, to, later } of pieces) {
-    const own = rowsOf(observation);
-    seq.set(own.seq.subarray(from, to), next);
-    if (own.incarnation) {
+    const source = selectColumns(observation);
+    seq.set(source.seq.subarray(from, to), next);
+    if (source.incarnation) {
       incarnation ??= new Uint32Array(at.length);
-      incarnation.set(own.incarnation.subarray(from, to), next);
+      incarnation.set(source.incarnation.subarray(from, to), next);
     }
     for (let row = from; row < to; row++, next++) {
-      at[next] = movedTime(own.at[row]!, later);
-      sentAt[next] = movedTime(own.sentAt[row]!, later);
+      at[next] = shiftTime(source.at[row]!, later);
+      sentAt[next] = shiftTime(source.sentAt[row]!, later);
     }
   }
   return { at, seq, sentAt, ...(incarnation && { incarnation }) };

@@ -1,19 +1,20 @@
-/** What real nodes with a heartbeat pattern wrote into their journals. */
+/** Reads the journals of live nodes that run a protocol. */
 import type { Ms, TrialPlan } from '../base/model.ts';
 import { type JournalReader, KIND, OPINIONS } from './journal.ts';
 import { MessageLog } from './message-log.ts';
 import { PatternRecorder } from './pattern-recorder.ts';
 import type { RecordedTrial } from './trace.ts';
 
-/** The journal of one life. */
+/** The journal of one incarnation of a node, with the node's index in the plan. */
 export interface NodeJournal {
   readonly node: number;
   readonly journal: JournalReader;
 }
 
 /**
- * @param journals in order, for each node
- * @param end nodes run a moment longer
+ * Replays the journals of all nodes into a `PatternRecorder`.
+ * @param journals in chronological order for each node
+ * @param end the end of the trial; nodes run slightly longer, and their later records are ignored
  */
 export function readPatternJournals(
   journals: readonly NodeJournal[],
@@ -22,7 +23,7 @@ export function readPatternJournals(
 ): {
   readonly record: PatternRecorder;
   readonly watches: (node: number, peer: number) => boolean;
-  /** undefined if the nodes did not record which messages arrived. */
+  /** The messages on each link. Undefined if the nodes did not record which messages arrived. */
   readonly messages: RecordedTrial['messages'];
 } {
   const nodes = plan.nodes.map(({ id }) => id);
@@ -58,9 +59,9 @@ export function readPatternJournals(
           break;
         case KIND.arrived: {
           const incarnation = journal.incarnation(i);
-          const number = journal.seq(i);
-          // the journal of the sender may follow
-          arrivals.push(() => log.arrived(peer, node, incarnation, number, at));
+          const messageNumber = journal.seq(i);
+          // Defer the arrival, because the sender's journal may not have been read yet.
+          arrivals.push(() => log.arrived(peer, node, incarnation, messageNumber, at));
           break;
         }
         case KIND.opened:

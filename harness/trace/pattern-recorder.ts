@@ -1,4 +1,4 @@
-/** Records in memory what nodes with a heartbeat pattern send, hear and think. */
+/** Records in memory the messages, evidence and opinions of nodes that run a protocol. */
 import {
   type Link,
   linkName,
@@ -13,7 +13,7 @@ import type { Span } from './timeline.ts';
 import type { RecordedTrial } from './trace.ts';
 import { checksItself } from './trial.ts';
 
-/** One row for each time that a node heard of a peer. */
+/** The evidence that one observer received that one peer is alive, in columns with one row per event. */
 export interface HeardOf {
   readonly at: Ms[];
   readonly sentAt: Ms[];
@@ -21,29 +21,34 @@ export interface HeardOf {
   readonly incarnation: number[];
 }
 
-/** Nodes are numbered as in the plan. */
+/** Collects the events of one protocol trial. Nodes are identified by their index in the plan. */
 export class PatternRecorder {
-  /** In order. At the start of each life, a node trusts all others. */
+  /** The opinion changes, in order. Each incarnation of a node starts by trusting all other nodes. */
   readonly opinions: { at: Ms; observer: number; peer: number; state: OpinionState }[] = [];
-  /** Evidence for detectors, by `observer * size + peer`. */
+  /** The evidence that detectors are replayed on, keyed by `observer * size + peer`. */
   readonly evidence = new Map<number, HeardOf>();
-  /** When nodes noticed that they had not run, by observer. */
+  /** The stalls that nodes detected in their own process, keyed by observer. */
   readonly stalls = new Map<number, Span[]>();
   readonly opened: Record<string, Ms[]> = {};
-  /** Only known if messages of all nodes are recorded in the order of sending. */
+  /**
+   * The most messages sent within a hundredth of the heartbeat interval. Valid only if the messages of all
+   * nodes are recorded in send order.
+   */
   peakMessages = 0;
-  /** See `RecordedTrial`. */
+  /** The estimated bytes of payloads for which the protocol declared no size. */
   undeclaredBytes = 0;
-  /** Absent if nobody checks them. */
+  /** The log of all messages. Undefined in trials in which flatline does not check their delivery. */
   readonly messages: MessageLog | undefined;
   readonly #size: number;
   readonly #interval: Ms;
   readonly #transport: Transport;
-  /** By kind of message. There are only a few. */
+  /** The traffic totals per message type. An array is enough, because there are only a few types. */
   readonly #traffic: { readonly kind: string; messages: number; bytes: number; wireBytes: number }[] = [];
-  /** The end of a hundredth of the interval, and the messages in it so far. */
+  /**
+   * The end of the current slot (a hundredth of the heartbeat interval) over which `peakMessages` is counted.
+   */
   #slotEnd: Ms = 0;
-  #inSlot = 0;
+  #messagesInSlot = 0;
 
   constructor(plan: TrialPlan) {
     this.#size = plan.nodes.length;
@@ -54,54 +59,54 @@ export class PatternRecorder {
   }
 
   sent(at: Ms, kind: string, bytes: number): void {
-    let sum = this.#traffic.find((one) => one.kind === kind);
-    if (sum === undefined) {
-      sum = { kind, messages: 0, bytes: 0, wireBytes: 0 };
-      this.#traffic.push(sum);
+    let totals = this.#traffic.find((entry) => entry.kind === kind);
+    if (totals === undefined) {
+      totals = { kind, messages: 0, bytes: 0, wireBytes: 0 };
+      this.#traffic.push(totals);
     }
-    sum.messages++;
-    sum.bytes += bytes;
-    sum.wireBytes += wireCostOf(this.#transport, bytes).bytes;
+    totals.messages++;
+    totals.bytes += bytes;
+    totals.wireBytes += wireCostOf(this.#transport, bytes).bytes;
     if (at >= this.#slotEnd) {
       const length = this.#interval / 100;
       this.#slotEnd = length * (Math.floor(at / length) + 1);
-      this.#inSlot = 0;
+      this.#messagesInSlot = 0;
     }
-    if (++this.#inSlot > this.peakMessages) this.peakMessages = this.#inSlot;
+    if (++this.#messagesInSlot > this.peakMessages) this.peakMessages = this.#messagesInSlot;
   }
 
   get traffic(): RecordedTrial['traffic'] {
-    return Object.fromEntries(this.#traffic.map(({ kind, ...sum }) => [kind, sum]));
+    return Object.fromEntries(this.#traffic.map(({ kind, ...totals }) => [kind, totals]));
   }
 
   heard(observer: number, peer: number, at: Ms, sentAt: Ms, seq: number, incarnation: number): void {
     const key = observer * this.#size + peer;
-    let known = this.evidence.get(key);
-    if (!known) {
-      known = { at: [], sentAt: [], seq: [], incarnation: [] };
-      this.evidence.set(key, known);
+    let rows = this.evidence.get(key);
+    if (!rows) {
+      rows = { at: [], sentAt: [], seq: [], incarnation: [] };
+      this.evidence.set(key, rows);
     }
-    known.at.push(at);
-    known.sentAt.push(sentAt);
-    known.seq.push(seq);
-    known.incarnation.push(incarnation);
+    rows.at.push(at);
+    rows.sentAt.push(sentAt);
+    rows.seq.push(seq);
+    rows.incarnation.push(incarnation);
   }
 
   thought(at: Ms, observer: number, peer: number, state: OpinionState): void {
     this.opinions.push({ at, observer, peer, state });
   }
 
-  /** A lasting connection was opened. */
+  /** Records that a persistent connection was opened. */
   connected(link: Link, at: Ms): void {
     const name = linkName(link);
     this.opened[name] ??= [];
     this.opened[name].push(at);
   }
 
-  /** The node noticed that it had not run. */
+  /** Records a stall that a node detected in its own process. */
   stood(observer: number, stall: Span): void {
-    const known = this.stalls.get(observer) ?? [];
-    known.push(stall);
-    this.stalls.set(observer, known);
+    const stalls = this.stalls.get(observer) ?? [];
+    stalls.push(stall);
+    this.stalls.set(observer, stalls);
   }
 }

@@ -10,9 +10,12 @@ import type { Span } from './timeline.ts';
 import type { About, Gone, Mark, Trace, TracedRun, Trial, Truth } from './trace.ts';
 import { restoreTrial, restoreTruth, type TrialDescription } from './trial.ts';
 
-/** Throws if the file is no trace, damaged or truncated. Of a `.part` file, what is readable is used. */
-export function readTrace(path: string, reading: Reading = {}): Trace {
-  const file = new TraceFile(path, reading);
+/**
+ * Reads a whole trace file. Throws if the file is not a trace, is damaged or is truncated. For an unfinished
+ * `.part` file, returns whatever is readable.
+ */
+export function readTrace(path: string, options: Reading = {}): Trace {
+  const file = new TraceFile(path, options);
   try {
     const trials = [...file.batches()].flat();
     const { about, run, unfinished, damage } = file;
@@ -23,37 +26,44 @@ export function readTrace(path: string, reading: Reading = {}): Trace {
   }
 }
 
-/** A trace that is read batch by batch, so that memory does not grow with the number of trials. */
+/** Reads a trace file batch by batch, so that memory does not grow with the number of trials. */
 export class TraceFile {
   readonly about: About;
   readonly run: TracedRun | undefined;
-  /** The file has no end. Known when all batches have been read, like `earlyStop`. */
+  /**
+   * Whether the file lacks its end section. Like `earlyStop`, this is valid only after all batches have been
+   * read.
+   */
   unfinished = true;
   /** Why a scenario ended early, if it did. */
   earlyStop: EarlyStop | undefined;
-  /** Why the rest of an unfinished recording is left out. */
+  /** The error that stopped the reading of an unfinished trace. Undefined if no damage was found. */
   damage: string | undefined;
   readonly #path: string;
-  readonly #reading: Reading;
+  readonly #options: Reading;
   readonly #file: number;
   #offset = 0;
   readonly #links: Link[] = [];
   readonly #truth: Truth[] = [];
   readonly #marks: Mark[] = [];
-  /** Of a recording that still goes on. At its end, it says for each observation when the observer did not run. */
+  /**
+   * The observer's stalls in a trace that is still being recorded. A finished trace stores them per
+   * observation instead.
+   */
   readonly #stalls: Span[] = [];
-  /** Of a watch. */
+  /** The period in which `flatline watch` recorded. Undefined in other traces. */
   #listened: Span | undefined;
   readonly #gone: Gone[] = [];
 
-  constructor(path: string, reading: Reading = {}) {
+  constructor(path: string, options: Reading = {}) {
     this.#path = path;
-    this.#reading = reading;
+    this.#options = options;
     this.#file = openFile(path);
     try {
       this.#checkSignature();
-      const first = this.#next();
-      if (first?.kind !== SECTION.about) throw path.endsWith(PART) ? this.#begun() : this.#truncated(0);
+      const first = this.#readSection();
+      if (first?.kind !== SECTION.about)
+        throw path.endsWith(PART) ? this.#noDataYetError() : this.#truncatedError(0);
       const { about, run } = parseJson<{ about: About; run?: TracedRun }>(first);
       this.about = about;
       this.run = run;
@@ -63,19 +73,19 @@ export class TraceFile {
     }
   }
 
-  /** All complete trials, a few at a time. Call it once. */
+  /** Yields all complete trials, one batch at a time. Can be called only once. */
   *batches(): Generator<Trial[]> {
     let sections: Section[] = [];
     let heard = 0;
-    for (let section = this.#readable(); section; section = this.#readable()) {
+    for (let section = this.#readIntactSection(); section; section = this.#readIntactSection()) {
       switch (section.kind) {
         case SECTION.links:
           this.#links.push(...parseJson<Link[]>(section));
           break;
         case SECTION.events: {
-          const events = parseJson<Events>(section);
+          const events = parseJson<EventsSection>(section);
           const { truth = [], marks = [], stalls = [], gone = [] } = events;
-          for (const one of restoreTruth(truth)) this.#truth.push(one);
+          for (const event of restoreTruth(truth)) this.#truth.push(event);
           this.#marks.push(...marks);
           this.#stalls.push(...stalls);
           this.#gone.push(...gone);
@@ -83,15 +93,15 @@ export class TraceFile {
           break;
         }
         case SECTION.trials:
-          yield this.#trialsIn(sections, parseJson<TrialDescription[]>(section)).map((one) =>
-            this.#withLog(one),
+          yield this.#decodeTrials(sections, parseJson<TrialDescription[]>(section)).map((trial) =>
+            this.#withWatchLog(trial),
           );
           sections = [];
           break;
         case SECTION.end:
           this.unfinished = false;
           this.earlyStop = parseJson<{ earlyStop?: EarlyStop }>(section).earlyStop;
-          this.#rejectMore();
+          this.#rejectTrailingBytes();
           return;
         default:
           if (section.kind === SECTION.heard || section.kind === SECTION.heardRestarted)
@@ -99,24 +109,25 @@ export class TraceFile {
           sections.push(section);
       }
     }
-    if (!this.#path.endsWith(PART)) throw this.#truncated(heard);
-    // a recording that still goes on; a trial of a scenario is written as a whole
+    if (!this.#path.endsWith(PART)) throw this.#truncatedError(heard);
+    // The file is unfinished. Scenarios write whole trials, so only a trace that is recorded heartbeat by
+    // heartbeat has a partial trial to yield.
     if (this.run || (sections.length === 0 && !this.#listened)) return;
-    const trials = this.#trialsIn(sections, [{}], this.#stalls);
-    // it may have written heartbeats after its last note
+    const trials = this.#decodeTrials(sections, [{}], this.#stalls);
+    // The watch may have written heartbeats after it last updated `listened`.
     for (const { until } of trials[0]!.observations)
       if (this.#listened && until > this.#listened.until) this.#listened = { ...this.#listened, until };
-    yield trials.map((trial) => this.#withLog(trial));
+    yield trials.map((trial) => this.#withWatchLog(trial));
   }
 
-  /** How many heartbeats arrived, without reading them. Call it instead of `batches`. */
+  /** Counts the received heartbeats without decoding them. Call it instead of `batches`. */
   countHeard(): number {
     let heard = 0;
     for (;;) {
-      const head = this.#bytes(HEAD_BYTES);
-      if (head.length < HEAD_BYTES) return heard;
-      const { kind, rows, bytes } = readHead(head);
-      // a damaged head may name any number
+      const header = this.#readBytes(HEAD_BYTES);
+      if (header.length < HEAD_BYTES) return heard;
+      const { kind, rows, bytes } = readHead(header);
+      // Cap the row count, because a damaged header can contain any number.
       if (kind === SECTION.heard || kind === SECTION.heardRestarted) heard += Math.min(rows, MAX_ROWS);
       this.#offset += bytes;
     }
@@ -126,40 +137,43 @@ export class TraceFile {
     closeSync(this.#file);
   }
 
-  #begun(): FlatlineError {
+  #noDataYetError(): FlatlineError {
     return new FlatlineError('not-enough-data', 'the trace has no data yet', { where: this.#path });
   }
 
-  #truncated(heard: number): FlatlineError {
+  #truncatedError(heard: number): FlatlineError {
     return new FlatlineError('invalid-file', `the trace is truncated; ${heard} heartbeats are readable`, {
       where: this.#path,
-      fix: heard > 0 ? COPY_OR_USE : COPY_AGAIN,
+      fix: heard > 0 ? COPY_OR_RENAME_FIX : COPY_AGAIN_FIX,
     });
   }
 
-  #trialsIn(
+  #decodeTrials(
     sections: readonly Section[],
     descriptions: readonly TrialDescription[],
     stalls: readonly Span[] = [],
   ): Trial[] {
-    const from = { links: this.#links, interval: this.about.interval, stalls, ...this.#reading };
-    const found = observationsIn(sections, from, descriptions);
+    const context = { links: this.#links, interval: this.about.interval, stalls, ...this.#options };
+    const decoded = observationsIn(sections, context, descriptions);
     return descriptions.map((description, i) => {
-      const { observations, others } = found[i] ?? { observations: [], others: [] };
+      const { observations, others } = decoded[i] ?? { observations: [], others: [] };
       const trial = restoreTrial(description, this.run, observations, others);
       return this.run || description.events ? trial : { ...trial, truth: this.#truth, marks: this.#marks };
     });
   }
 
-  #withLog(trial: Trial): Trial {
+  #withWatchLog(trial: Trial): Trial {
     if (!this.#listened) return trial;
     return { ...trial, watch: { listened: [this.#listened], pauses: this.#stalls, gone: this.#gone } };
   }
 
-  /** Nobody has another copy of a recording that a power failure has damaged. */
-  #readable(): Section | undefined {
+  /**
+   * Reads the next section, but treats damage in an unfinished trace from outside a scenario as the end of
+   * the file. After a power failure, the user has no other copy of that trace.
+   */
+  #readIntactSection(): Section | undefined {
     try {
-      return this.#next();
+      return this.#readSection();
     } catch (error) {
       if (this.run || !this.#path.endsWith(PART) || !(error instanceof FlatlineError)) throw error;
       this.damage = error.message;
@@ -167,63 +181,64 @@ export class TraceFile {
     }
   }
 
-  /** The next complete section; undefined at the end of the file. */
-  #next(): Section | undefined {
-    const head = this.#bytes(HEAD_BYTES);
-    if (head.length < HEAD_BYTES) return undefined;
-    const { kind, rows, bytes, crc } = readHead(head);
+  /** Reads the next complete section. Returns undefined at the end of the file. */
+  #readSection(): Section | undefined {
+    const header = this.#readBytes(HEAD_BYTES);
+    if (header.length < HEAD_BYTES) return undefined;
+    const { kind, rows, bytes, crc } = readHead(header);
     const start = this.#offset;
-    const body = this.#bytes(bytes);
+    const body = this.#readBytes(bytes);
     if (body.length < bytes) return undefined;
-    if (checksum(head, body) !== crc) {
+    if (checksum(header, body) !== crc) {
       const message = `the trace is damaged: wrong checksum for bytes ${start - HEAD_BYTES} to ${start + bytes}`;
       const isFirst = start === SIGNATURE.length + HEAD_BYTES;
       throw new FlatlineError('invalid-file', message, {
         where: this.#path,
-        fix: isFirst || this.run ? COPY_AGAIN : COPY_OR_USE,
+        fix: isFirst || this.run ? COPY_AGAIN_FIX : COPY_OR_RENAME_FIX,
       });
     }
     return { kind, rows, body };
   }
 
-  /** Fewer at the end of the file. */
-  #bytes(count: number): Buffer {
-    // a damaged head may name any length
-    const buffer = Buffer.allocUnsafe(Math.min(count, MAX_SECTION));
+  /** Reads the next `count` bytes, or fewer at the end of the file. */
+  #readBytes(count: number): Buffer {
+    // Cap the allocation, because a damaged header can contain any length.
+    const buffer = Buffer.allocUnsafe(Math.min(count, MAX_SECTION_BYTES));
     let read = 0;
     while (read < buffer.length) {
-      const more = readSync(this.#file, buffer, read, buffer.length - read, this.#offset + read);
-      if (more === 0) break;
-      read += more;
+      const bytesRead = readSync(this.#file, buffer, read, buffer.length - read, this.#offset + read);
+      if (bytesRead === 0) break;
+      read += bytesRead;
     }
     this.#offset += read;
     return buffer.subarray(0, read);
   }
 
   #checkSignature(): void {
-    const start = this.#bytes(SIGNATURE.length);
+    const start = this.#readBytes(SIGNATURE.length);
     if (start.equals(SIGNATURE)) return;
-    if (this.#path.endsWith(PART) && start.equals(SIGNATURE.subarray(0, start.length))) throw this.#begun();
-    const [message, fix] = whyUnreadable(start);
+    if (this.#path.endsWith(PART) && start.equals(SIGNATURE.subarray(0, start.length)))
+      throw this.#noDataYetError();
+    const [message, fix] = explainBadSignature(start);
     throw new FlatlineError('invalid-file', message, { where: this.#path, fix });
   }
 
-  #rejectMore(): void {
+  #rejectTrailingBytes(): void {
     const end = this.#offset;
-    if (this.#bytes(1).length === 0) return;
+    if (this.#readBytes(1).length === 0) return;
     throw new FlatlineError('invalid-file', 'the trace is damaged: extra bytes follow its end marker', {
       where: this.#path,
-      fix: `truncate the file to ${end} bytes, or ${COPY_AGAIN}`,
+      fix: `truncate the file to ${end} bytes, or ${COPY_AGAIN_FIX}`,
     });
   }
 }
 
-const COPY_AGAIN = 'copy or download the file again';
-const COPY_OR_USE = `${COPY_AGAIN}, or add ${PART} to its name to read the intact part`;
-/** No section is longer: 2 GB, the limit of a buffer on some systems. */
-const MAX_SECTION = 2 ** 31 - 1;
+const COPY_AGAIN_FIX = 'copy or download the file again';
+const COPY_OR_RENAME_FIX = `${COPY_AGAIN_FIX}, or add ${PART} to its name to read the intact part`;
+/** The maximum length of a section: 2 GB, the limit of a buffer on some systems. */
+const MAX_SECTION_BYTES = 2 ** 31 - 1;
 
-interface Events {
+interface EventsSection {
   readonly truth?: Truth[];
   readonly marks?: Mark[];
   readonly stalls?: Span[];
@@ -250,10 +265,10 @@ function parseJson<T>({ body }: Section): T {
   return JSON.parse(zstdDecompressSync(body).toString()) as T;
 }
 
-function whyUnreadable(start: Buffer): [message: string, fix: string] {
-  if (start.length === 0) return ['the file is empty', COPY_AGAIN];
+function explainBadSignature(start: Buffer): [message: string, fix: string] {
+  if (start.length === 0) return ['the file is empty', COPY_AGAIN_FIX];
   if (start.equals(SIGNATURE.subarray(0, start.length)))
-    return ['the trace is truncated; nothing is readable', COPY_AGAIN];
+    return ['the trace is truncated; nothing is readable', COPY_AGAIN_FIX];
   const version = SIGNATURE.length - 1;
   if (start.length > version && start.subarray(0, version).equals(SIGNATURE.subarray(0, version)))
     return [

@@ -1,13 +1,13 @@
-/** Which acknowledged writes a client no longer found when it read them back. */
+/** Determines which acknowledged writes were missing when a client read them back. */
 import type { Ms } from '../base/model.ts';
 import { type JournalReader, KIND } from './journal.ts';
 
 export class Readings {
-  /** When each completed reading began, in order. */
+  /** The start time of each completed read-back, in order. */
   readonly #times: Ms[] = [];
   readonly #stored = new Set<number>();
   readonly #firstFoundAt = new Map<number, Ms>();
-  /** For writes that were found once: the reading that no longer found them. */
+  /** For each write that was found and later disappeared, the time of the read-back that missed it. */
   readonly #vanishedAt = new Map<number, Ms>();
 
   constructor(journal: JournalReader) {
@@ -24,22 +24,22 @@ export class Readings {
     }
   }
 
-  /** When the last reading began; undefined if nothing was read back. */
+  /** The start time of the last read-back. Undefined if nothing was read back. */
   get last(): Ms | undefined {
     return this.#times.at(-1);
   }
 
-  /** A write is lost if it was acknowledged before the last reading, which did not find it. */
+  /** Returns whether a write was acknowledged before the last read-back and was missing from it. */
   isLost(seq: number, acknowledgedAt: Ms): boolean {
     return this.last !== undefined && acknowledgedAt <= this.last && !this.#stored.has(seq);
   }
 
-  /** The first reading that found a write; undefined if none did. */
+  /** Returns the time of the first read-back that found a write, or undefined if none did. */
   firstFoundAt(seq: number): Ms | undefined {
     return this.#firstFoundAt.get(seq);
   }
 
-  /** The reading from which on a lost write was missing. */
+  /** Returns the time of the read-back from which a lost write stayed missing. */
   missingSince(seq: number, acknowledgedAt: Ms): Ms {
     return this.#vanishedAt.get(seq) ?? this.#times.find((time) => time >= acknowledgedAt)!;
   }

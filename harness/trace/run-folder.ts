@@ -1,4 +1,7 @@
-/** What a run keeps on disk: `<out>/runs/<id>/` with its manifest, traces and result, and the link `<out>/latest`. */
+/**
+ * Manages a run's files on disk: the directory `<out>/runs/<id>/` with its manifest, traces and result, and
+ * the link `<out>/latest`.
+ */
 import { createHash, randomBytes } from 'node:crypto';
 import {
   existsSync,
@@ -38,57 +41,65 @@ export interface RunFolder {
   readonly folder: string;
 }
 
-/** @param name replaces the automatic id; see `checkRunName` */
+/**
+ * Creates the directory of a new run.
+ * @param name replaces the generated id; validate it with `checkRunName` first
+ */
 export function newRunFolder(out: string, now: Date, name: string | undefined): RunFolder {
-  const id = name ?? automaticId(now);
+  const id = name ?? generateRunId(now);
   const folder = resolve(out, 'runs', id);
   try {
     makeFolder(resolve(folder, '..'));
-    // fails if another run has just taken the name
+    // This call is not recursive, so it fails if another run has just taken the name.
     mkdirSync(folder);
-    writeFileSync(join(folder, RUNNING), '');
+    writeFileSync(join(folder, RUNNING_MARKER_FILE), '');
     makeFolder(join(folder, 'traces'));
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'EEXIST') throw takenName(id, folder);
+    if ((error as NodeJS.ErrnoException).code === 'EEXIST') throw nameTakenError(id, folder);
     const fix = 'choose another directory with --out';
     throw writeFailed('cannot create the run directory', error, folder, fix);
   }
   return { id, folder };
 }
 
-/** Ids sort by time. The random end keeps two runs of the same second apart. */
-function automaticId(now: Date): string {
+/**
+ * Generates a run id that sorts by time. A random suffix distinguishes runs that start in the same second.
+ */
+function generateRunId(now: Date): string {
   const time = formatDateIso(now).replaceAll(':', '').replace('T', '-');
   return `${time}-${randomBytes(2).toString('hex')}`;
 }
 
 const AUTOMATIC_ID = /^\d{4}-\d\d-\d\d-\d{6}-[0-9a-f]{4}$/;
 
-/** Throws if a new run in this folder cannot have this name. Call it before a run, not after. */
+/** Throws if a run name is malformed, reserved or already taken. Call it before the run starts, not after. */
 export function checkRunName(name: string, out: string): void {
   const isPlain = /^\w([\w.-]{0,98}\w)?$/.test(name);
   if (!isPlain || name.toLowerCase() === 'latest' || AUTOMATIC_ID.test(name)) {
-    const why = isPlain ? 'flatline reserves names of this form' : 'use only letters, digits, -, _ and .';
-    throw new FlatlineError('invalid-value', `invalid run name "${name}": ${why}`, {
+    const reason = isPlain ? 'flatline reserves names of this form' : 'use only letters, digits, -, _ and .';
+    throw new FlatlineError('invalid-value', `invalid run name "${name}": ${reason}`, {
       where: 'flag --name',
       fix: 'choose a name such as nightly or v1.2',
     });
   }
   const folder = resolve(out, 'runs', name);
-  if (existsSync(folder)) throw takenName(name, folder);
+  if (existsSync(folder)) throw nameTakenError(name, folder);
 }
 
-function takenName(name: string, folder: string): FlatlineError {
+function nameTakenError(name: string, folder: string): FlatlineError {
   return new FlatlineError('file-exists', `a run named ${name} already exists`, {
     where: folder,
     fix: 'choose another --name, or delete that directory',
   });
 }
 
-/** An empty file in the folders of runs that are going on, or were killed. */
-const RUNNING = 'running';
+/** An empty marker file in the directory of a run that is in progress or was killed. */
+const RUNNING_MARKER_FILE = 'running';
 
-/** The run that started last, even if it still goes on; `latest` is the one that ended last. */
+/**
+ * Returns the id of the run that started last, even if it is still in progress. In contrast, `latest` is the
+ * run that ended last.
+ */
 export function newestRun(out: string): string | undefined {
   const runs = resolve(out, 'runs');
   if (!existsSync(runs)) return undefined;
@@ -96,61 +107,62 @@ export function newestRun(out: string): string | undefined {
     try {
       return [{ id, at: Date.parse(readManifest(join(runs, id)).startedAt) }];
     } catch {
-      // another version of flatline wrote it, or it was just deleted
+      // Skip a run that another version of flatline wrote, or that was just deleted.
       return [];
     }
   });
   return started.sort((a, b) => b.at - a.at)[0]?.id;
 }
 
-/** Scores of finished scenarios, until the run has a result. */
+/** The subdirectory that holds the scores of finished scenarios until the run has a result. */
 export const SCORES = 'scores';
 
-/** Everything is written. */
+/** Marks a run as complete: removes its temporary files and points `latest` to it. */
 export function finishRun(run: RunFolder): void {
   rmSync(join(run.folder, SCORES), { recursive: true, force: true });
-  rmSync(join(run.folder, RUNNING), { force: true });
+  rmSync(join(run.folder, RUNNING_MARKER_FILE), { force: true });
   markLatest(run);
 }
 
-/** How many runs to keep. */
+/** The number of old runs to keep on disk. */
 export type Keep = number | 'all';
 
 export const DEFAULT_KEEP = 20;
 
 /**
- * Deletes all but the last runs, and returns their ids. A quick simulation costs seconds and a live run may have cost a night, so each kind
- * is counted by itself. Never deletes runs with a name, runs that are going on or were killed,
- * or folders that contain other files.
+ * Deletes all but the most recent runs, and returns the deleted ids. Simulated and live runs are counted
+ * separately, because a simulation takes seconds and a live run may have taken a night. Never deletes named
+ * runs, runs that are in progress or were killed, or directories that contain other files.
  */
 export function removeOldRuns({ id, folder }: RunFolder, keep: Keep): string[] {
   if (keep === 'all') return [];
   const runs = resolve(folder, '..');
-  const needed = [id, latestIn(resolve(runs, '..'))];
+  const protectedIds = [id, readLatestRunId(resolve(runs, '..'))];
   const ended = readdirSync(runs, { withFileTypes: true })
     .filter((entry) => entry.isDirectory() && AUTOMATIC_ID.test(entry.name))
-    // by end, because a long run may have started before many short ones
+    // Sort by end time, because a long run may have started before many short runs.
     .flatMap(({ name }) => {
-      const end = endOf(join(runs, name));
-      return end === undefined ? [] : [{ name, end, live: isLive(join(runs, name)) }];
+      const end = readEndTime(join(runs, name));
+      return end === undefined ? [] : [{ name, end, live: isLiveRun(join(runs, name)) }];
     })
     .sort((a, b) => b.end - a.end);
-  return [true, false]
-    .flatMap((live) => ended.filter((one) => one.live === live).slice(keep))
+  const expiredLive = ended.filter((run) => run.live).slice(keep);
+  const expiredSimulated = ended.filter((run) => !run.live).slice(keep);
+  return [...expiredLive, ...expiredSimulated]
     .map(({ name }) => name)
-    .filter((name) => !needed.includes(name) && remove(join(runs, name)));
+    .filter((name) => !protectedIds.includes(name) && tryRemove(join(runs, name)));
 }
 
-function isLive(folder: string): boolean {
+function isLiveRun(folder: string): boolean {
   try {
     return readManifest(folder).scenarios.some(({ cluster }) => cluster !== 'simulated');
   } catch {
-    // another version of flatline wrote it
+    // Another version of flatline wrote the manifest, so assume that the run was live.
     return true;
   }
 }
 
-function latestIn(out: string): string | undefined {
+function readLatestRunId(out: string): string | undefined {
   try {
     return basename(realpathSync(join(out, 'latest')));
   } catch {
@@ -158,136 +170,155 @@ function latestIn(out: string): string | undefined {
   }
 }
 
-/** What flatline leaves in the folder of a run that has ended. */
-const OWN_FILES =
+/** Matches the files that flatline itself leaves in the directory of a finished run. */
+const FLATLINE_FILES =
   /^(run\.json|result\.json|report\.html|summary\.md|metrics\.csv|overhead\.(json|csv)|junit\.xml|[^/]+\.svg|traces(\/[^/]+\.fltrace)?)$/;
 
-/** When the run ended, in ms since 1970. Undefined if it has not, or if the folder contains other files. */
-function endOf(folder: string): number | undefined {
+/**
+ * Returns when a run ended, in ms since 1970. Returns undefined if the run has not ended, or if its directory
+ * contains files that flatline did not write.
+ */
+function readEndTime(folder: string): number | undefined {
   try {
     const files = readdirSync(folder, { recursive: true }).map((path) => String(path).replaceAll('\\', '/'));
     if (!files.includes(MANIFEST)) return undefined;
-    const others = files.filter((path) => !OWN_FILES.test(path));
+    const others = files.filter((path) => !FLATLINE_FILES.test(path));
     const { reports = [] } = others.length > 0 ? readManifest(folder) : {};
     if (!others.every((path) => reports.includes(path))) return undefined;
     return statSync(join(folder, 'result.json')).mtimeMs;
   } catch {
-    // it has no result, or another process has just deleted it
+    // The run has no result, or another process has just deleted it.
     return undefined;
   }
 }
 
-/** Whether later commands read this file of a run. */
+/** Returns whether a file name in a run directory is reserved, because later commands read that file. */
 export function isNeeded(name: string): boolean {
   return /^(run\.json|result\.json|running|(traces|scores)(\/.*)?)$/.test(name);
 }
 
-/** Remembers the files of your own reporters, so that they are deleted with their run. */
+/** Adds the files that custom reporters wrote to the manifest, so that they are deleted with their run. */
 export function rememberReports(folder: string, paths: readonly string[]): void {
   const names = paths.map((path) => relative(folder, path).replaceAll('\\', '/'));
-  const unknown = names.filter((name) => !OWN_FILES.test(name) && !name.startsWith('..'));
+  const unknown = names.filter((name) => !FLATLINE_FILES.test(name) && !name.startsWith('..'));
   if (unknown.length === 0 || !existsSync(join(folder, MANIFEST))) return;
   const manifest = readManifest(folder);
   writeManifest(folder, { ...manifest, reports: [...new Set([...(manifest.reports ?? []), ...unknown])] });
 }
 
-function remove(folder: string): boolean {
+function tryRemove(folder: string): boolean {
   try {
     rmSync(folder, { recursive: true });
     return true;
   } catch {
-    // another process deletes it too, or may not; the new run is complete all the same
+    // Another process is deleting the directory too, or permission is denied. Neither should fail the new
+    // run.
     return false;
   }
 }
 
-/** The command that renders the reports of a run again. It works in the directory of the run. */
+/**
+ * Returns the command that renders a run's reports again. Its path is relative to the run's working
+ * directory.
+ */
 export function commandFor(folder: string): string {
   return `${commandLine()} report ${shellQuoted(relative('.', folder))}`;
 }
 
-/** Points `latest` to this run, in one step. */
+/** Atomically points the `latest` link to a run. */
 function markLatest({ id, folder }: RunFolder): void {
   const link = resolve(folder, '..', '..', 'latest');
-  const fresh = `${link}.${process.pid}`;
-  // a junction needs no privilege on Windows; other systems ignore the type
-  symlinkSync(process.platform === 'win32' ? folder : join('runs', id), fresh, 'junction');
+  const temporaryLink = `${link}.${process.pid}`;
+  // A junction needs no privileges on Windows. Other systems ignore the link type.
+  symlinkSync(process.platform === 'win32' ? folder : join('runs', id), temporaryLink, 'junction');
   try {
     if (!lstatSync(link, { throwIfNoEntry: false })?.isSymbolicLink())
       rmSync(link, { force: true, recursive: false });
-    renameSync(fresh, link);
+    renameSync(temporaryLink, link);
   } catch {
-    // a folder named `latest` is in the way; the run is complete without the link
-    rmSync(fresh, { force: true });
+    // A directory named `latest` is in the way. The run is complete even without the link.
+    rmSync(temporaryLink, { force: true });
   }
 }
 
-/** The path of its result.json; undefined if there is none. */
-export function findResult(named: string, out: string): string | undefined {
-  return resultPlaces(named, out).find((path) => statSync(path, { throwIfNoEntry: false })?.isFile());
+/**
+ * Resolves a path, run id or `latest` to the run's result.json. Returns undefined if there is no such file.
+ */
+export function findResult(runName: string, out: string): string | undefined {
+  return resultPlaces(runName, out).find((path) => statSync(path, { throwIfNoEntry: false })?.isFile());
 }
 
-/** Where it can be. */
-export function resultPlaces(named: string, out: string): string[] {
-  return [resolve(named), ...runPlaces(named, out).map((folder) => join(folder, 'result.json'))];
+/** Returns the paths at which to look for a run's result.json, in search order. */
+export function resultPlaces(runName: string, out: string): string[] {
+  return [resolve(runName), ...runPlaces(runName, out).map((folder) => join(folder, 'result.json'))];
 }
 
-/** The folder of all runs, unless somebody chose another one. */
+/** The directory that holds all runs, unless the user chooses another. */
 export const DEFAULT_OUT = '.flatline';
 
-/** Folders that a run may have: in `out`, or in the working directory, where runs without a configuration are. */
-export function runPlaces(named: string, out: string): string[] {
+/**
+ * Returns the directories in which to look for a run, in search order. Besides `out`, the search covers
+ * `.flatline` in the working directory, where runs without a config file are saved.
+ */
+export function runPlaces(runName: string, out: string): string[] {
   const outs = [...new Set([resolve(out), ...(basename(out) === DEFAULT_OUT ? [resolve(DEFAULT_OUT)] : [])])];
-  // the latest one of both, if both have one
-  if (named === 'latest') outs.sort((a, b) => changedAt(join(b, named)) - changedAt(join(a, named)));
-  return [resolve(named), ...outs.flatMap((folder) => [join(folder, 'runs', named), join(folder, named)])];
+  // If both directories have a `latest` link, prefer the more recent link.
+  if (runName === 'latest')
+    outs.sort((a, b) => readModifiedTime(join(b, runName)) - readModifiedTime(join(a, runName)));
+  return [
+    resolve(runName),
+    ...outs.flatMap((folder) => [join(folder, 'runs', runName), join(folder, runName)]),
+  ];
 }
 
-function changedAt(path: string): number {
+function readModifiedTime(path: string): number {
   return lstatSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
 }
 
 export const COPY_AGAIN = 'copy the run directory again, or repeat the run';
 
-/** Written before the first trial. With the traces it is all that scoring needs, even after the run was killed. */
+/**
+ * Describes a run, and is written before its first trial. The manifest and the traces are all that scoring
+ * needs, even after the run was killed.
+ */
 export interface RunManifest {
   readonly id: string;
   readonly flatline: string;
   readonly startedAt: string;
   readonly machine: Machine;
-  /** The process of the run on this machine. */
+  /** The id of the process that executes the run. */
   readonly pid: number;
-  /** The working directory. Paths of detectors are relative to it. */
+  /** The run's working directory. Paths of detector files are relative to it. */
   readonly directory: string;
   readonly inconclusive: Policy;
   readonly shard?: Shard;
-  /** All scenarios of the run, in order, even if this shard has no trial of them. */
+  /** All scenarios of the run, in order, including those of which this shard runs no trial. */
   readonly scenarios: readonly ScenarioManifest[];
   /** All recorded traces of the run, including those of other shards. */
   readonly traces?: readonly TraceManifest[];
-  /** Files that your own reporters have written. */
+  /** The files that custom reporters wrote, relative to the run directory. */
   readonly reports?: readonly string[];
 }
 
 export interface ScenarioManifest extends ScenarioId {
   readonly cluster: ClusterKind;
-  /** Over all shards. */
+  /** The total number of trials across all shards. */
   readonly trialCount: number;
-  /** The trials of this run, from 0. */
+  /** The zero-based indexes of the trials that this run executes. */
   readonly trials: readonly number[];
   readonly checks: Checks;
   /** Hashes that show whether two runs had the same input. */
   readonly wrote: {
     readonly scenario: string;
-    /** Includes the content of detector files. */
+    /** A hash of the candidates, including the content of their detector files. */
     readonly detectors: string;
   };
 }
 
 interface TraceManifest extends ScenarioId {
-  /** Whether this shard scores it. */
+  /** Whether this shard scores the trace. */
   readonly mine: boolean;
-  /** A hash of its heartbeats, detectors and checks. */
+  /** A hash of the trace's heartbeats, detectors and checks. */
   readonly wrote: string;
 }
 
@@ -312,16 +343,16 @@ export function createManifest(
     directory: process.cwd(),
     inconclusive,
     ...(shard && { shard }),
-    scenarios: scenarios.map(scenarioManifest),
+    scenarios: scenarios.map(buildScenarioManifest),
     ...(traces.length > 0 && {
       traces: traces.map((trace) => ({ ...identityOf(trace), mine: trace.mine, wrote: trace.wrote })),
     }),
   };
 }
 
-function scenarioManifest(planned: PlannedScenario): ScenarioManifest {
+function buildScenarioManifest(planned: PlannedScenario): ScenarioManifest {
   const { scenario, trials, candidates, checks } = planned;
-  // the path may differ between machines
+  // Leave the file path out of the hash, because it may differ between machines.
   const { file: _, ...content } = scenario;
   return {
     ...identityOf(planned),
@@ -332,14 +363,14 @@ function scenarioManifest(planned: PlannedScenario): ScenarioManifest {
   };
 }
 
-/** Hashes settings, and the current content of detector files. */
+/** Hashes the candidates' configurations together with the current content of their detector files. */
 export function detectorsHash(candidates: readonly Candidate[]): string {
   return hash(
-    candidates.map(({ file, ...rest }) => [rest, file && (isAbsolute(file) ? fileHash(file) : file)]),
+    candidates.map(({ file, ...rest }) => [rest, file && (isAbsolute(file) ? hashFile(file) : file)]),
   );
 }
 
-function fileHash(file: string): string {
+function hashFile(file: string): string {
   return createHash('sha256').update(readFileSync(file)).digest('hex');
 }
 
@@ -374,7 +405,7 @@ export function readManifest(folder: string): RunManifest {
   });
 }
 
-const identity = {
+const identityFields = {
   id: z.string(),
   title: z.string(),
   project: z.string().optional(),
@@ -385,7 +416,7 @@ const identity = {
   repeats: z.string().optional(),
 };
 
-/** Validates only the fields we read. */
+/** Validates only the manifest fields that flatline reads. */
 const manifestSchema = z.object({
   id: z.string(),
   flatline: z.string(),
@@ -397,23 +428,23 @@ const manifestSchema = z.object({
   shard: z.object({ index: z.number(), count: z.number() }).optional(),
   scenarios: z.array(
     z.object({
-      ...identity,
+      ...identityFields,
       trialCount: z.number(),
       trials: z.array(z.number()),
       checks: z.object({ thresholds: z.array(z.object({})), expectations: z.array(z.object({})) }),
       wrote: z.object({ scenario: z.string(), detectors: z.string() }),
     }),
   ),
-  traces: z.array(z.object({ ...identity, mine: z.boolean(), wrote: z.string() })).optional(),
+  traces: z.array(z.object({ ...identityFields, mine: z.boolean(), wrote: z.string() })).optional(),
   reports: z.array(z.string()).optional(),
 });
 
 /** Finds a run that was killed before it had a result. */
 export function findUnscored(
-  named: string,
+  runName: string,
   out: string,
 ): { folder: string; manifest: RunManifest } | undefined {
-  for (const folder of runPlaces(named, out)) {
+  for (const folder of runPlaces(runName, out)) {
     const has = (name: string): boolean => existsSync(join(folder, name));
     if (has('result.json') || !has(MANIFEST) || !has('traces')) continue;
     return { folder, manifest: readManifest(folder) };

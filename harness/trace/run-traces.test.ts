@@ -58,7 +58,11 @@ function contentOf(trial: RecordedTrial): unknown {
   const { observations, unheard, ...rest } = trial;
   const content = {
     ...rest,
-    observations: observations.map((one) => ({ ...plain(one), life: one.life, opinions: one.opinions })),
+    observations: observations.map((observation) => ({
+      ...plain(observation),
+      life: observation.life,
+      opinions: observation.opinions,
+    })),
     unheard: unheard.map(({ link, seq, sentAt }) => ({ link, seq: [...seq], sentAt: [...sentAt] })),
   };
   return JSON.parse(JSON.stringify(content), (_, value: unknown) =>

@@ -1,4 +1,4 @@
-/** The traces of a run: one file for each scenario, with all of its trials in the order of the plan. */
+/** Writes and reads the traces of a run: one file per scenario, with all of its trials in plan order. */
 import { existsSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { EarlyStop, PlannedScenario, PlannedTrials, TrialPlan } from '../base/model.ts';
@@ -12,62 +12,71 @@ import type { About, RecordedTrial, Trace, TracedRun } from './trace.ts';
 import { aboutRun, isRecorded } from './trial.ts';
 import { TraceWriter } from './write.ts';
 
-const ENDING = '.fltrace';
+const TRACE_EXTENSION = '.fltrace';
 
 /**
- * @param run folder of the run
- * @param id of the scenario within the run
+ * Returns the path of a scenario's trace file.
+ * @param run the run directory
+ * @param id the id of the scenario within the run
  */
 export function traceFile(run: string, id: string): string {
-  const fileOf = (name: string): string => join(run, 'traces', `${name}${ENDING}`);
+  const toPath = (name: string): string => join(run, 'traces', `${name}${TRACE_EXTENSION}`);
   const name = portableName(id);
-  // versions up to 0.3 took every id as it was
-  return name !== id && isTraced(fileOf(id)) ? fileOf(id) : fileOf(name);
+  // Versions up to 0.3 used the id as the file name without making it portable.
+  return name !== id && isTraced(toPath(id)) ? toPath(id) : toPath(name);
 }
 
-/** The folder of a live trial until the trace contains it. */
+/** Returns the directory that holds a live trial's files until the trial is written to the trace. */
 export function liveTrialFolder(run: string, id: string, trialIndex: number): string {
-  return folderBeside(traceFile(run, id), trialIndex);
+  return trialFolderPath(traceFile(run, id), trialIndex);
 }
 
-function folderBeside(trace: string, trialIndex: number): string {
-  return `${trace.slice(0, -ENDING.length)}.${trialIndex + 1}`;
+function trialFolderPath(trace: string, trialIndex: number): string {
+  return `${trace.slice(0, -TRACE_EXTENSION.length)}.${trialIndex + 1}`;
 }
 
-/** Whether there is a trace, finished or not. */
+/** Returns whether a trace exists at this path, finished or not. */
 export function isTraced(path: string): boolean {
   return existsSync(path) || existsSync(`${path}${PART}`);
 }
 
-/** So many heartbeats, or one trial, can come from another process without being decoded. */
-const HEARTBEATS_TOGETHER = 500_000;
+/**
+ * The approximate number of heartbeats in a group of trials. Another process can deliver a group that is
+ * appended without decoding. A group has at least one trial.
+ */
+const HEARTBEATS_PER_GROUP = 500_000;
 
-/** How many trials make a group, which depends on nothing but the plan. Groups can be read, written and computed one by one. */
+/**
+ * Returns the number of trials per group, which depends only on the plan. Each group can be computed, written
+ * and read independently.
+ */
 export function groupSize({ links, end, scenario, pattern }: TrialPlan): number {
   if (pattern) return Number.POSITIVE_INFINITY;
-  return Math.max(1, Math.round(HEARTBEATS_TOGETHER / ((links.length * end) / scenario.heartbeat.interval)));
+  return Math.max(1, Math.round(HEARTBEATS_PER_GROUP / ((links.length * end) / scenario.heartbeat.interval)));
 }
 
-/** A group of trials that another process has recorded, and what it added up over them. */
+/** A group of trials that another process recorded, with the totals that it computed over them. */
 export interface RecordedGroup {
-  /** Their indexes. */
+  /** The indexes of the trials in the group. */
   readonly trials: readonly number[];
-  /** As `packTrials` writes them. */
+  /** The trials, as encoded by `packTrials`. */
   readonly packed: Buffer;
   readonly sums: unknown;
 }
 
-/** Writes the trials of a scenario in the order of the plan, in whatever order they end. */
+/**
+ * Writes the trials of a scenario to its trace in plan order, regardless of the order in which they finish.
+ */
 export class ScenarioRecorder {
   readonly #path: string;
   readonly #isLive: boolean;
   readonly #writer: TraceWriter;
-  /** Indexes of the trials. */
+  /** The trial indexes, in the order in which they must be written. */
   readonly #order: readonly number[];
-  #written = 0;
+  #writtenCount = 0;
   readonly #waiting = new Map<number, RecordedTrial | RecordedGroup>();
   readonly #groupSize: number;
-  /** Folders of trials whose logs may tell why they failed. */
+  /** The directories of failed trials, whose logs are kept because they may explain the failure. */
   readonly #failed = new Set<string>();
   #earlyStop: EarlyStop | undefined;
 
@@ -79,7 +88,10 @@ export class ScenarioRecorder {
     this.#order = trials;
   }
 
-  /** @param run folder of the run */
+  /**
+   * Creates the recorder of a planned scenario.
+   * @param run the run directory
+   */
   static create(
     run: string,
     { id, cluster, scenario, candidates, trials, planOf }: PlannedScenario,
@@ -92,18 +104,21 @@ export class ScenarioRecorder {
     return new ScenarioRecorder(traceFile(run, id), about, traced, trials, groupSize(plan));
   }
 
-  /** Returns the trials and groups that could be written now, in order. */
+  /**
+   * Queues a finished trial or group. Returns the trials and groups that could be written as a result, in
+   * order.
+   */
   add(trial: RecordedTrial | RecordedGroup): (RecordedTrial | RecordedGroup)[] {
     const trialIndex = 'packed' in trial ? trial.trials[0]! : trial.plan.trialIndex;
     this.#waiting.set(trialIndex, trial);
     if (!('packed' in trial) && trial.end.how === 'failed')
-      this.#failed.add(folderBeside(this.#path, trialIndex));
+      this.#failed.add(trialFolderPath(this.#path, trialIndex));
     const written: (RecordedTrial | RecordedGroup)[] = [];
     for (let next = this.#next(); next; next = this.#next()) {
-      this.#waiting.delete(this.#order[this.#written]!);
+      this.#waiting.delete(this.#order[this.#writtenCount]!);
       this.#write(next);
-      this.#written += 'packed' in next ? next.trials.length : 1;
-      if (this.#written % this.#groupSize === 0) this.#writer.endBatch();
+      this.#writtenCount += 'packed' in next ? next.trials.length : 1;
+      if (this.#writtenCount % this.#groupSize === 0) this.#writer.endBatch();
       written.push(next);
     }
     return written;
@@ -115,44 +130,44 @@ export class ScenarioRecorder {
       for (const trial of unpackTrials(next.packed)) this.#writer.addTrial(trial);
   }
 
-  /** Records why no trial follows. */
+  /** Records why the scenario stopped before its last trial. */
   endEarly(stop: EarlyStop): void {
     this.#earlyStop = stop;
   }
 
   /**
-   * Some trials may be missing: the run was stopped, or the scenario ended early.
-   * @returns the trials that had waited for them
+   * Completes the trace, even if trials are missing because the run was stopped or the scenario ended early.
+   * @returns the trials that were still queued behind the missing trials
    */
   finish(): (RecordedTrial | RecordedGroup)[] {
-    const rest = [...this.#waiting].sort(([a], [b]) => a - b).map(([, one]) => one);
-    for (const one of rest) {
+    const rest = [...this.#waiting].sort(([a], [b]) => a - b).map(([, trial]) => trial);
+    for (const trial of rest) {
       this.#writer.endBatch();
-      this.#write(one);
+      this.#write(trial);
     }
     this.#writer.finish(this.#earlyStop);
-    const folders = this.#isLive ? liveTrialsBeside(this.#path) : [];
+    const folders = this.#isLive ? listLiveTrialFolders(this.#path) : [];
     for (const folder of folders)
-      removeLiveTrial(folder, this.#failed.has(folder) || existsSync(join(folder, KEPT)));
+      removeLiveTrial(folder, this.#failed.has(folder) || existsSync(join(folder, KEEP_LOGS_MARKER_FILE)));
     return rest;
   }
 
-  /** Keeps what is written so far, after an error. */
+  /** Closes the unfinished trace after an error, and keeps what has been written. */
   abandon(): void {
     this.#writer.abandon();
   }
 
   #next(): RecordedTrial | RecordedGroup | undefined {
-    const next = this.#order[this.#written];
+    const next = this.#order[this.#writtenCount];
     return next === undefined ? undefined : this.#waiting.get(next);
   }
 }
 
-const KEPT = 'keep-logs';
+const KEEP_LOGS_MARKER_FILE = 'keep-logs';
 
-/** The logs of this trial stay when its trace is complete. */
+/** Marks a live trial's directory so that its logs are kept after the trace is complete. */
 export function keepLogsOf(folder: string): void {
-  writeFileSync(join(folder, KEPT), '');
+  writeFileSync(join(folder, KEEP_LOGS_MARKER_FILE), '');
 }
 
 function removeLiveTrial(folder: string, keepsLogs: boolean): void {
@@ -163,12 +178,12 @@ function removeLiveTrial(folder: string, keepsLogs: boolean): void {
   else for (const name of names) if (!logs.includes(name)) rmSync(join(folder, name), { recursive: true });
 }
 
-/** So many plans of recorded trials stay in memory: those of a long run do not fit. */
-const KEPT_PLANS = 1000;
+/** The maximum number of trial plans to keep in memory. All plans of a long run would not fit. */
+const MAX_CACHED_PLANS = 1000;
 
 /**
- * The trace of one scenario, read trial by trial. After a kill, it contains every live trial that had started, and simulated trials up
- * to the last complete batch.
+ * Reads the trace of one scenario trial by trial. After a kill, the trace contains every live trial that had
+ * started, and the simulated trials up to the last complete batch.
  */
 export class ScenarioTrace {
   readonly about: About;
@@ -176,18 +191,18 @@ export class ScenarioTrace {
   readonly #path: string;
   readonly #running: boolean;
   readonly #file: TraceFile;
-  /** Folders of live trials that are not in the file yet. */
+  /** The directories of live trials that are not in the trace file yet. */
   readonly #live: readonly string[];
 
   /**
-   * @param path of a trace file, finished or not
-   * @param running leaves out live trials that are not over yet
+   * @param path the path of a trace file, finished or not
+   * @param running whether to leave out live trials that have not ended yet
    */
   constructor(path: string, running = false) {
     this.#path = path;
     this.#running = running;
     const unfinished = !existsSync(path);
-    // scoring needs all observations of a trial at once
+    // Heartbeats stay unpacked, because scoring needs all observations of a trial at once.
     this.#file = new TraceFile(unfinished ? `${path}${PART}` : path, { isPacked: false });
     const { about, run } = this.#file;
     if (!run) {
@@ -196,22 +211,22 @@ export class ScenarioTrace {
     }
     this.about = about;
     this.run = run;
-    this.#live = unfinished ? liveTrialsBeside(path).filter(running ? hasEnded : isLiveTrial) : [];
+    this.#live = unfinished ? listLiveTrialFolders(path).filter(running ? hasEnded : isLiveTrial) : [];
   }
 
   get earlyStop(): EarlyStop | undefined {
     return this.#file.earlyStop;
   }
 
-  /** What was planned, as the file says. It reads all trials, so call it instead of `trials`. */
+  /** Returns the trial plans stored in the file. This reads all trials, so call it instead of `trials`. */
   planned(): PlannedTrials {
     const trials: number[] = [];
-    const kept = new Map<number, TrialPlan>();
+    const cachedPlans = new Map<number, TrialPlan>();
     for (const { plan } of this.trials()) {
       trials.push(plan.trialIndex);
-      if (kept.size < KEPT_PLANS) kept.set(plan.trialIndex, plan);
+      if (cachedPlans.size < MAX_CACHED_PLANS) cachedPlans.set(plan.trialIndex, plan);
     }
-    return { trials, planOf: (trialIndex) => kept.get(trialIndex) ?? this.#readPlan(trialIndex) };
+    return { trials, planOf: (trialIndex) => cachedPlans.get(trialIndex) ?? this.#readPlan(trialIndex) };
   }
 
   #readPlan(trialIndex: number): TrialPlan {
@@ -220,7 +235,7 @@ export class ScenarioTrace {
     throw new RangeError(`${this.#path} has no trial ${trialIndex}`);
   }
 
-  /** In order. Call it once; it closes the file. */
+  /** Yields the trials in order. Can be called only once, because it closes the file. */
   *trials(): Generator<RecordedTrial> {
     const written = new Set<number>();
     try {
@@ -239,39 +254,42 @@ export class ScenarioTrace {
   }
 }
 
-/** The folders of live trials that an unfinished trace does not contain, in order. */
-function liveTrialsBeside(path: string): string[] {
+/** Lists the directories of the live trials next to a trace file, in trial order. */
+function listLiveTrialFolders(path: string): string[] {
   const traces = join(path, '..');
-  const id = path.slice(0, -ENDING.length);
+  const id = path.slice(0, -TRACE_EXTENSION.length);
   return readdirSync(traces)
     .map((name) => join(traces, name))
     .filter((folder) => folder.startsWith(`${id}.`) && /^\d+$/.test(folder.slice(id.length + 1)))
     .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
 }
 
-/** Changes whenever there is more to read with `new ScenarioTrace(…, true)`. Cheap, because it opens no file. */
+/**
+ * Returns a string that changes whenever a run in progress has more trials to read. The call is cheap,
+ * because it opens no file.
+ */
 export function recordedSoFar(run: string): string {
   const traces = tracesIn(run).map((path) => {
     const file = statSync(path, { throwIfNoEntry: false }) ?? statSync(`${path}${PART}`);
-    return [file.size, ...liveTrialsBeside(path).filter(hasEnded)].join();
+    return [file.size, ...listLiveTrialFolders(path).filter(hasEnded)].join();
   });
   return traces.join();
 }
 
-/** The traces of a run, finished or not, in order. */
+/** Lists the paths of a run's traces, finished or not, sorted by name. */
 export function tracesIn(run: string): string[] {
   const folder = join(run, 'traces');
   if (!existsSync(folder)) return [];
   const names = readdirSync(folder).flatMap((name) => {
-    const whole = name.endsWith(PART) ? name.slice(0, -PART.length) : name;
-    return whole.endsWith(ENDING) ? [whole] : [];
+    const finishedName = name.endsWith(PART) ? name.slice(0, -PART.length) : name;
+    return finishedName.endsWith(TRACE_EXTENSION) ? [finishedName] : [];
   });
   return [...new Set(names)]
     .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }))
     .map((name) => join(folder, name));
 }
 
-/** All trials of a scenario at once. */
+/** Reads all trials of a scenario into memory. */
 export function readScenarioTrace(path: string): Trace {
   const scenario = new ScenarioTrace(path);
   const { about, run } = scenario;

@@ -1,65 +1,66 @@
-/** All heartbeats that were sent on a link, whatever happened to them. */
+/** Reconstructs all heartbeats that were sent on a link, whether or not they arrived. */
 import { type Link, linkName, type Ms } from '../base/model.ts';
 import { sumBy } from '../base/stats/arrays.ts';
 import { lookups } from './lookups.ts';
 import type { Heard, Lost, NodeHistory, RecordedTrial } from './trace.ts';
 
-/** By incarnation of the sender, then by sequence number. */
+/** The heartbeats sent on a link, sorted by the sender's incarnation and then by sequence number. */
 export interface SentHeartbeats {
   readonly at: Float64Array;
   readonly seq: Uint32Array;
   readonly incarnation: Uint32Array;
-  /** The first arrival; NaN if there was none. */
+  /** The first arrival time of each heartbeat, or NaN if it never arrived. */
   readonly arrival: Float64Array;
 }
 
 export function sentOn(trial: RecordedTrial, link: Link): SentHeartbeats {
   const { observations, node } = lookups(trial);
   const name = linkName(link);
-  const unheard = trial.unheard.filter((one) => linkName(one.link) === name);
-  return sentBy(
+  const unheard = trial.unheard.filter((entry) => linkName(entry.link) === name);
+  return mergeSent(
     node(link.from),
-    observations(link).map((one) => one.heard),
-    [...observations(link).map((one) => one.lost), ...unheard],
+    observations(link).map((observation) => observation.heard),
+    [...observations(link).map((observation) => observation.lost), ...unheard],
   );
 }
 
-/** The same for the messages of a heartbeat pattern, whatever they contain. */
+/** Returns all protocol messages that were sent on a link, of any type, in the same form as heartbeats. */
 export function messagesOn(trial: RecordedTrial, link: Link): SentHeartbeats {
   const { messages, node } = lookups(trial);
-  const own = messages(link);
-  return sentBy(
+  const linkMessages = messages(link);
+  return mergeSent(
     node(link.from),
-    own.map(({ heard }) => heard),
-    own.map(({ lost }) => lost),
+    linkMessages.map(({ heard }) => heard),
+    linkMessages.map(({ lost }) => lost),
   );
 }
 
-function sentBy(sender: NodeHistory, heard: readonly Heard[], lost: readonly Lost[]): SentHeartbeats {
-  // the counts are upper bounds: duplicates count once
+function mergeSent(sender: NodeHistory, heard: readonly Heard[], lost: readonly Lost[]): SentHeartbeats {
+  // These counts are upper bounds, because duplicates are merged later.
   const lives = sender.lives.map(() => ({ rows: 0, most: 0 }));
-  const place = placeIn(sender);
+  const lifeIndex = createLifeIndex(sender);
   for (const { seq, incarnation } of heard) {
     for (let i = 0; i < seq.length; i++) {
-      const life = lives[place.ofIncarnation(incarnation ? incarnation[i]! : 0)]!;
+      const life = lives[lifeIndex.ofIncarnation(incarnation ? incarnation[i]! : 0)]!;
       life.rows++;
       if (seq[i]! > life.most) life.most = seq[i]!;
     }
   }
   for (const { seq, sentAt } of lost) {
     for (let i = 0; i < seq.length; i++) {
-      const life = lives[place.at(sentAt[i]!)]!;
+      const life = lives[lifeIndex.at(sentAt[i]!)]!;
       life.rows++;
       if (seq[i]! > life.most) life.most = seq[i]!;
     }
   }
-  const slots = lives.map(({ rows, most }) => slotsFor(rows, most));
+  const slots = lives.map(({ rows, most: maxSeq }) => createSlots(rows, maxSeq));
   for (const { at, seq, sentAt, incarnation } of heard) {
     for (let i = 0; i < seq.length; i++)
-      slots[place.ofIncarnation(incarnation ? incarnation[i]! : 0)]!.put(seq[i]!, sentAt[i]!, at[i]!);
+      slots[lifeIndex.ofIncarnation(incarnation ? incarnation[i]! : 0)]!.put(seq[i]!, sentAt[i]!, at[i]!);
   }
   for (const { seq, sentAt } of lost) {
-    for (let i = 0; i < seq.length; i++) slots[place.at(sentAt[i]!)]!.put(seq[i]!, sentAt[i]!, Number.NaN);
+    for (let i = 0; i < seq.length; i++)
+      slots[lifeIndex.at(sentAt[i]!)]!.put(seq[i]!, sentAt[i]!, Number.NaN);
   }
   const count = sumBy(slots, ({ size }) => size);
   const sent = {
@@ -69,18 +70,18 @@ function sentBy(sender: NodeHistory, heard: readonly Heard[], lost: readonly Los
     arrival: new Float64Array(count),
   };
   let row = 0;
-  slots.forEach((ofLife, life) => {
-    const next = row + ofLife.size;
-    ofLife.copyTo(sent, row);
+  slots.forEach((lifeSlots, life) => {
+    const next = row + lifeSlots.size;
+    lifeSlots.copyTo(sent, row);
     sent.incarnation.fill(sender.lives[life]!.incarnation, row, next);
     row = next;
   });
   return sent;
 }
 
-/** Finds the life of a sender. */
-function placeIn({ lives }: NodeHistory) {
-  const places = new Map(lives.map(({ incarnation }, place) => [incarnation, place]));
+/** Returns functions that find the index in `lives` for an incarnation number or a send time. */
+function createLifeIndex({ lives }: NodeHistory) {
+  const places = new Map(lives.map(({ incarnation }, lifeIndex) => [incarnation, lifeIndex]));
   return {
     ofIncarnation: (incarnation: number): number => (lives.length === 1 ? 0 : places.get(incarnation)!),
     at: (sentAt: Ms): number =>
@@ -93,16 +94,16 @@ function placeIn({ lives }: NodeHistory) {
   };
 }
 
-/** The heartbeats of one life by sequence number, so that duplicates count once. */
+/** The heartbeats of one incarnation, keyed by sequence number so that duplicates count once. */
 interface Slots {
   size: number;
   put(seq: number, sentAt: Ms, arrival: Ms): void;
-  /** In order, from that row on. */
+  /** Copies the heartbeats into `sent` in sequence order, starting at `row`. */
   copyTo(sent: Pick<SentHeartbeats, 'at' | 'seq' | 'arrival'>, row: number): void;
 }
 
-function slotsFor(rows: number, most: number): Slots {
-  return most <= 4 * rows + 1024 ? new DenseSlots(most + 1) : new SparseSlots();
+function createSlots(rows: number, maxSeq: number): Slots {
+  return maxSeq <= 4 * rows + 1024 ? new DenseSlots(maxSeq + 1) : new SparseSlots();
 }
 
 class DenseSlots implements Slots {
@@ -134,7 +135,10 @@ class DenseSlots implements Slots {
   }
 }
 
-/** For a clock that jumped forward, which skips any number of slots. */
+/**
+ * Stores heartbeats in a map, for a sender whose clock jumped forward and skipped any number of sequence
+ * numbers.
+ */
 class SparseSlots implements Slots {
   readonly #rows = new Map<number, { sentAt: Ms; arrival: Ms }>();
 
@@ -143,8 +147,11 @@ class SparseSlots implements Slots {
   }
 
   put(seq: number, sentAt: Ms, arrival: Ms): void {
-    const known = this.#rows.get(seq);
-    this.#rows.set(seq, { sentAt, arrival: known && !Number.isNaN(known.arrival) ? known.arrival : arrival });
+    const existing = this.#rows.get(seq);
+    this.#rows.set(seq, {
+      sentAt,
+      arrival: existing && !Number.isNaN(existing.arrival) ? existing.arrival : arrival,
+    });
   }
 
   copyTo(sent: Pick<SentHeartbeats, 'at' | 'seq' | 'arrival'>, row: number): void {

@@ -1,6 +1,7 @@
 /**
- * How large recordings stay small. Heartbeats lie in packed blocks, a quarter of the memory that columns of numbers take. Whoever reads or
- * changes them does so for one observation at a time; a replay unpacks only a window of blocks.
+ * Keeps large traces small in memory. Heartbeats are stored in packed blocks, which take a quarter of the
+ * memory of plain columns. Callers unpack one observation at a time, and a replay unpacks only a window of
+ * blocks.
  */
 
 import { sumBy } from '../base/stats/arrays.ts';
@@ -9,29 +10,29 @@ import type { Heard, Observation } from './trace.ts';
 
 export type HeartbeatColumns = Pick<Heard, 'at' | 'seq' | 'sentAt'>;
 
-/** So many heartbeats of a recording stay in columns, which are faster: 200 MB. */
+/** Traces with up to this many heartbeats (200 MB) stay in plain columns, which are faster. */
 export const MOST_UNPACKED = 10_000_000;
-/** Rows that are packed together. */
+/** The number of heartbeats that are packed into one block. */
 export const BLOCK = 4096;
 
-/** Plain data in memory that threads share. */
+/** Packed heartbeats, as plain data in memory that threads share. */
 export interface Packed {
   readonly count: number;
-  /** All but the last one are full. */
+  /** The blocks in order. All except the last are full. */
   readonly blocks: readonly Block[];
-  /** Where the incarnation of the sender changes. It begins with 0. */
+  /** The rows at which the sender's incarnation changes. The first incarnation is 0. */
   readonly restarts: readonly { readonly row: number; readonly incarnation: number }[];
 }
 
-/** Times are in microseconds. */
+/** Up to `BLOCK` packed heartbeats. All times are in microseconds. */
 interface Block {
-  /** Its columns, one after the other. */
+  /** The encoded columns, concatenated. */
   readonly bytes: Uint8Array;
-  /** Of its first row. */
+  /** The arrival time of the first row. `seq` and `sent` also describe the first row. */
   readonly at: number;
   readonly seq: number;
   readonly sent: number;
-  /** The usual time from one slot to the next. */
+  /** The mean time between the send times of consecutive sequence numbers. */
   readonly interval: number;
 }
 
@@ -39,9 +40,12 @@ export function emptyColumns(count: number): HeartbeatColumns {
   return { at: new Float64Array(count), seq: new Uint32Array(count), sentAt: new Float64Array(count) };
 }
 
-/** Packs heartbeats as they come. */
+/** Packs heartbeats into blocks incrementally. */
 export class Packer {
-  /** False if a time had fractions of microseconds, which are lost. A file has none. */
+  /**
+   * False if packing has rounded a time to whole microseconds. Times read from a trace file never need
+   * rounding.
+   */
   isExact = true;
   readonly #blocks: Block[] = [];
   readonly #restarts: Packed['restarts'][number][] = [];
@@ -49,12 +53,12 @@ export class Packer {
   readonly #open: HeartbeatColumns;
   #count = 0;
 
-  /** @param rows how many will come */
+  /** @param rows the total number of heartbeats that will be added */
   constructor(rows: number) {
     this.#open = emptyColumns(Math.min(rows, BLOCK));
   }
 
-  /** Adds the first `rows` of the columns. */
+  /** Adds the first `rows` heartbeats of the given columns. */
   add({ at, seq, sentAt, incarnation }: Heard, rows = at.length): this {
     let life = this.#restarts.at(-1)?.incarnation ?? 0;
     const open = this.#open;
@@ -67,18 +71,18 @@ export class Packer {
       open.at[row] = at[i]!;
       open.seq[row] = seq[i]!;
       open.sentAt[row] = sentAt[i]!;
-      if (row === BLOCK - 1) this.#close(BLOCK);
+      if (row === BLOCK - 1) this.#packBlock(BLOCK);
     }
     return this;
   }
 
-  /** Call it once. */
+  /** Packs the last block and returns the result. Can be called only once. */
   finish(): Packed {
-    if (this.#count % BLOCK > 0) this.#close(this.#count % BLOCK);
+    if (this.#count % BLOCK > 0) this.#packBlock(this.#count % BLOCK);
     return { count: this.#count, blocks: this.#blocks, restarts: this.#restarts };
   }
 
-  #close(rows: number): void {
+  #packBlock(rows: number): void {
     const { at, seq, sentAt } = this.#open;
     const slots = seq[rows - 1]! - seq[0]!;
     const interval = slots > 0 ? Math.round((1000 * (sentAt[rows - 1]! - sentAt[0]!)) / slots) : 0;
@@ -95,26 +99,29 @@ export class Packer {
       slot = seq[i]!;
       time = sent;
     }
-    const bytes = shared(scratch.map((column) => pack(column.subarray(0, rows))));
+    const bytes = copyToSharedMemory(scratch.map((column) => pack(column.subarray(0, rows))));
     this.#blocks.push({ bytes, ...first, interval });
   }
 }
 
-/** Of one block. */
+/** Reusable buffers for the three encoded columns of one block. */
 const scratch = [new Float64Array(BLOCK), new Float64Array(BLOCK), new Float64Array(BLOCK)] as const;
 
-/** What is stored one after the other shares so many bytes. */
-const SLAB = 2 ** 20;
-let free: Uint8Array = new Uint8Array(0);
+/** The size of the shared buffers from which successive allocations are carved. */
+const SLAB_BYTES = 2 ** 20;
+let slabRemainder: Uint8Array = new Uint8Array(0);
 
-/** A copy of these parts in a row, for all threads. Only for what stays: V8 does not count shared memory when it looks for garbage. */
-function shared(parts: readonly ArrayBufferView[]): Uint8Array {
+/**
+ * Concatenates the parts into memory that all threads can read. Use it only for long-lived data, because V8
+ * does not count shared memory when it decides to collect garbage.
+ */
+function copyToSharedMemory(parts: readonly ArrayBufferView[]): Uint8Array {
   const size = sumBy(parts, ({ byteLength }) => byteLength);
-  if (free.length < size)
-    free = new Uint8Array(new SharedArrayBuffer(Math.max(SLAB, 8 * Math.ceil(size / 8))));
-  const bytes = free.subarray(0, size);
-  // columns of numbers must begin at a multiple of their width
-  free = free.subarray(8 * Math.ceil(size / 8));
+  if (slabRemainder.length < size)
+    slabRemainder = new Uint8Array(new SharedArrayBuffer(Math.max(SLAB_BYTES, 8 * Math.ceil(size / 8))));
+  const bytes = slabRemainder.subarray(0, size);
+  // Keep 8-byte alignment, because a typed array must start at a multiple of its element size.
+  slabRemainder = slabRemainder.subarray(8 * Math.ceil(size / 8));
   let next = 0;
   for (const { buffer, byteOffset, byteLength } of parts) {
     bytes.set(new Uint8Array(buffer, byteOffset, byteLength), next);
@@ -123,11 +130,11 @@ function shared(parts: readonly ArrayBufferView[]): Uint8Array {
   return bytes;
 }
 
-/** Stores columns without packing them. */
+/** Copies columns into shared memory without packing them, unless they are already shared. */
 export function sharedColumns({ at, seq, sentAt }: HeartbeatColumns): HeartbeatColumns {
   if ([at, seq, sentAt].every(({ buffer }) => buffer instanceof SharedArrayBuffer))
     return { at, seq, sentAt };
-  const { buffer, byteOffset } = shared([at, sentAt, seq]);
+  const { buffer, byteOffset } = copyToSharedMemory([at, sentAt, seq]);
   const { length } = at;
   return {
     at: new Float64Array(buffer, byteOffset, length),
@@ -136,7 +143,10 @@ export function sharedColumns({ at, seq, sentAt }: HeartbeatColumns): HeartbeatC
   };
 }
 
-/** Fills the columns, from the first row of a block on. They must end with a block. */
+/**
+ * Unpacks heartbeats into the columns, starting with block `firstBlock`. The columns must end at the end of a
+ * block.
+ */
 export function unpackInto(
   { at, seq, sentAt }: HeartbeatColumns,
   { blocks }: Packed,
@@ -173,8 +183,9 @@ export function unpacked(packed: Packed): Heard {
 export type ObservedRows = Pick<Observation, 'heard' | 'lost'>;
 
 /**
- * Computes heartbeats when somebody reads them, and keeps only those that were read last. Each step from a file to a replay has one of these.
- * So take one observation after the other, and keep no columns.
+ * A single-entry cache: computes heartbeats on access, and keeps only the most recent result. Each stage
+ * between a file and a replay has its own cache. Callers should process one observation at a time and not
+ * hold on to its columns.
  */
 export class OneAtATime {
   #latest: { readonly compute: () => unknown; readonly value: unknown } | undefined;
@@ -182,7 +193,7 @@ export class OneAtATime {
   lazy<T>(compute: () => T): () => T {
     return () => {
       if (this.#latest?.compute !== compute) {
-        // its memory may be needed meanwhile
+        // Release the previous value first, because the computation may need its memory.
         this.#latest = undefined;
         this.#latest = { compute, value: compute() };
       }
@@ -190,10 +201,10 @@ export class OneAtATime {
     };
   }
 
-  observation(known: Omit<Observation, keyof ObservedRows>, compute: () => ObservedRows): Observation {
+  observation(metadata: Omit<Observation, keyof ObservedRows>, compute: () => ObservedRows): Observation {
     const rows = this.lazy(compute);
     return {
-      ...known,
+      ...metadata,
       get heard() {
         return rows().heard;
       },

@@ -1,4 +1,4 @@
-/** Opinions over time, and arithmetic with spans of time. */
+/** Represents opinions over time, and provides set operations on time spans. */
 import type { Ms, Opinion } from '../base/model.ts';
 import { lastStartedIndex, sumBy, upperBound } from '../base/stats/arrays.ts';
 
@@ -8,12 +8,15 @@ export interface Span {
 }
 
 /**
- * Suspicions shorter than this are rounding errors and do not count: times are whole microseconds, so a deadline and an arrival
- * that differ by less than half of one are equal.
+ * Suspicions shorter than this are rounding errors and do not count. Times are whole microseconds, so a
+ * deadline and an arrival that differ by less than half a microsecond are equal.
  */
 export const BLINK: Ms = 0.0005;
 
-/** An opinion over time, as a step function. Describes both the truth and what a detector thinks. */
+/**
+ * An opinion (trust or suspect) over time, as a step function. Represents both the ground truth and a
+ * detector's output.
+ */
 export class Timeline {
   readonly initial: Opinion;
   readonly #flips: Ms[] = [];
@@ -23,7 +26,10 @@ export class Timeline {
     for (const at of flips) this.flip(at);
   }
 
-  /** Reverses the opinion. Flips come in order; two at the same instant cancel out. */
+  /**
+   * Reverses the opinion at a given time. Flips must be added in order, and two flips at the same instant
+   * cancel out.
+   */
   flip(at: Ms): void {
     const last = this.#flips.at(-1);
     if (last !== undefined && at < last) throw new RangeError(`flip at ${at} after one at ${last}`);
@@ -40,17 +46,17 @@ export class Timeline {
     return this.opinionAfter(this.#flips.length);
   }
 
-  /** A flip counts from its own instant on. */
+  /** Returns the opinion at a given time. A flip takes effect at its own instant. */
   at(time: Ms): Opinion {
     return this.opinionAfter(this.flipsUntil(time));
   }
 
-  /** How many flips there were until then, at that instant included. */
+  /** Counts the flips up to and including a given time. */
   flipsUntil(time: Ms): number {
     return upperBound(this.#flips, time);
   }
 
-  /** When the opinion is held within [from, until). */
+  /** Returns the spans within [from, until) during which the given opinion is held. */
   spans(opinion: Opinion, from: Ms, until: Ms): Span[] {
     const spans: Span[] = [];
     let start = from;
@@ -61,23 +67,23 @@ export class Timeline {
       if (flip >= until) break;
       if (now === opinion) spans.push({ from: start, until: flip });
       start = flip;
-      now = other(now);
+      now = oppositeOpinion(now);
     }
     if (now === opinion && start < until) spans.push({ from: start, until });
     return spans;
   }
 
-  /** The opinion after the first `count` flips. */
+  /** Returns the opinion after the first `count` flips. */
   opinionAfter(count: number): Opinion {
-    return count % 2 === 0 ? this.initial : other(this.initial);
+    return count % 2 === 0 ? this.initial : oppositeOpinion(this.initial);
   }
 }
 
-function other(opinion: Opinion): Opinion {
+function oppositeOpinion(opinion: Opinion): Opinion {
   return opinion === 'trust' ? 'suspect' : 'trust';
 }
 
-/** The total length of disjoint spans. */
+/** Returns the total duration of disjoint spans. */
 export function total(spans: readonly Span[]): Ms {
   return sumBy(spans, (span) => span.until - span.from);
 }
@@ -94,7 +100,7 @@ export function union(spans: readonly Span[]): Span[] {
   return merged;
 }
 
-/** The parts of `spans` inside `within`. Both must be disjoint and sorted. */
+/** Returns the parts of `spans` that lie inside `within`. Both lists must be disjoint and sorted. */
 export function intersection(spans: readonly Span[], within: readonly Span[]): Span[] {
   const parts: Span[] = [];
   for (const a of spans) {
@@ -109,7 +115,7 @@ export function intersection(spans: readonly Span[], within: readonly Span[]): S
   return parts;
 }
 
-/** The parts of `spans` outside `holes`. The holes must be disjoint and sorted. */
+/** Returns the parts of `spans` that lie outside `holes`. The holes must be disjoint and sorted. */
 export function difference(spans: readonly Span[], holes: readonly Span[]): Span[] {
   const parts: Span[] = [];
   for (const span of spans) {
@@ -126,7 +132,7 @@ export function difference(spans: readonly Span[], holes: readonly Span[]): Span
   return parts;
 }
 
-/** Whether any span overlaps the closed interval [from, until]. */
+/** Returns whether any span overlaps the closed interval [from, until]. */
 export function touches(spans: readonly Span[], from: Ms, until: Ms): boolean {
   return spans.some((span) => span.from <= until && span.until >= from);
 }

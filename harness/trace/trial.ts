@@ -1,4 +1,7 @@
-/** What happened in a trial: when nodes lived, when faults were in force, and how a trace file describes that. */
+/**
+ * Derives what happened in a trial (when nodes were up, and when faults were active), and converts trials to
+ * and from their description in a trace file.
+ */
 import {
   changesClock,
   linksCutBy,
@@ -35,7 +38,10 @@ import type {
   Truth,
 } from './trace.ts';
 
-/** A fault event without a recorded end lasted to the end of the trial. */
+/**
+ * Pairs the recorded starts and ends of faults. A fault without a recorded end lasts until the end of the
+ * trial.
+ */
 export function recordFaults(
   changes: readonly FaultChange[],
   faultEvents: readonly FaultEvent[],
@@ -59,26 +65,27 @@ export function recordFaults(
 }
 
 /**
- * In so many simulated trials, flatline also checks itself: whether faults had their effect, and whether scoring works. A bug would show in
- * the first ones, because all trials run the same code.
+ * The number of simulated trials in which flatline also checks itself: that faults took effect and that
+ * scoring works. All trials run the same code, so a bug would show in the first few.
  */
-const CHECKED_TRIALS = 3;
+const SELF_CHECKED_TRIALS = 3;
 
+/** Returns whether flatline verifies its own fault injection and scoring in this trial. */
 export function checksItself(
   { trialIndex, repetition = trialIndex }: TrialPlan,
   cluster: ClusterKind,
 ): boolean {
-  return cluster === 'live' || repetition < CHECKED_TRIALS;
+  return cluster === 'live' || repetition < SELF_CHECKED_TRIALS;
 }
 
 interface CrashInstant {
-  /** The kill signal was surely sent by then. */
+  /** The time by which the kill signal had certainly been sent. */
   readonly at: Ms;
-  /** It may have been sent up to this long before. */
+  /** The uncertainty of `at`: the signal may have been sent up to this much earlier. */
   readonly bracket: Ms;
 }
 
-/** Crashes of each node in order: the k-th crash ends its k-th life. */
+/** Returns the crash times of each node, in order. A node's k-th crash ends its k-th incarnation. */
 export function crashInstants(
   { plan }: Pick<RecordedTrial, 'plan'>,
   records: readonly FaultRecord[],
@@ -97,7 +104,10 @@ export function crashInstants(
   return crashes;
 }
 
-/** When faults paused a node or blocked its event loop, including faults that were cut short. */
+/**
+ * Returns the periods in which faults paused a node or blocked its event loop, including faults that were cut
+ * short.
+ */
 export function standstillsOf(
   { plan }: Pick<RecordedTrial, 'plan'>,
   records: readonly FaultRecord[],
@@ -108,7 +118,10 @@ export function standstillsOf(
     .map(({ began, ended }) => ({ from: began[0], until: ended[1] }));
 }
 
-/** Histories of simulated nodes. They start at 0, restart exactly when a crash ends, and are never late. */
+/**
+ * Builds the histories of simulated nodes, which start at time 0, restart exactly when a crash ends, and
+ * never lag.
+ */
 export function simulatedNodes(
   header: Pick<RecordedTrial, 'plan'>,
   records: readonly FaultRecord[],
@@ -124,8 +137,8 @@ export function simulatedNodes(
       [...(restarts.get(node) ?? []), ended[1]].sort((a, b) => a - b),
     );
   }
-  // once for all nodes: a large cluster has many records
-  const standstills = records.filter(
+  // Filter once for all nodes, because a large cluster has many fault records.
+  const stallRecords = records.filter(
     ({ faultEvent }) => nodeStalledBy(header.plan.faultEvents[faultEvent]!.effect) !== undefined,
   );
   return header.plan.nodes.map(({ id }) => {
@@ -133,20 +146,23 @@ export function simulatedNodes(
       const crash = crashes.get(id)?.[incarnation];
       return { incarnation, from, until: crash?.at ?? end, crashed: crash !== undefined, bracket: 0 };
     });
-    return { id, lives, stalls: standstillsOf(header, standstills, id), lags: [], usage: [] };
+    return { id, lives, stalls: standstillsOf(header, stallRecords, id), lags: [], usage: [] };
   });
 }
 
-/** A fault that changes clocks does so in one of them, if it ever does. */
-const MOST_SEARCHED = 1000;
+/**
+ * The number of trials that are searched for clock faults. A scenario with clock faults is assumed to have
+ * one in these trials.
+ */
+const MAX_SEARCHED_TRIALS = 1000;
 
-/** What the trace of a scenario says about itself. */
+/** Builds the metadata for the trace of a scenario. */
 export function aboutRun({ cluster, scenario, engine }: TracedRun, { trials, planOf }: PlannedTrials): About {
   const { seed } = planOf(trials[0]!);
-  const what = `scenario ${scenario.name}, seed ${seed}`;
+  const description = `scenario ${scenario.name}, seed ${seed}`;
   const live = cluster !== 'simulated';
   const clocksOff = trials
-    .slice(0, MOST_SEARCHED)
+    .slice(0, MAX_SEARCHED_TRIALS)
     .some((index) => planOf(index).faultEvents.some(({ effect }) => changesClock(effect)));
   return {
     name: scenario.name,
@@ -156,14 +172,19 @@ export function aboutRun({ cluster, scenario, engine }: TracedRun, { trials, pla
       ? 'monotonic clock of one host, shared by senders and observers; 0 is the start of the warm-up'
       : `simulated time${clocksOff ? ', without the clock faults of individual nodes' : ''}; 0 is the start of the warm-up`,
     ...(clocksOff && { clocksOff }),
-    origin: live ? `recorded by flatline: ${what}, through ${engine.name}` : `simulated by flatline: ${what}`,
+    origin: live
+      ? `recorded by flatline: ${description}, through ${engine.name}`
+      : `simulated by flatline: ${description}`,
     seed,
   };
 }
 
-// How a trace file describes a trial, besides its heartbeats.
+// How a trace file stores a trial, apart from its heartbeats.
 
-/** Only what differs from trial to trial, and only nodes to which something happened. */
+/**
+ * The stored form of a trial. It holds only what differs between trials, and omits nodes to which nothing
+ * happened.
+ */
 export interface TrialDescription {
   readonly trial?: Pick<
     RecordedTrial,
@@ -184,9 +205,12 @@ export interface TrialDescription {
       'trialIndex' | 'seed' | 'nodes' | 'faultEvents' | 'pattern' | 'repetition'
     >;
   };
-  /** What happened, for whole trials from elsewhere. Otherwise the trace has it in sections of its own. */
+  /**
+   * The ground truth and marks of a trial that was written whole and does not come from a scenario. A trace
+   * recorded heartbeat by heartbeat stores them in `events` sections instead.
+   */
   readonly events?: Pick<Trial, 'truth' | 'marks'>;
-  /** By observation, when the observer did not run. Absent if it always ran. */
+  /** The observer's stalls, for each observation. Absent if there were none. */
   readonly stalls?: readonly (readonly Span[])[];
 }
 
@@ -201,8 +225,8 @@ export function describeTrial(trial: Trial): TrialDescription {
 }
 
 function describeRecorded(trial: RecordedTrial): Required<TrialDescription>['trial'] {
-  const { plan, end, faultRecords, nodes, harnessLags, traffic, opened, ...others } = trial;
-  const { quietPairs, silentPairs, undeclaredBytes, peakMessages, product } = others;
+  const { plan, end, faultRecords, nodes, harnessLags, traffic, opened, ...optionalFields } = trial;
+  const { quietPairs, silentPairs, undeclaredBytes, peakMessages, product } = optionalFields;
   const { trialIndex, seed, nodes: schedule, faultEvents, pattern, repetition } = plan;
   return {
     plan: {
@@ -227,6 +251,7 @@ function describeRecorded(trial: RecordedTrial): Required<TrialDescription>['tri
   };
 }
 
+/** Rebuilds a trial from its stored description and its decoded heartbeats. */
 export function restoreTrial(
   { trial, events }: TrialDescription,
   run: TracedRun | undefined,
@@ -236,8 +261,8 @@ export function restoreTrial(
   if (!trial || !run)
     return { observations, truth: restoreTruth(events?.truth ?? []), marks: events?.marks ?? [] };
   const { plan, nodes, end, ...rest } = trial;
-  const known = new Map(nodes.map((node) => [node.id, node]));
-  // JSON turns Infinity, the end of a fault that lasts as long as the trial, into null
+  const storedNodes = new Map(nodes.map((node) => [node.id, node]));
+  // A fault that lasts for the whole trial ends at Infinity, which JSON stores as null.
   const faultEvents = plan.faultEvents.map((event) => ({
     ...event,
     until: event.until ?? Number.POSITIVE_INFINITY,
@@ -249,7 +274,7 @@ export function restoreTrial(
     cluster: clusterFor(run.cluster, plan.pattern),
     plan: { ...plan, faultEvents, scenario, links, phases, end: length },
     end,
-    nodes: plan.nodes.map(({ id }) => known.get(id) ?? uneventful(id, end.end)),
+    nodes: plan.nodes.map(({ id }) => storedNodes.get(id) ?? createUneventfulHistory(id, end.end)),
     observations,
     ...(plan.pattern && others.length > 0 && { messages: others }),
     unheard: plan.pattern ? [] : others.map(({ link, lost }) => ({ link, ...lost })),
@@ -259,12 +284,12 @@ export function restoreTrial(
   return recorded;
 }
 
-/** JSON turns Infinity into null. */
+/** Restores open-ended events after parsing, because JSON stores an end time of Infinity as null. */
 export function restoreTruth(truth: readonly Truth[]): Truth[] {
-  return truth.map((one) => ({ ...one, until: one.until ?? Number.POSITIVE_INFINITY }));
+  return truth.map((event) => ({ ...event, until: event.until ?? Number.POSITIVE_INFINITY }));
 }
 
-function uneventful(id: NodeId, end: Ms): NodeHistory {
+function createUneventfulHistory(id: NodeId, end: Ms): NodeHistory {
   const life: Life = { incarnation: 0, from: 0, until: end, crashed: false, bracket: 0 };
   return { id, lives: [life], stalls: [], lags: [], usage: [] };
 }
@@ -280,17 +305,17 @@ function isUneventful({ lives, stalls, lags, usage }: NodeHistory, end: Ms): boo
   );
 }
 
-// The same facts for people and other programs.
+// Ground truth and marks, in the same form for every kind of trial.
 
 export function isRecorded(trial: Trial): trial is RecordedTrial {
   return 'plan' in trial;
 }
 
-/** What really happened to nodes and links, in order. */
+/** Returns the crashes, stalls and partitions of a trial, sorted by start time. */
 export function truthIn(trial: Trial): readonly Truth[] {
   if (!isRecorded(trial)) return trial.truth;
   const { plan, faultRecords, nodes, end } = trial;
-  const ofNodes = nodes.flatMap(({ id: node, lives, stalls }) => [
+  const nodeEvents = nodes.flatMap(({ id: node, lives, stalls }) => [
     ...lives.flatMap(({ crashed, until }, i): Truth[] =>
       crashed ? [{ cause: 'crash', node, from: until, until: lives[i + 1]?.from ?? end.end }] : [],
     ),
@@ -301,10 +326,10 @@ export function truthIn(trial: Trial): readonly Truth[] {
       (link): Truth => ({ cause: 'partition', link, from: began[0], until: ended[0] }),
     ),
   );
-  return [...ofNodes, ...partitions].sort((a, b) => a.from - b.from);
+  return [...nodeEvents, ...partitions].sort((a, b) => a.from - b.from);
 }
 
-/** Phases and faults on the time axis, in order. */
+/** Returns the labels for a trial's time axis, such as phases and faults, sorted by time. */
 export function marksIn(trial: Trial): readonly Mark[] {
   if (!isRecorded(trial)) return trial.marks;
   const { plan, faultRecords, end } = trial;
@@ -312,8 +337,8 @@ export function marksIn(trial: Trial): readonly Mark[] {
   const faults = faultRecords.flatMap(({ faultEvent, began, ended, faultLateness }) => {
     const { fault, effect } = plan.faultEvents[faultEvent]!;
     const text = `${fault}, ${formatTarget(effect)}`;
-    const over = faultLateness.ended !== undefined;
-    return [{ at: began[0], text }, ...(over ? [{ at: ended[1], text: `end of ${text}` }] : [])];
+    const hasEnded = faultLateness.ended !== undefined;
+    return [{ at: began[0], text }, ...(hasEnded ? [{ at: ended[1], text: `end of ${text}` }] : [])];
   });
   return [...phases, ...faults].filter(({ at }) => at <= end.end).sort((a, b) => a.at - b.at);
 }

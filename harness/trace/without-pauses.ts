@@ -1,7 +1,8 @@
 /**
- * The one rule for time in which `flatline watch` did not listen: it is no silence of any peer. In a pause, its time stands still. Of a silence
- * across a gap of the recording, the longer of the two parts that were heard counts. The live view applies this to each heartbeat, and everything
- * that judges a recording of it does so through `withoutPauses`.
+ * Removes the time in which `flatline watch` was not listening, so that it does not count as a peer's
+ * silence. During a pause of the watch, time stands still. For a silence that spans a gap in the recording,
+ * only the longer of its two observed parts counts. The live view applies this rule to each heartbeat, and
+ * all code that scores a watch trace applies it through `withoutPauses`.
  */
 import type { Ms } from '../base/model.ts';
 import { wholeMicroseconds } from '../base/util/units.ts';
@@ -10,85 +11,100 @@ import { emptyColumns, OneAtATime } from './store.ts';
 import { BLINK, type Span } from './timeline.ts';
 import { FreshnessFilter, type Heard, type Observation, type Shift, type Trace } from './trace.ts';
 
-/** A pause, after which the watch reads what has waited for it, or a gap, of which nothing is known. */
+/**
+ * A period in which the watch was not listening. After a pause, the watch reads the heartbeats that were
+ * buffered. About a gap in the recording, nothing is known.
+ */
 export interface Break extends Span {
-  /** Of a gap: time between heartbeats of most senders. */
+  /** The heartbeat interval of most senders. Set for a gap, and absent for a pause. */
   readonly interval?: Ms;
 }
 
-/** In order. */
+/** Returns the pauses and gaps of a watch trace, sorted by start time. */
 export function breaksIn(recording: OneRecording): Break[] {
   const { interval } = recording.about;
   const gaps = gapsIn(recording).map((gap) => ({ ...gap, interval }));
   return [...recording.pauses, ...gaps].sort((a, b) => a.from - b.from);
 }
 
-/** A heartbeat that is late by so much of an interval is still the next one. */
-const JITTER = 0.05;
-/** What waited for the observer is read within this part of an interval after its pause. */
-const READ_TOGETHER = 0.1;
+/** The fraction of an interval by which a heartbeat may be late and still count as the next in sequence. */
+const JITTER_FRACTION = 0.05;
+/**
+ * Heartbeats that were buffered during a pause are assumed to be read within this fraction of an interval
+ * after it.
+ */
+const BUFFER_DRAIN_FRACTION = 0.1;
 
-/** The heartbeats of one peer as they look to an observer whose time stands still in pauses. Their numbers have no gap there either. */
+/**
+ * Maps one peer's heartbeats to a timeline that stands still while the observer is paused. Sequence numbers
+ * are adjusted too, so that a pause leaves no hole in them.
+ */
 export class UnpausedPeer {
   readonly #interval: Ms;
   readonly #fresh = new FreshnessFilter();
-  /** How long the observer did not run, with and without the latest pause. */
+  /** The total time removed so far. `#pausedBeforeLatest` is the same total without the latest pause. */
   #pausedFor: Ms = 0;
-  #before: Ms = 0;
-  /** When the latest pause was over. */
-  #resumed: Ms = Number.NEGATIVE_INFINITY;
-  /** Heartbeats that were due in pauses of this life of the peer. */
+  #pausedBeforeLatest: Ms = 0;
+  /** When the latest pause ended. */
+  #resumedAt: Ms = Number.NEGATIVE_INFINITY;
+  /** The number of heartbeats that were due during pauses, in the peer's current incarnation. */
   #skipped = 0;
-  /** The latest arrival and number that were returned. */
+  /** The latest adjusted arrival time that was returned. `#seq` is the matching sequence number. */
   #at: Ms = 0;
   #seq = -1;
-  /** As they came: the first and the latest heartbeat of this life of the peer. */
+  /** The first and latest heartbeats of the peer's current incarnation, with unadjusted times and numbers. */
   #first = { at: 0, seq: 0 };
   #latest = { at: 0, seq: 0 };
-  /** When the first heartbeat of this life came, or the first after a gap. */
+  /** When the first heartbeat of this incarnation, or the first after a gap, arrived. */
   #begunAt: Ms = 0;
-  /** After a gap, until the next heartbeat: its time stays here until the new silence is as long as the one before. */
+  /**
+   * Set from a gap until the next heartbeat. Adjusted time stays at `heardUntil` until the silence after the
+   * gap is as long as the silence before it.
+   */
   #gap: { readonly heardUntil: Ms; readonly interval: Ms } | undefined;
 
   constructor(interval: Ms) {
     this.#interval = interval;
   }
 
-  /** Call it before anything else that happens after the break. */
+  /** Removes a pause or gap from the timeline. Call it before handling any later event. */
   skip({ from, until, interval: usual }: Break): void {
     if (usual !== undefined && this.#seq >= 0) {
       this.#gap = { heardUntil: this.time(from), interval: usual };
       this.#pausedFor = until - this.#at;
-      this.#resumed = Number.NEGATIVE_INFINITY;
+      this.#resumedAt = Number.NEGATIVE_INFINITY;
       return;
     }
-    this.#before = this.#pausedFor;
+    this.#pausedBeforeLatest = this.#pausedFor;
     this.#pausedFor += until - from;
-    this.#resumed = until;
+    this.#resumedAt = until;
     if (this.#seq < 0) return;
     const first = this.#first;
     const latest = this.#latest;
-    // rather too long: a heartbeat that is skipped too much would leave a silence
+    // Err towards a longer interval, because skipping one heartbeat too many would leave a false silence.
     const interval = (latest.at - first.at + this.#interval / 2) / (latest.seq - first.seq);
     this.#skipped += Math.floor((until - from) / interval);
   }
 
-  /** An instant that is not before the latest break. */
+  /** Converts an observer time to adjusted time. The time must not precede the latest pause or gap. */
   time(at: Ms): Ms {
     return Math.max(at - this.#pausedFor, this.#gap?.heardUntil ?? Number.NEGATIVE_INFINITY);
   }
 
-  /** Whether a heartbeat that is read now came in the latest pause. */
+  /** Returns whether a heartbeat that is read at this time was buffered during the latest pause. */
   hasWaited(at: Ms): boolean {
-    return at < this.#resumed + READ_TOGETHER * this.#interval;
+    return at < this.#resumedAt + BUFFER_DRAIN_FRACTION * this.#interval;
   }
 
-  /** What to add to its time now to get that of the observer. */
+  /** The offset to add to the current adjusted time to get the observer's time. */
   get behind(): Ms {
     return this.#pausedFor;
   }
 
-  /** Undefined if it does not count: a newer one has come, or it was due in a pause. */
+  /**
+   * Returns a heartbeat with adjusted times and sequence number. Returns undefined if the heartbeat is stale
+   * or was due during a pause.
+   */
   heartbeat(
     at: Ms,
     seq: number,
@@ -99,8 +115,9 @@ export class UnpausedPeer {
     if (freshness === 'stale') return undefined;
     const hasWaited = this.hasWaited(at);
     if (this.#gap || this.#seq < 0 || freshness === 'restarted') this.#begunAt = at;
-    else if (hasWaited && this.#begunAt >= this.#resumed) {
-      // nobody knew that it was sending in the pause, so the first one stands for all that have waited
+    else if (hasWaited && this.#begunAt >= this.#resumedAt) {
+      // The peer was not known to be sending during the pause, so its first heartbeat stands for all that
+      // were buffered.
       this.#skipped = seq - this.#seq;
       this.#jumpTo(at, seq);
       return undefined;
@@ -112,36 +129,42 @@ export class UnpausedPeer {
     }
     if (seq - this.#skipped <= this.#seq) {
       if (hasWaited) return undefined;
-      // it sent fewer heartbeats than expected
+      // The peer sent fewer heartbeats during the pause than estimated.
       this.#skipped = seq - this.#seq - 1;
     }
     this.#latest = { at, seq };
     if (this.#seq < 0) this.#first = this.#latest;
     this.#seq = seq - this.#skipped;
     const sent =
-      sentAt < this.#resumed ? Math.min(sentAt - this.#before, this.time(this.#resumed)) : this.time(sentAt);
-    // whole microseconds, like all times of a recording
+      sentAt < this.#resumedAt
+        ? Math.min(sentAt - this.#pausedBeforeLatest, this.time(this.#resumedAt))
+        : this.time(sentAt);
+    // Round to whole microseconds, like all times in a trace.
     this.#at = Math.max(this.#at, Math.round(1000 * this.time(at)) / 1000);
     return { at: this.#at, seq: this.#seq, sentAt: Math.round(1000 * sent) / 1000 };
   }
 
-  /** The first heartbeat after a gap. A peer that was never late keeps its rhythm, so that detectors learn nothing from the gap. */
+  /**
+   * Places the first heartbeat after a gap. A peer that was never late stays on schedule, so that detectors
+   * learn nothing from the gap.
+   */
   #bridge(at: Ms, seq: number, interval: Ms): void {
     const first = this.#first;
     const latest = this.#latest;
     const usual = (latest.at - first.at) / (latest.seq - first.seq) || interval;
     const silence = Math.max(this.time(at) - this.#at, Math.min(usual, interval));
     const behind = at - (this.#at + silence);
-    this.#before += behind - this.#pausedFor;
+    this.#pausedBeforeLatest += behind - this.#pausedFor;
     this.#pausedFor = behind;
     this.#gap = undefined;
-    // rather too many: a detector that counts them would find all later ones late
-    const steps = Math.max(1, Math.min(Math.ceil(silence / usual - JITTER), seq - latest.seq));
+    // Round the steps up: with too few, a detector that uses sequence numbers would see all later heartbeats
+    // as late.
+    const steps = Math.max(1, Math.min(Math.ceil(silence / usual - JITTER_FRACTION), seq - latest.seq));
     this.#skipped = seq - this.#seq - steps;
     this.#jumpTo(at, seq);
   }
 
-  /** The way there says nothing about how often it sends. */
+  /** Advances to a heartbeat without letting the jump affect the estimate of the peer's interval. */
   #jumpTo(at: Ms, seq: number): void {
     const first = this.#first;
     const latest = this.#latest;
@@ -151,25 +174,27 @@ export class UnpausedPeer {
 }
 
 /**
- * A recording of `flatline watch` as one trial, without the time in which it did not listen. All others stay as they are: they were made where
- * the cluster decides, which pauses too.
+ * Returns a trace of `flatline watch` as one trial, without the time in which the watch was not listening.
+ * Other traces are returned unchanged: they were recorded where the cluster detects failures, so their pauses
+ * affect the cluster too.
  */
 export function withoutPauses(trace: Trace): Trace {
   return trace.about.watched ? withoutBreaks(oneRecording(trace)) : trace;
 }
 
 /**
- * An observation ends with its last heartbeat, because nobody knows whether the peer was alive after that. Computes the heartbeats of one
- * observation at a time and keeps no others.
+ * Removes pauses and gaps from a merged watch trace. Each observation ends at its last heartbeat, because it
+ * is unknown whether the peer was alive afterwards. Only one observation's heartbeats are in memory at a
+ * time.
  */
 export function withoutBreaks(recording: OneRecording): Trace {
   const { about, unfinished, parts, damaged, trials } = recording;
   const breaks = breaksIn(recording);
   const store = new OneAtATime();
   const observations = trials[0].observations.map((observation): Observation => {
-    const unpaused = store.lazy(() => heardWithout(breaks, observation, recording));
+    const unpaused = store.lazy(() => adjustHeartbeats(breaks, observation, recording));
     let span: Span | undefined;
-    const spanOf = (): Span =>
+    const getSpan = (): Span =>
       (span ??= { from: unpaused().heard.at[0]!, until: unpaused().heard.at.at(-1)! });
     return {
       link: observation.link,
@@ -177,10 +202,10 @@ export function withoutBreaks(recording: OneRecording): Trace {
       opinions: [],
       stalls: [],
       get from() {
-        return spanOf().from;
+        return getSpan().from;
       },
       get until() {
-        return spanOf().until;
+        return getSpan().until;
       },
       get heard() {
         return unpaused().heard;
@@ -202,12 +227,16 @@ export function withoutBreaks(recording: OneRecording): Trace {
   };
 }
 
-interface Unpaused {
+interface AdjustedHeartbeats {
   readonly heard: Heard;
   readonly clock: readonly Shift[];
 }
 
-function heardWithout(breaks: readonly Break[], { heard }: Observation, recording: OneRecording): Unpaused {
+function adjustHeartbeats(
+  breaks: readonly Break[],
+  { heard }: Observation,
+  recording: OneRecording,
+): AdjustedHeartbeats {
   if (breaks.length === 0) return { heard, clock: [] };
   const { incarnation } = heard;
   const { at, seq, sentAt } = emptyColumns(heard.at.length);
@@ -231,13 +260,13 @@ function heardWithout(breaks: readonly Break[], { heard }: Observation, recordin
   };
   for (let row = 0; row < heard.at.length; row++) {
     skipUntil(heard.at[row]!);
-    const one = peer.heartbeat(heard.at[row]!, heard.seq[row]!, heard.sentAt[row]!, incarnation?.[row]);
-    if (!one) continue;
-    if (isAfterBreak) setClock(one.at, heard.at[row]!);
+    const adjusted = peer.heartbeat(heard.at[row]!, heard.seq[row]!, heard.sentAt[row]!, incarnation?.[row]);
+    if (!adjusted) continue;
+    if (isAfterBreak) setClock(adjusted.at, heard.at[row]!);
     isAfterBreak = false;
-    at[count] = one.at;
-    seq[count] = one.seq;
-    sentAt[count] = one.sentAt;
+    at[count] = adjusted.at;
+    seq[count] = adjusted.seq;
+    sentAt[count] = adjusted.sentAt;
     if (lives) lives[count] = incarnation[row]!;
     count++;
   }

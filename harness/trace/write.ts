@@ -1,4 +1,4 @@
-/** Writes trace files: heartbeats as they arrive, or whole trials. Complete batches survive a kill. */
+/** Writes trace files, either heartbeat by heartbeat or as whole trials. Complete batches survive a kill. */
 import { closeSync, existsSync, openSync, readSync, renameSync, rmSync, writeSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
@@ -35,29 +35,32 @@ import type {
 } from './trace.ts';
 import { describeTrial, isRecorded, type TrialDescription } from './trial.ts';
 
-/** A batch ends with the first trial that fills it this far. Smaller batches compress worse, larger ones take more memory to read. */
-const FULL_ROWS = MAX_ROWS / 2;
-/** Times are mostly random, so a higher level takes longer and saves 3 %. */
-const FAST = { params: { [constants.ZSTD_c_compressionLevel]: 1 } };
-const COPIED_BYTES = 2 ** 20;
-/** An observation needs about as much space as so many heartbeats. */
+/**
+ * A batch ends with the first trial that brings it to this many rows. Smaller batches compress worse, and
+ * larger batches take more memory to read.
+ */
+const FULL_BATCH_ROWS = MAX_ROWS / 2;
+/** The fastest zstd level. Times are mostly random, so a higher level takes longer and saves only 3%. */
+const ZSTD_OPTIONS = { params: { [constants.ZSTD_c_compressionLevel]: 1 } };
+const COPY_BUFFER_BYTES = 2 ** 20;
+/** The storage overhead of an observation, expressed as a number of heartbeats. */
 const ROWS_PER_PIECE = 8;
 
 export class TraceWriter {
   readonly #path: string;
   #file: number;
-  /** Where the sections after the description begin. */
+  /** The file offset of the first section after the metadata. */
   #start = 0;
   readonly #interval: number;
-  /** Whether it writes whole trials, and not heartbeat by heartbeat. */
+  /** Whether the writer receives whole trials rather than single heartbeats. */
   #writesTrials: boolean;
   readonly #links = new Map<string, number>();
   #newLinks: Link[] = [];
   #pieces: PieceBuffer;
   #trials: TrialDescription[] = [];
-  /** Size of the current batch, with an allowance for each observation. */
+  /** The size of the current batch in rows, including an allowance for each observation. */
   #batchRows = 0;
-  /** Observations of a recording that is still going on. */
+  /** The observations that are being recorded heartbeat by heartbeat. */
   readonly #open: OpenObservation[] = [];
   #openRows = 0;
   #pauses: Span[] = [];
@@ -66,68 +69,68 @@ export class TraceWriter {
   /** Creates `<path>.part`, which `finish` renames to `path`. */
   constructor(path: string, about: About, run?: TracedRun) {
     this.#path = path;
-    this.#interval = micros(about.interval);
+    this.#interval = toMicros(about.interval);
     this.#writesTrials = run !== undefined;
     this.#pieces = new PieceBuffer(this.#interval);
-    this.#file = create(`${path}${PART}`, path);
+    this.#file = createPartFile(`${path}${PART}`, path);
     try {
-      this.#describe(about, run);
+      this.#writeMetadata(about, run);
     } catch (error) {
       this.discard();
       throw error;
     }
   }
 
-  /** Replaces the description. The file is copied, so that it is complete at any time. */
+  /** Replaces the trace's metadata. The file is copied and then renamed, so that it is valid at all times. */
   describe(about: About): void {
     const part = `${this.#path}${PART}`;
     const old = this.#file;
     const start = this.#start;
-    this.#file = create(`${part}.new`, this.#path);
-    this.#describe(about);
+    this.#file = createPartFile(`${part}.new`, this.#path);
+    this.#writeMetadata(about);
     closeSync(old);
     const rest = openSync(part, 'r');
-    const buffer = Buffer.allocUnsafe(COPIED_BYTES);
+    const buffer = Buffer.allocUnsafe(COPY_BUFFER_BYTES);
     for (let from = start; ; ) {
       const read = readSync(rest, buffer, 0, buffer.length, from);
       if (read === 0) break;
-      this.#bytes(buffer.subarray(0, read));
+      this.#writeBytes(buffer.subarray(0, read));
       from += read;
     }
     closeSync(rest);
     renameSync(`${part}.new`, part);
   }
 
-  #describe(about: About, run?: TracedRun): void {
+  #writeMetadata(about: About, run?: TracedRun): void {
     const head = encodeSection(SECTION.about, 0, Buffer.from(JSON.stringify({ about, run })));
     this.#start = SIGNATURE.length + head.length;
-    this.#bytes(Buffer.concat([SIGNATURE, head]));
+    this.#writeBytes(Buffer.concat([SIGNATURE, head]));
   }
 
-  // Whole trials, in order.
+  // Writing whole trials, in order.
 
   addTrial(trial: Trial): void {
     this.#writesTrials = true;
     const index = this.#trials.length;
     const { observations } = trial;
-    const others = isRecorded(trial) ? besidesObservations(trial) : [];
+    const others = isRecorded(trial) ? collectUnobservedRows(trial) : [];
     observations.forEach((observation, number) => this.#addObservation(index, number, observation));
     for (const { link, heard, lost } of others)
       this.#addRows({ trial: index, observation: 0, link, life: -1, from: 0, until: 0 }, heard, lost);
     this.#trials.push(describeTrial(trial));
     for (const { heard, lost } of [...observations, ...others])
       this.#batchRows += heard.seq.length + lost.seq.length + ROWS_PER_PIECE;
-    if (this.#batchRows >= FULL_ROWS) this.#endBatch();
+    if (this.#batchRows >= FULL_BATCH_ROWS) this.#endBatch();
   }
 
-  /** What follows can be read without what came before. */
+  /** Ends the current batch, so that later trials can be read independently of it. */
   endBatch(): void {
     if (this.#batchRows > 0) this.#endBatch();
   }
 
   /**
-   * Adds all trials of another trace of the same run, without decoding them. Call it after `endBatch`.
-   * @returns false if that trace counts its links in another order
+   * Appends all trials of another trace of the same run, without decoding them. Call it after `endBatch`.
+   * @returns false, without writing anything, if the other trace numbers its links differently
    */
   append(trace: Buffer): boolean {
     const batches: Buffer[] = [];
@@ -142,50 +145,56 @@ export class TraceWriter {
       at = end;
     }
     if (!isDeepStrictEqual(links, [...this.#links.keys()])) return false;
-    for (const section of batches) this.#bytes(section);
+    for (const section of batches) this.#writeBytes(section);
     return true;
   }
 
-  // One trial of unknown length, heartbeat by heartbeat.
+  // Writing a single trial of unknown length, heartbeat by heartbeat.
 
-  /** Starts an observation. Returns its number for the other methods. */
+  /** Starts an observation. Returns the index that the other methods take. */
   startObservation(link: Link, from: Ms = 0): number {
     const heard = new HeartbeatRows();
     return this.#open.push({ link, from, heard, lost: new HeartbeatRows(), last: from, stalls: [] }) - 1;
   }
 
-  /** Call it in the order of arrival. */
+  /** Records a received heartbeat. Call it in arrival order. */
   heard(observation: number, seq: number, sentAt: Ms, at: Ms, incarnation = 0): void {
     const open = this.#open[observation]!;
-    checkNumber(seq);
-    checkNumber(incarnation);
+    assertUint32(seq);
+    assertUint32(incarnation);
     open.heard.push(seq, sentAt, at, incarnation);
     if (at > open.last) open.last = at;
     if (++this.#openRows === MAX_ROWS) this.#writeOpen();
   }
 
   lost(observation: number, seq: number, sentAt: Ms): void {
-    checkNumber(seq);
+    assertUint32(seq);
     this.#open[observation]!.lost.push(seq, sentAt, 0, 0);
     if (++this.#openRows === MAX_ROWS) this.#writeOpen();
   }
 
-  /** The observer did not run. Written with the next flush, in case the recording is killed before its observations end. */
+  /**
+   * Records a pause of the observer. The pause is written with the next flush, in case the process is killed
+   * before its observations end.
+   */
   paused(from: Ms, until: Ms): void {
     this.#pauses.push({ from, until });
   }
 
-  /** What really happened, and notes on the time axis. */
+  /** Writes ground-truth events and labels for the time axis. */
   events(events: { readonly truth?: readonly Truth[]; readonly marks?: readonly Mark[] }): void {
-    this.#json(SECTION.events, events);
+    this.#writeJson(SECTION.events, events);
   }
 
-  /** Call it after `flush`: it says that all heartbeats of this time are written. Replaces the span of the last call. */
+  /**
+   * Records the period that the trace covers, replacing the period of the previous call. Call it after
+   * `flush`, because it declares that all heartbeats of the period are written.
+   */
   listened(listened: Span, gone: readonly Gone[]): void {
-    this.#json(SECTION.events, { listened, ...(gone.length > 0 && { gone }) });
+    this.#writeJson(SECTION.events, { listened, ...(gone.length > 0 && { gone }) });
   }
 
-  /** Ends an observation. One that is never ended lasts until its last arrival. */
+  /** Ends an observation. An observation that is never ended lasts until its last arrival. */
   ended(observation: number, until: Ms, stalls: readonly Span[] = []): void {
     const open = this.#open[observation]!;
     open.stalls = stalls;
@@ -209,12 +218,12 @@ export class TraceWriter {
       this.#trials.push({ stalls: this.#open.map(({ stalls }) => stalls) });
     }
     if (this.#trials.length > 0) this.#endBatch();
-    this.#json(SECTION.end, { earlyStop });
+    this.#writeJson(SECTION.end, { earlyStop });
     this.#close();
     try {
       renameSync(`${this.#path}${PART}`, this.#path);
     } catch (error) {
-      throw unwritable(error, this.#path);
+      throw writeError(error, this.#path);
     }
   }
 
@@ -241,7 +250,7 @@ export class TraceWriter {
       if (open.heard.count + open.lost.count > 0) this.#addOpen(open, observation, undefined);
     });
     this.#writePieces();
-    if (this.#pauses.length > 0) this.#json(SECTION.events, { stalls: this.#pauses });
+    if (this.#pauses.length > 0) this.#writeJson(SECTION.events, { stalls: this.#pauses });
     this.#pauses = [];
   }
 
@@ -255,13 +264,13 @@ export class TraceWriter {
     if (until !== undefined) open.over = true;
   }
 
-  #addObservation(trial: number, observation: number, one: Observation): void {
-    const { link, life, from, until, heard, lost, opinions } = one;
-    this.#addRows({ trial, observation, link, life, from, until }, heard, lost, opinions);
+  #addObservation(trial: number, index: number, observation: Observation): void {
+    const { link, life, from, until, heard, lost, opinions } = observation;
+    this.#addRows({ trial, observation: index, link, life, from, until }, heard, lost, opinions);
   }
 
-  /** Splits the rows where the buffer is full. */
-  #addRows(place: Place, heard: Heard, lost: Lost, opinions?: Observation['opinions']): void {
+  /** Adds the rows of an observation, split into several pieces if they do not fit into the buffer. */
+  #addRows(place: PieceOwner, heard: Heard, lost: Lost, opinions?: Observation['opinions']): void {
     const link = this.#linkNumber(place.link);
     let nextHeard = 0;
     let nextLost = 0;
@@ -285,55 +294,58 @@ export class TraceWriter {
 
   #linkNumber(link: Link): number {
     const name = linkName(link);
-    const known = this.#links.get(name);
-    if (known !== undefined) return known;
+    const existing = this.#links.get(name);
+    if (existing !== undefined) return existing;
     this.#newLinks.push({ from: link.from, to: link.to });
     this.#links.set(name, this.#links.size);
     return this.#links.size - 1;
   }
 
   #writePieces(): void {
-    if (this.#newLinks.length > 0) this.#json(SECTION.links, this.#newLinks);
+    if (this.#newLinks.length > 0) this.#writeJson(SECTION.links, this.#newLinks);
     this.#newLinks = [];
     for (const { kind, rows, columns } of this.#pieces.take())
-      this.#section(kind, rows, Buffer.concat(columns.map(pack)));
+      this.#writeSection(kind, rows, Buffer.concat(columns.map(pack)));
   }
 
   #endBatch(): void {
     this.#writePieces();
-    this.#json(SECTION.trials, this.#trials);
+    this.#writeJson(SECTION.trials, this.#trials);
     this.#trials = [];
     this.#batchRows = 0;
   }
 
-  #json(kind: number, value: unknown): void {
-    this.#section(kind, 0, Buffer.from(JSON.stringify(value)));
+  #writeJson(kind: number, value: unknown): void {
+    this.#writeSection(kind, 0, Buffer.from(JSON.stringify(value)));
   }
 
-  #section(kind: number, rows: number, plain: Buffer): void {
-    this.#bytes(encodeSection(kind, rows, plain));
+  #writeSection(kind: number, rows: number, plain: Buffer): void {
+    this.#writeBytes(encodeSection(kind, rows, plain));
   }
 
-  #bytes(bytes: Buffer): void {
+  #writeBytes(bytes: Buffer): void {
     try {
       for (let written = 0; written < bytes.length; ) written += writeSync(this.#file, bytes, written);
     } catch (error) {
-      throw unwritable(error, this.#path);
+      throw writeError(error, this.#path);
     }
   }
 }
 
 function encodeSection(kind: number, rows: number, plain: Buffer): Buffer {
-  const body = zstdCompressSync(plain, FAST);
+  const body = zstdCompressSync(plain, ZSTD_OPTIONS);
   return Buffer.concat([encodeHead(kind, rows, body), body]);
 }
 
-/** @param path of the finished trace, for errors */
-function create(part: string, path: string): number {
+/**
+ * Creates the unfinished file and returns its descriptor.
+ * @param path the path of the finished trace, for error messages
+ */
+function createPartFile(part: string, path: string): number {
   try {
     return openSync(part, 'w');
   } catch (error) {
-    throw unwritable(error, path);
+    throw writeError(error, path);
   }
 }
 
@@ -342,14 +354,17 @@ interface OpenObservation {
   readonly from: Ms;
   readonly heard: HeartbeatRows;
   readonly lost: HeartbeatRows;
-  /** The last arrival. */
+  /** The time of the last arrival. */
   last: Ms;
   stalls: readonly Span[];
   over?: true;
 }
 
-/** The messages of a heartbeat pattern; without one, the heartbeats that no observer could receive. */
-function besidesObservations({ messages = [], unheard }: RecordedTrial): LinkMessages[] {
+/**
+ * Returns the rows that belong to no observation: a protocol's messages or, without a protocol, the
+ * heartbeats that no observer could receive.
+ */
+function collectUnobservedRows({ messages = [], unheard }: RecordedTrial): LinkMessages[] {
   return [...messages, ...unheard.map(({ link, ...lost }) => ({ link, heard: NOTHING_HEARD, lost }))];
 }
 
@@ -361,16 +376,16 @@ const NOTHING_HEARD: Heard = {
   sentAt: new Float64Array(0),
 };
 
-/** Throws unless the number fits into 32 bits. */
-function checkNumber(number: number): void {
+/** Throws unless the number is an unsigned 32-bit integer. */
+function assertUint32(number: number): void {
   if (number >>> 0 === number) return;
   throw new FlatlineError('invalid-value', `invalid sequence number ${number}`, {
     fix: 'use whole numbers from 0 to 4294967295',
   });
 }
 
-/** Which observation a piece belongs to. */
-interface Place {
+/** Identifies the observation that a piece belongs to. */
+interface PieceOwner {
   readonly trial: number;
   readonly observation: number;
   readonly link: Link;
@@ -379,19 +394,21 @@ interface Place {
   readonly until: Ms | undefined;
 }
 
-interface Part<T> {
+interface RowRange<T> {
   readonly columns: T;
   readonly from: number;
   readonly to: number;
 }
 
-/** Room for the rows of one section. */
+/** A buffer for one column of a section. */
 type Column = Float64Array<ArrayBuffer>;
 
-/** Columns of writers that are over: the next one need not wait for new memory. */
-const spare: Column[] = [];
+/** The column buffers of closed writers, which the next writer reuses instead of allocating. */
+const columnPool: Column[] = [];
 
-/** Pieces that are not in the file yet, in its units. See format.ts. */
+/**
+ * Buffers the pieces that have not been written yet, already converted to the file's units. See format.ts.
+ */
 class PieceBuffer {
   readonly #interval: number;
   #table: number[] = [];
@@ -419,79 +436,86 @@ class PieceBuffer {
   }
 
   add(
-    { trial, observation, life, from, until }: Place,
+    { trial, observation, life, from, until }: PieceOwner,
     link: number,
-    heard: Part<Heard>,
-    lost: Part<Lost>,
+    heard: RowRange<Heard>,
+    lost: RowRange<Lost>,
     opinions: Observation['opinions'] = [],
   ): void {
     if (this.#seq === NO_ROWS) this.#open();
-    const firstHeard = firstOf(heard);
-    const firstLost = firstOf(lost);
+    const firstHeard = getFirstHeartbeat(heard);
+    const firstLost = getFirstHeartbeat(lost);
     this.#addHeard(heard, firstHeard);
     this.#addLost(lost, firstLost);
-    const said = this.#addOpinions(opinions);
+    const opinionRows = this.#addOpinions(opinions);
     this.#table.push(
       trial,
       observation,
       link,
       life,
-      micros(from),
-      until === undefined ? -1 : micros(until),
+      toMicros(from),
+      until === undefined ? -1 : toMicros(until),
       heard.to - heard.from,
       firstHeard.seq,
       firstHeard.sent,
       lost.to - lost.from,
       firstLost.seq,
       firstLost.sent,
-      said,
+      opinionRows,
     );
   }
 
-  /** Many writers may be waiting for their first trial, and need no memory until then. */
+  /** Allocates the columns on first use, because many writers may be waiting for their first trial. */
   #open(): void {
-    const column = (): Column => spare.pop() ?? new Float64Array(MAX_ROWS);
-    [this.#seq, this.#sent, this.#delay] = [column(), column(), column()];
-    [this.#incarnation, this.#lostSeq, this.#lostSent] = [column(), column(), column()];
+    const column = (): Column => columnPool.pop() ?? new Float64Array(MAX_ROWS);
+    this.#seq = column();
+    this.#sent = column();
+    this.#delay = column();
+    this.#incarnation = column();
+    this.#lostSeq = column();
+    this.#lostSent = column();
   }
 
-  /** Call it once, at the end. */
+  /** Returns the columns to the pool. Call it only once, at the end. */
   close(): void {
     if (this.#seq === NO_ROWS) return;
-    spare.push(this.#seq, this.#sent, this.#delay, this.#incarnation, this.#lostSeq, this.#lostSent);
+    columnPool.push(this.#seq, this.#sent, this.#delay, this.#incarnation, this.#lostSeq, this.#lostSent);
   }
 
-  #addHeard({ columns: { seq, sentAt, at, incarnation }, from, to }: Part<Heard>, first: Sending): void {
+  #addHeard(
+    { columns: { seq, sentAt, at, incarnation }, from, to }: RowRange<Heard>,
+    first: SentHeartbeat,
+  ): void {
     let row = this.#heard;
     let { seq: lastSeq, sent: lastSent } = first;
-    // as if the row before the first had been the slot before it
+    // Start from an imaginary heartbeat one interval earlier, so that the first row has no deviation.
     lastSeq--;
     lastSent -= this.#interval;
     for (let i = from; i < to; i++) {
       const slot = seq[i]!;
-      const sent = micros(sentAt[i]!);
+      const sent = toMicros(sentAt[i]!);
       this.#seq[row] = slot - (lastSeq + 1);
       this.#sent[row] = sent - lastSent - this.#interval * (slot - lastSeq);
-      this.#delay[row] = micros(at[i]!) - sent;
+      this.#delay[row] = toMicros(at[i]!) - sent;
       row++;
       lastSeq = slot;
       lastSent = sent;
     }
-    for (let i = from, own = this.#heard; i < to; i++) {
+    for (let i = from, incarnationRow = this.#heard; i < to; i++) {
       const life = incarnation?.[i] ?? 0;
-      this.#incarnation[own++] = life;
+      this.#incarnation[incarnationRow++] = life;
       if (life > 0) this.#restarts = true;
     }
     this.#heard = row;
   }
 
-  #addLost({ columns: { seq, sentAt }, from, to }: Part<Lost>, first: Sending): void {
+  #addLost({ columns: { seq, sentAt }, from, to }: RowRange<Lost>, first: SentHeartbeat): void {
     let { seq: lastSeq, sent: lastSent } = first;
     lastSeq--;
     lastSent -= this.#interval;
     for (let i = from; i < to; i++) {
       const slot = seq[i]!;
-      const sent = micros(sentAt[i]!);
+      const sent = toMicros(sentAt[i]!);
       this.#lostSeq[this.#lost] = slot - (lastSeq + 1);
       this.#lostSent[this.#lost++] = sent - lastSent - this.#interval * (slot - lastSeq);
       lastSeq = slot;
@@ -499,33 +523,37 @@ class PieceBuffer {
     }
   }
 
-  /** Returns how many rows they have. */
+  /** Buffers opinion changes, and returns the number of rows added. */
   #addOpinions(opinions: Observation['opinions']): number {
     let count = 0;
     opinions.forEach((changes, candidate) => {
       count += changes.length;
-      for (const change of changes) this.#opinions.push(candidate, ...opinionRow(change));
+      for (const change of changes) this.#opinions.push(candidate, ...encodeOpinion(change));
     });
     return count;
   }
 
-  /** Removes everything. Returns the sections that hold it. */
+  /** Empties the buffer, and returns its content as sections to write. */
   take(): { kind: number; rows: number; columns: Float64Array[] }[] {
     const heard = this.#heard;
     const lost = this.#lost;
     const opinions = this.#opinions.length / OPINION_COLUMNS;
-    const rowsIn = (columns: readonly Float64Array[], rows: number): Float64Array[] =>
+    const firstRows = (columns: readonly Float64Array[], rows: number): Float64Array[] =>
       columns.map((column) => column.subarray(0, rows));
     const heardColumns = [this.#seq, this.#sent, this.#delay, ...(this.#restarts ? [this.#incarnation] : [])];
     const sections = [
-      { kind: SECTION.pieces, rows: this.count, columns: columnsOf(this.#table, PIECE_COLUMNS) },
+      { kind: SECTION.pieces, rows: this.count, columns: transposeToColumns(this.#table, PIECE_COLUMNS) },
       {
         kind: this.#restarts ? SECTION.heardRestarted : SECTION.heard,
         rows: heard,
-        columns: rowsIn(heardColumns, heard),
+        columns: firstRows(heardColumns, heard),
       },
-      { kind: SECTION.lost, rows: lost, columns: rowsIn([this.#lostSeq, this.#lostSent], lost) },
-      { kind: SECTION.opinions, rows: opinions, columns: columnsOf(this.#opinions, OPINION_COLUMNS) },
+      { kind: SECTION.lost, rows: lost, columns: firstRows([this.#lostSeq, this.#lostSent], lost) },
+      {
+        kind: SECTION.opinions,
+        rows: opinions,
+        columns: transposeToColumns(this.#opinions, OPINION_COLUMNS),
+      },
     ];
     this.#heard = 0;
     this.#lost = 0;
@@ -536,30 +564,33 @@ class PieceBuffer {
   }
 }
 
-/** A slot, and when its heartbeat was sent, in microseconds. */
-interface Sending {
+/** A heartbeat's sequence number and its send time in microseconds. */
+interface SentHeartbeat {
   readonly seq: number;
   readonly sent: number;
 }
 
-function firstOf({ columns: { seq, sentAt }, from, to }: Part<Lost>): Sending {
-  return from < to ? { seq: seq[from]!, sent: micros(sentAt[from]!) } : { seq: 0, sent: 0 };
+function getFirstHeartbeat({ columns: { seq, sentAt }, from, to }: RowRange<Lost>): SentHeartbeat {
+  return from < to ? { seq: seq[from]!, sent: toMicros(sentAt[from]!) } : { seq: 0, sent: 0 };
 }
 
-/** A suspicion that a timer noticed counts from then on, any other change from when the detector's rule says. */
-function opinionRow({ state, at, exact, late }: OpinionChange): number[] {
+/**
+ * Encodes an opinion change. A suspicion raised by a timer counts from when the timer fired. Any other change
+ * counts from the exact time given by the detector's rule, which `overdue` marks.
+ */
+function encodeOpinion({ state, at, exact, late }: OpinionChange): number[] {
   const overdue = late > 0 && at === exact ? 1 : 0;
-  return [STATES.indexOf(state), overdue, micros(exact + late), micros(late)];
+  return [STATES.indexOf(state), overdue, toMicros(exact + late), toMicros(late)];
 }
 
-function columnsOf(rows: readonly number[], width: number): Float64Array[] {
+function transposeToColumns(rows: readonly number[], width: number): Float64Array[] {
   const length = rows.length / width;
   return Array.from({ length: width }, (_, column) =>
     Float64Array.from({ length }, (__, row) => rows[row * width + column]!),
   );
 }
 
-function micros(ms: Ms): number {
+function toMicros(ms: Ms): number {
   return Math.round(1000 * ms);
 }
 
@@ -577,6 +608,6 @@ export function refuseOverwrite(path: string, force: boolean | undefined): void 
   });
 }
 
-function unwritable(error: unknown, path: string): FlatlineError {
+function writeError(error: unknown, path: string): FlatlineError {
   return writeFailed('cannot write the trace', error, path, 'choose an existing, writable directory');
 }

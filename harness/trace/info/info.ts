@@ -1,4 +1,4 @@
-/** Statistics of a trace: losses, gaps, delays, and whether the nominal interval is right. */
+/** Computes the statistics of a trace: losses, gaps, delays, and whether the nominal interval is right. */
 import { linkName, type Ms } from '../../base/model.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
 import type { Histogram } from '../../base/stats/histogram.ts';
@@ -10,73 +10,88 @@ import { type About, observationsIn, type Trace, type Truth } from '../trace.ts'
 import { marksIn, truthIn } from '../trial.ts';
 import { type LinkInfo, LinkTally, SilencesOverTime } from './link.ts';
 
-/** Number of columns in the histogram, and of slices in `worst`. */
+/** The number of bins in the gap histogram, and of time slices in `LinkInfo.worst`. */
 export const COLUMNS = 64;
-/** A measured interval that differs by more gets a note. */
+/** A note is added if the measured interval differs from the nominal interval by more than this fraction. */
 const INTERVAL_TOLERANCE = 0.005;
-/** A common window size, to show what a wrong interval does to detectors that average. */
+/** A typical window size, used to illustrate how a wrong interval affects detectors that average. */
 const COMMON_WINDOW = 1000;
-/** Gaps below this share of the interval go into the first column. */
-const SHORTEST_GAP = 0.01;
+/** Gaps shorter than this fraction of the interval go into the first histogram bin. */
+const MIN_GAP_FRACTION = 0.01;
 
-const CUT =
+const ENDED_EARLY_NOTE =
   'the watch logged events after its last trace ended, so durations run until the last event; peers may have been silent for longer';
 
 export interface TraceInfo {
   readonly about: About;
   readonly unfinished: boolean;
-  /** The number of trials. They share one time axis. */
+  /** The number of trials. All trials share one time axis. */
   readonly trials: number;
   readonly from: Ms;
   readonly until: Ms;
-  /** Of a watch: when it recorded nothing, by the clock of its machine, in ms since 1970. */
+  /**
+   * The periods in which `flatline watch` recorded nothing, in ms since 1970 on its machine's clock. Absent
+   * for other traces.
+   */
   readonly notRecorded?: readonly Span[];
   readonly truth: { readonly [cause in Truth['cause']]: number };
   readonly marks: number;
-  /** Number of candidates with recorded opinions. */
+  /** The number of candidates with recorded opinions. */
   readonly opinions: number;
-  /** All links combined. */
+  /** The statistics of all links combined. */
   readonly all: LinkInfo;
   readonly links: readonly LinkInfo[];
-  /** Gaps between arrivals. Columns are equally wide on a log scale; the first includes all shorter gaps. */
+  /**
+   * The histogram of gaps between arrivals. Bins are equally wide on a log scale, and the first bin includes
+   * all shorter gaps.
+   */
   readonly histogram: readonly { readonly from: Ms; readonly until: Ms; readonly count: number }[];
-  /** Caveats when using the trace. */
+  /** Caveats for users of the trace. */
   readonly notes: readonly string[];
 }
 
-/** @param told when the watch that has recorded it told its last event, in ms since 1970 */
-export function infoOf(stored: Trace, told?: number): TraceInfo {
+/**
+ * Computes the statistics that `flatline trace info` shows.
+ * @param lastEventAt when the watch that recorded the trace logged its last event, in ms since 1970
+ */
+export function infoOf(stored: Trace, lastEventAt?: number): TraceInfo {
   const recording = stored.about.watched ? oneRecording(stored) : undefined;
   const trace = recording ?? stored;
   const { about, trials, unfinished } = trace;
-  const dateOf = (at: Ms): number => about.startedAt! + clockTime(recording!.clock, at);
-  // the trace of an earlier version ends with its last heartbeat
-  const unnoted = recording && told !== undefined ? Math.max(0, told - dateOf(recording.end)) : 0;
-  const isCut = unnoted > about.interval;
-  const watched = recording && { gaps: gapsIn(recording), end: recording.end + (isCut ? unnoted : 0) };
+  const toDate = (at: Ms): number => about.startedAt! + clockTime(recording!.clock, at);
+  // A trace from an earlier version ends at its last heartbeat, so the watch may have run for longer.
+  const unloggedTime =
+    recording && lastEventAt !== undefined ? Math.max(0, lastEventAt - toDate(recording.end)) : 0;
+  const hasEndedEarly = unloggedTime > about.interval;
+  const watched = recording && {
+    gaps: gapsIn(recording),
+    end: recording.end + (hasEndedEarly ? unloggedTime : 0),
+  };
   const observations = observationsIn(trace);
   const from = observations.reduce(
-    (least, observation) => Math.min(least, observation.from),
+    (earliest, observation) => Math.min(earliest, observation.from),
     Number.POSITIVE_INFINITY,
   );
   const until = observations.reduce(
-    (most, observation) => Math.max(most, observation.until),
+    (latest, observation) => Math.max(latest, observation.until),
     watched?.end ?? Number.NEGATIVE_INFINITY,
   );
-  const tallyOf = (name: string): LinkTally =>
+  const createTally = (name: string): LinkTally =>
     new LinkTally(name, about, new SilencesOverTime(from, until, COLUMNS), watched);
-  const combined = tallyOf('all links');
-  const links = [...Map.groupBy(observations, ({ link }) => linkName(link))].map(([name, ofLink]) => {
-    const tally = tallyOf(name);
-    for (const observation of ofLink) tally.add(observation);
-    combined.merge(tally);
-    return tally.info();
-  });
-  // the median: senders may have different intervals, and a mean would match none of them
+  const combined = createTally('all links');
+  const links = [...Map.groupBy(observations, ({ link }) => linkName(link))].map(
+    ([name, linkObservations]) => {
+      const tally = createTally(name);
+      for (const observation of linkObservations) tally.add(observation);
+      combined.merge(tally);
+      return tally.info();
+    },
+  );
+  // Use the median, because senders may have different intervals and a mean would match none of them.
   const intervals = links.flatMap(({ interval }) => interval ?? []).sort((a, b) => a - b);
   const all = { ...combined.info(), interval: intervals[intervals.length >>> 1] ?? null };
   const truth = trials.flatMap(truthIn);
-  const count = (cause: Truth['cause']): number => truth.filter((one) => one.cause === cause).length;
+  const count = (cause: Truth['cause']): number => truth.filter((event) => event.cause === cause).length;
   return {
     about,
     unfinished,
@@ -85,25 +100,29 @@ export function infoOf(stored: Trace, told?: number): TraceInfo {
     until: observations.length > 0 ? until : 0,
     ...(watched &&
       about.startedAt !== undefined && {
-        notRecorded: watched.gaps.map((gap) => ({ from: dateOf(gap.from), until: dateOf(gap.until) })),
+        notRecorded: watched.gaps.map((gap) => ({ from: toDate(gap.from), until: toDate(gap.until) })),
       }),
     truth: { crash: count('crash'), stall: count('stall'), partition: count('partition') },
     marks: sumBy(trials, (trial) => marksIn(trial).length),
     opinions: new Set(observations.flatMap(({ opinions }) => [...opinions.keys()])).size,
     all,
     links,
-    histogram: histogramOf(combined.gaps, about.interval),
-    notes: [...damageNotes(trace.damaged), ...(isCut ? [CUT] : []), ...notesOf(about, unfinished, links)],
+    histogram: buildGapHistogram(combined.gaps, about.interval),
+    notes: [
+      ...damageNotes(trace.damaged),
+      ...(hasEndedEarly ? [ENDED_EARLY_NOTE] : []),
+      ...buildNotes(about, unfinished, links),
+    ],
   };
 }
 
-function histogramOf(gaps: Histogram, interval: Ms): TraceInfo['histogram'] {
+function buildGapHistogram(gaps: Histogram, interval: Ms): TraceInfo['histogram'] {
   if (gaps.count === 0) return [];
-  const least = Math.max(gaps.min, SHORTEST_GAP * interval);
-  // above 1, so that columns have a width even if all gaps are equal
-  const ratio = Math.max(gaps.max / least, 1.001) ** (1 / COLUMNS);
-  const edges = Array.from({ length: COLUMNS + 1 }, (_, i) => least * ratio ** i);
-  // open ends, so that rounding errors never drop the shortest or longest gap
+  const lowestEdge = Math.max(gaps.min, MIN_GAP_FRACTION * interval);
+  // Keep the ratio above 1, so that the bins have a width even if all gaps are equal.
+  const ratio = Math.max(gaps.max / lowestEdge, 1.001) ** (1 / COLUMNS);
+  const edges = Array.from({ length: COLUMNS + 1 }, (_, i) => lowestEdge * ratio ** i);
+  // The outer bins are open-ended, so that rounding errors never drop the shortest or longest gap.
   const counts = gaps.countsBetween([
     Number.NEGATIVE_INFINITY,
     ...edges.slice(1, -1),
@@ -112,7 +131,7 @@ function histogramOf(gaps: Histogram, interval: Ms): TraceInfo['histogram'] {
   return counts.map((count, i) => ({ from: edges[i]!, until: edges[i + 1]!, count }));
 }
 
-function notesOf(
+function buildNotes(
   { interval, sendTimes, clocksOff }: About,
   unfinished: boolean,
   links: readonly LinkInfo[],
@@ -129,19 +148,26 @@ function notesOf(
       'send times are unknown, so delays cannot be measured and detection times exclude the network delay',
     );
   }
-  // a wrong clock changes the measured interval, too
-  const off = links.filter(
+  // Skip this note if there were clock faults, because they also change the measured interval.
+  const deviating = links.filter(
     (link) => !clocksOff && Math.abs((link.interval ?? interval) / interval - 1) > INTERVAL_TOLERANCE,
   );
-  const [worst] = off.sort((a, b) => Math.abs(b.interval! - interval) - Math.abs(a.interval! - interval));
-  if (worst) notes.push(intervalNote(interval, worst, off.length, links.length));
+  const [worst] = deviating.sort(
+    (a, b) => Math.abs(b.interval! - interval) - Math.abs(a.interval! - interval),
+  );
+  if (worst) notes.push(formatIntervalNote(interval, worst, deviating.length, links.length));
   return notes;
 }
 
-function intervalNote(nominal: Ms, { link, interval }: LinkInfo, off: number, links: number): string {
+function formatIntervalNote(
+  nominal: Ms,
+  { link, interval }: LinkInfo,
+  deviatingCount: number,
+  links: number,
+): string {
   const error = Math.abs(interval! - nominal);
   const side = interval! > nominal ? 'early' : 'late';
   const where = links === 1 ? '' : ` on ${link}`;
-  const others = off > 1 ? ` (${off - 1} more of the ${links} links also differ)` : '';
+  const others = deviatingCount > 1 ? ` (${deviatingCount - 1} more of the ${links} links also differ)` : '';
   return `the measured interval is ${formatDurationFiveDigits(interval!)}${where}, not ${formatDurationFiveDigits(nominal)}${others}. A detector configured for ${formatDurationFiveDigits(nominal)} expects each heartbeat ${formatDuration(error)} ${side}, or ${formatDuration((error * COMMON_WINDOW) / 2)} ${side} if it averages over ${COMMON_WINDOW} heartbeats`;
 }

@@ -1,4 +1,4 @@
-/** Statistics of one link, or of several combined: losses, gaps, delays. */
+/** Computes the loss, gap and delay statistics of one link, or of several links combined. */
 import { linkName, type Ms } from '../../base/model.ts';
 import { Histogram } from '../../base/stats/histogram.ts';
 import { wilsonInterval } from '../../base/stats/intervals.ts';
@@ -6,10 +6,10 @@ import { difference, intersection, type Span, total } from '../timeline.ts';
 import { type About, FreshnessFilter, type Observation } from '../trace.ts';
 import { type Burst, BurstCounter, Rhythm } from './regularity.ts';
 
-/** Counts gaps longer than this many intervals. */
-const LONG_GAPS = [2, 5, 10, 100] as const;
+/** Gaps longer than each of these multiples of the heartbeat interval are counted. */
+const LONG_GAP_INTERVALS = [2, 5, 10, 100] as const;
 /** Times are whole microseconds, so smaller differences are rounding errors. */
-const ROUNDING: Ms = 0.0005;
+const ROUNDING_ERROR_MS: Ms = 0.0005;
 
 const NO_COUNTS = {
   observations: 0,
@@ -21,7 +21,7 @@ const NO_COUNTS = {
   restarts: 0,
 };
 
-/** Fields are null without values. */
+/** Summary statistics of a set of durations. The nullable fields are null if the set is empty. */
 export interface Statistics {
   readonly count: number;
   readonly mean: Ms | null;
@@ -32,25 +32,25 @@ export interface Statistics {
   readonly p99: Ms | null;
   readonly p999: Ms | null;
   readonly max: Ms | null;
-  /** There are so many values that quantiles are accurate to 0.1 % only. */
+  /** Whether there were so many values that they were binned, which makes quantiles accurate to only 0.1%. */
   readonly binned: boolean;
 }
 
 export interface LinkInfo {
   readonly link: string;
-  /** One per life of the observer. */
+  /** The number of observations, one per incarnation of the observer. */
   readonly observations: number;
   readonly observedTime: Ms;
   readonly heartbeats: {
     readonly sent: number;
     readonly heard: number;
     readonly lost: number;
-    /** Arrived after a later heartbeat. */
+    /** The number of reordered heartbeats, which arrived after a later heartbeat. */
     readonly stale: number;
     readonly duplicates: number;
     readonly restarts: number;
   };
-  /** Share of sent heartbeats, with Wilson's 95 % interval. */
+  /** The fraction of sent heartbeats that were lost, with its 95% Wilson interval. Null if none were sent. */
   readonly loss: { readonly value: number; readonly low: number; readonly high: number } | null;
   readonly bursts: {
     readonly count: number;
@@ -58,23 +58,30 @@ export interface LinkInfo {
     readonly longest: readonly Burst[];
     readonly lengths: Readonly<BurstCounter['lengths']>;
   };
-  /** Between arrivals, without stale and duplicate heartbeats, which detectors ignore. */
+  /**
+   * The gaps between arrivals. Reordered and duplicate heartbeats are excluded, because detectors ignore
+   * them.
+   */
   readonly gaps: Statistics & {
     readonly beyond: readonly { readonly intervals: number; readonly count: number }[];
-    /** Of each gap with the previous one; see `Rhythm`. */
+    /** The correlation of each gap with the previous gap; see `Rhythm`. */
     readonly correlation: number | null;
   };
-  /** Time between the last arrival and the end of the observation, or of the recording of a watch. */
+  /**
+   * The time from the last arrival to the end of the observation or, for a watch, to the end of the trace.
+   */
   readonly silentAtEnd: Ms | null;
-  /** null if send times are unknown. */
+  /** The one-way delays. Null if send times are unknown. */
   readonly delays: Statistics | null;
   /** The measured heartbeat interval. */
   readonly interval: Ms | null;
-  /** The longest silence in each slice of the trace; null without an observer. */
+  /**
+   * The longest silence in each time slice of the trace. Null for a slice in which the link was not observed.
+   */
   readonly worst: readonly (Ms | null)[];
 }
 
-/** Of the recording of a watch. */
+/** The recording gaps and the end time of a trace from `flatline watch`. */
 export interface Watched {
   readonly gaps: readonly Span[];
   readonly end: Ms;
@@ -88,11 +95,11 @@ export class LinkTally {
   readonly #silences: SilencesOverTime;
   readonly #watched: Watched | undefined;
   readonly #delays = new Histogram();
-  readonly #beyond: number[] = LONG_GAPS.map(() => 0);
+  readonly #beyond: number[] = LONG_GAP_INTERVALS.map(() => 0);
   readonly #bursts = new BurstCounter();
   readonly #rhythm: Rhythm;
   readonly #counts = { ...NO_COUNTS };
-  /** How long the observation that ended last was silent at its end. */
+  /** The silence at the end of the observation that ended last. */
   #silentAtEnd: Ms | undefined;
   #lastEnd: Ms = Number.NEGATIVE_INFINITY;
 
@@ -126,13 +133,16 @@ export class LinkTally {
     this.#addSilence(last ?? from, until);
   }
 
-  /** As far as somebody listened. */
+  /** Adds a silence, without the parts that fall into gaps in the recording. */
   #addSilence(from: Ms, until: Ms): void {
     const parts = this.#watched ? difference([{ from, until }], this.#watched.gaps) : [{ from, until }];
     for (const part of parts) this.#silences.add(part.from, part.until);
   }
 
-  /** Returns the last arrival that was neither stale nor a duplicate. */
+  /**
+   * Adds the arrivals of one observation. Returns the time of the last arrival that was neither reordered nor
+   * a duplicate.
+   */
   #addArrivals({ at, seq, sentAt, incarnation }: Observation['heard']): Ms | undefined {
     const filter = new FreshnessFilter();
     const seen = new Map<number, SeenSlots>();
@@ -148,15 +158,15 @@ export class LinkTally {
       const now = at[i]!;
       const slot = seq[i]!;
       const sent = sentAt[i]!;
-      const lived = incarnation?.[i] ?? 0;
-      if (lived !== life) {
-        life = lived;
+      const rowIncarnation = incarnation?.[i] ?? 0;
+      if (rowIncarnation !== life) {
+        life = rowIncarnation;
         slots = seen.get(life) ?? new SeenSlots();
         seen.set(life, slots);
       }
       const first = slots.add(slot);
       if (timed && first) this.#delays.add(now - sent);
-      const freshness = filter.judge(lived, slot);
+      const freshness = filter.judge(rowIncarnation, slot);
       if (freshness === 'stale') {
         this.#counts[first ? 'stale' : 'duplicates']++;
         continue;
@@ -169,7 +179,7 @@ export class LinkTally {
       while (gap < gaps.length && gaps[gap]!.until <= now) gap++;
       if (last !== undefined && gap === before) this.#addGap(last, now);
       else if (last !== undefined) {
-        // nobody knows what came while nothing was recorded
+        // The recording has a gap here, so other heartbeats may have arrived in between.
         this.#addSilence(last, now);
         rhythm.restart();
       }
@@ -183,7 +193,11 @@ export class LinkTally {
   #addGap(from: Ms, until: Ms): void {
     const gap = until - from;
     this.gaps.add(gap);
-    for (let i = 0; i < LONG_GAPS.length && gap > LONG_GAPS[i]! * this.#interval + ROUNDING; i++)
+    for (
+      let i = 0;
+      i < LONG_GAP_INTERVALS.length && gap > LONG_GAP_INTERVALS[i]! * this.#interval + ROUNDING_ERROR_MS;
+      i++
+    )
       this.#beyond[i]!++;
     this.#silences.add(from, until);
   }
@@ -210,22 +224,22 @@ export class LinkTally {
       observedTime,
       heartbeats: { sent, ...counts },
       loss: sent === 0 ? null : { value: counts.lost / sent, ...wilsonInterval(counts.lost, sent) },
-      bursts: { count, mean: finite(mean), longest, lengths },
+      bursts: { count, mean: finiteOrNull(mean), longest, lengths },
       gaps: {
-        ...spreadOf(this.gaps),
-        beyond: LONG_GAPS.map((intervals, i) => ({ intervals, count: this.#beyond[i]! })),
+        ...summarise(this.gaps),
+        beyond: LONG_GAP_INTERVALS.map((intervals, i) => ({ intervals, count: this.#beyond[i]! })),
         correlation: this.#rhythm.correlation ?? null,
       },
       silentAtEnd: roundToMicros(this.#silentAtEnd ?? Number.NaN),
-      delays: this.#sendTimes === 'unknown' ? null : spreadOf(this.#delays),
+      delays: this.#sendTimes === 'unknown' ? null : summarise(this.#delays),
       interval: this.#rhythm.interval ?? null,
       worst: this.#silences.worst,
     };
   }
 }
 
-function spreadOf(values: Histogram): Statistics {
-  const at = (share: number): number | null => roundToMicros(values.quantile(share));
+function summarise(values: Histogram): Statistics {
+  const at = (fraction: number): number | null => roundToMicros(values.quantile(fraction));
   return {
     count: values.count,
     mean: roundToMicros(values.mean),
@@ -241,14 +255,14 @@ function spreadOf(values: Histogram): Statistics {
 }
 
 function roundToMicros(ms: Ms): Ms | null {
-  return finite(Math.round(1000 * ms) / 1000);
+  return finiteOrNull(Math.round(1000 * ms) / 1000);
 }
 
-function finite(value: number): number | null {
+function finiteOrNull(value: number): number | null {
   return Number.isFinite(value) ? value : null;
 }
 
-/** The longest silence in each slice of time. */
+/** Tracks the longest silence in each time slice. */
 export class SilencesOverTime {
   readonly #from: Ms;
   readonly #slice: Ms;
@@ -260,13 +274,13 @@ export class SilencesOverTime {
     this.#worst = new Float64Array(slices).fill(Number.NaN);
   }
 
-  /** A silence counts with its full length in every slice that it touches. */
+  /** Adds a silence, which counts with its full length in every slice that it touches. */
   add(from: Ms, until: Ms): void {
     const end = this.#worst.length - 1;
     const last = Math.min(end, Math.floor((until - this.#from) / this.#slice));
     const first = Math.min(last, Math.floor((from - this.#from) / this.#slice));
     for (let i = Math.max(0, first); i <= last; i++) {
-      // also true for NaN, the initial value
+      // The negated comparison is also true for NaN, the initial value.
       if (!(this.#worst[i]! >= until - from)) this.#worst[i] = until - from;
     }
   }
@@ -277,7 +291,7 @@ export class SilencesOverTime {
     });
   }
 
-  /** null for slices without an observer. */
+  /** The longest silence in each slice, or null for a slice that was not observed. */
   get worst(): (Ms | null)[] {
     return [...this.#worst].map((worst) => roundToMicros(worst));
   }
@@ -285,13 +299,13 @@ export class SilencesOverTime {
 
 const PAGE_BITS = 16;
 
-/** A set of slots: one bit per slot, in pages, because slots can be far apart. */
+/** A set of sequence numbers. The bitmap is split into pages, because the numbers can be far apart. */
 export class SeenSlots {
   readonly #pages = new Map<number, Uint8Array>();
   #pageNumber = -1;
   #page: Uint8Array = new Uint8Array(0);
 
-  /** Returns whether the slot is new. */
+  /** Adds a sequence number, and returns whether it is new. */
   add(seq: number): boolean {
     const number = seq >>> PAGE_BITS;
     if (number !== this.#pageNumber) this.#openPage(number);

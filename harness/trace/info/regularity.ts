@@ -1,15 +1,20 @@
-/** Patterns in the heartbeats of a link: how regular they are, and whether losses come in bursts. */
+/** Measures how regular the heartbeats of a link are, and whether losses come in bursts. */
 import type { Ms } from '../../base/model.ts';
 import type { Lost } from '../trace.ts';
 
-/** In intervals. Longer gaps are outages, shorter ones the queue after an outage. Both would dominate the correlation. */
+/**
+ * The range of gaps, in heartbeat intervals, that enter the correlation. Longer gaps are outages, and shorter
+ * gaps are the backlog after an outage. Both would dominate the correlation.
+ */
 const ORDINARY_GAP = { min: 0.2, max: 5 };
 const MIN_PAIRS = 30;
-/** With fewer slots, random delays distort the measured interval. */
+/**
+ * The fewest scheduled heartbeats from which the interval is measured. With fewer, random delays distort it.
+ */
 const MIN_SLOTS = 50;
 
-/** Regression of two columns, one pair at a time. */
-class Pairs {
+/** Computes a linear regression incrementally, one (x, y) pair at a time. */
+class LinearRegression {
   n = 0;
   #x = 0;
   #y = 0;
@@ -26,7 +31,7 @@ class Pairs {
     this.#xy += x * y;
   }
 
-  merge(other: Pairs): void {
+  merge(other: LinearRegression): void {
     this.n += other.n;
     this.#x += other.#x;
     this.#y += other.#y;
@@ -46,33 +51,36 @@ class Pairs {
   }
 }
 
-/** Measures the sender's interval, and how gaps between arrivals depend on each other. */
+/** Estimates the sender's heartbeat interval, and the correlation between consecutive gaps. */
 export class Rhythm {
   readonly #interval: Ms;
-  /** Each gap with the previous one. */
-  readonly #neighbours = new Pairs();
-  /** Each slot of this life with its deviation from the nominal schedule. */
-  #drift = new Pairs();
+  /** The regression of each gap on the previous gap. */
+  readonly #neighbours = new LinearRegression();
+  /**
+   * The regression of the deviation from the nominal schedule on the sequence number, in the current
+   * incarnation.
+   */
+  #drift = new LinearRegression();
   #first = { seq: 0, time: 0 };
   #last = { seq: Number.NaN, at: Number.NaN, gap: Number.NaN };
-  /** Of the sender's longest life. */
+  /** The length and measured interval of the sender's longest incarnation. */
   #longest = { slots: 0, interval: Number.NaN };
 
   constructor(interval: Ms) {
     this.#interval = interval;
   }
 
-  /** Call it before the first heartbeat of a new life of the sender. */
+  /** Starts a new incarnation of the sender. Call it before that incarnation's first heartbeat. */
   restart(): void {
     this.#endLife();
-    this.#drift = new Pairs();
+    this.#drift = new LinearRegression();
     this.#last = { seq: Number.NaN, at: Number.NaN, gap: Number.NaN };
   }
 
   /**
-   * Adds heartbeats in order, without stale and duplicate ones.
-   * @param at arrival
-   * @param time shows the sender's schedule: its timestamp, or the arrival without one
+   * Adds the next heartbeat. The caller must leave out reordered and duplicate heartbeats.
+   * @param at the arrival time
+   * @param time the send time, or the arrival time if the sender gives no timestamp
    */
   add(seq: number, at: Ms, time: Ms): void {
     const last = this.#last;
@@ -82,7 +90,7 @@ export class Rhythm {
     const gap = at - last.at;
     const intervals = gap / this.#interval;
     const ordinary = seq === last.seq + 1 && intervals >= ORDINARY_GAP.min && intervals <= ORDINARY_GAP.max;
-    // subtracting the interval keeps the squares small, and so exact
+    // Subtracting the interval keeps the squares small, which preserves precision.
     if (ordinary && !Number.isNaN(last.gap)) {
       this.#neighbours.add(last.gap - this.#interval, gap - this.#interval);
     }
@@ -98,23 +106,23 @@ export class Rhythm {
     if (other.#longest.slots > this.#longest.slots) this.#longest = other.#longest;
   }
 
-  /** The mean interval; undefined with too few slots. */
+  /** The measured mean interval. Undefined if there are too few heartbeats. */
   get interval(): Ms | undefined {
     this.#endLife();
     return this.#longest.slots < MIN_SLOTS ? undefined : this.#longest.interval;
   }
 
   /**
-   * Correlation of each gap with the previous one, in [−1, 1]. On a fixed schedule it is −1/2, because a late heartbeat makes one
-   * gap longer and the next one shorter. It is about 0 for a sender that sleeps for an interval after each heartbeat. Undefined
-   * with too few gaps, or if all are equal.
+   * The correlation of each gap with the previous gap, in [−1, 1]. On a fixed schedule it is −1/2, because a
+   * late heartbeat makes one gap longer and the next shorter. It is about 0 for a sender that sleeps for an
+   * interval after each heartbeat. Undefined if there are too few gaps, or if all are equal.
    */
   get correlation(): number | undefined {
     const { n, correlation } = this.#neighbours;
     return n < MIN_PAIRS || Number.isNaN(correlation) ? undefined : correlation;
   }
 
-  /** Keeps the interval of the current life if it is the longest. */
+  /** Keeps the interval of the current incarnation if that incarnation is the longest so far. */
   #endLife(): void {
     const slots = this.#last.seq - this.#first.seq;
     if (slots > this.#longest.slots) {
@@ -123,24 +131,24 @@ export class Rhythm {
   }
 }
 
-/** Consecutive heartbeats that were lost. */
+/** A run of consecutive lost heartbeats. */
 export interface Burst {
   readonly link: string;
-  /** Number of heartbeats. */
+  /** The number of lost heartbeats. */
   readonly length: number;
-  /** The first one. */
+  /** The sequence number of the first lost heartbeat. */
   readonly seq: number;
   readonly sentAt: Ms;
 }
 
-const MAX_LISTED = 5;
+const MAX_LISTED_BURSTS = 5;
 
 export class BurstCounter {
   count = 0;
   #heartbeats = 0;
-  /** Longest first. */
+  /** The longest bursts, in descending order of length. */
   longest: readonly Burst[] = [];
-  /** Number of bursts by length: index n counts lengths up to 2^n. */
+  /** The number of bursts by length. Index n counts lengths above 2^(n−1) and up to 2^n. */
   readonly #lengths: number[] = [];
 
   add(link: string, lost: Lost): void {
@@ -164,7 +172,7 @@ export class BurstCounter {
     this.#list(other.longest);
   }
 
-  /** NaN without bursts. */
+  /** The mean burst length, or NaN if there are no bursts. */
   get mean(): number {
     return this.#heartbeats / this.count;
   }
@@ -182,18 +190,18 @@ export class BurstCounter {
     const power = Math.ceil(Math.log2(burst.length));
     for (let i = this.#lengths.length; i <= power; i++) this.#lengths.push(0);
     this.#lengths[power]!++;
-    const shortest = this.longest[MAX_LISTED - 1]?.length ?? 0;
+    const shortest = this.longest[MAX_LISTED_BURSTS - 1]?.length ?? 0;
     if (burst.length > shortest) this.#list([burst]);
   }
 
   #list(more: readonly Burst[]): void {
     this.longest = [...this.longest, ...more]
       .sort((a, b) => b.length - a.length || a.sentAt - b.sentAt)
-      .slice(0, MAX_LISTED);
+      .slice(0, MAX_LISTED_BURSTS);
   }
 }
 
-/** Row numbers sorted by send time. An imported trace may have lost heartbeats in any order. */
+/** Returns the row indexes sorted by send time. An imported trace may list lost heartbeats in any order. */
 function orderBySending({ sentAt }: Lost): Uint32Array {
   const rows = Uint32Array.from(sentAt, (_, i) => i);
   const sorted = sentAt.every((at, i) => i === 0 || at >= sentAt[i - 1]!);

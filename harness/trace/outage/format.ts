@@ -1,72 +1,88 @@
-/** The recording of a cluster that ran already, and that its user broke again and again. Its writes are in a journal beside it. */
+/**
+ * The files that `flatline outage` saves when it repeatedly injects a fault into a running cluster: a list of
+ * tries, and a journal of writes next to it.
+ */
 import type { Ms } from '../../base/model.ts';
 import { SHORTEST_OUTAGE } from '../writes.ts';
 
 export const WRITES_JOURNAL = 'writes.journal';
 export const TRIES_FILE = 'tries.json';
 
-/** Asynchronous replication can lose writes that were acknowledged this shortly before a fault. Older ones must survive it. */
+/**
+ * Asynchronous replication can lose writes that were acknowledged within this time before a fault, but older
+ * writes must survive. A judgement call: a longer grace period would hide real data loss.
+ */
 export const REPLICATION_GRACE: Ms = 1000;
 
-/** Identifies the first `records` records of a journal. */
+/** The SHA-256 checksum of the first `records` records of a journal. */
 export interface JournalChecksum {
   readonly records: number;
   readonly sha256: string;
 }
 
-/** All times are those of the journal. */
+/** The content of `tries.json`. All times use the clock of the writes journal. */
 export interface RecordedTries {
-  /** Time from one write to the next. */
+  /** The time between two writes. */
   readonly pace: Ms;
-  /** How long a client waits for an answer. */
+  /** How long the client waits for a response. */
   readonly patience: Ms;
-  /** When the cluster was well for the first time. */
+  /** When the cluster first became healthy. */
   readonly well: Ms;
   readonly tries: readonly RecordedTry[];
   readonly milestones: readonly Milestone[];
   readonly end: Ms;
-  /** Why writes failed, and how many of them: the most frequent ones. */
+  /** The most frequent reasons why writes failed, each with its count. */
   readonly reasons: readonly (readonly [why: string, count: number])[];
   /** Why the last attempt to read the writes back failed. Absent if it succeeded, or if these writes cannot be read back at all. */
   readonly readFailure?: string;
-  /** Absent in recordings of flatline 0.3.0. */
+  /** The checksum of the writes journal. Absent in measurements from flatline 0.3.0. */
   readonly journal?: JournalChecksum;
 }
 
 export interface RecordedTry {
-  /** Index of the command that came before it; 0 without any. */
+  /** The index of the `--before` command that ran before this try, or 0 if there is none. */
   readonly setting: number;
-  /** When the command that breaks began, and when it had ended. */
+  /** When the `--break` command started. `broken` is when it finished. */
   readonly struck: Ms;
   readonly broken: Ms;
-  /** When the command that heals began. */
+  /** When the `--heal` command started. Absent if there is no such command. */
   readonly healed?: Ms;
   readonly end: Ms;
-  /** Set if flatline waited for a recovery in vain. Recordings of flatline 0.3.0 never have it. */
+  /**
+   * Set if flatline gave up waiting for the cluster to recover. Never set in measurements from flatline
+   * 0.3.0.
+   */
   readonly gaveUp?: GaveUp;
-  /** The user stopped the measurement before this try was over. */
+  /** Set if the user stopped the measurement before this try was over. */
   readonly isInterrupted?: true;
 }
 
 export interface GaveUp {
   /**
-   * `down`: outages went on. `partial`: some writes kept failing. `discarding`: writes were acknowledged, but no longer stored. `relapsed`: the
-   * cluster had recovered, and failed again before the next try.
+   * The state of the cluster when flatline gave up. `down`: outages continued. `partial`: some writes kept
+   * failing. `discarding`: writes were acknowledged but not stored. `relapsed`: the cluster recovered, and
+   * failed again before the next try.
    */
   readonly state: 'down' | 'partial' | 'discarding' | 'relapsed';
   readonly at: Ms;
 }
 
-/** What a log says that matters to clients. */
+/**
+ * A line in a system's log that marks a step of the failover: the failure was detected, or another node took
+ * over.
+ */
 export interface Milestone {
   readonly what: 'noticed' | 'took over';
   readonly at: Ms;
-  /** Which of the logs, from 0. */
+  /** The zero-based index of the log that contains the line. */
   readonly log: number;
   readonly line: string;
 }
 
-/** No write succeeded for that long. Where writes are rare, less says nothing. */
+/**
+ * Returns the shortest time without a successful write that counts as an outage. If writes are infrequent, a
+ * gap of less than three write intervals proves nothing.
+ */
 export function shortestOutage(pace: Ms): Ms {
   return Math.max(SHORTEST_OUTAGE, 3 * pace);
 }

@@ -1,4 +1,7 @@
-/** Checks that the journal of an outage measurement is the one that its `tries.json` describes: missing writes must not read as "no write failed". */
+/**
+ * Verifies that the journal of an outage measurement matches its `tries.json`, so that missing writes are not
+ * reported as "no write failed".
+ */
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import type { Ms } from '../../base/model.ts';
@@ -7,7 +10,7 @@ import { FlatlineError, messageOf } from '../../base/util/errors.ts';
 import { JournalReader, type JournalRecord, KIND } from '../journal.ts';
 import { type JournalChecksum, type RecordedTries, WRITES_JOURNAL } from './format.ts';
 
-/** The checksum of the records that were added so far. */
+/** Computes a journal's checksum incrementally, as records are added. */
 export class RunningChecksum {
   readonly #hash = createHash('sha256');
   #records = 0;
@@ -22,10 +25,13 @@ export class RunningChecksum {
   }
 }
 
-/** @throws if the journal is missing, truncated or from another measurement */
+/**
+ * Opens the writes journal of an outage measurement, and verifies it.
+ * @throws if the journal is missing, truncated or from another measurement
+ */
 export function openWritesJournal(folder: string, recorded: RecordedTries): JournalReader {
   const path = join(folder, WRITES_JOURNAL);
-  const damaged = (problem: string): FlatlineError =>
+  const damagedError = (problem: string): FlatlineError =>
     new FlatlineError('invalid-file', `this outage measurement is damaged: ${problem}`, {
       where: path,
       fix: 'copy the whole directory again, or measure again with flatline outage',
@@ -34,22 +40,28 @@ export function openWritesJournal(folder: string, recorded: RecordedTries): Jour
   try {
     journal = new JournalReader(path);
   } catch (error) {
-    // an error with a remedy, such as that of a newer format, says more
+    // An error that suggests a fix, such as the error for a newer format, is more helpful as it is.
     if (error instanceof FlatlineError && error.fix !== undefined) throw error;
-    throw damaged(messageOf(error));
+    throw damagedError(messageOf(error));
   }
-  if (journal.length === 0) throw damaged('the journal is empty');
+  if (journal.length === 0) throw damagedError('the journal is empty');
   const problem = recorded.journal
-    ? checksumProblem(journal, recorded.journal)
-    : consistencyProblem(journal, recorded);
-  if (problem !== undefined) throw damaged(problem);
+    ? findChecksumProblem(journal, recorded.journal)
+    : findConsistencyProblem(journal, recorded);
+  if (problem !== undefined) throw damagedError(problem);
   return journal;
 }
 
-const REPLACED = 'the journal was changed, or belongs to another measurement';
+const JOURNAL_REPLACED_MESSAGE = 'the journal was changed, or belongs to another measurement';
 
-/** The journal of a killed measurement goes on after the last saved try, so the checksum covers only its beginning. */
-function checksumProblem(journal: JournalReader, { records, sha256 }: JournalChecksum): string | undefined {
+/**
+ * Returns why the journal does not match its checksum, or undefined if it matches. The checksum covers only
+ * the first records, because the journal of a killed measurement continues after the last saved try.
+ */
+function findChecksumProblem(
+  journal: JournalReader,
+  { records, sha256 }: JournalChecksum,
+): string | undefined {
   if (journal.length < records)
     return `the journal is truncated after ${journal.length} of ${records} records`;
   const checksum = new RunningChecksum();
@@ -62,26 +74,32 @@ function checksumProblem(journal: JournalReader, { records, sha256 }: JournalChe
       other: journal.other(i),
     });
   }
-  return checksum.value.sha256 === sha256 ? undefined : REPLACED;
+  return checksum.value.sha256 === sha256 ? undefined : JOURNAL_REPLACED_MESSAGE;
 }
 
-/** An interrupted measurement does not journal its last writes, and a busy host delays the next one. */
-const MAX_UNJOURNALED_TIME: Ms = 1000;
+/**
+ * How long before the end of the last try the journal may stop. An interrupted measurement does not record
+ * its last writes, and a busy host delays the next write.
+ */
+const MAX_UNJOURNALED_MS: Ms = 1000;
 
-/** Recordings of flatline 0.3.0 have no checksum, but say enough about their writes to recognise the journal. */
-function consistencyProblem(
+/**
+ * Returns why the journal contradicts `tries.json`, or undefined if it does not. Measurements from flatline
+ * 0.3.0 have no checksum, but describe their writes well enough to recognise the journal.
+ */
+function findConsistencyProblem(
   journal: JournalReader,
   { tries, pace, well, reasons }: RecordedTries,
 ): string | undefined {
   const writes = [...journal.of(KIND.wrote)];
   const lastWrite = greatest(writes.map((i) => journal.at(i)));
-  if (lastWrite < (tries.at(-1)?.end ?? 0) - pace - MAX_UNJOURNALED_TIME)
+  if (lastWrite < (tries.at(-1)?.end ?? 0) - pace - MAX_UNJOURNALED_MS)
     return 'the journal ends before the last trial does';
   const failures = writes.filter((i) => journal.flag(i) !== 1).length;
   const countedFailures = sum(reasons.map(([, count]) => count));
   if (failures < countedFailures)
     return `the journal has only ${failures} of ${countedFailures} failed writes`;
-  // `well` is the time of one acknowledgement, to the microsecond
-  if (well > 0 && !writes.some((i) => journal.at(i) === well)) return REPLACED;
+  // `well` is the exact time of an acknowledged write, so the journal must contain it.
+  if (well > 0 && !writes.some((i) => journal.at(i) === well)) return JOURNAL_REPLACED_MESSAGE;
   return undefined;
 }

@@ -1,31 +1,34 @@
-/** The host's clock, and a probe that notices when this process was late. */
+/** The host's monotonic clock, and a probe that detects event-loop lag and stalls in this process. */
 import type { Clock, Ms } from '../../base/model.ts';
 import { type JournalWriter, KIND } from '../journal.ts';
 import { lagCheckPeriod, lagThreshold } from '../lag.ts';
 
 /** The longest delay that a Node timer accepts. */
-const MAX_TIMEOUT = 2 ** 31 - 1;
+const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 
 /** The host's monotonic clock. All processes of a run share its origin. */
 export class LiveClock implements Clock {
   readonly #origin: bigint;
 
-  /** @param origin in ns, from `process.hrtime.bigint()` in any process on this host */
+  /** @param origin time 0 in ns, from `process.hrtime.bigint()` in any process on this host */
   constructor(origin: bigint) {
     this.#origin = origin;
   }
 
-  /** @param elapsed what it shows now */
+  /** Creates a clock that shows `elapsed` at this moment. */
   static fromNow(elapsed: Ms = 0): LiveClock {
     return new LiveClock(process.hrtime.bigint() - BigInt(Math.round(1e6 * elapsed)));
   }
 
-  /** In ms on the host's monotonic clock, which other processes read too. */
+  /** Time 0 of this clock, in ms on the host's monotonic clock, which other processes share. */
   get origin(): Ms {
     return Number(this.#origin) / 1e6;
   }
 
-  /** In whole microseconds, like all times in traces, so that a replay gets exactly what live detectors got. */
+  /**
+   * Returns the time in ms, rounded to whole microseconds like all times in traces, so that a replay sees
+   * exactly what live detectors saw.
+   */
   now(): Ms {
     return Math.round(Number(process.hrtime.bigint() - this.#origin) / 1000) / 1000;
   }
@@ -34,9 +37,9 @@ export class LiveClock implements Clock {
     let timer: NodeJS.Timeout;
     const arm = (): void => {
       const wait = Math.max(0, Math.ceil(time - this.now()));
-      timer = setTimeout(check, Math.min(wait, MAX_TIMEOUT));
+      timer = setTimeout(check, Math.min(wait, MAX_TIMEOUT_MS));
     };
-    // Node's timers can fire a fraction of a millisecond early
+    // Node.js timers can fire a fraction of a millisecond early.
     const check = (): void => {
       if (this.now() < time) arm();
       else call();
@@ -46,20 +49,20 @@ export class LiveClock implements Clock {
   }
 }
 
-const USAGE_PERIOD: Ms = 1000;
+const USAGE_PERIOD_MS: Ms = 1000;
 
-/** Journals how late this process runs its timers, when it did not run at all, and what it uses. */
+/** Records this process's event-loop lag, stalls and resource usage in a journal. */
 export class LagProbe {
   readonly #clock: Clock;
   readonly #journal: Pick<JournalWriter, 'write'>;
   readonly #period: Ms;
   readonly #threshold: Ms;
   readonly #onStall: (from: Ms, until: Ms) => void;
-  /** When this process was last seen running; undefined before `start`. */
+  /** When this process was last seen running. Undefined before `start`. */
   #lastSeen: Ms | undefined;
   #cancel: () => void = () => undefined;
 
-  /** @param onStall called when the process runs again, before it does anything else */
+  /** @param onStall called when the process resumes after a stall, before it handles any other event */
   constructor(
     clock: Clock,
     journal: Pick<JournalWriter, 'write'>,
@@ -87,7 +90,7 @@ export class LagProbe {
     this.#cancel();
   }
 
-  /** Call it before handling any event: a long time without events means that the process did not run. */
+  /** Records a stall if too much time has passed since the last event. Call it before handling any event. */
   checkStall(now: Ms): void {
     if (this.#lastSeen === undefined) return;
     const from = this.#lastSeen;
@@ -97,17 +100,17 @@ export class LagProbe {
     this.#onStall(from, now);
   }
 
-  /** Call it when a timer fires that was due at `due`. */
+  /** Records a lag if a timer is late. Call it when a timer that was due at `due` fires. */
   checkLag(due: Ms): void {
     const now = this.#clock.now();
     if (now - due > this.#threshold) this.#journal.write({ kind: KIND.lag, at: now, other: now - due });
   }
 
-  /** Journals CPU time and memory every second, for as long as the process runs. */
+  /** Records CPU time and memory in the journal every second, for as long as the process runs. */
   recordUsage(): void {
     const { user, system } = process.cpuUsage();
     const size = Math.round(process.memoryUsage.rss() / 1024);
     this.#journal.write({ kind: KIND.usage, at: this.#clock.now(), other: user + system, size });
-    this.#clock.at(this.#clock.now() + USAGE_PERIOD, () => this.recordUsage());
+    this.#clock.at(this.#clock.now() + USAGE_PERIOD_MS, () => this.recordUsage());
   }
 }

@@ -1,4 +1,4 @@
-/** Reads files while they grow, also after they were replaced, and pipes. */
+/** Reads lines as they arrive from pipes and from growing files, including files that are rotated. */
 import { closeSync, constants, existsSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { Ms } from '../../base/model.ts';
@@ -6,12 +6,14 @@ import { FlatlineError, messageOf } from '../../base/util/errors.ts';
 import { STANDARD_INPUT } from '../import/lines.ts';
 import { Lines, type OnHeartbeat, type Receiver } from './receiver.ts';
 
-const LOOK_EVERY: Ms = 50;
-/** A file is replaced within this time. If it is missing for longer, nobody writes it any more. */
-const REPLACED_WITHIN: Ms = 500;
-/** A pipe without a name, as in `<(ping db1)`, has one writer. */
-const NAMELESS = /^\/(?:dev|proc\/self)\/fd\//;
-const BLOCK = 65_536;
+const POLL_INTERVAL_MS: Ms = 50;
+/**
+ * The time allowed for rotating a file. A file that is missing for longer is considered to have no writer.
+ */
+const ROTATION_GRACE_MS: Ms = 500;
+/** Matches the path of an anonymous pipe, as in `<(ping db1)`. Such a pipe has only one writer. */
+const ANONYMOUS_PIPE_PATTERN = /^\/(?:dev|proc\/self)\/fd\//;
+const READ_BLOCK_BYTES = 65_536;
 
 interface OpenFile {
   readonly file: number;
@@ -20,25 +22,30 @@ interface OpenFile {
   lines: Lines;
 }
 
-/** A file as `tail -F` sees it. Uses no clock. */
+/**
+ * Follows a file across rotation and truncation, like `tail -F`. The caller polls it, so it needs no timer.
+ */
 export class GrowingFile {
   readonly #path: string;
-  /** The last one is at the path. Programs write to the one before until they notice that it was renamed. */
+  /**
+   * The open files. The last is the file at the path. Programs keep writing to the previous file until they
+   * detect that it was renamed.
+   */
   #files: OpenFile[] = [];
 
-  /** What is in the file already is no news. */
+  /** Starts at the end of the file, so that existing lines are skipped. */
   constructor(path: string) {
     this.#path = path;
     if (!this.#open() && existsSync(path)) closeSync(openSync(path, 'r'));
     for (const open of this.#files) open.position = fstatSync(open.file).size;
   }
 
-  /** The first lines of the file. */
+  /** Returns the first lines of the file. */
   head(): string[] {
     const [open] = this.#files;
     if (!open) return [];
-    const buffer = Buffer.alloc(BLOCK);
-    const text = buffer.toString('utf8', 0, readSync(open.file, buffer, 0, BLOCK, 0));
+    const buffer = Buffer.alloc(READ_BLOCK_BYTES);
+    const text = buffer.toString('utf8', 0, readSync(open.file, buffer, 0, READ_BLOCK_BYTES, 0));
     return text.split('\n').slice(0, -1);
   }
 
@@ -46,11 +53,11 @@ export class GrowingFile {
     return !statSync(this.#path, { throwIfNoEntry: false })?.isFile();
   }
 
-  /** The lines that were written since the last call. */
+  /** Returns the lines that were written since the last call. */
   read(): Buffer[] {
-    const lines = this.#files.flatMap(newLines);
+    const lines = this.#files.flatMap(readNewLines);
     if (!this.#open()) return lines;
-    const more = newLines(this.#files.at(-1)!);
+    const more = readNewLines(this.#files.at(-1)!);
     return [...lines, ...more];
   }
 
@@ -59,12 +66,12 @@ export class GrowingFile {
     this.#files = [];
   }
 
-  /** Whether there is another file at the path. */
+  /** Opens the file at the path if it is new, and returns whether it did. */
   #open(): boolean {
-    const found = statSync(this.#path, { throwIfNoEntry: false });
+    const stats = statSync(this.#path, { throwIfNoEntry: false });
     const current = this.#files.at(-1);
-    if (!found?.isFile() || found.ino === current?.inode) {
-      // whoever writes to the new file has left the old one
+    if (!stats?.isFile() || stats.ino === current?.inode) {
+      // Once the new file has content, the writer has left the old file.
       if (this.#files.length > 1 && current!.position > 0) closeSync(this.#files.shift()!.file);
       return false;
     }
@@ -72,7 +79,7 @@ export class GrowingFile {
     try {
       file = openSync(this.#path, 'r');
     } catch {
-      // it is gone again, or not for us yet
+      // The file has disappeared again, or is not readable yet.
       return false;
     }
     if (this.#files.length > 1) closeSync(this.#files.shift()!.file);
@@ -81,63 +88,69 @@ export class GrowingFile {
   }
 }
 
-function newLines(open: OpenFile): Buffer[] {
+function readNewLines(open: OpenFile): Buffer[] {
   const { size } = fstatSync(open.file);
-  // it was emptied, and written from the start again
-  if (size < open.position) [open.position, open.lines] = [0, new Lines()];
-  const all: Buffer[] = [];
+  // The file was truncated, so read it from the start again.
+  if (size < open.position) {
+    open.position = 0;
+    open.lines = new Lines();
+  }
+  const lines: Buffer[] = [];
   while (open.position < size) {
-    const block = Buffer.alloc(Math.min(BLOCK, size - open.position));
+    const block = Buffer.alloc(Math.min(READ_BLOCK_BYTES, size - open.position));
     const length = readSync(open.file, block, 0, block.length, open.position);
     if (length === 0) break;
     open.position += length;
-    all.push(...open.lines.push(block.subarray(0, length)));
+    lines.push(...open.lines.push(block.subarray(0, length)));
   }
-  return all;
+  return lines;
 }
 
-interface Followed {
-  /** The first lines of a file, which are no news. */
+interface FollowCallbacks {
+  /** Called with the first lines that a file already contains, which do not count as new heartbeats. */
   head(lines: readonly string[]): void;
-  /** Nobody writes any more: what was heard here says nothing about the peers. */
+  /** Called when the source has lost its writer, so that its silence says nothing about the peers. */
   ended(at: Ms): void;
 }
 
 type Source = (now: () => Ms, heard: OnHeartbeat) => Promise<Receiver>;
 
-/** @param path of a file or a pipe; it may appear later */
-export function follow(path: string, followed: Followed): Source {
+/**
+ * Creates a heartbeat source that polls a file or pipe for new lines.
+ * @param path the file or pipe, which need not exist yet
+ */
+export function follow(path: string, callbacks: FollowCallbacks): Source {
   return async (now, heard) => {
     const isPipe = statSync(path, { throwIfNoEntry: false })?.isFIFO() ?? false;
-    const file = orUnreadable(path, () => (isPipe ? new Pipe(path) : new GrowingFile(path)));
-    if (file instanceof GrowingFile) followed.head(file.head());
+    const file = openOrThrow(path, () => (isPipe ? new Pipe(path) : new GrowingFile(path)));
+    if (file instanceof GrowingFile) callbacks.head(file.head());
     const { promise: ended, resolve: end } = Promise.withResolvers<void>();
-    // what has not begun cannot end
-    let isThere = false;
+    // A source that has not appeared yet must not be reported as ended.
+    let isActive = false;
     let last = now();
     const timer = setInterval(() => {
       const lines = file.read();
       const at = now();
       for (const line of lines) heard(line, path, at);
       if (lines.length > 0 || !file.isMissing) {
-        isThere = true;
+        isActive = true;
         last = at;
-      } else if (isThere && (isPipe || at - last > REPLACED_WITHIN)) {
-        isThere = false;
-        followed.ended(at);
-        if (NAMELESS.test(path)) end();
+      } else if (isActive && (isPipe || at - last > ROTATION_GRACE_MS)) {
+        isActive = false;
+        callbacks.ended(at);
+        if (ANONYMOUS_PIPE_PATTERN.test(path)) end();
       }
-    }, LOOK_EVERY);
+    }, POLL_INTERVAL_MS);
     const close = (): void => {
       clearInterval(timer);
       file.close();
     };
     const place = file.isMissing && !isPipe ? `${path} (once it exists)` : path;
-    return { places: [place], ...(NAMELESS.test(path) && { ended }), close };
+    return { places: [place], ...(ANONYMOUS_PIPE_PATTERN.test(path) && { ended }), close };
   };
 }
 
-/** A named pipe. Writers come and go. */
+/** A named pipe, which writers may open and close at any time. */
 class Pipe {
   readonly #file: number;
   readonly #lines = new Lines();
@@ -148,13 +161,13 @@ class Pipe {
   }
 
   read(): Buffer[] {
-    const block = Buffer.alloc(BLOCK);
-    const all: Buffer[] = [];
+    const block = Buffer.alloc(READ_BLOCK_BYTES);
+    const lines: Buffer[] = [];
     for (;;) {
       const length = this.#readInto(block);
       this.isMissing = length === 0;
-      if (!length) return all;
-      all.push(...this.#lines.push(block.subarray(0, length)));
+      if (!length) return lines;
+      lines.push(...this.#lines.push(block.subarray(0, length)));
     }
   }
 
@@ -162,10 +175,13 @@ class Pipe {
     closeSync(this.#file);
   }
 
-  /** 0 if nobody writes, undefined if there is nothing yet. */
+  /**
+   * Reads available bytes and returns their count: 0 if the pipe has no writer, and undefined if it has no
+   * data yet.
+   */
   #readInto(block: Buffer): number | undefined {
     try {
-      return readSync(this.#file, block, 0, BLOCK, null);
+      return readSync(this.#file, block, 0, READ_BLOCK_BYTES, null);
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'EAGAIN') return undefined;
       throw error;
@@ -173,13 +189,15 @@ class Pipe {
   }
 }
 
-/** Standard input, which ends for good. */
-export function followInput(input: NodeJS.ReadableStream, followed: Pick<Followed, 'ended'>): Source {
+/**
+ * Creates a heartbeat source that reads standard input. Unlike a named pipe, it cannot resume after it ends.
+ */
+export function followInput(input: NodeJS.ReadableStream, callbacks: Pick<FollowCallbacks, 'ended'>): Source {
   return async (now, heard) => {
     const lines = new Lines();
     const ended = new Promise<void>((resolve) => {
       const end = (): void => {
-        followed.ended(now());
+        callbacks.ended(now());
         resolve();
       };
       input.once('end', end);
@@ -193,7 +211,7 @@ export function followInput(input: NodeJS.ReadableStream, followed: Pick<Followe
   };
 }
 
-function orUnreadable<T>(path: string, open: () => T): T {
+function openOrThrow<T>(path: string, open: () => T): T {
   try {
     if (statSync(path, { throwIfNoEntry: false })?.isDirectory()) throw new Error('it is a directory');
     return open();

@@ -1,34 +1,37 @@
-/** Hears heartbeats while they arrive, and notices when this process did not run. */
+/** Runs the loop that receives heartbeats from all sources, and detects pauses of this process. */
 import type { Ms } from '../../base/model.ts';
 import { DAY } from '../../base/util/units.ts';
 import { LagProbe, type LiveClock } from './clock.ts';
 import type { OnHeartbeat, Receiver } from './receiver.ts';
 
-/** A day. Node's timers accept at most 24 days. */
-const LONGEST_PERIOD: Ms = DAY;
+/** Caps the period of a task, because Node.js timers accept at most 24 days. */
+const MAX_PERIOD_MS: Ms = DAY;
 
-interface Hearing {
+interface ReceiveOptions {
   readonly clock: LiveClock;
   readonly interval: Ms;
   readonly sources: readonly ((now: () => Ms, heard: OnHeartbeat) => Promise<Receiver>)[];
   readonly stop: AbortSignal;
-  /** Infinity hears until `stop`. */
+  /** How long to listen. With Infinity, listening continues until `stop` is aborted. */
   readonly for: Ms;
-  /** What to do again and again. */
+  /** The tasks to run periodically. */
   readonly chores: readonly { readonly every: Ms; work(now: Ms): void }[];
-  /** @param places where it hears, such as `udp 127.0.0.1:7700` */
+  /**
+   * Called once all sources are open.
+   * @param places a description of each source, such as `udp 127.0.0.1:7700`
+   */
   started(places: readonly string[]): void;
   readonly heard: OnHeartbeat;
-  /** This process did not run. Called before anything else that happens after that. */
+  /** Called after this process was paused, before any later event is handled. */
   paused(from: Ms, until: Ms): void;
 }
 
-/** Resolves after `stop`, after the given time, or when all sources have ended. */
-export async function hearHeartbeats(hearing: Hearing): Promise<void> {
-  const { clock, interval, stop } = hearing;
+/** Receives heartbeats until `stop` is aborted, the given time has passed, or all sources have ended. */
+export async function hearHeartbeats(options: ReceiveOptions): Promise<void> {
+  const { clock, interval, stop } = options;
   const now = (): Ms => clock.now();
   const lag = new LagProbe(clock, { write: () => undefined }, interval, (from, until) =>
-    hearing.paused(from, until),
+    options.paused(from, until),
   );
   const { promise: ended, resolve: end, reject: fail } = Promise.withResolvers<void>();
   const orFail = (work: () => void): void => {
@@ -41,29 +44,29 @@ export async function hearHeartbeats(hearing: Hearing): Promise<void> {
   const receivers: Receiver[] = [];
   const close = (): void => receivers.forEach((receiver) => receiver.close());
   try {
-    for (const open of hearing.sources)
+    for (const open of options.sources)
       receivers.push(
         await open(now, (bytes, source, at) => {
           lag.checkStall(at);
-          orFail(() => hearing.heard(bytes, source, at));
+          orFail(() => options.heard(bytes, source, at));
         }),
       );
   } catch (error) {
     close();
     throw error;
   }
-  hearing.started(receivers.flatMap(({ places }) => places));
+  options.started(receivers.flatMap(({ places }) => places));
   lag.start();
-  const timers = hearing.chores.map(({ every, work }) =>
+  const timers = options.chores.map(({ every, work }) =>
     setInterval(
       () => {
         lag.checkStall(now());
         orFail(() => work(now()));
       },
-      Math.min(every, LONGEST_PERIOD),
+      Math.min(every, MAX_PERIOD_MS),
     ),
   );
-  const cancel = Number.isFinite(hearing.for) ? clock.at(hearing.for, end) : () => undefined;
+  const cancel = Number.isFinite(options.for) ? clock.at(options.for, end) : () => undefined;
   const endings = receivers.flatMap((receiver) => receiver.ended ?? []);
   if (endings.length === receivers.length) void Promise.all(endings).then(() => end());
   stop.addEventListener('abort', () => end());

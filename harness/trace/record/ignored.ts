@@ -1,8 +1,10 @@
-/** Counts what is no heartbeat of a peer, and says so without filling the log. */
+/** Counts messages that are not heartbeats of a peer, and logs their senders at a limited rate. */
 import type { Ms } from '../../base/model.ts';
 import { HOUR } from '../../base/util/units.ts';
 
-/** Why a message is ignored, in words, and how many of its senders are named within an hour. */
+/**
+ * For each reason to ignore a message: the text to log, and the maximum number of senders to log per hour.
+ */
 const REASONS = {
   stray: { why: 'too few heartbeats in sequence', mostNamed: 1 },
   'not allowed': { why: 'not allowed by --peers', mostNamed: 10 },
@@ -12,7 +14,7 @@ const REASONS = {
 export type IgnoredFor = keyof typeof REASONS;
 
 export class Ignored {
-  /** Messages. */
+  /** The number of ignored messages, by reason. */
   readonly counts: Record<IgnoredFor, number> = { stray: 0, 'not allowed': 0, 'too many peers': 0 };
   readonly #say: (line: string, at: Ms) => void;
   readonly #named = new Map<IgnoredFor, { readonly since: Ms; readonly senders: Set<string> }>();

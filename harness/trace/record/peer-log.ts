@@ -3,17 +3,23 @@ import type { Ms } from '../../base/model.ts';
 import { HOUR } from '../../base/util/units.ts';
 import type { HeartbeatFields } from './receiver.ts';
 
-/** A missing heartbeat counts as lost when the newest one is this many numbers ahead. */
+/**
+ * A missing heartbeat counts as lost once the newest sequence number is this far ahead of it. A judgement
+ * call: a larger window tolerates more reordering, but takes more memory and delays the count of losses.
+ */
 export const WINDOW = 1024;
-/** Heartbeats that arrive without numbers start at 0 again after 2^32. */
-const NUMBERS = 2 ** 32;
-/** A number up to `FIRST` may be a restart; if it is up to `LATE` below the newest, it may also be a delayed heartbeat. */
-const FIRST = 1;
-const LATE = 8;
-/** Longer delays, or negative ones of this size, mean that a clock was set. */
-const MAX_DELAY: Ms = HOUR;
-const MAX_FIRST_DELAY: Ms = 10_000;
-const ROUNDING: Ms = 1;
+/** The sequence numbers assigned to unnumbered heartbeats wrap around at 2^32. */
+const SEQUENCE_MODULUS = 2 ** 32;
+/**
+ * A sequence number up to this value may indicate a restart. If it is at most `MAX_REORDER_DISTANCE` below
+ * the newest number, it may instead be a delayed heartbeat.
+ */
+const MAX_RESTART_SEQ = 1;
+const MAX_REORDER_DISTANCE = 8;
+/** A delay beyond this limit, whether positive or negative, means that a clock was set. */
+const MAX_DELAY_MS: Ms = HOUR;
+const MAX_FIRST_DELAY_MS: Ms = 10_000;
+const ROUNDING_ERROR_MS: Ms = 1;
 
 /** Which clock the sender's timestamps use: its own, or the recorder's. */
 export type SenderClock = 'own' | 'shared';
@@ -28,21 +34,21 @@ interface PeerCounts {
   readonly lost: number;
   readonly duplicates: number;
   readonly restarts: number;
-  /** How often its clock was set, or turned out not to be the recorder's. */
+  /** How often the sender's clock was set, or turned out not to be the recorder's clock. */
   readonly clockJumps: number;
 }
 
-/** The newest heartbeat of an earlier recording. */
+/** The newest heartbeat of a sender in an earlier trace. */
 export interface LastHeartbeat {
   readonly seq: number;
   readonly incarnation: number;
 }
 
-interface Newest {
+interface NewestHeartbeat {
   readonly seq: number;
   readonly sentAt: Ms;
   readonly at: Ms;
-  /** The sender's own timestamp. */
+  /** The timestamp in the heartbeat, on the sender's clock. Undefined if the heartbeat has none. */
   readonly stamp: Ms | undefined;
 }
 
@@ -51,15 +57,17 @@ export class PeerLog {
   readonly #interval: Ms;
   readonly #clock: SenderClock;
   #incarnation = 0;
-  /** The heartbeat with the highest number in this life of the sender. */
-  #newest: Newest | undefined;
-  /** The lowest number in this life. */
+  /** The heartbeat with the highest sequence number in the sender's current incarnation. */
+  #newest: NewestHeartbeat | undefined;
+  /** The lowest sequence number in the current incarnation. */
   #first = 0;
-  /** Numbers that were skipped, ascending, with estimated send times. */
+  /** The skipped sequence numbers in ascending order, each with its estimated send time. */
   readonly #missing = new Map<number, Ms>();
-  /** The recorder's time minus the sender's; undefined until this life sends a timestamp. */
+  /**
+   * The recorder's time minus the sender's time. Undefined until the current incarnation sends a timestamp.
+   */
   #shift: Ms | undefined;
-  /** Of an earlier recording, until the first heartbeat of this one. */
+  /** The sender's last heartbeat in an earlier trace. Cleared when the first new heartbeat arrives. */
   #earlier: LastHeartbeat | undefined;
   readonly #counts = { heard: 0, lost: 0, duplicates: 0, restarts: 0, clockJumps: 0 };
 
@@ -76,15 +84,16 @@ export class PeerLog {
     return this.#counts;
   }
 
-  /** Arrival of the newest heartbeat. */
+  /** The arrival time of the newest heartbeat. */
   get lastAt(): Ms | undefined {
     return this.#newest?.at;
   }
 
-  /** The arrival time replaces a missing send time. */
-  heard({ seq: number, sentAt: stamp }: HeartbeatFields, at: Ms): void {
-    const seq = number ?? ((this.#newest ?? this.#earlier ?? { seq: -1 }).seq + 1) % NUMBERS;
-    // nobody knows how many were sent in between
+  /** Records a heartbeat. If it has no send time, its arrival time is used instead. */
+  heard({ seq: reportedSeq, sentAt: stamp }: HeartbeatFields, at: Ms): void {
+    const seq = reportedSeq ?? ((this.#newest ?? this.#earlier ?? { seq: -1 }).seq + 1) % SEQUENCE_MODULUS;
+    // How many heartbeats were sent since the earlier trace is unknown, so only a number that has not
+    // advanced shows a restart.
     if (this.#earlier && seq <= this.#earlier.seq) this.#restart();
     this.#earlier = undefined;
     if (this.#newest && this.#hasRestarted(this.#newest, seq, at, stamp)) this.#restart();
@@ -111,15 +120,16 @@ export class PeerLog {
     this.#loseMissingBelow(Number.POSITIVE_INFINITY);
   }
 
-  #hasRestarted(newest: Newest, seq: number, at: Ms, stamp: Ms | undefined): boolean {
+  #hasRestarted(newest: NewestHeartbeat, seq: number, at: Ms, stamp: Ms | undefined): boolean {
     const back = newest.seq - seq;
-    // a jump ahead of more than ten times the heartbeats due since then: the sender started at another number
+    // A jump ahead by more than ten times the heartbeats that were due means that the sender restarted at
+    // another number.
     if (back <= 0) return -back > WINDOW + (10 * (at - newest.at)) / this.#interval;
     if (back > WINDOW) return true;
-    // sent later, with a lower number
+    // A later timestamp with a lower sequence number means a restart.
     if (stamp !== undefined && newest.stamp !== undefined && stamp > newest.stamp) return true;
-    const repeated = newest.seq > FIRST && !this.#missing.has(seq) && seq >= this.#first;
-    return seq <= FIRST && (back > LATE || repeated);
+    const repeated = newest.seq > MAX_RESTART_SEQ && !this.#missing.has(seq) && seq >= this.#first;
+    return seq <= MAX_RESTART_SEQ && (back > MAX_REORDER_DISTANCE || repeated);
   }
 
   #restart(): void {
@@ -127,7 +137,7 @@ export class PeerLog {
     this.#counts.restarts++;
     this.#incarnation++;
     this.#newest = undefined;
-    // a restarted process may use another clock origin
+    // A restarted process may use a different clock origin.
     if (this.#clock === 'own') this.#shift = undefined;
   }
 
@@ -136,19 +146,21 @@ export class PeerLog {
       this.#counts.clockJumps++;
       this.#shift = undefined;
     }
-    // assume that the first heartbeat took no time
+    // Assume that the first heartbeat had no delay.
     this.#shift ??= at - stamp;
     return stamp + this.#shift;
   }
 
   #isPlausible(delay: Ms): boolean {
-    if (this.#clock === 'own' || this.#shift !== 0) return Math.abs(delay) <= MAX_DELAY;
-    // on a shared clock, no heartbeat arrives before it is sent, and the first one arrives soon
-    return delay >= -ROUNDING && delay <= (this.#counts.heard === 0 ? MAX_FIRST_DELAY : MAX_DELAY);
+    if (this.#clock === 'own' || this.#shift !== 0) return Math.abs(delay) <= MAX_DELAY_MS;
+    // On a shared clock, no heartbeat arrives before it is sent, and the first heartbeat arrives promptly.
+    return (
+      delay >= -ROUNDING_ERROR_MS && delay <= (this.#counts.heard === 0 ? MAX_FIRST_DELAY_MS : MAX_DELAY_MS)
+    );
   }
 
   /** Marks the numbers between the newest heartbeat and `seq` as missing. */
-  #skip(newest: Newest, seq: number, sentAt: Ms): void {
+  #skip(newest: NewestHeartbeat, seq: number, sentAt: Ms): void {
     this.#loseMissingBelow(seq - WINDOW);
     const step = (sentAt - newest.sentAt) / (seq - newest.seq);
     for (let slot = newest.seq + 1; slot < seq; slot++) {

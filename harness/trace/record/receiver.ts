@@ -4,27 +4,32 @@ import { createServer, isIPv6, type Socket } from 'node:net';
 import type { Ms } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 
-/** Requested socket buffer in bytes, for datagrams that arrive while this process is busy. The kernel may grant less. */
-const RECEIVE_BUFFER = 1 << 22;
+/**
+ * The requested socket buffer size, for datagrams that arrive while this process is busy. The kernel may
+ * grant less.
+ */
+const RECEIVE_BUFFER_BYTES = 1 << 22;
 const MAX_CONNECTIONS = 4096;
 const HTTP_REQUEST = /^[A-Z]+ \S+ HTTP\/\d/;
 
 export interface ListeningPorts {
   readonly host: string;
-  /** 0 means any free port. */
+  /** The UDP port, where 0 means any free port. If undefined, UDP is not used. */
   readonly udp?: number | undefined;
   readonly tcp?: number | undefined;
 }
 
 export interface Receiver {
-  /** Addresses it listens on, such as `udp 127.0.0.1:7700`. */
+  /** The addresses that the receiver listens on, such as `udp 127.0.0.1:7700`. */
   readonly places: readonly string[];
-  /** For those that can end by themselves. */
+  /**
+   * Resolves when the input ends. Set only for receivers that can end by themselves, such as standard input.
+   */
   readonly ended?: Promise<void>;
   close(): void;
 }
 
-/** Gets a datagram or line, the sender's address, and the arrival time. */
+/** A callback that receives a datagram or line, the sender's address, and the arrival time. */
 export type OnHeartbeat = (bytes: Uint8Array, source: string, at: Ms) => void;
 
 export async function listen(
@@ -32,22 +37,22 @@ export async function listen(
   now: () => Ms,
   onHeartbeat: OnHeartbeat,
 ): Promise<Receiver> {
-  const open: Receiver[] = [];
-  const close = (): void => open.forEach((receiver) => receiver.close());
+  const receivers: Receiver[] = [];
+  const close = (): void => receivers.forEach((receiver) => receiver.close());
   try {
-    if (ports.udp !== undefined) open.push(await listenUdp(ports.host, ports.udp, now, onHeartbeat));
-    if (ports.tcp !== undefined) open.push(await listenTcp(ports.host, ports.tcp, now, onHeartbeat));
+    if (ports.udp !== undefined) receivers.push(await listenUdp(ports.host, ports.udp, now, onHeartbeat));
+    if (ports.tcp !== undefined) receivers.push(await listenTcp(ports.host, ports.tcp, now, onHeartbeat));
   } catch (error) {
     close();
     throw error;
   }
-  return { places: open.flatMap(({ places }) => places), close };
+  return { places: receivers.flatMap(({ places }) => places), close };
 }
 
 function listenUdp(host: string, port: number, now: () => Ms, onHeartbeat: OnHeartbeat): Promise<Receiver> {
-  const socket = createSocket({ type: isIPv6(host) ? 'udp6' : 'udp4', recvBufferSize: RECEIVE_BUFFER });
+  const socket = createSocket({ type: isIPv6(host) ? 'udp6' : 'udp4', recvBufferSize: RECEIVE_BUFFER_BYTES });
   socket.on('message', (bytes, { address, port: from }) => {
-    // read the clock before any other work
+    // Read the clock first, so that other work does not delay the arrival time.
     const at = now();
     onHeartbeat(bytes, formatAddress(address, from), at);
   });
@@ -55,7 +60,7 @@ function listenUdp(host: string, port: number, now: () => Ms, onHeartbeat: OnHea
     socket.once('error', (error) => reject(listenError(error, '--udp', host, port)));
     socket.bind(port, host, () => {
       const { port: bound } = socket.address();
-      // a datagram that fails to arrive counts as lost
+      // Ignore socket errors, because a datagram that fails to arrive already counts as lost.
       socket.on('error', () => undefined);
       resolve({ places: [`udp ${formatAddress(host, bound)}`], close: () => socket.close() });
     });
@@ -63,12 +68,13 @@ function listenUdp(host: string, port: number, now: () => Ms, onHeartbeat: OnHea
 }
 
 function listenTcp(host: string, port: number, now: () => Ms, onHeartbeat: OnHeartbeat): Promise<Receiver> {
-  const open = new Set<Socket>();
+  const sockets = new Set<Socket>();
   const server = createServer({ noDelay: true }, (socket) => {
-    open.add(socket);
+    sockets.add(socket);
     const source = formatAddress(socket.remoteAddress ?? 'unknown', socket.remotePort ?? 0);
     const lines = new Lines();
-    // an HTTP request is one message: `Content-Length: 17` is no heartbeat
+    // An HTTP request counts as one message, because a header such as `Content-Length: 17` is not a
+    // heartbeat.
     let isHttp: boolean | undefined;
     socket.on('data', (chunk) => {
       const at = now();
@@ -77,14 +83,14 @@ function listenTcp(host: string, port: number, now: () => Ms, onHeartbeat: OnHea
         isHttp ??= HTTP_REQUEST.test(line.toString('latin1'));
       }
     });
-    // a closed connection says nothing about the sender: only heartbeats do
+    // Ignore connection errors, because only heartbeats say whether the sender is alive.
     socket.on('error', () => undefined);
-    socket.on('close', () => open.delete(socket));
+    socket.on('close', () => sockets.delete(socket));
   });
   server.maxConnections = MAX_CONNECTIONS;
   const close = (): void => {
     server.close();
-    for (const socket of open) socket.destroy();
+    for (const socket of sockets) socket.destroy();
   };
   return new Promise((resolve, reject) => {
     server.once('error', (error) => reject(listenError(error, '--tcp', host, port)));
@@ -100,12 +106,12 @@ export function formatAddress(host: string, port: number): string {
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 }
 
-/** The host of what `formatAddress` returns. */
+/** Extracts the host from an address that `formatAddress` produced. */
 export function hostOf(address: string): string {
   return address.slice(0, address.lastIndexOf(':')).replace(/^\[(.*)\]$/, '$1');
 }
 
-/** Why a port cannot be opened, for the user who named it with these flags. */
+/** Creates the error for a port that cannot be opened, pointing to the flag that the user must change. */
 export function listenError(
   error: NodeJS.ErrnoException,
   flag: string,
@@ -135,49 +141,53 @@ export function listenError(
   });
 }
 
-/** What a heartbeat says about itself. All fields are optional. */
+/** The fields parsed from a heartbeat message. All of them are optional. */
 export interface HeartbeatFields {
   readonly peer?: string;
   readonly seq?: number;
-  /** On the sender's clock. */
+  /** The send time, on the sender's clock. */
   readonly sentAt?: Ms;
-  /** The text is not of the form `peer seq sent_ms`. */
+  /** Set if the text is not of the form `peer seq sent_ms`. */
   readonly malformed?: true;
 }
 
 /** Longer lines are truncated. Every valid heartbeat is shorter. */
 export const MAX_LINE_BYTES = 65_536;
-/** 285 years. Beyond, a number cannot represent microseconds. */
-const MAX_MS = 2 ** 43;
+/** The largest accepted timestamp, about 280 years. Beyond it, a double cannot represent microseconds. */
+const MAX_TIMESTAMP_MS = 2 ** 43;
 const MAX_SEQ = 2 ** 32 - 1;
-/** Bytes that are no text become U+FFFD. */
-const PEER = /^(?!.*\ufffd)[\p{L}\p{M}\p{N}\p{So}\p{Emoji_Modifier}\p{Join_Control}_.:@/[\]%-]{1,64}$/u;
-/** For messages. */
+/** Matches a valid peer name. U+FFFD is rejected, because invalid UTF-8 decodes to it. */
+const PEER_NAME_PATTERN =
+  /^(?!.*\ufffd)[\p{L}\p{M}\p{N}\p{So}\p{Emoji_Modifier}\p{Join_Control}_.:@/[\]%-]{1,64}$/u;
+/** Describes a valid peer name, for error messages. */
 export const PEER_FORM = 'a name of at most 64 letters, digits and _ . : @ / [ ] % -';
-const SEQ = /^\d{1,10}$/;
-const TIME = /^\d{1,13}(?:\.\d{1,9})?$/;
+const SEQ_PATTERN = /^\d{1,10}$/;
+const TIMESTAMP_PATTERN = /^\d{1,13}(?:\.\d{1,9})?$/;
 
 export function isPeerName(text: string): boolean {
-  return PEER.test(text);
+  return PEER_NAME_PATTERN.test(text);
 }
 
-/** Accepts any bytes: a malformed heartbeat still shows that its sender is alive. */
+/** Parses a heartbeat and never throws, because even a malformed heartbeat shows that its sender is alive. */
 export function parseHeartbeat(bytes: Uint8Array): HeartbeatFields {
   const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('utf8').trim();
   if (text === '') return {};
   const [peer, seq, sentAt, ...more] = text.split(/[ \t]+/, 4) as [string, string?, string?];
   const fields: HeartbeatFields = {
     peer,
-    ...(seq !== undefined && { seq: SEQ.test(seq) ? Number(seq) : Number.NaN }),
-    ...(sentAt !== undefined && { sentAt: TIME.test(sentAt) ? Number(sentAt) : Number.NaN }),
+    ...(seq !== undefined && { seq: SEQ_PATTERN.test(seq) ? Number(seq) : Number.NaN }),
+    ...(sentAt !== undefined && { sentAt: TIMESTAMP_PATTERN.test(sentAt) ? Number(sentAt) : Number.NaN }),
   };
-  // comparisons with NaN are false
+  // An unparsable number is NaN, which fails these comparisons.
   const valid =
-    isPeerName(peer) && (fields.seq ?? 0) <= MAX_SEQ && (fields.sentAt ?? 0) <= MAX_MS && more.length === 0;
+    isPeerName(peer) &&
+    (fields.seq ?? 0) <= MAX_SEQ &&
+    (fields.sentAt ?? 0) <= MAX_TIMESTAMP_MS &&
+    more.length === 0;
   return valid ? fields : { malformed: true };
 }
 
-/** Splits the data of a connection into lines. Text after the last line feed waits for more. */
+/** Splits a byte stream into lines. Text after the last line feed is buffered until more data arrives. */
 export class Lines {
   #rest: Buffer = Buffer.alloc(0);
 

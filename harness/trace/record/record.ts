@@ -1,4 +1,4 @@
-/** Records heartbeats of senders outside flatline. */
+/** Records heartbeats from external senders into a trace. */
 import type { Ms } from '../../base/model.ts';
 import type { About } from '../trace.ts';
 import type { TraceWriter } from '../write.ts';
@@ -11,20 +11,23 @@ import type { SenderClock } from './peer-log.ts';
 import { type ListeningPorts, listen } from './receiver.ts';
 import { Recorder, type RecordingSummary } from './recorder.ts';
 
-const SILENCE_CHECK_PERIOD: Ms = 250;
-const STATUS_PERIOD: Ms = 10_000;
+const SILENCE_CHECK_PERIOD_MS: Ms = 250;
+const STATUS_PERIOD_MS: Ms = 10_000;
 
 interface RecordOptions {
   readonly ports: ListeningPorts;
   readonly allowed: AllowedPeers | undefined;
   readonly interval: Ms;
   readonly clock: SenderClock;
-  /** Infinity records until `stop`. */
+  /** How long to record. With Infinity, recording continues until `stop` is aborted. */
   readonly for: Ms;
   /** How often to write to disk. */
   readonly flush: Ms;
   readonly stop: AbortSignal;
-  /** @param places addresses it listens on */
+  /**
+   * Builds the trace's metadata.
+   * @param places the addresses that the recorder listens on
+   */
   about(sendTimes: 'stamped' | 'unknown', places: readonly string[]): About;
   open(about: About): TraceWriter;
   say(line: string): void;
@@ -52,8 +55,8 @@ export async function recordHeartbeats(options: RecordOptions): Promise<Recordin
     stop,
     for: options.for,
     sources: [(now, heard) => listen(ports, now, heard)],
-    started: (all) => {
-      places = all;
+    started: (addresses) => {
+      places = addresses;
       say(`listening on ${places.join(' and ')}`);
     },
     heard: (...received) => {
@@ -63,9 +66,9 @@ export async function recordHeartbeats(options: RecordOptions): Promise<Recordin
     paused: (from, until) => recorder.paused(from, until),
     chores: [
       { every: flush, work: () => recorder.flush() },
-      { every: SILENCE_CHECK_PERIOD, work: (now) => recorder.reportSilence(now) },
-      { every: STATUS_PERIOD, work: (now) => gate.forgetSilent(now) },
-      { every: STATUS_PERIOD, work: () => say(recorder.status()) },
+      { every: SILENCE_CHECK_PERIOD_MS, work: (now) => recorder.reportSilence(now) },
+      { every: STATUS_PERIOD_MS, work: (now) => gate.forgetSilent(now) },
+      { every: STATUS_PERIOD_MS, work: () => say(recorder.status()) },
     ],
   });
   gate.end(clock.now());

@@ -1,4 +1,4 @@
-/** Turns heartbeats into a trace, without a clock or a socket of its own. */
+/** Turns received heartbeats into a trace. The caller supplies the times and owns the sockets. */
 import type { Ms, NodeId } from '../../base/model.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import type { Span } from '../timeline.ts';
@@ -11,23 +11,26 @@ import { type HeartbeatFields, PEER_FORM } from './receiver.ts';
 export interface RecordingSummary {
   readonly until: Ms;
   readonly peers: readonly (PeerLog['counts'] & { readonly peer: NodeId; readonly from: Ms })[];
-  /** Heartbeats that were malformed. Their peer is the address they came from. */
+  /** The number of malformed heartbeats. Each is recorded under the address that it came from. */
   readonly foreign: number;
-  /** Heartbeats of peers beyond the maximum. */
+  /** The number of heartbeats that were ignored because the peer limit was reached. */
   readonly ignored: number;
-  /** Messages of senders that have sent too few heartbeats in order. */
+  /** The number of messages from senders that sent too few heartbeats in sequence. */
   readonly strays: number;
-  /** Heartbeats of senders that `--peers` does not allow. */
+  /** The number of heartbeats from senders that `--peers` does not allow. */
   readonly notAllowed: number;
 }
 
 const OBSERVER = 'observer';
-/** Limits memory. */
+/** The default limit on the number of peers, which bounds memory. */
 const MAX_PEERS = 4096;
-/** Limits the file: a sender may restart again and again. */
+/** Bounds the file size, because a sender that keeps restarting adds a mark each time. */
 const MAX_MARKS = 1000;
 const MAX_LISTED_PEERS = 8;
-/** A peer is silent after this many intervals without a heartbeat. Reported only after as many heartbeats. */
+/**
+ * A peer is silent after this many intervals without a heartbeat. Silence is reported only for peers that
+ * have sent at least this many heartbeats.
+ */
 const SILENT_INTERVALS = 10;
 
 export type RecorderOutput = Pick<
@@ -38,17 +41,20 @@ export type RecorderOutput = Pick<
 interface RecorderOptions {
   readonly interval: Ms;
   readonly clock: SenderClock;
-  /** Start of the recording on the host's monotonic clock, which senders with a shared clock use. */
+  /** The start of the recording on the host's monotonic clock, which senders with a shared clock also use. */
   readonly origin: Ms;
   about(sendTimes: 'stamped' | 'unknown'): About;
-  /** Called with the first heartbeat. */
+  /** Opens the trace. Called when the first heartbeat arrives. */
   open(about: About): RecorderOutput;
-  /** The last heartbeats of an earlier recording, so that restarts since then are noticed. */
+  /** Each peer's last heartbeat in an earlier trace, used to detect restarts since then. */
   readonly known?: ReadonlyMap<NodeId, LastHeartbeat>;
-  /** Whether it takes this peer, beside so many others (default: up to 4096). */
+  /**
+   * Returns whether to accept a new peer, given the number of existing peers. By default, up to 4096 are
+   * accepted.
+   */
   readonly hasRoom?: (peer: NodeId, others: number) => boolean;
   readonly ignored: Ignored;
-  /** Gets what is recorded, as it arrives. */
+  /** Called with each heartbeat as it is recorded. */
   readonly heard?: (heartbeat: RecordedHeartbeat) => void;
   say(line: string): void;
 }
@@ -59,7 +65,7 @@ export interface RecordedHeartbeat {
   readonly seq: number;
   readonly sentAt: Ms;
   readonly incarnation: number;
-  /** Whether the sender numbers its heartbeats. If not, a restart looks like any other silence. */
+  /** Whether the sender numbers its heartbeats. Without numbers, a restart looks like any other silence. */
   readonly numbered: boolean;
 }
 
@@ -68,26 +74,26 @@ interface Peer {
   readonly observation: number;
   readonly from: Ms;
   readonly log: PeerLog;
-  /** Whether it sends its send times. */
+  /** Whether the peer's heartbeats include send times. */
   stamped: boolean;
-  /** Whether its newest heartbeat has a number. */
+  /** Whether the peer's newest heartbeat has a sequence number. */
   numbered: boolean;
   silent: boolean;
-  /** Number of heartbeats at the last status line. */
+  /** The peer's heartbeat count when the last status line was printed. */
   reported: number;
 }
 
-/** Turns heartbeats of any number of peers into a trace. Uses no sockets or timers itself. */
+/** Writes the heartbeats of any number of peers to a trace. The class uses no sockets or timers. */
 export class Recorder {
   readonly #options: RecorderOptions;
   readonly #peers = new Map<NodeId, Peer>();
   /** Marks to write with the next flush. */
   readonly #marks: Mark[] = [];
-  /** When the recorder itself did not run. */
+  /** The periods in which the recorder itself was paused. */
   readonly #stalls: Span[] = [];
   #markCount = 0;
   #writer: RecorderOutput | undefined;
-  /** Whether any peer sends its send times. */
+  /** Whether any peer's heartbeats include send times. */
   #stamped = false;
   #malformed = 0;
 
@@ -99,7 +105,10 @@ export class Recorder {
     return this.#peers.has(peer);
   }
 
-  /** @param source the name of the sender, if the heartbeat has none */
+  /**
+   * Records a heartbeat.
+   * @param source the name to use for the sender if the heartbeat has none
+   */
   heard(heartbeat: HeartbeatFields, source: string, at: Ms): void {
     const { peer: name = source, malformed, ...fields } = heartbeat;
     const stamped = fields.sentAt !== undefined;
@@ -128,18 +137,18 @@ export class Recorder {
     peer.silent = false;
   }
 
-  /** Asks again what the recording is about. */
+  /** Rebuilds the trace's metadata and writes it to the file. */
   describe(): void {
     this.#writer?.describe(this.#options.about(this.#stamped ? 'stamped' : 'unknown'));
   }
 
-  /** The recorder itself did not run. */
+  /** Records a pause of the recorder's own process. */
   paused(from: Ms, until: Ms): void {
     this.#stalls.push({ from, until });
     this.#writer?.paused(from, until);
   }
 
-  /** Nobody expects heartbeats from this peer any more. */
+  /** Stops expecting heartbeats from a peer, and ends its observation at its last heartbeat. */
   forget(name: NodeId): void {
     const peer = this.#peers.get(name);
     if (!peer) return;
@@ -158,16 +167,17 @@ export class Recorder {
     }
   }
 
-  /** One line with the number of heartbeats from each peer since the previous call. */
+  /** Returns a status line with the number of heartbeats from each peer since the previous call. */
   status(): string {
     if (this.#peers.size === 0) return 'no heartbeats yet';
-    const all = [...this.#peers.values()];
-    const parts = all.slice(0, MAX_LISTED_PEERS).map((peer) => {
-      const more = peer.log.counts.heard - peer.reported;
-      return `${peer.name} ${more}${peer.silent ? ' (silent)' : ''}`;
+    const activePeers = [...this.#peers.values()];
+    const parts = activePeers.slice(0, MAX_LISTED_PEERS).map((peer) => {
+      const newCount = peer.log.counts.heard - peer.reported;
+      return `${peer.name} ${newCount}${peer.silent ? ' (silent)' : ''}`;
     });
-    for (const peer of all) peer.reported = peer.log.counts.heard;
-    const rest = all.length > MAX_LISTED_PEERS ? `, and ${all.length - MAX_LISTED_PEERS} more` : '';
+    for (const peer of activePeers) peer.reported = peer.log.counts.heard;
+    const rest =
+      activePeers.length > MAX_LISTED_PEERS ? `, and ${activePeers.length - MAX_LISTED_PEERS} more` : '';
     return `new heartbeats: ${parts.join(', ')}${rest}`;
   }
 
@@ -177,12 +187,12 @@ export class Recorder {
     this.#writer?.flush();
   }
 
-  /** Completes the trace. Returns undefined if no heartbeat arrived; then there is no file. */
+  /** Completes the trace. Returns undefined if no heartbeat arrived, in which case no file exists. */
   end(now: Ms): RecordingSummary | undefined {
     if (!this.#writer) return undefined;
     const until = Math.ceil(1000 * now) / 1000;
-    const all = [...this.#peers.values()];
-    for (const peer of all) {
+    const activePeers = [...this.#peers.values()];
+    for (const peer of activePeers) {
       const { name, log, from } = peer;
       const last = log.lastAt ?? from;
       const silent = until - last > SILENT_INTERVALS * this.#options.interval;
@@ -192,12 +202,13 @@ export class Recorder {
           `${name} sent nothing in the last ${silence}, so its trace ends at its last heartbeat`,
         );
       }
-      // it may have crashed or been stopped, so its silence must not count as that of a live peer
+      // A silent peer may have crashed or been stopped, so its final silence must not count as a live peer's
+      // gap.
       this.#end(peer, silent ? last : until);
     }
     this.flush();
     this.#writer.finish();
-    const peers = all.map(({ name, from, log }) => ({ peer: name, from, ...log.counts }));
+    const peers = activePeers.map(({ name, from, log }) => ({ peer: name, from, ...log.counts }));
     const {
       stray: strays,
       'not allowed': notAllowed,
@@ -221,10 +232,11 @@ export class Recorder {
       return undefined;
     }
     const writer = this.#writer!;
-    // rounded down to microseconds, as in the file, so that the observation never starts after its first heartbeat
+    // Round down to microseconds, as in the file, so that the observation never starts after its first
+    // heartbeat.
     const from = Math.floor(1000 * at) / 1000;
     const observation = writer.startObservation({ from: name, to: OBSERVER }, from);
-    const { interval, clock, say, heard, known } = this.#options;
+    const { interval, clock, say, heard, known: lastHeartbeats } = this.#options;
     const rows = {
       heard: (seq: number, sentAt: Ms, arrived: Ms, incarnation: number): void => {
         writer.heard(observation, seq, sentAt, arrived, incarnation);
@@ -232,7 +244,7 @@ export class Recorder {
       },
       lost: writer.lost.bind(writer, observation),
     };
-    const log = new PeerLog(rows, interval, clock, known?.get(name));
+    const log = new PeerLog(rows, interval, clock, lastHeartbeats?.get(name));
     const peer: Peer = {
       name,
       observation,
@@ -249,7 +261,7 @@ export class Recorder {
     return peer;
   }
 
-  /** The first send time: peers that started earlier may have none. */
+  /** Handles the first heartbeat with a send time, and flags earlier peers whose heartbeats have none. */
   #startStamping(at: Ms): void {
     this.#stamped = true;
     const earlier = [...this.#peers.values()].filter((peer) => !peer.stamped);

@@ -6,11 +6,11 @@ import type { Ms } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { LiveClock } from './clock.ts';
 
-/** Bytes that a connection may queue before further heartbeats are dropped. */
-const MAX_QUEUED = 1 << 20;
-const RECONNECT_DELAY = { min: 100, max: 5000 };
-/** How long to wait for queued heartbeats at the end. */
-const CLOSE_TIMEOUT: Ms = 1000;
+/** The number of bytes that a connection may queue before further heartbeats are dropped. */
+const MAX_QUEUED_BYTES = 1 << 20;
+const RECONNECT_DELAY_MS = { min: 100, max: 5000 };
+/** How long to wait for queued heartbeats to be sent when the connection closes. */
+const CLOSE_TIMEOUT_MS: Ms = 1000;
 
 interface SendOptions {
   readonly host: string;
@@ -18,10 +18,10 @@ interface SendOptions {
   readonly transport: 'udp' | 'tcp';
   readonly peer: string;
   readonly interval: Ms;
-  /** Maximum number of heartbeats; may be Infinity. */
+  /** The maximum number of heartbeats to send, or Infinity for no limit. */
   readonly count: number;
   readonly for: Ms;
-  /** Minimum size of a heartbeat; shorter ones are padded with spaces. */
+  /** The minimum size of a heartbeat in bytes. Shorter heartbeats are padded with spaces. */
   readonly bytes: number;
   readonly stop: AbortSignal;
   say(line: string): void;
@@ -29,14 +29,14 @@ interface SendOptions {
 
 interface SendSummary {
   readonly sent: number;
-  /** Heartbeats skipped because this process did not run. */
+  /** The number of heartbeats that were skipped because this process was paused. */
   readonly missed: number;
-  /** Heartbeats dropped without a connection. */
+  /** The number of heartbeats that were dropped because there was no connection, or its queue was full. */
   readonly unsent: number;
   readonly length: Ms;
 }
 
-/** Sends on a fixed schedule, which a late heartbeat does not shift. */
+/** Sends heartbeats on a fixed schedule. A late heartbeat does not shift the following heartbeats. */
 export async function sendHeartbeats(options: SendOptions): Promise<SendSummary> {
   const { interval, peer, stop, bytes } = options;
   const address = await lookup(options.host).catch((error: unknown) => {
@@ -46,7 +46,7 @@ export async function sendHeartbeats(options: SendOptions): Promise<SendSummary>
     });
   });
   const channel = options.transport === 'udp' ? openUdp(options, address) : await openTcp(options, address);
-  // without an origin, so that a recorder on the same host can use the timestamps as they are
+  // Use the raw monotonic clock, so that a recorder on the same host can use the timestamps as they are.
   const clock = new LiveClock(0n);
   const start = clock.now();
   let slot = 0;
@@ -83,7 +83,7 @@ export async function sendHeartbeats(options: SendOptions): Promise<SendSummary>
 }
 
 interface Channel {
-  /** Returns false if the heartbeat was dropped. */
+  /** Sends a heartbeat. Returns false if it was dropped. */
   send(bytes: Buffer): boolean;
   close(): Promise<void>;
 }
@@ -96,7 +96,7 @@ interface Address {
 function openUdp({ port }: SendOptions, { address, family }: Address): Channel {
   const socket = createSocket(family === 6 ? 'udp6' : 'udp4');
   let last = Promise.resolve();
-  // datagrams may get lost, also because nobody listens
+  // Ignore errors, because datagrams may be lost, for example when no recorder is listening.
   socket.on('error', () => undefined);
   return {
     send(bytes) {
@@ -110,11 +110,13 @@ function openUdp({ port }: SendOptions, { address, family }: Address): Channel {
   };
 }
 
-/** Resolves after the first attempt to connect. Reconnects with increasing delays. */
+/**
+ * Opens a TCP channel that reconnects with exponential backoff. Resolves after the first connection attempt.
+ */
 async function openTcp({ port, say }: SendOptions, { address }: Address): Promise<Channel> {
   let connected = false;
   let closed = false;
-  let delay = RECONNECT_DELAY.min;
+  let delay = RECONNECT_DELAY_MS.min;
   let reconnect: NodeJS.Timeout | undefined;
   let lastLine = '';
   const sayOnce = (line: string): void => {
@@ -126,7 +128,7 @@ async function openTcp({ port, say }: SendOptions, { address }: Address): Promis
     const opening = connect({ port, host: address, noDelay: true });
     opening.on('connect', () => {
       connected = true;
-      delay = RECONNECT_DELAY.min;
+      delay = RECONNECT_DELAY_MS.min;
       sayOnce(`connected to ${address}:${port}`);
       setTried();
     });
@@ -139,7 +141,7 @@ async function openTcp({ port, say }: SendOptions, { address }: Address): Promis
       reconnect = setTimeout(() => {
         socket = open();
       }, delay);
-      delay = Math.min(RECONNECT_DELAY.max, 2 * delay);
+      delay = Math.min(RECONNECT_DELAY_MS.max, 2 * delay);
     });
     return opening.resume();
   };
@@ -147,7 +149,7 @@ async function openTcp({ port, say }: SendOptions, { address }: Address): Promis
   await tried;
   return {
     send(bytes) {
-      if (!connected || socket.writableLength > MAX_QUEUED) return false;
+      if (!connected || socket.writableLength > MAX_QUEUED_BYTES) return false;
       socket.write(bytes);
       return true;
     },
@@ -155,7 +157,7 @@ async function openTcp({ port, say }: SendOptions, { address }: Address): Promis
       closed = true;
       clearTimeout(reconnect);
       const flushed = new Promise<void>((resolve) => (connected ? socket.end(resolve) : resolve()));
-      await Promise.race([flushed, new Promise((resolve) => setTimeout(resolve, CLOSE_TIMEOUT).unref())]);
+      await Promise.race([flushed, new Promise((resolve) => setTimeout(resolve, CLOSE_TIMEOUT_MS).unref())]);
       socket.destroy();
     },
   };
