@@ -1,6 +1,6 @@
 /**
- * `npm run build` compiles the package to dist/ and copies files that are not TypeScript. `npm run docs` writes the generated
- * reference pages instead.
+ * `npm run build` compiles the package to dist/ and copies the files that are not TypeScript. With the
+ * argument `docs` (`npm run docs`), this script writes the generated reference pages instead.
  */
 import {
   chmodSync,
@@ -25,8 +25,11 @@ import { formatSbom } from './sbom.ts';
 
 const root = packageRoot();
 
-/** Latin, Greek, Cyrillic, and the signs that reports use: a third of the font. */
-const LETTERS = [
+/**
+ * The characters kept in the bundled font, about a third of the original: Latin, Greek, Cyrillic, and the
+ * symbols that reports use.
+ */
+const FONT_CHARACTERS = [
   [0x20, 0x17f],
   [0x1a0, 0x1b0],
   [0x370, 0x3ff],
@@ -48,8 +51,8 @@ if (process.argv[2] === 'docs') {
 } else {
   const dist = join(root, 'dist');
   rmSync(dist, { recursive: true, force: true });
-  say('compiling flatline');
-  // `npm run typecheck` checks types, which would take twice as long as all the rest
+  logProgress('compiling flatline');
+  // Skip type checking, which takes twice as long as the rest of the build. `npm run typecheck` does it.
   await execa('tsc', ['-p', 'harness/dev/tsconfig.build.json', '--noCheck'], {
     cwd: root,
     preferLocal: true,
@@ -60,7 +63,7 @@ if (process.argv[2] === 'docs') {
     dependencies: Record<string, string>;
     peerDependencies: Record<string, string>;
   };
-  say('bundling the packages that it uses');
+  logProgress('bundling the packages that it uses');
   const bundled = await bundlePackages(dist, Object.keys({ ...dependencies, ...peerDependencies }));
   writeFileSync(join(dist, 'packages', 'LICENSES'), formatLicences(bundled));
   const font = readInstalledLibrary('@expo-google-fonts/inter');
@@ -71,43 +74,45 @@ if (process.argv[2] === 'docs') {
     bundler: readInstalledLibrary('rolldown'),
   });
   writeFileSync(join(dist, 'sbom.cdx.json'), sbom);
-  // fontkit reads it from the folder of its own code
+  // The bundled fontkit reads data.trie from the directory that contains its code.
   copyFileSync(
     join(root, 'node_modules', 'unicode-properties', 'data.trie'),
     join(dist, 'packages', 'data.trie'),
   );
   copyFileSync(join(font.directory, 'LICENSE_FONT'), join(dist, 'reports', 'figures', 'LICENSE'));
-  say('copying fonts, scenarios and templates');
+  logProgress('copying fonts, scenarios and templates');
   for (const weight of weights)
     writeFileSync(
       join(dist, 'reports', 'figures', `${weight}.ttf`),
-      await subsetFont(await readWholeFont(weight), LETTERS, { targetFormat: 'truetype' }),
+      await subsetFont(await readWholeFont(weight), FONT_CHARACTERS, { targetFormat: 'truetype' }),
     );
   for (const file of readdirSync(join(root, 'scenarios'))) {
     if (file.endsWith('.yaml')) copyFileSync(join(root, 'scenarios', file), join(dist, 'scenarios', file));
   }
-  // `flatline init` and `flatline detectors new` copy these files
+  // `flatline init` and `flatline detectors new` copy these templates.
   const templates = join('harness', 'app', 'cli', 'templates');
   cpSync(join(root, templates), join(dist, templates), { recursive: true });
-  // `flatline list` reads this file
+  // `flatline list` reads this precomputed catalogue.
   writeFileSync(join(dist, 'harness', 'app', 'cli', 'catalogue.json'), JSON.stringify(await catalogue()));
   chmodSync(join(dist, 'harness', 'app', 'cli', 'bin.js'), 0o755);
 }
 
-/** npm shows it for `npm pack`, and hides it for `npm install git+…`. */
-function say(line: string): void {
+/**
+ * Logs a build step to stderr. npm shows this output for `npm pack`, and hides it for `npm install git+…`.
+ */
+function logProgress(line: string): void {
   process.stderr.write(`${line}\n`);
 }
 
-/** Leaves only the types that `import … from 'flatline'` reaches. */
+/** Deletes the declaration files in dist/ that `import … from 'flatline'` cannot reach. */
 async function removeInternalTypes(dist: string): Promise<void> {
   const options = ['--ignoreConfig', '--module', 'nodenext', '--target', 'es2024', '--listFilesOnly'];
   const { stdout } = await execa('tsc', [...options, join(dist, 'harness', 'index.d.ts')], {
     cwd: root,
     preferLocal: true,
   });
-  const reached = new Set(stdout.split('\n').map((path) => resolve(path)));
+  const reachable = new Set(stdout.split('\n').map((path) => resolve(path)));
   for (const name of readdirSync(dist, { recursive: true }).map(String)) {
-    if (name.endsWith('.d.ts') && !reached.has(join(dist, name))) rmSync(join(dist, name));
+    if (name.endsWith('.d.ts') && !reachable.has(join(dist, name))) rmSync(join(dist, name));
   }
 }

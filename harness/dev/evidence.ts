@@ -1,10 +1,13 @@
-/** The claims of docs/evidence.md. Each is the bold sentence of the page that has its tables, so that a figure is measured in one place. */
+/**
+ * Generates the table of claims in docs/evidence.md. Each claim is copied from the bold sentence of the page
+ * that holds its measurements, so every number has a single source.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../base/util/host.ts';
 import { withPart } from './generated-part.ts';
 
-/** The page shows the claims in this order. */
+/** The source page (and section) of each claim, in the order of the table. */
 const CLAIMS: readonly (readonly [about: string, page: string, heading?: string])[] = [
   ['recommendations of `tune`', 'backtest.md'],
   ['detectors', 'validation.md'],
@@ -14,18 +17,18 @@ const CLAIMS: readonly (readonly [about: string, page: string, heading?: string]
   ['Raft', 'raft.md'],
 ];
 
-const read = (path: string): string => readFileSync(join(packageRoot(), 'docs', path), 'utf8');
+const readDocsPage = (path: string): string => readFileSync(join(packageRoot(), 'docs', path), 'utf8');
 
-/** The page as it should be now. */
+/** Returns the text of docs/evidence.md with an up-to-date table of claims. */
 export function evidencePage(): string {
   const rows = CLAIMS.map(([about, page, heading]) => {
-    const text = read(`evidence/${page}`);
+    const text = readDocsPage(`evidence/${page}`);
     const [, claim] = /\*\*([^*]+)\*\*/.exec(heading ? text.slice(text.indexOf(`\n## ${heading}\n`)) : text)!;
     const anchor = heading ? `#${heading.toLowerCase()}` : '';
     return `| ${about} | ${claim!.replaceAll('\n', ' ')} | [tables](evidence/${page}${anchor}) |`;
   });
   return withPart(
-    read('evidence.md'),
+    readDocsPage('evidence.md'),
     'npm run docs',
     ['| subject | result | |', '|---|---|---|', ...rows].join('\n'),
   );

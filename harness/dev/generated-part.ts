@@ -1,9 +1,13 @@
-/** Replaces the part of a page that a command writes. People write the rest. */
+/**
+ * Replaces the generated section of a Markdown page, between the `<!-- written by COMMAND -->` and `<!--
+ * until here -->` markers. The rest of the page is maintained by hand.
+ */
 export function withPart(page: string, command: string, part: string): string {
   const begin = `<!-- written by ${command} -->`;
   const end = '<!-- until here -->';
-  const before = page.indexOf(begin);
-  const after = page.indexOf(end);
-  if (before < 0 || after < before) throw new Error(`the page needs the lines ${begin} and ${end}`);
-  return `${page.slice(0, before)}${begin}\n${part}\n${page.slice(after)}`;
+  const beginIndex = page.indexOf(begin);
+  const endIndex = page.indexOf(end);
+  if (beginIndex < 0 || endIndex < beginIndex)
+    throw new Error(`the page needs the lines ${begin} and ${end}`);
+  return `${page.slice(0, beginIndex)}${begin}\n${part}\n${page.slice(endIndex)}`;
 }

@@ -17,9 +17,9 @@ test.each(guideOutputs(/^run .*--simulate|^tune (--system (?!.*\.log)|sentinel\.
     const cwd = guideFolder(guide);
     const [, trace, detector] = /(\w+\.fltrace)|\.\/(\w+)\.ts/.exec(command) ?? [];
     const make = guideCommands(guide).find(
-      (one) =>
-        (one.startsWith('trace generate') && one.endsWith(`-o ${trace}`)) ||
-        one === `detectors new ${detector}`,
+      (candidate) =>
+        (candidate.startsWith('trace generate') && candidate.endsWith(`-o ${trace}`)) ||
+        candidate === `detectors new ${detector}`,
     );
     if (make) expect((await flatline(argumentsOf(make), { cwd })).exitCode).toBe(0);
     const { stdout } = await flatline([...argumentsOf(command), '--quiet'], { cwd });

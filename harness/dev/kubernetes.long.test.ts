@@ -35,7 +35,9 @@ test('shards make one run, also if a pod was started again', async () => {
   writeFileSync(join(bin, 'flatline'), script, { mode: 0o755 });
   const runs = temporaryFolder();
   const start = async (name: string, index?: string) => {
-    const jobs = parseAllDocuments(readFileSync(join(folder, name), 'utf8')).map((one) => one.toJS());
+    const jobs = parseAllDocuments(readFileSync(join(folder, name), 'utf8')).map((document) =>
+      document.toJS(),
+    );
     const { command, args } = jobs.find(({ kind }) => kind === 'Job').spec.template.spec.containers[0];
     const [program, ...others] = (command ?? ['flatline', ...args]).map((text: string) =>
       text.replaceAll('/runs', runs).replace('1000h', '1h').replace('))/8', '))/2'),

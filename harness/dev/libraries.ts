@@ -3,12 +3,15 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../base/util/host.ts';
 
-/** Matches the path of a file in a library. The match is the library's directory, and the group is its name. */
+/**
+ * Matches the path of a file under node_modules. The whole match is the library's directory, and group 1 is
+ * its name.
+ */
 export const LIBRARY_PATH: RegExp = /^.*[\\/]node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/]+)/;
 
 /**
- * Libraries that publish their code with copies of other libraries inside, which a bundler cannot see. They do not say which versions
- * they copied, so the versions in the lockfile stand in.
+ * Libraries whose published code embeds copies of other libraries, which a bundler cannot see. The embedded
+ * versions are not declared, so the versions in the lockfile are reported instead.
  */
 const INLINED_LIBRARIES: Readonly<Record<string, readonly string[]>> = {
   'd3-delaunay': ['delaunator', 'robust-predicates'],
@@ -44,7 +47,10 @@ export function readInstalledLibrary(name: string): NpmPackage {
   return readLibrary(join(packageRoot(), 'node_modules', name));
 }
 
-/** The libraries whose code is in these files, sorted by name. A library that is used in two versions appears twice. */
+/**
+ * Returns the libraries whose code is in `files`, sorted by name. A library used in two versions appears
+ * twice.
+ */
 export function findLibraries(files: readonly string[]): NpmPackage[] {
   const directories = new Set(files.flatMap((file) => LIBRARY_PATH.exec(file)?.[0] ?? []));
   const imported = [...directories].map(readLibrary);
@@ -54,7 +60,7 @@ export function findLibraries(files: readonly string[]): NpmPackage[] {
   return [...byRelease.keys()].sort().map((release) => byRelease.get(release)!);
 }
 
-/** The text of dist/packages/LICENSES. Libraries with the same licence text share one copy of it. */
+/** Returns the text of dist/packages/LICENSES. Libraries with the same licence text share one copy of it. */
 export function formatLicences(libraries: readonly NpmPackage[]): string {
   const byLicenceText = Map.groupBy(libraries, readLicenceText);
   return [...byLicenceText]

@@ -1,15 +1,18 @@
-/** Compiles only if `RunOptions`, whose comments users read, has the options that `run()` checks, with the same types. */
+/**
+ * A compile-time check that the documented `RunOptions` interface has the same keys and types as the schema
+ * that `run()` validates its options with.
+ */
 import { expectTypeOf } from 'vitest';
 import type * as z from 'zod';
 import type { optionsSchema, RunOptions } from '../app/api/run.ts';
 import type { runOptions } from '../app/config/run-options.ts';
 
-/** Schemas do not know read-only arrays. */
+/** Strips `readonly` from an array type, because the schemas infer mutable arrays. */
 type Writable<T> = T extends readonly (infer Item)[] ? Item[] : T;
-type Checked = Required<z.input<typeof optionsSchema>>;
-type Written = { -readonly [Name in keyof RunOptions]-?: Writable<RunOptions[Name]> };
+type SchemaOptions = Required<z.input<typeof optionsSchema>>;
+type DocumentedOptions = { -readonly [Name in keyof RunOptions]-?: Writable<RunOptions[Name]> };
 
-expectTypeOf<keyof Written>().toEqualTypeOf<keyof Checked>();
-expectTypeOf<Pick<Written, keyof typeof runOptions>>().toEqualTypeOf<
-  Pick<Checked, keyof typeof runOptions>
+expectTypeOf<keyof DocumentedOptions>().toEqualTypeOf<keyof SchemaOptions>();
+expectTypeOf<Pick<DocumentedOptions, keyof typeof runOptions>>().toEqualTypeOf<
+  Pick<SchemaOptions, keyof typeof runOptions>
 >();

@@ -1,8 +1,9 @@
 /**
- * Bundles the libraries that flatline uses into dist/packages/, so that users do not have to install them. Only `dependencies` in
- * package.json are left out: zod, because users write schemas with it and need its types; piscina, which starts a worker from a file
- * of its own; toxiproxy-node-client and dfa (part of fontkit), which have no licence text to copy. Of `peerDependencies`, PNG figures need
- * a megabyte that few people use.
+ * Bundles the libraries that flatline uses into dist/packages/, so that users do not have to install them.
+ * The `dependencies` in package.json stay external: zod, because users write schemas with it and need its
+ * types; piscina, which starts a worker from one of its own files; toxiproxy-node-client and dfa (part of
+ * fontkit), which have no licence text to copy. The `peerDependencies` stay external too: PNG figures need a
+ * megabyte of code that few users want.
  */
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,9 +12,9 @@ import { minifySync } from 'rolldown/utils';
 import { findLibraries, LIBRARY_PATH, type NpmPackage } from './libraries.ts';
 
 /**
- * Each compiled file stays where it is, as readable as before, since workers, child processes and templates are found beside it.
- * Packages are minified, in files that are loaded when the first file that needs them is.
- *
+ * Bundles and minifies the libraries that the compiled files import, in chunks that load on first use.
+ * flatline's own files stay in place and unminified, because they locate workers, child processes and
+ * templates by relative path.
  * @returns the libraries whose code was bundled
  */
 export async function bundlePackages(dist: string, installed: readonly string[]): Promise<NpmPackage[]> {
@@ -38,7 +39,7 @@ export async function bundlePackages(dist: string, installed: readonly string[])
     dir: dist,
     comments: false,
     codeSplitting: { groups: [{ name: 'package', test: LIBRARY_PATH, entriesAware: true }] },
-    // a file has the name of the package that needs the others in it
+    // Name each chunk after its last module's package, which imports the other packages in the chunk.
     chunkFileNames: ({ name, moduleIds }) =>
       `packages/${LIBRARY_PATH.exec(moduleIds.at(-1) ?? '')?.[1] ?? name}.js`,
   });

@@ -1,4 +1,4 @@
-/** Runs a heartbeat pattern in virtual time, for tests and validation. */
+/** Simulates trials of a heartbeat protocol, for tests and validation. */
 import type { Ms } from '../base/model.ts';
 import { resolvePatterns } from '../judge/candidates/patterns.ts';
 import { simulate } from '../run/cluster/simulated/simulate.ts';
@@ -6,21 +6,21 @@ import { planTrials } from '../run/scenario/plan.ts';
 import { type ScenarioInput, scenarioSchema } from '../run/scenario/schema.ts';
 import type { RecordedTrial } from '../trace/trace.ts';
 
-interface Setup {
+interface PatternTrialOptions {
   readonly trials: number;
   readonly seed?: number;
-  /** Another name gives other random numbers. */
+  /** The scenario name, which also seeds the random numbers. Defaults to the protocol spec. */
   readonly name?: string;
 }
 
 /**
- * One trial at a time, because those of large clusters take much memory.
- * @param pattern as in a scenario: `ring:successors=2`
+ * Yields simulated trials one at a time, because the trials of a large cluster use a lot of memory.
+ * @param pattern a protocol spec as in a scenario, such as `ring:successors=2`
  */
 export async function* eachTrial(
   pattern: string,
   input: ScenarioInput,
-  { trials, seed = 42, name = pattern }: Setup,
+  { trials, seed = 42, name = pattern }: PatternTrialOptions,
 ): AsyncGenerator<RecordedTrial> {
   const scenario = { ...scenarioSchema.parse(input), trials, name, file: name };
   const { patterns, problems } = await resolvePatterns([pattern], '.', {
@@ -36,37 +36,43 @@ export async function* eachTrial(
 export async function patternTrials(
   pattern: string,
   input: ScenarioInput,
-  setup: Setup,
+  setup: PatternTrialOptions,
 ): Promise<RecordedTrial[]> {
   const recorded: RecordedTrial[] = [];
   for await (const trial of eachTrial(pattern, input, setup)) recorded.push(trial);
   return recorded;
 }
 
-/** A change of opinion. */
+/** The moment at which an observer changed its opinion of a peer. */
 export interface Change {
   readonly at: Ms;
-  /** Since the first fault began. */
+  /** Time since the first fault of the trial began. */
   readonly after: Ms;
   readonly observer: string;
   readonly peer: string;
   readonly state: string;
 }
 
-/** All changes of opinion in a trial, in order. */
+/** Returns all opinion changes in a trial, sorted by time. */
 export function changesIn({ observations, faultRecords }: RecordedTrial): Change[] {
-  const fault = faultRecords[0]?.began[0] ?? 0;
+  const firstFaultAt = faultRecords[0]?.began[0] ?? 0;
   return observations
     .flatMap(({ link, opinions }) =>
       opinions
         .flat()
-        .map(({ state, at }) => ({ at, after: at - fault, observer: link.to, peer: link.from, state })),
+        .map(({ state, at }) => ({
+          at,
+          after: at - firstFaultAt,
+          observer: link.to,
+          peer: link.from,
+          state,
+        })),
     )
     .filter(({ at }) => at > 0)
     .sort((a, b) => a.at - b.at);
 }
 
-/** Only those to this state. */
+/** Returns the opinion changes in a trial whose new state is `state`. */
 export function changesTo(state: 'suspect' | 'dead', trial: RecordedTrial): Change[] {
   return changesIn(trial).filter((change) => change.state === state);
 }

@@ -26,7 +26,7 @@ export interface SbomComponent {
 }
 
 export function formatSbom({ flatline, bundled, installed, bundler }: PackageContents): string {
-  const product = toComponent(flatline, 'application');
+  const rootComponent = toComponent(flatline, 'application');
   const components = [
     ...bundled.map((library) => toLibraryComponent(library, { isBundled: true })),
     ...installed.map((library) => toLibraryComponent(library, { isBundled: false })),
@@ -38,11 +38,11 @@ export function formatSbom({ flatline, bundled, installed, bundler }: PackageCon
     version: 1,
     metadata: {
       tools: { components: [toComponent(bundler, 'application')] },
-      component: product,
+      component: rootComponent,
     },
     components,
     dependencies: [
-      { ref: product['bom-ref'], dependsOn: components.map((component) => component['bom-ref']) },
+      { ref: rootComponent['bom-ref'], dependsOn: components.map((component) => component['bom-ref']) },
     ],
   };
   return `${JSON.stringify(sbom, null, 2)}\n`;
@@ -56,7 +56,7 @@ function toLibraryComponent(library: NpmPackage, { isBundled }: { isBundled: boo
 }
 
 function toComponent({ name, version, licence }: NpmPackage, type: SbomComponent['type']): SbomComponent {
-  // a package URL encodes the @ of a scope, but not the slash after it
+  // A package URL encodes the @ of a scope, but not the slash after it.
   const purl = `pkg:npm/${name.replace('@', '%40')}@${encodeURIComponent(version)}`;
   const isExpression = licence.includes(' ');
   return {

@@ -1,4 +1,4 @@
-/** What the scripts that measure flatline have in common. */
+/** Helpers shared by the npm scripts that measure flatline, such as `npm run backtest`. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { withWorkers } from '../app/api/workers.ts';
@@ -6,18 +6,25 @@ import { interruptible, processTerminal } from '../app/cli/terminal.ts';
 import { packageRoot } from '../base/util/host.ts';
 import type { RemoteWorkers } from '../base/workers/work.ts';
 
-/** Of the pages in docs/. */
+/** The seed behind the measurements published in docs/. */
 export const DEFAULT_SEED = 42;
 
 export const log = (line: string): void => void process.stderr.write(`${line}\n`);
 
-/** Prints a page. @param file in docs/, if it is the one that the repository has */
+/**
+ * Prints a generated page to stdout, and optionally saves it.
+ * @param file the path in docs/ to overwrite, or undefined to only print the page
+ */
 export function publish(page: string, file: string | undefined): void {
   process.stdout.write(page);
   if (file !== undefined) writeFileSync(join(packageRoot(), 'docs', file), page);
 }
 
-/** Ends the process after an error or an interruption. @param address of a queue, at which `npm run worker` waits */
+/**
+ * Runs a script's measurement with a stop signal and optional remote workers. Exits the process on an error
+ * or an interrupt.
+ * @param address the URL of the queue that `npm run worker` listens on, or undefined to run locally
+ */
 export function measured<T>(
   address: string | undefined,
   measure: (workers: RemoteWorkers | undefined, stop: AbortSignal) => Promise<T>,

@@ -1,4 +1,7 @@
-/** `npm run worker -- redis://…`: like `flatline worker`, and it can do the work that only the repository has. */
+/**
+ * `npm run worker -- redis://…` runs `flatline worker` with support for backtest jobs, whose code is not in
+ * the published package.
+ */
 import { processTerminal } from '../app/cli/terminal.ts';
 import { workerCommand } from '../app/cli/worker.ts';
 

@@ -1,6 +1,6 @@
 /**
- * Is the advice of `flatline tune --system` any good? It is given on the first half of a recording, and judged on the second half, which it
- * has not seen.
+ * Backtests `flatline tune --system`: computes a recommendation from the first half of a trace, and evaluates
+ * it on the unseen second half.
  */
 
 import { formatDurationExact } from '../../base/util/format-time.ts';
@@ -18,13 +18,13 @@ import type { RecordedNetwork } from './networks.ts';
 
 export const SYSTEMS = ['akka', 'cassandra', 'redis-sentinel', 'consul', 'kubernetes'] as const;
 
-/** What people want, relative to what their settings did so far. */
-export const WANTS: Readonly<Record<string, (today: SettingResult) => string[]>> = {
+/** The goals that a user might tune for. Each maps the results of the current configuration to targets. */
+export const WANTS: Readonly<Record<string, (current: SettingResult) => string[]>> = {
   'faster detection': ({ detection }) => [
     `detection_time p(99) < ${formatDurationExact(Math.round(0.7 * detection.p99!))}`,
     'false_positive_rate < 1/h',
   ],
-  // nothing limits what it costs
+  // This goal sets no limit on false positives.
   'speed alone': ({ detection }) => [
     `detection_time p(99) < ${formatDurationExact(Math.round(0.7 * detection.p99!))}`,
   ],
@@ -35,27 +35,37 @@ export const WANTS: Readonly<Record<string, (today: SettingResult) => string[]>>
   'no targets': () => [],
 };
 
-/** The outcome of one piece of advice. */
+/** The outcome of one recommendation, for one network, system and goal. */
 export interface AdviceOutcome {
-  /** Kind of the network. */
+  /** The kind of network, such as `outages` or `recorded`. */
   readonly network: string;
   readonly system: string;
+  /** The tuning goal: a key of `WANTS`. */
   readonly want: string;
   readonly decision: Decision;
-  /** Whether the advised setting, new or kept, meets the targets on the second half; absent without targets or advice. */
+  /**
+   * Whether the recommended configuration, new or kept, meets the targets on the second half. Absent if there
+   * are no targets or no recommendation.
+   */
   readonly met?: boolean;
-  /** Whether a change made something worse that the targets did not trade away. */
+  /**
+   * Whether a recommended change worsened detection time or false positives beyond what the targets allow.
+   */
   readonly worse: boolean;
-  /** Whether a change had at least one false positive more, even if no target forbids it. */
+  /** Whether a recommended change added at least one false positive, even if the targets allow that. */
   readonly more: boolean;
-  /** With a limit on speed alone, if a change was advised: whether no other one within it had clearly fewer false positives so far. */
+  /**
+   * Whether the recommended change had about the fewest false positives on the first half, among all values
+   * that meet the targets. Present only for changes without a false-positive limit.
+   */
   readonly best?: boolean;
-  /** Whether a clearly better setting existed. */
+  /** Whether a clearly better configuration than the current one existed. */
   readonly couldImprove: boolean;
-  /** Whether a change was advised and improved things. */
+  /** Whether a change was recommended and was an improvement on the second half. */
   readonly improved: boolean;
 }
 
+/** Evaluates the recommendation for every system and goal on one network. */
 export async function backtest({ kind, halves }: RecordedNetwork): Promise<AdviceOutcome[]> {
   const outcomes: AdviceOutcome[] = [];
   const [first, second] = halves.map((trace) => new SystemRecording(trace, '')) as [
@@ -64,16 +74,15 @@ export async function backtest({ kind, halves }: RecordedNetwork): Promise<Advic
   ];
   for (const name of SYSTEMS) {
     const system = systems[name]!;
-    const today = defaultsOf(system);
-    const [seen, unseen] = [first, second].map((recording) => replaying(system, recording)) as [
-      Replay,
-      Replay,
-    ];
-    const [now] = await seen([today], 1);
-    const { window } = first.input(system.model(today).interval);
+    const current = defaultsOf(system);
+    const [replayFirstHalf, replaySecondHalf] = [first, second].map((recording) =>
+      replaying(system, recording),
+    ) as [Replay, Replay];
+    const [currentResult] = await replayFirstHalf([current], 1);
+    const { window } = first.input(system.model(current).interval);
     for (const [want, targetsFor] of Object.entries(WANTS)) {
-      const targets = parseTargets(targetsFor(now!));
-      const options = await judgeAll(system, today, [first], targets, seen);
+      const targets = parseTargets(targetsFor(currentResult!));
+      const options = await judgeAll(system, current, [first], targets, replayFirstHalf);
       const [inUse, ...changes] = options;
       const { decision, chosen } = decide({
         today: [inUse],
@@ -82,7 +91,7 @@ export async function backtest({ kind, halves }: RecordedNetwork): Promise<Advic
         enough: RECORDING,
         length: window.until - window.from,
       });
-      const after = await unseen(
+      const after = await replaySecondHalf(
         options.map(({ setting }) => setting.values),
         1,
       );
@@ -104,12 +113,14 @@ export async function backtest({ kind, halves }: RecordedNetwork): Promise<Advic
         more: decision === 'change' && taken.falsePositives >= later[0].falsePositives + 1,
         ...(decision === 'change' &&
           !limitsOf(targets).limitsMistakes && {
-            best: chosen!.falsePositives <= aboutAs(await fewestInReach(system, today, targets, seen)),
+            best:
+              chosen!.falsePositives <=
+              addNoiseMargin(await findFewestFalsePositives(system, current, targets, replayFirstHalf)),
           }),
         couldImprove: options.some(
           (option, i) => i > 0 && isClearlyBetter(option, later[i]!, options, later, targets),
         ),
-        improved: decision === 'change' && improves(taken, later[0], targets),
+        improved: decision === 'change' && isImprovement(taken, later[0], targets),
       });
     }
   }
@@ -118,33 +129,36 @@ export async function backtest({ kind, halves }: RecordedNetwork): Promise<Advic
 
 type Replay = Parameters<typeof judgeAll>[4];
 
-/** Chance alone makes smaller differences. */
-function aboutAs(falsePositives: number): number {
+/** Returns the highest count that is within random variation of `falsePositives`. */
+function addNoiseMargin(falsePositives: number): number {
   return falsePositives + Math.sqrt(falsePositives) + 1;
 }
 
-const HALVINGS = 8;
+const BISECTION_STEPS = 8;
 
-/** The fewest false positives of all values that keep the targets, by another search than that of the advice: for each second value, by bisection. */
-async function fewestInReach(
+/**
+ * Returns the fewest false positives among the values that meet the targets. The search is independent of
+ * tune's own: it bisects the main setting for each value of the second setting.
+ */
+async function findFewestFalsePositives(
   system: System,
-  today: Values,
+  current: Values,
   targets: readonly Target[],
   replay: Replay,
 ): Promise<number> {
   const [main, second] = tunable(system) as [string, ...string[]];
   const bases = [
-    today,
+    current,
     ...(second === undefined
       ? []
-      : system.settings[second]!.values.map((value) => withValue(system, today, second, value))),
+      : system.settings[second]!.values.map((value) => withValue(system, current, second, value))),
   ];
   const usual = system.settings[main]!.values;
   let fewest = Number.POSITIVE_INFINITY;
   for (const base of bases) {
     let fast = usual[0]! / 8;
     let slow = 4 * usual.at(-1)!;
-    for (let i = 0; i < HALVINGS; i++) {
+    for (let i = 0; i < BISECTION_STEPS; i++) {
       const middle = Math.sqrt(fast * slow);
       const values = withValue(system, base, main, middle);
       const [figures] = isSensible(system, values) ? await replay([values], 1) : [];
@@ -157,105 +171,120 @@ async function fewestInReach(
   return fewest;
 }
 
-/** Replays each set of values once. */
+/** Returns a function that replays a system's setting values on a trace, and caches each result. */
 export function replaying(system: System, recording: SystemRecording): Replay {
-  const known = new Map<string, SettingResult>();
-  return async (all, silences) => {
-    const nameOf = (values: Values): string => JSON.stringify([values, silences]);
-    const missing = all.filter((values) => !known.has(nameOf(values)));
-    const found = await replayValues(system, missing, recording, silences, async (tasks, input) => {
+  const cache = new Map<string, SettingResult>();
+  return async (valueSets, silences) => {
+    const cacheKey = (values: Values): string => JSON.stringify([values, silences]);
+    const missing = valueSets.filter((values) => !cache.has(cacheKey(values)));
+    const replayed = await replayValues(system, missing, recording, silences, async (tasks, input) => {
       const results = new Map<(typeof tasks)[number], SettingResult[]>();
       for (const task of tasks)
         results.set(task, await trySettings(task, input, await loopsFor(task.detector)));
       return results;
     });
-    missing.forEach((values, i) => void known.set(nameOf(values), found[i]!));
-    return all.map((values) => known.get(nameOf(values))!);
+    missing.forEach((values, i) => void cache.set(cacheKey(values), replayed[i]!));
+    return valueSets.map((values) => cache.get(cacheKey(values))!);
   };
 }
 
-/** Chance of a false alarm when two equal settings are compared. */
-const CHANCE = 0.01;
+/** The significance level for deciding that one configuration has more false positives than another. */
+const SIGNIFICANCE_LEVEL = 0.01;
 
-/** Whether one has more false positives than the other, beyond chance. False positives of one outage count as one. */
-function hasMore(one: SettingResult, other: SettingResult): boolean {
-  const clustering = Math.max(1, one.clustering ?? 1, other.clustering ?? 1);
-  const [a, b] = [one, other].map(({ falsePositives }) => Math.round(falsePositives / clustering)) as [
+/**
+ * Returns whether `result` has significantly more false positives than `other`. Counts are divided by the
+ * clustering factor, so that the false positives of one outage count once.
+ */
+function hasMoreFalsePositives(result: SettingResult, other: SettingResult): boolean {
+  const clustering = Math.max(1, result.clustering ?? 1, other.clustering ?? 1);
+  const [a, b] = [result, other].map(({ falsePositives }) => Math.round(falsePositives / clustering)) as [
     number,
     number,
   ];
-  return a > b && binomialTail(a, a + b) < CHANCE;
+  return a > b && binomialTail(a, a + b) < SIGNIFICANCE_LEVEL;
 }
 
-/** The chance that a fair coin shows at least so many heads. */
-function binomialTail(least: number, throws: number): number {
+/** Returns the probability of at least `minHeads` heads in `throws` tosses of a fair coin. */
+function binomialTail(minHeads: number, throws: number): number {
   let chance = 0.5 ** throws;
-  let all = 0;
+  let tail = 0;
   for (let heads = 0; heads <= throws; heads++) {
-    if (heads >= least) all += chance;
+    if (heads >= minHeads) tail += chance;
     chance *= (throws - heads) / (heads + 1);
   }
-  return all;
+  return tail;
 }
 
-function isSlower(one: SettingResult, other: SettingResult): boolean {
-  return (one.detection.p99 ?? Infinity) > 1.05 * (other.detection.p99 ?? Infinity);
+function isSlower(result: SettingResult, other: SettingResult): boolean {
+  return (result.detection.p99 ?? Infinity) > 1.05 * (other.detection.p99 ?? Infinity);
 }
 
-/** Targets trade one thing for another, but only up to their limits. */
+/**
+ * Returns whether the chosen configuration is slower or has more false positives than the current one. With
+ * targets, such a trade-off only counts if it newly violates a target.
+ */
 function isWorse(
   taken: Option<SystemOption>,
-  today: Option<SystemOption>,
+  current: Option<SystemOption>,
   targets: readonly Target[],
 ): boolean {
-  const more = hasMore(taken.setting.figures, today.setting.figures);
-  const slower = isSlower(taken.setting.figures, today.setting.figures);
+  const more = hasMoreFalsePositives(taken.setting.figures, current.setting.figures);
+  const slower = isSlower(taken.setting.figures, current.setting.figures);
   if (targets.length === 0) return more || slower;
-  const breaks = (i: number): boolean =>
-    taken.setting.verdicts[i]?.verdict === 'fail' && today.setting.verdicts[i]!.verdict !== 'fail';
-  return (slower && breaks(0)) || (more && breaks(1));
+  const newlyViolates = (i: number): boolean =>
+    taken.setting.verdicts[i]?.verdict === 'fail' && current.setting.verdicts[i]!.verdict !== 'fail';
+  return (slower && newlyViolates(0)) || (more && newlyViolates(1));
 }
 
-function improves(
+function isImprovement(
   taken: Option<SystemOption>,
-  today: Option<SystemOption>,
+  current: Option<SystemOption>,
   targets: readonly Target[],
 ): boolean {
   if (targets.length > 0)
-    return meets(targets, taken.setting.figures) && !meets(targets, today.setting.figures);
+    return meets(targets, taken.setting.figures) && !meets(targets, current.setting.figures);
   return (
-    isSlower(today.setting.figures, taken.setting.figures) &&
-    !hasMore(taken.setting.figures, today.setting.figures)
+    isSlower(current.setting.figures, taken.setting.figures) &&
+    !hasMoreFalsePositives(taken.setting.figures, current.setting.figures)
   );
 }
 
-/** Much faster without a single false positive more, in both halves, even for the next faster setting. */
+/**
+ * Returns whether changing one setting is a clear improvement in both halves. With targets, the option must
+ * pass where the current configuration fails. Without targets, it must be much faster with no extra false
+ * positive, and a still faster option must have none either.
+ */
 function isClearlyBetter(
   option: Option<SystemOption>,
   later: Option<SystemOption>,
   options: readonly Option<SystemOption>[],
-  all: readonly Option<SystemOption>[],
+  laterOptions: readonly Option<SystemOption>[],
   targets: readonly Target[],
 ): boolean {
-  const today = options[0]!;
-  const laterToday = all[0]!;
+  const current = options[0]!;
+  const laterCurrent = laterOptions[0]!;
   if (option.changed > 1) return false;
   if (targets.length > 0)
     return (
-      today.verdict === 'fail' &&
-      laterToday.verdict === 'fail' &&
+      current.verdict === 'fail' &&
+      laterCurrent.verdict === 'fail' &&
       option.verdict === 'pass' &&
       later.verdict === 'pass'
     );
-  const asFew = (i: number): boolean =>
-    options[i]!.setting.figures.falsePositives <= today.setting.figures.falsePositives &&
-    all[i]!.setting.figures.falsePositives <= laterToday.setting.figures.falsePositives;
+  const addsNoFalsePositives = (i: number): boolean =>
+    options[i]!.setting.figures.falsePositives <= current.setting.figures.falsePositives &&
+    laterOptions[i]!.setting.figures.falsePositives <= laterCurrent.setting.figures.falsePositives;
   const index = options.indexOf(option);
   const faster = options.findLast(
     (other) =>
       other.changed === 1 &&
       other.setting.figures.detection.p50! < 0.8 * option.setting.figures.detection.p50!,
   );
-  const half = option.setting.figures.detection.p50! < 0.6 * today.setting.figures.detection.p50!;
-  return half && asFew(index) && faster !== undefined && asFew(options.indexOf(faster));
+  const isMuchFaster = option.setting.figures.detection.p50! < 0.6 * current.setting.figures.detection.p50!;
+  return (
+    isMuchFaster &&
+    addsNoFalsePositives(index) &&
+    faster !== undefined &&
+    addsNoFalsePositives(options.indexOf(faster))
+  );
 }

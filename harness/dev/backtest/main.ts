@@ -1,4 +1,4 @@
-/** `npm run backtest`: judges the advice of `flatline tune --system` on networks whose future is known. */
+/** `npm run backtest` evaluates the recommendations of `flatline tune --system` on held-out trace data. */
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { Piscina } from 'piscina';
@@ -16,40 +16,38 @@ const { values } = parseArgs({
     /** Seed of the first network. */
     first: { type: 'string', default: `${PAGE.first}` },
     networks: { type: 'string', default: `${PAGE.networks}` },
-    /** Length of each network. */
+    /** Days of heartbeats to generate for each network. */
     days: { type: 'string', default: `${PAGE.days}` },
-    /** Address of a queue, at which `npm run worker` waits. */
+    /** The URL of the queue that `npm run worker` listens on. */
     workers: { type: 'string' },
   },
 });
-const [first, networks, days] = [values.first, values.networks, values.days].map(Number) as [
-  number,
-  number,
-  number,
-];
-const RECORDING = 'tyrell-rtt/tyrell_roundtrip003.csv';
+const first = Number(values.first);
+const networks = Number(values.networks);
+const days = Number(values.days);
+const RECORDED_TRACE = 'tyrell-rtt/tyrell_roundtrip003.csv';
 
-const recording = sharedTrace(RECORDING);
+const recording = sharedTrace(RECORDED_TRACE);
 const outcomes = await measured(values.workers, async (workers, stop) => {
   const jobs: BacktestJob[] = [
     ...(recording === undefined ? [] : [{ recording }]),
     ...Array.from({ length: networks }, (_, i) => ({ seed: first + i, days })),
   ];
-  const elsewhere = await workers?.begin<undefined, GeneratedNetwork, AdviceOutcome[]>('advise', undefined);
+  const remote = await workers?.begin<undefined, GeneratedNetwork, AdviceOutcome[]>('advise', undefined);
   const pool = new Piscina<BacktestJob, AdviceOutcome[]>({
     filename: new URL('./thread.ts', import.meta.url).href,
-    maxThreads: elsewhere ? 1 : availableParallelism(),
+    maxThreads: remote ? 1 : availableParallelism(),
   });
   let done = 0;
   try {
     return await Promise.all(
       jobs.map(async (job) => {
-        // a recording stays on this machine
-        const found = await (elsewhere && 'seed' in job
-          ? elsewhere.run(job)
+        // A recorded trace is a local file, so only generated networks go to remote workers.
+        const networkOutcomes = await (remote && 'seed' in job
+          ? remote.run(job)
           : pool.run(job, { signal: stop }));
         if (++done % 10 === 0) log(`${done} of ${jobs.length} networks`);
-        return found;
+        return networkOutcomes;
       }),
     );
   } finally {
@@ -57,8 +55,8 @@ const outcomes = await measured(values.workers, async (workers, stop) => {
   }
 });
 const page = pageOf({ networks: outcomes, first, days, version: version() });
-const isPage = first === PAGE.first && networks === PAGE.networks && days === PAGE.days;
-publish(page, isPage && recording !== undefined ? 'evidence/backtest.md' : undefined);
-if (recording === undefined) log(`without ${RECORDING}, docs/evidence/backtest.md stays as it is`);
+const isPublishedSetup = first === PAGE.first && networks === PAGE.networks && days === PAGE.days;
+publish(page, isPublishedSetup && recording !== undefined ? 'evidence/backtest.md' : undefined);
+if (recording === undefined) log(`without ${RECORDED_TRACE}, docs/evidence/backtest.md stays as it is`);
 const { worse, found } = tallyOf(outcomes);
 process.exitCode = (worse?.value ?? 0) < 0.01 && (found?.value ?? 1) >= 0.8 ? EXIT.ok : EXIT.failed;

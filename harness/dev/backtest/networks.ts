@@ -1,4 +1,4 @@
-/** Two weeks of heartbeats on networks that misbehave in different ways. */
+/** Generates heartbeat traces for the backtest, on networks with different kinds of faults. */
 import type { Link, Ms } from '../../base/model.ts';
 import { lowerBound } from '../../base/stats/arrays.ts';
 import { distributionOf } from '../../base/stats/distributions.ts';
@@ -10,81 +10,94 @@ import { type About, type Heard, sharedFloats, sharedInts, type Trace } from '..
 
 export interface RecordedNetwork {
   readonly kind: string;
-  /** Advice is given on the first half, and judged on the second. */
+  /** The recommendation is computed from the first half of the trace, and evaluated on the second. */
   readonly halves: readonly [Trace, Trace];
 }
 
 export interface GeneratedNetwork {
   readonly seed: number;
-  /** Length of both halves together. */
+  /** The length of the whole trace, before it is split in half. */
   readonly days: number;
 }
 
-/** Of docs/evidence/backtest.md. Once advice has been changed because of these networks, take others. */
+/**
+ * The networks behind docs/evidence/backtest.md: the first seed, the count and the length. They are held out,
+ * so choose new seeds if tune is ever changed because of their results.
+ */
 export const PAGE = { first: 3000, networks: 36, days: 14 } as const;
 
-const INTERVAL: Ms = 1000;
-const DAY: Ms = 24 * HOUR;
+const INTERVAL_MS: Ms = 1000;
+const DAY_MS: Ms = 24 * HOUR;
 
-type Trouble = (random: Rng) => Partial<TraceModel> & { readonly drift?: Ms };
+type FaultModel = (random: Rng) => Partial<TraceModel> & { readonly drift?: Ms };
 
-const between = (random: Rng, low: number, high: number): number => low * (high / low) ** random.float();
+const drawLogUniform = (random: Rng, low: number, high: number): number =>
+  low * (high / low) ** random.float();
 
-/** Each draws its own severity. */
-const troubles: Readonly<Record<string, Trouble>> = {
+/** The fault model of each kind of network. Each function draws a random severity. */
+const FAULT_MODELS: Readonly<Record<string, FaultModel>> = {
   quiet: () => ({}),
   jitter: (random) => ({
     delay: distributionOf('lognormal', {
-      median: between(random, 5, 100),
-      sigma: between(random, 0.5, 1.2),
+      median: drawLogUniform(random, 5, 100),
+      sigma: drawLogUniform(random, 0.5, 1.2),
     }),
     correlation: 0.9,
   }),
   'burst loss': (random) => {
-    const length = between(random, 1.5, 6);
-    return { bursts: { kind: 'gilbert', enter: between(random, 0.0001, 0.005) / length, leave: 1 / length } };
+    const length = drawLogUniform(random, 1.5, 6);
+    return {
+      bursts: { kind: 'gilbert', enter: drawLogUniform(random, 0.0001, 0.005) / length, leave: 1 / length },
+    };
   },
   pauses: (random) => ({
     stalls: {
-      every: between(random, HOUR / 2, 12 * HOUR),
-      for: distributionOf('lognormal', { median: between(random, 500, 15_000), sigma: 0.5 }),
+      every: drawLogUniform(random, HOUR / 2, 12 * HOUR),
+      for: distributionOf('lognormal', { median: drawLogUniform(random, 500, 15_000), sigma: 0.5 }),
     },
   }),
   outages: (random) => ({
     outages: [
       {
-        every: between(random, 0.5 * DAY, 4 * DAY),
-        for: distributionOf('lognormal', { median: between(random, 10_000, 120_000), sigma: 1 }),
+        every: drawLogUniform(random, 0.5 * DAY_MS, 4 * DAY_MS),
+        for: distributionOf('lognormal', { median: drawLogUniform(random, 10_000, 120_000), sigma: 1 }),
       },
     ],
   }),
-  'drifting delay': (random) => ({ drift: between(random, 50, 1000) }),
+  'drifting delay': (random) => ({ drift: drawLogUniform(random, 50, 1000) }),
 };
 
-/** Outages are what advice gets wrong most easily, so that more networks have them. */
-const kinds: readonly string[] = [...Object.keys(troubles), 'outages', 'outages'];
+/**
+ * The kinds that seeds cycle through. Outages appear three times, because recommendations go wrong there most
+ * easily.
+ */
+const kinds: readonly string[] = [...Object.keys(FAULT_MODELS), 'outages', 'outages'];
 
-/** @param days length of both halves together */
+/**
+ * Generates the trace of one network. The seed decides the kind of fault and its severity.
+ * @param days the length of the whole trace, before it is split in half
+ */
 export function generateNetwork(seed: number, days: number): RecordedNetwork {
   const kind = kinds[seed % kinds.length]!;
   const random = new Rng(seed, 'network');
-  const { drift = 0, ...trouble } = troubles[kind]!(random);
+  const { drift = 0, ...faults } = FAULT_MODELS[kind]!(random);
   const model: TraceModel = {
-    interval: INTERVAL,
+    interval: INTERVAL_MS,
     schedule: 'absolute',
-    delay: distributionOf('lognormal', { median: between(random, 0.2, 40), sigma: 0.3 }),
+    delay: distributionOf('lognormal', { median: drawLogUniform(random, 0.2, 40), sigma: 0.3 }),
     correlation: 0,
     loss: 0,
     fifo: true,
-    ...trouble,
+    ...faults,
   };
-  const count = Math.round((days * DAY) / INTERVAL);
+  const count = Math.round((days * DAY_MS) / INTERVAL_MS);
   const heard = { at: sharedFloats(count), seq: sharedInts(count), sentAt: sharedFloats(count) };
   let rows = 0;
-  // the delay rises and falls every day, and a little more from day to day
-  const driftAt = (time: Ms): Ms => drift * (1 + Math.sin((2 * Math.PI * time) / DAY) + time / (days * DAY));
+  // The delay follows a daily cycle, on top of a slow upward trend.
+  const driftAt = (time: Ms): Ms =>
+    drift * (1 + Math.sin((2 * Math.PI * time) / DAY_MS) + time / (days * DAY_MS));
   const link = { from: 'sender', to: 'observer' };
-  const making = generate(model, count, link, new Rng(seed), {
+  const generator = generate(model, count, link, new Rng(seed), {
     heard(seq, sentAt, at) {
       heard.at[rows] = at + driftAt(at);
       heard.seq[rows] = seq;
@@ -92,8 +105,8 @@ export function generateNetwork(seed: number, days: number): RecordedNetwork {
     },
     lost: () => undefined,
   });
-  let step = making.next();
-  while (!step.done) step = making.next();
+  let step = generator.next();
+  while (!step.done) step = generator.next();
   const columns = {
     at: heard.at.subarray(0, rows),
     seq: heard.seq.subarray(0, rows),
@@ -101,7 +114,7 @@ export function generateNetwork(seed: number, days: number): RecordedNetwork {
   };
   const about: About = {
     name: `${kind} ${seed}`,
-    interval: INTERVAL,
+    interval: INTERVAL_MS,
     sendTimes: 'stamped',
     clock: 'of the generator',
     origin: 'generated',
@@ -110,7 +123,7 @@ export function generateNetwork(seed: number, days: number): RecordedNetwork {
   return { kind, halves: halvesOf(link, columns, step.value.until, about) };
 }
 
-/** Two recordings, each with half of the time. */
+/** Splits the heartbeats of one link into two traces at the midpoint in time. */
 export function halvesOf(link: Link, { at, seq, sentAt }: Heard, until: Ms, about: About): [Trace, Trace] {
   const middle = lowerBound(at, until / 2);
   const half = (from: number, to: number, end: Ms): Trace => ({

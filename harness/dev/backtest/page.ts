@@ -1,36 +1,39 @@
-/** Adds the outcomes up, and writes them as a page. */
+/** Aggregates the backtest outcomes and renders docs/evidence/backtest.md. */
 import { type AdviceOutcome, SYSTEMS, WANTS } from './backtest.ts';
 import { type NetworkShare, shareOf, shareText } from './share.ts';
 
-/** Of each network. */
+/** The recommendation outcomes, grouped by network. */
 type Outcomes = readonly (readonly AdviceOutcome[])[];
 
+/** Returns the fraction of recommendations with each outcome, such as meeting the targets. */
 export function tallyOf(networks: Outcomes) {
-  const share = (
-    among: (one: AdviceOutcome) => boolean,
-    is: (one: AdviceOutcome) => boolean | undefined,
+  const computeFraction = (
+    isEligible: (outcome: AdviceOutcome) => boolean,
+    predicate: (outcome: AdviceOutcome) => boolean | undefined,
   ): NetworkShare | undefined =>
-    shareOf(networks.map((all) => all.filter(among).map((one) => is(one) === true)));
+    shareOf(
+      networks.map((outcomes) => outcomes.filter(isEligible).map((outcome) => predicate(outcome) === true)),
+    );
   const isChange = ({ decision }: AdviceOutcome): boolean => decision === 'change';
   return {
-    met: share(
+    met: computeFraction(
       ({ met }) => met !== undefined,
       ({ met }) => met,
     ),
-    worse: share(isChange, ({ worse }) => worse),
-    more: share(isChange, ({ more }) => more),
-    best: share(
+    worse: computeFraction(isChange, ({ worse }) => worse),
+    more: computeFraction(isChange, ({ more }) => more),
+    best: computeFraction(
       ({ best }) => best !== undefined,
       ({ best }) => best,
     ),
-    found: share(
+    found: computeFraction(
       ({ couldImprove }) => couldImprove,
       ({ improved }) => improved,
     ),
   };
 }
 
-interface Backtested {
+interface BacktestResults {
   readonly networks: Outcomes;
   /** Seed of the first simulated network. */
   readonly first: number;
@@ -38,30 +41,30 @@ interface Backtested {
   readonly version: string;
 }
 
-/** Where advice matters most. */
-const HARD = 'outages';
+/** The kind of network on which recommendations matter most. */
+const HARDEST_KIND = 'outages';
 
-export function pageOf({ networks, first, days, version }: Backtested): string {
-  const kindOf = ([one]: readonly AdviceOutcome[]): string => one!.network;
-  const simulated = networks.filter((all) => kindOf(all) !== 'recorded');
-  const recorded = networks.filter((all) => kindOf(all) === 'recorded').flat();
+export function pageOf({ networks, first, days, version }: BacktestResults): string {
+  const kindOf = ([outcome]: readonly AdviceOutcome[]): string => outcome!.network;
+  const simulated = networks.filter((outcomes) => kindOf(outcomes) !== 'recorded');
+  const recorded = networks.filter((outcomes) => kindOf(outcomes) === 'recorded').flat();
   const kinds = Map.groupBy(simulated, kindOf);
-  const hard = kinds.get(HARD) ?? [];
-  const byWant = (all: Outcomes): [string, Outcomes][] =>
-    Object.keys(WANTS).map((want) => [want, only(all, (one) => one.want === want)]);
+  const hard = kinds.get(HARDEST_KIND) ?? [];
+  const byWant = (outcomes: Outcomes): [string, Outcomes][] =>
+    Object.keys(WANTS).map((want) => [want, filterOutcomes(outcomes, (outcome) => outcome.want === want)]);
   const byKind = [
-    [HARD, hard] as const,
-    ...[...kinds].filter(([kind]) => kind !== HARD),
+    [HARDEST_KIND, hard] as const,
+    ...[...kinds].filter(([kind]) => kind !== HARDEST_KIND),
     ...(recorded.length > 0 ? [['a recorded day of 4G', [recorded]] as const] : []),
   ];
   const undecided = recorded.filter(({ decision }) => decision === 'too little data').length;
   const bySystem = SYSTEMS.map(
-    (system) => [system, only(simulated, (one) => one.system === system)] as const,
+    (system) => [system, filterOutcomes(simulated, (outcome) => outcome.system === system)] as const,
   );
-  const calmer = only(hard, ({ want }) => want === 'fewer false positives');
+  const calmer = filterOutcomes(hard, ({ want }) => want === 'fewer false positives');
   const questions = calmer.flat();
   const unanswered = questions.filter(({ met }) => met === undefined).length;
-  const faster = only(simulated, ({ want }) => want === 'speed alone');
+  const faster = filterOutcomes(simulated, ({ want }) => want === 'speed alone');
   return `# Backtest of tune’s recommendations
 
 <!-- written by npm run backtest -->
@@ -73,11 +76,11 @@ ${shareText(tallyOf(faster).more)} of the recommended changes added false positi
 The backtest covers ${simulated.length} simulated networks${recorded.length > 0 ? ' and one recorded trace' : ''}. The networks come from ${kinds.size} models that we wrote. flatline ${version} saw the first ${days / 2} days of each network, and its
 recommendations were evaluated on the second half. Both halves come from the same model, so the backtest does not show what happens when a network changes.
 
-${tableOf('with outages', byWant(hard))}
+${renderTable('with outages', byWant(hard))}
 
-${tableOf('by kind of network', byKind)}
+${renderTable('by kind of network', byKind)}
 ${recorded.length > 0 ? `\nflatline saw half a day of the recorded trace, and reported too little data in ${undecided} of ${recorded.length} cases.\n` : ''}
-${tableOf('on all simulated networks', [...byWant(simulated), ...bySystem])}
+${renderTable('on all simulated networks', [...byWant(simulated), ...bySystem])}
 
 - **Met the targets later**: the recommended configuration, new or kept, met the targets in the second half. Cases without a recommendation are excluded.
 - **Made something worse**: the share of changes that had significantly more false positives than the old configuration (p < 0.01) or slower
@@ -106,19 +109,19 @@ GPL. Put the file in a directory named \`tyrell-rtt\`, and set \`FLATLINE_SHARED
 }`;
 }
 
-function only(networks: Outcomes, is: (one: AdviceOutcome) => boolean): Outcomes {
-  return networks.map((all) => all.filter(is));
+function filterOutcomes(networks: Outcomes, predicate: (outcome: AdviceOutcome) => boolean): Outcomes {
+  return networks.map((outcomes) => outcomes.filter(predicate));
 }
 
-function tableOf(title: string, rows: readonly (readonly [name: string, networks: Outcomes])[]): string {
+function renderTable(title: string, rows: readonly (readonly [name: string, networks: Outcomes])[]): string {
   return [
     `| ${title} | networks | met the targets later | made something worse | more false positives | clear improvements found |`,
     '|---|--:|--:|--:|--:|--:|',
-    ...rows.map(([name, networks]) => rowOf(name, networks)),
+    ...rows.map(([name, networks]) => renderRow(name, networks)),
   ].join('\n');
 }
 
-function rowOf(name: string, networks: Outcomes): string {
+function renderRow(name: string, networks: Outcomes): string {
   const { met, worse, more, found } = tallyOf(networks);
   const cells = [met, worse, more, found].map(shareText);
   return `| ${[name, networks.length, ...cells].join(' | ')} |`;

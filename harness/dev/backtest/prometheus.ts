@@ -1,4 +1,7 @@
-/** Does `flatline tune --prometheus` ever contradict the recording? The same probes are judged as heartbeats, and as metrics of a kubelet. */
+/**
+ * Checks that `flatline tune --prometheus` does not contradict tuning on a trace. The same probes are
+ * evaluated twice: as heartbeats, and as kubelet metrics.
+ */
 
 import { systems } from '../../catalogue/systems/index.ts';
 import { defaultsOf, type Values } from '../../catalogue/systems/model/define.ts';
@@ -16,39 +19,49 @@ import { replaying, WANTS } from './backtest.ts';
 const name = 'kubernetes:liveness';
 const system = systems[name]!;
 
-/** The defaults, a hasty probe, and a patient one. */
-const IN_USE: readonly Values[] = [
+/** The probe configurations to start from: the defaults, an aggressive probe and a tolerant probe. */
+const STARTING_CONFIGURATIONS: readonly Values[] = [
   {},
   { failureThreshold: 1 },
   { failureThreshold: 6, timeoutSeconds: 5000 },
 ];
 
-const QUESTIONS: typeof WANTS = { 'under one a day': () => ['false_positive_rate < 1/d'], ...WANTS };
+const GOALS: typeof WANTS = { 'under one a day': () => ['false_positive_rate < 1/d'], ...WANTS };
 
+/** The decisions that tune reached for one goal, from the trace and from Prometheus metrics. */
 export interface BothAnswers {
   readonly want: string;
   readonly recording: Decision;
   readonly prometheus: Decision;
-  /** Both decided, and differently, or it advised values that miss the targets there. */
+  /**
+   * Whether the Prometheus decision differs from a conclusive trace decision, or recommends values that miss
+   * the targets on the trace. False if the Prometheus data was insufficient.
+   */
   readonly contradicts: boolean;
-  /** No values had more false positives in the recording than the bound says. */
+  /**
+   * Whether every option's false positives on the trace stay within the upper bound derived from the metrics.
+   */
   readonly isWithinBounds: boolean;
 }
 
+/**
+ * Tunes a liveness probe from the trace and from equivalent metrics, for each starting configuration and
+ * goal.
+ */
 export async function askBoth(trace: Trace): Promise<BothAnswers[]> {
   const recording = new SystemRecording(trace, '');
   const replay = replaying(system, recording);
-  const all: BothAnswers[] = [];
-  for (const values of IN_USE) {
-    const today = { ...defaultsOf(system), ...values };
-    const { interval } = system.model(today);
-    const answers = answersIn(trace, recording.every(interval)!);
-    const series = kubeletSeries({ answers, interval, timeout: today['timeoutSeconds']! });
+  const comparisons: BothAnswers[] = [];
+  for (const values of STARTING_CONFIGURATIONS) {
+    const current = { ...defaultsOf(system), ...values };
+    const { interval } = system.model(current);
+    const answers = computeResponseTimes(trace, recording.every(interval)!);
+    const series = kubeletSeries({ answers, interval, timeout: current['timeoutSeconds']! });
     const { window } = recording.input(interval);
-    const [now] = await replay([today], 1);
-    for (const [want, targetsFor] of Object.entries(QUESTIONS)) {
-      const targets = parseTargets(targetsFor(now!));
-      const [inUse, ...changes] = await judgeAll(system, today, [recording], targets, replay);
+    const [currentResult] = await replay([current], 1);
+    for (const [want, targetsFor] of Object.entries(GOALS)) {
+      const targets = parseTargets(targetsFor(currentResult!));
+      const [inUse, ...changes] = await judgeAll(system, current, [recording], targets, replay);
       const length = window.until - window.from;
       const { decision } = decide({
         today: [inUse],
@@ -57,36 +70,41 @@ export async function askBoth(trace: Trace): Promise<BothAnswers[]> {
         enough: RECORDING,
         length,
       });
-      const found = adviseFromSeries({
+      const recommendation = adviseFromSeries({
         name,
         system,
-        today,
+        today: current,
         metrics: system.metrics!,
         source: '',
         series,
         targets,
       });
-      const [advised] = await replay([{ ...today, ...found.changes }], 1);
+      const [advised] = await replay([{ ...current, ...recommendation.changes }], 1);
       const truths = await replay(
-        found.options.map((one) => one.values),
+        recommendation.options.map((option) => option.values),
         1,
       );
-      all.push({
+      comparisons.push({
         want,
         recording: decision,
-        prometheus: found.decision,
+        prometheus: recommendation.decision,
         contradicts:
-          found.decision !== 'too little data' &&
-          (![found.decision, 'too little data'].includes(decision) || !meets(targets, advised!)),
-        isWithinBounds: found.options.every((one, i) => truths[i]!.falsePositives <= one.mostFalsePositives!),
+          recommendation.decision !== 'too little data' &&
+          (![recommendation.decision, 'too little data'].includes(decision) || !meets(targets, advised!)),
+        isWithinBounds: recommendation.options.every(
+          (option, i) => truths[i]!.falsePositives <= option.mostFalsePositives!,
+        ),
       });
     }
   }
-  return all;
+  return comparisons;
 }
 
-/** A probe is asked when a heartbeat is due, so a sender that stands still answers late. */
-function answersIn({ about, trials }: Trace, every: number): Float64Array {
+/**
+ * Returns the response time of each probe, or Infinity if it got no response. A probe starts when its
+ * heartbeat is due, so a stalled sender responds late.
+ */
+function computeResponseTimes({ about, trials }: Trace, every: number): Float64Array {
   const { at, seq } = trials[0]!.observations[0]!.heard;
   const answers = new Float64Array(slotFor(seq.at(-1)!, every)).fill(Infinity);
   for (const [i, number] of seq.entries()) {
@@ -95,15 +113,18 @@ function answersIn({ about, trials }: Trace, every: number): Float64Array {
   return answers;
 }
 
-/** For docs/evidence/prometheus.md. */
-export function tableOfBoth(all: readonly BothAnswers[]): string {
-  const rows = [...Map.groupBy(all, ({ want }) => want), ['all', all] as const].map(([want, own]) => {
-    const count = (is: (one: BothAnswers) => boolean): number => own.filter(is).length;
-    const said = (decision: Decision): string =>
-      `${count((one) => one.prometheus === decision)} of ${count((one) => one.recording === decision)}`;
-    const open = count(({ prometheus }) => prometheus === 'too little data');
-    return `| ${[want, own.length, said('keep'), said('change'), open, count((one) => one.contradicts)].join(' | ')} |`;
-  });
+/** Renders the table of docs/evidence/prometheus.md. */
+export function tableOfBoth(comparisons: readonly BothAnswers[]): string {
+  const rows = [...Map.groupBy(comparisons, ({ want }) => want), ['all', comparisons] as const].map(
+    ([want, group]) => {
+      const count = (predicate: (comparison: BothAnswers) => boolean): number =>
+        group.filter(predicate).length;
+      const formatCounts = (decision: Decision): string =>
+        `${count((comparison) => comparison.prometheus === decision)} of ${count((comparison) => comparison.recording === decision)}`;
+      const undecided = count(({ prometheus }) => prometheus === 'too little data');
+      return `| ${[want, group.length, formatCounts('keep'), formatCounts('change'), undecided, count((comparison) => comparison.contradicts)].join(' | ')} |`;
+    },
+  );
   return [
     '| targets | questions | keep | change | cannot tell | contradictions |',
     '|---|--:|--:|--:|--:|--:|',

@@ -1,37 +1,41 @@
-/** Shares of answers. Answers on one network resemble each other, so evidence is counted in networks. */
+/**
+ * Estimates the fraction of backtest outcomes that have some property. Outcomes on the same network are
+ * correlated, so each network counts as one sample.
+ */
 import { sum } from '../../base/stats/arrays.ts';
 import { wilsonInterval } from '../../base/stats/intervals.ts';
 
 export interface NetworkShare {
   readonly value: number;
-  /** 95% confidence. */
+  /** The lower bound of the 95% confidence interval. */
   readonly low: number;
   readonly high: number;
 }
 
-const ERROR = 0.05;
+const ALPHA = 0.05;
 
 /**
- * The mean of all networks that have answers; undefined without any. Its interval is as wide as if each network had given a single answer: exact if
- * a network gives the same answer to all questions, and too wide otherwise.
+ * Returns the mean fraction of `true` per network, or undefined if no network has outcomes. The confidence
+ * interval treats each network as a single sample. That is exact if all outcomes on a network agree, and
+ * conservative otherwise.
  */
 export function shareOf(networks: readonly (readonly boolean[])[]): NetworkShare | undefined {
-  const shares = networks
+  const fractions = networks
     .filter(({ length }) => length > 0)
-    .map((all) => all.filter(Boolean).length / all.length);
-  const count = shares.length;
+    .map((outcomes) => outcomes.filter(Boolean).length / outcomes.length);
+  const count = fractions.length;
   if (count === 0) return undefined;
-  const value = sum(shares) / count;
-  // where nothing else was seen, only one side can be wrong
-  if (value === 0) return { value, low: 0, high: 1 - ERROR ** (1 / count) };
-  if (value === 1) return { value, low: ERROR ** (1 / count), high: 1 };
+  const value = sum(fractions) / count;
+  // At 0% or 100%, the estimate can only be off in one direction, so the interval is one-sided.
+  if (value === 0) return { value, low: 0, high: 1 - ALPHA ** (1 / count) };
+  if (value === 1) return { value, low: ALPHA ** (1 / count), high: 1 };
   return { value, ...wilsonInterval(value * count, count) };
 }
 
-/** Such as 78% (59–90%). Bounds are rounded away from the share. */
-export function shareText(share: NetworkShare | undefined): string {
-  if (!share) return '–';
-  const { value, low, high } = share;
+/** Formats a fraction with its confidence interval, as in "78% (59–90%)". The bounds are rounded outwards. */
+export function shareText(fraction: NetworkShare | undefined): string {
+  if (!fraction) return '–';
+  const { value, low, high } = fraction;
   const from = Math.floor(100 * low);
   const to = Math.ceil(100 * high);
   if (value === 0) return `0% (below ${to}%)`;

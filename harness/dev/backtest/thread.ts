@@ -8,12 +8,14 @@ import { type GeneratedNetwork, generateNetwork, halvesOf, type RecordedNetwork 
 
 export type BacktestJob = GeneratedNetwork | { readonly recording: string };
 
-export default async function work(job: BacktestJob): Promise<AdviceOutcome[]> {
-  return backtest('seed' in job ? generateNetwork(job.seed, job.days) : await recordedNetwork(job.recording));
+export default async function runBacktestJob(job: BacktestJob): Promise<AdviceOutcome[]> {
+  return backtest(
+    'seed' in job ? generateNetwork(job.seed, job.days) : await importRecordedNetwork(job.recording),
+  );
 }
 
-/** Round-trip times, one per line, as heartbeats every second. */
-async function recordedNetwork(path: string): Promise<RecordedNetwork> {
+/** Imports a file of round-trip times, one per line, as a trace with one heartbeat per second. */
+async function importRecordedNetwork(path: string): Promise<RecordedNetwork> {
   const folder = mkdtempSync(join(tmpdir(), 'flatline-backtest-'));
   try {
     const out = join(folder, 'recorded.fltrace');

@@ -1,4 +1,7 @@
-/** What a cell of the tables says: `3.20 s (2.90–3.40, 5)` is the median, the range, and the number of faults. */
+/**
+ * Formats the cells of the failover tables. In `3.20 s (2.90–3.40, 5)`, the numbers are the median, the range
+ * and the number of faults.
+ */
 import type { Ms } from '../../base/model.ts';
 import { greatest, least } from '../../base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../base/util/format-time.ts';
@@ -6,47 +9,55 @@ import { typicalFailovers, typicalOutage } from '../../judge/scoring/real-system
 import { SHORTEST_OUTAGE } from '../../trace/writes.ts';
 import type { MeasuredFault } from './data.ts';
 
-/** @param faults of one kind, as all others here */
+/** Formats the write downtime and lost writes. Like every cell, it summarizes faults of a single kind. */
 export function outageCell(faults: readonly MeasuredFault[]): string {
-  const [typical] = typicalFailovers(faults.map((one) => ({ ...one, trial: 0 })));
-  if (!typical?.writes) return NOTHING;
+  const [typical] = typicalFailovers(faults.map((fault) => ({ ...fault, trial: 0 })));
+  if (!typical?.writes) return NOT_MEASURED;
   const { failed } = typical.writes;
   const { typical: time, isLonger } = typicalOutage(typical.writes);
   const cell =
     failed.length === 0
       ? `none (${faults.length})`
-      : cellOf(failed, faults.length, `${isLonger ? 'over ' : ''}${formatMeasuredSeconds(time)}`);
-  // a member that is cut off may confirm writes that nobody keeps
+      : formatCell(failed, faults.length, `${isLonger ? 'over ' : ''}${formatMeasuredSeconds(time)}`);
+  // A partitioned node may acknowledge writes that are later lost.
   const lost = faults.map(({ outage }) => outage!.forgotten).filter((length) => length >= SHORTEST_OUTAGE);
   if (lost.length === 0) return cell;
-  const lostText = `${formatMeasuredSeconds(typicalOf(lost))} of writes lost`;
-  return failed.length === 0 ? cellOf(lost, faults.length, lostText) : `${cell}, ${lostText}`;
+  const lostText = `${formatMeasuredSeconds(computeMedian(lost))} of writes lost`;
+  return failed.length === 0 ? formatCell(lost, faults.length, lostText) : `${cell}, ${lostText}`;
 }
 
-/** The same for the client that most programs use. */
+/** Formats the write downtime seen by the client that uses a common library's default timeout. */
 export function patientCell(faults: readonly MeasuredFault[]): string {
-  return outageCell(faults.map(({ outage: _, patient = [], ...one }) => ({ ...one, outage: patient[0]! })));
+  return outageCell(
+    faults.map(({ outage: _, patient = [], ...fault }) => ({ ...fault, outage: patient[0]! })),
+  );
 }
 
-/** @param timeOf undefined if it never happened */
+/**
+ * Formats the time from a fault to some event, such as the first suspicion.
+ * @param getTime returns undefined if the event never happened
+ */
 export function timeCell(
   faults: readonly MeasuredFault[],
-  timeOf: (fault: MeasuredFault) => Ms | undefined,
+  getTime: (fault: MeasuredFault) => Ms | undefined,
 ): string {
-  const times = faults.flatMap((one) => timeOf(one) ?? []);
+  const times = faults.flatMap((fault) => getTime(fault) ?? []);
   return faults.length === 0
-    ? NOTHING
-    : cellOf(times, faults.length, formatMeasuredSeconds(typicalOf(times)));
+    ? NOT_MEASURED
+    : formatCell(times, faults.length, formatMeasuredSeconds(computeMedian(times)));
 }
 
-/** The same median as that of outages, so that nobody notices later than writes are back. */
-function typicalOf(times: readonly Ms[]): Ms | null {
+/**
+ * Returns the median, computed as for write downtime so that a detection never appears later than the
+ * recovery of writes.
+ */
+function computeMedian(times: readonly Ms[]): Ms | null {
   return typicalOutage({ failed: times, unended: [] }).typical;
 }
 
-const NOTHING = 'not measured yet';
+const NOT_MEASURED = 'not measured yet';
 
-function cellOf(times: readonly Ms[], faults: number, typical: string): string {
+function formatCell(times: readonly Ms[], faults: number, typical: string): string {
   if (times.length === 0) return `never (${faults})`;
   const number = times.length === faults ? String(faults) : `${times.length} of ${faults}`;
   const [from, to] = [least(times), greatest(times)].map((time) =>

@@ -1,38 +1,41 @@
-/** What docs/failovers.json contains: what each product did after each fault. */
+/** The format of docs/failovers.json, which records how each system reacted to each fault. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import type { Failover } from '../../base/result.ts';
 
 export interface MeasuredProduct {
-  /** As for `--system`. */
+  /** The name of the system, as passed to `--system`. */
   readonly system: string;
-  /** With their versions; the main one comes first. */
+  /** The programs that ran, each with its version. The main program comes first. */
   readonly programs: readonly string[];
-  /** Hash of the scenario, and of how the product is started. */
+  /** A hash of the scenario and of how the system is started. */
   readonly setup: string;
   readonly trials: readonly MeasuredTrial[];
 }
 
-/** One trial of the scenario, which has each fault once, or those of which too few have counted. */
+/**
+ * One trial of the failover scenario. It injects each kind of fault once, or only the kinds that still lack
+ * valid samples.
+ */
 export interface MeasuredTrial {
-  /** As in 2026-12-24. */
+  /** The date of the trial, as in 2026-12-24. */
   readonly date: string;
-  /** How many processes wanted to run at its end, for each core of the machine: above 1, some had to wait. */
+  /** The host's load average per core at the end of the trial. Above 1, processes had to wait for a CPU. */
   readonly load: number;
   readonly failovers: readonly MeasuredFault[];
 }
 
 export type MeasuredFault = Omit<Failover, 'trial'>;
 
-/** In the order in which they were measured first. Empty without a file. */
+/** Reads the stored measurements in file order. Returns an empty list if the file does not exist. */
 export function readProducts(file: string): MeasuredProduct[] {
   return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as MeasuredProduct[]) : [];
 }
 
-/** With a line for each fault, so that a difference shows what is new. */
-export function writeProducts(file: string, products: readonly MeasuredProduct[]): void {
-  const trialText = ({ failovers, ...about }: MeasuredTrial): string =>
-    `${JSON.stringify(about).slice(0, -1)},"failovers":[\n${failovers.map((one) => JSON.stringify(one)).join(',\n')}]}`;
-  const productText = ({ trials, ...about }: MeasuredProduct): string =>
-    `${JSON.stringify(about).slice(0, -1)},"trials":[\n${trials.map(trialText).join(',\n')}]}`;
-  writeFileSync(file, `[\n${products.map(productText).join(',\n')}\n]\n`);
+/** Writes the measurements as JSON with one fault per line, so that a diff shows what is new. */
+export function writeProducts(file: string, systems: readonly MeasuredProduct[]): void {
+  const formatTrial = ({ failovers, ...about }: MeasuredTrial): string =>
+    `${JSON.stringify(about).slice(0, -1)},"failovers":[\n${failovers.map((failover) => JSON.stringify(failover)).join(',\n')}]}`;
+  const formatSystem = ({ trials, ...about }: MeasuredProduct): string =>
+    `${JSON.stringify(about).slice(0, -1)},"trials":[\n${trials.map(formatTrial).join(',\n')}]}`;
+  writeFileSync(file, `[\n${systems.map(formatSystem).join(',\n')}\n]\n`);
 }

@@ -1,6 +1,7 @@
 /**
- * `npm run failovers` kills, silences, isolates and stops whoever leads each product, writes what followed into docs/failovers.json and
- * docs/failovers.md, and prints the tables. It takes hours, and goes on where it stopped. `npm run failovers -- etcd` measures only etcd, and `--again` forgets what is known.
+ * `npm run failovers` kills, silences, partitions and stops the leader of each system, saves the results in
+ * docs/failovers.json and docs/failovers.md, and prints the tables. It takes hours, and resumes where it
+ * stopped. `npm run failovers -- etcd` measures only etcd, and `--again` discards earlier results.
  */
 import { writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
@@ -16,30 +17,30 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: { again: { type: 'boolean', default: false } },
 });
-const wanted = positionals.length === 0 ? PRODUCTS : positionals.map((name) => startable(name).system);
-const unknown = wanted.find((name) => !PRODUCTS.includes(name));
+const selected = positionals.length === 0 ? PRODUCTS : positionals.map((name) => startable(name).system);
+const unknown = selected.find((name) => !PRODUCTS.includes(name));
 if (unknown !== undefined) {
   log(`unknown system "${unknown}": choose from ${PRODUCTS.join(', ')}`);
   process.exit(EXIT.input);
 }
 
-const save = (product: MeasuredProduct): void => {
-  const others = readProducts(DATA).filter(({ system }) => system !== product.system);
+const save = (results: MeasuredProduct): void => {
+  const others = readProducts(DATA).filter(({ system }) => system !== results.system);
   const order = ({ system }: MeasuredProduct): number => PRODUCTS.indexOf(system);
   writeProducts(
     DATA,
-    [...others, product].sort((a, b) => order(a) - order(b)),
+    [...others, results].sort((a, b) => order(a) - order(b)),
   );
   writeFileSync(PAGE, pageWithTables());
 };
 await measured(undefined, async (_workers, stop) => {
-  for (const name of wanted) {
-    const known = values.again ? undefined : readProducts(DATA).find(({ system }) => system === name);
+  for (const name of selected) {
+    const previous = values.again ? undefined : readProducts(DATA).find(({ system }) => system === name);
     try {
-      await measureProduct(name, known, { stop, log, save });
+      await measureProduct(name, previous, { stop, log, save });
     } catch (error) {
       stop.throwIfAborted();
-      // the others can still be measured
+      // Keep going, because the remaining systems can still be measured.
       log(`${name}: ${messageOf(error)}`);
       process.exitCode = EXIT.failed;
     }

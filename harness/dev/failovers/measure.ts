@@ -1,4 +1,4 @@
-/** Breaks one product again and again, until it has shown often enough what it does after each fault. */
+/** Runs failover trials on one system until there are enough valid samples for each kind of fault. */
 import { readFileSync } from 'node:fs';
 import { availableParallelism, loadavg } from 'node:os';
 import { join } from 'node:path';
@@ -15,70 +15,80 @@ import { DEFAULT_SEED } from '../scripts.ts';
 import type { MeasuredProduct, MeasuredTrial } from './data.ts';
 import { ENOUGH, KINDS, SCENARIO } from './products.ts';
 
-/** Some faults do not count, because another member was still starting. */
-const MOST_TRIALS = 12;
+/**
+ * The limit on trials per system. Extra trials replace faults that struck while a node was still starting.
+ */
+const MAX_TRIALS = 12;
 
 export interface MeasureOptions {
   readonly stop: AbortSignal;
   readonly log: (line: string) => void;
   /** Called after each trial. */
-  readonly save: (product: MeasuredProduct) => void;
+  readonly save: (results: MeasuredProduct) => void;
 }
 
-/** @param known earlier trials, which stay unless something has changed */
+/**
+ * Runs the trials that a system still needs, and saves the results after each trial.
+ * @param previous earlier results, which are kept unless the program versions or the setup changed
+ */
 export async function measureProduct(
   name: string,
-  known: MeasuredProduct | undefined,
+  previous: MeasuredProduct | undefined,
   { stop, log, save }: MeasureOptions,
 ): Promise<void> {
   const system = systems[name]!;
-  const found = await provisionPrograms(wantedBy(system), log, stop);
+  const provisioned = await provisionPrograms(wantedBy(system), log, stop);
   const about = {
     system: name,
-    programs: found.map(({ program, version }) => [program, version].filter(Boolean).join(' ')),
-    setup: setupOf(system),
+    programs: provisioned.map(({ program, version }) => [program, version].filter(Boolean).join(' ')),
+    setup: hashSetup(system),
   };
-  const isSame = known && hash({ ...about, trials: known.trials }) === hash(known);
-  const trials = isSame ? [...known.trials] : [];
-  for (let i = trials.length; i < MOST_TRIALS && !isEnough(trials); i++) {
+  const isSame = previous && hash({ ...about, trials: previous.trials }) === hash(previous);
+  const trials = isSame ? [...previous.trials] : [];
+  for (let i = trials.length; i < MAX_TRIALS && !isEnough(trials); i++) {
     log(`${name}: trial ${i + 1}`);
-    const scenario = i < ENOUGH ? SCENARIO : scenarioOf(missingIn(trials));
+    const scenario = i < ENOUGH ? SCENARIO : scenarioOf(findUndersampledKinds(trials));
     trials.push(await measureTrial(name, scenario, DEFAULT_SEED + i, stop, log));
     save({ ...about, trials });
   }
 }
 
-/** Changes when results may change. */
-function setupOf(system: System): string {
+/** Hashes the scenario and how the system is started, so that stale results can be recognized. */
+function hashSetup(system: System): string {
   const processes = firstProcesses(system, defaultsOf(system));
-  return hash([scenarioText(), system.run!.members, processes]).slice(0, 8);
+  return hash([readScenarioText(), system.run!.members, processes]).slice(0, 8);
 }
 
-const scenarioText = (): string => readFileSync(join(packageRoot(), 'scenarios', `${SCENARIO}.yaml`), 'utf8');
+const readScenarioText = (): string =>
+  readFileSync(join(packageRoot(), 'scenarios', `${SCENARIO}.yaml`), 'utf8');
 
 type Kind = (typeof KINDS)[number];
 
-function missingIn(trials: readonly MeasuredTrial[]): Kind[] {
+function findUndersampledKinds(trials: readonly MeasuredTrial[]): Kind[] {
   const counted = trials.flatMap(({ failovers }) => failovers).filter(({ early }) => !early);
-  return KINDS.filter((kind) => counted.filter((one) => one.kind === kind).length < ENOUGH);
+  return KINDS.filter((kind) => counted.filter((failover) => failover.kind === kind).length < ENOUGH);
 }
 
-export const isEnough = (trials: readonly MeasuredTrial[]): boolean => missingIn(trials).length === 0;
+export const isEnough = (trials: readonly MeasuredTrial[]): boolean =>
+  findUndersampledKinds(trials).length === 0;
 
 /**
- * The scenario with these faults alone, the last one first. Some members need minutes to come back from an earlier fault, as those of Pekko do
- * after silence, so later ones would never count.
+ * Returns the failover scenario with only the given kinds of fault, in reverse order. Some nodes need minutes
+ * to recover from a fault, as Pekko's do after a host failure, so in the usual order the later faults would
+ * never yield a valid sample.
  */
 export function scenarioOf(kinds: readonly Kind[]): NonNullable<RunOptions['scenario']> {
-  const whole = parse(scenarioText()) as { phases: [{ for: string; faults: { at: string }[] }] };
-  const [phase] = whole.phases;
+  const fullScenario = parse(readScenarioText()) as { phases: [{ for: string; faults: { at: string }[] }] };
+  const [phase] = fullScenario.phases;
   const faults = kinds
     .toReversed()
     .map((kind, i) => ({ ...phase.faults[KINDS.indexOf(kind)]!, at: phase.faults[i]!.at }));
   const length = parseDuration(phase.faults[kinds.length]?.at ?? phase.for)!;
-  return { ...whole, name: SCENARIO, phases: [{ ...phase, for: `${length}ms`, faults }] } as NonNullable<
-    RunOptions['scenario']
-  >;
+  return {
+    ...fullScenario,
+    name: SCENARIO,
+    phases: [{ ...phase, for: `${length}ms`, faults }],
+  } as NonNullable<RunOptions['scenario']>;
 }
 
 async function measureTrial(
@@ -96,7 +106,7 @@ async function measureTrial(
     jobs: 1,
     signal,
     log,
-    // to see why a product did what it did
+    // Keep the logs and the report, which explain why a system behaved as it did.
     out: join(packageRoot(), '.flatline'),
     keepLogs: true,
     reporters: ['html'],
@@ -106,11 +116,13 @@ async function measureTrial(
   return {
     date: json.startedAt.slice(0, 10),
     load: Number((loadavg()[1]! / availableParallelism()).toFixed(1)),
-    failovers: rows[0]!.failovers!.map(({ trial: _, ...one }) => inWholeMs(one)),
+    failovers: rows[0]!.failovers!.map(({ trial: _, ...failover }) => roundNumbers(failover)),
   };
 }
 
-function inWholeMs<T>(value: T): T {
-  const text = JSON.stringify(value, (_, one: unknown) => (typeof one === 'number' ? Math.round(one) : one));
+function roundNumbers<T>(value: T): T {
+  const text = JSON.stringify(value, (_, field: unknown) =>
+    typeof field === 'number' ? Math.round(field) : field,
+  );
   return JSON.parse(text) as T;
 }

@@ -1,4 +1,4 @@
-/** The tables of docs/failovers.md: what each product did after each fault. */
+/** Renders the tables of docs/failovers.md, which show how each system reacted to each fault. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { median } from '../../base/stats/arrays.ts';
@@ -10,11 +10,10 @@ import { outageCell, patientCell, timeCell } from './cells.ts';
 import { type MeasuredFault, type MeasuredProduct, readProducts } from './data.ts';
 import { ENOUGH, KINDS, PRODUCTS, SCENARIO } from './products.ts';
 
-/** What was measured so far. */
 export const DATA: string = join(packageRoot(), 'docs', 'failovers.json');
 export const PAGE: string = join(packageRoot(), 'docs', 'failovers.md');
 
-/** The page as it should be now. */
+/** Returns the text of docs/failovers.md with tables of the stored results. */
 export function pageWithTables(): string {
   return withTables(readFileSync(PAGE, 'utf8'), readProducts(DATA));
 }
@@ -24,126 +23,145 @@ export function withTables(page: string, measured: readonly MeasuredProduct[]): 
 }
 
 export function tablesOf(measured: readonly MeasuredProduct[]): string {
-  const all = PRODUCTS.map(
+  const allSystems = PRODUCTS.map(
     (system): MeasuredProduct =>
-      measured.find((one) => one.system === system) ?? { system, programs: [], setup: '', trials: [] },
+      measured.find((results) => results.system === system) ?? {
+        system,
+        programs: [],
+        setup: '',
+        trials: [],
+      },
   );
-  const known = all.filter(({ trials }) => trials.length > 0);
-  const withUsual = known.filter((one) => clientOf(one)?.usual);
+  const withTrials = allSystems.filter(({ trials }) => trials.length > 0);
+  const withDefaultClient = withTrials.filter((results) => getClient(results)?.usual);
   return [
     '### Write downtime',
     'Measured by a client with a 0.5 s request timeout.',
-    table('system', all.filter(clientOf), nameOf, outageCell),
+    renderTable('system', allSystems.filter(getClient), formatSystemName, outageCell),
     '### Time until all nodes detected the fault',
     'These systems only track which nodes are in the cluster. They accept no writes, so they have no write downtime.',
-    table(
+    renderTable(
       'system',
-      all.filter((one) => !clientOf(one)),
-      nameOf,
-      knownToAll,
+      allSystems.filter((results) => !getClient(results)),
+      formatSystemName,
+      formatDetectedByAllCell,
     ),
-    ...(withUsual.length > 0
+    ...(withDefaultClient.length > 0
       ? [
           '### Write downtime with a default client',
           'Measured by a second client that uses the default request timeout of a common client library.',
-          table('system and client', withUsual, clientText, patientCell),
+          renderTable('system and client', withDefaultClient, formatSystemAndClient, patientCell),
         ]
       : []),
-    ...(known.length > 0
+    ...(withTrials.length > 0
       ? [
           '### Time to first suspicion',
           'The time until any other node suspected the targeted node.',
-          table('system', known, nameOf, noticed),
+          renderTable('system', withTrials, formatSystemName, formatFirstSuspicionCell),
           '### Host load during the measurements',
-          loadTable(known),
+          renderLoadTable(withTrials),
         ]
       : []),
   ].join('\n\n');
 }
 
-/** The same cells for one product, with a row for each fault. */
-export function tableOfOne(product: MeasuredProduct): string {
-  const client = clientOf(product);
+/** Renders the results of one system as a table with a row for each kind of fault. */
+export function tableOfOne(results: MeasuredProduct): string {
+  const client = getClient(results);
   const columns: readonly (readonly [string, Cell])[] = [
-    client ? ['write downtime', outageCell] : ['detected by all nodes', knownToAll],
-    ...(client?.usual ? [[`write downtime with ${usualText(product)}`, patientCell] as const] : []),
-    ['first suspicion', noticed],
+    client ? ['write downtime', outageCell] : ['detected by all nodes', formatDetectedByAllCell],
+    ...(client?.usual ? [[`write downtime with ${formatDefaultClient(results)}`, patientCell] as const] : []),
+    ['first suspicion', formatFirstSuspicionCell],
   ];
   return [
-    line([nameOf(product), ...columns.map(([head]) => head)]),
-    line(['---', ...columns.map(() => '---')]),
-    ...KINDS.map((kind) => line([HEADS[kind], ...columns.map(([, cell]) => cell(counted(product, kind)))])),
+    formatRow([formatSystemName(results), ...columns.map(([head]) => head)]),
+    formatRow(['---', ...columns.map(() => '---')]),
+    ...KINDS.map((kind) =>
+      formatRow([
+        FAULT_HEADINGS[kind],
+        ...columns.map(([, cell]) => cell(listValidFailovers(results, kind))),
+      ]),
+    ),
     '',
     '```sh',
-    `${commandOf(product)}  # measured at a load of ${loadOf(product)} runnable processes per core`,
+    `${formatRunCommand(results)}  # measured at a load of ${computeMedianLoad(results)} runnable processes per core`,
     '```',
   ].join('\n');
 }
 
 type Cell = (faults: readonly MeasuredFault[]) => string;
 
-const noticed: Cell = (faults) => timeCell(faults, (one) => one.noticed);
-const knownToAll: Cell = (faults) => timeCell(faults, (one) => one.knownToAll);
-const clientOf = ({ system }: MeasuredProduct) => systems[system]!.run!.client;
-const line = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
+const formatFirstSuspicionCell: Cell = (faults) => timeCell(faults, (fault) => fault.noticed);
+const formatDetectedByAllCell: Cell = (faults) => timeCell(faults, (fault) => fault.knownToAll);
+const getClient = ({ system }: MeasuredProduct) => systems[system]!.run!.client;
+const formatRow = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
 
-/** Without those that struck while a member was still starting. */
-function counted({ trials }: MeasuredProduct, kind: MeasuredFault['kind']): MeasuredFault[] {
-  return trials.flatMap(({ failovers }) => failovers.filter((one) => one.kind === kind && !one.early));
+/** Returns the failovers of one kind, except those whose fault struck while a node was still starting. */
+function listValidFailovers({ trials }: MeasuredProduct, kind: MeasuredFault['kind']): MeasuredFault[] {
+  return trials.flatMap(({ failovers }) =>
+    failovers.filter((failover) => failover.kind === kind && !failover.early),
+  );
 }
 
-const HEADS: Readonly<Record<(typeof KINDS)[number], string>> = {
+const FAULT_HEADINGS: Readonly<Record<(typeof KINDS)[number], string>> = {
   killed: 'crash (SIGKILL)',
   silent: 'host failure',
   isolated: 'partition',
   stopped: 'graceful shutdown (SIGTERM)',
 };
 
-function table(
+function renderTable(
   title: string,
-  products: readonly MeasuredProduct[],
-  rowName: (product: MeasuredProduct) => string,
+  rowResults: readonly MeasuredProduct[],
+  rowName: (results: MeasuredProduct) => string,
   cell: Cell,
 ): string {
-  const rows = products.map((product) => [
-    rowName(product),
-    ...KINDS.map((kind) => cell(counted(product, kind))),
+  const rows = rowResults.map((results) => [
+    rowName(results),
+    ...KINDS.map((kind) => cell(listValidFailovers(results, kind))),
   ]);
   return [
-    line([title, ...KINDS.map((kind) => HEADS[kind])]),
+    formatRow([title, ...KINDS.map((kind) => FAULT_HEADINGS[kind])]),
     '|---|---|---|---|---|',
-    ...rows.map(line),
+    ...rows.map(formatRow),
   ].join('\n');
 }
 
-/** `Patroni 4.1.5 with postgres 17.10`; without versions if it was never measured. */
-function nameOf({ system, programs: [main = '', ...others] }: MeasuredProduct): string {
+/**
+ * Formats a system's name, as in `Patroni 4.1.5 with postgres 17.10`. An unmeasured system has no versions.
+ */
+function formatSystemName({ system, programs: [main = '', ...others] }: MeasuredProduct): string {
   const title = systems[system]!.title.replace(/ \(.*\)$/, '');
   const name = [title, ...main.split(' ').slice(1)].join(' ');
   return others.length > 0 ? `${name} with ${others.join(' and ')}` : name;
 }
 
-function usualText(product: MeasuredProduct): string {
-  const { name, patience } = clientOf(product)!.usual!;
+function formatDefaultClient(results: MeasuredProduct): string {
+  const { name, patience } = getClient(results)!.usual!;
   return `${name} (${formatDurationAbbreviated(patience)} timeout)`;
 }
 
-const clientText = (product: MeasuredProduct): string => `${nameOf(product)}: ${usualText(product)}`;
+const formatSystemAndClient = (results: MeasuredProduct): string =>
+  `${formatSystemName(results)}: ${formatDefaultClient(results)}`;
 
-function commandOf({ system }: MeasuredProduct): string {
+function formatRunCommand({ system }: MeasuredProduct): string {
   return `npx flatline run ${SCENARIO} --trials ${ENOUGH} --system ${system}`;
 }
 
-/** Runnable processes per core: the median over its trials. */
-function loadOf({ trials }: MeasuredProduct): number {
+/** Returns the median load over a system's trials, in runnable processes per core. */
+function computeMedianLoad({ trials }: MeasuredProduct): number {
   return median(trials.map(({ load }) => load))!;
 }
 
-function loadTable(products: readonly MeasuredProduct[]): string {
-  const rows = products.map((product) => [nameOf(product), `\`${product.system}\``, String(loadOf(product))]);
+function renderLoadTable(rowResults: readonly MeasuredProduct[]): string {
+  const rows = rowResults.map((results) => [
+    formatSystemName(results),
+    `\`${results.system}\``,
+    String(computeMedianLoad(results)),
+  ]);
   return [
-    line(['system', '`--system`', 'runnable processes per core (median over trials)']),
+    formatRow(['system', '`--system`', 'runnable processes per core (median over trials)']),
     '|---|---|--:|',
-    ...rows.map(line),
+    ...rows.map(formatRow),
   ].join('\n');
 }

@@ -1,16 +1,16 @@
-/** What `npm run failovers` measures. */
+/** The systems and faults that `npm run failovers` measures. */
 import type { Failover } from '../../base/result.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 
-/** They differ from another one only in its timing. */
-const TIMINGS = ['memberlist:wan', 'memberlist:local'];
+/** Variants that are skipped because they differ from a measured system only in their timing. */
+const TIMING_VARIANTS = ['memberlist:wan', 'memberlist:local'];
 
-/** As for `--system`. */
+/** The names of the measured systems, as passed to `--system`. */
 export const PRODUCTS: readonly string[] = Object.keys(systems).filter(
-  (name) => systems[name]!.run && !TIMINGS.includes(name),
+  (name) => systems[name]!.run && !TIMING_VARIANTS.includes(name),
 );
 
-/** Each of its trials has each of these faults once. */
+/** The built-in scenario whose trials inject each of the fault kinds below once. */
 export const SCENARIO = 'failover';
 export const KINDS = [
   'killed',
@@ -18,5 +18,5 @@ export const KINDS = [
   'isolated',
   'stopped',
 ] as const satisfies readonly Failover['kind'][];
-/** How many faults of each kind have to count. */
+/** The number of valid samples required for each kind of fault. */
 export const ENOUGH = 5;

@@ -15,8 +15,11 @@ import { sampledLocations } from './sample-plugin.ts';
 import { MUTATION_AREAS, type MutationArea } from './targets.ts';
 
 const DEFAULT_SEED = 42;
-/** Mutants that change no behaviour cannot be killed, so a complete suite stays below 100 %. */
-const MIN_KILLED_SHARE = 0.85;
+/**
+ * The mutation score required to pass. Equivalent mutants cannot be killed, so even a complete test suite
+ * stays below 100%.
+ */
+const MIN_KILLED_FRACTION = 0.85;
 const MAX_SHOWN_CHARACTERS = 100;
 
 const { values: flags, positionals: named } = parseArgs({
@@ -33,7 +36,7 @@ function listSources({ sources }: MutationArea): string[] {
   return globSync([...sources], { exclude: ['**/*.test.ts', '**/testdata/**'] }).sort();
 }
 
-function withoutLines(target: string): string {
+function stripLineRange(target: string): string {
   return target.split(':')[0]!;
 }
 
@@ -45,14 +48,15 @@ function runStryker(area: MutationArea, mutate: string[], isSample: boolean): Pr
     plugins: ['@stryker-mutator/vitest-runner', fileURLToPath(import.meta.resolve('./sample-plugin.ts'))],
     ignorers: isSample ? ['outside-sample'] : [],
     vitest: { configFile: 'harness/dev/mutation/vitest.config.ts', related: false, pool: 'forks' },
-    // Stryker rewrites this file with TypeScript's JavaScript API, which TypeScript 7 does not have
+    // Stryker would rewrite the tsconfig with TypeScript's JavaScript API, which TypeScript 7 does not have.
     tsconfigFile: 'none',
     disableTypeChecks: false,
     ignorePatterns: ['/dist', '/site', '.flatline'],
     tempDirName: join(tmpdir(), `flatline-mutation-${process.pid}`),
     cleanTempDir: 'always',
     concurrency: Number(flags.jobs ?? availableParallelism()),
-    // a mutant that times out counts as killed, so a busy machine must not be enough for that
+    // A mutant that times out counts as killed, so the timeout must be too long for a busy machine to
+    // trigger.
     timeoutMS: 30_000,
     dryRunTimeoutMinutes: 20,
     reporters: process.stderr.isTTY ? ['progress'] : [],
@@ -61,7 +65,7 @@ function runStryker(area: MutationArea, mutate: string[], isSample: boolean): Pr
   return new Stryker(options as PartialStrykerOptions).runMutationTest();
 }
 
-function identify({ fileName, location, replacement }: Mutant, firstIndex: 0 | 1): string {
+function computeMutantKey({ fileName, location, replacement }: Mutant, firstIndex: 0 | 1): string {
   const positions = [location.start, location.end].flatMap(({ line, column }) => [
     line - firstIndex,
     column - firstIndex,
@@ -69,7 +73,10 @@ function identify({ fileName, location, replacement }: Mutant, firstIndex: 0 | 1
   return JSON.stringify([relative('.', fileName), positions, replacement]);
 }
 
-/** @param mutant a result of Stryker, whose lines and columns count from 1 */
+/**
+ * Formats a surviving mutant as its location, the original code and the replacement. Lines and columns in
+ * Stryker's results are 1-based.
+ */
 function describeSurvivor({ fileName, location, replacement, status }: MutantResult): string {
   const { start, end } = location;
   const lines = readFileSync(fileName, 'utf8')
@@ -87,7 +94,7 @@ process.chdir(packageRoot());
 process.env['NODE_COMPILE_CACHE'] ||= cacheFolder('compiled');
 
 const allSources = Object.values(MUTATION_AREAS).flatMap(listSources);
-const unknown = named.filter((target) => !allSources.includes(withoutLines(target)));
+const unknown = named.filter((target) => !allSources.includes(stripLineRange(target)));
 if (unknown.length > 0) {
   process.stderr.write(`${unknown.join(', ')}: not a file of harness/dev/mutation/targets.ts\n`);
   process.exit(64);
@@ -101,7 +108,7 @@ const sample =
   flags.sample === undefined
     ? undefined
     : await drawMutants(targets, Number(flags.sample), Number(flags.seed ?? DEFAULT_SEED));
-const sampled = new Set(sample?.map((mutant) => identify(mutant, 0)));
+const sampled = new Set(sample?.map((mutant) => computeMutantKey(mutant, 0)));
 const ranges = sample?.map(({ fileName, location }) => formatRange(fileName, location)) ?? targets;
 sampledLocations.push(...(sample?.map(({ location }) => location) ?? []));
 
@@ -109,10 +116,10 @@ let tested = 0;
 let killed = 0;
 for (const [name, area] of Object.entries(MUTATION_AREAS)) {
   const sources = listSources(area);
-  const mutate = ranges.filter((range) => sources.includes(withoutLines(range)));
+  const mutate = ranges.filter((range) => sources.includes(stripLineRange(range)));
   if (mutate.length === 0) continue;
-  const all = await runStryker(area, mutate, sample !== undefined);
-  const results = all.filter((mutant) => !sample || sampled.has(identify(mutant, 1)));
+  const areaResults = await runStryker(area, mutate, sample !== undefined);
+  const results = areaResults.filter((mutant) => !sample || sampled.has(computeMutantKey(mutant, 1)));
   const survivors = results.filter(({ status }) => status !== 'Killed' && status !== 'Timeout');
   const timeouts = results.filter(({ status }) => status === 'Timeout').length;
   tested += results.length;
@@ -125,4 +132,4 @@ for (const [name, area] of Object.entries(MUTATION_AREAS)) {
 if (sample && tested !== sample.length)
   throw new Error(`Stryker tested ${tested} of the ${sample.length} mutants that were drawn`);
 process.stdout.write(`${killed} of ${tested} mutants killed (${((100 * killed) / tested).toFixed(1)} %)\n`);
-process.exitCode = killed >= MIN_KILLED_SHARE * tested && tested > 0 ? 0 : 1;
+process.exitCode = killed >= MIN_KILLED_FRACTION * tested && tested > 0 ? 0 : 1;

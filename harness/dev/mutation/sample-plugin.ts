@@ -1,18 +1,21 @@
 /**
- * A Stryker plug-in. Stryker tests every mutant inside a range of `mutate`, which is a whole function if its body
- * was drawn. This plug-in skips the code in such a range that holds no mutant of the sample.
+ * A Stryker plugin that skips code containing no sampled mutant. Without it, Stryker tests every mutant in a
+ * `mutate` range, which is a whole function if the sampled mutant replaces the function's body.
  */
 import type { Location, Position } from '@stryker-mutator/api/core';
 import { declareValuePlugin, type Plugin, PluginKind } from '@stryker-mutator/api/plugin';
 
-/** `main.ts` fills this before it starts Stryker, in the same process. Lines count from 0. */
+/**
+ * The locations of the sampled mutants, with 0-based lines. `main.ts` fills the array before it starts
+ * Stryker in the same process.
+ */
 export const sampledLocations: Location[] = [];
 
 function isAtOrBefore(first: Position, second: Position): boolean {
   return first.line < second.line || (first.line === second.line && first.column <= second.column);
 }
 
-/** @param loc as Babel has it, where lines count from 1 */
+/** Returns whether a Babel source location, whose lines are 1-based, contains a sampled mutant. */
 function holdsSampledMutant(loc: Location): boolean {
   const start = { line: loc.start.line - 1, column: loc.start.column };
   const end = { line: loc.end.line - 1, column: loc.end.column };

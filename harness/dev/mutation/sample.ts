@@ -7,7 +7,7 @@ import { Rng } from '../../base/stats/random.ts';
 
 const silentLogger = new Proxy({}, { get: () => () => false }) as Logger;
 
-/** Draws uniformly from all mutants of the files. Lines and columns of the result count from 0. */
+/** Draws a uniform sample from all mutants of the files. Lines and columns in the result are 0-based. */
 export async function drawMutants(files: readonly string[], size: number, seed: number): Promise<Mutant[]> {
   const { mutants } = await new Instrumenter(silentLogger).instrument(
     files.map((name) => ({ name, content: readFileSync(name, 'utf8'), mutate: true })),
@@ -16,7 +16,7 @@ export async function drawMutants(files: readonly string[], size: number, seed: 
   return new Rng(seed, 'mutants').shuffled(mutants).slice(0, size);
 }
 
-/** The place of a mutant as an entry of Stryker's option `mutate`, where lines count from 1. */
+/** Formats a mutant's location as an entry of Stryker's `mutate` option, whose lines are 1-based. */
 export function formatRange(file: string, { start, end }: Location): string {
   return `${file}:${start.line + 1}:${start.column}-${end.line + 1}:${end.column}`;
 }

@@ -1,4 +1,7 @@
-/** What Stryker runs for each mutant: the tests that `main.ts` names in an environment variable. */
+/**
+ * The Vitest config that Stryker runs for each mutant. `main.ts` passes the test globs in an environment
+ * variable.
+ */
 import { defineConfig, type ViteUserConfig } from 'vitest/config';
 import { EXEC_ARGV, NATIVE_MODULES, SLOW_TESTS } from '../testing/vitest-settings.ts';
 

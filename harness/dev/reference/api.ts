@@ -2,7 +2,9 @@
 import { type ExportField, type PublicExport, publicExports } from './exports.ts';
 import { anchorOf, code, page, prose, table } from './markdown.ts';
 
-/** In the order of the page. An export that no group names appears under "Other exports". */
+/**
+ * The sections of the page in order, each with its exports. Unlisted exports appear under "Other exports".
+ */
 const GROUPS: Readonly<Record<string, string>> = {
   'Run, tune and compare': 'run RunOptions tune TuneOptions compare CompareOptions Comparable',
   'Define scenarios and plugins':
@@ -22,7 +24,7 @@ const GROUPS: Readonly<Record<string, string>> = {
 };
 
 export function apiPage(): string {
-  const groups = grouped(publicExports());
+  const groups = groupExports(publicExports());
   return page('JavaScript API', [
     'Every export of the `flatline` package, with its signature and fields.',
     "Import them with `import { run } from 'flatline'`. Times are in milliseconds (`Ms`). Most options also accept a string such as `'10m'`. A field that ends with `?` is optional. `ScenarioInput` has the [scenario keys](scenario-keys.md), and `ConfigInput` has the [keys of the configuration file](configuration.md). The [CI guide](../ci.md) shows `run()` in a test.",
@@ -33,39 +35,39 @@ export function apiPage(): string {
         members.map(({ name, kind }) => `[${code(name)}](#${anchorOf(`${kind} ${name}`)})`).join(', '),
       ]),
     ),
-    ...groups.flatMap(([title, members]) => [`## ${title}`, ...members.flatMap(exportSection)]),
+    ...groups.flatMap(([title, members]) => [`## ${title}`, ...members.flatMap(renderExportSection)]),
   ]);
 }
 
-function grouped(all: readonly PublicExport[]): [title: string, members: PublicExport[]][] {
+function groupExports(publicApi: readonly PublicExport[]): [title: string, members: PublicExport[]][] {
   const groups = Object.entries(GROUPS).map(([title, names]): [string, PublicExport[]] => [
     title,
-    names.split(' ').flatMap((name) => all.filter((one) => one.name === name)),
+    names.split(' ').flatMap((name) => publicApi.filter((entry) => entry.name === name)),
   ]);
-  const others = all.filter((one) => !groups.some(([, members]) => members.includes(one)));
+  const others = publicApi.filter((entry) => !groups.some(([, members]) => members.includes(entry)));
   return others.length > 0 ? [...groups, ['Other exports', others]] : groups;
 }
 
-function exportSection({ name, kind, signatures, docComments, fields }: PublicExport): string[] {
+function renderExportSection({ name, kind, signatures, docComments, fields }: PublicExport): string[] {
   return [
     `### ${kind} ${name}`,
-    ...(signatures.length > 0 ? [typeScript(signatures.join('\n'))] : []),
-    ...docComments.flatMap(docBlocks),
-    ...(fields.length > 0 ? [table(['field', 'type', 'description'], fields.map(fieldRow))] : []),
+    ...(signatures.length > 0 ? [renderTypeScriptBlock(signatures.join('\n'))] : []),
+    ...docComments.flatMap(renderDocComment),
+    ...(fields.length > 0 ? [table(['field', 'type', 'description'], fields.map(renderFieldRow))] : []),
   ];
 }
 
-function docBlocks(docComment: string): string[] {
+function renderDocComment(docComment: string): string[] {
   const [text = '', ...examples] = docComment.split(/^@example\s*/m);
-  const paragraphs = text.split(/\n{2,}|\n(?=@)/).map(inline);
-  return [...paragraphs.filter(Boolean), ...examples.map((example) => typeScript(example.trim()))];
+  const paragraphs = text.split(/\n{2,}|\n(?=@)/).map(renderInline);
+  return [...paragraphs.filter(Boolean), ...examples.map((example) => renderTypeScriptBlock(example.trim()))];
 }
 
-function fieldRow({ name, type, docComment }: ExportField): string[] {
-  return [code(name), type && code(type), inline(docComment)];
+function renderFieldRow({ name, type, docComment }: ExportField): string[] {
+  return [code(name), type && code(type), renderInline(docComment)];
 }
 
-function inline(docComment: string): string {
+function renderInline(docComment: string): string {
   const text = docComment
     .replace(/@(?:param|typeParam) (\S+) ([^@]*[^@\s.])\.?/g, '`$1`: $2.')
     .replace(/@returns/g, 'Returns')
@@ -75,6 +77,6 @@ function inline(docComment: string): string {
   return prose(text.trim());
 }
 
-function typeScript(source: string): string {
+function renderTypeScriptBlock(source: string): string {
   return `\`\`\`ts\n${source}\n\`\`\``;
 }

@@ -6,13 +6,13 @@ import { splitDefault } from './defaults.ts';
 import { anchorOf, code, page, prose, sentence, table } from './markdown.ts';
 
 interface NamedCommand {
-  /** As a user types it, such as `flatline trace import`. */
+  /** The full command name as a user types it, such as `flatline trace import`. */
   readonly name: string;
   readonly command: CommandUnknownOpts;
 }
 
 export async function cliPage(): Promise<string> {
-  const commands = await allCommands();
+  const commands = await loadAllCommands();
   return page('Command line', [
     'Every command, argument and flag, with its default.',
     '`flatline <command> --help` prints the same information in the terminal, and `flatline --version` prints the version.',
@@ -23,12 +23,12 @@ export async function cliPage(): Promise<string> {
         prose(command.description()),
       ]),
     ),
-    ...commands.flatMap(commandSection),
+    ...commands.flatMap(renderCommandSection),
   ]);
 }
 
-/** In the order of `flatline --help`, each followed by its subcommands. */
-async function allCommands(): Promise<NamedCommand[]> {
+/** Loads all commands in the order of `flatline --help`, each followed by its subcommands. */
+async function loadAllCommands(): Promise<NamedCommand[]> {
   const commands: NamedCommand[] = [];
   for (const { description, load } of Object.values(COMMANDS)) {
     const create = await load();
@@ -43,25 +43,25 @@ function withSubcommands(parent: string, command: CommandUnknownOpts): NamedComm
   return [{ name, command }, ...command.commands.flatMap((child) => withSubcommands(name, child))];
 }
 
-function commandSection({ name, command }: NamedCommand): string[] {
-  const notes = notesOf(command);
+function renderCommandSection({ name, command }: NamedCommand): string[] {
+  const notes = captureHelpNotes(command);
   return [
     `## ${name}`,
     prose(sentence(command.description())),
-    fenced(`${name} ${command.usage()}`),
-    ...argumentTable(command.registeredArguments),
-    ...flagTables(command.options),
-    ...(notes ? [fenced(notes)] : []),
+    renderTextBlock(`${name} ${command.usage()}`),
+    ...renderArgumentTable(command.registeredArguments),
+    ...renderFlagTables(command.options),
+    ...(notes ? [renderTextBlock(notes)] : []),
   ];
 }
 
-function argumentTable(args: readonly Argument[]): string[] {
+function renderArgumentTable(args: readonly Argument[]): string[] {
   const rows = args.map((argument) => [code(argument.name()), ...describe(argument, argument.required)]);
   return rows.length > 0 ? [table(['argument', 'description', 'default'], rows)] : [];
 }
 
-/** One table for each group of the help. */
-function flagTables(options: readonly Option[]): string[] {
+/** Renders one table of flags for each group in the command's help. */
+function renderFlagTables(options: readonly Option[]): string[] {
   const groups = Map.groupBy(options, ({ helpGroupHeading }) => helpGroupHeading);
   return [...groups].flatMap(([heading, group]) => [
     ...(heading === undefined ? [] : [`**${heading.replace(/:$/, '')}**`]),
@@ -80,8 +80,8 @@ function describe(input: Argument | Option, isRequired: boolean): [description: 
   return [`${prose(text)}${choices}`, isRequired ? 'required' : prose(byDefault ?? declared ?? '')];
 }
 
-/** The examples and notes that the help prints around the flags. */
-function notesOf(command: CommandUnknownOpts): string {
+/** Returns the examples and notes that a command's help prints around the flags. */
+function captureHelpNotes(command: CommandUnknownOpts): string {
   const parts: string[] = [];
   command.configureHelp({ formatHelp: () => '' });
   command.configureOutput({ writeOut: (text) => void parts.push(text) });
@@ -89,6 +89,6 @@ function notesOf(command: CommandUnknownOpts): string {
   return parts.join('').replace(/^\n+|\s+$/g, '');
 }
 
-function fenced(text: string): string {
+function renderTextBlock(text: string): string {
   return `\`\`\`text\n${text}\n\`\`\``;
 }

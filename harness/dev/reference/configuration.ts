@@ -6,14 +6,14 @@ export function configurationPage(): string {
   return page('Configuration file', [
     'Every key of `flatline.config.ts`.',
     'The [run guide](../run.md) shows an example.',
-    keyTable(configSchema),
+    renderKeyTable(configSchema),
     '## Projects',
     'Each entry of `projects` takes these keys.',
-    keyTable(projectSchema),
+    renderKeyTable(projectSchema),
   ]);
 }
 
-function keyTable({ shape }: typeof configSchema | typeof projectSchema): string {
+function renderKeyTable({ shape }: typeof configSchema | typeof projectSchema): string {
   const rows = Object.entries(shape).map(([key, { description = '' }]) => [code(key), description]);
   return table(['key', 'description'], rows);
 }

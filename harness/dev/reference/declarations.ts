@@ -1,4 +1,7 @@
-/** Finds the declarations that a module exports. It only parses, because the type checker would take seconds. */
+/**
+ * Finds the declarations that a module exports. Uses only a parser, because the type checker would take
+ * seconds.
+ */
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type ESTree, type ParseResult, parseSync } from 'rolldown/utils';
@@ -12,7 +15,9 @@ export interface ParsedModule {
 
 export interface Declared {
   readonly module: ParsedModule;
-  /** Where the statement starts, including `export`. Its doc comment ends here. */
+  /**
+   * The offset at which the statement starts, including `export`. A doc comment ends just before this offset.
+   */
   readonly start: number;
   readonly node: ESTree.Node;
 }
@@ -20,10 +25,10 @@ export interface Declared {
 const parsedModules = new Map<string, ParsedModule>();
 
 export function parseModule(path: string): ParsedModule {
-  return parsedModules.get(path) ?? parseAndRemember(path);
+  return parsedModules.get(path) ?? parseAndCache(path);
 }
 
-function parseAndRemember(path: string): ParsedModule {
+function parseAndCache(path: string): ParsedModule {
   const text = readFileSync(path, 'utf8');
   const { program, comments } = parseSync(path, text);
   const module = { path, text, statements: program.body, comments };
@@ -34,59 +39,63 @@ function parseAndRemember(path: string): ParsedModule {
 export function exportedNames({ statements }: ParsedModule): string[] {
   const names = statements.flatMap((statement) => {
     if (statement.type === 'ExportAllDeclaration')
-      return statement.exported ? [nameOf(statement.exported)] : [];
+      return statement.exported ? [getExportName(statement.exported)] : [];
     if (statement.type !== 'ExportNamedDeclaration') return [];
-    if (statement.declaration) return declaredNames(statement.declaration);
-    return statement.specifiers.map(({ exported }) => nameOf(exported));
+    if (statement.declaration) return listDeclaredNames(statement.declaration);
+    return statement.specifiers.map(({ exported }) => getExportName(exported));
   });
   return [...new Set(names)];
 }
 
-/** Follows imports and re-exports. An overloaded function has several declarations. */
+/**
+ * Returns the declarations of `name`, following imports and re-exports. An overloaded function has several.
+ */
 export function declarationsOf(module: ParsedModule, name: string): Declared[] {
   const local = module.statements.flatMap((statement): Declared[] => {
     const node = statement.type === 'ExportNamedDeclaration' ? statement.declaration : statement;
-    return node && declaredNames(node).includes(name) ? [{ module, start: statement.start, node }] : [];
+    return node && listDeclaredNames(node).includes(name) ? [{ module, start: statement.start, node }] : [];
   });
   if (local.length > 0) return local;
   for (const statement of module.statements) {
-    const origin = originOf(statement, name);
+    const origin = findOrigin(statement, name);
     if (!origin?.source.startsWith('.')) continue;
-    const found = declarationsOf(parseModule(join(dirname(module.path), origin.source)), origin.name);
-    if (found.length > 0) return found;
+    const declarations = declarationsOf(parseModule(join(dirname(module.path), origin.source)), origin.name);
+    if (declarations.length > 0) return declarations;
   }
   return [];
 }
 
-/** The module that a statement takes `name` from, and its name there. */
-function originOf(statement: ESTree.Node, name: string): { source: string; name: string } | undefined {
+/** Returns the module that a statement imports or re-exports `name` from, and the name in that module. */
+function findOrigin(statement: ESTree.Node, name: string): { source: string; name: string } | undefined {
   if (statement.type === 'ExportAllDeclaration' && !statement.exported)
     return { source: statement.source.value, name };
   if (statement.type === 'ExportNamedDeclaration' && statement.source) {
-    const specifier = statement.specifiers.find(({ exported }) => nameOf(exported) === name);
-    return specifier && { source: statement.source.value, name: nameOf(specifier.local) };
+    const specifier = statement.specifiers.find(({ exported }) => getExportName(exported) === name);
+    return specifier && { source: statement.source.value, name: getExportName(specifier.local) };
   }
   if (statement.type === 'ImportDeclaration') {
     const specifier = statement.specifiers.find(({ local }) => local.name === name);
     if (specifier?.type === 'ImportSpecifier')
-      return { source: statement.source.value, name: nameOf(specifier.imported) };
+      return { source: statement.source.value, name: getExportName(specifier.imported) };
   }
   return undefined;
 }
 
-function declaredNames(node: ESTree.Node): string[] {
+function listDeclaredNames(node: ESTree.Node): string[] {
   if (node.type === 'VariableDeclaration')
     return node.declarations.flatMap(({ id }) => (id.type === 'Identifier' ? [id.name] : []));
-  if (node.type === 'ExportAllDeclaration') return node.exported ? [nameOf(node.exported)] : [];
-  // a class, function, interface or type alias
+  if (node.type === 'ExportAllDeclaration') return node.exported ? [getExportName(node.exported)] : [];
+  // Any other node with an `id` is a class, function, interface or type alias.
   return 'id' in node && node.id?.type === 'Identifier' ? [node.id.name] : [];
 }
 
-function nameOf(node: ESTree.ModuleExportName): string {
+function getExportName(node: ESTree.ModuleExportName): string {
   return node.type === 'Literal' ? node.value : node.name;
 }
 
-/** The doc comment that ends right before `start`, without its stars. Empty if there is none. */
+/**
+ * Returns the text of the doc comment that ends right before `start`, or an empty string if there is none.
+ */
 export function docCommentBefore({ text, comments }: ParsedModule, start: number): string {
   const comment = comments.findLast(({ end }) => end <= start);
   const isAttached = comment?.value.startsWith('*') && /^ *\n? *$/.test(text.slice(comment.end, start));

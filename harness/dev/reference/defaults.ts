@@ -1,11 +1,14 @@
-/** Descriptions name their default in parentheses. The reference shows it in a separate column. */
+/**
+ * Extracts "(default: …)" from the description of a flag or key, so that the reference can show the default
+ * in its own column.
+ */
 
-/** `(default: …)`, which may contain one level of parentheses. */
-const DEFAULT = /\s*\(default: ((?:[^()]|\([^()]*\))*)\)/;
+/** Matches `(default: …)`, which may contain one level of nested parentheses. */
+const DEFAULT_PATTERN = /\s*\(default: ((?:[^()]|\([^()]*\))*)\)/;
 
 export function splitDefault(description: string): { text: string; byDefault: string | undefined } {
   return {
-    text: description.replace(DEFAULT, '').trim(),
-    byDefault: DEFAULT.exec(description)?.[1],
+    text: description.replace(DEFAULT_PATTERN, '').trim(),
+    byDefault: DEFAULT_PATTERN.exec(description)?.[1],
   };
 }

@@ -3,7 +3,9 @@ import type { Item } from '../../app/cli/catalogue.ts';
 import { itemsOf } from './items.ts';
 import { bullets, code, contents, page, parameterTable, sentence, table } from './markdown.ts';
 
-/** What the symbols mean that the introduction of the page does not define. */
+/**
+ * Explanations of the symbols in each detector's formula, except those that the page's introduction defines.
+ */
 const SYMBOLS: Readonly<Record<string, string>> = {
   missed:
     'Each `mode` has its formula. A slot is the time between two checks. kept is the number of earlier misses that `reset` has not cleared.',
@@ -31,7 +33,7 @@ export function detectorsPage(): string {
     'Select a detector with `-d phi`, and set its parameters with `-d phi:threshold=10,minStd=5ms`. To add your own, see the [detector guide](../detectors.md).',
     'In the formulas, τ is the time at which the peer is suspected, and T_last is the arrival time of the last heartbeat. η is the heartbeat interval, ℓ is the highest sequence number received, and EA(j) is the expected arrival time of heartbeat j. The *margin parameter* of a detector is the one that you tune to trade detection time against false positives.',
     contents(detectors.map(({ name }) => name)),
-    ...detectors.flatMap(detectorSection),
+    ...detectors.flatMap(renderDetectorSection),
     '## Parameters of every detector',
     table(
       ['parameter', 'description', 'source'],
@@ -40,7 +42,7 @@ export function detectorsPage(): string {
   ]);
 }
 
-function detectorSection(detector: Item): string[] {
+function renderDetectorSection(detector: Item): string[] {
   const { title, formula, margin } = detector.facts!;
   return [
     `## ${detector.name}`,

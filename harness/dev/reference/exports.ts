@@ -15,13 +15,13 @@ export interface PublicExport {
   readonly name: string;
   readonly kind: string;
   readonly signatures: readonly string[];
-  /** One for each overload. */
+  /** The doc comment of each overload. Exports without overloads have a single entry. */
   readonly docComments: readonly string[];
   readonly fields: readonly ExportField[];
 }
 
 export interface ExportField {
-  /** Ends with `?` if the field is optional. */
+  /** The name of the field, with a trailing `?` if the field is optional. */
   readonly name: string;
   readonly type: string;
   readonly docComment: string;
@@ -41,20 +41,20 @@ export function publicExports(): PublicExport[] {
   const index = parseModule(join(packageRoot(), 'harness', 'index.ts'));
   const exported = exportedNames(index);
   return exported.map((name) => {
-    const all = declarationsOf(index, name);
-    // callers see the overloads of a function, but not its implementation
-    const visible = all.length > 1 ? all.slice(0, -1) : all;
+    const declarations = declarationsOf(index, name);
+    // Callers see the overloads of a function, but not its implementation, which is declared last.
+    const visible = declarations.length > 1 ? declarations.slice(0, -1) : declarations;
     return {
       name,
-      kind: KINDS[all[0]!.node.type]!,
-      signatures: visible.flatMap(signatureOf),
+      kind: KINDS[declarations[0]!.node.type]!,
+      signatures: visible.flatMap(extractSignature),
       docComments: visible.map(({ module, start }) => docCommentBefore(module, start)),
-      fields: fieldsOf(all[0]!, exported),
+      fields: listFields(declarations[0]!, exported),
     };
   });
 }
 
-function signatureOf({ module, node }: Declared): string[] {
+function extractSignature({ module, node }: Declared): string[] {
   const source = (end: number): string[] => [
     module.text
       .slice(node.start, end)
@@ -71,52 +71,57 @@ function signatureOf({ module, node }: Declared): string[] {
 }
 
 /**
- * The public members of an interface or class. Interfaces that are not exported have no section, so their members are listed where
- * they are used: in the interface that extends them, or in the function that takes them.
+ * Returns the public members of an interface or class. An unexported interface has no section of its own, so
+ * its members are listed under the interface that extends it or the function that takes it.
  */
-function fieldsOf({ module, node }: Declared, exported: readonly string[]): ExportField[] {
-  const fieldsOfHidden = (names: readonly string[]): ExportField[] =>
+function listFields({ module, node }: Declared, exported: readonly string[]): ExportField[] {
+  const listUnexportedFields = (names: readonly string[]): ExportField[] =>
     names
       .filter((name) => !exported.includes(name))
       .flatMap((name) => declarationsOf(module, name))
-      .flatMap((declared) => fieldsOf(declared, exported));
-  if (node.type === 'FunctionDeclaration') return fieldsOfHidden(typeNamesIn(firstParameterType(node)));
-  if (node.type === 'ClassDeclaration') return node.body.body.flatMap((member) => fieldOf(module, member));
+      .flatMap((declared) => listFields(declared, exported));
+  if (node.type === 'FunctionDeclaration')
+    return listUnexportedFields(listTypeNames(firstParameterType(node)));
+  if (node.type === 'ClassDeclaration')
+    return node.body.body.flatMap((member) => describeField(module, member));
   if (node.type !== 'TSInterfaceDeclaration') return [];
-  const own = node.body.body.flatMap((member) => fieldOf(module, member));
-  const inherited = fieldsOfHidden(
+  const ownFields = node.body.body.flatMap((member) => describeField(module, member));
+  const inherited = listUnexportedFields(
     node.extends.flatMap(({ expression }) => (expression.type === 'Identifier' ? [expression.name] : [])),
   );
-  return [...own, ...inherited.filter(({ name }) => !own.some((field) => field.name === name))];
+  return [...ownFields, ...inherited.filter(({ name }) => !ownFields.some((field) => field.name === name))];
 }
 
 function firstParameterType({ params: [first] }: ESTree.Function): ESTree.TSType | undefined {
   return first?.type === 'Identifier' ? first.typeAnnotation?.typeAnnotation : undefined;
 }
 
-function typeNamesIn(type: ESTree.TSType | undefined): string[] {
-  if (type?.type === 'TSIntersectionType') return type.types.flatMap(typeNamesIn);
+function listTypeNames(type: ESTree.TSType | undefined): string[] {
+  if (type?.type === 'TSIntersectionType') return type.types.flatMap(listTypeNames);
   return type?.type === 'TSTypeReference' && type.typeName.type === 'Identifier' ? [type.typeName.name] : [];
 }
 
-function fieldOf(module: ParsedModule, member: ESTree.ClassElement | ESTree.TSSignature): ExportField[] {
+function describeField(
+  module: ParsedModule,
+  member: ESTree.ClassElement | ESTree.TSSignature,
+): ExportField[] {
   const docComment = docCommentBefore(module, member.start);
   if (member.type === 'TSCallSignatureDeclaration')
-    return [{ name: '()', type: typeText(module, member.start, member.end), docComment }];
+    return [{ name: '()', type: extractTypeText(module, member.start, member.end), docComment }];
   if (!('key' in member) || member.key.type !== 'Identifier') return [];
   if ('accessibility' in member && member.accessibility === 'private') return [];
   const { name } = member.key;
   const kind = member.type === 'MethodDefinition' ? member.kind : undefined;
-  // only flatline calls the constructors that have no doc comment
+  // A constructor without a doc comment is internal to flatline.
   if (kind === 'constructor' && docComment === '') return [];
-  const type = typeText(module, member.key.end, endOfType(member));
+  const type = extractTypeText(module, member.key.end, findTypeEnd(member));
   if (kind === 'get') return [{ name, type: type.replace('(): ', ''), docComment }];
   if (member.optional) return [{ name: `${name}?`, type: type.replace(/ \| undefined$/, ''), docComment }];
   return [{ name, type, docComment }];
 }
 
-/** On one line, without comments and without the punctuation around the type. */
-function typeText({ text }: ParsedModule, start: number, end: number): string {
+/** Returns the source of a type on one line, without comments or surrounding punctuation. */
+function extractTypeText({ text }: ParsedModule, start: number, end: number): string {
   return text
     .slice(start, end)
     .replace(/\/\*\*[\s\S]*?\*\//g, '')
@@ -124,8 +129,8 @@ function typeText({ text }: ParsedModule, start: number, end: number): string {
     .replace(/^\??(: (\| )?)?|;? ?$|(?<=\() |, (?=\))/g, '');
 }
 
-/** Leaves out the body of a method and the initial value of a property. */
-function endOfType(member: ESTree.Node): number {
+/** Returns the offset at which a member's type ends, before a method's body or a property's initial value. */
+function findTypeEnd(member: ESTree.Node): number {
   if (member.type === 'MethodDefinition') return member.value.body?.start ?? member.end;
   if (member.type === 'PropertyDefinition') return member.typeAnnotation?.end ?? member.key.end;
   return member.end;

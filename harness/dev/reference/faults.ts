@@ -16,11 +16,11 @@ export function faultsPage(): string {
     'Every fault also takes the [timing keys](scenario-keys.md#fault-entries) `at`, `for`, `every` and `times`. `flatline explain <fault>` prints an example. To add your own, see the [scenario guide](../scenarios.md#write-a-fault).',
     'A link that delivers nothing counts as partitioned, whichever fault is the cause. For example, `loss` at 100% is scored like `partition`.',
     contents(faults.map(({ name }) => name)),
-    ...faults.flatMap(faultSection),
+    ...faults.flatMap(renderFaultSection),
   ]);
 }
 
-function faultSection(fault: Item): string[] {
+function renderFaultSection(fault: Item): string[] {
   const { affects, truth } = fault.facts!;
   return [
     `## ${fault.name}`,

@@ -18,9 +18,9 @@ import { systemsPage } from './systems.ts';
 import { thresholdsPage } from './thresholds.ts';
 import { traceFormatsPage } from './trace-formats.ts';
 
-/** Contents by path from the root of the repository. */
+/** Returns the content of every generated file, keyed by its path from the repository root. */
 export async function referenceFiles(): Promise<Record<string, string>> {
-  const pages = await referencePages();
+  const pages = await renderReferencePages();
   return {
     'docs/reference.md': overviewPage(pages),
     ...Object.fromEntries(Object.entries(pages).map(([name, text]) => [`docs/reference/${name}`, text])),
@@ -30,8 +30,8 @@ export async function referenceFiles(): Promise<Record<string, string>> {
   };
 }
 
-/** In the order of the index. */
-async function referencePages(): Promise<Record<string, string>> {
+/** Renders the pages of docs/reference/, keyed by file name, in the order in which the index lists them. */
+async function renderReferencePages(): Promise<Record<string, string>> {
   return {
     'cli.md': await cliPage(),
     'scenario-keys.md': scenarioKeysPage(),

@@ -3,7 +3,10 @@ import { catalogue, type Item } from '../../app/cli/catalogue.ts';
 
 const kinds = await catalogue();
 
-/** @param kind as in `flatline list <kind>` */
+/**
+ * Returns the built-in items of one kind.
+ * @param kind as in `flatline list <kind>`
+ */
 export function itemsOf(kind: string): readonly Item[] {
   return kinds.find(({ name }) => name === kind)!.items;
 }

@@ -1,10 +1,12 @@
-/** The Markdown that all generated reference pages share. */
+/** Markdown helpers shared by all generated reference pages. */
 import type { Item } from '../../app/cli/catalogue.ts';
 
 /** The last line of every generated page. The index uses it to tell generated pages from hand-written ones. */
 export const GENERATED_NOTE = '*`npm run docs` generates this page from the code. Do not edit it.*';
 
-/** Joins the blocks of a page. The index shows the title and the first sentence. */
+/**
+ * Joins a title and Markdown blocks into a page. The reference index shows the title and the first sentence.
+ */
 export function page(title: string, blocks: readonly string[]): string {
   return `${[`# ${title}`, ...blocks, GENERATED_NOTE].join('\n\n')}\n`;
 }
@@ -30,7 +32,7 @@ export function descriptionTable(kind: string, items: readonly Item[]): string {
   );
 }
 
-/** The anchor that GitHub makes from a heading. */
+/** Returns the anchor that GitHub derives from a heading. */
 export function anchorOf(heading: string): string {
   return heading
     .toLowerCase()
@@ -38,7 +40,7 @@ export function anchorOf(heading: string): string {
     .replaceAll(' ', '-');
 }
 
-/** One line of links to headings of the same page. */
+/** Renders a one-line table of contents that links to headings on the same page. */
 export function contents(headings: readonly string[]): string {
   return headings.map((heading) => `[${code(heading)}](#${anchorOf(heading)})`).join(' · ');
 }
@@ -48,7 +50,7 @@ export function sentence(description: string): string {
   return `${description[0]!.toUpperCase()}${description.slice(1).replace(/\.$/, '')}.`;
 }
 
-/** Returns no block for an item without parameters. */
+/** Renders an item's parameters as a list with one table, or an empty list if the item has no parameters. */
 export function parameterTable({ params = [] }: Item): string[] {
   const rows = params.map(({ name, default: value, effect }) => [
     code(name),

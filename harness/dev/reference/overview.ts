@@ -4,17 +4,20 @@ import { join } from 'node:path';
 import { packageRoot } from '../../base/util/host.ts';
 import { GENERATED_NOTE, page, table } from './markdown.ts';
 
-/** @param generated the text of each generated page, by file name */
+/**
+ * Renders the index of all reference pages.
+ * @param generated the text of each generated page, by file name
+ */
 export function overviewPage(generated: Readonly<Record<string, string>>): string {
-  const handWritten = handWrittenPages();
+  const handWritten = readHandWrittenPages();
   return page('Reference', [
     'Look up commands, keys, exports and everything that is built in.',
-    pageTable(Object.entries(generated)),
-    ...(handWritten.length > 0 ? ['## Rules and edge cases', pageTable(handWritten)] : []),
+    renderPageTable(Object.entries(generated)),
+    ...(handWritten.length > 0 ? ['## Rules and edge cases', renderPageTable(handWritten)] : []),
   ]);
 }
 
-function handWrittenPages(): [name: string, text: string][] {
+function readHandWrittenPages(): [name: string, text: string][] {
   const directory = join(packageRoot(), 'docs', 'reference');
   return readdirSync(directory)
     .filter((name) => name.endsWith('.md'))
@@ -23,7 +26,7 @@ function handWrittenPages(): [name: string, text: string][] {
     .filter(([, text]) => !text.includes(GENERATED_NOTE));
 }
 
-function pageTable(pages: readonly (readonly [name: string, text: string])[]): string {
+function renderPageTable(pages: readonly (readonly [name: string, text: string])[]): string {
   return table(
     ['page', 'content'],
     pages.map(([name, text]) => {
@@ -33,7 +36,10 @@ function pageTable(pages: readonly (readonly [name: string, text: string])[]): s
   );
 }
 
-/** Drops links, because they are relative to the page that the sentence comes from. */
+/**
+ * Returns the first sentence of a paragraph. Links become plain text, because they are relative to the
+ * original page.
+ */
 function firstSentence(paragraph: string): string {
   const text = paragraph.replace(/\[([^\]]*)\]\([^)]*\)/g, '$1').replace(/\s+/g, ' ');
   return /^.*?\.(?= |$)/.exec(text)?.[0] ?? text;

@@ -14,14 +14,14 @@ export function protocolsPage(): string {
       'A simulated cluster can have up to 100,000 nodes. Many protocols have a lower limit, which is listed below. If the cluster is too large for a protocol, flatline skips that protocol and reports why.',
     ]),
     contents(protocols.map(({ name }) => name)),
-    ...protocols.flatMap(protocolSection),
+    ...protocols.flatMap(renderProtocolSection),
     '## Parameters of every protocol',
     descriptionTable('parameter', itemsOf('savings')),
     'If you give a protocol its own `interval`, reports and the `interval_ms` column of `metrics.csv` show that interval. The scenario’s interval still determines the length of the warm-up, and the durations of the default detector and of models such as `system:akka`. To change the scenario’s interval too, use `--interval` instead.',
   ]);
 }
 
-function protocolSection(protocol: Item): string[] {
+function renderProtocolSection(protocol: Item): string[] {
   const { judged, nodes } = protocol.facts!;
   return [
     `## ${protocol.name}`,

@@ -27,7 +27,7 @@ async function flagsInHelp(words: readonly string[]): Promise<[command: string, 
   const flags = stdout.match(/(?<=^ {2}(?:-\w, )?)--[\w-]+/gm)!.filter((flag) => flag !== '--help');
   const subcommands = usage.includes('[command]') ? stdout.match(/(?<=^ {2})[a-z]+(?=.* {2}[A-Z])/gm)! : [];
   const found: [string, string[]][] = words.length > 0 ? [[`flatline ${words.join(' ')}`, flags]] : [];
-  for (const name of subcommands.filter((one) => one !== 'help' && one !== 'flatline'))
+  for (const name of subcommands.filter((subcommand) => subcommand !== 'help' && subcommand !== 'flatline'))
     found.push(...(await flagsInHelp([...words, name])));
   return found;
 }

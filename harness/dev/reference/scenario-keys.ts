@@ -6,7 +6,7 @@ import { splitDefault } from './defaults.ts';
 import { anchorOf, bullets, code, page, prose, table } from './markdown.ts';
 import { type JsonSchema, nestedKeys, type SchemaKey, typeOf } from './schema-keys.ts';
 
-const ALLOWANCE = [
+const ALLOWANCE_SECTION = [
   '## Allowance',
   'The allowance is the time that a detector, protocol or system has to trust a live peer again after the warm-up, a restart, a pause or a healed partition. A suspicion that lasts longer is a [persistent false positive](../results.md#persistent-suspicions), even during `rewarm`, the period after a restart in which other false positives are not counted.',
   table(
@@ -48,13 +48,13 @@ export function scenarioKeysPage(): string {
     'Every key of a scenario file, with its type and default.',
     'A scenario needs either `duration` or `phases`. All other top-level keys are optional. The [scenario guide](../scenarios.md) shows examples, and `flatline validate --schema` prints the JSON Schema.',
     'A *duration* has a unit, such as `500ms`, `2s` or `10m`. A *distribution* is a duration or a model such as `lognormal:median=80ms,sigma=0.4`. In the name of a key, `[]` stands for an entry of a list.',
-    keyTable(topLevel, new Set(sections.keys())),
-    ...[...sections].flatMap(([parent, children]) => [`## ${parent}`, keyTable(children)]),
+    renderKeyTable(topLevel, new Set(sections.keys())),
+    ...[...sections].flatMap(([parent, children]) => [`## ${parent}`, renderKeyTable(children)]),
     '## Fault entries',
     'An entry of `faults` or `background` has the keys below, plus the [parameters of its fault](faults.md). A fault targets either nodes (`node`) or links (`from`, `to` and `ways`).',
-    keyTable(nestedKeys(faultEntrySchema())),
+    renderKeyTable(nestedKeys(faultEntrySchema())),
     'The same seed injects the same faults at the same times, as long as the scenario and its phases keep their names.',
-    ...ALLOWANCE,
+    ...ALLOWANCE_SECTION,
   ]);
 }
 
@@ -68,8 +68,11 @@ function faultEntrySchema(): JsonSchema {
   return z.toJSONSchema(entry, { io: 'input', unrepresentable: 'any' }) as JsonSchema;
 }
 
-/** @param withSection keys that link to the section of their nested keys */
-function keyTable(keys: readonly SchemaKey[], withSection: ReadonlySet<string> = new Set()): string {
+/**
+ * Renders a table of scenario keys.
+ * @param withSection the keys whose nested keys have a section of their own, which the table links to
+ */
+function renderKeyTable(keys: readonly SchemaKey[], withSection: ReadonlySet<string> = new Set()): string {
   return table(
     ['key', 'type', 'default', 'description'],
     keys.map(({ path, schema, isRequired }) => {
@@ -77,13 +80,13 @@ function keyTable(keys: readonly SchemaKey[], withSection: ReadonlySet<string> =
       return [
         withSection.has(path) ? `[${code(path)}](#${anchorOf(path)})` : code(path),
         typeOf(schema),
-        isRequired ? 'required' : prose(byDefault ?? declaredDefault(schema)),
+        isRequired ? 'required' : prose(byDefault ?? formatDeclaredDefault(schema)),
         prose(text),
       ];
     }),
   );
 }
 
-function declaredDefault({ default: value }: JsonSchema): string {
+function formatDeclaredDefault({ default: value }: JsonSchema): string {
   return value === undefined || typeof value === 'object' ? '' : code(String(value));
 }

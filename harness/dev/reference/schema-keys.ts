@@ -20,52 +20,55 @@ export interface JsonSchema {
 }
 
 export interface SchemaKey {
-  /** For example `phases[].name`. */
+  /** The full path of the key, such as `phases[].name`. */
   readonly path: string;
-  /** The top-level key that contains this key. */
+  /** The top-level key that contains this key, or undefined if this key is at the top level. */
   readonly parent: string | undefined;
   readonly schema: JsonSchema;
   readonly isRequired: boolean;
 }
 
-/** All keys, depth first. A key that several alternatives share is listed once. */
+/** Lists all keys of a schema, depth first. A key that occurs in several alternatives is listed once. */
 export function nestedKeys(root: JsonSchema): SchemaKey[] {
-  const byPath = Map.groupBy(keysBelow(root, '', undefined), ({ path }) => path);
+  const byPath = Map.groupBy(collectKeys(root, '', undefined), ({ path }) => path);
   return [...byPath.values()].map((variants) => {
     const first = variants[0]!;
     return {
       ...first,
-      schema: { ...first.schema, anyOf: variants.flatMap(({ schema }) => alternatives(schema)) },
+      schema: { ...first.schema, anyOf: variants.flatMap(({ schema }) => flattenAlternatives(schema)) },
     };
   });
 }
 
-function keysBelow(schema: JsonSchema, path: string, parent: string | undefined): SchemaKey[] {
-  return alternatives(schema).flatMap(({ items, additionalProperties, properties = {}, required = [] }) => {
-    // a map takes one value or a list of the same values, so both have the same keys
-    if (items) return keysBelow(items, path.endsWith('<key>') ? path : `${path}[]`, parent);
-    if (typeof additionalProperties === 'object')
-      return keysBelow(additionalProperties, `${path}.<key>`, parent);
-    return Object.entries(properties).flatMap(([name, child]) => {
-      const childPath = path ? `${path}.${name}` : name;
-      return [
-        { path: childPath, parent, schema: child, isRequired: required.includes(name) },
-        ...keysBelow(child, childPath, parent ?? name),
-      ];
-    });
-  });
+function collectKeys(schema: JsonSchema, path: string, parent: string | undefined): SchemaKey[] {
+  return flattenAlternatives(schema).flatMap(
+    ({ items, additionalProperties, properties = {}, required = [] }) => {
+      // A map entry takes a value or a list of such values. Both forms have the same keys, so the path gets no
+      // `[]`.
+      if (items) return collectKeys(items, path.endsWith('<key>') ? path : `${path}[]`, parent);
+      if (typeof additionalProperties === 'object')
+        return collectKeys(additionalProperties, `${path}.<key>`, parent);
+      return Object.entries(properties).flatMap(([name, child]) => {
+        const childPath = path ? `${path}.${name}` : name;
+        return [
+          { path: childPath, parent, schema: child, isRequired: required.includes(name) },
+          ...collectKeys(child, childPath, parent ?? name),
+        ];
+      });
+    },
+  );
 }
 
-function alternatives(schema: JsonSchema): readonly JsonSchema[] {
-  return (schema.anyOf ?? schema.oneOf)?.flatMap(alternatives) ?? [schema];
+function flattenAlternatives(schema: JsonSchema): readonly JsonSchema[] {
+  return (schema.anyOf ?? schema.oneOf)?.flatMap(flattenAlternatives) ?? [schema];
 }
 
 export function typeOf(schema: JsonSchema): string {
-  const all = alternatives(schema);
-  const acceptsAnyString = all.some((one) => singleType(one) === 'string');
-  // a list of names beside `string` only helps editors to complete them
-  const distinct = all.filter((one) => !(acceptsAnyString && one.enum));
-  return [...new Set(distinct.map(singleType))].join(' or ');
+  const variants = flattenAlternatives(schema);
+  const acceptsAnyString = variants.some((variant) => describeSingleType(variant) === 'string');
+  // An enum next to `string` only serves editor completion, so the type leaves it out.
+  const distinct = variants.filter((variant) => !(acceptsAnyString && variant.enum));
+  return [...new Set(distinct.map(describeSingleType))].join(' or ');
 }
 
 const TYPE_BY_UNIT: Readonly<Record<string, string>> = {
@@ -74,16 +77,16 @@ const TYPE_BY_UNIT: Readonly<Record<string, string>> = {
   law: 'distribution',
 };
 
-function singleType(schema: JsonSchema): string {
+function describeSingleType(schema: JsonSchema): string {
   if (schema.$ref) return '[fault entries](#fault-entries)';
   if (schema.const) return code(schema.const);
   if (schema.enum) return schema.enum.map(code).join(' or ');
   if (schema.unit) return TYPE_BY_UNIT[schema.unit] ?? schema.unit;
   if (schema.items) return schema.items.$ref ? `list of ${typeOf(schema.items)}` : 'list';
-  if (schema.type === 'integer') return integerType(schema);
+  if (schema.type === 'integer') return describeIntegerType(schema);
   return schema.type === 'object' ? 'map' : (schema.type ?? 'any');
 }
 
-function integerType({ minimum, maximum = Number.MAX_SAFE_INTEGER }: JsonSchema): string {
+function describeIntegerType({ minimum, maximum = Number.MAX_SAFE_INTEGER }: JsonSchema): string {
   return maximum < Number.MAX_SAFE_INTEGER ? `integer, ${minimum} to ${maximum}` : `integer ≥ ${minimum}`;
 }

@@ -26,15 +26,15 @@ export function systemsPage(): string {
         'source',
         'note',
       ],
-      systems.map(systemRow),
+      systems.map(renderSystemRow),
     ),
     '## Log lines',
     '`flatline tune <log> --system <name>` counts the log lines below as suspicions. It also recognizes the lines that report that a peer is back.',
-    table(['system', 'line'], logLineRows(systems)),
+    table(['system', 'line'], renderLogLineRows(systems)),
   ]);
 }
 
-function systemRow({ name, cite, facts }: Item): string[] {
+function renderSystemRow({ name, cite, facts }: Item): string[] {
   const { title, heartbeat, tolerates, file, starts = '', protocol, verified, note = '' } = facts!;
   return [
     code(name),
@@ -50,8 +50,10 @@ function systemRow({ name, cite, facts }: Item): string[] {
   ];
 }
 
-/** Variants of a system often write the same line, so they share a row. */
-function logLineRows(systems: readonly Item[]): string[][] {
+/**
+ * Returns a table row for each distinct log line. Variants of a system that write the same line share a row.
+ */
+function renderLogLineRows(systems: readonly Item[]): string[][] {
   const logged = systems.filter(({ facts }) => facts!['log']);
   return [...Map.groupBy(logged, ({ facts }) => facts!['log']!)].map(([line, variants]) => [
     variants.map(({ name }) => code(name)).join(', '),

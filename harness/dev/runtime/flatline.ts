@@ -1,3 +1,5 @@
 #!/usr/bin/env -S node --conditions=flatline-source
-/** What `npx flatline` starts in a clone: the sources, which need no build. */
+/**
+ * The entry point of `npx flatline` in a clone of the repository. It runs the sources, so no build is needed.
+ */
 import '../../app/cli/bin.ts';

@@ -1,4 +1,6 @@
-/** Which code decides a result, so that only what changed is computed again. */
+/**
+ * Hashes the source code behind each result in the standings, so that only outdated results are recomputed.
+ */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { hash } from '../../base/util/hash.ts';
@@ -6,48 +8,57 @@ import { packageRoot } from '../../base/util/host.ts';
 
 const IMPORT = /^(?:import|export) (?!type\b)[^;]*?from '(\.[^']+)'/gm;
 
-/** All files that a file imports, directly or not, and itself. @param leaves out paths that it accepts */
-function filesFrom(start: string, isLeftOut: (path: string) => boolean): string[] {
+/**
+ * Returns a file and all files that it imports, directly or indirectly.
+ * @param isExcluded returns true for imports that should not be followed
+ */
+function collectImportedFiles(start: string, isExcluded: (path: string) => boolean): string[] {
   const root = packageRoot();
-  const found = new Set([join(root, start)]);
-  for (const file of found)
+  const files = new Set([join(root, start)]);
+  for (const file of files)
     for (const [, module] of readFileSync(file, 'utf8').matchAll(IMPORT)) {
       const path = join(dirname(file), module!);
-      if (!isLeftOut(relative(root, path).replaceAll('\\', '/'))) found.add(path);
+      if (!isExcluded(relative(root, path).replaceAll('\\', '/'))) files.add(path);
     }
-  return [...found].sort();
+  return [...files].sort();
 }
 
-const textOf = (paths: readonly string[]): string =>
+const readSources = (paths: readonly string[]): string =>
   paths.map((path) => readFileSync(path, 'utf8')).join('\n');
 
-/** They change no result. */
-const isMessage = (path: string): boolean => /^harness\/base\/util\/(errors|problems|text)/.test(path);
+/** Returns whether a file only deals with error messages and text, and so cannot change a result. */
+const isMessageHelper = (path: string): boolean => /^harness\/base\/util\/(errors|problems|text)/.test(path);
 
-/** What replays settings on a generated recording and judges them. */
-const REPLAY: readonly string[] = ['harness/judge/tuning/task.ts', 'harness/trace/generate/generate.ts'];
-/** What simulates scenarios and judges detectors in them. */
+/** The entry files of the code that generates a trace and replays configurations on it. */
+const REPLAY_ENTRY_FILES: readonly string[] = [
+  'harness/judge/tuning/task.ts',
+  'harness/trace/generate/generate.ts',
+];
+/** The entry files of the code that simulates scenarios and scores detectors. */
 export const SIMULATION: readonly string[] = ['harness/run/run.ts'];
 
-/** All code behind these files, without the detectors themselves. */
-const engine = (starts: readonly string[]): string => {
-  const isOther = (path: string): boolean =>
-    /^detectors\/|^harness\/catalogue\/systems\//.test(path) || isMessage(path);
-  return textOf(starts.flatMap((start) => filesFrom(start, isOther)));
+/** Returns the source of the entry files and their imports, except detectors, systems and message helpers. */
+const readEngineSource = (starts: readonly string[]): string => {
+  const isOutsideEngine = (path: string): boolean =>
+    /^detectors\/|^harness\/catalogue\/systems\//.test(path) || isMessageHelper(path);
+  return readSources(starts.flatMap((start) => collectImportedFiles(start, isOutsideEngine)));
 };
 
-/** @returns a function whose `parts` are what else decides the result */
-export function codeHashes(starts = REPLAY): (detector: string, parts: unknown) => string {
-  const common = hash([engine(starts)]);
-  const known = new Map<string, string>();
-  const ownOf = (detector: string): string => {
+/**
+ * Returns a function that hashes the engine's source, one detector's source, and `parts`: any other input
+ * that the result depends on.
+ */
+export function codeHashes(starts = REPLAY_ENTRY_FILES): (detector: string, parts: unknown) => string {
+  const engineHash = hash([readEngineSource(starts)]);
+  const detectorHashes = new Map<string, string>();
+  const readDetectorSource = (detector: string): string => {
     const file = `detectors/${detector}.ts`;
     if (!existsSync(join(packageRoot(), file))) throw new Error(`no file ${file}`);
-    return textOf(filesFrom(file, isMessage));
+    return readSources(collectImportedFiles(file, isMessageHelper));
   };
   return (detector, parts) => {
-    const own = known.get(detector) ?? hash([ownOf(detector)]);
-    known.set(detector, own);
-    return hash([common, own, parts]).slice(0, 8);
+    const detectorHash = detectorHashes.get(detector) ?? hash([readDetectorSource(detector)]);
+    detectorHashes.set(detector, detectorHash);
+    return hash([engineHash, detectorHash, parts]).slice(0, 8);
   };
 }

@@ -57,16 +57,16 @@ test('a finding appears only as long as it holds', () => {
   expect(first).toMatch(/^A fixed timeout is as good as the best/);
   // a plain timeout with ten times as many false alarms
   const worse = data.results.map(
-    (one): MeasuredCandidate =>
-      one.candidate === 'fixed'
+    (result): MeasuredCandidate =>
+      result.candidate === 'fixed'
         ? {
-            ...one,
-            points: one.points.map(([settings, p50, p99, count, perDay]) => {
+            ...result,
+            points: result.points.map(([settings, p50, p99, count, perDay]) => {
               const more = 10 * perDay + 100;
               return [settings, p50, p99, 10 * count, more, more, more];
             }),
           }
-        : one,
+        : result,
   );
   expect(named(new Board({ ...data, results: worse }))).not.toContain(first);
 });
@@ -98,7 +98,7 @@ test('computes again only what has changed', async () => {
 test('the standard suite has each detector at both speeds, and measures again only what has changed', async () => {
   const { scenarios, settings } = data.suite;
   for (const within of [300, 500]) {
-    const group = settings.filter((one) => one.within === within);
+    const group = settings.filter((configuration) => configuration.within === within);
     expect(group.map(({ spec }) => detectorOf(spec)).sort()).toEqual(Object.keys(detectors).sort());
     for (const { cells } of group) expect(cells[scenarios.indexOf('steady')]![3]).toBeLessThanOrEqual(within);
   }

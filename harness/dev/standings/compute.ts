@@ -1,4 +1,7 @@
-/** Chooses settings of every detector on one recording, and measures them on another one. Systems keep their defaults. */
+/**
+ * Computes the standings: tunes every detector on one trace, and measures the chosen configurations on a
+ * second trace. Systems keep their defaults.
+ */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -36,38 +39,40 @@ export interface ComputeOptions {
   readonly flatline: string;
   readonly days: number;
   readonly jobs: number;
-  /** Address of a queue with workers that help. */
+  /** The URL of a job queue for remote workers. Without it, everything runs locally. */
   readonly workers?: string | undefined;
-  /** Earlier results. Those that nothing has changed for stay. */
+  /** Earlier results, which are reused if their code and inputs have not changed. */
   readonly known: readonly MeasuredCandidate[];
-  /** Measured separately. */
+  /** The results for the standard suite, which `measureSuite` computes separately. */
   readonly suite: Suite;
-  /** Compute only these (default: all). */
+  /** Selects the results to compute (default: all). */
   readonly only?: (network: string, candidate: string) => boolean;
   readonly stop?: AbortSignal | undefined;
   readonly log: (line: string) => void;
-  /** Called whenever a part is complete. */
+  /** Called with the standings so far, after each batch of results. */
   readonly save: (standings: Standings) => void;
 }
 
 const SEEDS = { choose: 1, measure: 2 };
-const SECOND: Ms = 1000;
+const SECOND_MS: Ms = 1000;
 
 export async function computeStandings(options: ComputeOptions): Promise<Standings> {
-  const { date, flatline, days, known, suite, only = () => true, log, save } = options;
+  const { date, flatline, days, known: previous, suite, only = () => true, log, save } = options;
   const listed = Object.fromEntries(
-    mainSystems().map(([name, system]) => [name, listedSystem(system, days)]),
+    listMainSystems().map(([name, system]) => [name, describeSystem(system, days)]),
   );
-  const nameOf = ({ network, candidate }: Pick<MeasuredCandidate, 'network' | 'candidate'>): string =>
+  const resultKey = ({ network, candidate }: Pick<MeasuredCandidate, 'network' | 'candidate'>): string =>
     `${network} ${candidate}`;
   const candidates = [
     ...Object.keys(detectors),
     ...Object.keys(ALL_SHOWN),
     ...Object.keys(listed).map((name) => SYSTEM + name),
   ];
-  const current = known.filter((one) => one.network in networks && candidates.includes(one.candidate));
-  const done = new Map(current.map((one) => [nameOf(one), one]));
-  const codeOf = codeHashes();
+  const current = previous.filter(
+    (result) => result.network in networks && candidates.includes(result.candidate),
+  );
+  const done = new Map(current.map((result) => [resultKey(result), result]));
+  const hashCode = codeHashes();
   const standings = (): Standings => ({
     schema: SCHEMA,
     flatline,
@@ -79,32 +84,32 @@ export async function computeStandings(options: ComputeOptions): Promise<Standin
     results: [...done.values()],
     suite,
   });
-  /** Those whose results are missing or outdated. */
+  /** Returns whether a selected result is missing or outdated. */
   const isMissing = (network: string, candidate: string, code: string): boolean =>
-    only(network, candidate) && done.get(nameOf({ network, candidate }))?.code !== code;
+    only(network, candidate) && done.get(resultKey({ network, candidate }))?.code !== code;
   const add = (measured: readonly MeasuredCandidate[]): void => {
-    for (const one of measured) done.set(nameOf(one), one);
+    for (const result of measured) done.set(resultKey(result), result);
     save(standings());
   };
   for (const [network, { delay }] of Object.entries(networks)) {
-    const conditions = [models[network]!.at!(SECOND), days, SEEDS, LIMITS];
+    const conditions = [models[network]!.at!(SECOND_MS), days, SEEDS, LIMITS];
     const specs: Readonly<Record<string, readonly string[]>> = {
-      ...settingsToTry(delay.mean / SECOND),
+      ...settingsToTry(delay.mean / SECOND_MS),
       ...ALL_SHOWN,
     };
-    const wanted = [...Object.keys(detectors), ...Object.keys(ALL_SHOWN)].flatMap((candidate) => {
-      const own = specs[candidate] ?? [candidate];
-      const code = codeOf(detectorOf(candidate), [own, conditions]);
-      return isMissing(network, candidate, code) ? [{ candidate, code, specs: own }] : [];
+    const pending = [...Object.keys(detectors), ...Object.keys(ALL_SHOWN)].flatMap((candidate) => {
+      const candidateSpecs = specs[candidate] ?? [candidate];
+      const code = hashCode(detectorOf(candidate), [candidateSpecs, conditions]);
+      return isMissing(network, candidate, code) ? [{ candidate, code, specs: candidateSpecs }] : [];
     });
-    if (wanted.length > 0) {
-      log(`${network}: ${wanted.length} detectors`);
-      add(await measureDetectors(network, wanted, options));
+    if (pending.length > 0) {
+      log(`${network}: ${pending.length} detectors`);
+      add(await measureDetectors(network, pending, options));
     }
-    const asked = mainSystems().flatMap(([name, system]) => {
+    const asked = listMainSystems().flatMap(([name, system]) => {
       const candidate = `${SYSTEM}${name}`;
       const model = system.model(defaultsOf(system));
-      const code = codeOf(model.use, [model, listed[name]!, models[network]!.at!(model.interval), SEEDS]);
+      const code = hashCode(model.use, [model, listed[name]!, models[network]!.at!(model.interval), SEEDS]);
       return isMissing(network, candidate, code) ? [{ candidate, code, about: listed[name]! }] : [];
     });
     const groups = Map.groupBy(
@@ -117,48 +122,55 @@ export async function computeStandings(options: ComputeOptions): Promise<Standin
   return standings();
 }
 
-interface Wanted {
+interface PendingCandidate {
   readonly candidate: string;
   readonly code: string;
 }
 
 async function measureDetectors(
   network: string,
-  wanted: readonly (Wanted & { readonly specs: readonly string[] })[],
+  pending: readonly (PendingCandidate & { readonly specs: readonly string[] })[],
   options: ComputeOptions,
 ): Promise<MeasuredCandidate[]> {
   const recording = { network, interval: '1s', tcp: false, days: options.days };
-  const toChoose = wanted.filter(({ candidate }) => !(candidate in ALL_SHOWN));
-  const tried = await curvesOn(
+  const toChoose = pending.filter(({ candidate }) => !(candidate in ALL_SHOWN));
+  const tried = await replayOnGeneratedTrace(
     { ...recording, seed: SEEDS.choose },
     toChoose.flatMap(({ specs }) => specs),
     options,
   );
-  const asked = wanted.flatMap(({ candidate, specs }) => {
+  const asked = pending.flatMap(({ candidate, specs }) => {
     const chosen =
-      candidate in ALL_SHOWN ? specs : chosenFrom(tried.filter(({ detector }) => detector === candidate));
+      candidate in ALL_SHOWN
+        ? specs
+        : chooseBestSpecs(tried.filter(({ detector }) => detector === candidate));
     return chosen.map((spec) => ({ candidate, spec }));
   });
-  const measured = await curvesOn(
+  const measured = await replayOnGeneratedTrace(
     { ...recording, seed: SEEDS.measure },
     asked.map(({ spec }) => spec),
     options,
   );
-  return wanted.map(({ candidate, code }) => {
-    const own = measured.filter((_, i) => asked[i]!.candidate === candidate).flatMap(({ points }) => points);
-    const points = candidate in ALL_SHOWN ? own : unbeaten(own);
-    return { network, candidate, code, points: points.map(pointOf) };
+  return pending.map(({ candidate, code }) => {
+    const allPoints = measured
+      .filter((_, i) => asked[i]!.candidate === candidate)
+      .flatMap(({ points }) => points);
+    const points = candidate in ALL_SHOWN ? allPoints : keepParetoOptimal(allPoints);
+    return { network, candidate, code, points: points.map(toMeasuredPoint) };
   });
 }
 
 type Curves = CurveResult['traces'][number]['curves'];
 
-/** A few milliseconds more than a limit do not count. */
-const SLACK: Ms = 20;
+/** The amount by which a p99 detection time may exceed a limit and still count as within it. */
+const LIMIT_TOLERANCE_MS: Ms = 20;
 
-/** The setting with the fewest false positives for each limit. Those that differ only in the main parameter are one specification. */
-function chosenFrom(curves: Curves): string[] {
-  const all = curves.flatMap(({ detector, param, points }) =>
+/**
+ * Returns the specs of the configurations with the fewest false positives within each detection time limit.
+ * Configurations that differ only in the main parameter are merged into one sweep.
+ */
+function chooseBestSpecs(curves: Curves): string[] {
+  const entries = curves.flatMap(({ detector, param, points }) =>
     points.map((point) => {
       const [first = '', ...others] = point.spec.slice(detector.length + 1).split(',');
       const { name, value = '' } = parseAssignments(first)[0]!;
@@ -166,8 +178,9 @@ function chosenFrom(curves: Curves): string[] {
     }),
   );
   const best = LIMITS.flatMap((limit) => {
-    const fast = all.filter(
-      ({ point }) => (point.detection.p99 ?? Number.POSITIVE_INFINITY) <= limit * SECOND + SLACK,
+    const fast = entries.filter(
+      ({ point }) =>
+        (point.detection.p99 ?? Number.POSITIVE_INFINITY) <= limit * SECOND_MS + LIMIT_TOLERANCE_MS,
     );
     return fast.sort((a, b) => byReliability(a.point, b.point)).slice(0, 1);
   });
@@ -187,50 +200,64 @@ function chosenFrom(curves: Curves): string[] {
   ];
 }
 
-const slowest = ({ detection: { p99 } }: SettingResult): Ms => p99 ?? Number.POSITIVE_INFINITY;
+const getP99DetectionTime = ({ detection: { p99 } }: SettingResult): Ms => p99 ?? Number.POSITIVE_INFINITY;
 
 function byReliability(a: SettingResult, b: SettingResult): number {
-  return a.falsePositives - b.falsePositives || slowest(a) - slowest(b);
+  return a.falsePositives - b.falsePositives || getP99DetectionTime(a) - getP99DetectionTime(b);
 }
 
-/** From fast to patient, without settings that cost time and save no false positives. */
-function unbeaten(points: readonly SettingResult[]): SettingResult[] {
+/**
+ * Returns the Pareto front, fastest first. A slower configuration is kept only if it has over 1.5% fewer
+ * false positives than the previous point.
+ */
+function keepParetoOptimal(points: readonly SettingResult[]): SettingResult[] {
   const kept: SettingResult[] = [];
-  const sorted = points.toSorted((a, b) => slowest(a) - slowest(b) || a.falsePositives - b.falsePositives);
-  for (const one of sorted)
-    if (kept.length === 0 || one.falsePositives < kept.at(-1)!.falsePositives * 0.985) kept.push(one);
+  const sorted = points.toSorted(
+    (a, b) => getP99DetectionTime(a) - getP99DetectionTime(b) || a.falsePositives - b.falsePositives,
+  );
+  for (const point of sorted)
+    if (kept.length === 0 || point.falsePositives < kept.at(-1)!.falsePositives * 0.985) kept.push(point);
   return kept;
 }
 
 async function measureSystems(
   network: string,
-  group: readonly (Wanted & { readonly about: ListedSystem })[],
+  group: readonly (PendingCandidate & { readonly about: ListedSystem })[],
   options: ComputeOptions,
 ): Promise<MeasuredCandidate[]> {
   const [{ about }] = group as [(typeof group)[number]];
   const { interval, tcp, days } = about;
   const every = parseDuration(interval)!;
-  // a fair rival forgives at least one missing heartbeat
-  const plain = `fixed:timeout=${PLAIN.map((beats) => formatDurationExact(Math.round(beats * every))).join('|')}`;
+  // For a fair comparison, the fixed timeouts tolerate at least one missing heartbeat.
+  const plain = `fixed:timeout=${FIXED_TIMEOUT_INTERVALS.map((beats) => formatDurationExact(Math.round(beats * every))).join('|')}`;
   const specs = [...group.map(({ candidate }) => candidate), plain];
   const recording = { network, interval, tcp, days, seed: SEEDS.measure };
-  const curves = await curvesOn(recording, specs, options);
-  const rivals = curves.at(-1)!.points.toSorted((a, b) => slowest(a) - slowest(b));
+  const curves = await replayOnGeneratedTrace(recording, specs, options);
+  const rivals = curves.at(-1)!.points.toSorted((a, b) => getP99DetectionTime(a) - getP99DetectionTime(b));
   return group.map(({ candidate, code }, i) => {
     const [point] = curves[i]!.points as [SettingResult];
     const equal = rivals.find(({ falsePositives }) => falsePositives <= point.falsePositives + 0.5);
-    const faster = equal && slowest(equal) < slowest(point) ? slowest(equal) : slowest(point);
-    const [, ...figures] = pointOf(point);
-    const noticed = Number.isFinite(faster) && equal ? Math.round(faster) : 0;
-    return { network, candidate, code, points: [['', ...figures]], plain: noticed };
+    const faster =
+      equal && getP99DetectionTime(equal) < getP99DetectionTime(point)
+        ? getP99DetectionTime(equal)
+        : getP99DetectionTime(point);
+    const [, ...figures] = toMeasuredPoint(point);
+    const fixedTimeoutP99 = Number.isFinite(faster) && equal ? Math.round(faster) : 0;
+    return { network, candidate, code, points: [['', ...figures]], plain: fixedTimeoutP99 };
   });
 }
 
-/** Timeouts to compare with, in heartbeat intervals. */
-const PLAIN: readonly number[] = Array.from({ length: 40 }, (_, i) => 2.05 * 30 ** (i / 39));
+/** The fixed timeouts that systems are compared with, in heartbeat intervals. */
+const FIXED_TIMEOUT_INTERVALS: readonly number[] = Array.from(
+  { length: 40 },
+  (_, i) => 2.05 * 30 ** (i / 39),
+);
 
-/** Makes the recording with `flatline trace generate`, so that its file is the one that everybody else gets. */
-async function curvesOn(
+/**
+ * Generates a trace and replays `specs` on it. The trace comes from `flatline trace generate`, so that users
+ * can reproduce the same file.
+ */
+async function replayOnGeneratedTrace(
   recording: GeneratedRecording,
   specs: readonly string[],
   options: ComputeOptions,
@@ -259,7 +286,7 @@ async function curvesOn(
   }
 }
 
-function pointOf({ detector, spec, detection, falsePositives, rate }: SettingResult): MeasuredPoint {
+function toMeasuredPoint({ detector, spec, detection, falsePositives, rate }: SettingResult): MeasuredPoint {
   const { value, low, high } = rate;
   const perDay = (hourly: number): number => Number((hourly * 24).toPrecision(3));
   const whole = (time: Ms | null): number | null => (time === null ? null : Math.round(time));
@@ -274,24 +301,28 @@ function pointOf({ detector, spec, detection, falsePositives, rate }: SettingRes
   ];
 }
 
-// Systems.
-
-/** Without other detectors of the same system. */
-function mainSystems(): [string, System][] {
+/** Returns the built-in systems, without variants such as `kubernetes:liveness`. */
+function listMainSystems(): [string, System][] {
   return Object.entries(systems).filter(([name]) => !name.includes(':'));
 }
 
-/** Those that send often get a day, and those that rarely do get enough heartbeats. */
-function listedSystem(system: System, days: number): ListedSystem {
+/**
+ * Describes a system and chooses the length of its trace: shorter for sub-second heartbeats, and longer if
+ * needed to reach `MIN_HEARTBEATS`.
+ */
+function describeSystem(system: System, days: number): ListedSystem {
   const { interval } = system.model(defaultsOf(system));
-  const needed = Math.ceil((FEWEST * interval) / (24 * HOUR));
+  const needed = Math.ceil((MIN_HEARTBEATS * interval) / (24 * HOUR));
   return {
     title: system.title.replace(/ \(.*\)$/, ''),
     interval: formatDurationExact(interval),
     tcp: system.transport === 'stream',
-    days: interval < SECOND ? Math.max(1, Math.round(days / 7)) : Math.min(MOST_DAYS, Math.max(days, needed)),
+    days:
+      interval < SECOND_MS
+        ? Math.max(1, Math.round(days / 7))
+        : Math.min(MAX_TRACE_DAYS, Math.max(days, needed)),
   };
 }
 
-const FEWEST = 20_000;
-const MOST_DAYS = 360;
+const MIN_HEARTBEATS = 20_000;
+const MAX_TRACE_DAYS = 360;

@@ -1,15 +1,23 @@
-/** What docs/learn/standings.json contains. The page of the site reads it too, so nothing here needs Node. */
+/**
+ * The format of docs/learn/standings.json. The site imports this file in the browser, so it must not depend
+ * on Node.
+ */
 
 export interface Standings {
   readonly schema: typeof SCHEMA;
   readonly flatline: string;
-  /** When it was computed, as in 2026-12-24. */
+  /** The date on which the standings were computed, as in 2026-12-24. */
   readonly date: string;
-  /** Length of the recordings. Systems that send more often than once a second have shorter ones. */
+  /** The length of the detectors' traces, in days. Each system has its own length in `systems`. */
   readonly days: number;
-  /** The first recording chooses settings, the second one measures them. */
+  /**
+   * The seeds of the two traces: configurations are chosen on the first trace, and measured on the second.
+   */
   readonly seeds: { readonly choose: number; readonly measure: number };
-  /** For each, every detector has its best setting. In seconds. */
+  /**
+   * Limits on the p99 detection time, in seconds. Each detector's best configuration is chosen for each
+   * limit.
+   */
   readonly limits: readonly number[];
   readonly systems: Readonly<Record<string, ListedSystem>>;
   readonly results: readonly MeasuredCandidate[];
@@ -20,70 +28,76 @@ export const SCHEMA = 'flatline-standings/1';
 
 export interface ListedSystem {
   readonly title: string;
-  /** As for `--interval`. */
+  /** The system's heartbeat interval, as passed to `--interval`. */
   readonly interval: string;
   readonly tcp: boolean;
   readonly days: number;
 }
 
-/** A detector or a system on one network. */
+/** The results of one detector or system on one network. */
 export interface MeasuredCandidate {
   readonly network: string;
-  /** As for `--detector`, or one of the names below. */
+  /** A name as passed to `--detector`, or one of the special entries `PUBLISHED` and `STEPS`. */
   readonly candidate: string;
-  /** Hash of all code that decides the points. */
+  /** A hash of the source code and inputs that the points depend on. */
   readonly code: string;
-  /** From fast to patient: a slower setting has fewer false positives. */
+  /** The measured configurations, fastest first. A slower configuration has fewer false positives. */
   readonly points: readonly MeasuredPoint[];
-  /** Only for systems: when a plain timeout that is as reliable notices 99 of 100 crashes, in ms. 0: none is. */
+  /**
+   * The p99 detection time in ms of a fixed timeout with no more false positives, capped at the system's own
+   * p99. 0 if no such timeout was found. Present only for systems.
+   */
   readonly plain?: number;
 }
 
 export type MeasuredPoint = readonly [
   settings: string,
-  /** Half of all crashes are noticed within this time, in ms. null: never. */
+  /** The median detection time in ms, or null if crashes are never detected. */
   p50: number | null,
   p99: number | null,
   falsePositives: number,
   perDay: number,
-  /** 95 % interval. */
+  /** The lower bound of the 95% confidence interval of `perDay`. */
   low: number,
   high: number | null,
 ];
 
-/** Detectors in the scenarios of the standard suite. */
+/** The results of detectors in the scenarios of the standard suite. */
 export interface Suite {
   readonly scenarios: readonly string[];
   readonly settings: readonly SuiteSetting[];
 }
 
 export interface SuiteSetting {
-  /** As for `--detector`. */
+  /** The configuration, as passed to `--detector`. */
   readonly spec: string;
-  /** How fast it is on a quiet network, in ms. */
+  /** The time in ms within which this configuration detects a crash on a quiet network. */
   readonly within: number;
-  /** Hash of all code that decides the cells. */
+  /** A hash of the source code and inputs that the cells depend on. */
   readonly code: string;
-  /** One for each scenario. */
+  /** The result for each scenario, in the order of the suite's `scenarios`. */
   readonly cells: readonly SuiteCell[];
 }
 
 export type SuiteCell = readonly [
   falsePositivesPerHour: number,
-  /** 95 % interval. */
+  /** The lower bound of the 95% confidence interval of the false-positive rate. */
   low: number,
   high: number | null,
-  /** 99 of 100 crashes are noticed within this time, in ms. null: some are not before the sender is back, or the trial over. */
+  /**
+   * The p99 detection time in ms, or null if a crash was not detected before the sender restarted or the
+   * trial ended.
+   */
   p99: number | null,
 ];
 
 export const SUITE = { name: 'standard', simulate: '5m' } as const;
 
-/** φ accrual without a least deviation, which its paper does not have. */
+/** The standings entry for φ accrual as its paper describes it, without a minimum standard deviation. */
 export const PUBLISHED = 'phi as published';
-/** A plain timeout in steps of 0.1 s. */
+/** The standings entry for a fixed timeout that is swept in steps of 0.1 s. */
 export const STEPS = 'fixed in small steps';
-/** Before the name of a system. */
+/** The prefix that marks a candidate as a system, as in `system:akka`. */
 export const SYSTEM = 'system:';
 
 export interface GeneratedRecording {
@@ -94,35 +108,37 @@ export interface GeneratedRecording {
   readonly seed: number;
 }
 
-/** The name of a built-in detector. */
+/**
+ * Returns the detector name at the start of a spec or standings entry, such as `phi` for `phi:threshold=8`.
+ */
 export function detectorOf(candidate: string): string {
   return candidate.split(/[ :]/)[0]!;
 }
 
-/** Gives all cells of a setting. */
+/** Returns the command that reproduces one configuration's results in the standard suite. */
 export function suiteCommand(spec: string): string {
   return `npx flatline run --suite ${SUITE.name} --simulate ${SUITE.simulate} -d '${spec}'`;
 }
 
-/** The arguments of `flatline trace generate`, without the file. */
+/** Returns the flags of `flatline trace generate` for a trace, except the output file. */
 export function generateFlags({ network, interval, tcp, days, seed }: GeneratedRecording): string[] {
   const always = ['--model', network, '--interval', interval, '--for', `${days}d`];
   return [...always, ...(tcp ? ['--tcp'] : []), '--seed', String(seed)];
 }
 
-/** undefined for detectors. */
+/** Returns the system that a candidate names, or undefined if the candidate is a detector. */
 export function systemNamed({ systems }: Standings, candidate: string): ListedSystem | undefined {
   return candidate.startsWith(SYSTEM) ? systems[candidate.slice(SYSTEM.length)] : undefined;
 }
 
-/** The heartbeats that a detector or a system was measured on. */
+/** Returns the parameters of the trace that a detector or system was measured on. */
 export function recordingOf(data: Standings, network: string, candidate: string): GeneratedRecording {
   const detectors = { interval: '1s', tcp: false, days: data.days };
   const { interval, tcp, days } = systemNamed(data, candidate) ?? detectors;
   return { network, interval, tcp, days, seed: data.seeds.measure };
 }
 
-/** The two commands that give the numbers of a point. */
+/** Returns the `trace generate` and `tune` commands that reproduce a point of the standings. */
 export function commandsFor(
   data: Standings,
   { network, candidate }: MeasuredCandidate,

@@ -1,4 +1,7 @@
-/** `npm run standings`: measures every detector and every system on six networks, and detectors in the standard suite. The page of the site shows the result. */
+/**
+ * `npm run standings` measures every detector and system on six networks, and the detectors in the standard
+ * suite. The site's standings page shows the results.
+ */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism, setPriority } from 'node:os';
 import { join } from 'node:path';
@@ -13,14 +16,14 @@ import { jsonOf } from './text.ts';
 
 const { values } = parseArgs({
   options: {
-    /** Shown on the page. */
+    /** The date to show on the standings page. */
     date: { type: 'string' },
-    /** Length of each of the two recordings. */
+    /** The length in days of each of the two traces. */
     days: { type: 'string', default: '7' },
-    /** Only this network, such as wifi. What the file has of others stays. */
+    /** Recomputes only this network, such as wifi. The stored results of other networks are kept. */
     network: { type: 'string' },
     jobs: { type: 'string', default: String(availableParallelism()) },
-    /** Address of a queue, at which `npm run worker` waits. */
+    /** The URL of the queue that `npm run worker` listens on. */
     workers: { type: 'string' },
     out: { type: 'string', default: join(packageRoot(), 'docs/learn/standings.json') },
   },
@@ -35,17 +38,19 @@ if (!(days >= 1 && Number.isInteger(days)))
 if (!(jobs >= 1 && Number.isInteger(jobs)))
   throw new Error(`--jobs ${values.jobs}: expected a whole number above 0`);
 
-// nobody waits for it
+// This is a long background job, so let other processes take priority.
 setPriority(10);
-const before = existsSync(out) ? (JSON.parse(readFileSync(out, 'utf8')) as Standings) : undefined;
+const previous = existsSync(out) ? (JSON.parse(readFileSync(out, 'utf8')) as Standings) : undefined;
 const started = performance.now();
-const timed = (line: string): void =>
+const logWithTime = (line: string): void =>
   log(`${((performance.now() - started) / 1000).toFixed(0).padStart(4)} s  ${line}`);
 const save = (standings: Standings): void => writeFileSync(out, jsonOf(standings));
 await interruptible({ env: process.env, log }, 'stopping; what is complete is saved', async (stop) => {
-  const known = before?.schema === SCHEMA ? before.suite : undefined;
+  const previousSuite = previous?.schema === SCHEMA ? previous.suite : undefined;
   const suite =
-    network !== undefined && known ? known : await measureSuite({ jobs, workers, known, stop, log: timed });
+    network !== undefined && previousSuite
+      ? previousSuite
+      : await measureSuite({ jobs, workers, known: previousSuite, stop, log: logWithTime });
   const standings = await computeStandings({
     date: date!,
     days,
@@ -54,12 +59,12 @@ await interruptible({ env: process.env, log }, 'stopping; what is complete is sa
     stop,
     suite,
     save,
-    log: timed,
+    log: logWithTime,
     flatline: version(),
-    ...(network !== undefined && { only: (one) => one === network }),
-    known: before?.schema === SCHEMA && before.days === days ? before.results : [],
+    ...(network !== undefined && { only: (name) => name === network }),
+    known: previous?.schema === SCHEMA && previous.days === days ? previous.results : [],
   });
-  if (!isDeepStrictEqual(suite, known)) save(standings);
+  if (!isDeepStrictEqual(suite, previousSuite)) save(standings);
 });
 const { userCPUTime, systemCPUTime } = process.resourceUsage();
 const seconds = (time: number): string => time.toFixed(0);

@@ -1,4 +1,7 @@
-/** Runs the commands that the page offers for a point, and compares the numbers. */
+/**
+ * Test helpers that run the commands shown on the standings page, and check that they reproduce the stored
+ * results.
+ */
 import { rmSync } from 'node:fs';
 import { expect } from 'vitest';
 import type { CurveResult } from '../../judge/tuning/result.ts';
@@ -14,7 +17,10 @@ import {
 } from './data.ts';
 import { suiteCell } from './suite.ts';
 
-/** @param i which point */
+/**
+ * Asserts that the commands for a point reproduce its stored values.
+ * @param i the index of the point in `measured.points`
+ */
 export async function expectSame(data: Standings, measured: MeasuredCandidate, i: number): Promise<void> {
   const point = measured.points[i]!;
   const cwd = temporaryFolder();
@@ -28,16 +34,17 @@ export async function expectSame(data: Standings, measured: MeasuredCandidate, i
   const name = `${measured.network} ${measured.candidate} ${settings}`;
   expect([name, Number(falsePositives.toFixed(1))]).toEqual([name, count]);
   expect(Number(((rate.value ?? 0) * 24).toPrecision(3)), name).toBe(perDay);
-  // quantiles are interpolated between steps, which depend on what else is measured at the same time
-  for (const [found, said] of [
+  // Quantiles are interpolated between steps that depend on the other configurations in the run, so allow a
+  // small difference.
+  for (const [actual, stored] of [
     [detection.p50 ?? 0, p50 ?? 0],
     [detection.p99 ?? 0, p99 ?? 0],
   ] as const)
-    expect(Math.abs(found - said), name).toBeLessThanOrEqual(1 + 0.005 * said);
+    expect(Math.abs(actual - stored), name).toBeLessThanOrEqual(1 + 0.005 * stored);
   rmSync(cwd, { recursive: true });
 }
 
-/** Runs the command for a row of the standard suite. */
+/** Asserts that the command for a row of the standard suite reproduces the row's stored cells. */
 export async function expectSameRow({ spec, cells }: SuiteSetting): Promise<void> {
   const cwd = temporaryFolder();
   const { stderr } = await flatline(

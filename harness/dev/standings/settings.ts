@@ -1,39 +1,49 @@
-/** Which settings of each detector are tried. `tune` alone would end its ranges before the most patient ones. */
+/**
+ * The parameter values that the standings try for each detector. The default ranges of `tune` stop short of
+ * the slowest configurations.
+ */
 import { PUBLISHED, STEPS } from './data.ts';
 
-/** In seconds. They end in .5, because at whole seconds a few milliseconds decide whether one more heartbeat counts. */
+/**
+ * Limits on the detection time, in seconds. Each ends in .5, because at a whole second a few milliseconds
+ * decide whether one more heartbeat counts.
+ */
 export const LIMITS: readonly number[] = [1.5, 2.5, 3.5, 4.5, 5.5, 7.5, 10.5, 15.5, 20.5, 30.5, 60.5];
 
 type Values = readonly (number | string)[];
 
-const list = (values: Values): string => [...new Set(values)].join('|');
-const digits = (value: number): number => Number(value.toPrecision(3));
+const joinSweep = (values: Values): string => [...new Set(values)].join('|');
+const roundToThreeDigits = (value: number): number => Number(value.toPrecision(3));
 
 /**
- * By detector, as for `--detector`. What is not named here keeps the values that `tune` tries.
- * @param delay of the network, in seconds. A heartbeat is sent every second.
+ * Returns the `--detector` specs to try, by detector name. Anything not listed keeps the values that `tune`
+ * tries by default.
+ * @param delay the network delay in seconds. The heartbeat interval is one second.
  */
 export function settingsToTry(delay: number): Readonly<Record<string, readonly string[]>> {
-  /** How long after the last heartbeat each limit lets a detector wait, and how long after the next one is due. */
-  const after = LIMITS.map((limit) => digits(limit - delay));
-  const late = LIMITS.map((limit) => digits(limit - delay - 1));
+  /**
+   * The wait that each limit allows: `after` counts from the last heartbeat, and `late` from when the next is
+   * due.
+   */
+  const after = LIMITS.map((limit) => roundToThreeDigits(limit - delay));
+  const late = LIMITS.map((limit) => roundToThreeDigits(limit - delay - 1));
   const seconds = (values: readonly number[], factor = 1): string =>
-    list(values.map((value) => `${digits(value * factor)}s`));
-  const logarithms = list(after.map((value) => digits(value / Math.LN10)));
-  const deviations = list([1, 2, 4, 8, 16, 30, 100, 300]);
-  /** A normal distribution reaches φ = 8 after 5.6 deviations. */
+    joinSweep(values.map((value) => `${roundToThreeDigits(value * factor)}s`));
+  const logarithms = joinSweep(after.map((value) => roundToThreeDigits(value / Math.LN10)));
+  const deviations = joinSweep([1, 2, 4, 8, 16, 30, 100, 300]);
+  /** A normal distribution reaches φ = 8 at this many standard deviations. */
   const PHI_8 = 5.612;
   return {
     fixed: [`fixed:timeout=${seconds(after)}`],
-    missed: [`missed:misses=${list([1, ...LIMITS.map(Math.floor)])}`],
+    missed: [`missed:misses=${joinSweep([1, ...LIMITS.map(Math.floor)])}`],
     increasing: ['increasing:timeout=1.5s|2.4s|4s|8s|15s|30s,increment=100ms|1s'],
     'nfd-s': [`nfd-s:delta=${seconds(LIMITS.map((limit) => limit - 1))}`],
     'nfd-u': [`nfd-u:alpha=${seconds(late)}`],
     chen: [`chen:alpha=${seconds(late)},window=1|10|100|1000`],
     'two-window': [`two-window:alpha=${seconds(late)}`],
     kappa: [
-      `kappa:threshold=${list(late)},shape=ramp,window=10|1000`,
-      `kappa:threshold=${list(LIMITS.map(Math.floor))},shape=step,window=10|1000`,
+      `kappa:threshold=${joinSweep(late)},shape=ramp,window=10|1000`,
+      `kappa:threshold=${joinSweep(LIMITS.map(Math.floor))},shape=step,window=10|1000`,
     ],
     sfd: [`sfd:detectWithin=${seconds(LIMITS)},step=200ms,window=10|1000`],
     bertier: [`bertier:phi=${deviations},gamma=0.01|0.1,beta=0|1`],
@@ -41,7 +51,7 @@ export function settingsToTry(delay: number): Readonly<Record<string, readonly s
     phi: [
       `phi:threshold=1|2|3|5|8|12|16,window=100|1000,minStd=50ms|100ms|250ms`,
       `phi:threshold=8,window=1000,minStd=${seconds(late, 1 / PHI_8)}`,
-      // an outage then does not slow it down
+      // Skipping the gaps during a suspicion keeps an outage from slowing the detector down afterwards.
       `phi:threshold=8,window=1000,samples=skip-if-suspected,minStd=${seconds(late, 1 / PHI_8)}`,
     ],
     akka: [`akka:threshold=8,pause=${seconds([0, ...late.map((value) => Math.max(0, value - 0.56))])}`],
@@ -51,9 +61,9 @@ export function settingsToTry(delay: number): Readonly<Record<string, readonly s
     cassandra: [`cassandra:threshold=${logarithms}`],
     exponential: [`exponential:threshold=${logarithms},window=100|1000`],
     weibull: ['weibull:threshold=2|8|16|30|100|300,window=100|1000'],
-    satzger: [`satzger:scale=${list(after)},theta=0.5|0.9,window=1000`],
-    aten: [`aten:scale=${list(after)},theta=0.5|0.9,window=1000`],
-    quantile: [`quantile:margin=${list(late)},p=0.9|0.99,extra=0ms`],
+    satzger: [`satzger:scale=${joinSweep(after)},theta=0.5|0.9,window=1000`],
+    aten: [`aten:scale=${joinSweep(after)},theta=0.5|0.9,window=1000`],
+    quantile: [`quantile:margin=${joinSweep(late)},p=0.9|0.99,extra=0ms`],
     ewma: [`ewma:l=${deviations},lambda=0.1`, `ewma:l=6,lambda=0.1,minStd=${seconds(late, 1 / 6)}`],
     'control-chart': [
       `control-chart:l=${deviations}`,
@@ -63,9 +73,9 @@ export function settingsToTry(delay: number): Readonly<Record<string, readonly s
   };
 }
 
-/** Measured without a choice: all of their settings are shown. */
+/** Sweeps whose configurations all appear in the standings, instead of only the best for each limit. */
 export const ALL_SHOWN: Readonly<Record<string, readonly string[]>> = {
-  // every threshold, with the window of the paper
+  // Sweep the threshold, with the window size from the paper.
   [PUBLISHED]: ['phi:threshold=0.5|1|2|3|5|8|12|16|30|50|100|200|300,window=1000,minStd=0ms'],
   [STEPS]: [`fixed:timeout=${Array.from({ length: 50 }, (_, i) => `${(i + 11) * 100}ms`).join('|')}`],
 };

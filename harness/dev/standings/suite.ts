@@ -7,10 +7,11 @@ import type { ComputeOptions } from './compute.ts';
 import { detectorOf, SUITE, type Suite, type SuiteCell } from './data.ts';
 
 /**
- * For a heartbeat every 100 ms. On a quiet network, the first of two settings notices a crash within three intervals and forgives one
- * missing heartbeat, the second one takes up to five and forgives three. Only Weibull accrual is fast there with any setting.
+ * The configurations to measure, keyed by their detection time in ms on a quiet network with a 100 ms
+ * interval. The 300 ms group tolerates one missing heartbeat, and the 500 ms group three. The exception is
+ * Weibull accrual, which is fast on a quiet network with any parameters.
  */
-const SETTINGS: Readonly<Record<number, readonly string[]>> = {
+const SPECS_BY_DETECTION_TIME: Readonly<Record<number, readonly string[]>> = {
   300: [
     'fixed:timeout=250ms',
     'missed:misses=2',
@@ -64,34 +65,34 @@ const SETTINGS: Readonly<Record<number, readonly string[]>> = {
 };
 
 interface SuiteOptions extends Pick<ComputeOptions, 'jobs' | 'workers' | 'stop' | 'log'> {
-  /** Earlier results. Those that nothing has changed for stay. */
+  /** Earlier results, which are reused if their code and inputs have not changed. */
   readonly known?: Suite | undefined;
-  /** Default: those of the suite. */
+  /** The scenarios to run (default: those of the standard suite). */
   readonly scenarios?: readonly string[];
 }
 
 export async function measureSuite({
   jobs,
   workers,
-  known,
+  known: previous,
   stop,
   log,
   ...options
 }: SuiteOptions): Promise<Suite> {
   const scenarios = options.scenarios ?? (await findSuite(SUITE.name)).scenarios;
   const texts = await Promise.all(scenarios.map(async (name) => (await readScenario(name)).value));
-  const codeOf = codeHashes(SIMULATION);
-  const wanted = Object.entries(SETTINGS).flatMap(([within, specs]) =>
+  const hashCode = codeHashes(SIMULATION);
+  const configurations = Object.entries(SPECS_BY_DETECTION_TIME).flatMap(([within, specs]) =>
     specs.map((spec) => ({
       spec,
       within: Number(within),
-      code: codeOf(detectorOf(spec), [spec, scenarios, texts, SUITE]),
+      code: hashCode(detectorOf(spec), [spec, scenarios, texts, SUITE]),
     })),
   );
-  const earlier = new Map(known?.settings.map((one) => [`${one.code} ${one.spec}`, one.cells]));
-  const cellsOf = ({ code, spec }: (typeof wanted)[number]): readonly SuiteCell[] | undefined =>
+  const earlier = new Map(previous?.settings.map((entry) => [`${entry.code} ${entry.spec}`, entry.cells]));
+  const findCells = ({ code, spec }: (typeof configurations)[number]): readonly SuiteCell[] | undefined =>
     earlier.get(`${code} ${spec}`);
-  const missing = wanted.filter((one) => !cellsOf(one));
+  const missing = configurations.filter((entry) => !findCells(entry));
   if (missing.length > 0) {
     log(`${SUITE.name} suite: ${missing.length} settings`);
     const { json } = await run({
@@ -108,18 +109,18 @@ export async function measureSuite({
         json.scenarios.map(({ rows }) => suiteCell(rows[i]!)),
       );
   }
-  return { scenarios, settings: wanted.map((one) => ({ ...one, cells: cellsOf(one)! })) };
+  return { scenarios, settings: configurations.map((entry) => ({ ...entry, cells: findCells(entry)! })) };
 }
 
 export function suiteCell({ metrics }: Row): SuiteCell {
   const { value, low, high } = metrics['false_positive_rate']!;
   const digits = (rate: number | null | undefined): number => Number((rate ?? 0).toPrecision(3));
-  const unnoticed = (metrics['missed']!.value ?? 0) + (metrics['undetected']!.value ?? 0);
+  const undetected = (metrics['missed']!.value ?? 0) + (metrics['undetected']!.value ?? 0);
   const p99 = metrics['detection_time_p99']!.value;
   return [
     digits(value),
     digits(low),
     typeof high === 'number' ? digits(high) : null,
-    unnoticed > 0 || typeof p99 !== 'number' ? null : Math.round(p99),
+    undetected > 0 || typeof p99 !== 'number' ? null : Math.round(p99),
   ];
 }

@@ -1,19 +1,22 @@
-/** The data as files. */
+/** Serializes the standings as JSON and CSV. */
 import { stringify } from 'csv-stringify/sync';
 import type { Standings } from './data.ts';
 
-/** JSON with a line for each point or setting, sorted, so that a difference shows what has changed. */
+/**
+ * Formats the standings as sorted JSON with one point or configuration per line, so that a diff shows what
+ * changed.
+ */
 export function jsonOf({ results, systems, suite, ...about }: Standings): string {
   const order = ({ network, candidate }: Standings['results'][number]): string => `${network} ${candidate}`;
   const sorted = results.toSorted((a, b) => (order(a) < order(b) ? -1 : 1));
-  const lines = sorted.map(({ points, ...one }) => {
+  const lines = sorted.map(({ points, ...result }) => {
     const rows = points.map((point) => `  ${JSON.stringify(point)}`);
-    return `${JSON.stringify(one).slice(0, -1)},"points":[\n${rows.join(',\n')}]}`;
+    return `${JSON.stringify(result).slice(0, -1)},"points":[\n${rows.join(',\n')}]}`;
   });
   const listed = Object.entries(systems).map(
-    ([name, one]) => `${JSON.stringify(name)}:${JSON.stringify(one)}`,
+    ([name, system]) => `${JSON.stringify(name)}:${JSON.stringify(system)}`,
   );
-  const settings = suite.settings.map((one) => JSON.stringify(one));
+  const settings = suite.settings.map((configuration) => JSON.stringify(configuration));
   return `${JSON.stringify(about).slice(0, -1)},
 "systems":{
 ${listed.sort().join(',\n')}},

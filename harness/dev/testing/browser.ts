@@ -11,14 +11,17 @@ const executablePath =
   ['/usr/bin/chromium', '/usr/bin/google-chrome'].find((path) => existsSync(path)) ??
   '';
 
-type Opened = ReturnType<typeof openPage>;
+type OpenedPage = ReturnType<typeof openPage>;
 type Options = { readonly scripts: boolean };
-type Open = (html: string, colorScheme?: 'light' | 'dark', options?: Options) => Opened;
-/** Opens a file of a site. It may ask for other files of the site, and for nothing else. */
-type Visit = (site: string, path: string, options?: Options) => Opened;
+type OpenHtml = (html: string, colorScheme?: 'light' | 'dark', options?: Options) => OpenedPage;
+/** Opens a page of a built site. A request for anything outside the site is reported as a problem. */
+type VisitSite = (site: string, path: string, options?: Options) => OpenedPage;
 
-/** Runs tests with functions that open a page. Skips them without Chromium. */
-export function inChromium(tests: (open: Open, visit: Visit) => void): void {
+/**
+ * Defines a test suite whose tests get functions that open pages in Chromium. The suite is skipped if
+ * Chromium is not installed.
+ */
+export function inChromium(tests: (open: OpenHtml, visit: VisitSite) => void): void {
   describe.skipIf(!existsSync(executablePath))(
     'in Chromium (skipped unless it is at /usr/bin/chromium or $CHROMIUM)',
     { timeout: 180_000 },
@@ -49,7 +52,10 @@ export function inChromium(tests: (open: Open, visit: Visit) => void): void {
   );
 }
 
-/** `problems` are console messages, uncaught errors, and requests to anything but the page itself. */
+/**
+ * Opens a file in a new tab. The returned `problems` collect console messages, uncaught errors, and requests
+ * outside the `allowed` path.
+ */
 async function openPage(
   browser: Browser,
   file: string,

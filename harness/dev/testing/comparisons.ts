@@ -1,16 +1,19 @@
-/** Small sides to compare. */
+/** Fixtures for tests of `compare`. */
 import type { TrialColumns } from '../../base/result.ts';
 import type { Side, SideRow, SideScenario } from '../../judge/compare/result.ts';
 
-/** A side with trials of one minute. By default each has one crash, detected after 300 ms, and no false positives. */
+/**
+ * Builds one side of a comparison from one-minute trials. By default, each trial has one crash, detected
+ * after 300 ms, and no false positives.
+ */
 export function sideWith(
   rows: Readonly<Record<string, Partial<TrialColumns>>>,
-  given: Partial<SideScenario> = {},
+  overrides: Partial<SideScenario> = {},
   name = 'a',
 ): Side {
   const first = Object.values(rows)[0] ?? {};
   const trials = (first.falsePositives ?? first.detection ?? [[0]]).length;
-  const each = <T>(value: T): T[] => Array.from({ length: trials }, () => value);
+  const perTrial = <T>(value: T): T[] => Array.from({ length: trials }, () => value);
   const scenario: SideScenario = {
     name: 'test',
     seed: 42,
@@ -22,14 +25,14 @@ export function sideWith(
     trialCount: { planned: trials, completed: trials },
     content: { phases: '0123', warmup: '4567' },
     trials: {
-      observedTime: each([60_000]),
-      crashes: (first.detection ?? each([300])).map((trial) => trial.map((_, i) => `n1.${i}`)),
+      observedTime: perTrial([60_000]),
+      crashes: (first.detection ?? perTrial([300])).map((trial) => trial.map((_, i) => `n1.${i}`)),
     },
     cluster: 'live',
     engine: 'toxiproxy 2.12.0',
     flatline: '0.1.0',
     rows: Object.entries(rows).map(([label, columns]): SideRow => {
-      const detection = columns.detection ?? each([300]);
+      const detection = columns.detection ?? perTrial([300]);
       return {
         label,
         detector: label.split(' ')[0]!,
@@ -42,15 +45,15 @@ export function sideWith(
         phases: [],
         metrics: { false_positives: { value: 1 } },
         trials: {
-          falsePositives: each([0]),
-          suspected: each([0]),
+          falsePositives: perTrial([0]),
+          suspected: perTrial([0]),
           outcomes: detection.map((trial) => 'd'.repeat(trial.length)),
           ...columns,
           detection,
         },
       };
     }),
-    ...given,
+    ...overrides,
   };
   return { name, what: `run ${name}`, flatline: '0.1.0', scenarios: [scenario], invalid: [] };
 }

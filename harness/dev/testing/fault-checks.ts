@@ -1,41 +1,47 @@
-/** Checks the effect of faults against the recorded heartbeats. These hold however late the processes of a trial were. */
+/**
+ * Assertions that check the effect of a fault against the recorded heartbeats. They hold however late the
+ * processes of a trial ran.
+ */
 import { expect } from 'vitest';
 import type { Ms } from '../../base/model.ts';
 import { sentOn } from '../../trace/sent.ts';
 import { type Span, touches } from '../../trace/timeline.ts';
 import type { FaultRecord, Observation, RecordedTrial } from '../../trace/trace.ts';
 
-/** Traces store whole microseconds. */
-const ROUNDING: Ms = 0.002;
-/** A crash counts if its time is known to within 5 % of the heartbeat interval. */
-const PRECISION = 0.05;
+/** The tolerance for rounding errors, because traces store whole microseconds. */
+const ROUNDING_TOLERANCE_MS: Ms = 0.002;
+/** A crash is scored only if its time is known to within this fraction of the heartbeat interval. */
+const MAX_CRASH_UNCERTAINTY_FRACTION = 0.05;
 
-/** For real systems, which take seconds to notice a crash. */
-const PRODUCT_PRECISION: Ms = 50;
+/** The uncertainty allowed in the time of a crash for real systems, which take seconds to detect a crash. */
+const MAX_SYSTEM_CRASH_UNCERTAINTY_MS: Ms = 50;
 
-/** When the first fault was certainly in force. */
+/** Returns the span in which the trial's first fault was certainly active. */
 export function faultWindow({ faultRecords, plan }: RecordedTrial): Span {
   const [{ began, faultEvent }] = faultRecords as [FaultRecord];
   return { from: began[1], until: plan.faultEvents[faultEvent]!.until };
 }
 
 /**
- * A node did nothing during the first fault.
- * @param times when it sent or received heartbeats
- * @param underway how many it may finish while a signal reaches it
+ * Asserts that a node did nothing during the first fault.
+ * @param times when the node sent or received heartbeats
+ * @param underway how many heartbeats the node may finish before the signal reaches it
  */
 export function expectStandstill(trial: RecordedTrial, times: Iterable<Ms>, underway: number): void {
   const { from, until } = faultWindow(trial);
   expect([...times].filter((time) => time > from && time < until).length).toBeLessThanOrEqual(underway);
 }
 
-/** When lost heartbeats were sent, without the last ones, which a late process may still have held when the trial ended. */
+/**
+ * Returns the send times of lost heartbeats. Losses at the very end are excluded, because a late process may
+ * still have held those heartbeats when the trial ended.
+ */
 export function droppedAt({ heard, lost }: Observation): Ms[] {
   const lastHeard = Math.max(...heard.sentAt);
   return [...lost.sentAt].filter((sentAt) => sentAt < lastHeard);
 }
 
-/** Whether a pause of the observer, which it records separately, explains each suspicion that came too late. */
+/** Returns whether every late suspicion coincides with a pause that the observer recorded separately. */
 export function isLateByHiccups({ observations, plan }: RecordedTrial): boolean {
   const limit = plan.scenario.lateness * plan.scenario.heartbeat.interval;
   return observations.every(({ opinions, stalls }) =>
@@ -43,7 +49,7 @@ export function isLateByHiccups({ observations, plan }: RecordedTrial): boolean 
   );
 }
 
-/** No heartbeat passed during a burst, and each lost one met a burst. */
+/** Asserts that no heartbeat got through during a burst, and that every lost heartbeat overlapped a burst. */
 export function expectBurstLoss({ observations, faultRecords, plan }: RecordedTrial): void {
   for (const observation of observations) {
     const { link, heard } = observation;
@@ -56,7 +62,7 @@ export function expectBurstLoss({ observations, faultRecords, plan }: RecordedTr
     );
     expect([...passed]).toEqual([]);
     const unexplained = droppedAt(observation).filter((sentAt) => {
-      // by the next arrival, the proxy has handled this heartbeat
+      // The proxy must have handled this heartbeat by the time the next heartbeat arrived.
       const handled = heard.at.find((_, row) => heard.sentAt[row]! > sentAt)!;
       return !bursts.some(({ began, ended }) => sentAt <= ended[1] && handled >= began[0]);
     });
@@ -65,7 +71,10 @@ export function expectBurstLoss({ observations, faultRecords, plan }: RecordedTr
   expect(observations.flatMap(droppedAt)).not.toEqual([]);
 }
 
-/** The median times to suspect and to trust again follow from the arrivals around the first fault, a partition. */
+/**
+ * Asserts that the median times to suspect and to trust again match the arrivals around the first fault,
+ * which must be a partition.
+ */
 export function expectPartitionTimes(
   trial: RecordedTrial,
   timeout: Ms,
@@ -76,19 +85,21 @@ export function expectPartitionTimes(
     ({ heard }) => heard.at.findLast((at) => at < ended[0])! + timeout,
   );
   const late = worstLateness([trial]);
-  // a suspicion that began before the partition counts from its start
+  // A suspicion that began before the partition counts from the start of the partition.
   const earliest = trial.observations.map(
     ({ heard }) => heard.at.findLast((at) => at <= began[0])! + timeout,
   );
-  expect(medians.unreachable).toBeGreaterThanOrEqual(Math.min(...earliest) - began[0] - ROUNDING);
+  expect(medians.unreachable).toBeGreaterThanOrEqual(
+    Math.min(...earliest) - began[0] - ROUNDING_TOLERANCE_MS,
+  );
   expect(medians.unreachable).toBeLessThanOrEqual(
-    Math.max(began[0], ...deadlines) - began[0] + late + ROUNDING,
+    Math.max(began[0], ...deadlines) - began[0] + late + ROUNDING_TOLERANCE_MS,
   );
   const returns = trial.observations.map(({ heard }) => heard.at.find((at) => at >= ended[0])! - ended[0]);
   expectWithin(medians.retrust, returns, 0);
 }
 
-/** Exactly the crashes whose time was recorded imprecisely are discarded. */
+/** Asserts that a crash was discarded if and only if its time was recorded imprecisely. */
 export function expectCrashesCounted(
   trials: readonly RecordedTrial[],
   counted: number,
@@ -99,13 +110,16 @@ export function expectCrashesCounted(
   expect({ counted, discarded }).toEqual({ counted: precise, discarded: crashes.length - precise });
 }
 
-/** The number of crashes of a real system that must count. On a busy machine, the time of others is too uncertain. */
+/**
+ * Counts the crashes of a real system whose time is precise enough to be scored. On a busy machine, some
+ * crashes are not.
+ */
 export function preciseCrashes(trials: readonly RecordedTrial[]): number {
   const lives = trials.flatMap(({ nodes }) => nodes.flatMap((node) => node.lives));
-  return lives.filter(({ crashed, bracket }) => crashed && bracket <= PRODUCT_PRECISION).length;
+  return lives.filter(({ crashed, bracket }) => crashed && bracket <= MAX_SYSTEM_CRASH_UNCERTAINTY_MS).length;
 }
 
-/** A fixed timeout detects a crash one timeout after the last arrival. */
+/** Asserts that a fixed timeout detected crashes one timeout after the last arrival. */
 export function expectDetectionTime(trials: readonly RecordedTrial[], timeout: Ms, median: Ms | null): void {
   const times = observedCrashes(trials)
     .filter(({ isPrecise }) => isPrecise)
@@ -114,15 +128,15 @@ export function expectDetectionTime(trials: readonly RecordedTrial[], timeout: M
   else expectWithin(median!, times, worstLateness(trials));
 }
 
-/** A crashed node sends nothing more, and its restart is a new incarnation. */
+/** Asserts that a crashed node sent nothing more, and restarted as a new incarnation. */
 export function expectSilenceAfterCrashes(trial: RecordedTrial): void {
   for (const { id, lives } of trial.nodes.filter(({ id: node }) => node !== 'observer')) {
     expect(lives[0]).toMatchObject({ incarnation: 0, crashed: true });
     expect(lives.length).toBeGreaterThan(1);
     const { at, incarnation } = sentOn(trial, { from: id, to: 'observer' });
     at.forEach((time, i) => {
-      const life = lives.find((one) => one.incarnation === incarnation[i])!;
-      // the last life continues for a moment after the end of the trial
+      const life = lives.find((candidate) => candidate.incarnation === incarnation[i])!;
+      // The last incarnation keeps sending for a moment after the trial ends.
       if (life.crashed) expect(time).toBeLessThanOrEqual(life.until);
     });
   }
@@ -134,7 +148,7 @@ interface ObservedCrash {
   readonly isPrecise: boolean;
 }
 
-/** Without crashes of nodes that had no time to send a heartbeat. */
+/** Lists the crashes of the trials, except those of nodes whose first heartbeat had not arrived yet. */
 function observedCrashes(trials: readonly RecordedTrial[]): ObservedCrash[] {
   return trials.flatMap(({ observations, nodes, plan }) =>
     observations.flatMap(({ link, heard }) =>
@@ -146,14 +160,14 @@ function observedCrashes(trials: readonly RecordedTrial[]): ObservedCrash[] {
           return {
             at: until,
             lastArrival,
-            isPrecise: bracket <= PRECISION * plan.scenario.heartbeat.interval,
+            isPrecise: bracket <= MAX_CRASH_UNCERTAINTY_FRACTION * plan.scenario.heartbeat.interval,
           };
         }),
     ),
   );
 }
 
-/** The longest delay between a deadline and the suspicion. */
+/** Returns the longest delay between a deadline and the suspicion that it triggered. */
 function worstLateness(trials: readonly RecordedTrial[]): Ms {
   const changes = trials.flatMap(({ observations }) =>
     observations.flatMap(({ opinions }) => opinions.flat()),
@@ -161,8 +175,8 @@ function worstLateness(trials: readonly RecordedTrial[]): Ms {
   return Math.max(0, ...changes.map(({ late }) => late));
 }
 
-/** A median lies between the smallest and the largest value. */
+/** Asserts that a median lies between the smallest and the largest value, allowing for late timers. */
 function expectWithin(median: Ms, values: readonly Ms[], lateness: Ms): void {
-  expect(median).toBeGreaterThanOrEqual(Math.min(...values) - ROUNDING);
-  expect(median).toBeLessThanOrEqual(Math.max(...values) + lateness + ROUNDING);
+  expect(median).toBeGreaterThanOrEqual(Math.min(...values) - ROUNDING_TOLERANCE_MS);
+  expect(median).toBeLessThanOrEqual(Math.max(...values) + lateness + ROUNDING_TOLERANCE_MS);
 }

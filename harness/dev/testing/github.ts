@@ -1,4 +1,7 @@
-/** Runs the steps of a GitHub job on this machine: shell commands as they are, and the few actions that flatline's workflows use. */
+/**
+ * Runs a GitHub Actions job locally. Shell steps run unchanged, and the few actions that flatline's workflows
+ * use are emulated.
+ */
 import { cpSync, existsSync, globSync, mkdirSync } from 'node:fs';
 import { basename, delimiter, dirname, join } from 'node:path';
 import { execa } from 'execa';
@@ -18,9 +21,9 @@ export interface WorkflowJob {
 }
 
 export interface Runner {
-  /** Cloned by `actions/checkout`. */
+  /** The repository that `actions/checkout` clones. */
   readonly repository: string;
-  /** An empty folder, or one that is checked out. */
+  /** The job's working directory: either empty or an existing checkout. */
   readonly workspace: string;
   readonly artifacts: string;
   /** Values of expressions, such as `matrix.shard`. */
@@ -34,27 +37,30 @@ export interface Ran {
   readonly output: string;
 }
 
-/** Steps after a failed one are skipped unless they ask for `!cancelled()`. */
+/**
+ * Runs the steps of a job. After a step fails, later steps are skipped unless their condition contains
+ * `!cancelled()`.
+ */
 export async function runJob({ steps }: WorkflowJob, runner: Runner): Promise<Ran[]> {
-  const ran: Ran[] = [];
+  const results: Ran[] = [];
   for (const step of steps) {
-    const failed = ran.some(({ exitCode }) => exitCode !== 0);
+    const failed = results.some(({ exitCode }) => exitCode !== 0);
     if (failed && !step.if?.includes('!cancelled()')) continue;
     const name = step.run ?? step.uses ?? '';
     if (step.run !== undefined) {
       const done = await runShell(step, runner);
-      ran.push({ step: name, exitCode: done.exitCode ?? 1, output: done.all });
+      results.push({ step: name, exitCode: done.exitCode ?? 1, output: done.all });
     } else {
-      await act(step, runner);
-      ran.push({ step: name, exitCode: 0, output: '' });
+      await emulateAction(step, runner);
+      results.push({ step: name, exitCode: 0, output: '' });
     }
   }
-  return ran;
+  return results;
 }
 
 function runShell(step: WorkflowStep, runner: Runner) {
-  const own = /^(CI|GITHUB_.*|FORCE_COLOR|NODE_OPTIONS|npm_.*)$/;
-  const inherited = Object.entries(process.env).filter(([name]) => !own.test(name));
+  const outerVariables = /^(CI|GITHUB_.*|FORCE_COLOR|NODE_OPTIONS|npm_.*)$/;
+  const inherited = Object.entries(process.env).filter(([name]) => !outerVariables.test(name));
   const env = Object.entries(step.env ?? {}).map(([name, text]) => [name, evaluate(text, runner)]);
   return execa('bash', ['--noprofile', '--norc', '-eo', 'pipefail', '-c', evaluate(step.run!, runner)], {
     cwd: join(runner.workspace, evaluate(step['working-directory'] ?? '.', runner)),
@@ -62,7 +68,7 @@ function runShell(step: WorkflowStep, runner: Runner) {
       ...Object.fromEntries(inherited),
       CI: 'true',
       GITHUB_ACTIONS: 'true',
-      // expressions that read outputs are only in keys of caches
+      // Step outputs can be discarded, because the workflows only use them in cache keys.
       GITHUB_OUTPUT: '/dev/null',
       PATH: `${dirname(process.execPath)}${delimiter}${process.env['PATH']}`,
       ...runner.env,
@@ -75,9 +81,9 @@ function runShell(step: WorkflowStep, runner: Runner) {
   });
 }
 
-async function act({ uses = '', with: given = {} }: WorkflowStep, runner: Runner): Promise<void> {
+async function emulateAction({ uses = '', with: inputs = {} }: WorkflowStep, runner: Runner): Promise<void> {
   const action = uses.replace(/@.*/, '');
-  const value = (name: string): string => evaluate(String(given[name]), runner);
+  const value = (name: string): string => evaluate(String(inputs[name]), runner);
   if (action === 'actions/checkout') await execa('git', ['clone', '-q', runner.repository, runner.workspace]);
   else if (action === 'actions/upload-artifact') {
     const from = join(runner.workspace, value('path'));
@@ -85,8 +91,8 @@ async function act({ uses = '', with: given = {} }: WorkflowStep, runner: Runner
   } else if (action === 'actions/download-artifact') {
     const to = join(runner.workspace, value('path'));
     mkdirSync(to, { recursive: true });
-    for (const found of globSync(join(runner.artifacts, value('pattern'))))
-      cpSync(found, join(to, basename(found)), { recursive: true });
+    for (const artifact of globSync(join(runner.artifacts, value('pattern'))))
+      cpSync(artifact, join(to, basename(artifact)), { recursive: true });
   } else if (action !== 'actions/setup-node' && action !== 'actions/cache')
     throw new Error(`this runner does not know ${uses}`);
 }

@@ -3,32 +3,35 @@ import { join, posix } from 'node:path';
 import { packageRoot } from '../../base/util/host.ts';
 import { temporaryFolder, write } from './projects.ts';
 
-function markdownIn(directory: string, recursive = false): string[] {
+function listMarkdownFiles(directory: string, recursive = false): string[] {
   return readdirSync(join(packageRoot(), directory), { recursive, encoding: 'utf8' })
     .filter((name) => name.endsWith('.md'))
     .map((name) => posix.join(directory, name.replaceAll('\\', '/')))
     .toSorted();
 }
 
-/** The manual: the README, the guides and the reference. */
+/** The paths of the user documentation: the README, the guides and the reference. */
 export const guides: readonly string[] = [
   'README.md',
-  ...markdownIn('docs'),
-  ...markdownIn('docs/reference'),
+  ...listMarkdownFiles('docs'),
+  ...listMarkdownFiles('docs/reference'),
 ];
 
 /** Every Markdown file of the repository, including the course, the decisions and the evidence. */
 export const markdownFiles: readonly string[] = [
-  ...markdownIn('.'),
-  ...markdownIn('docker', true),
-  ...markdownIn('docs', true),
+  ...listMarkdownFiles('.'),
+  ...listMarkdownFiles('docker', true),
+  ...listMarkdownFiles('docs', true),
 ];
 
 export function guideText(guide: string): string {
   return readFileSync(join(packageRoot(), guide), 'utf8');
 }
 
-/** The example files of a guide: code blocks whose first line is a comment with a file name. */
+/**
+ * Returns the example files of a guide by name. An example file is a code block whose first line is a comment
+ * with a file name.
+ */
 export function guideFiles(guide: string): Record<string, string> {
   const blocks = guideText(guide).matchAll(
     /^```\w+\n(?:#|\/\/) (\S+\.(?:yaml|ts|conf|py|log))\n([\s\S]*?)^```$/gm,
@@ -36,7 +39,7 @@ export function guideFiles(guide: string): Record<string, string> {
   return Object.fromEntries([...blocks].map(([, file, content]) => [file!, content!]));
 }
 
-/** A project with the example files of a guide. */
+/** Creates a temporary project that contains the example files of a guide, and returns its directory. */
 export function guideFolder(guide: string): string {
   const cwd = temporaryFolder();
   mkdirSync(join(cwd, 'node_modules'));
@@ -45,7 +48,10 @@ export function guideFolder(guide: string): string {
   return cwd;
 }
 
-/** The commands in its examples, without comments: `run crash --simulate 10h`. */
+/**
+ * Returns the flatline commands in a guide's examples without prefix or comment, as in `run crash --simulate
+ * 10h`.
+ */
 export function guideCommands(guide: string): string[] {
   const blocks = guideText(guide).matchAll(/^```(?:sh|console)\n([\s\S]*?)^```$/gm);
   return [...blocks].flatMap(([, lines]) =>
@@ -58,7 +64,10 @@ export function guideCommands(guide: string): string[] {
 /** Pages whose steps build on each other. `walkthrough.long.test.ts` runs them in order and compares their output. */
 const WALKTHROUGHS = ['README.md', 'docs/getting-started.md'];
 
-/** Commands whose output a guide shows, without `$ npx flatline`. */
+/**
+ * Returns the matching commands whose output a guide shows, without the `$ npx flatline` prefix. Walkthroughs
+ * are excluded.
+ */
 export function guideOutputs(
   commands: RegExp,
 ): (readonly [guide: string, command: string, output: string])[] {
@@ -71,7 +80,7 @@ export function guideOutputs(
   );
 }
 
-/** As a shell splits them. */
+/** Splits a command into arguments, respecting quotes as a shell does. */
 export function argumentsOf(command: string): string[] {
   return [...command.matchAll(/(["'])(.*?)\1|\S+/g)].map(([word, , quoted]) => quoted ?? word);
 }
@@ -80,10 +89,10 @@ export function argumentsOf(command: string): string[] {
 export function abridged(printed: string, shown: string): string {
   let from = 0;
   const parts = shown.split(/^…$/m).map((part) => part.trimEnd());
-  const found = parts.every((part) => {
+  const isMatch = parts.every((part) => {
     const at = printed.indexOf(part, from);
     from = at + part.length;
     return at >= 0;
   });
-  return found && (parts.length > 1 || printed === shown) ? shown : printed;
+  return isMatch && (parts.length > 1 || printed === shown) ? shown : printed;
 }

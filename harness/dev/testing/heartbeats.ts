@@ -1,14 +1,14 @@
-/** Creates detectors, and heartbeats, pauses and a clock for them. */
+/** Fixtures for detector tests: detectors, heartbeat sequences, observer pauses and a virtual clock. */
 import { detectors } from '../../../detectors/index.ts';
 import { wrappers } from '../../../detectors/wrappers/index.ts';
 import { type Detector, wrappable } from '../../base/detector.ts';
 import type { Clock, Ms } from '../../base/model.ts';
 import { fc } from './scenarios.ts';
 
-/** Sent every 100 ms. */
+/** A heartbeat's sequence number and arrival time. Heartbeats are sent every 100 ms. */
 type Beat = readonly [seq: number, at: Ms];
 
-/** No loss, a few milliseconds of jitter. */
+/** Heartbeats without loss, and with a few milliseconds of jitter. */
 export const CLEAN: readonly Beat[] = [
   [0, 1000],
   [1, 1102],
@@ -22,7 +22,7 @@ export const CLEAN: readonly Beat[] = [
   [9, 1899],
 ];
 
-/** Three lost heartbeats, some late ones. */
+/** A sequence in which three heartbeats are lost and some are late. */
 export const LOSSY: readonly Beat[] = [
   [0, 1000],
   [1, 1100],
@@ -34,7 +34,7 @@ export const LOSSY: readonly Beat[] = [
   [10, 2003],
 ];
 
-/** A built-in detector with parameters as in a scenario, including wrappers. */
+/** Creates a built-in detector. `params` are written as in a scenario, and may include wrapper parameters. */
 export function create(
   name: string,
   params: Record<string, unknown> = {},
@@ -45,12 +45,12 @@ export function create(
   return definition.create(definition.params.parse(params) as Record<string, unknown>, { interval, phase });
 }
 
-/** The deadline after the last heartbeat. */
+/** Feeds heartbeats to a detector, and returns its deadline after the last heartbeat. */
 export function lastDeadline(detector: Detector, beats: readonly Beat[]): Ms {
   return beats.map(([seq, at]) => detector.heartbeat(at, seq, seq * 100)).at(-1)!;
 }
 
-/** Up to three separate pauses of an observer, on a coarse grid. */
+/** A fast-check arbitrary for up to three non-overlapping observer pauses at whole milliseconds. */
 export const stalls = fc
   .array(fc.tuple(fc.integer({ min: 1, max: 20 }), fc.integer({ min: 1, max: 20 })), { maxLength: 3 })
   .map((list) => {
@@ -62,7 +62,7 @@ export const stalls = fc
     });
   });
 
-/** A clock that tests move by hand. */
+/** A clock that tests advance manually. */
 export class VirtualClock implements Clock {
   #now: Ms = 0;
   readonly #timers = new Set<{ readonly at: Ms; readonly call: () => void }>();
@@ -77,12 +77,12 @@ export class VirtualClock implements Clock {
     return () => void this.#timers.delete(timer);
   }
 
-  /** Moves the time without calling timers, as in a stopped process. */
+  /** Moves time forward without firing timers, as if the process were paused. */
   freeze(until: Ms): void {
     this.#now = Math.max(this.#now, until);
   }
 
-  /** Moves the time and calls all timers due until then, in order. */
+  /** Moves time forward, and fires the timers that become due, in order. */
   advance(to: Ms): void {
     for (;;) {
       const due = [...this.#timers].filter(({ at }) => at <= to).sort((a, b) => a.at - b.at)[0];

@@ -1,8 +1,14 @@
-/** Installs products that long tests start, one after the other, while other tests run. */
+/**
+ * A Vitest global setup that installs the real systems for the long tests, one at a time, while other tests
+ * run.
+ */
 import { systems } from '../../catalogue/systems/index.ts';
 import { provisionPrograms, wantedBy } from '../../run/cluster/real/install.ts';
 
-/** In two groups, each with a file of its own, so that two can run at a time. */
+/**
+ * The systems to test, in two groups. Each group has its own test file, so that the groups can run in
+ * parallel.
+ */
 export const products = {
   small: ['memberlist', 'etcd', 'mongodb'],
   java: ['pekko', 'zookeeper', 'kafka:broker'],
@@ -13,7 +19,7 @@ export function setup(): void {
 }
 
 async function installAll(): Promise<void> {
-  // a test tells why if it fails
+  // Ignore failures here, because the test that needs the system reports the reason.
   for (const name of ['redis-sentinel', ...products.small, ...products.java])
     await provisionPrograms(wantedBy(systems[name]!), () => undefined).catch(() => undefined);
 }

@@ -1,4 +1,4 @@
-/** Evidence written out as plain data, for tests that compute estimates by hand. */
+/** Builds `Evidence` from plain data, for tests whose expected estimates are computed by hand. */
 import type { Ms } from '../../base/model.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import type { Stretch } from '../../base/stats/blocks.ts';
@@ -10,7 +10,7 @@ import type { Evidence } from '../../judge/scoring/aggregation/evidence.ts';
 import { NO_FALSE_POSITIVES, NO_SUMS } from '../../judge/scoring/aggregation/sums.ts';
 import { Lateness } from '../../judge/scoring/overhead/lateness.ts';
 
-export function literalEvidence(given: Partial<Evidence> = {}): Evidence {
+export function literalEvidence(overrides: Partial<Evidence> = {}): Evidence {
   const noEvents = new EventTally().events();
   return {
     ...NO_SUMS,
@@ -25,36 +25,39 @@ export function literalEvidence(given: Partial<Evidence> = {}): Evidence {
     lateness: new Lateness(),
     stateBytes: undefined,
     random: new Rng(1),
-    ...given,
+    ...overrides,
   };
 }
 
-/** What one observer saw of a crash: by default, it detected it after that time. */
-export function crashView(time: Ms, given: Partial<CrashOutcome> = {}): CrashOutcome {
-  return { crash: 'n1.0', kind: 'detected', time, already: false, wavered: false, ...given };
+/** Builds one observer's outcome for a crash. By default, the crash is detected after `time`. */
+export function crashView(time: Ms, overrides: Partial<CrashOutcome> = {}): CrashOutcome {
+  return { crash: 'n1.0', kind: 'detected', time, already: false, wavered: false, ...overrides };
 }
 
-/** @param crashes each with one view, or with a list of views */
+/**
+ * Builds evidence from crashes.
+ * @param crashes for each crash, one observer's outcome or a list of outcomes
+ */
 export function crashEvidence(
   crashes: readonly (CrashOutcome | readonly CrashOutcome[])[],
-  given: Partial<Evidence> = {},
+  overrides: Partial<Evidence> = {},
 ): Evidence {
   const events = crashes.map((views) => [views].flat());
   const tally = new CrashTally();
   for (const views of events) tally.add(views);
-  return literalEvidence({ crashes: tally.crashes(), firstCrashes: listOf(events), ...given });
+  return literalEvidence({ crashes: tally.crashes(), firstCrashes: listOf(events), ...overrides });
 }
 
 /**
- * Blocks of one second.
- * @param count false positives in each block; by default, each lasts 50 ms
+ * Builds evidence of false positives in one-second blocks.
+ * @param count the number of false positives in each block. By default, each lasts 50 ms.
  */
-export function blockEvidence(count: readonly number[], given: Partial<Stretch> = {}): Evidence {
+export function blockEvidence(count: readonly number[], overrides: Partial<Stretch> = {}): Evidence {
   const stretch: Stretch = {
     count,
     observedTime: count.map(() => 1000),
     suspected: count.map((events) => 50 * events),
-    ...given,
+    ...overrides,
   };
   return literalEvidence({
     stretches: [stretch],

@@ -1,9 +1,12 @@
-/** Rows and scenario results written out as plain data, for tests that add them up by hand. */
+/** Builds rows and scenario results from plain data, for tests whose expected totals are computed by hand. */
 import type { Figures, Row, ScenarioResult } from '../../base/result.ts';
 import { result } from './results.ts';
 
-/** By default, it watched live peers for an hour and nothing happened. The first word of the label is the detector. */
-export function literalRow(label: string, figures: Partial<Figures> = {}, given: Partial<Row> = {}): Row {
+/**
+ * Builds a row that by default has one observed hour, no crashes and no false positives. The first word of
+ * the label names the detector.
+ */
+export function literalRow(label: string, figures: Partial<Figures> = {}, overrides: Partial<Row> = {}): Row {
   const detector = label.split(' ')[0]!;
   return {
     label,
@@ -29,15 +32,15 @@ export function literalRow(label: string, figures: Partial<Figures> = {}, given:
       phases: [],
       ...figures,
     },
-    ...given,
+    ...overrides,
   };
 }
 
-/** By default, it is valid and complete, and ran live with an interval of 100 ms. */
+/** Builds a scenario result that by default is valid, complete and live, with an interval of 100 ms. */
 export function literalResult(
   id: string,
   rows: readonly Row[],
-  given: Partial<ScenarioResult> = {},
+  overrides: Partial<ScenarioResult> = {},
 ): ScenarioResult {
-  return { ...result.scenarios[0]!, id, name: id, title: id, invalid: [], warnings: [], rows, ...given };
+  return { ...result.scenarios[0]!, id, name: id, title: id, invalid: [], warnings: [], rows, ...overrides };
 }

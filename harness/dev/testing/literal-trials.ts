@@ -1,17 +1,18 @@
 /**
- * Recorded trials written out as plain data, for tests that compute their figures by hand. Nothing is planned, simulated or read from disk.
- *
- * By default, n1 and n2 send to an observer every 100 ms. The first second is the warm-up, and the next two are scored.
+ * Builds recorded trials from plain data, for tests whose expected metrics are computed by hand. Nothing is
+ * planned, simulated or read from disk.
+ * By default, n1 and n2 send to an observer every 100 ms. The first second is the warm-up, and the next two
+ * are scored.
  */
 import type { Effect, FaultEvent, Link, Ms, NodeId, Scenario, TrialPlan } from '../../base/model.ts';
 import type { FaultRecord, Life, NodeHistory, Observation, RecordedTrial } from '../../trace/trace.ts';
 
-const END: Ms = 3000;
+const END_MS: Ms = 3000;
 
 export const FROM_N1: Link = { from: 'n1', to: 'observer' };
 export const FROM_N2: Link = { from: 'n2', to: 'observer' };
 
-export function literalScenario(given: Partial<Scenario> = {}): Scenario {
+export function literalScenario(overrides: Partial<Scenario> = {}): Scenario {
   return {
     name: 'test',
     file: 'test.yaml',
@@ -29,11 +30,11 @@ export function literalScenario(given: Partial<Scenario> = {}): Scenario {
     seed: 42,
     lateness: 0.1,
     delivery: { tolerance: 0.1 },
-    ...given,
+    ...overrides,
   };
 }
 
-export function literalPlan(given: Partial<TrialPlan> = {}): TrialPlan {
+export function literalPlan(overrides: Partial<TrialPlan> = {}): TrialPlan {
   return {
     scenario: literalScenario(),
     trialIndex: 0,
@@ -42,20 +43,23 @@ export function literalPlan(given: Partial<TrialPlan> = {}): TrialPlan {
     links: [FROM_N1, FROM_N2],
     phases: [
       { name: 'warmup', from: 0, until: 1000, score: false },
-      { name: 'only', from: 1000, until: END, score: true },
+      { name: 'only', from: 1000, until: END_MS, score: true },
     ],
     faultEvents: [],
-    end: END,
-    ...given,
+    end: END_MS,
+    ...overrides,
   };
 }
 
-/** Unless `given` says otherwise, all nodes stay up, faults happen exactly as planned, and no heartbeat arrives. */
+/**
+ * Builds a recorded trial. By default, all nodes stay up, faults happen exactly as planned, and no heartbeat
+ * arrives.
+ */
 export function literalTrial(
-  givenPlan: Partial<TrialPlan> = {},
-  given: Partial<RecordedTrial> = {},
+  planOverrides: Partial<TrialPlan> = {},
+  overrides: Partial<RecordedTrial> = {},
 ): RecordedTrial {
-  const plan = literalPlan(givenPlan);
+  const plan = literalPlan(planOverrides);
   return {
     cluster: 'live',
     plan,
@@ -69,7 +73,7 @@ export function literalTrial(
     unheard: [],
     traffic: {},
     opened: {},
-    ...given,
+    ...overrides,
   };
 }
 
@@ -81,7 +85,10 @@ export function partition(...links: readonly Link[]): Extract<Effect, { kind: 'i
   return { kind: 'impairment', links, impairment: { cut: 'drop' } };
 }
 
-/** @param index of the fault event in the plan */
+/**
+ * Builds the record of when a fault began and ended.
+ * @param index the position of the fault event in the plan
+ */
 export function faultRecord(
   index: number,
   began: FaultRecord['began'],
@@ -91,15 +98,15 @@ export function faultRecord(
   return { faultEvent: index, began, ended, faultLateness: { began: late, ended: 0 } };
 }
 
-export function life(from: Ms, until: Ms, given: Partial<Life> = {}): Life {
-  return { incarnation: 0, from, until, crashed: false, bracket: 0, ...given };
+export function life(from: Ms, until: Ms, overrides: Partial<Life> = {}): Life {
+  return { incarnation: 0, from, until, crashed: false, bracket: 0, ...overrides };
 }
 
-export function nodeHistory(id: NodeId, given: Partial<NodeHistory> = {}): NodeHistory {
-  return { id, lives: [life(0, END)], stalls: [], lags: [], usage: [], ...given };
+export function nodeHistory(id: NodeId, overrides: Partial<NodeHistory> = {}): NodeHistory {
+  return { id, lives: [life(0, END_MS)], stalls: [], lags: [], usage: [], ...overrides };
 }
 
-/** Heartbeats in the slots of a 100 ms schedule. */
+/** Builds the heartbeat columns for the given send times, numbered by their slot in a 100 ms schedule. */
 export function heartbeats(sentAt: readonly Ms[], delay: Ms = 0): Observation['heard'] {
   return {
     at: Float64Array.from(sentAt, (time) => time + delay),
@@ -108,21 +115,24 @@ export function heartbeats(sentAt: readonly Ms[], delay: Ms = 0): Observation['h
   };
 }
 
-/** @param sentAt of the heartbeats that arrived, without delay */
+/**
+ * Builds the observation of one link.
+ * @param sentAt the send times of the heartbeats that arrived, all with zero delay
+ */
 export function observation(
   link: Link,
   sentAt: readonly Ms[],
-  given: Partial<Observation> = {},
+  overrides: Partial<Observation> = {},
 ): Observation {
   return {
     link,
     life: 0,
     from: 0,
-    until: END,
+    until: END_MS,
     heard: heartbeats(sentAt),
     lost: heartbeats([]),
     stalls: [],
     opinions: [],
-    ...given,
+    ...overrides,
   };
 }

@@ -1,4 +1,4 @@
-/** Imports logs as traces. */
+/** Test helpers that import logs as traces. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
@@ -24,10 +24,14 @@ export interface ImportedTrace {
   /** The only trial of the trace. */
   readonly trial: Trial;
   readonly imported: Imported;
+  /** The lines that the import logged. */
   readonly said: readonly string[];
 }
 
-/** Imports a text as the file x.log. Checks that only the trace remains, and nothing after an error. */
+/**
+ * Imports `text` as if it were the file x.log. Asserts that the import leaves only the trace behind, or
+ * nothing after an error.
+ */
 export async function importText(text: string | Buffer, request: ImportRequest = {}): Promise<ImportedTrace> {
   return await importFrom(Readable.from([Buffer.from(text)]), 'x.log', request);
 }
@@ -43,36 +47,39 @@ async function importFrom(
 ): Promise<ImportedTrace> {
   const folder = temporaryFolder();
   const out = join(folder, 'x.fltrace');
-  const said: string[] = [];
+  const logLines: string[] = [];
   try {
     const imported = await importLog(
       source,
       path,
       { from, formats, out, name: 'x', interval, peer, options, ignoreUnread },
-      (line) => said.push(line),
+      (line) => logLines.push(line),
       new AbortController().signal,
     );
     expect(readdirSync(folder)).toEqual(['x.fltrace']);
     const trace = readTrace(out);
     const [trial] = trace.trials as [Trial];
-    return { trace, trial, imported, said };
+    return { trace, trial, imported, said: logLines };
   } catch (error) {
     expect(readdirSync(folder)).toEqual([]);
     throw error;
   }
 }
 
-/** Rows of seq, send time and arrival. */
+/** Returns `[seq, sentAt, arrivedAt]` for each heartbeat that arrived. */
 export function heardIn({ heard: { seq, sentAt, at } }: Observation): number[][] {
   return Array.from(at, (arrival, i) => [seq[i]!, sentAt[i]!, arrival]);
 }
 
-/** Rows of seq and send time. */
+/** Returns `[seq, sentAt]` for each lost heartbeat. */
 export function lostIn({ lost: { seq, sentAt } }: Observation): number[][] {
   return Array.from(seq, (slot, i) => [slot, sentAt[i]!]);
 }
 
-/** Number of false positives that a fixed timeout would have. Ignores overtaken heartbeats. */
+/**
+ * Counts the gaps longer than `timeout`, which a fixed timeout would report as false positives. Reordered
+ * heartbeats are ignored.
+ */
 export function gapsOver(timeout: Ms, { heard: { seq, at } }: Observation): number {
   let gaps = 0;
   let newest = -1;

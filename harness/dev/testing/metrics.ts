@@ -1,28 +1,41 @@
-/** The metrics that a kubelet would have about a liveness probe, and how Prometheus hands out series. */
+/**
+ * Builds the Prometheus metrics that a kubelet would export for a liveness probe, and the API responses that
+ * carry them.
+ */
 import type { Ms } from '../../base/model.ts';
 import type { Series } from '../../judge/tuning/prometheus/counters.ts';
 
-/** In seconds: the default buckets, which the kubelet uses. */
-const EDGES = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, Infinity];
+/** The upper bounds in seconds of Prometheus's default histogram buckets, which the kubelet uses. */
+const BUCKET_BOUNDS_SECONDS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, Infinity];
 
-interface Probed {
-  /** How long each answer took; infinite if there was none. */
+interface ProbeHistory {
+  /** The response time of each probe, or Infinity if the probe got no response. */
   readonly answers: ArrayLike<Ms>;
   readonly interval?: Ms;
   readonly timeout?: Ms;
-  /** So many probes are between two samples. */
+  /** The number of probes between two samples. */
   readonly every?: number;
-  /** Before these probes, the kubelet starts again. */
+  /** The indexes of the probes before which the kubelet restarts and resets its counters. */
   readonly restarts?: readonly number[];
   readonly container?: string;
 }
 
-/** As in the kubelet, a series exists only once it has counted something. */
-export function kubeletSeries(probed: Probed): Series[] {
-  const { answers, interval = 10_000, timeout = 1000, every = 30, restarts = [], container = 'api' } = probed;
+/**
+ * Builds the probe counters and the duration histogram. As in the kubelet, a series exists only once it has
+ * counted something.
+ */
+export function kubeletSeries(history: ProbeHistory): Series[] {
+  const {
+    answers,
+    interval = 10_000,
+    timeout = 1000,
+    every = 30,
+    restarts = [],
+    container = 'api',
+  } = history;
   const counter = (
     name: string,
-    own: Series['labels'],
+    extraLabels: Series['labels'],
     counts: (answer: Ms) => boolean,
     exists = counts,
   ): Series => {
@@ -34,13 +47,17 @@ export function kubeletSeries(probed: Probed): Series[] {
       if (count !== undefined && (i % every === 0 || i === answers.length - 1))
         samples.push([i * interval, count]);
     }
-    return { name, labels: { probe_type: 'Liveness', namespace: 'shop', container, ...own }, samples };
+    return {
+      name,
+      labels: { probe_type: 'Liveness', namespace: 'shop', container, ...extraLabels },
+      samples,
+    };
   };
   const isInTime = (answer: Ms): boolean => answer <= timeout;
   return [
     counter('prober_probe_total', { result: 'successful' }, isInTime),
     counter('prober_probe_total', { result: 'failed' }, (answer) => !isInTime(answer)),
-    ...EDGES.map((edge) =>
+    ...BUCKET_BOUNDS_SECONDS.map((edge) =>
       counter(
         'prober_probe_duration_seconds_bucket',
         { le: edge < Infinity ? String(edge) : '+Inf' },
@@ -51,6 +68,7 @@ export function kubeletSeries(probed: Probed): Series[] {
   ].filter(({ samples }) => samples.length > 0);
 }
 
+/** Formats series as the JSON response of a Prometheus range query. */
 export function apiAnswer(series: readonly Series[]): string {
   const result = series.map(({ name, labels, samples }) => ({
     metric: { ...(name && { __name__: name }), ...labels },

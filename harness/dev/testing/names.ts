@@ -1,4 +1,7 @@
-/** Names as people write them, in seven scripts, with spaces, markup and formulas. Some differ only in what an address cannot have. */
+/**
+ * Awkward names that users might choose: several writing systems, spaces, markup and formulas. Some differ
+ * only in characters that a URL cannot contain.
+ */
 export const NAMES = [
   '测试 网络',
   'тест',

@@ -1,10 +1,12 @@
-/** An HTTP store for tests of `flatline outage`, with a failover that behaves as the test says. */
+/**
+ * A fake HTTP store for tests of `flatline outage`. Each test scripts how the store behaves after a fault.
+ */
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Ms } from '../../base/model.ts';
 
-interface SubjectState {
-  /** Time since the last fault; undefined before the first. */
+interface StoreState {
+  /** The time since the last fault, or undefined before the first fault. */
   readonly sinceFault: Ms | undefined;
   readonly faults: number;
   readonly isHealed: boolean;
@@ -12,17 +14,20 @@ interface SubjectState {
 }
 
 export interface SubjectBehaviour {
-  /** The status of a write. `discard` acknowledges it without storing it, and `hang` never answers. */
-  answer(state: SubjectState): number | 'discard' | 'hang';
+  /**
+   * Returns the HTTP status for a write. `discard` acknowledges the write without storing it, and `hang`
+   * never responds.
+   */
+  answer(state: StoreState): number | 'discard' | 'hang';
   /** Changes the stored writes when the fault strikes. */
   atFault?(stored: number[]): void;
-  isReadable?(state: SubjectState): boolean;
-  /** What a reading prints (default: all stored writes). */
+  isReadable?(state: StoreState): boolean;
+  /** Returns the response to a read (default: all stored writes, one per line). */
   print?(stored: readonly number[]): string;
 }
 
 export interface OutageSubject {
-  /** The values of the flags of the same names. */
+  /** The value for `--write`. The next three fields are the values for `--break`, `--heal` and `--read`. */
   readonly write: string;
   readonly break: string;
   readonly heal: string;
@@ -31,7 +36,7 @@ export interface OutageSubject {
   close(): void;
 }
 
-/** Refuses writes for so long after each fault. */
+/** Returns an `answer` function that refuses writes for `time` after each fault. */
 export function downFor(time: Ms): SubjectBehaviour['answer'] {
   return ({ sinceFault }) => (sinceFault !== undefined && sinceFault < time ? 503 : 201);
 }
@@ -44,7 +49,7 @@ export async function startOutageSubject(behaviour: SubjectBehaviour): Promise<O
   const server = createServer(({ url = '' }, response) => {
     const [, action, number] = url.split('/');
     const sinceFault = faultAt === undefined ? undefined : performance.now() - faultAt;
-    const state: SubjectState = { sinceFault, faults, isHealed, seq: Number(number) };
+    const state: StoreState = { sinceFault, faults, isHealed, seq: Number(number) };
     if (action === 'write') {
       const answer = behaviour.answer(state);
       if (answer === 'hang') return;

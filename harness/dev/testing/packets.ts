@@ -1,6 +1,11 @@
-/** IPv4 packets from 10.0.0.1 port 5000 to 10.0.0.2 port 7000, without checksums, as the kernel hands them to a relay. */
+/**
+ * Builds IPv4 packets from 10.0.0.1:5000 to 10.0.0.2:7000 without checksums, in the form in which the kernel
+ * passes them to the relay.
+ */
 
-export const [SYN, RST, ACK] = [2, 4, 16] as const;
+export const SYN = 2;
+export const RST = 4;
+export const ACK = 16;
 
 interface Segment {
   readonly data?: string;
@@ -17,7 +22,7 @@ export function tcpPacket({ data = '', flags = ACK, seq = 1000, ack = 2000 }: Se
   tcp.writeUInt32BE(ack, 8);
   tcp[12] = 0x50;
   tcp[13] = flags;
-  return packetOf(6, tcp, data);
+  return buildIpPacket(6, tcp, data);
 }
 
 export function udpPacket(data: string): Buffer {
@@ -25,10 +30,10 @@ export function udpPacket(data: string): Buffer {
   udp.writeUInt16BE(5000, 0);
   udp.writeUInt16BE(7000, 2);
   udp.writeUInt16BE(8 + data.length, 4);
-  return packetOf(17, udp, data);
+  return buildIpPacket(17, udp, data);
 }
 
-function packetOf(protocol: number, header: Buffer, data: string): Buffer {
+function buildIpPacket(protocol: number, header: Buffer, data: string): Buffer {
   const ip = Buffer.alloc(20);
   ip[0] = 0x45;
   ip.writeUInt16BE(20 + header.length + data.length, 2);

@@ -1,4 +1,6 @@
-/** The same scenario without a heartbeat pattern and with `push`, as its observers see it. */
+/**
+ * Compares the detection results of a scenario without a protocol to those of the same scenario with `push`.
+ */
 import { linkName, type Ms } from '../../base/model.ts';
 import { median } from '../../base/stats/arrays.ts';
 import { loadDetector } from '../../judge/candidates/load.ts';
@@ -13,39 +15,40 @@ export interface ParityFigures {
   readonly falsePositives: number;
   readonly crashes: number;
   readonly missed: number;
-  /** The median; undefined without crashes. */
+  /** The median detection time, or undefined if no crash was detected. */
   readonly detection: Ms | undefined;
 }
 
-/** How far apart the figures of two runs may be. */
+/** How much the results of two runs may differ. */
 export interface AllowedDifference {
-  /** False positives and missed crashes, in addition to what chance explains. */
+  /** The allowed difference in false positives and in missed crashes, on top of random variation. */
   readonly count: number;
-  /** Median detection. */
+  /** The allowed difference in median detection time. */
   readonly detection: Ms;
 }
 
-/** Figures that differ by more than the bounds. */
+/** Describes each result that differs between two runs by more than the allowed amount. */
 export function differences(
-  one: ParityFigures,
-  other: ParityFigures,
+  first: ParityFigures,
+  second: ParityFigures,
   { count, detection }: AllowedDifference,
 ): string[] {
   const differ = (a: number, b: number): boolean => Math.abs(a - b) > count + 3 * Math.sqrt(a + b);
   return [
-    ...(differ(one.falsePositives, other.falsePositives)
-      ? [`false positives: ${one.falsePositives} and ${other.falsePositives}`]
+    ...(differ(first.falsePositives, second.falsePositives)
+      ? [`false positives: ${first.falsePositives} and ${second.falsePositives}`]
       : []),
-    ...(differ(one.missed, other.missed) ? [`missed crashes: ${one.missed} and ${other.missed}`] : []),
-    ...(Math.abs((one.detection ?? 0) - (other.detection ?? 0)) > detection
-      ? [`detection: ${one.detection} and ${other.detection} ms`]
+    ...(differ(first.missed, second.missed) ? [`missed crashes: ${first.missed} and ${second.missed}`] : []),
+    ...(Math.abs((first.detection ?? 0) - (second.detection ?? 0)) > detection
+      ? [`detection: ${first.detection} and ${second.detection} ms`]
       : []),
   ];
 }
 
 /**
- * @param links by name, because with a pattern, more nodes may watch one another
- * @param timeout of a fixed timeout, which judges both
+ * Replays a fixed timeout on the trials, and totals its false positives, crashes and detection time.
+ * @param links the names of the links to score, because a protocol may add further links
+ * @param timeout the fixed timeout, which should be the same for both runs
  */
 export async function figuresOf(
   trials: Iterable<RecordedTrial>,

@@ -1,4 +1,4 @@
-/** Generated passwords, and the places where people write them. */
+/** Generates passwords, and URLs and commands that contain them, for tests of redaction. */
 import { fc } from '@fast-check/vitest';
 import { shellQuoted } from '../../base/util/escape.ts';
 
@@ -8,14 +8,19 @@ const PART = /Zq[a-f]\d{3}Jx/g;
 const part = fc
   .tuple(fc.constantFrom(...'abcdef'), fc.integer({ min: 100, max: 999 }))
   .map(([letter, number]) => `Zq${letter}${number}Jx`);
-const punctuation = fc.array(fc.constantFrom(...PUNCTUATION), { maxLength: 2 }).map((all) => all.join(''));
+const punctuation = fc
+  .array(fc.constantFrom(...PUNCTUATION), { maxLength: 2 })
+  .map((characters) => characters.join(''));
 
-/** Punctuation around up to three parts that occur in no other text, so that a partial leak is found too. */
+/**
+ * Generates passwords from punctuation and up to three marker strings that occur in no other text, so that
+ * even a partial leak is detected.
+ */
 export const passwords: fc.Arbitrary<string> = fc
   .tuple(fc.array(fc.tuple(punctuation, part), { minLength: 1, maxLength: 3 }), punctuation)
   .map(([pairs, last]) => pairs.flat().join('') + last);
 
-/** The parts of a generated password that the output shows, in any letter case. */
+/** Returns the markers of a generated password that appear in `output`, ignoring case. */
 export function leakedParts(password: string, output: string): string[] {
   const lowerCase = output.toLowerCase();
   return (password.match(PART) ?? []).filter((text) => lowerCase.includes(text.toLowerCase()));
@@ -29,7 +34,10 @@ function backslashed(text: string): string {
   return text.replace(/[^\w\u0080-\uffff]/g, '\\$&');
 }
 
-/** Addresses with the password as it is, and correctly quoted shell commands, also inside of `ssh`. */
+/**
+ * Returns URLs that contain the unescaped password, and shell commands that contain it correctly quoted, also
+ * nested inside `ssh`.
+ */
 export function commandsWith(password: string): string[] {
   const commands = [shellQuoted, doubleQuoted, backslashed].flatMap((quote) => [
     `PGPASSWORD=${quote(password)} psql -h db`,

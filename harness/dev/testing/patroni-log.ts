@@ -1,25 +1,28 @@
-/** The log of a PostgreSQL node with Patroni, as versions up to 2.0 write it: two lines per loop. */
+/**
+ * Generates the log of a PostgreSQL node managed by Patroni, in the format of versions up to 2.0: two lines
+ * per loop.
+ */
 import type { Ms } from '../../base/model.ts';
 import { Rng } from '../../base/stats/random.ts';
 
-/** Times are since the start. */
-interface Happenings {
+/** The events that the log contains. Times are relative to `start`. */
+interface PatroniLogSpec {
   readonly seed: number;
   readonly start: string;
   readonly length: Ms;
-  /** When renewals needed so long that the next one was late, but the leader kept its lock. */
+  /** Lock renewals that were slow enough to delay the next loop, although the leader kept its lock. */
   readonly late: readonly { readonly at: Ms; readonly needed: Ms }[];
-  /** When Patroni was restarted. */
+  /** Restarts of Patroni, each with its downtime. */
   readonly restarts: readonly { readonly at: Ms; readonly away: Ms }[];
-  /** When the node could not reach etcd, so that another one took over. */
+  /** The period in which the node could not reach etcd, so that another node took over. */
   readonly failover: { readonly at: Ms; readonly lasted: Ms };
 }
 
-const LOOP: Ms = 10_000;
-const RETRY: Ms = 10_000;
+const LOOP_MS: Ms = 10_000;
+const RETRY_MS: Ms = 10_000;
 
-export function* patroniLog(happenings: Happenings): Generator<string> {
-  const { seed, start, length, late, restarts, failover } = happenings;
+export function* patroniLog(spec: PatroniLogSpec): Generator<string> {
+  const { seed, start, length, late, restarts, failover } = spec;
   const random = new Rng(seed);
   const line = (at: Ms, text: string): string => {
     const time = new Date(Date.parse(start) + at)
@@ -30,32 +33,32 @@ export function* patroniLog(happenings: Happenings): Generator<string> {
     return `${time} ${text}\n`;
   };
   const happened = new Set<unknown>();
-  const due = <T extends { readonly at: Ms }>(all: readonly T[], now: Ms): T | undefined => {
-    const next = all.find((one) => one.at <= now && !happened.has(one));
+  const takeDueEvent = <T extends { readonly at: Ms }>(events: readonly T[], now: Ms): T | undefined => {
+    const next = events.find((event) => event.at <= now && !happened.has(event));
     if (next) happened.add(next);
     return next;
   };
   let isLeader = true;
   for (let at = 0; at < length; ) {
-    const restart = due(restarts, at);
+    const restart = takeDueEvent(restarts, at);
     if (restart) {
       at += restart.away;
       yield line(at, 'INFO: No PostgreSQL configuration items changed, nothing to reload.');
     }
-    if (due([failover], at)) {
+    if (takeDueEvent([failover], at)) {
       yield line(at, 'INFO: Lock owner: pg-1; I am pg-1');
-      yield line(at + RETRY, 'ERROR: failed to update leader lock');
-      yield line(at + RETRY, 'INFO: Demoting self (immediate-nolock)');
-      yield line(at + RETRY + 2000, 'INFO: demoted self because failed to update leader lock in DCS');
-      for (at += LOOP + RETRY; at < failover.at + failover.lasted; at += LOOP)
+      yield line(at + RETRY_MS, 'ERROR: failed to update leader lock');
+      yield line(at + RETRY_MS, 'INFO: Demoting self (immediate-nolock)');
+      yield line(at + RETRY_MS + 2000, 'INFO: demoted self because failed to update leader lock in DCS');
+      for (at += LOOP_MS + RETRY_MS; at < failover.at + failover.lasted; at += LOOP_MS)
         yield line(at, 'INFO: DCS is not accessible');
       isLeader = false;
     }
     yield line(at, `INFO: Lock owner: ${isLeader ? 'pg-1' : 'pg-2'}; I am pg-1`);
-    const needed = due(late, at)?.needed ?? 80 + 60 * random.float();
+    const needed = takeDueEvent(late, at)?.needed ?? 80 + 60 * random.float();
     const role = isLeader ? 'i am the leader with the lock' : 'i am a secondary and i am following a leader';
     yield line(at + needed, `INFO: no action.  ${role}`);
-    if (needed > LOOP) yield line(at + needed, 'WARNING: Loop time exceeded, rescheduling immediately.');
-    at += Math.max(LOOP, needed);
+    if (needed > LOOP_MS) yield line(at + needed, 'WARNING: Loop time exceeded, rescheduling immediately.');
+    at += Math.max(LOOP_MS, needed);
   }
 }

@@ -1,4 +1,4 @@
-/** Runs heartbeat patterns in virtual time, and asks who trusts whom. */
+/** Simulates heartbeat protocols, and lets tests check which nodes trust or suspect which peers. */
 import type { Link, Ms, NodeId, Opinion, PatternUse } from '../../base/model.ts';
 import { patterns } from '../../catalogue/patterns/index.ts';
 import { opinionTimeline } from '../../judge/candidates/opinions.ts';
@@ -8,14 +8,16 @@ import type { RecordedTrial } from '../../trace/trace.ts';
 import { plan } from './scenarios.ts';
 import { replayed, simulated } from './simulated.ts';
 
-/** The heartbeat interval. */
 export const T: Ms = 1000;
-/** Silence, in intervals, after which a node suspects another if the pattern leaves that to detectors. Even gossip rarely takes that long. */
+/**
+ * The fixed timeout, in intervals, for protocols that leave suspicion to a detector. Even gossip is rarely
+ * silent for that long.
+ */
 export const SILENCE = 25;
 
-interface Setup {
+interface PatternTestOptions {
   readonly nodes: number;
-  /** In intervals. */
+  /** The length of the trial, in heartbeat intervals. */
   readonly length: number;
   readonly seed?: number;
   readonly delay?: string;
@@ -26,15 +28,16 @@ interface Setup {
 interface PatternTrial {
   readonly trial: RecordedTrial;
   /**
-   * Nodes that are up and watch a peer, but do not have that opinion of it all the time, such as `n2 on n1`.
-   * @param peer (default: any)
+   * Returns the pairs, such as `n2 on n1`, in which a running observer did not hold `opinion` of a monitored
+   * peer throughout the span.
+   * @param peer the only peer to check (default: all)
    */
   disagreeing(opinion: Opinion, from: Ms, until: Ms, peer?: NodeId): string[];
 }
 
 export async function tryPattern(
   name: string,
-  { nodes, length, seed = 1, delay = '0ms', faults = [], params = {} }: Setup,
+  { nodes, length, seed = 1, delay = '0ms', faults = [], params = {} }: PatternTestOptions,
 ): Promise<PatternTrial> {
   const { counts, ...pattern } = patterns[name]!;
   const parsed = pattern.params.parse(params) as PatternUse['params'];
@@ -54,12 +57,16 @@ export async function tryPattern(
   const opinions = await replayed(trial, candidatesOn([use], [fixed]));
   const agrees = (link: Link, opinion: Opinion, from: Ms, until: Ms): boolean => {
     const i = trial.observations.findIndex(
-      (one) =>
-        one.link.from === link.from && one.link.to === link.to && one.from <= from && until <= one.until,
+      (observation) =>
+        observation.link.from === link.from &&
+        observation.link.to === link.to &&
+        observation.from <= from &&
+        until <= observation.until,
     );
-    // only patterns with opinions leave out pairs in which nothing happened
+    // Only protocols that form their own opinions omit the pairs in which nothing happened.
     if (i < 0) return opinion === (counts ? 'trust' : 'suspect');
-    // a peer that is only suspected is not trusted any more, but that need not count as a detection
+    // Any suspicion ends trust, but a protocol may require a later state, such as dead, to count as a
+    // detection.
     const timeline = opinionTimeline(opinions[i]![0]!, until, opinion === 'trust' ? 'suspect' : counts);
     return timeline.spans(opinion === 'trust' ? 'suspect' : 'trust', from, until).length === 0;
   };

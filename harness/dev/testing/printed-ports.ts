@@ -1,4 +1,4 @@
-/** Waits for what a process prints, such as the port that the system gave it. */
+/** Waits for a process to print the port that the operating system assigned to it. */
 import type { Readable } from 'node:stream';
 import { expect } from 'vitest';
 
@@ -14,7 +14,7 @@ export async function printedPort(stream: Readable, pattern: RegExp): Promise<nu
   return Number(pattern.exec(text)![1]);
 }
 
-/** The ports of `flatline watch --udp 0 --metrics 0`. */
+/** Resolves with the ports that `flatline watch --udp 0 --metrics 0` prints. */
 export async function watchPorts(stderr: Readable): Promise<{ udp: number; metrics: number }> {
   const [udp, metrics] = await Promise.all([
     printedPort(stderr, /udp 127\.0\.0\.1:(\d+)\D/),

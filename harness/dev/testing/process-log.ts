@@ -1,4 +1,7 @@
-/** Makes the processes of a live run log their own start, so that a test also knows those that ended before it could list them. */
+/**
+ * Makes each process of a live run log its own start, so that a test also sees processes that exited before
+ * it could list them.
+ */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -9,12 +12,12 @@ import { temporaryFolder } from './projects.ts';
 interface LoggedProcess {
   readonly pid: number;
   readonly command: string;
-  /** The inode of its standard error; absent for Toxiproxy. */
+  /** The inode of the process's stderr. Absent for Toxiproxy. */
   readonly stderr?: number;
 }
 
 interface ProcessLog {
-  /** For `flatline`, whose children inherit it. */
+  /** Environment variables to pass to flatline, whose child processes inherit them. */
   readonly env: Record<string, string>;
   processes(): LoggedProcess[];
 }

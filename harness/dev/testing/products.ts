@@ -1,4 +1,4 @@
-/** Real products, each with one crash: gossip, Raft, a replica set and clusters in Java. */
+/** Defines a crash test for real systems, covering gossip, Raft, a replica set and Java clusters. */
 import { expect, test } from 'vitest';
 import type { Failover } from '../../base/result.ts';
 import { messageOf } from '../../base/util/errors.ts';
@@ -12,8 +12,11 @@ import { productTrials, recordedSuspicions } from './suspicions.ts';
 
 const problem = (await sandboxProblem())?.message;
 
-/** Why it cannot be started here; undefined if it can. The first time, this installs it. */
-const obstacleTo = async (name: string): Promise<string | undefined> =>
+/**
+ * Returns why a system cannot be started on this machine, or undefined if it can. Installs the system on
+ * first use.
+ */
+const findSkipReason = async (name: string): Promise<string | undefined> =>
   problem ??
   (await provisionPrograms(wantedBy(systems[name]!), () => undefined).then(
     () => undefined,
@@ -24,8 +27,8 @@ export function testProducts(names: readonly string[]): void {
   test.for(names)(
     '%s notices a machine that falls silent, about when its model says',
     async (name, { skip }) => {
-      const obstacle = await obstacleTo(name);
-      skip(obstacle !== undefined, obstacle);
+      const skipReason = await findSkipReason(name);
+      skip(skipReason !== undefined, skipReason);
       const { json, folder } = await run({
         system: name,
         out: temporaryFolder(),
@@ -38,22 +41,23 @@ export function testProducts(names: readonly string[]): void {
         },
       });
       const { rows, invalid } = json.scenarios[0]!;
-      const [product, model] = rows;
+      const [system, model] = rows;
       expect(invalid).toEqual([]);
       const trials = productTrials(folder!);
-      const [{ at, node, noticed }] = product!.failovers as [Failover];
+      const [{ at, node, noticed }] = system!.failovers as [Failover];
       const suspicions = recordedSuspicions(trials[0]!).filter(
         ({ peer, from }) => peer === node && from > at,
       );
       expect(noticed).toBeCloseTo(Math.min(...suspicions.map(({ from }) => from - at)), 2);
-      const { crashes, typical } = product!.figures;
+      const { crashes, typical } = system!.figures;
       expect(crashes).toBe(preciseCrashes(trials));
-      // a discarded crash has no detection time, but members have noticed it all the same
+      // A discarded crash has no detection time, but the nodes still detected it.
       const detection = crashes > 0 ? typical : noticed;
-      // product and model each draw their timeouts at random, as in Raft from one to two election timeouts
+      // The system and its model each draw random timeouts, as Raft does between one and two election
+      // timeouts.
       expect(detection).toBeGreaterThan(0.4 * model!.figures.typical!);
       expect(detection).toBeLessThan(3 * model!.figures.typical!);
-      if (systems[name]!.run!.client) expect(product!.figures.writes!.failed.length).toBeGreaterThan(0);
+      if (systems[name]!.run!.client) expect(system!.figures.writes!.failed.length).toBeGreaterThan(0);
     },
   );
 }

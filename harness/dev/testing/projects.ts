@@ -1,4 +1,6 @@
-/** Creates a folder with scenarios and a configuration, and runs it in this process. */
+/**
+ * Test helpers that create a project directory with scenarios and a config file, and run it in this process.
+ */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -15,7 +17,7 @@ import { runPlanned } from '../../run/run.ts';
 import type { Overrides } from '../../run/scenario/overrides.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
 
-/** Two senders for six seconds, four of them scored, with a crash and some loss. */
+/** A six-second scenario with two senders, a crash and some loss. The last four seconds are scored. */
 export const small: ScenarioInput = {
   description: 'a test of projects',
   topology: { shape: 'star', senders: 2 },
@@ -34,11 +36,12 @@ export const small: ScenarioInput = {
   ],
 };
 
+/** Writes files by relative path. Content that is not a string is written as JSON. */
 export function write(folder: string, files: Readonly<Record<string, unknown>>): void {
   for (const [name, content] of Object.entries(files)) {
     const path = join(folder, name);
     mkdirSync(dirname(path), { recursive: true });
-    // JSON is YAML
+    // JSON is valid YAML.
     writeFileSync(path, typeof content === 'string' ? content : JSON.stringify(content));
   }
 }
@@ -47,7 +50,10 @@ export function writeConfig(folder: string, config: ConfigInput, name = 'flatlin
   write(folder, { [name]: `export default ${JSON.stringify(config, null, 2)};\n` });
 }
 
-/** Two projects, and the scenarios a.yaml and b.yaml in scenarios/. */
+/**
+ * Creates a temporary directory with a config file of two projects, and scenarios/a.yaml and
+ * scenarios/b.yaml.
+ */
 export function folderWith(config: ConfigInput = {}): string {
   const folder = temporaryFolder();
   write(folder, { 'scenarios/b.yaml': small, 'scenarios/a.yaml': small });
@@ -65,7 +71,7 @@ export function read(folder: string, named?: string): Promise<Config | undefined
   return findConfig(named, folder);
 }
 
-/** Selects and plans scenarios like the command line. */
+/** Selects and plans scenarios as the command line does. */
 export async function prepared(
   folder: string,
   { wanted = {}, flags = {} }: { wanted?: Partial<WantedScenarios>; flags?: Overrides } = {},
@@ -73,7 +79,7 @@ export async function prepared(
   return (await selectedIn(folder, { wanted, flags })).scenarios;
 }
 
-/** Includes recorded traces. */
+/** Returns the planned scenarios and the recorded traces that the command line would select. */
 export async function selectedIn(
   folder: string,
   { wanted = {}, flags = {} }: { wanted?: Partial<WantedScenarios>; flags?: Overrides } = {},
@@ -88,12 +94,12 @@ export async function completed(
   shard?: Shard,
   recorded: Selected['traces'] = [],
 ): Promise<RunOutcome> {
-  const all = { scenarios, traces: recorded };
-  const own = shard ? shardOf(all, shard) : all;
+  const selection = { scenarios, traces: recorded };
+  const shardSelection = shard ? shardOf(selection, shard) : selection;
   const outcome = await runPlanned({
-    // starting a thread takes longer than such a short trial
-    scenarios: own.scenarios.map((one) => ({ ...one, jobs: 1 })),
-    traces: own.traces.map((one) => ({ ...one, jobs: 1 })),
+    // Use a single job, because starting a thread takes longer than such a short trial.
+    scenarios: shardSelection.scenarios.map((scenario) => ({ ...scenario, jobs: 1 })),
+    traces: shardSelection.traces.map((trace) => ({ ...trace, jobs: 1 })),
     shard,
     inconclusive: 'warn',
     out,
@@ -104,7 +110,7 @@ export async function completed(
   return outcome;
 }
 
-/** Deleted when the test ends. */
+/** Creates a temporary directory that is deleted when the test ends. */
 export function temporaryFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'flatline-test-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));

@@ -1,4 +1,7 @@
-/** Prometheus and its tool promtool, for long tests: those of this machine, or Debian's package, unpacked into flatline's cache. */
+/**
+ * Provides Prometheus and promtool for long tests: either the installed programs, or Debian's package
+ * unpacked into flatline's cache.
+ */
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
@@ -6,10 +9,13 @@ import { onTestFinished } from 'vitest';
 import { cacheFolder } from '../../base/util/host.ts';
 import { printedPort } from './printed-ports.ts';
 
-/** Undefined where neither exists. The first time, this downloads 19 MB. */
+/**
+ * Returns the paths of both programs, or undefined if they are neither installed nor downloadable. The first
+ * call may download 19 MB.
+ */
 export async function findPrometheus(): Promise<{ prometheus: string; promtool: string } | undefined> {
-  const own = await execa('sh', ['-c', 'command -v prometheus promtool'], { reject: false });
-  if (own.exitCode === 0) return { prometheus: 'prometheus', promtool: 'promtool' };
+  const lookup = await execa('sh', ['-c', 'command -v prometheus promtool'], { reject: false });
+  if (lookup.exitCode === 0) return { prometheus: 'prometheus', promtool: 'promtool' };
   const folder = cacheFolder('prometheus');
   if (!existsSync(folder) && !(await unpack(folder))) return undefined;
   const bin = join(folder, 'usr', 'bin');
@@ -17,20 +23,20 @@ export async function findPrometheus(): Promise<{ prometheus: string; promtool: 
 }
 
 /**
- * Starts Prometheus until the test ends, and returns its port when it is ready.
- * @param cwd has `prometheus.yml`
+ * Starts Prometheus for the current test, and returns its port once it is ready.
+ * @param cwd a directory that contains `prometheus.yml`
  */
 export async function startPrometheus(
   program: string,
   cwd: string,
   flags: readonly string[] = [],
 ): Promise<number> {
-  const own = [
+  const defaultFlags = [
     '--config.file=prometheus.yml',
     '--storage.tsdb.path=data',
     '--web.listen-address=127.0.0.1:0',
   ];
-  const server = execa(program, [...own, ...flags], { cwd, reject: false });
+  const server = execa(program, [...defaultFlags, ...flags], { cwd, reject: false });
   onTestFinished(async () => {
     server.kill('SIGKILL');
     await server;
@@ -41,7 +47,7 @@ export async function startPrometheus(
   );
 }
 
-/** Needs no root. */
+/** Downloads and unpacks Debian's package without root privileges. Returns whether that succeeded. */
 async function unpack(folder: string): Promise<boolean> {
   mkdirSync(dirname(folder), { recursive: true });
   const part = mkdtempSync(`${folder}-`);

@@ -1,4 +1,4 @@
-/** Starts recorders and senders as processes. */
+/** Starts `flatline trace record` and `flatline trace send` as child processes. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
@@ -9,7 +9,7 @@ import { temporaryFolder } from './projects.ts';
 
 export const INTERVAL = ['--interval', '50ms'];
 
-/** Listens on free ports. */
+/** Starts a recorder on free UDP and TCP ports, and resolves once it is listening. */
 export async function recorder(...args: string[]) {
   const cwd = temporaryFolder();
   const run = spawnFlatline(
@@ -19,13 +19,13 @@ export async function recorder(...args: string[]) {
     },
   );
   onTestFinished(() => void run.kill('SIGKILL'));
-  let said = '';
+  let stderr = '';
   run.stderr!.on('data', (chunk: Buffer) => {
-    said += String(chunk);
+    stderr += String(chunk);
   });
-  await expect.poll(() => said, { timeout: 30_000 }).toMatch(/listening on .*\n/);
+  await expect.poll(() => stderr, { timeout: 30_000 }).toMatch(/listening on .*\n/);
   const [udp, tcp] = ['udp', 'tcp'].map((kind) =>
-    Number(new RegExp(`${kind} 127.0.0.1:(\\d+)`).exec(said)![1]),
+    Number(new RegExp(`${kind} 127.0.0.1:(\\d+)`).exec(stderr)![1]),
   );
   const path = join(cwd, 'a.fltrace');
   return {
@@ -34,8 +34,8 @@ export async function recorder(...args: string[]) {
     path,
     udp: udp!,
     tcp: tcp!,
-    said: () => said,
-    until: (what: RegExp) => expect.poll(() => said, { timeout: 30_000, interval: 20 }).toMatch(what),
+    said: () => stderr,
+    until: (what: RegExp) => expect.poll(() => stderr, { timeout: 30_000, interval: 20 }).toMatch(what),
     observation: (peer: string) => observationsIn(readTrace(path)).find(({ link }) => link.from === peer)!,
   };
 }
@@ -46,7 +46,7 @@ export function send(port: number, ...args: string[]) {
   return run;
 }
 
-/** Number of heartbeats from a peer in an unfinished recording. */
+/** Counts the heartbeats from a peer in a trace that is still being recorded. */
 export function heardSoFar(path: string, peer: string): number {
   if (!existsSync(`${path}.part`)) return 0;
   const observation = observationsIn(readTrace(`${path}.part`)).find(({ link }) => link.from === peer);

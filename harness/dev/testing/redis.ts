@@ -1,4 +1,7 @@
-/** A Redis server on a port of its own, for long tests: the one of this machine, or the one that flatline installs for Redis Sentinel. */
+/**
+ * Runs private Redis servers for long tests, using the installed Redis or the copy that flatline installs for
+ * Redis Sentinel.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,27 +15,30 @@ import { provisionPrograms, wantedBy } from '../../run/cluster/real/install.ts';
 
 export interface RedisServer {
   readonly address: string;
-  /** Answers of `redis-cli`. */
+  /** Runs a command with `redis-cli`, and returns its output. */
   ask(...command: string[]): Promise<string>;
-  /** Loses everything, as it saves nothing. */
+  /** Stops the server. All data is lost, because persistence is off. */
   stop(): Promise<void>;
   start(): Promise<void>;
 }
 
 export const PASSWORD = 'a b:c@d/é';
 
-/** Undefined where there is no Redis and none can be installed, which it says. */
+/**
+ * Returns the path of redis-server. Prints a note and returns undefined if Redis is missing and cannot be
+ * installed.
+ */
 export async function findRedis(): Promise<string | undefined> {
-  const found = await provisionPrograms(wantedBy(systems['redis-sentinel']!), () => undefined).catch(
+  const programs = await provisionPrograms(wantedBy(systems['redis-sentinel']!), () => undefined).catch(
     () => undefined,
   );
-  if (!found) process.stderr.write('Skipped: workers, because there is no Redis\n');
-  return found && join(found[0]!.folder, 'redis-server');
+  if (!programs) process.stderr.write('Skipped: workers, because there is no Redis\n');
+  return programs && join(programs[0]!.folder, 'redis-server');
 }
 
 /**
- * @param use ends before the server does
- * @param settings flags of the server
+ * Starts a Redis server, calls `use`, and then stops the server.
+ * @param settings extra command-line flags for the server
  */
 export async function withRedis(
   program: string,
@@ -71,8 +77,8 @@ export async function withRedis(
 }
 
 /**
- * Nodes in cluster mode. The last one has the keys of flatline, and the first one all others, unless it is the only one. Those in between
- * have no slots.
+ * Runs `use` with a Redis Cluster of `count` nodes. The last node owns the slot of flatline's keys, the first
+ * node owns all other slots, and any nodes in between own none.
  */
 export async function withRedisCluster(
   program: string,
@@ -90,7 +96,7 @@ export async function withRedisCluster(
         await nodes[0]?.ask('CLUSTER', 'MEET', '127.0.0.1', new URL(node.address).port, bus);
         nodes.push(node);
         if (nodes.length < count) return startNext();
-        await giveSlots(nodes);
+        await assignSlots(nodes);
         await use(nodes);
       },
       settings,
@@ -102,7 +108,7 @@ export async function withRedisCluster(
 
 const LAST_SLOT = 16383;
 
-async function giveSlots(nodes: readonly RedisServer[]): Promise<void> {
+async function assignSlots(nodes: readonly RedisServer[]): Promise<void> {
   const first = nodes[0]!;
   const last = nodes.at(-1)!;
   const slot = Number(await first.ask('CLUSTER', 'KEYSLOT', keys.prefix));
@@ -112,7 +118,7 @@ async function giveSlots(nodes: readonly RedisServer[]): Promise<void> {
     await expect.poll(() => ask('CLUSTER', 'INFO'), { timeout: 60_000 }).toContain('cluster_state:ok');
 }
 
-/** Makes runs believe that there is such a worker. */
+/** Registers a worker in Redis without starting it, so that runs believe it exists. */
 export async function pretendWorker(
   { ask }: RedisServer,
   worker: WorkerInfo,
@@ -123,18 +129,18 @@ export async function pretendWorker(
   await ask('EXPIRE', where.workers, '600');
 }
 
-/** Resolves when a program has printed this. */
+/** Resolves when the stream has printed `text`, and rejects if the stream closes first. */
 export function printed(stream: Readable, text: string): Promise<void> {
-  let all = '';
+  let output = '';
   return new Promise((resolve, reject) => {
     const read = (chunk: Buffer): void => {
-      all += String(chunk);
-      if (!all.includes(text)) return;
+      output += String(chunk);
+      if (!output.includes(text)) return;
       stream.off('data', read);
       resolve();
     };
     stream.on('data', read);
-    stream.once('close', () => reject(new Error(`it ended without "${text}":\n${all}`)));
+    stream.once('close', () => reject(new Error(`it ended without "${text}":\n${output}`)));
   });
 }
 

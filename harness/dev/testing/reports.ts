@@ -2,7 +2,7 @@ import type { RenderOptions, Reporter } from '../../../reports/define.ts';
 import { findReporters, type ReporterName } from '../../../reports/index.ts';
 import type { Report } from '../../../reports/model.ts';
 
-/** A report in some formats, as text by file name. */
+/** Renders a report with the given reporters, and returns the text of each output file by name. */
 export async function rendered(
   report: Report,
   names: readonly (ReporterName | Reporter)[],
@@ -10,12 +10,12 @@ export async function rendered(
 ): Promise<Record<string, string>> {
   const files: Record<string, string> = {};
   for (const reporter of await findReporters(names)) {
-    const made = await reporter.render(report, {
+    const reporterFiles = await reporter.render(report, {
       color: false,
       width: Number.POSITIVE_INFINITY,
       ...options,
     });
-    Object.assign(files, made);
+    Object.assign(files, reporterFiles);
   }
   return files;
 }

@@ -1,4 +1,4 @@
-/** A small result with everything in it, and one with checks of every verdict. */
+/** Result fixtures: a small result with every kind of data, and a variant with checks of every verdict. */
 import type { Ms } from '../../base/model.ts';
 import {
   type Check,
@@ -150,11 +150,11 @@ function row(detector: string, title: string, timeout: string, hasFalsePositives
       { phase: 'calm', metrics: { false_positives: { value: 0 } } },
       { phase: 'crashes', metrics: { detection_time_p50: { value: 210, n: 12 } } },
     ],
-    metrics: metricsWith(hasFalsePositives),
+    metrics: buildMetrics(hasFalsePositives),
   });
 }
 
-function metricsWith(hasFalsePositives: boolean): Row['metrics'] {
+function buildMetrics(hasFalsePositives: boolean): Row['metrics'] {
   return allMetrics({
     detection_time_p50: { value: 210, low: 205, high: 290, n: 12, views: 24 },
     detection_time_p90: {
@@ -188,8 +188,9 @@ function metricsWith(hasFalsePositives: boolean): Row['metrics'] {
 }
 
 /**
- * The row after other crashes.
- * @param crashes for each, how long its observers took to notice it, ms; null if one did not
+ * Returns a copy of a row with its crashes replaced.
+ * @param crashes for each crash, each observer's detection time in ms, or null if the observer missed the
+ * crash
  */
 export function withCrashes(row: Row, crashes: readonly (readonly (Ms | null)[])[]): Row {
   const views = crashes.map((times, i) =>
@@ -201,7 +202,7 @@ export function withCrashes(row: Row, crashes: readonly (readonly (Ms | null)[])
     }),
   );
   const tally = new CrashTally();
-  for (const one of views) tally.add(one);
+  for (const outcomes of views) tally.add(outcomes);
   const seen = tally.crashes();
   const metrics = {
     ...row.metrics,
@@ -224,8 +225,8 @@ export function withCrashes(row: Row, crashes: readonly (readonly (Ms | null)[])
   return withFigures({ ...row, metrics, trials }, seen);
 }
 
-function allMetrics(given: Record<string, Estimate>): Record<string, Estimate> {
-  return Object.fromEntries(detectorMetrics.map(({ id }) => [id, given[id] ?? { value: null }]));
+function allMetrics(values: Record<string, Estimate>): Record<string, Estimate> {
+  return Object.fromEntries(detectorMetrics.map(({ id }) => [id, values[id] ?? { value: null }]));
 }
 
 const invalid = result.scenarios[0]!;
@@ -309,5 +310,5 @@ const incident: Incident = {
   })),
 };
 
-/** The longest false positive of a row. */
+/** A fixture for the longest false positive of a row. */
 export const mistake: NonNullable<Row['longest']> = { trial: 1, lasted: 200, incident };

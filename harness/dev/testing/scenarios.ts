@@ -1,4 +1,7 @@
-/** Creates small scenarios, random scenarios, and lists the problems of invalid ones. */
+/**
+ * Test helpers that build small scenarios, generate random scenarios, and list the problems of invalid
+ * scenarios.
+ */
 import { writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { fc, test as prop } from '@fast-check/vitest';
@@ -11,9 +14,9 @@ import { planTrials } from '../../run/scenario/plan.ts';
 import { type FaultInput, type ScenarioInput, scenarioSchema } from '../../run/scenario/schema.ts';
 import { temporaryFolder } from './projects.ts';
 
-type Given = Partial<ScenarioInput>;
+type ScenarioOverrides = Partial<ScenarioInput>;
 
-const plain: ScenarioInput = {
+const BASE_SCENARIO: ScenarioInput = {
   description: 'a test',
   topology: { shape: 'star', senders: 3 },
   heartbeat: { interval: '100ms' },
@@ -21,30 +24,30 @@ const plain: ScenarioInput = {
   phases: [{ name: 'only', for: '10s' }],
 };
 
-export function scenario(given: Given = {}): Scenario {
-  return { ...scenarioSchema.parse({ ...plain, ...given }), name: 'test', file: 'test.yaml' };
+export function scenario(overrides: ScenarioOverrides = {}): Scenario {
+  return { ...scenarioSchema.parse({ ...BASE_SCENARIO, ...overrides }), name: 'test', file: 'test.yaml' };
 }
 
-export function planned(given: Given = {}, seed = 42, refuses: Refuses = () => undefined) {
-  const { problems, ...trials } = planTrials(scenario(given), seed, refuses);
+export function planned(overrides: ScenarioOverrides = {}, seed = 42, refuses: Refuses = () => undefined) {
+  const { problems, ...trials } = planTrials(scenario(overrides), seed, refuses);
   return { plans: plansOf(trials), problems };
 }
 
-/** The plan of the first trial of a scenario without problems. */
-export function plan(given: Given = {}, seed = 42) {
-  const { plans, problems } = planned(given, seed);
+/** Returns the plan of a scenario's first trial. Throws if the scenario has problems. */
+export function plan(overrides: ScenarioOverrides = {}, seed = 42) {
+  const { plans, problems } = planned(overrides, seed);
   if (problems.length > 0) throw new Error(JSON.stringify(problems));
   return plans[0]!;
 }
 
-// Random simulated scenarios, with any combination of faults.
+// Arbitraries for random simulated scenarios with any combination of faults.
 
 const ms = (min: number, max: number) =>
   fc.integer({ min: min / 10, max: max / 10 }).map((tens) => `${10 * tens}ms`);
 const once = fc.record({ at: ms(0, 2000), for: ms(50, 1500) });
 const anyLinks = fc.constantFrom({ from: 'all', to: 'all' }, { from: 'n1', to: 'all' });
 const anyNode = fc.constantFrom({ node: 'n1' }, { node: 'n2' }, { node: 'observers' }, { node: 'all' });
-const anyCut = fc.constantFrom('drop', 'hold', 'refuse');
+const anyPartitionKind = fc.constantFrom('drop', 'hold', 'refuse');
 const anyDistribution = fc.constantFrom('exponential:mean=40ms', 'pareto:scale=5ms,shape=1.1', '120ms');
 
 const faultOn = (place: fc.Arbitrary<object>, params: fc.Arbitrary<object>): fc.Arbitrary<FaultInput> =>
@@ -54,10 +57,10 @@ const onNode = (params: fc.Arbitrary<object>): fc.Arbitrary<FaultInput> => fault
 
 const latency = fc
   .tuple(fc.integer({ min: 10, max: 300 }), fc.integer({ min: 0, max: 100 }))
-  .map(([delay, share]) => ({
+  .map(([delay, jitterPercent]) => ({
     fault: 'latency',
     delay: `${delay}ms`,
-    jitter: `${Math.floor((delay * share) / 100)}ms`,
+    jitter: `${Math.floor((delay * jitterPercent) / 100)}ms`,
   }));
 
 const anyFault: fc.Arbitrary<FaultInput> = fc.oneof(
@@ -67,8 +70,10 @@ const anyFault: fc.Arbitrary<FaultInput> = fc.oneof(
   onLinks(fc.record({ fault: fc.constant('spike'), peak: ms(10, 900) })),
   onLinks(fc.constantFrom('5%', '30%', '100%').map((rate) => ({ fault: 'loss', rate }))),
   onLinks(fc.record({ fault: fc.constant('burst-loss'), good: ms(20, 900), bad: ms(10, 500) })),
-  onLinks(fc.record({ fault: fc.constant('partition'), kind: anyCut })),
-  onLinks(fc.record({ fault: fc.constant('flapping'), kind: anyCut, down: ms(20, 400), up: ms(20, 400) })),
+  onLinks(fc.record({ fault: fc.constant('partition'), kind: anyPartitionKind })),
+  onLinks(
+    fc.record({ fault: fc.constant('flapping'), kind: anyPartitionKind, down: ms(20, 400), up: ms(20, 400) }),
+  ),
   onLinks(fc.constant({ fault: 'reset' })),
   onLinks(
     fc.constantFrom(1, 2, 20).map((kilobytesPerSecond) => ({ fault: 'bandwidth', kilobytesPerSecond })),
@@ -109,7 +114,7 @@ const anyVirtual: fc.Arbitrary<NonNullable<ScenarioInput['simulated']>> = fc.rec
   restart: fc.constantFrom('0ms', '0ms', '300ms', 'exponential:mean=500ms'),
 });
 
-/** Six seconds; the first has no faults. */
+/** Generates six-second scenarios with random faults, none of them in the one-second warm-up. */
 export function anyScenario(...intervals: string[]): fc.Arbitrary<Partial<ScenarioInput>> {
   return fc
     .record({
@@ -122,17 +127,20 @@ export function anyScenario(...intervals: string[]): fc.Arbitrary<Partial<Scenar
       simulated: anyVirtual,
       faults: anyFaults,
     })
-    .map(({ interval, transport, faults, ...given }) => ({
-      ...given,
+    .map(({ interval, transport, faults, ...overrides }) => ({
+      ...overrides,
       heartbeat: { interval, transport },
       warmup: '1s',
       phases: [{ name: 'any', for: '5s', faults }],
     }));
 }
 
-// Problems of invalid scenarios.
+// Helpers for tests of invalid scenarios.
 
-/** Per problem: its line, the text at its place in «», and the message. */
+/**
+ * Loads an invalid scenario, and returns each problem as its line number, the offending text in «», and the
+ * message.
+ */
 export async function said(text: string, extension = 'yaml', folder = temporaryFolder()): Promise<string[]> {
   const path = join(folder, `case-${Math.abs(hash(text))}.${extension}`);
   writeFileSync(path, text);
@@ -172,9 +180,9 @@ export const withFault = (fault: string): string => `${head}phases:
       - ${fault}
 `;
 
-// Property tests use the same cases every time. Set FUZZ_SEED to `random` or a number to try others.
+// Property tests use a fixed seed by default. Set FUZZ_SEED to `random` or to a number to try other cases.
 
-const wanted = process.env['FUZZ_SEED'];
-fc.configureGlobal({ seed: wanted === 'random' ? Date.now() : Number(wanted ?? 42) });
+const fuzzSeed = process.env['FUZZ_SEED'];
+fc.configureGlobal({ seed: fuzzSeed === 'random' ? Date.now() : Number(fuzzSeed ?? 42) });
 
 export { fc, prop };

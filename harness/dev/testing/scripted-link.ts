@@ -12,7 +12,10 @@ interface HeartbeatOptions {
 
 const MAX_EVENTS = 1000;
 
-/** Each step first advances virtual time. Heartbeats are identified by their send time. */
+/**
+ * Wraps a simulated link for step-by-step tests. Each step first advances virtual time to `at`. Heartbeats
+ * are identified by their send time.
+ */
 export class ScriptedLink {
   readonly link: SimulatedLink;
   readonly lost: Ms[] = [];

@@ -1,6 +1,7 @@
 /**
- * Node writes its compile cache on exit, and a worker of unit tests lives for all of them. Writing it after each
- * file lets the threads and processes that later tests start reuse the compiled code, also in a fresh clone.
+ * Flushes Node's compile cache after each test file, so that threads and processes started by later tests
+ * reuse the compiled code, even in a fresh clone. By default Node writes the cache only on exit, and a Vitest
+ * worker lives until all unit tests are done.
  */
 import { flushCompileCache } from 'node:module';
 import { afterAll } from 'vitest';

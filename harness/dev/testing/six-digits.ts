@@ -1,12 +1,15 @@
-/** Compares computed figures with reference values that were written down with six significant digits. */
+/** Compares computed values with reference values that have six significant digits. */
 import { expect } from 'vitest';
 
 const RELATIVE_TOLERANCE = 1e-5;
 
-/** A copy of `expected` for `toEqual` or `toMatchObject`, in which each number other than 0 matches to about six digits. */
+/**
+ * Returns a copy of `expected` for `toEqual` or `toMatchObject`, in which each non-zero number matches to
+ * about six digits.
+ */
 export function sixDigits<T>(expected: T): T {
   if (typeof expected === 'number' && expected !== 0) {
-    // closeTo allows half of 10^-decimals
+    // `closeTo` allows a difference of half of 10^-decimals.
     const decimals = -Math.log10(2 * RELATIVE_TOLERANCE * Math.abs(expected));
     return expect.closeTo(expected, decimals) as T;
   }

@@ -1,4 +1,7 @@
-/** Finds the libraries that flatline's source needs without the code of the build, so that a test can compare the two. */
+/**
+ * Finds the libraries that flatline's source needs, independently of the build script, so that a test can
+ * cross-check the build.
+ */
 import { globSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { rolldown } from 'rolldown';

@@ -1,6 +1,6 @@
 /**
- * The suspicions that live observers recorded. A hiccup of the machine adds false positives, so live tests compare metrics with these
- * instead of with a constant.
+ * Reads the suspicions that live observers recorded. A scheduling hiccup can add false positives, so live
+ * tests compare metrics with the recorded suspicions instead of with constants.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -17,25 +17,28 @@ interface RecordedSuspicion extends Span {
   readonly lastSentAt: Ms;
 }
 
-/** @param folder of a run */
-function recordedTrials(folder: string, scenario: string): RecordedTrial[] {
+/** Reads the trials of one scenario from a run's directory. */
+function readTrials(folder: string, scenario: string): RecordedTrial[] {
   return [...new ScenarioTrace(traceFile(folder, scenario)).trials()];
 }
 
-/** The trials in which a real system ran, without those of its model. @param folder of a run with one scenario */
+/**
+ * Reads the trials in which a real system ran, without those of its model.
+ * @param folder the directory of a run with a single scenario
+ */
 export function productTrials(folder: string): RecordedTrial[] {
   const { scenarios } = JSON.parse(readFileSync(join(folder, 'result.json'), 'utf8')) as Result;
-  return recordedTrials(folder, scenarios[0]!.id).filter(({ product }) => product !== undefined);
+  return readTrials(folder, scenarios[0]!.id).filter(({ product }) => product !== undefined);
 }
 
-/** The only trial of `flatline run long.yaml -o out`. */
+/** Reads the only trial of `flatline run long.yaml -o out`. */
 export function trialIn(cwd: string): RecordedTrial {
-  return recordedTrials(join(cwd, 'out', 'latest'), 'long')[0]!;
+  return readTrials(join(cwd, 'out', 'latest'), 'long')[0]!;
 }
 
 /**
- * Those that began after the warm-up. In a trial without crashes, each is a false positive.
- * @param candidate index of the detector
+ * Returns the suspicions that began after the warm-up. In a trial without crashes, each is a false positive.
+ * @param candidate the index of the detector
  */
 export function recordedSuspicions(trial: RecordedTrial, candidate = 0): RecordedSuspicion[] {
   const { end } = trial.end;
@@ -53,7 +56,7 @@ export function recordedSuspicions(trial: RecordedTrial, candidate = 0): Recorde
   );
 }
 
-/** Those whose preceding silence overlaps a fault. */
+/** Returns the suspicions whose preceding silence overlaps the fault. */
 export function causedBy(fault: Span, suspicions: readonly RecordedSuspicion[]): RecordedSuspicion[] {
   return suspicions.filter(({ from, lastSentAt }) => lastSentAt <= fault.until && from >= fault.from);
 }

@@ -1,4 +1,4 @@
-/** Creates small traces, and finds recorded ones. */
+/** Test helpers that build small traces, and locate recorded traces outside the repository. */
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { linkName, type Ms } from '../../base/model.ts';
@@ -15,7 +15,7 @@ import {
 import { isRecorded } from '../../trace/trial.ts';
 import { TraceWriter } from '../../trace/write.ts';
 
-/** Lost if it has no arrival `at`. */
+/** A heartbeat in a test trace. A heartbeat without an arrival time `at` was lost. */
 export interface SentHeartbeat {
   readonly seq: number;
   readonly sentAt: Ms;
@@ -31,10 +31,13 @@ export const ABOUT: About = {
   origin: 'made by a test',
 };
 
-/** Heartbeats arrive in the order of `beats`. Ends with the last arrival. */
+/**
+ * Builds an observation whose heartbeats arrive in the order of `beats`. The observation ends at the last
+ * arrival.
+ */
 export function observationOf(
   beats: readonly SentHeartbeat[],
-  given: Partial<Observation> = {},
+  overrides: Partial<Observation> = {},
 ): Observation {
   const heard = beats.filter((beat) => beat.at !== undefined);
   const lost = beats.filter((beat) => beat.at === undefined);
@@ -53,11 +56,11 @@ export function observationOf(
     lost: { seq: ints(lost.map(({ seq }) => seq)), sentAt: floats(lost.map(({ sentAt }) => sentAt)) },
     stalls: [],
     opinions: [],
-    ...given,
+    ...overrides,
   };
 }
 
-/** A recording from elsewhere, with one trial. */
+/** Builds a trace with one trial, like a trace recorded outside a flatline run. */
 export function traceOf(
   observations: readonly Observation[],
   {
@@ -87,7 +90,7 @@ export function writeTrace(path: string, { about, run, trials }: Omit<Trace, 'un
   }
 }
 
-/** Heartbeat by heartbeat, as recordings from elsewhere are written. */
+/** Writes a trial one heartbeat at a time, the way traces from outside a run are written. */
 function writeRows(writer: TraceWriter, { observations, truth, marks }: Trial): void {
   for (const { link, from, until, heard, lost, stalls } of observations) {
     const observation = writer.startObservation(link, from);
@@ -99,7 +102,7 @@ function writeRows(writer: TraceWriter, { observations, truth, marks }: Trial): 
   writer.events({ truth, marks });
 }
 
-/** Heartbeats at a fixed interval. A delay of null means lost. */
+/** Builds heartbeats sent at a fixed interval. A heartbeat is lost if `delay` returns null for it. */
 export function steady(
   count: number,
   interval: Ms,
@@ -112,7 +115,7 @@ export function steady(
   });
 }
 
-/** Plain values, for comparisons. */
+/** Converts an observation's typed arrays to plain objects, for equality assertions. */
 export function plain({ link, from, until, heard, lost, stalls }: Observation) {
   return {
     link: linkName(link),
@@ -141,7 +144,7 @@ function ints(values: readonly number[]): Uint32Array {
   return column;
 }
 
-/** Heartbeats with 2 % loss, rare outages and up to 20 ms of jitter, in whole milliseconds. */
+/** Generates a trace with 2% loss, rare outages and up to 20 ms of jitter, in whole milliseconds. */
 export function smallTrace(count: number, seed = 7, about: Partial<About> = {}): Trace {
   const { interval } = { ...ABOUT, ...about };
   const random = new Rng(seed, 'small trace');
@@ -159,7 +162,10 @@ export function smallTrace(count: number, seed = 7, about: Partial<About> = {}):
   return traceOf([observationOf(beats, { link })], { about: { name: 'small', seed, ...about } });
 }
 
-/** Path of a recorded trace that is not in the repository; undefined if it does not exist here. Tests then skip. */
+/**
+ * Returns the path of a recorded trace that is kept outside the repository, or undefined if it is missing, in
+ * which case tests skip.
+ */
 export function sharedTrace(path: string): string | undefined {
   const folder = process.env['FLATLINE_SHARED_TRACES'] ?? resolve(packageRoot(), '..', 'shared', 'traces');
   const file = join(folder, path);

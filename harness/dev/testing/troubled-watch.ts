@@ -1,4 +1,7 @@
-/** Drives the real watch, with the chores of its command, through random trouble of its peers and of itself. */
+/**
+ * Drives a real watch session, including the periodic work of `flatline watch`, through random faults of its
+ * peers and of the watch itself.
+ */
 import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import type { Ms } from '../../base/model.ts';
 import { Rng } from '../../base/stats/random.ts';
@@ -8,15 +11,15 @@ import { earlierWatch } from '../../judge/watch/recall.ts';
 import { WatchSession } from '../../judge/watch/session.ts';
 import { settingsAround } from '../../judge/watch/settings.ts';
 
-type Trouble = 'stop' | 'kill' | 'pause' | 'clock' | 'no disk';
+type WatchFault = 'stop' | 'kill' | 'pause' | 'clock' | 'no disk';
 
-interface TroubledWatch {
+interface TroubledWatchOptions {
   readonly seed: number;
   readonly detector: string;
-  readonly troubles: readonly Trouble[];
+  readonly troubles: readonly WatchFault[];
   readonly peers?: number;
   readonly length?: Ms;
-  /** Mean time between two troubles. */
+  /** The mean time between two faults of the watch. */
   readonly calm?: Ms;
   readonly forget?: Ms;
 }
@@ -28,45 +31,51 @@ interface Arrival {
   readonly at: Ms;
 }
 
-const SECOND: Ms = 1000;
-const TICK: Ms = 250;
+const SECOND_MS: Ms = 1000;
+const TICK_MS: Ms = 250;
 export const MIDNIGHT = Date.UTC(2026, 11, 25);
 
-/** A heartbeat a second, with silences, crashes and restarts. In order. */
-function arrivals(random: Rng, peers: number, length: Ms): Arrival[] {
-  const all: Arrival[] = [];
+/**
+ * Generates one heartbeat per second for each peer, with silences, crashes and restarts, sorted by arrival
+ * time.
+ */
+function generateArrivals(random: Rng, peers: number, length: Ms): Arrival[] {
+  const generated: Arrival[] = [];
   for (let i = 0; i < peers; i++) {
     let seq = 0;
     let silent = 0;
-    for (let sentAt = SECOND * random.float(); sentAt < length; sentAt += SECOND, seq++) {
-      // a watch has its own word for silences of a new peer
-      const luck = silent > 0 || sentAt < 30 * SECOND ? 1 : random.float();
-      if (luck < 0.03) silent = 1 + Math.floor(8 * random.float());
-      else if (luck < 0.036) silent = Math.floor(90 * random.float());
-      if (luck < 0.004) seq = -silent;
+    for (let sentAt = SECOND_MS * random.float(); sentAt < length; sentAt += SECOND_MS, seq++) {
+      // No silence starts in the first 30 s, because a watch reports the silence of a new peer differently.
+      const roll = silent > 0 || sentAt < 30 * SECOND_MS ? 1 : random.float();
+      if (roll < 0.03) silent = 1 + Math.floor(8 * random.float());
+      else if (roll < 0.036) silent = Math.floor(90 * random.float());
+      if (roll < 0.004) seq = -silent;
       if (silent-- > 0) continue;
-      all.push({ peer: `db${i}`, seq, sentAt, at: sentAt + 40 * random.float() });
+      generated.push({ peer: `db${i}`, seq, sentAt, at: sentAt + 40 * random.float() });
     }
   }
-  return all.sort((a, b) => a.at - b.at);
+  return generated.sort((a, b) => a.at - b.at);
 }
 
-/** The run crosses midnight. Returns all that the watches have told, and the last one, which was stopped. */
-export async function troubledWatch(folder: string, how: TroubledWatch) {
+/**
+ * Runs a watch across midnight, restarting it after each stop or kill. Returns the events of all sessions,
+ * and the last session's stopped watch.
+ */
+export async function troubledWatch(folder: string, options: TroubledWatchOptions) {
   const {
     seed,
     detector,
     troubles,
     peers = 3,
-    length = 400 * SECOND,
-    calm = 40 * SECOND,
+    length = 400 * SECOND_MS,
+    calm = 40 * SECOND_MS,
     forget = DAY,
-  } = how;
+  } = options;
   const random = new Rng(seed, 'troubled watch');
-  const settings = await settingsAround(detector, SECOND);
-  const coming = arrivals(random, peers, length);
-  const told: WatchEvent[] = [];
-  /** Time 0 by the clock of the machine. */
+  const settings = await settingsAround(detector, SECOND_MS);
+  const pending = generateArrivals(random, peers, length);
+  const events: WatchEvent[] = [];
+  /** The wall-clock time that corresponds to time 0. */
   let date = MIDNIGHT - Math.round(length * random.float());
   let now = 0;
   let next = 0;
@@ -75,11 +84,11 @@ export async function troubledWatch(folder: string, how: TroubledWatch) {
     const ahead = date - earlier.startedAt;
     const time = (at: Ms): Ms => wholeMicroseconds(at + ahead);
     const limits = { keep: 30 * DAY, most: 1e9, forget };
-    const listeners = [{ event: (event: WatchEvent) => void told.push(event) }];
+    const listeners = [{ event: (event: WatchEvent) => void events.push(event) }];
     const session = new WatchSession(
       {
         settings,
-        interval: SECOND,
+        interval: SECOND_MS,
         setting: { detector },
         clock: 'own',
         origin: 0,
@@ -90,61 +99,61 @@ export async function troubledWatch(folder: string, how: TroubledWatch) {
       },
       time(now),
     );
-    now += TICK;
+    now += TICK_MS;
     session.listens(time(now));
-    while (next < coming.length && coming[next]!.at < now) next++;
+    while (next < pending.length && pending[next]!.at < now) next++;
     return { session, time };
   };
   let { session, time } = start();
   const hear = (notBefore: Ms): void => {
-    for (; next < coming.length && coming[next]!.at <= now; next++) {
-      const { at, ...fields } = coming[next]!;
+    for (; next < pending.length && pending[next]!.at <= now; next++) {
+      const { at, ...fields } = pending[next]!;
       session.heard(fields, fields.peer, time(Math.max(at, notBefore)));
     }
   };
   const run = (span: Ms): void => {
     for (const until = Math.min(now + span, length); now < until; ) {
-      now += TICK;
+      now += TICK_MS;
       hear(0);
       session.watch.expire(time(now));
-      if (now % (10 * SECOND) === 0) session.save();
-      if (now % SECOND !== 0) continue;
+      if (now % (10 * SECOND_MS) === 0) session.save();
+      if (now % SECOND_MS !== 0) continue;
       session.dateIs(time(now), date + now);
       session.saveNews();
     }
   };
-  const some = (most: Ms): Ms => TICK * Math.ceil((most * random.float() ** 2) / TICK);
+  const drawDuration = (max: Ms): Ms => TICK_MS * Math.ceil((max * random.float() ** 2) / TICK_MS);
   const setClock = (by: Ms): void => {
     date += by;
     session.dateIs(time(now), date + now);
   };
-  run(30 * SECOND);
-  while (now < length - 60 * SECOND) {
+  run(30 * SECOND_MS);
+  while (now < length - 60 * SECOND_MS) {
     const trouble = troubles[Math.floor(troubles.length * random.float())];
     if (trouble === 'stop' || trouble === 'kill') {
       if (trouble === 'stop') session.end(time(now));
-      now += some(30 * SECOND);
+      now += drawDuration(30 * SECOND_MS);
       ({ session, time } = start());
     } else if (trouble === 'pause') {
       const from = now;
-      now += some(10 * SECOND);
+      now += drawDuration(10 * SECOND_MS);
       session.paused(time(from), time(now));
       hear(now);
     } else if (trouble === 'clock')
-      setClock((random.float() < 0.5 ? -1 : 1) * (2 * SECOND + some(300 * SECOND)));
+      setClock((random.float() < 0.5 ? -1 : 1) * (2 * SECOND_MS + drawDuration(300 * SECOND_MS)));
     else if (trouble === 'no disk') {
-      // an open file would go on, but a new one begins when the clock is set
-      setClock(2 * SECOND);
+      // An open file would stay writable, so set the clock, which makes the watch start a new file.
+      setClock(2 * SECOND_MS);
       renameSync(folder, `${folder}-away`);
       writeFileSync(folder, 'no folder');
-      run(2 * SECOND + some(40 * SECOND));
+      run(2 * SECOND_MS + drawDuration(40 * SECOND_MS));
       rmSync(folder);
       renameSync(`${folder}-away`, folder);
-      run(20 * SECOND);
+      run(20 * SECOND_MS);
     }
-    run(some(3 * calm));
+    run(drawDuration(3 * calm));
   }
   run(length);
   session.end(time(now));
-  return { told, watch: session.watch, settings };
+  return { told: events, watch: session.watch, settings };
 }

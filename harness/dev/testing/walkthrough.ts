@@ -1,10 +1,13 @@
-/** Reads a page as the steps that a user follows: files to save, edits to make and commands to run. */
+/**
+ * Parses a documentation page into the steps that a user follows: files to save, edits to make and commands
+ * to run.
+ */
 import { guideText } from './guides.ts';
 
 export interface CommandStep {
   readonly kind: 'command';
   readonly command: string;
-  /** From a comment such as `# exits 1`; otherwise 0. */
+  /** The expected exit code, taken from a comment such as `# exits 1` (default: 0). */
   readonly exitCode: number;
   /** The output that the page shows below the command. */
   readonly output?: string;

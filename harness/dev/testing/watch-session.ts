@@ -1,11 +1,16 @@
-/** A watch without clock and sockets: a timeout of 4 s, for a heartbeat a second. */
+/**
+ * Creates a watch session without a real clock or sockets, with a 4 s timeout and a 1 s heartbeat interval.
+ */
 import { DAY } from '../../base/util/units.ts';
 import { earlierWatch } from '../../judge/watch/recall.ts';
 import { WatchSession } from '../../judge/watch/session.ts';
 import { settingsAround } from '../../judge/watch/settings.ts';
 import type { WatchListener } from '../../judge/watch/watch.ts';
 
-/** @param date when it begins, in ms since 1970; that is time 0 in an empty folder */
+/**
+ * Starts a session in `folder`.
+ * @param date the start time in ms since 1970, which becomes time 0 if the directory is empty
+ */
 export async function watchSession(
   folder: string,
   date: number,

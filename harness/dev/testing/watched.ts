@@ -1,38 +1,38 @@
-/** The folder that a watch leaves behind, after simulated time. */
+/** Writes the directory that `flatline watch` would leave behind after a simulated period. */
 import type { Ms, NodeId } from '../../base/model.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { RollingTrace } from '../../judge/watch/rolling-trace.ts';
 
-const DAY: Ms = 86_400_000;
+const DAY_MS: Ms = 86_400_000;
 
-interface Trouble {
+interface PeerEvent {
   readonly peer: NodeId;
-  /** Since the start. */
+  /** The start of the event, relative to the start of the watch. */
   readonly at: Ms;
   readonly length: Ms;
 }
 
 export interface WatchedTime {
-  /** In ms since 1970. */
+  /** The start of the watch, in ms since 1970. */
   readonly startedAt: number;
   readonly length: Ms;
-  /** The length of a part (default: a day). */
+  /** The time that each trace file covers (default: a day). */
   readonly every?: Ms;
   readonly interval?: Ms;
   readonly peers: readonly NodeId[];
-  /** All heartbeats of this time are lost. */
-  readonly outages?: readonly Trouble[];
-  /** The process is gone, and a new one starts afterwards. */
-  readonly restarts?: readonly Trouble[];
-  /** The watch itself does not run, and then reads what has arrived. */
-  readonly pauses?: readonly Omit<Trouble, 'peer'>[];
+  /** Periods in which all of a peer's heartbeats are lost. */
+  readonly outages?: readonly PeerEvent[];
+  /** Periods in which a peer's process is down. A new incarnation starts after each period. */
+  readonly restarts?: readonly PeerEvent[];
+  /** Periods in which the watch itself is paused. It reads the queued heartbeats afterwards. */
+  readonly pauses?: readonly Omit<PeerEvent, 'peer'>[];
 }
 
 export function writeWatched(
   folder: string,
-  { startedAt, length, every = DAY, interval = 1000, peers, ...trouble }: WatchedTime,
+  { startedAt, length, every = DAY_MS, interval = 1000, peers, ...faults }: WatchedTime,
 ): void {
-  const { outages = [], restarts = [], pauses = [] } = trouble;
+  const { outages = [], restarts = [], pauses = [] } = faults;
   const about = {
     interval,
     watched: true,
@@ -50,13 +50,13 @@ export function writeWatched(
     incarnation: 0,
     isDown: false,
   }));
-  const strikes = (all: readonly Trouble[], peer: NodeId, at: Ms): boolean =>
-    all.some((one) => one.peer === peer && at >= one.at && at < one.at + one.length);
+  const isAffected = (events: readonly PeerEvent[], peer: NodeId, at: Ms): boolean =>
+    events.some((event) => event.peer === peer && at >= event.at && at < event.at + event.length);
   let next = 0;
   for (let slot = 0; slot < length / interval; slot++) {
     for (const sender of senders) {
       const sentAt = slot * interval + sender.phase;
-      if (strikes(restarts, sender.peer, sentAt)) {
+      if (isAffected(restarts, sender.peer, sentAt)) {
         sender.isDown = true;
         continue;
       }
@@ -65,7 +65,7 @@ export function writeWatched(
         sender.first = slot;
         sender.isDown = false;
       }
-      if (strikes(outages, sender.peer, sentAt)) continue;
+      if (isAffected(outages, sender.peer, sentAt)) continue;
       const arrival = sentAt + Math.round(1000 * random.exponential(1)) / 1000;
       const pause = pauses.find(({ at, length }) => arrival >= at && arrival < at + length);
       if (pause && next <= pause.at) trace.paused(pause.at, pause.at + pause.length);

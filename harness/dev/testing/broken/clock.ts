@@ -1,6 +1,6 @@
 import { defineDetector, positiveDuration } from 'flatline';
 
-/** Broken on purpose: it judges by the clock on the wall, so a recording cannot be judged again. */
+/** Deliberately broken: this detector reads the wall clock, so replaying a trace gives different results. */
 export default defineDetector({
   name: 'clock',
   title: 'reads the clock',

@@ -1,6 +1,6 @@
 import { defineDetector } from 'flatline';
 
-/** Broken on purpose: after ten seconds it seems to lose interest. */
+/** Deliberately broken: this detector's suspicion level falls again after ten intervals of silence. */
 export default defineDetector({
   name: 'falling',
   title: 'suspicion falls in silence',

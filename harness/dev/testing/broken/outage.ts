@@ -1,6 +1,6 @@
 import { defineDetector, RunningWindow } from 'flatline';
 
-/** Broken on purpose: it learns the gap of an outage like any other and does not say so. */
+/** Deliberately broken: this detector learns an outage like any other gap, without declaring it. */
 export default defineDetector({
   name: 'outage',
   title: 'keeps an outage in its window',

@@ -1,9 +1,9 @@
 import { defineDetector, RunningWindow } from 'flatline';
 
-/** One window for everybody: what one peer does changes what is thought of another. */
+/** All instances share this window, so the gaps of one peer change the deadline of another. */
 const gaps = new RunningWindow(100);
 
-/** Broken on purpose. */
+/** Deliberately broken: this detector shares its state between peers. */
 export default defineDetector({
   name: 'shared',
   title: 'shares its state',

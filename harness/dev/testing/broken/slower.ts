@@ -1,6 +1,6 @@
 import { defineDetector } from 'flatline';
 
-/** Broken on purpose: it goes through all gaps of the past after every heartbeat. */
+/** Deliberately broken: this detector scans all past gaps on each heartbeat, so it keeps slowing down. */
 export default defineDetector({
   name: 'slower',
   title: 'slower with every heartbeat',

@@ -1,4 +1,7 @@
-/** A member of a test: listens on TCP and UDP, notes when messages arrive, and sends some when it is asked to. */
+/**
+ * A node in a network test. It listens on TCP and UDP, records when messages arrive, and sends messages on
+ * request.
+ */
 import { createSocket } from 'node:dgram';
 import { on, once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
@@ -6,21 +9,21 @@ import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promi
 import type { FromMember, Probe, ToMember } from './messages.ts';
 
 const PORT = 7000;
-/** Id, number, size and time of sending. */
-const HEADER = 20;
+/** The size of a message's header: probe ID, sequence number, message size and send time. */
+const HEADER_BYTES = 20;
 
 const now = (): number => Number(process.hrtime.bigint()) / 1e6;
 const heard = new Map<number, { seq: number; at: number; delay: number }[]>();
 
-function note(message: Buffer, at: number): void {
+function recordArrival(message: Buffer, at: number): void {
   const id = message.readUInt32BE(0);
   const arrived = heard.get(id) ?? [];
   heard.set(id, arrived);
   arrived.push({ seq: message.readUInt32BE(4), at, delay: at - message.readDoubleBE(12) });
 }
 
-function write({ bytes }: Probe, id: number, seq: number): Buffer {
-  const message = Buffer.alloc(Math.max(HEADER, bytes));
+function encodeMessage({ bytes }: Probe, id: number, seq: number): Buffer {
+  const message = Buffer.alloc(Math.max(HEADER_BYTES, bytes));
   message.writeUInt32BE(id, 0);
   message.writeUInt32BE(seq, 4);
   message.writeUInt32BE(message.length, 8);
@@ -28,7 +31,9 @@ function write({ bytes }: Probe, id: number, seq: number): Buffer {
   return message;
 }
 
-const datagrams = createSocket({ type: 'udp4', recvBufferSize: 1 << 22 }, (message) => note(message, now()));
+const datagrams = createSocket({ type: 'udp4', recvBufferSize: 1 << 22 }, (message) =>
+  recordArrival(message, now()),
+);
 datagrams.bind(PORT);
 await once(datagrams, 'listening');
 
@@ -38,20 +43,20 @@ const server = createServer({ noDelay: true }, (socket) => {
   socket.on('data', (chunk) => {
     const at = now();
     rest = Buffer.concat([rest, chunk]);
-    while (rest.length >= HEADER && rest.length >= rest.readUInt32BE(8)) {
-      note(rest, at);
+    while (rest.length >= HEADER_BYTES && rest.length >= rest.readUInt32BE(8)) {
+      recordArrival(rest, at);
       rest = rest.subarray(rest.readUInt32BE(8));
     }
   });
 }).listen(PORT);
 await once(server, 'listening');
 
-/** Lasting connections by address, with the last probe that used them. */
+/** The persistent connection to each address, with the ID of the last probe that used it. */
 const connections = new Map<string, { readonly socket: Socket; probe: number }>();
-/** What ended the connection of a probe. */
+/** The error that ended a probe's connection, by probe ID. */
 const errors = new Map<number, string>();
 
-function connectionTo(address: string, probe: number): Socket {
+function getConnection(address: string, probe: number): Socket {
   const open = connections.get(address);
   if (open) {
     open.probe = probe;
@@ -68,12 +73,12 @@ function connectionTo(address: string, probe: number): Socket {
 
 async function send(probe: Probe, id: number, address: string): Promise<void> {
   const { transport, count, every } = probe;
-  const connection = transport === 'tcp' ? connectionTo(address, id) : undefined;
+  const connection = transport === 'tcp' ? getConnection(address, id) : undefined;
   const begin = now();
   for (let seq = 0; seq < count; ) {
-    // several at once if a timer is too slow for the rate
+    // Send all messages that are due, because a timer may be too slow for the requested rate.
     for (; seq < count && now() >= begin + seq * every; seq++) {
-      const message = write(probe, id, seq);
+      const message = encodeMessage(probe, id, seq);
       if (connection) connection.write(message);
       else datagrams.send(message, PORT, address);
     }
@@ -86,7 +91,7 @@ async function answer(message: ToMember): Promise<FromMember> {
     await send(message.send, message.send.id, message.send.address);
     return {};
   }
-  // first read what arrived together with the question
+  // Yield first, so that messages that arrived together with the request are counted.
   await nextTurn();
   if ('list' in message) return { arrived: heard.get(message.list) ?? [] };
   const error = errors.get(message.count);

@@ -1,7 +1,10 @@
-/** What a test, its laboratory in the sandbox, and the members there tell one another. All processes share a clock. */
+/**
+ * The IPC messages between a test, the lab process in its sandbox, and the nodes there. All processes share a
+ * clock.
+ */
 import type { Impairment, Ms } from '../../../base/model.ts';
 
-/** Sends messages from one member to another, evenly. */
+/** A series of evenly spaced messages from one node to another. */
 export interface Probe {
   readonly from: number;
   readonly to: number;
@@ -9,35 +12,35 @@ export interface Probe {
   readonly count: number;
   readonly every: Ms;
   readonly bytes: number;
-  /** How long to wait for what has not arrived. */
+  /** How long to wait for messages that have not arrived. */
   readonly patience: Ms;
 }
 
 export interface Arrivals {
-  /** In the order of arrival: the number of the message, the time, and how long it took. */
+  /** The sequence number, arrival time and delay of each message, in order of arrival. */
   readonly arrived: readonly { readonly seq: number; readonly at: Ms; readonly delay: Ms }[];
-  /** What ended the connection, such as `ECONNRESET`. */
+  /** The error that ended the connection, such as `ECONNRESET`. */
   readonly error?: string;
 }
 
 export type TestStep =
   | { readonly do: 'impair'; readonly links: readonly [number, number][]; readonly impairment: Impairment }
   | { readonly do: 'heal' }
-  /** A silent crash ends with `heal`, but the member does not start again. */
+  /** Kills a node. `heal` ends the silence of a silent crash, but does not restart the node. */
   | { readonly do: 'crash'; readonly member: number; readonly silent: boolean }
   | { readonly do: 'probe'; readonly probe: Probe }
-  /** Sends one datagram from member 1 to member 3, and waits for it. It does not count as a probe. */
+  /** Sends one datagram from node 1 to node 3, and waits for it. The datagram does not count as a probe. */
   | { readonly do: 'fence' }
-  /** What has arrived of the last probe by now. */
+  /** Returns the messages of the last probe that have arrived so far. */
   | { readonly do: 'look' };
 
-/** `count` and `list` ask for what has arrived of a probe. */
+/** A request to a node. `count` and `list` take a probe ID, and ask which of its messages have arrived. */
 export type ToMember =
   | { readonly send: Probe & { readonly id: number; readonly address: string } }
   | { readonly count: number }
   | { readonly list: number };
 
-/** How a probe went at one end so far. */
+/** A node's reply, which describes a probe's progress at that node. */
 export interface FromMember {
   readonly count?: number;
   readonly error?: string;

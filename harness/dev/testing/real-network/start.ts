@@ -1,29 +1,30 @@
-/** Tests and measures the network of real clusters from outside of the sandbox. */
+/** Lets a test outside the sandbox drive and measure the network that real systems run on. */
 import { fileURLToPath } from 'node:url';
 import type { Impairment } from '../../../base/model.ts';
 import { startInSandbox } from '../../../run/cluster/real/sandbox.ts';
 import type { Arrivals, Probe, TestStep } from './messages.ts';
 
 export interface NetworkTrial {
-  /** The sandbox, as `/proc/<pid>/ns/pid` names it for each of its processes. */
+  /** The sandbox's PID namespace, as `/proc/<pid>/ns/pid` shows it for each process inside. */
   readonly sandbox: string;
   impair(links: readonly [from: number, to: number][], impairment: Impairment): Promise<void>;
-  /** Kills a member for good. */
+  /** Kills a node permanently. */
   crash(member: number, silent: boolean): Promise<void>;
   /** Ends all impairments. */
   heal(): Promise<void>;
   probe(probe: Partial<Probe> & Pick<Probe, 'transport'>): Promise<Arrivals>;
   /**
-   * Waits until a datagram from member 1 has reached member 3. If that link is impaired, the datagram queues in the relay behind what member
-   * 1 sent before, so it shows the relay’s progress however slow the machine is.
+   * Waits until a datagram from node 1 has reached node 3. On an impaired link, the datagram queues in the
+   * relay behind node 1's earlier messages, so its arrival shows the relay's progress however slow the
+   * machine is.
    */
   fence(): Promise<void>;
-  /** What has arrived of the last probe by now. */
+  /** Returns the messages of the last probe that have arrived so far. */
   look(): Promise<Arrivals>;
   close(): Promise<void>;
 }
 
-/** Three members, 1 to 3. */
+/** Starts a sandboxed network of three nodes, numbered 1 to 3. */
 export async function startNetworkTrial(): Promise<NetworkTrial> {
   const lab = startInSandbox(fileURLToPath(new URL('./lab.ts', import.meta.url)));
   const answer = (): Promise<unknown> => lab.getOneMessage();

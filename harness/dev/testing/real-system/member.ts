@@ -1,4 +1,7 @@
-/** A product that suspects whoever was silent for 400 ms. usage: member.ts <own name> <name=address>… */
+/**
+ * A node of a toy system, which suspects any peer that is silent for 400 ms.
+ * Usage: member.ts <own name> <name=address>…
+ */
 import { createSocket } from 'node:dgram';
 
 const PORT = 7000;

@@ -1,6 +1,6 @@
 /**
- * Redis Sentinel without split votes. The Sentinel of n3 has a quorum of 3, which it cannot reach while a member is down. So it never
- * starts a failover itself, but votes for that of n2.
+ * Redis Sentinel without split votes. The Sentinel on n3 has a quorum of 3, which it cannot reach while a
+ * node is down, so it never starts a failover and only votes for the Sentinel on n2.
  */
 import type { System } from '../../../catalogue/systems/model/define.ts';
 import redisSentinel from '../../../catalogue/systems/redis-sentinel.ts';

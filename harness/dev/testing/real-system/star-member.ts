@@ -1,6 +1,6 @@
 /**
- * A server that suspects clients that have been silent, or one of its clients.
- * usage: star-member.ts server <timeout in ms> | star-member.ts client <own name> <address of the server>
+ * Runs either a server that suspects silent clients, or a client that sends it heartbeats.
+ * Usage: star-member.ts server <timeout in ms> | star-member.ts client <own name> <address of the server>
  */
 import { createSocket } from 'node:dgram';
 
@@ -26,7 +26,7 @@ function runServer(timeout: number): void {
 }
 
 function runClient(name: string, server: string): void {
-  // the server may not listen yet
+  // Ignore errors, because the server may not be listening yet.
   socket.on('error', () => undefined);
   socket.connect(PORT, server, () => {
     console.log('ready');

@@ -1,4 +1,7 @@
-/** A server with three clients. It leaves out `judges`, as most first attempts do. */
+/**
+ * A test system with a server and three clients. The definition omits `judges`, as most users' first attempts
+ * do.
+ */
 import { fileURLToPath } from 'node:url';
 import { logLines } from '../../../catalogue/systems/logs/lines.ts';
 import { defineSystem, milliseconds } from '../../../catalogue/systems/model/define.ts';

@@ -1,4 +1,4 @@
-/** Starts in moments, so that tests of real clusters need no product. */
+/** A toy system that starts almost instantly, so that tests of real clusters need no third-party software. */
 import { fileURLToPath } from 'node:url';
 import { logLines } from '../../../catalogue/systems/logs/lines.ts';
 import { defineSystem, milliseconds } from '../../../catalogue/systems/model/define.ts';
@@ -17,8 +17,8 @@ export default defineSystem({
   run: {
     members: 3,
     settle: 200,
-    start(me, all) {
-      const others = all.filter((one) => one !== me).map(({ name, address }) => `${name}=${address}`);
+    start(me, nodes) {
+      const others = nodes.filter((node) => node !== me).map(({ name, address }) => `${name}=${address}`);
       return [{ command: [process.execPath, program, me.name, ...others], ready: /^ready/ }];
     },
   },

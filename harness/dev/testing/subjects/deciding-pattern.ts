@@ -1,9 +1,9 @@
 import { definePattern, z } from 'flatline';
 
-const WEAR_OUT = 300_000;
-const HOUR = 3_600_000;
+const WEAR_OUT_MS = 300_000;
+const HOUR_MS = 3_600_000;
 
-/** All-to-all heartbeats with a timeout of its own, with one planted bug, or with `none`. */
+/** An all-to-all protocol with its own timeout. The `bug` parameter selects a planted bug, or `none`. */
 export default definePattern({
   counts: 'suspect',
   params: {
@@ -24,7 +24,7 @@ export default definePattern({
       ])
       .default('none'),
   },
-  allowance: ({ bug }) => (bug === 'grudge-with-long-allowance' ? HOUR : 1000),
+  allowance: ({ bug }) => (bug === 'grudge-with-long-allowance' ? HOUR_MS : 1000),
   create({ bug }, node) {
     const startedAt = node.now();
     const peers = Array.from({ length: node.size }, (_, peer) => peer).filter((peer) => peer !== node.self);
@@ -36,7 +36,7 @@ export default definePattern({
 
     const suspects = (peer: number): boolean => {
       if (bug === 'never-suspects') return false;
-      if (bug === 'stops-suspecting' && node.now() - startedAt > WEAR_OUT) return false;
+      if (bug === 'stops-suspecting' && node.now() - startedAt > WEAR_OUT_MS) return false;
       if (bug === 'always-suspects' || banned.has(peer)) return true;
       const silence = node.now() - (heardAt.get(peer) ?? startedAt);
       if (bug === 'revives-the-dead' && silence > 250 && silence < 400) return true;

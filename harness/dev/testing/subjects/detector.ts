@@ -1,13 +1,15 @@
 import { defineDetector, z } from 'flatline';
 
-const TIMEOUT = 500;
-const NEVER = 1e12;
-/** Five minutes of heartbeats: far longer than a node lives between the crashes of a short scenario. */
+const TIMEOUT_MS = 500;
+const NEVER_MS = 1e12;
+/**
+ * Wear-out bugs start after five minutes of heartbeats, far longer than a node's uptime in a short scenario.
+ */
 const WEAR_OUT_HEARTBEATS = 3000;
-/** Nine minutes of heartbeats. */
+/** The `flaps-late` bug starts after nine minutes of heartbeats. */
 const LATE_HEARTBEATS = 5400;
 
-/** A timeout of 500 ms with one planted bug, or with `none`. */
+/** A fixed timeout of 500 ms. The `bug` parameter selects a planted bug, or `none`. */
 export default defineDetector({
   params: {
     bug: z
@@ -39,39 +41,40 @@ export default defineDetector({
         const gap = at - (last ?? at);
         last = at;
         const isWornOut = ++heartbeats > WEAR_OUT_HEARTBEATS;
-        if (gap > 2 * TIMEOUT) healedAt = at;
+        if (gap > 2 * TIMEOUT_MS) healedAt = at;
         switch (bug) {
           case 'none':
-            return at + TIMEOUT;
+            return at + TIMEOUT_MS;
           case 'never-suspects':
-            return at + NEVER;
+            return at + NEVER_MS;
           case 'always-suspects':
             return at;
           case 'grudge-after-partition':
-            // on a busy machine, a partition may start late and so be shorter than planned
-            if (gap > TIMEOUT) distrustedUntil = NEVER;
-            return at < distrustedUntil ? at : at + TIMEOUT;
+            // The threshold is low because, on a busy machine, a partition may start late and be shorter than
+            // planned.
+            if (gap > TIMEOUT_MS) distrustedUntil = NEVER_MS;
+            return at < distrustedUntil ? at : at + TIMEOUT_MS;
           case 'grudge-after-false-positive':
-            // a few lost heartbeats, not the long silence of a partition
-            if (gap > 350 && gap < 2 * TIMEOUT) distrustedUntil = NEVER;
+            // Match a gap of a few lost heartbeats, but not the long silence of a partition.
+            if (gap > 350 && gap < 2 * TIMEOUT_MS) distrustedUntil = NEVER_MS;
             return at < distrustedUntil ? at : at + 350;
           case 'slow-to-forgive':
-            if (gap > TIMEOUT) distrustedUntil = at + 4000;
-            return at < distrustedUntil ? at : at + TIMEOUT;
+            if (gap > TIMEOUT_MS) distrustedUntil = at + 4000;
+            return at < distrustedUntil ? at : at + TIMEOUT_MS;
           case 'hesitates-after-heal':
-            return at - healedAt < 1200 ? at : at + TIMEOUT;
+            return at - healedAt < 1200 ? at : at + TIMEOUT_MS;
           case 'blind-after-heal':
-            return at + (at - healedAt < 5000 ? NEVER : TIMEOUT);
+            return at + (at - healedAt < 5000 ? NEVER_MS : TIMEOUT_MS);
           case 'flaps-late':
-            return at + (heartbeats > LATE_HEARTBEATS && heartbeats % 40 === 0 ? 10 : TIMEOUT);
+            return at + (heartbeats > LATE_HEARTBEATS && heartbeats % 40 === 0 ? 10 : TIMEOUT_MS);
           case 'brief-blackout':
-            return isWornOut && heartbeats <= WEAR_OUT_HEARTBEATS + 50 ? at : at + TIMEOUT;
+            return isWornOut && heartbeats <= WEAR_OUT_HEARTBEATS + 50 ? at : at + TIMEOUT_MS;
           case 'stops-suspecting':
-            return at + (isWornOut ? NEVER : TIMEOUT);
+            return at + (isWornOut ? NEVER_MS : TIMEOUT_MS);
           case 'stops-trusting':
-            return isWornOut ? at : at + TIMEOUT;
+            return isWornOut ? at : at + TIMEOUT_MS;
           case 'too-slow':
-            return at + 3 * TIMEOUT;
+            return at + 3 * TIMEOUT_MS;
           case 'too-eager':
             return at + 90;
         }

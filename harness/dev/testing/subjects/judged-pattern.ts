@@ -1,8 +1,11 @@
 import { definePattern, z } from 'flatline';
 
-const WEAR_OUT = 300_000;
+const WEAR_OUT_MS = 300_000;
 
-/** All-to-all heartbeats that detectors judge, with one planted bug, or with `none`. */
+/**
+ * An all-to-all protocol that leaves suspicion to detectors. The `bug` parameter selects a planted bug, or
+ * `none`.
+ */
 export default definePattern({
   params: {
     bug: z
@@ -40,7 +43,7 @@ export default definePattern({
 
     node.every(node.interval, () => {
       if (bug === 'never-recovers' && node.incarnation > 0) return;
-      if (bug === 'stops-sending' && node.now() - startedAt > WEAR_OUT) return;
+      if (bug === 'stops-sending' && node.now() - startedAt > WEAR_OUT_MS) return;
       for (const peer of peers) {
         if (isMute || (bug === 'skips-one-link' && node.self === 1 && peer === 2)) continue;
         if (bug === 'undeclared-payload') node.send(peer, 'state', 'x'.repeat(1000));
@@ -60,7 +63,7 @@ export default definePattern({
         const isIgnored = isDeaf || (bug === 'ignores-one-peer' && from === 2);
         if (!isIgnored && !banned.has(from)) node.heard(from);
         if (bug === 'always-suspects') banned.add(from);
-        // any heartbeat vouches for peers that fell silent
+        // Planted bug: any heartbeat also counts as a sign of life from peers that have fallen silent.
         for (const [peer, at] of heardAt) {
           const age = node.now() - at;
           if (age > 2 * node.interval && age < vouchedFor) node.heard(peer);

@@ -1,4 +1,7 @@
-/** Runs the subjects of this directory in a project that `flatline init` wrote. Each has one planted bug, or `none`. */
+/**
+ * Helpers that run this directory's subjects, each with a planted bug or `none`, in a project created by
+ * `flatline init`.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,12 +11,15 @@ import { flatline } from '../cli.ts';
 
 export type SubjectKind = 'detector' | 'judged-pattern' | 'deciding-pattern';
 
-/** As `-d` and `-p` take it. */
+/** Returns the `-d` or `-p` argument that selects a subject with the given bug. */
 export function subject(kind: SubjectKind, bug: string): string {
   return `${join(import.meta.dirname, `${kind}.ts`)}:bug=${bug}`;
 }
 
-/** Returns its directory, which is deleted when the test ends. Concurrent tests have to pass their own context. */
+/**
+ * Creates a project, and returns its directory, which is deleted when the test ends. Takes the test's context
+ * so that it works in concurrent tests.
+ */
 export async function initProject({ expect, onTestFinished }: TestContext): Promise<string> {
   const cwd = mkdtempSync(join(tmpdir(), 'flatline-test-'));
   onTestFinished(() => rmSync(cwd, { recursive: true, force: true }));
@@ -22,7 +28,7 @@ export async function initProject({ expect, onTestFinished }: TestContext): Prom
   return cwd;
 }
 
-/** The metrics of the failed checks, sorted, of all rows whose label contains `label`. */
+/** Returns the sorted metric names of the failed checks in all rows whose label contains `label`. */
 export function failedMetrics({ scenarios }: Result, label = ''): string[] {
   const failed = scenarios
     .flatMap(({ checks }) => checks)

@@ -1,9 +1,9 @@
-/** Watches its clients by their UDP heartbeats. usage: server.ts <bug> */
+/** A server that monitors its clients through their UDP heartbeats. Usage: server.ts <bug> */
 import { createSocket } from 'node:dgram';
 
 const [bug] = process.argv.slice(2);
 const PORT = 7000;
-const TIMEOUT = bug === 'too-slow' ? 3000 : 600;
+const TIMEOUT_MS = bug === 'too-slow' ? 3000 : 600;
 
 interface Client {
   readonly pid: string;
@@ -15,16 +15,19 @@ const trusted = new Set<string>();
 const banned = new Set<string>();
 let suspicions = 0;
 
-/** For 40 % of the time, and too rarely for the limit on the false positive rate. */
+/**
+ * Returns whether the `flaps` bug is suspecting all clients. It does so 40% of the time, but too rarely to
+ * exceed the limit on the false-positive rate.
+ */
 function isFlapping(): boolean {
   return bug === 'flaps' && performance.now() % 2500 > 1500;
 }
 
 function hear(name: string, pid: string): void {
-  const known = clients.get(name);
-  const hasRestarted = known !== undefined && known.pid !== pid;
+  const previous = clients.get(name);
+  const hasRestarted = previous !== undefined && previous.pid !== pid;
   if (bug === 'grudge-after-restart' && hasRestarted) banned.add(name);
-  if (bug === 'grudge-after-partition' && known && !hasRestarted && !trusted.has(name)) banned.add(name);
+  if (bug === 'grudge-after-partition' && previous && !hasRestarted && !trusted.has(name)) banned.add(name);
   clients.set(name, { pid, heardAt: performance.now() });
   if (trusted.has(name) || banned.has(name) || isFlapping()) return;
   trusted.add(name);
@@ -35,7 +38,7 @@ function checkClients(): void {
   if (bug === 'never-suspects' || (bug === 'stops-suspecting' && suspicions > 0)) return;
   for (const name of trusted) {
     if (bug === 'always-suspects') banned.add(name);
-    const isSilent = performance.now() - clients.get(name)!.heardAt >= TIMEOUT;
+    const isSilent = performance.now() - clients.get(name)!.heardAt >= TIMEOUT_MS;
     if (!isSilent && !banned.has(name) && !isFlapping()) continue;
     trusted.delete(name);
     suspicions++;
@@ -45,5 +48,5 @@ function checkClients(): void {
 
 const socket = createSocket('udp4', (message) => hear(...(String(message).split(' ') as [string, string])));
 socket.bind(PORT, () => console.log('listening'));
-// after a stall of this process, heartbeats that are waiting come first
+// Defer the check, so that heartbeats queued during a stall of this process are read first.
 setInterval(() => setImmediate(checkClients), 50);

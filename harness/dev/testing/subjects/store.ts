@@ -1,4 +1,7 @@
-/** Stores numbers in a file that all members share, so that any member can take over. usage: store.ts <bug> <own name> <file> */
+/**
+ * Stores numbers in a file shared by all nodes, so that any node can take over.
+ * Usage: store.ts <bug> <own name> <file>
+ */
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 

@@ -1,8 +1,8 @@
-/** Own systems with one planted bug, or with `none`. */
+/** User-defined systems for tests, each with a planted bug or `none`. */
 import { join } from 'node:path';
 import { defineSystem, logLines, setting } from 'flatline';
 
-type OwnSystem = ReturnType<typeof defineSystem>;
+type UserSystem = ReturnType<typeof defineSystem>;
 
 const STORE_PORT = 7001;
 
@@ -10,8 +10,8 @@ function node(file: string, ...args: readonly string[]): string[] {
   return [process.execPath, join(import.meta.dirname, file), ...args];
 }
 
-/** A server that watches two clients. The bug is in its failure detection. */
-export function serverWith(bug: string): OwnSystem {
+/** Defines a system in which a server monitors two clients. The bug is in the server's failure detection. */
+export function serverWith(bug: string): UserSystem {
   return defineSystem({
     settings: { timeout: setting.milliseconds('600ms', 'Silence after which a client is gone.') },
     model: ({ timeout }) => ({ interval: 100, use: 'fixed', with: { timeout } }),
@@ -33,8 +33,11 @@ export function serverWith(bug: string): OwnSystem {
   });
 }
 
-/** Three members that watch each other and store writes. The bug is in its storage or its failover. */
-export function storeWith(bug: string): OwnSystem {
+/**
+ * Defines a system of three nodes that monitor each other and store writes. The bug is in the storage or the
+ * failover.
+ */
+export function storeWith(bug: string): UserSystem {
   return defineSystem({
     settings: { timeout: setting.milliseconds('400ms', 'Silence after which a member is suspected.') },
     model: ({ timeout }) => ({ interval: 50, use: 'fixed', with: { timeout } }),
@@ -46,11 +49,11 @@ export function storeWith(bug: string): OwnSystem {
     run: {
       members: 3,
       settle: 500,
-      start(me, all) {
-        const peers = all.filter((one) => one !== me).map(({ name, address }) => `${name}=${address}`);
+      start(me, nodes) {
+        const peers = nodes.filter((peer) => peer !== me).map(({ name, address }) => `${name}=${address}`);
         return [
           {
-            command: node('store.ts', bug, me.name, join(all[0]!.folder, 'numbers.txt')),
+            command: node('store.ts', bug, me.name, join(nodes[0]!.folder, 'numbers.txt')),
             ready: /listening/,
           },
           { command: node('../real-system/member.ts', me.name, ...peers), ready: /^ready/ },
