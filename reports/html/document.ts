@@ -1,4 +1,4 @@
-/** A web page in one file, which needs no network. */
+/** Wraps a page body in a self-contained HTML document that needs no network access. */
 import { createHash } from 'node:crypto';
 import { type Html, html } from './markup.ts';
 import { script as commonScript } from './script.ts';

@@ -10,14 +10,14 @@ import { runCss } from './run/style.ts';
 export default defineReporter<unknown>({
   description: 'report.html: tables and charts in one self-contained file',
   async render(report) {
-    const page = isRun(report)
+    const page = isRunReport(report)
       ? htmlDocument(titleOf(report.result), await runPage(report), runCss, nodesScript)
       : htmlDocument(report.title, await sectionsPage(report));
     return { [report.files.html]: page };
   },
 });
 
-/** Reports of runs have a page of their own. All others show their sections. */
-function isRun(report: Report): report is Report<Result> {
+/** Returns true for the report of a run, which has a dedicated page. Other reports use the generic layout. */
+function isRunReport(report: Report): report is Report<Result> {
   return (report.result as Partial<Result> | undefined)?.schema === RESULT_SCHEMA;
 }

@@ -1,22 +1,29 @@
-/** Writes HTML. Texts are escaped, so only templates can add tags. */
+/**
+ * A template tag for HTML. Interpolated strings are escaped, so only the templates themselves can add tags.
+ */
 import { escapeHtml } from '../../harness/base/util/escape.ts';
 
+/** Markup that is safe to insert into a page without escaping. */
 export class Html {
   readonly text: string;
-  /** For markup that another program wrote, such as a chart. Everything else uses `html`. */
+  /** Wraps trusted markup, such as the SVG of a chart, without escaping it. Prefer the `html` tag. */
   constructor(text: string) {
     this.text = text;
   }
 }
 
-type Value = Html | string | number | false | undefined | readonly Value[];
+type TemplateValue = Html | string | number | false | undefined | readonly TemplateValue[];
 
-export function html(parts: TemplateStringsArray, ...values: readonly Value[]): Html {
-  return new Html(String.raw({ raw: parts }, ...values.map(written)));
+/**
+ * Builds markup from a template. Strings are escaped, arrays are joined, and `false` and `undefined` are
+ * omitted.
+ */
+export function html(parts: TemplateStringsArray, ...values: readonly TemplateValue[]): Html {
+  return new Html(String.raw({ raw: parts }, ...values.map(serializeValue)));
 }
 
-function written(value: Value): string {
+function serializeValue(value: TemplateValue): string {
   if (value === undefined || value === false) return '';
   if (value instanceof Html) return value.text;
-  return typeof value === 'object' ? value.map(written).join('') : escapeHtml(String(value));
+  return typeof value === 'object' ? value.map(serializeValue).join('') : escapeHtml(String(value));
 }

@@ -1,6 +1,7 @@
 /**
- * The script of every page, as text, because it runs in browsers. Pages work without it: it marks the reader’s own setting, opens
- * what a link leads to, and shows the figures of a cell in a tooltip.
+ * The source of the browser script that every report page embeds. The script highlights the configuration
+ * that the reader selects, expands the collapsed target of a link, and adds tooltips to table cells. Pages
+ * also work without JavaScript.
  */
 export const script = `(() => {
   const select = document.querySelector('#today select');

@@ -1,4 +1,4 @@
-/** The sentences of the advice on a system: the answer first, then what other values would change. */
+/** The sentences of a `tune --system` recommendation: the headline, and what other values would change. */
 import type { Ms } from '../../harness/base/model.ts';
 import { formatDurationInWords } from '../../harness/base/util/format-time.ts';
 import { formatList, pluralize } from '../../harness/base/util/text.ts';
@@ -11,147 +11,161 @@ import { changesText, isSame, isToday, markOf, valueText, variedIn } from './opt
 import { perhapsText, proofText, undecided } from './recording-length.ts';
 import { countText } from './settings.ts';
 
-/** A price that belongs into the first sentence. */
-const MANY_TIMES = 2;
+/** If a recommended change multiplies the false positives by more than this factor, the headline says so. */
+const NOTABLE_FALSE_POSITIVE_FACTOR = 2;
 
+/** Formats the decision as one sentence, as in "Change heartbeat-interval from 100 to 200." */
 export function answerOf(
   { decision, changes, calmer, today, length, needed, options, targets }: AdviceResult,
   system: System,
 ): string {
-  const show = (name: string, value: number): string => valueText(system, name, value);
+  const formatValue = (name: string, value: number): string => valueText(system, name, value);
   switch (decision) {
     case 'keep': {
       if (calmer) {
-        const both = [options.find(isToday)!, options.find((one) => isSame(one.changes, calmer))!] as const;
-        const [now, then] = both.map((one) => countText(one.figures.falsePositives));
-        const names = variedIn(options).filter((one) => both[0].values[one] !== both[1].values[one]);
-        const [name, other] = both.map(({ values }) =>
-          formatList(names.map((one) => `${names.length > 1 ? `${one} ` : ''}${show(one, values[one]!)}`)),
-        );
-        return `Set a target to decide: ${name} causes ${now} false positives, while ${other} causes only ${then}.`;
+        const current = options.find(isToday)!;
+        const alternative = options.find((option) => isSame(option.changes, calmer))!;
+        const names = variedIn(options).filter((name) => current.values[name] !== alternative.values[name]);
+        const formatValues = ({ values }: SystemOption): string =>
+          formatList(
+            names.map((name) => `${names.length > 1 ? `${name} ` : ''}${formatValue(name, values[name]!)}`),
+          );
+        const currentCount = countText(current.figures.falsePositives);
+        const alternativeCount = countText(alternative.figures.falsePositives);
+        return `Set a target to decide: ${formatValues(current)} causes ${currentCount} false positives, while ${formatValues(alternative)} causes only ${alternativeCount}.`;
       }
-      const kept = variedIn(options).map((name) => `${name} at ${show(name, today[name]!)}`);
-      const met = `${kept.length > 1 ? 'they meet' : 'it meets'} the targets${needed === undefined ? '' : ' so far'}, with `;
+      const kept = variedIn(options).map((name) => `${name} at ${formatValue(name, today[name]!)}`);
+      const targetsClause = `${kept.length > 1 ? 'they meet' : 'it meets'} the targets${needed === undefined ? '' : ' so far'}, with `;
       const count = countText(options.find(isToday)!.figures.falsePositives);
-      const wrong = `${pluralize(count === '0' ? 'no' : count, 'false positive')} in ${formatDurationInWords(length)}`;
-      return `Keep ${formatList(kept)}: ${targets.length > 0 ? met : ''}${wrong}.`;
+      const falsePositivesClause = `${pluralize(count === '0' ? 'no' : count, 'false positive')} in ${formatDurationInWords(length)}`;
+      return `Keep ${formatList(kept)}: ${targets.length > 0 ? targetsClause : ''}${falsePositivesClause}.`;
     }
     case 'change': {
       const parts = Object.entries(changes).map(
-        ([name, value]) => `${name} from ${show(name, today[name]!)} to ${show(name, value)}`,
+        ([name, value]) => `${name} from ${formatValue(name, today[name]!)} to ${formatValue(name, value)}`,
       );
-      const [before, after] = [
-        options.find(isToday)!,
-        options.find((one) => isSame(one.changes, changes))!,
-      ].map(falsePositivesOf) as [number, number];
-      const price =
-        after > Math.max(MANY_TIMES * before, before + 1)
+      const before = countFalsePositives(options.find(isToday)!);
+      const after = countFalsePositives(options.find((option) => isSame(option.changes, changes))!);
+      const costClause =
+        after > Math.max(NOTABLE_FALSE_POSITIVE_FACTOR * before, before + 1)
           ? `, if you can accept ${after} false positives in ${formatDurationInWords(length)} instead of ${before}`
           : '';
-      return `Change ${formatList(parts)}${price}.`;
+      return `Change ${formatList(parts)}${costClause}.`;
     }
     case 'too little data':
       return undecided(length, needed);
     case 'no setting': {
-      const spare = options.some(({ barely }) => barely) ? ' with a safety margin' : '';
-      return `No configuration of ${system.title} meets ${formatList(targets)}${spare}.`;
+      const marginClause = options.some(({ barely }) => barely) ? ' with a safety margin' : '';
+      return `No configuration of ${system.title} meets ${formatList(targets)}${marginClause}.`;
     }
   }
 }
 
+/** Returns sentences that compare the current settings with the alternatives that matter for the decision. */
 export function comparisons(result: AdviceResult, system: System): string[] {
   const { options, decision } = result;
-  const today = options.find(isToday)!;
+  const current = options.find(isToday)!;
   switch (decision) {
     case 'keep':
-      return neighbours(result, system);
+      return describeNeighbouringValues(result, system);
     case 'change': {
-      const advised = options.find((option) => markOf(option, result) === 'winner')!;
-      const missed = missedBy(today);
+      const recommended = options.find((option) => markOf(option, result) === 'winner')!;
+      const missed = listMissedTargets(current);
       const why = missed.length > 0 ? `The current settings do not meet ${formatList(missed)}. ` : '';
       return [
-        `${why}With this change, crashes are detected ${speedText(medianOf(advised), medianOf(today))}, ${costText(falsePositivesOf(advised), falsePositivesOf(today))}.`,
+        `${why}With this change, crashes are detected ${speedText(getMedianDetectionTime(recommended), getMedianDetectionTime(current))}, ${costText(countFalsePositives(recommended), countFalsePositives(current))}.`,
       ];
     }
     case 'no setting':
       return [
-        ...result.targets.map((target, i) => rangeFor(target, i, result, system)),
-        ...refusedText(result, system),
-        ...closestText(result, system),
+        ...result.targets.map((target, i) => describeTargetRange(target, i, result, system)),
+        ...describeRefusedValues(result, system),
+        ...describeClosestOption(result, system),
       ];
     case 'too little data':
       return [];
   }
 }
 
-/** Which values meet one of several targets. */
-function rangeFor(target: string, index: number, { options }: AdviceResult, system: System): string {
+/**
+ * Describes the range of values that meets one target, as in "false_positive_rate < 1/d needs 3s or more."
+ */
+function describeTargetRange(
+  target: string,
+  index: number,
+  { options }: AdviceResult,
+  system: System,
+): string {
   const [main] = variedIn(options);
   const meeting = options.filter(({ verdicts }) => verdicts[index]!.verdict !== 'fail');
-  const [first, last] = [meeting[0], meeting.at(-1)].map(
-    (one) => one && main !== undefined && valueText(system, main, one.values[main]!),
-  );
+  const formatMainValue = (option: SystemOption | undefined) =>
+    option && main !== undefined && valueText(system, main, option.values[main]!);
+  const first = formatMainValue(meeting[0]);
+  const last = formatMainValue(meeting.at(-1));
   if (!first || !last) return `No value meets ${target}.`;
   if (meeting.length === options.length) return `All values may meet ${target}.`;
   const range = first === last ? first : meeting[0] === options[0] ? `${last} or less` : `${first} or more`;
   return `${target} needs ${range}.`;
 }
 
-/** `It would take phi_convict_threshold 89 to outlast the longest gap of 3.3 minutes, but …` */
-function refusedText({ refused: given, silences }: AdviceResult, system: System): string[] {
+/** Describes the values that would tolerate the longest gap, and why the system does not accept them. */
+function describeRefusedValues({ refused: refusal, silences }: AdviceResult, system: System): string[] {
   const [longest] = silences;
-  if (!given || !longest) return [];
-  const values = Object.entries(given.changes).map(
+  if (!refusal || !longest) return [];
+  const values = Object.entries(refusal.changes).map(
     ([name, value]) => `${name} ${valueText(system, name, value)}`,
   );
   return [
-    `Tolerating the longest gap (${formatDurationInWords(longest.length)}) would require ${formatList(values)}, but ${given.why}.`,
+    `Tolerating the longest gap (${formatDurationInWords(longest.length)}) would require ${formatList(values)}, but ${refusal.why}.`,
   ];
 }
 
-function closestText({ options, closest, targets }: AdviceResult, system: System): string[] {
+function describeClosestOption({ options, closest, targets }: AdviceResult, system: System): string[] {
   const nearest = options.find(({ changes }) => isSame(changes, closest));
   if (!nearest || targets.length > 1) return [];
   const name = changesText(nearest.changes, system) || 'The current configuration';
   return [`${name} comes closest.`];
 }
 
-function missedBy({ verdicts }: SystemOption): string[] {
+function listMissedTargets({ verdicts }: SystemOption): string[] {
   return verdicts.filter(({ verdict }) => verdict === 'fail').map(({ target }) => target);
 }
 
-function medianOf({ figures: { detection } }: SystemOption): Ms {
+function getMedianDetectionTime({ figures: { detection } }: SystemOption): Ms {
   return detection.p50 ?? Number.POSITIVE_INFINITY;
 }
 
-function falsePositivesOf({ figures }: SystemOption): number {
+function countFalsePositives({ figures }: SystemOption): number {
   return Math.round(figures.falsePositives);
 }
 
-/** What the next faster value would change, and the next one that avoids most false positives. */
-function neighbours(result: AdviceResult, system: System): string[] {
+/**
+ * Describes the effect of the next faster value, and of the next slower value that avoids most false
+ * positives.
+ */
+function describeNeighbouringValues(result: AdviceResult, system: System): string[] {
   const { options, tolerated, needed, targets } = result;
   const index = options.findIndex(isToday);
-  const today = options[index]!;
-  const before = falsePositivesOf(today);
+  const current = options[index]!;
+  const before = countFalsePositives(current);
   const faster = options[index - 1];
   const lines: string[] = [];
-  if (faster && medianOf(faster) < medianOf(today)) {
-    const more = falsePositivesOf(faster) - before;
-    const price =
+  if (faster && getMedianDetectionTime(faster) < getMedianDetectionTime(current)) {
+    const more = countFalsePositives(faster) - before;
+    const costClause =
       more > 0
         ? `, but cause ${pluralize(more, 'more false positive')}`
         : tolerated === undefined
           ? ''
           : `, but leave less margin: gaps between heartbeats reached ${formatDurationInWords(tolerated)}`;
-    const sooner = formatDurationInWords(medianOf(today) - medianOf(faster));
-    lines.push(`${changesText(faster.changes, system)} would detect crashes ${sooner} sooner${price}.`);
+    const sooner = formatDurationInWords(getMedianDetectionTime(current) - getMedianDetectionTime(faster));
+    lines.push(`${changesText(faster.changes, system)} would detect crashes ${sooner} sooner${costClause}.`);
   }
   const calmer = calmerThanToday(result, system);
   if (calmer) {
     const { value, avoided, of, later } = calmer;
-    const all = of === 1 ? 'the false positive' : `all ${of} false positives`;
-    const which = avoided === of ? all : pluralize(avoided, 'false positive');
+    const everyFalsePositive = of === 1 ? 'the false positive' : `all ${of} false positives`;
+    const which = avoided === of ? everyFalsePositive : pluralize(avoided, 'false positive');
     lines.push(`${value} would avoid ${which}, but detect crashes ${later} later.`);
   }
   if (targets.length === 0 && before > 0)
@@ -160,23 +174,26 @@ function neighbours(result: AdviceResult, system: System): string[] {
   return lines;
 }
 
-/** The next slower value that avoids most false positives, if there are any, and its price. */
+/**
+ * Finds the next slower value that avoids at least half of the current false positives, or failing that any
+ * of them. Returns how many it avoids and how much later it detects crashes, or undefined if no value helps.
+ */
 export function calmerThanToday({ options }: AdviceResult, system: System) {
   const index = options.findIndex(isToday);
-  const today = options[index]!;
-  const before = falsePositivesOf(today);
-  const slower = options.slice(index + 1).filter((one) => falsePositivesOf(one) < before);
-  const calmer = slower.find((one) => falsePositivesOf(one) <= before / 2) ?? slower[0];
+  const current = options[index]!;
+  const before = countFalsePositives(current);
+  const slower = options.slice(index + 1).filter((option) => countFalsePositives(option) < before);
+  const calmer = slower.find((option) => countFalsePositives(option) <= before / 2) ?? slower[0];
   if (!calmer) return undefined;
   return {
     value: changesText(calmer.changes, system),
-    avoided: before - falsePositivesOf(calmer),
+    avoided: before - countFalsePositives(calmer),
     of: before,
-    later: formatDurationInWords(medianOf(calmer) - medianOf(today)),
+    later: formatDurationInWords(getMedianDetectionTime(calmer) - getMedianDetectionTime(current)),
   };
 }
 
-/** Silences that no setting tolerates are a problem of the network. */
+/** Describes the gaps that no configuration can tolerate. Such gaps point to a problem in the network. */
 export function aboutSilences({
   options,
   silences,
@@ -184,11 +201,11 @@ export function aboutSilences({
   about,
   observedTime,
 }: AdviceResult): string[] {
-  const today = options.find(isToday)!;
-  const total = falsePositivesOf(today);
+  const current = options.find(isToday)!;
+  const total = countFalsePositives(current);
   const [longest] = silences;
-  const suspected = (1 - today.figures.accuracy) * observedTime;
-  const share = longest ? (longest.length - medianOf(today)) / suspected : 0;
+  const suspectedTime = (1 - current.figures.accuracy) * observedTime;
+  const fraction = longest ? (longest.length - getMedianDetectionTime(current)) / suspectedTime : 0;
   const lines: string[] = [];
   if (unavoidable && unavoidable.count >= 0.2 * total) {
     const { count, over } = unavoidable;
@@ -196,23 +213,29 @@ export function aboutSilences({
     const which = count >= total ? 'The false positives' : `${count} of the ${total} false positives`;
     lines.push(`${which} came from gaps of over ${gap} between heartbeats. Check the network first.`);
   }
-  if (longest && longest.length > 60_000 && share > 0.5) {
-    const percent = Math.min(99, Math.round(100 * share));
+  if (longest && longest.length > 60_000 && fraction > 0.5) {
+    const percent = Math.min(99, Math.round(100 * fraction));
     lines.push(
-      `A single gap of ${formatDurationInWords(longest.length)} (${whenText(longest.at, about.startedAt)}) accounts for ${percent}% of the time that live peers were suspected. No timeout can prevent this.`,
+      `A single gap of ${formatDurationInWords(longest.length)} (${formatTraceTime(longest.at, about.startedAt)}) accounts for ${percent}% of the time that live peers were suspected. No timeout can prevent this.`,
     );
   }
   return lines;
 }
 
-/** `on Tue 15 Dec at 03:12 UTC`, or the time since the start if the recording has no date. */
-function whenText(at: Ms, startedAt: number | undefined): string {
+/**
+ * Formats a time in the trace, as in "on Tue 15 Dec at 03:12 UTC". If the trace has no start date, the time
+ * is relative to its start.
+ */
+function formatTraceTime(at: Ms, startedAt: number | undefined): string {
   if (startedAt === undefined) return `${formatDurationInWords(at)} into the trace`;
   const [weekday, day, month, , time] = new Date(startedAt + at).toUTCString().replace(',', '').split(' ');
   return `on ${weekday} ${day} ${month} at ${time!.slice(0, 5)} UTC`;
 }
 
-/** Other values might meet the targets, if something else changed first. */
+/**
+ * Lists the values that were not evaluated, with the reason. They might meet the targets if another setting
+ * changed first.
+ */
 export function refused({ today }: AdviceResult, system: System): string[] {
   return Array.from(leftOut(system, today), ([why, values]) => {
     const shown = values.map(([name, value]) => valueText(system, name, value));
@@ -220,12 +243,15 @@ export function refused({ today }: AdviceResult, system: System): string[] {
   });
 }
 
-/** With regular heartbeats, no detection takes longer than the timeout and the wait for the next check. */
+/**
+ * Explains an unusually high p99 detection time. With regular heartbeats, detection takes at most the timeout
+ * plus the wait for the next check, so anything longer comes from heartbeats that arrived late.
+ */
 export function aboutQueues({ options, interval }: AdviceResult, system: System): string[] {
-  const { values, figures: own } = options.find(isToday)!;
-  const { p50, p99 } = own.detection;
-  const check = checkPeriodOf(system.model(values));
-  if (p50 === null || p99 === null || p99 <= 1.1 * (p50 + (interval + check) / 2)) return [];
+  const { values, figures: currentFigures } = options.find(isToday)!;
+  const { p50, p99 } = currentFigures.detection;
+  const checkPeriod = checkPeriodOf(system.model(values));
+  if (p50 === null || p99 === null || p99 <= 1.1 * (p50 + (interval + checkPeriod) / 2)) return [];
   return [
     `The p99 detection time is ${formatDurationInWords(p99)}, because heartbeats sent before a crash can arrive late.`,
   ];

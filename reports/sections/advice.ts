@@ -1,4 +1,7 @@
-/** `flatline tune --system`: keep the settings of a real system, or change them? */
+/**
+ * The report of `flatline tune --system` on a trace, which recommends keeping or changing the settings of a
+ * real system.
+ */
 
 import type { Ms } from '../../harness/base/model.ts';
 import { shellQuoted } from '../../harness/base/util/escape.ts';
@@ -36,7 +39,7 @@ export function adviceReport(result: AdviceResult, system: System): Report<Advic
     files: filesNamed('tune'),
     facts: [
       ['system', `${system.title}, defaults of ${system.version}`],
-      ...settingsFact(result),
+      ...buildSettingsFact(result),
       ['trace', `${about.name}; ${about.origin}`],
       ['machine', showMachine(result.machine)],
       ['flatline', flatline],
@@ -45,7 +48,7 @@ export function adviceReport(result: AdviceResult, system: System): Report<Advic
       {
         blocks: [
           ...(result.log ? aboutLog(result.log, system) : []),
-          ...basisOf(result, system),
+          ...buildBasisNote(result, system),
           ...(decision === 'too little data'
             ? howToRecord(
                 result.needed,
@@ -54,9 +57,9 @@ export function adviceReport(result: AdviceResult, system: System): Report<Advic
                 about.watched,
               )
             : []),
-          ...optionChart(result, system),
-          optionTable(result, system),
-          ...listOf([
+          ...buildOptionChart(result, system),
+          buildOptionTable(result, system),
+          ...buildList([
             ...comparisons(result, system),
             ...(system.falsePositive ? [`A false positive means that ${system.falsePositive}.`] : []),
             ...besidesText(system, result.today),
@@ -64,7 +67,9 @@ export function adviceReport(result: AdviceResult, system: System): Report<Advic
             ...aboutQueues(result, system),
             ...(decision === 'no setting' ? refused(result, system) : []),
           ]),
-          ...(decision === 'change' ? [...changeBlocks(result, system), ...proofOf(result, system)] : []),
+          ...(decision === 'change'
+            ? [...buildChangeInstructions(result, system), ...buildVerificationCommand(result, system)]
+            : []),
           ...(settingsFile?.notes ?? []).map((note) => text(note, 'warning')),
         ],
       },
@@ -72,8 +77,8 @@ export function adviceReport(result: AdviceResult, system: System): Report<Advic
         heading: 'Method',
         more: true,
         blocks: [
-          ...targetBlocks(result),
-          ...methodOf(result).map((line) => text(line)),
+          ...buildTargetVerdicts(result),
+          ...describeMethod(result).map((line) => text(line)),
           ...(system.note ? [text(`${system.title}: ${system.note}`)] : []),
         ],
       },
@@ -82,7 +87,7 @@ export function adviceReport(result: AdviceResult, system: System): Report<Advic
   };
 }
 
-function settingsFact({ settingsFile }: AdviceResult): Fact[] {
+function buildSettingsFact({ settingsFile }: AdviceResult): Fact[] {
   if (!settingsFile) return [];
   const { path, set } = settingsFile;
   return [
@@ -90,9 +95,10 @@ function settingsFact({ settingsFile }: AdviceResult): Fact[] {
   ];
 }
 
-function methodOf({ targets }: AdviceResult): string[] {
-  const [better, longer] =
-    targets.length > 0 ? ['meets the targets', '10% longer'] : ['is better', 'twice as long'];
+function describeMethod({ targets }: AdviceResult): string[] {
+  const hasTargets = targets.length > 0;
+  const better = hasTargets ? 'meets the targets' : 'is better';
+  const longer = hasTargets ? '10% longer' : 'twice as long';
   return [
     'flatline replayed each configuration on the trace, and computed the detection time for every moment at which a crash could occur.',
     `A change is recommended only if it ${better} in both halves of the trace, even when every gap between heartbeats is ${longer}.`,
@@ -100,12 +106,13 @@ function methodOf({ targets }: AdviceResult): string[] {
   ];
 }
 
-function listOf(lines: readonly string[]): Block[] {
+function buildList(lines: readonly string[]): Block[] {
   if (lines.length < 2) return lines.map((line) => text(line));
   return [{ kind: 'list', items: lines.map((line) => ({ text: line })) }];
 }
 
-function basisOf(result: AdviceResult, system: System): Block[] {
+/** Builds the note that says which data and settings the recommendation is based on. */
+function buildBasisNote(result: AdviceResult, system: System): Block[] {
   const { decision, length, observedTime, interval, every, about, parts, settingsFile, today, title } =
     result;
   const peers =
@@ -113,10 +120,10 @@ function basisOf(result: AdviceResult, system: System): Block[] {
   const defaults = defaultsOf(system);
   const isDefault = Object.entries(today).every(([name, value]) => value === defaults[name]);
   const lines = [
-    // the title already says how long it is
+    // The "Too little data" title already states the length of the trace.
     ...(decision !== 'too little data' || result.needed === undefined
       ? [
-          `Based on ${formatDurationInWords(length)} of heartbeats${peers}, one every ${intervalText(about.interval)}.`,
+          `Based on ${formatDurationInWords(length)} of heartbeats${peers}, one every ${formatIntervalAfterEvery(about.interval)}.`,
         ]
       : []),
     ...(parts && parts.read < parts.of
@@ -144,13 +151,16 @@ function basisOf(result: AdviceResult, system: System): Block[] {
   return lines.length > 0 ? [text(lines.join(' '), 'aside')] : [];
 }
 
-/** After `every`: `second`, `2 seconds`, `100ms`. */
-function intervalText(interval: Ms): string {
+/** Formats an interval to follow the word "every", as in "second", "2 seconds" or "100ms". */
+function formatIntervalAfterEvery(interval: Ms): string {
   return interval < 1000 ? formatDuration(interval) : formatDurationInWords(interval).replace(/^1 /, '');
 }
 
-/** Left out if all it could show is that a short recording has no false positives. */
-function optionChart(result: AdviceResult, system: System): Block[] {
+/**
+ * Builds the chart of the evaluated values. The chart is omitted if it would only show that a short trace has
+ * no false positives.
+ */
+function buildOptionChart(result: AdviceResult, system: System): Block[] {
   const { options, decision, length } = result;
   const [main] = variedIn(options);
   const choices = options.map((option) => ({
@@ -160,11 +170,11 @@ function optionChart(result: AdviceResult, system: System): Block[] {
     falsePositives: isNone(option.figures.falsePositives) ? 0 : option.figures.falsePositives,
     missesTargets: option.verdict !== undefined && option.verdict !== 'pass',
   }));
-  const isQuiet = choices.every(({ falsePositives }) => falsePositives === 0);
-  if (main === undefined || (decision === 'too little data' && isQuiet)) return [];
-  const missing = choices.filter(({ missesTargets }) => missesTargets).length;
-  const start = isQuiet ? 'No value had false positives.' : 'Lower left is better.';
-  const hasBoth = missing > 0 && missing < choices.length;
+  const hasNoFalsePositives = choices.every(({ falsePositives }) => falsePositives === 0);
+  if (main === undefined || (decision === 'too little data' && hasNoFalsePositives)) return [];
+  const missingTargetsCount = choices.filter(({ missesTargets }) => missesTargets).length;
+  const start = hasNoFalsePositives ? 'No value had false positives.' : 'Lower left is better.';
+  const hasBoth = missingTargetsCount > 0 && missingTargetsCount < choices.length;
   return [
     {
       kind: 'chart',
@@ -177,9 +187,9 @@ function optionChart(result: AdviceResult, system: System): Block[] {
   ];
 }
 
-const MEETS = { pass: 'yes', fail: 'no', inconclusive: 'unknown' } as const;
+const MEETS_TARGETS_LABELS = { pass: 'yes', fail: 'no', inconclusive: 'unknown' } as const;
 
-function optionTable(result: AdviceResult, system: System): Block {
+function buildOptionTable(result: AdviceResult, system: System): Block {
   return tableOf<SystemOption>(
     result.options,
     [
@@ -203,33 +213,34 @@ function optionTable(result: AdviceResult, system: System): Block {
         const { verdict, barely } = option;
         if (!verdict) return '';
         if (verdict === 'pass' && barely) return 'barely';
-        // what other values miss is no trouble
+        // Only the current settings are highlighted as failing, because an unused value that misses a target
+        // is not a problem.
         const isMarked = verdict === 'pass' || isToday(option);
-        return { text: MEETS[verdict], ...(isMarked && { verdict }) };
+        return { text: MEETS_TARGETS_LABELS[verdict], ...(isMarked && { verdict }) };
       }),
     ],
-    { markOf: (option) => markOf(option, result), notes: notesOn(result, system) },
+    { markOf: (option) => markOf(option, result), notes: buildTableNotes(result, system) },
   );
 }
 
-/** Explains the words that the table uses. */
-function notesOn({ options, observedTime, length, targets }: AdviceResult, system: System): string[] {
-  const shows = (is: (option: SystemOption) => boolean, note: string): string[] =>
-    options.some(is) ? [note] : [];
+/** Returns the footnotes that explain the terms in the option table. */
+function buildTableNotes({ options, observedTime, length, targets }: AdviceResult, system: System): string[] {
+  const noteIfAny = (matches: (option: SystemOption) => boolean, note: string): string[] =>
+    options.some(matches) ? [note] : [];
   return [
-    ...shows(
+    ...noteIfAny(
       ({ verdict }) => verdict === 'inconclusive',
       'unknown: the trace is too short to tell whether the value meets the targets',
     ),
-    ...shows(
+    ...noteIfAny(
       ({ verdict, barely }) => verdict === 'pass' && barely === true,
       'barely: misses a target on one half of the trace, or if gaps were 10% longer',
     ),
-    ...shows(
+    ...noteIfAny(
       ({ figures: { falsePositives: count } }) => !isNone(count) && count < 0.5,
       '0–1: a false positive is possible, depending on when the system checks its peers',
     ),
-    // others need more time for what follows, which answers without a recording include
+    // This table shows only detection time, whereas the reports without a trace include the failover.
     ...(system.crash?.takes
       ? ['detection: time until a crashed node is suspected; the failover takes longer']
       : []),
@@ -239,7 +250,7 @@ function notesOn({ options, observedTime, length, targets }: AdviceResult, syste
   ];
 }
 
-function changeBlocks({ settingsFile, changes }: AdviceResult, system: System): Block[] {
+function buildChangeInstructions({ settingsFile, changes }: AdviceResult, system: System): Block[] {
   const note = system.file?.note ? [text(system.file.note, 'aside')] : [];
   if (!settingsFile) {
     if (!system.file) return [];
@@ -251,8 +262,8 @@ function changeBlocks({ settingsFile, changes }: AdviceResult, system: System): 
     ];
   }
   const { path, replaced, missing, complete, written } = settingsFile;
-  const numbers = [...new Set(replaced.map(({ line }) => String(line)))];
-  const where = `${nounForCount(numbers.length, 'line')} ${formatList(numbers)} of ${path}`;
+  const lineNumbers = [...new Set(replaced.map(({ line }) => String(line)))];
+  const where = `${nounForCount(lineNumbers.length, 'line')} ${formatList(lineNumbers)} of ${path}`;
   return [
     ...(replaced.length > 0
       ? [
@@ -268,7 +279,7 @@ function changeBlocks({ settingsFile, changes }: AdviceResult, system: System): 
       : []),
     ...missing.flatMap(({ below, text: line, within }): Block[] => [
       text(`${written ? 'Added' : 'Add'} this ${within ? 'to' : 'below'} line ${below} of ${path}:`),
-      { kind: 'code', lines: line.split('\n').map((one) => ({ text: one, change: 'added' })) },
+      { kind: 'code', lines: line.split('\n').map((addedLine) => ({ text: addedLine, change: 'added' })) },
     ]),
     ...(complete && !written
       ? [text('To apply this change, run the same command with --write.', 'aside')]
@@ -277,21 +288,27 @@ function changeBlocks({ settingsFile, changes }: AdviceResult, system: System): 
   ];
 }
 
-/** The command that tries both settings on the product itself, if flatline can start it. */
-function proofOf({ about, changes, file, system: name, today }: AdviceResult, system: System): Block[] {
+/**
+ * Builds the command that tests the current and the recommended settings on the real system. Returns no
+ * blocks if flatline cannot start the system, or if the trace has no send times.
+ */
+function buildVerificationCommand(
+  { about, changes, file, system: name, today }: AdviceResult,
+  system: System,
+): Block[] {
   if (!system.run || about.sendTimes === 'unknown') return [];
-  const written = [today, { ...today, ...changes }].map((values) =>
+  const systemSpecs = [today, { ...today, ...changes }].map((values) =>
     shellQuoted(writeSystem(name, system, values)),
   );
-  const command = `${commandLine()} run steady --system ${written.join(' ')} --network ${shellQuoted(file)}`;
+  const command = `${commandLine()} run steady --system ${systemSpecs.join(' ')} --network ${shellQuoted(file)}`;
   return [
     text(`To test both configurations on the real ${system.title}, replay the worst part of this trace:`),
     { kind: 'code', lines: [{ text: command }] },
   ];
 }
 
-/** How today’s settings and the advised ones do on each target. */
-function targetBlocks(result: AdviceResult): Block[] {
+/** Lists the verdict on each target, for the current and for the recommended settings. */
+function buildTargetVerdicts(result: AdviceResult): Block[] {
   if (result.targets.length === 0) return [];
   const heads = { current: 'Current settings:', winner: 'Recommended settings:' };
   return result.options.flatMap((option): Block[] => {

@@ -4,6 +4,7 @@ import { heartbeatCostChart, stateCostChart } from '../charts/cost.ts';
 import { type ColumnOf, figures, filesNamed, type Report, tableOf, text, words } from '../model.ts';
 import { showMachine } from '../text.ts';
 
+/** Builds the report of `flatline bench`: the time per heartbeat and the memory per peer of each detector. */
 export function benchReport(result: BenchResult): Report<BenchResult> {
   const loop = { ...result.baseline, label: 'bare loop', params: {}, ratio: 1 };
   const { machine, seed, beats, time, batch, flatline } = result;
@@ -31,7 +32,7 @@ export function benchReport(result: BenchResult): Report<BenchResult> {
           },
           { kind: 'chart', title: 'Memory per peer', spec: () => stateCostChart(result) },
           tableOf([loop, ...result.rows], COLUMNS),
-          text(peersText(result), 'aside'),
+          text(describeMemorySample(result), 'aside'),
           text(
             'Absolute times depend on the machine and its load: compare ratios within one run.',
             'warning',
@@ -49,24 +50,24 @@ const COLUMNS: readonly ColumnOf<BenchLine>[] = [
   words('detector', ({ label, params }) => ({ text: label, tooltip: JSON.stringify(params) })),
   figures(
     'heartbeat, ns, p50',
-    ({ heartbeat }) => tenth(heartbeat.p50),
+    ({ heartbeat }) => formatOneDecimal(heartbeat.p50),
     'Median time per heartbeat. Each sample is the mean of a batch.',
   ),
   figures(
     '× loop',
-    ({ ratio }) => tenth(ratio),
+    ({ ratio }) => formatOneDecimal(ratio),
     'Median time per heartbeat, relative to the bare loop in the same run.',
   ),
-  figures('p99', ({ heartbeat }) => tenth(heartbeat.p99), '99th percentile of the batches.'),
-  figures('mean', ({ heartbeat }) => tenth(heartbeat.mean), 'Mean of the batches.'),
+  figures('p99', ({ heartbeat }) => formatOneDecimal(heartbeat.p99), '99th percentile of the batches.'),
+  figures('mean', ({ heartbeat }) => formatOneDecimal(heartbeat.mean), 'Mean of the batches.'),
   figures(
     '±',
-    ({ heartbeat }) => `${tenth(heartbeat.rme)}%`,
+    ({ heartbeat }) => `${formatOneDecimal(heartbeat.rme)}%`,
     'Margin of error of the mean, at 95% confidence.',
   ),
   figures(
     'suspicion, ns, p50',
-    ({ suspicion }) => (suspicion ? tenth(suspicion.p50) : '–'),
+    ({ suspicion }) => (suspicion ? formatOneDecimal(suspicion.p50) : '–'),
     'Median time to compute the suspicion level, within two intervals after the last heartbeat.',
   ),
   figures(
@@ -76,12 +77,12 @@ const COLUMNS: readonly ColumnOf<BenchLine>[] = [
   ),
 ];
 
-function tenth(ns: number): string {
-  return ns.toFixed(1);
+function formatOneDecimal(value: number): string {
+  return value.toFixed(1);
 }
 
-/** How many detectors the memory figures are based on. */
-function peersText({ peers, rows }: BenchResult): string {
+/** Describes how many detector instances the memory measurements are averaged over. */
+function describeMemorySample({ peers, rows }: BenchResult): string {
   const fewer = rows
     .filter(({ state }) => state.peers < peers)
     .map(({ label, state }) => `${label}: ${state.peers}`);

@@ -1,4 +1,7 @@
-/** What `flatline tune --network` adds to an answer: the round trip, and the rule of the system for it. */
+/**
+ * The parts that `flatline tune --network` adds to a report: the round-trip time between regions, and the
+ * system's rule for the minimum timeout.
+ */
 import type { Ms } from '../../harness/base/model.ts';
 import { formatRoundedMilliseconds } from '../../harness/base/util/format-time.ts';
 import type { System } from '../../harness/catalogue/systems/model/define.ts';
@@ -10,7 +13,10 @@ import { valueText } from './options.ts';
 
 type Network = NonNullable<AnswerResult['network']>;
 
-/** What comes before all else: whether the settings fit these regions. Undefined if nothing decides that. */
+/**
+ * Returns the opening sentence of the report, which says whether the settings suit the round-trip time
+ * between the regions. Returns undefined if the system has no applicable rule.
+ */
 export function verdictOnRegions({ network, today }: AnswerResult, system: System): string | undefined {
   if (!network) return undefined;
   const { rule, roundTrip } = network;
@@ -18,12 +24,14 @@ export function verdictOnRegions({ network, today }: AnswerResult, system: Syste
   if (limit !== undefined && limit <= roundTrip)
     return `These regions are too far apart: the response timeout is ${formatRoundedMilliseconds(limit)}, but a round trip takes ${formatRoundedMilliseconds(roundTrip)}.`;
   if (!rule) return undefined;
-  const [yours, least] = [today[rule.setting]!, rule.least].map((ms) => valueText(system, rule.setting, ms));
+  const current = valueText(system, rule.setting, today[rule.setting]!);
+  const minimum = valueText(system, rule.setting, rule.least);
   return rule.kept
-    ? `${rule.setting} ${yours} is long enough for these regions (minimum: ${least}).`
-    : `${rule.setting} ${yours} is too short for these regions (minimum: ${least}).`;
+    ? `${rule.setting} ${current} is long enough for these regions (minimum: ${minimum}).`
+    : `${rule.setting} ${current} is too short for these regions (minimum: ${minimum}).`;
 }
 
+/** Describes the longest round trip between the regions, and what it requires of the system's settings. */
 export function aboutRegions(result: AnswerResult, system: System): Block[] {
   const { network } = result;
   if (!network) return [];
@@ -32,45 +40,56 @@ export function aboutRegions(result: AnswerResult, system: System): Block[] {
   const which = pairs.length > 1 ? `The longest round trip, ${between},` : `A round trip ${between}`;
   const sentences = [
     `${which} takes ${formatRoundedMilliseconds(roundTrip)}.`,
-    ...aboutRule(result, network, system),
+    ...describeRoundTripRule(result, network, system),
   ];
   return [
     text(sentences.join(' '), rule && (rule.kept ? 'pass' : 'fail')),
     text(`${MEDIANS} Source: ${source}.`, 'aside'),
-    ...aboutInterval(result, network, system),
+    ...buildIntervalNote(result, network, system),
   ];
 }
 
-function aboutRule({ options, today }: AnswerResult, { rule }: Network, system: System): string[] {
+function describeRoundTripRule(
+  { options, today }: AnswerResult,
+  { rule }: Network,
+  system: System,
+): string[] {
   if (!rule) return [];
   const { setting, least, kept } = rule;
   const { source, atLeast } = system.roundTrips!;
-  const asked = `According to ${source}, ${setting} must be at least ${atLeast} round trips.`;
-  if (kept) return [asked];
-  const enough = options.find(({ values }) => values[setting]! >= least);
-  if (enough) return [asked, `Use ${valueText(system, setting, enough.values[setting]!)} or more.`];
+  const requirement = `According to ${source}, ${setting} must be at least ${atLeast} round trips.`;
+  if (kept) return [requirement];
+  const sufficient = options.find(({ values }) => values[setting]! >= least);
+  if (sufficient)
+    return [requirement, `Use ${valueText(system, setting, sufficient.values[setting]!)} or more.`];
   const problem =
     system.problem?.({ ...today, [setting]: least }) ??
     'no value that long is compatible with your other settings';
-  return [asked, `However, ${problem}, so choose regions that are closer together.`];
+  return [requirement, `However, ${problem}, so choose regions that are closer together.`];
 }
 
-/** Only if it is shorter than asked: a longer one does no harm as long as the system accepts it. */
-function aboutInterval({ today }: AnswerResult, { roundTrip }: Network, system: System): Block[] {
+/**
+ * Warns if the heartbeat interval is shorter than the system recommends for the round-trip time. A longer
+ * interval is harmless as long as the system accepts it.
+ */
+function buildIntervalNote({ today }: AnswerResult, { roundTrip }: Network, system: System): Block[] {
   const { interval } = system.roundTrips ?? {};
   if (!interval || today[interval.name]! >= interval.from * roundTrip) return [];
   const { name } = interval;
   const from = Math.ceil(interval.from * roundTrip);
   const to = Math.floor(interval.to * roundTrip);
-  const written = (ms: Ms): string => valueText(system, name, ms);
+  const formatValue = (ms: Ms): string => valueText(system, name, ms);
   return [
     text(
-      `${name} should be close to the round-trip time: ${written(from)} to ${written(to)}. The current value, ${written(today[name]!)}, sends more heartbeats than needed.`,
+      `${name} should be close to the round-trip time: ${formatValue(from)} to ${formatValue(to)}. The current value, ${formatValue(today[name]!)}, sends more heartbeats than needed.`,
     ),
   ];
 }
 
-/** Marks the value of today if it breaks the rule. No other value in the table does. */
+/**
+ * Builds a table column that marks values below the system's minimum number of round trips. The column is
+ * present only if the current value breaks that rule, because no other listed value does.
+ */
 export function ruleColumn(network: Network | undefined, system: System): ColumnOf<AnswerOption>[] {
   const { rule } = network ?? {};
   if (!rule || rule.kept) return [];

@@ -1,4 +1,4 @@
-/** The tables of a comparison: one for each configuration, with a line for each metric. */
+/** The tables of `flatline compare`: one table per configuration, with a line per metric. */
 import type { ComparisonVerdict } from '../../harness/base/result.ts';
 import { formatDurationInSentence } from '../../harness/base/util/format-time.ts';
 import { formatNines, formatPercent, round } from '../../harness/base/util/units.ts';
@@ -12,73 +12,79 @@ import { type ColumnOf, figures, type Table, tableOf, type Verdict, words } from
 import { showTraffic } from './comparison-traffic.ts';
 import { change } from './ratio.ts';
 
+/** One line of a comparison table: one metric of one configuration, on the old and the new side. */
 export interface ComparisonLine {
   readonly row: string;
   readonly comparison: Comparison;
 }
 
-const ORDER: readonly ComparisonVerdict[] = ['worse', 'better', 'inconclusive', 'no difference'];
+const VERDICT_ORDER: readonly ComparisonVerdict[] = ['worse', 'better', 'inconclusive', 'no difference'];
 
-/** All comparisons of a scenario, worst first. */
+/** Returns all metric comparisons of a scenario as table lines, worst verdict first. */
 export function linesOf({ rows, matched, traffic }: ComparedScenario): ComparisonLine[] {
   const lines = [
     ...(traffic ?? []).map((comparison) => ({ row: 'heartbeats', comparison })),
     ...rows.flatMap((row) =>
       row.comparisons
         .filter(({ metric }) => !traffic || !isTraffic(metric))
-        .map((comparison) => ({ row: nameOf(row), comparison: asShown(comparison) })),
+        .map((comparison) => ({ row: nameOf(row), comparison: toDisplayedComparison(comparison) })),
     ),
     ...matched.flatMap(({ detector, comparison }) =>
       comparison ? [{ row: `${detector}, as a curve`, comparison }] : [],
     ),
   ];
-  const rank = ({ comparison }: ComparisonLine): number => ORDER.indexOf(comparison.verdict);
+  const rank = ({ comparison }: ComparisonLine): number => VERDICT_ORDER.indexOf(comparison.verdict);
   return lines.sort((x, y) => rank(x) - rank(y));
 }
 
-/** The ratio of query accuracy is that of its complement, so the values beside it must be the complement too. */
-function asShown(comparison: Comparison): Comparison {
+/**
+ * Replaces query accuracy with its complement, the time falsely suspected. The ratio is computed on the
+ * complement, so the values beside it must match.
+ */
+function toDisplayedComparison(comparison: Comparison): Comparison {
   const { metric, a, b } = comparison;
   if (metric !== 'query_accuracy') return comparison;
-  const rest = (accuracy: number | null): number | null => (accuracy === null ? null : 1 - accuracy);
-  return { ...comparison, label: 'time falsely suspected', a: rest(a), b: rest(b) };
+  const complement = (accuracy: number | null): number | null => (accuracy === null ? null : 1 - accuracy);
+  return { ...comparison, label: 'time falsely suspected', a: complement(a), b: complement(b) };
 }
 
 export function nameOf({ label, labelB }: ComparedRow): string {
   return labelB === undefined ? label : `${label} → ${labelB}`;
 }
 
-/** The configuration with the worst verdict comes first. */
+/** Builds a table of changed metrics for each configuration, in the order of `lines`. */
 export function changeTables(
   lines: readonly ComparisonLine[],
   { rows }: ComparedScenario,
   confidence: number,
 ): Table[] {
-  return [...Map.groupBy(lines, ({ row }) => row)].map(([name, own]) => {
+  return [...Map.groupBy(lines, ({ row }) => row)].map(([name, rowLines]) => {
     const isTrade = rows.some((row) => row.trade && nameOf(row) === name);
-    return tableOf(own, columnsAt(confidence), { title: isTrade ? `${name}: ${tradeText(own)}` : name });
+    return tableOf(rowLines, buildColumns(confidence), {
+      title: isTrade ? `${name}: ${describeTradeoff(rowLines)}` : name,
+    });
   });
 }
 
 export function identicalTable(lines: readonly ComparisonLine[], confidence: number): Table {
-  return tableOf(lines, [words('configuration', ({ row }) => row), ...columnsAt(confidence)]);
+  return tableOf(lines, [words('configuration', ({ row }) => row), ...buildColumns(confidence)]);
 }
 
-function tradeText(lines: readonly ComparisonLine[]): string {
-  const has = (metrics: RegExp, verdict: ComparisonVerdict): boolean =>
+function describeTradeoff(lines: readonly ComparisonLine[]): string {
+  const hasVerdict = (metrics: RegExp, verdict: ComparisonVerdict): boolean =>
     lines.some(({ comparison }) => metrics.test(comparison.metric) && comparison.verdict === verdict);
-  const isFaster = has(/^detection/, 'better') && has(/^(false_positive|query)/, 'worse');
+  const isFaster = hasVerdict(/^detection/, 'better') && hasVerdict(/^(false_positive|query)/, 'worse');
   return isFaster ? 'faster detection, more false positives' : 'slower detection, fewer false positives';
 }
 
-const MARK: Readonly<Record<ComparisonVerdict, Verdict | undefined>> = {
+const DISPLAY_VERDICTS: Readonly<Record<ComparisonVerdict, Verdict | undefined>> = {
   worse: 'fail',
   better: 'pass',
   inconclusive: 'inconclusive',
   'no difference': undefined,
 };
 
-function columnsAt(confidence: number): ColumnOf<ComparisonLine>[] {
+function buildColumns(confidence: number): ColumnOf<ComparisonLine>[] {
   return [
     words('metric', ({ comparison }) => comparison.label),
     figures('old', ({ comparison }) => showCompared(comparison, comparison.a), 'The value on the old side.'),
@@ -95,14 +101,14 @@ function columnsAt(confidence: number): ColumnOf<ComparisonLine>[] {
       'Probability of a difference this large if the true change is within the margin. Holm-corrected across all comparisons.',
     ),
     words('verdict', ({ comparison }) => ({
-      text: verdictText(comparison),
-      verdict: MARK[comparison.verdict],
+      text: formatVerdict(comparison),
+      verdict: DISPLAY_VERDICTS[comparison.verdict],
     })),
     words('based on', ({ comparison }) => comparison.evidence, 'The sample size.'),
   ];
 }
 
-function verdictText({ verdict, corrected, unjudged }: Comparison): string {
+function formatVerdict({ verdict, corrected, unjudged }: Comparison): string {
   if (corrected) return 'computed differently';
   if (unjudged) return 'no verdict';
   return verdict === 'no difference' ? 'unchanged' : verdict;
@@ -120,6 +126,7 @@ export function showCompared(
   return unit === 'B' ? `${round(value)} B` : round(value);
 }
 
+/** Formats the confidence interval of a change, as in "+5% … +12%". */
 export function between(comparison: Comparison): string {
   const { identical, low, high } = comparison;
   if (identical) return 'identical';

@@ -1,4 +1,7 @@
-/** What a comparison says about changed heartbeats, their traffic, and what the traffic bought. */
+/**
+ * The sentences of `flatline compare` about changed heartbeats: how the traffic changed, and how that
+ * affected detection time and false positives.
+ */
 
 import { formatDurationInSentence } from '../../harness/base/util/format-time.ts';
 import {
@@ -18,29 +21,34 @@ import {
 } from '../quantities.ts';
 import { change } from './ratio.ts';
 
-/** The traffic of a scenario or of one pattern, and the comparisons of the rows that it serves. */
-interface TrafficOfRows {
+/**
+ * The traffic comparisons of a scenario or of one protocol, with the metric comparisons of the configurations
+ * that use this traffic.
+ */
+interface TrafficGroup {
   readonly traffic: readonly Comparison[];
   readonly comparisons: readonly Comparison[];
 }
 
 /**
- * The largest change of traffic, and what happened to detection time and false positives where traffic changed that way:
- * `10 times the traffic (5.0 kB/s → 50 kB/s per node on the wire), same detection time, no false positives on either side`.
- * @returns undefined unless some traffic is better or worse
+ * Summarizes the largest change in traffic and its effect on detection time and false positives, as in "10
+ * times the traffic (5.0 kB/s → 50 kB/s per node on the wire), same detection time, no false positives on
+ * either side". Returns undefined if no traffic got better or worse.
  */
 export function trafficSummary({ scenarios }: CompareResult): string | undefined {
-  const all = scenarios.flatMap(trafficOfRows);
+  const groups = scenarios.flatMap(groupByTraffic);
   for (const verdict of ['worse', 'better'] as const) {
-    const changed = all.flatMap((rows) => {
-      const leading = rows.traffic.find((one) => one.verdict === verdict);
+    const changed = groups.flatMap((rows) => {
+      const leading = rows.traffic.find((comparison) => comparison.verdict === verdict);
       return leading ? [{ ...rows, leading }] : [];
     });
     if (changed.length === 0) continue;
-    const leading = largestChange(changed.map((one) => one.leading));
-    const { traffic } = changed.find((one) => one.leading === leading)!;
-    const comparisons = changed.flatMap((one) => one.comparisons);
-    const missesMore = comparisons.some((one) => one.metric === 'undetected' && one.verdict === 'worse');
+    const leading = findLargestChange(changed.map((group) => group.leading));
+    const { traffic } = changed.find((group) => group.leading === leading)!;
+    const comparisons = changed.flatMap((group) => group.comparisons);
+    const missesMore = comparisons.some(
+      (comparison) => comparison.metric === 'undetected' && comparison.verdict === 'worse',
+    );
     return [
       describeTraffic(leading, traffic),
       describeDetection(comparisons),
@@ -51,32 +59,39 @@ export function trafficSummary({ scenarios }: CompareResult): string | undefined
   return undefined;
 }
 
-function trafficOfRows({ traffic, rows }: ComparedScenario): TrafficOfRows[] {
-  const inOrder = (comparisons: readonly Comparison[]): Comparison[] =>
+function groupByTraffic({ traffic, rows }: ComparedScenario): TrafficGroup[] {
+  const selectTrafficMetrics = (comparisons: readonly Comparison[]): Comparison[] =>
     TRAFFIC_METRICS.flatMap((id) => comparisons.filter(({ metric }) => metric === id));
-  if (traffic) return [{ traffic: inOrder(traffic), comparisons: rows.flatMap((row) => row.comparisons) }];
-  return rows.map(({ comparisons }) => ({ traffic: inOrder(comparisons), comparisons }));
+  if (traffic)
+    return [{ traffic: selectTrafficMetrics(traffic), comparisons: rows.flatMap((row) => row.comparisons) }];
+  return rows.map(({ comparisons }) => ({ traffic: selectTrafficMetrics(comparisons), comparisons }));
 }
 
-/** A missing ratio is an increase from zero. */
-function largestChange(comparisons: readonly Comparison[]): Comparison {
+/**
+ * Returns the comparison with the largest relative change. A null ratio means an increase from zero, and
+ * counts as infinite.
+ */
+function findLargestChange(comparisons: readonly Comparison[]): Comparison {
   const size = ({ ratio }: Comparison): number => Math.abs(Math.log(ratio ?? Number.POSITIVE_INFINITY));
-  return comparisons.reduce((largest, one) => (size(one) > size(largest) ? one : largest));
+  return comparisons.reduce((largest, comparison) =>
+    size(comparison) > size(largest) ? comparison : largest,
+  );
 }
 
 function describeTraffic(leading: Comparison, traffic: readonly Comparison[]): string {
   const { metric, ratio, a, b } = leading;
   const values = `${showTraffic(leading, a!)} → ${showTraffic(leading, b!)} per node`;
-  if (metric === 'messages_sent') return `${amountOf(ratio)} messages (${values})`;
-  if (metric === 'bytes_sent') return `${amountOf(ratio)} payload (${values})`;
-  // headers dilute a change of size, so name what the user changed too
-  const payload = traffic.find((one) => one.metric === 'bytes_sent');
-  const differs = payload?.verdict === leading.verdict && amountOf(payload.ratio) !== amountOf(ratio);
-  return `${amountOf(ratio)} traffic (${values} on the wire${differs ? `; payload ${change(payload.ratio)}` : ''})`;
+  if (metric === 'messages_sent') return `${formatRatioPhrase(ratio)} messages (${values})`;
+  if (metric === 'bytes_sent') return `${formatRatioPhrase(ratio)} payload (${values})`;
+  // Packet headers dilute a change in heartbeat size, so the change in payload is shown as well.
+  const payload = traffic.find((comparison) => comparison.metric === 'bytes_sent');
+  const differs =
+    payload?.verdict === leading.verdict && formatRatioPhrase(payload.ratio) !== formatRatioPhrase(ratio);
+  return `${formatRatioPhrase(ratio)} traffic (${values} on the wire${differs ? `; payload ${change(payload.ratio)}` : ''})`;
 }
 
-/** `10 times the`, `35% more`, `10% of the` */
-function amountOf(ratio: number | null): string {
+/** Formats a ratio to precede a noun, as in "10 times the", "35% more" or "10% of the". */
+function formatRatioPhrase(ratio: number | null): string {
   if (ratio === null) return 'more';
   if (ratio >= 1.95) return `${showNumber(ratio)} times the`;
   if (ratio > 1) return `${showNumber(100 * (ratio - 1))}% more`;
@@ -86,18 +101,20 @@ function amountOf(ratio: number | null): string {
 function describeDetection(comparisons: readonly Comparison[]): string {
   const times = comparisons.filter(({ metric }) => metric.startsWith('detection_time'));
   if (times.length === 0) return 'detection time not compared';
-  const shown = (of: readonly Comparison[]): string => {
-    const { metric, ratio } = largestChange(of);
+  const formatLargest = (subset: readonly Comparison[]): string => {
+    const { metric, ratio } = findLargestChange(subset);
     return `(${metric.replace('detection_time_', '')} ${change(ratio)})`;
   };
   const slower = times.filter(({ verdict }) => verdict === 'worse');
   const faster = times.filter(({ verdict }) => verdict === 'better');
   if (slower.length > 0 && faster.length > 0)
-    return `detection slower in some cases ${shown(slower)} and faster in others ${shown(faster)}`;
-  if (slower.length > 0) return `slower detection ${shown(slower)}`;
-  if (faster.length > 0) return `faster detection ${shown(faster)}`;
-  const open = times.filter(({ verdict }) => verdict === 'inconclusive');
-  return open.length === 0 ? 'same detection time' : `detection time inconclusive ${shown(open)}`;
+    return `detection slower in some cases ${formatLargest(slower)} and faster in others ${formatLargest(faster)}`;
+  if (slower.length > 0) return `slower detection ${formatLargest(slower)}`;
+  if (faster.length > 0) return `faster detection ${formatLargest(faster)}`;
+  const inconclusive = times.filter(({ verdict }) => verdict === 'inconclusive');
+  return inconclusive.length === 0
+    ? 'same detection time'
+    : `detection time inconclusive ${formatLargest(inconclusive)}`;
 }
 
 function describeFalsePositives(comparisons: readonly Comparison[]): string {
@@ -116,25 +133,30 @@ export function showTraffic({ metric }: Pick<Comparison, 'metric'>, perSecond: n
   return metric === 'messages_sent' ? showMessageRate(perSecond) : showByteRate(perSecond);
 }
 
-/** What the user changed, and the times that changed with it. */
+/**
+ * Describes the heartbeat parameters that the user changed, and the durations that changed as a result, such
+ * as the warm-up.
+ */
 export function describeChanges(changes: HeartbeatChanges): string {
-  const shown = <T>(
+  const formatChange = <T>(
     name: string,
     values: { a: T; b: T } | undefined,
-    show: (value: T) => string,
-  ): string[] => (values ? [`${name} ${show(values.a)} → ${show(values.b)}`] : []);
+    format: (value: T) => string,
+  ): string[] => (values ? [`${name} ${format(values.a)} → ${format(values.b)}`] : []);
   const { interval, bytes, transport, pattern, warmup, rewarm, scoredTime } = changes;
   const isSizeKnown = bytes?.a !== null && bytes?.b !== null;
   const tuned = [
-    ...shown('heartbeat interval', interval, showHeartbeatInterval),
-    ...(isSizeKnown ? shown('heartbeat size', bytes, (size) => showBytes(size!)) : ['heartbeat settings']),
-    ...shown('transport', transport, String),
-    ...shown('protocol', pattern, String),
+    ...formatChange('heartbeat interval', interval, showHeartbeatInterval),
+    ...(isSizeKnown
+      ? formatChange('heartbeat size', bytes, (size) => showBytes(size!))
+      : ['heartbeat settings']),
+    ...formatChange('transport', transport, String),
+    ...formatChange('protocol', pattern, String),
   ];
   const derived = [
-    ...shown('warm-up', warmup, formatDurationInSentence),
-    ...shown('rewarm', rewarm, formatDurationInSentence),
-    ...shown('scored time per trial', scoredTime, formatDurationInSentence),
+    ...formatChange('warm-up', warmup, formatDurationInSentence),
+    ...formatChange('rewarm', rewarm, formatDurationInSentence),
+    ...formatChange('scored time per trial', scoredTime, formatDurationInSentence),
   ];
   return [
     ...(tuned.length > 0 ? [`Changed: ${tuned.join(', ')}.`] : []),
@@ -144,7 +166,7 @@ export function describeChanges(changes: HeartbeatChanges): string {
 
 const SIDES = { a: 'the old side', b: 'the new side' } as const;
 
-/** One sentence for each side that lacks traffic metrics. */
+/** Returns a sentence for each side of the comparison (old, new or both) that lacks traffic metrics. */
 export function describeUnmeasured({ unmeasured = [] }: ComparedScenario): string[] {
   const bySides = Map.groupBy(unmeasured, ({ sides }) =>
     sides.length > 1 ? 'either side' : SIDES[sides[0]!],
@@ -154,7 +176,7 @@ export function describeUnmeasured({ unmeasured = [] }: ComparedScenario): strin
   );
 }
 
-/** Whether a change of the heartbeats went without a verdict on its traffic. */
+/** Returns true if a traffic metric has no verdict because at least one side did not measure it. */
 export function lacksTrafficVerdict({ scenarios }: CompareResult): boolean {
   return scenarios
     .flatMap(({ traffic, rows }) => traffic ?? rows.flatMap((row) => row.comparisons))

@@ -123,7 +123,7 @@ test.each([
 });
 
 test('shows intervals with missing bounds', () => {
-  const one = found.scenarios[0]!.rows[0]!.comparisons[0]!;
-  expect(between({ ...one, low: 1.5, high: null })).toBe('+50% or more');
-  expect(between({ ...one, low: null, high: null })).toBe('unbounded');
+  const comparison = found.scenarios[0]!.rows[0]!.comparisons[0]!;
+  expect(between({ ...comparison, low: 1.5, high: null })).toBe('+50% or more');
+  expect(between({ ...comparison, low: null, high: null })).toBe('unbounded');
 });

@@ -4,38 +4,46 @@ import { round } from '../../harness/base/util/units.ts';
 import { type Block, type ColumnOf, figures, tableOf, text, words } from '../model.ts';
 import { estimateCell, showValue } from '../text.ts';
 
-const ALL = 'all links';
+const ALL_LINKS = 'all links';
 
-/** Requested and delivered loss, delay and rate of the faults in a scenario: for all links together, and for each. */
+/**
+ * Builds the tables that compare the requested loss, delay and bandwidth of a scenario's faults with what was
+ * delivered, for all links together and for each link.
+ */
 export function deliveryBlocks({ delivery, deliveriesLeftOut }: ScenarioResult): Block[] {
   if (delivery.length === 0) return [];
-  const together = delivery.filter(({ link }) => link === ALL);
-  const each = delivery.filter(({ link }) => link !== ALL);
-  const several = delivery.some(({ trialIndex }) => trialIndex > 0);
-  // links share no rate, so all links together have a range
-  const ratesOf = (one: FaultDelivery) => {
+  const combined = delivery.filter(({ link }) => link === ALL_LINKS);
+  const perLink = delivery.filter(({ link }) => link !== ALL_LINKS);
+  const hasSeveralTrials = delivery.some(({ trialIndex }) => trialIndex > 0);
+  // Bandwidth is limited per link, so the row for all links shows the range of their rates.
+  const getRates = (entry: FaultDelivery) => {
     const links = delivery.filter(
-      ({ phase, trialIndex }) => phase === one.phase && trialIndex === one.trialIndex,
+      ({ phase, trialIndex }) => phase === entry.phase && trialIndex === entry.trialIndex,
     );
-    return (one.link === ALL ? links : [one]).map(({ rate }) => rate).filter((rate) => rate !== null);
+    return (entry.link === ALL_LINKS ? links : [entry])
+      .map(({ rate }) => rate)
+      .filter((rate) => rate !== null);
   };
   const columns: readonly ColumnOf<FaultDelivery>[] = [
     words('phase', ({ phase }) => phase),
-    { ...figures('trial', ({ trialIndex }) => (several ? String(trialIndex + 1) : '')), minor: true },
-    { ...words('link', ({ link }) => (link === ALL ? '' : link)), minor: true },
-    { ...figures('heartbeats sent', ({ sent }) => String(sent)), minor: true },
-    figures('loss requested', (one) => (isLossy(one) ? showValue(one.requestedLoss, 'share') : '–')),
     {
-      ...figures('loss delivered', (one) => (isLossy(one) ? estimateCell(one.loss, 'share') : '–')),
+      ...figures('trial', ({ trialIndex }) => (hasSeveralTrials ? String(trialIndex + 1) : '')),
+      minor: true,
+    },
+    { ...words('link', ({ link }) => (link === ALL_LINKS ? '' : link)), minor: true },
+    { ...figures('heartbeats sent', ({ sent }) => String(sent)), minor: true },
+    figures('loss requested', (entry) => (isLossy(entry) ? showValue(entry.requestedLoss, 'share') : '–')),
+    {
+      ...figures('loss delivered', (entry) => (isLossy(entry) ? estimateCell(entry.loss, 'share') : '–')),
       small: '95% CI',
     },
     figures('delay requested, ms', ({ requestedDelay }) => showValue(requestedDelay, 'ms')),
     figures('p50 delay delivered, ms', ({ requestedDelay, delay }) =>
       requestedDelay === null ? '–' : estimateCell(delay, 'ms'),
     ),
-    figures('rate requested, kB/s', (one) => String(ratesOf(one)[0]?.requested ?? '–')),
-    figures('rate delivered, kB/s', (one) => {
-      const rates = ratesOf(one).map(({ delivered }) => delivered);
+    figures('rate requested, kB/s', (entry) => String(getRates(entry)[0]?.requested ?? '–')),
+    figures('rate delivered, kB/s', (entry) => {
+      const rates = getRates(entry).map(({ delivered }) => delivered);
       return rates.length === 0 ? '–' : [...new Set([least(rates), greatest(rates)].map(round))].join(' – ');
     }),
     figures(
@@ -53,12 +61,12 @@ export function deliveryBlocks({ delivery, deliveriesLeftOut }: ScenarioResult):
     ),
   ];
   return [
-    tableOf(together.length > 0 ? together : each, columns, { title: 'Fault delivery' }),
+    tableOf(combined.length > 0 ? combined : perLink, columns, { title: 'Fault delivery' }),
     ...(deliveriesLeftOut > 0
       ? [text(`Not shown: ${deliveriesLeftOut} more in later trials, all delivered as requested.`)]
       : []),
-    ...(together.length > 0
-      ? [{ kind: 'details' as const, summary: 'Fault delivery by link', blocks: [tableOf(each, columns)] }]
+    ...(combined.length > 0
+      ? [{ kind: 'details' as const, summary: 'Fault delivery by link', blocks: [tableOf(perLink, columns)] }]
       : []),
   ];
 }

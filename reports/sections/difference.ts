@@ -1,18 +1,21 @@
-/** What a change of a setting brings: `1 second sooner`, `with 2 more false positives`. */
+/**
+ * Phrases for the effect of a configuration change, such as "1 second sooner" and "with 2 more false
+ * positives".
+ */
 import type { Ms } from '../../harness/base/model.ts';
 import { formatDurationInWords } from '../../harness/base/util/format-time.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
 
-/** Detection times that differ by less are equal. */
-const SAME = 0.02;
+/** Detection times that differ by less than this fraction are described as equal. */
+const EQUAL_TIME_TOLERANCE = 0.02;
 
 export function speedText(typical: Ms, before: Ms): string {
   const sooner = before - typical;
-  if (Math.abs(sooner) < SAME * before) return 'as fast as now';
+  if (Math.abs(sooner) < EQUAL_TIME_TOLERANCE * before) return 'as fast as now';
   return `${formatDurationInWords(Math.abs(sooner))} ${sooner > 0 ? 'sooner' : 'later'}`;
 }
 
-/** @param count of false positives */
+/** Describes the change from `before` to `count` false positives, as in "with 2 more false positives". */
 export function costText(count: number, before: number): string {
   if (count > before) return `with ${pluralize(count - before, 'more false positive')}`;
   if (count < before) return `with ${pluralize(before - count, 'fewer false positive')}`;

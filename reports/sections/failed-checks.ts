@@ -1,20 +1,27 @@
-/** The checks that failed a run, each with its evidence and the commands that reproduce and explain it. */
+/**
+ * Reports the checks that failed a run, each with its evidence and the commands that reproduce and explain
+ * it.
+ */
 import type { Result } from '../../harness/base/result.ts';
 import type { FailedCheck } from '../failed-check.ts';
 import { explainCheckCommand } from '../incident/command.ts';
 import { type Block, type Fact, text } from '../model.ts';
 
-/** @param isFirstInTitle whether the title of the report is already the title line of the first check */
+/**
+ * Builds a block for each failed check. A command that several checks share is shown once.
+ * @param isFirstInTitle Whether the report's title already states the first check, which then needs no
+ * heading.
+ */
 export function failedCheckBlocks(
   result: Result,
   checks: readonly FailedCheck[],
   isFirstInTitle: boolean,
 ): Block[] {
-  const shown = new Set<string>();
+  const shownCommands = new Set<string>();
   const blocks = checks.map((check, i): Block => {
     const { verdict, summary, evidence } = check;
-    const commands = commandsFor(result, check).filter(([, command]) => !shown.has(command));
-    for (const [, command] of commands) shown.add(command);
+    const commands = listCommands(result, check).filter(([, command]) => !shownCommands.has(command));
+    for (const [, command] of commands) shownCommands.add(command);
     const facts: Block = {
       kind: 'facts',
       verdict,
@@ -29,7 +36,7 @@ export function failedCheckBlocks(
   return [...blocks, ...checks.flatMap(({ passed }) => (passed === undefined ? [] : [text(passed)]))];
 }
 
-function commandsFor(result: Result, { example }: FailedCheck): [label: string, command: string][] {
+function listCommands(result: Result, { example }: FailedCheck): [label: string, command: string][] {
   const scenario = result.scenarios.find(({ title }) => title === example.scenario);
   if (!scenario) return [];
   const check = scenario.checks.find(

@@ -1,4 +1,4 @@
-/** Live repeats beside the simulation, with a row for each configuration. */
+/** Tables that compare live repeats with the simulation, with a row for each configuration. */
 import type { LiveAgreement, Repeated, Result } from '../../harness/base/result.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
 import { winnersOf } from '../../harness/judge/scoring/answer.ts';
@@ -15,7 +15,7 @@ import {
 
 export const LIVE_REPEAT_HEADING = 'Live vs simulated';
 
-/** Empty if nothing was repeated live. */
+/** Builds the "Live vs simulated" section, or no section if nothing was repeated live. */
 export function liveRepeatSections(result: Result): Section[] {
   const blocks = liveRepeatTables(result);
   return blocks.length === 0 ? [] : [{ heading: LIVE_REPEAT_HEADING, more: true, blocks }];
@@ -23,21 +23,24 @@ export function liveRepeatSections(result: Result): Section[] {
 
 export function liveRepeatTables(result: Result): Table[] {
   return result.findings.flatMap((finding) =>
-    finding.kind === 'repeated live' && finding.settings.length > 0 ? [repeatTable(finding, result)] : [],
+    finding.kind === 'repeated live' && finding.settings.length > 0
+      ? [buildRepeatTable(finding, result)]
+      : [],
   );
 }
 
-function repeatTable(finding: RepeatedLive, { scenarios }: Result): Table {
+function buildRepeatTable(finding: RepeatedLive, { scenarios }: Result): Table {
   const group = groupsOf(scenarios).find(({ title }) => title === finding.group);
   const winners = (group ? winnersOf(group) : []).map(({ label }) => label);
-  const nameOf = (label: string): string => group?.settings.find((one) => one.label === label)?.name ?? label;
+  const findName = (label: string): string =>
+    group?.settings.find((setting) => setting.label === label)?.name ?? label;
   const quantity = finding.budget === undefined ? 'false positives' : 'false positives per link-hour';
   return tableOf<RepeatedSetting>(
     finding.settings,
     [
-      words('configuration', ({ candidate }) => nameOf(candidate)),
-      { ...figures(`live ${quantity}`, ({ live }) => rateCell(live)), small: '95% CI' },
-      { ...figures(`simulated ${quantity}`, ({ simulated }) => rateCell(simulated)), small: '95% CI' },
+      words('configuration', ({ candidate }) => findName(candidate)),
+      { ...figures(`live ${quantity}`, ({ live }) => buildRateCell(live)), small: '95% CI' },
+      { ...figures(`simulated ${quantity}`, ({ simulated }) => buildRateCell(simulated)), small: '95% CI' },
       words('rates', ({ agreement }) => (agreement === undefined ? '' : AGREEMENT_CELLS[agreement])),
       figures('live detection p50', ({ live }) => detectionText(live)),
       figures('simulated detection p50', ({ simulated }) => detectionText(simulated)),
@@ -46,7 +49,7 @@ function repeatTable(finding: RepeatedLive, { scenarios }: Result): Table {
       ...(finding.group !== undefined && { title: shortTitle(finding.group) }),
       markOf: ({ candidate }) => (winners.includes(candidate) ? 'winner' : undefined),
       settingOf: ({ candidate }) => candidate,
-      notes: notesOn(finding),
+      notes: buildTableNotes(finding),
     },
   );
 }
@@ -59,7 +62,7 @@ const AGREEMENT_CELLS: Readonly<Record<LiveAgreement, Cell>> = {
   'no interval': { text: 'too little data' },
 };
 
-function rateCell({ perHour, falsePositives }: Repeated): Cell {
+function buildRateCell({ perHour, falsePositives }: Repeated): Cell {
   if (!perHour) return { text: falsePositives.toLocaleString('en') };
   return {
     text: showFalsePositiveRate(perHour),
@@ -68,15 +71,15 @@ function rateCell({ perHour, falsePositives }: Repeated): Cell {
   };
 }
 
-function notesOn(finding: RepeatedLive): string[] {
+function buildTableNotes(finding: RepeatedLive): string[] {
   const { trials, budget, scenarios, settings } = finding;
-  const sample = (side: 'live' | 'simulated'): string => {
+  const describeSample = (side: 'live' | 'simulated'): string => {
     const runs = `${pluralize(trials[side], 'trial')} of ${pluralize(scenarios, 'scenario')}`;
     const { crashes } = settings[0]![side];
     if (crashes === undefined) return runs;
     return `${runs}, ${exposureOf(finding, side)}, ${pluralize(crashes, 'crash', 'crashes')}`;
   };
-  const samples = `Live: ${sample('live')}. Simulated: ${sample('simulated')}.`;
+  const samples = `Live: ${describeSample('live')}. Simulated: ${describeSample('simulated')}.`;
   if (budget === undefined) return [samples];
   const isTooShort = settings.some(({ agreement }) => agreement === 'too short');
   return [

@@ -1,12 +1,16 @@
-/** The table of metrics. Its columns come from the result, so a new metric needs no change here. */
+/**
+ * The table of all metrics. The columns are derived from the result, so a new metric needs no change here.
+ */
 
 import type { MetricInfo, Row } from '../../harness/base/result.ts';
 import type { Estimate } from '../../harness/base/stats/intervals.ts';
 import { type Cell, type ColumnOf, figures, type RowMark, type Table, tableOf, words } from '../model.ts';
 import { estimateCell, headWithUnit, showValue } from '../text.ts';
 
-/** These come first, in every format. All others follow in the order of the result. */
-const FIRST = [
+/**
+ * The metrics that come first in every output format. The other metrics follow in the order of the result.
+ */
+const PRIMARY_METRICS = [
   'detection_time_p50',
   'detection_time_p99',
   'false_positives',
@@ -14,29 +18,32 @@ const FIRST = [
   'query_accuracy',
 ];
 
-/** One row per candidate. Metrics without any value are left out. */
+/**
+ * Builds a table with a row per configuration and a column per metric. Metrics without any value are omitted.
+ */
 export function metricTable(
   metrics: readonly MetricInfo[],
   rows: readonly Row[],
-  about: { idOf?: (row: Row) => string; markOf?: (row: Row) => RowMark | undefined } = {},
+  rowOptions: { idOf?: (row: Row) => string; markOf?: (row: Row) => RowMark | undefined } = {},
 ): Table {
-  const rank = ({ id }: MetricInfo): number => (FIRST.includes(id) ? FIRST.indexOf(id) : FIRST.length);
+  const rank = ({ id }: MetricInfo): number =>
+    PRIMARY_METRICS.includes(id) ? PRIMARY_METRICS.indexOf(id) : PRIMARY_METRICS.length;
   const shown = metrics.filter(({ scope }) => scope === 'detector').sort((a, b) => rank(a) - rank(b));
   const notes: string[] = [];
   const columns = shown.map((metric): ColumnOf<Row> => {
     const { id, label, unit, definition } = metric;
-    const found = annotated(
+    const column = buildAnnotatedCells(
       rows.map((row) => row.metrics[id]),
       metric,
     );
-    notes.push(...found.notes);
+    notes.push(...column.notes);
     return {
       head: headWithUnit(label, unit),
       definition,
-      minor: !FIRST.includes(id),
-      // a rate may come from a few events, so its interval says most
+      minor: !PRIMARY_METRICS.includes(id),
+      // A rate may be based on only a few events, so its confidence interval is shown beside it.
       ...(unit === '1/h' && { small: '95% CI' }),
-      cell: (_, i) => found.cells[i]!,
+      cell: (_, i) => column.cells[i]!,
     };
   });
   const name = words<Row>('configuration', ({ label, params }) => ({
@@ -52,41 +59,44 @@ export function metricTable(
     minor: true,
   };
   const crashes: ColumnOf<Row> = {
-    ...figures('crashes', crashesOf, 'Crashes measured / observations of them (one per observer).'),
+    ...figures('crashes', formatCrashCount, 'Crashes measured / observations of them (one per observer).'),
     minor: true,
   };
   return tableOf(rows, [name, ...columns.toSpliced(2, 0, slowest), crashes], {
     notes,
-    ...about,
+    ...rowOptions,
     settingOf: ({ label }) => label,
   });
 }
 
-function crashesOf({ crashes, views, metrics }: Row): string {
-  // a replay tries a crash at every instant of a trace, so there is no count
+function formatCrashCount({ crashes, views, metrics }: Row): string {
+  // A trace replay evaluates a crash at every instant, so it has no crash count.
   if (crashes === 0 && typeof metrics['detection_time_p50']?.value === 'number') return '–';
   return views === crashes ? String(crashes) : `${crashes}/${views}`;
 }
 
-const MARKS = ['*', '†', '‡', '§'];
+const FOOTNOTE_MARKS = ['*', '†', '‡', '§'];
 
-/** The cells of a metric, and what a reader must know about them. A note that holds only for some cells has a mark. */
-function annotated(
+/**
+ * Builds the cells of one metric and their footnotes. A note that applies to only some cells gets a footnote
+ * mark.
+ */
+function buildAnnotatedCells(
   estimates: readonly (Estimate | undefined)[],
   { label, unit }: MetricInfo,
 ): { cells: Cell[]; notes: string[] } {
-  // parentheses have figures of a single cell
-  const noteOf = (estimate: Estimate | undefined): string =>
+  // Text in parentheses holds values of a single cell, so it is removed to let cells share a note.
+  const getNote = (estimate: Estimate | undefined): string =>
     estimate?.value === null ? '' : (estimate?.note?.replace(/ \([^)]*\)/g, '') ?? '');
-  const notes = [...new Set(estimates.map(noteOf))].filter((note) => note !== '');
-  const general = notes.length === 1 && estimates.every((estimate) => noteOf(estimate) !== '');
-  const markOf = (note: string): string => MARKS[notes.indexOf(note) % MARKS.length]!;
+  const notes = [...new Set(estimates.map(getNote))].filter((note) => note !== '');
+  const appliesToAll = notes.length === 1 && estimates.every((estimate) => getNote(estimate) !== '');
+  const getMark = (note: string): string => FOOTNOTE_MARKS[notes.indexOf(note) % FOOTNOTE_MARKS.length]!;
   return {
     cells: estimates.map((estimate) => {
-      const note = noteOf(estimate);
+      const note = getNote(estimate);
       const { text, small = '' } = estimateCell(estimate, unit);
-      return { text, small, ...(note !== '' && !general && { mark: markOf(note) }) };
+      return { text, small, ...(note !== '' && !appliesToAll && { mark: getMark(note) }) };
     }),
-    notes: notes.map((note) => `${label}: ${general ? '' : `${markOf(note)} `}${note}`),
+    notes: notes.map((note) => `${label}: ${appliesToAll ? '' : `${getMark(note)} `}${note}`),
   };
 }

@@ -1,4 +1,7 @@
-/** How the values of a system's settings are written and told apart. */
+/**
+ * Formats and compares the options of `tune --system`. An option is one set of values for a system's
+ * settings.
+ */
 
 import { formatList } from '../../harness/base/util/text.ts';
 import { defaultsOf, type System } from '../../harness/catalogue/systems/model/define.ts';
@@ -10,56 +13,73 @@ export function isToday({ changes }: Pick<SystemOption, 'changes'>): boolean {
   return Object.keys(changes).length === 0;
 }
 
+/**
+ * Returns how to highlight an option's table row: as the current settings, as the recommendation, or not at
+ * all.
+ */
 export function markOf(option: SystemOption, { decision, changes }: AdviceResult): RowMark | undefined {
   if (isToday(option)) return 'current';
   return decision === 'change' && isSame(option.changes, changes) ? 'winner' : undefined;
 }
 
-export function isSame(one: SystemOption['changes'], other: SystemOption['changes'] | undefined): boolean {
-  return JSON.stringify(one) === JSON.stringify(other);
+export function isSame(
+  changes: SystemOption['changes'],
+  other: SystemOption['changes'] | undefined,
+): boolean {
+  return JSON.stringify(changes) === JSON.stringify(other);
 }
 
-/** A column for each setting in which these values differ. The row of today says so, and that of the defaults. */
+/**
+ * Builds a column for each setting that differs between the options. The first column labels the rows of the
+ * current values and of the defaults.
+ */
 export function settingColumns<T extends Pick<SystemOption, 'values' | 'changes'>>(
   options: readonly T[],
   system: System,
 ): ColumnOf<T>[] {
-  const usual = defaultsOf(system);
+  const defaults = defaultsOf(system);
   const varied = variedIn(options);
   const names = varied.length > 0 ? varied : Object.keys(system.settings).slice(0, 1);
-  const roleOf = (option: T): string => {
+  const formatRoleSuffix = (option: T): string => {
     if (isToday(option)) return ' (current)';
-    return names.every((name) => option.values[name] === usual[name]) ? ' (default)' : '';
+    return names.every((name) => option.values[name] === defaults[name]) ? ' (default)' : '';
   };
   if (names.length === 0) return [words<T>('', () => 'current')];
   return names.map((name, i) =>
     words<T>(
       name,
-      (option) => `${valueText(system, name, option.values[name]!)}${i === 0 ? roleOf(option) : ''}`,
+      (option) =>
+        `${valueText(system, name, option.values[name]!)}${i === 0 ? formatRoleSuffix(option) : ''}`,
     ),
   );
 }
 
-/** As in the settings file: `3s`, or `5000` for a number of milliseconds. */
+/**
+ * Formats a value as it is written in the settings file: `3s`, or `5000` if the setting is a number of
+ * milliseconds.
+ */
 export function valueText(system: System, name: string, value: number): string {
   return writeValue(system.settings[name]!, value);
 }
 
-/** `3s`, or `ttl = 20 and retry_timeout = 3`. */
+/** Formats changed settings: `3s` for a single change, or `ttl = 20 and retry_timeout = 3` for several. */
 export function changesText(changes: SystemOption['changes'], system: System): string {
-  const all = Object.entries(changes);
-  const isOnly = all.length === 1;
+  const entries = Object.entries(changes);
+  const isSingleChange = entries.length === 1;
   return formatList(
-    all.map(([name, value]) => `${isOnly ? '' : `${name} = `}${valueText(system, name, value)}`),
+    entries.map(([name, value]) => `${isSingleChange ? '' : `${name} = `}${valueText(system, name, value)}`),
   );
 }
 
-/** The names of settings that differ between options. */
+/** Returns the names of the settings that differ between the options. */
 export function variedIn(options: readonly Pick<SystemOption, 'values' | 'changes'>[]): string[] {
   return Object.keys(options[0]!.values).filter((name) => options.some(({ changes }) => name in changes));
 }
 
-/** The value of the main setting, and the others if only they tell options apart. */
+/**
+ * Labels an option with the value of its main setting. The other varied settings are added if that value is
+ * ambiguous.
+ */
 export function nameOf(option: SystemOption, options: readonly SystemOption[], system: System): string {
   const names = variedIn(options);
   const main = names[0]!;

@@ -1,4 +1,7 @@
-/** The overhead of a group of scenarios in a few lines: traffic, what it comes to in a cluster, and the cost of each detector. */
+/**
+ * Summarizes the overhead of a scenario group in a few lines: the traffic per link, its extrapolation to a
+ * cluster, and the CPU time and memory of each detector.
+ */
 import type { MeasuredOverhead } from '../../harness/base/measured.ts';
 import type { Traffic } from '../../harness/base/result.ts';
 import { formatList } from '../../harness/base/util/text.ts';
@@ -17,15 +20,19 @@ export function overheadBlocks(facts: readonly Fact[]): Block[] {
   return facts.length > 0 ? [{ kind: 'facts', facts }] : [];
 }
 
-/** Traffic of heartbeat patterns differs between configurations, so their table has it. */
+/**
+ * Lists the traffic per link and per node. Protocols are not covered here: their traffic differs between
+ * configurations, so the configurations table shows it.
+ */
 export function trafficFacts(group: Group): Fact[] {
   const setting = group.settings.find(({ traffic }) => traffic?.per === 'link');
-  return setting ? [...linkFacts(setting.traffic!, group), ...nodeFacts(setting)] : [];
+  return setting ? [...buildLinkFacts(setting.traffic!, group), ...buildNodeFacts(setting)] : [];
 }
 
-function linkFacts({ messages, wireBytes }: Traffic, { scenarios }: Group): Fact[] {
-  const used = [...new Set(scenarios.map(({ transport }) => transport))];
-  const transports = used.length > 1 ? `mean of ${formatList(used)}` : used.join();
+function buildLinkFacts({ messages, wireBytes }: Traffic, { scenarios }: Group): Fact[] {
+  const usedTransports = [...new Set(scenarios.map(({ transport }) => transport))];
+  const transports =
+    usedTransports.length > 1 ? `mean of ${formatList(usedTransports)}` : usedTransports.join();
   const interval = showHeartbeatInterval(scenarios[0]!.interval);
   const star = showByteRate(wireBytes * linksIn('star', EXAMPLE_NODES));
   const allToAll = showByteRate(wireBytes * linksIn('all-to-all', EXAMPLE_NODES));
@@ -38,18 +45,26 @@ function linkFacts({ messages, wireBytes }: Traffic, { scenarios }: Group): Fact
   ];
 }
 
-/** Thresholds limit what a node sends, which is more than one link carries if several nodes monitor it. */
-function nodeFacts({ rows }: Setting): Fact[] {
+/**
+ * Reports the traffic per node if it exceeds that of one link, as it does when several observers monitor the
+ * node. Traffic thresholds apply to the per-node value.
+ */
+function buildNodeFacts({ rows }: Setting): Fact[] {
   const perNode = rows.flatMap(({ row: { metrics, figures }, scenario }) => {
     const wireBytes = metrics['wire_bytes_sent']?.value ?? 0;
     const hasSeveralLinks = figures.traffic && Math.round(wireBytes / figures.traffic.wireBytes) > 1;
     return hasSeveralLinks ? [{ wireBytes, topology: scenario.topology }] : [];
   });
-  const [most] = perNode.toSorted((a, b) => b.wireBytes - a.wireBytes);
-  return most ? [['sent per node', `${showByteRate(most.wireBytes)} on the wire (${most.topology})`]] : [];
+  const [busiest] = perNode.toSorted((a, b) => b.wireBytes - a.wireBytes);
+  return busiest
+    ? [['sent per node', `${showByteRate(busiest.wireBytes)} on the wire (${busiest.topology})`]]
+    : [];
 }
 
-/** Configurations of one detector cost about the same, so the first one shown stands for them. */
+/**
+ * Lists the CPU time and memory of each detector. All configurations of a detector cost about the same, so
+ * the first in `shown` represents them.
+ */
 export function detectorFacts(shown: readonly Setting[], measured: MeasuredOverhead | undefined): Fact[] {
   const { detectors = [] } = measured ?? {};
   const byDetector = Map.groupBy(shown, ({ detector }) => detector);

@@ -1,4 +1,7 @@
-/** `flatline tune --prometheus`: what happened for sure, what these metrics hide, and what to do next. */
+/**
+ * The report of `flatline tune --prometheus`: what the metrics prove, what they cannot show, and what to do
+ * next.
+ */
 
 import {
   formatDate,
@@ -25,8 +28,11 @@ import { wordingOf } from './wording.ts';
 
 export function prometheusReport(result: PrometheusResult, system: System): Report<PrometheusResult> {
   const { period, settingsFile } = result;
-  const [title, ...found] = [...adviceText(result, system), ...findings(result, system)];
-  const when: Fact[] = period
+  const [title, ...otherSentences] = [
+    ...describeRecommendation(result, system),
+    ...describeFindings(result, system),
+  ];
+  const periodFacts: Fact[] = period
     ? [['period', `${formatDate(period.from)} to ${formatDate(period.from + period.length)}`]]
     : [];
   return {
@@ -35,22 +41,22 @@ export function prometheusReport(result: PrometheusResult, system: System): Repo
     facts: [
       ['system', `${system.title}, defaults of ${system.version}`],
       ['Prometheus', result.source],
-      ...when,
+      ...periodFacts,
       ['flatline', result.flatline],
     ],
     sections: [
       {
         blocks: [
-          ...(found.length > 0 ? [text(found.join(' '))] : []),
+          ...(otherSentences.length > 0 ? [text(otherSentences.join(' '))] : []),
           text(settingsBasis(result, system), 'aside'),
-          ...(result.histograms.length > 0 ? [histogramTable(result)] : []),
-          optionTable(result, system),
+          ...(result.histograms.length > 0 ? [buildHistogramTable(result)] : []),
+          buildOptionTable(result, system),
           ...[
-            ...tooFewRoundTrips(result, system),
-            ...doubts(result, system),
+            ...describeRoundTripViolation(result, system),
+            ...describeDataProblems(result, system),
             ...(settingsFile?.notes ?? []),
-          ].map((one) => text(one, 'warning')),
-          ...nextStep(result, system),
+          ].map((warning) => text(warning, 'warning')),
+          ...buildNextStep(result, system),
         ],
       },
     ],
@@ -58,58 +64,59 @@ export function prometheusReport(result: PrometheusResult, system: System): Repo
   };
 }
 
-const number = (count: number): string => count.toLocaleString('en');
-const during = ({ period }: PrometheusResult): string =>
+const formatCount = (count: number): string => count.toLocaleString('en');
+const formatPeriod = ({ period }: PrometheusResult): string =>
   period ? `in ${formatDurationInWords(period.length)}` : 'since the last start';
 
-/** `at least 12 and at most 40 answers` */
-function boundsText({ least, most }: Between, several: string): string {
-  const noun = most === 1 ? several.replace(/s$/, '') : several;
-  if (most === 0) return `no ${several}`;
-  if (least === most) return `${number(most)} ${noun}`;
-  return `${least > 0 ? `at least ${number(least)} and ` : ''}at most ${number(most)} ${noun}`;
+/** Formats the bounds on a count, as in "at least 12 and at most 40 responses". */
+function formatBounds({ least, most }: Between, plural: string): string {
+  const noun = most === 1 ? plural.replace(/s$/, '') : plural;
+  if (most === 0) return `no ${plural}`;
+  if (least === most) return `${formatCount(most)} ${noun}`;
+  return `${least > 0 ? `at least ${formatCount(least)} and ` : ''}at most ${formatCount(most)} ${noun}`;
 }
 
-function countsCell({ least, most }: Between): string {
-  return least === most ? number(most) : `${number(least)} to ${number(most)}`;
+function formatCountRange({ least, most }: Between): string {
+  return least === most ? formatCount(most) : `${formatCount(least)} to ${formatCount(most)}`;
 }
 
-function timesCell({ least, most }: HistogramSummary['longest']): string {
+function formatTimeRange({ least, most }: HistogramSummary['longest']): string {
   if (most === null) return `over ${formatDurationSpaced(least)}`;
   return least === 0
     ? `up to ${formatDurationSpaced(most)}`
     : `${formatDurationSpaced(least)} to ${formatDurationSpaced(most)}`;
 }
 
-function adviceText(result: PrometheusResult, system: System): string[] {
+function describeRecommendation(result: PrometheusResult, system: System): string[] {
   const { decision, changes, today, options } = result;
-  const show = (name: string, value: number): string => valueText(system, name, value);
-  const most = options.find((one) => isSame(one.changes, changes))!.mostFalsePositives!;
-  const cost = (): string => `${boundsText({ least: 0, most }, 'false positives')} ${during(result)}`;
+  const formatValue = (name: string, value: number): string => valueText(system, name, value);
+  const maxFalsePositives = options.find((option) => isSame(option.changes, changes))!.mostFalsePositives!;
+  const formatCost = (): string =>
+    `${formatBounds({ least: 0, most: maxFalsePositives }, 'false positives')} ${formatPeriod(result)}`;
   if (decision === 'keep') {
-    const kept = tunable(system).map((name) => `${name} at ${show(name, today[name]!)}`);
-    return [`Keep ${formatList(kept)}: the targets were met, with ${cost()}.`];
+    const kept = tunable(system).map((name) => `${name} at ${formatValue(name, today[name]!)}`);
+    return [`Keep ${formatList(kept)}: the targets were met, with ${formatCost()}.`];
   }
   const parts = Object.entries(changes).map(
-    ([name, value]) => `${name} from ${show(name, today[name]!)} to ${show(name, value)}`,
+    ([name, value]) => `${name} from ${formatValue(name, today[name]!)} to ${formatValue(name, value)}`,
   );
   return decision === 'change'
-    ? [`Change ${formatList(parts)}: this is fast enough and would have caused ${cost()}.`]
+    ? [`Change ${formatList(parts)}: this is fast enough and would have caused ${formatCost()}.`]
     : [];
 }
 
-/** The most important one first. */
-function findings(result: PrometheusResult, system: System): string[] {
+/** Describes what the metrics show, most important finding first. */
+function describeFindings(result: PrometheusResult, system: System): string[] {
   const { leaderChanges, probes, histograms, options, today } = result;
   const { longer, mostFalsePositives = 0 } = options.find(isToday)!;
-  const when = during(result);
+  const when = formatPeriod(result);
   if (probes) {
-    const restarts = boundsText({ least: 0, most: mostFalsePositives }, 'restarts');
-    return [`${sentence(boundsText(probes.failed, 'probes'))} failed ${when}, which caused ${restarts}.`];
+    const restarts = formatBounds({ least: 0, most: mostFalsePositives }, 'restarts');
+    return [`${sentence(formatBounds(probes.failed, 'probes'))} failed ${when}, which caused ${restarts}.`];
   }
   const limit = formatDurationSpaced(today[system.metrics!.timeout]!);
-  const slow = histograms.map(({ name, what }) => boundsText(longer[name]!, wordingOf(what)));
-  const times = leaderChanges === 1 ? 'once' : `${number(leaderChanges ?? 0)} times`;
+  const slow = histograms.map(({ name, what }) => formatBounds(longer[name]!, wordingOf(what)));
+  const times = leaderChanges === 1 ? 'once' : `${formatCount(leaderChanges ?? 0)} times`;
   const leader = leaderChanges
     ? `${system.title} lost or changed its leader at least ${times} ${when}.`
     : `${system.title} reported no leader changes ${when}.`;
@@ -120,11 +127,11 @@ function findings(result: PrometheusResult, system: System): string[] {
           `${sentence(formatList(slow))} took longer than ${limit}${leaderChanges === undefined ? ` ${when}` : ''}.`,
         ]
       : []),
-    ...coincidences(result),
+    ...describeCoincidences(result),
   ];
 }
 
-function coincidences({ histograms, period }: PrometheusResult): string[] {
+function describeCoincidences({ histograms, period }: PrometheusResult): string[] {
   return histograms.flatMap(({ what, nearLeaderChanges: near }) =>
     near?.count && near.over > 0
       ? [
@@ -134,27 +141,27 @@ function coincidences({ histograms, period }: PrometheusResult): string[] {
   );
 }
 
-function histogramTable({ histograms }: PrometheusResult): Block {
-  const ifAny = (cell: (one: HistogramSummary) => string) => (one: HistogramSummary) =>
-    one.count.most > 0 ? cell(one) : '–';
+function buildHistogramTable({ histograms }: PrometheusResult): Block {
+  const unlessEmpty = (cell: (histogram: HistogramSummary) => string) => (histogram: HistogramSummary) =>
+    histogram.count.most > 0 ? cell(histogram) : '–';
   return tableOf(histograms, [
     words('', ({ what }) => wordingOf(what)),
-    figures('count', ({ count }) => countsCell(count)),
+    figures('count', ({ count }) => formatCountRange(count)),
     figures(
       'p50',
-      ifAny(({ typical }) => timesCell(typical)),
+      unlessEmpty(({ typical }) => formatTimeRange(typical)),
       'The median in the slowest Prometheus time series.',
     ),
     figures(
       'max',
-      ifAny(({ longest }) => timesCell(longest)),
+      unlessEmpty(({ longest }) => formatTimeRange(longest)),
     ),
   ]);
 }
 
-const VERDICTS = { pass: 'met', fail: 'missed', inconclusive: 'unknown' } as const;
+const TARGET_LABELS = { pass: 'met', fail: 'missed', inconclusive: 'unknown' } as const;
 
-function optionTable(
+function buildOptionTable(
   { options, histograms, decision, changes, probes }: PrometheusResult,
   system: System,
 ): Block {
@@ -167,16 +174,16 @@ function optionTable(
       ...histograms.map(({ name, what }) =>
         figures<PrometheusOption>(
           `slower ${wordingOf(what)}`,
-          ({ longer }) => countsCell(longer[name]!),
+          ({ longer }) => formatCountRange(longer[name]!),
           `Number of ${wordingOf(what)} that took longer than ${timeout}.`,
         ),
       ),
       figures(
         'worst-case restarts',
-        ({ mostFalsePositives: most }) => (most === undefined ? '–' : number(most)),
+        ({ mostFalsePositives: most }) => (most === undefined ? '–' : formatCount(most)),
         'Assumes that probes failed in the worst possible order while the container was alive.',
       ),
-      words('targets', ({ verdict }) => (verdict && probes ? VERDICTS[verdict] : '')),
+      words('targets', ({ verdict }) => (verdict && probes ? TARGET_LABELS[verdict] : '')),
     ],
     {
       notes: [worstCaseNote(system)],
@@ -188,8 +195,11 @@ function optionTable(
   );
 }
 
-/** A rule of the system, and no advice: a recording of a slow but steady network has no false positives. */
-function tooFewRoundTrips({ histograms, today }: PrometheusResult, system: System): string[] {
+/**
+ * Warns if the timeout is below the system's minimum number of round trips. The warning cites the system's
+ * own rule, because a trace of a slow but steady network would show no false positives.
+ */
+function describeRoundTripViolation({ histograms, today }: PrometheusResult, system: System): string[] {
   const rule = system.roundTrips;
   const least = histograms.find(({ name }) => name === system.metrics!.roundTrips)?.typical.least ?? 0;
   if (!rule || rule.atLeast * least < today[rule.timeout]!) return [];
@@ -199,23 +209,23 @@ function tooFewRoundTrips({ histograms, today }: PrometheusResult, system: Syste
   ];
 }
 
-function doubts(
+function describeDataProblems(
   { restarts, longestGap, missing, probes, today }: PrometheusResult,
   system: System,
 ): string[] {
-  const all = [
+  const warnings = [
     probes?.otherInterval !== undefined &&
       `Probes ran every ${formatDurationSpaced(probes.otherInterval)} on average, but the settings specify ${formatDurationSpaced(system.model(today).interval)}. Pass your own settings with --settings. If the settings are correct, the container was often down.`,
     restarts > 0 &&
-      `Counters were reset ${restarts === 1 ? 'once' : `${number(restarts)} times`}, probably by a restart. Events just before a reset are lost.`,
+      `Counters were reset ${restarts === 1 ? 'once' : `${formatCount(restarts)} times`}, probably by a restart. Events just before a reset are lost.`,
     longestGap > 0 &&
       `Samples are missing for up to ${formatDurationInWords(longestGap)}. Events in that time are still counted, unless a counter was reset.`,
     missing.length > 0 && `Missing metrics: ${missing.join(', ')}.`,
   ];
-  return all.filter((one) => one !== false);
+  return warnings.filter((warning) => warning !== false);
 }
 
-function nextStep(result: PrometheusResult, system: System): Block[] {
+function buildNextStep(result: PrometheusResult, system: System): Block[] {
   const { decision, probes, targets, options } = result;
   if (decision !== 'too little data') return [];
   if (probes && targets.length === 0)

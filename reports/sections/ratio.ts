@@ -1,10 +1,10 @@
-/** Ratios of a comparison as text. */
+/** Formats the ratio between the new and the old side of a comparison. */
 import { formatPercent, round } from '../../harness/base/util/units.ts';
 
-/** Shows a ratio as a change: `+12%`, or `×3.4` if it is large. */
+/** Formats a ratio as a relative change: `+12%`, or `×3.4` if the change is large. */
 export function change(ratio: number | null): string {
   if (ratio === null) return '–';
   if (ratio >= 2 || ratio < 0.5) return `×${round(ratio)}`;
-  const share = ratio - 1;
-  return Math.abs(share) < 5e-5 ? '0%' : `${share > 0 ? '+' : '−'}${formatPercent(Math.abs(share))}`;
+  const fraction = ratio - 1;
+  return Math.abs(fraction) < 5e-5 ? '0%' : `${fraction > 0 ? '+' : '−'}${formatPercent(Math.abs(fraction))}`;
 }

@@ -9,29 +9,30 @@ import { howToRecord, proofText, undecided } from './recording-length.ts';
 import { FEW_FIGURES, MAIN_FIGURES, scalingNotes, TODAY } from './settings.ts';
 import { heartbeatsText, traceDetails, tradeoffCurves } from './trace.ts';
 
-/** `flatline tune` with targets. */
+/** Builds the report of `flatline tune` with targets, which recommends a detector configuration. */
 export function recommendationReport(result: TuneResult): Report<TuneResult> {
   const { chosenOn, reportedOn, targets, rows, recommended, sensitivity, decision, needed } = result;
-  const { recording: other } = reportedOn;
+  const { recording: testTrace } = reportedOn;
   const frontiers = frontiersOf(chosenOn);
   const order = prominence([frontiers]);
-  const [first, second] = [chosenOn.observedTime, reportedOn.observedTime].map(formatDuration);
-  const nameOf = ({ point: { spec }, today }: TunedRow, i: number): string => {
+  const selectionTime = formatDuration(chosenOn.observedTime);
+  const testTime = formatDuration(reportedOn.observedTime);
+  const formatRowName = ({ point: { spec }, today }: TunedRow, i: number): string => {
     if (today) return `${TODAY} ${spec}  (current)`;
     return i === recommended ? `→ ${spec}` : spec;
   };
   const explained = rows.filter(({ today }, i) => today || i === recommended);
   return {
-    title: answerOf(result),
+    title: formatHeadline(result),
     files: filesNamed('tune'),
     facts: [
       ['trace', chosenOn.about.name],
       ['heartbeats', heartbeatsText(chosenOn)],
-      ...(other ? [['tested on', `${other.about.name}: ${heartbeatsText(other)}`] as const] : []),
+      ...(testTrace ? [['tested on', `${testTrace.about.name}: ${heartbeatsText(testTrace)}`] as const] : []),
       ['targets', targets.join(' and ')],
       [
         'method',
-        `selected on the first ${other ? 'trace' : 'half'} (${first} of observed time after ${pluralize(chosenOn.warmup, 'heartbeat')} of warm-up), tested on the ${other ? 'other' : 'second'} (${second})`,
+        `selected on the first ${testTrace ? 'trace' : 'half'} (${selectionTime} of observed time after ${pluralize(chosenOn.warmup, 'heartbeat')} of warm-up), tested on the ${testTrace ? 'other' : 'second'} (${testTime})`,
       ],
       ['machine', showMachine(result.machine)],
       ['flatline', result.flatline],
@@ -44,9 +45,9 @@ export function recommendationReport(result: TuneResult): Report<TuneResult> {
             ? howToRecord(needed, chosenOn.about.interval, undefined, chosenOn.about.watched)
             : []),
           ...(decision === 'keep' && needed !== undefined ? [text(proofText(needed))] : []),
-          ...notesOn(result).map((line) => text(line, 'warning')),
+          ...collectScalingWarnings(result).map((line) => text(line, 'warning')),
           tableOf<TunedRow>(rows, [
-            words('configuration', nameOf),
+            words('configuration', formatRowName),
             ...MAIN_FIGURES,
             figures(
               'observed',
@@ -61,7 +62,7 @@ export function recommendationReport(result: TuneResult): Report<TuneResult> {
           ...explained.map(
             (row): Block => ({
               kind: 'details',
-              summary: nameOf(row, rows.indexOf(row)),
+              summary: formatRowName(row, rows.indexOf(row)),
               open: true,
               blocks: [
                 {
@@ -90,19 +91,19 @@ export function recommendationReport(result: TuneResult): Report<TuneResult> {
           ]
         : []),
       {
-        heading: `All configurations, on the first ${other ? 'trace' : 'half'}`,
+        heading: `All configurations, on the first ${testTrace ? 'trace' : 'half'}`,
         blocks: [
           tradeoffCurves(frontiers, 'p99', order, 0),
           tradeoffCurves(frontiers, 'p50', order),
           traceDetails(chosenOn),
-          ...(other ? [traceDetails(other, 'About the test trace')] : []),
+          ...(testTrace ? [traceDetails(testTrace, 'About the test trace')] : []),
         ],
       },
       {
         heading: 'Limitations',
         blocks: [
           text(
-            other
+            testTrace
               ? 'The best configuration of each detector was selected on the first trace and measured on the test trace. The results apply only to the network and period of the test trace. A change to a system’s settings must meet the targets on both traces. Confidence levels apply to each row separately.'
               : 'The results apply only to the network and period of this trace. Configurations selected on the first half are evaluated on the second half. Current configurations and system models are evaluated on the whole trace. Confidence levels apply to each row separately.',
           ),
@@ -113,8 +114,8 @@ export function recommendationReport(result: TuneResult): Report<TuneResult> {
   };
 }
 
-/** The answer in one line. */
-function answerOf(result: TuneResult): string {
+/** Formats the decision as one sentence. */
+function formatHeadline(result: TuneResult): string {
   const { rows, decision, recommended, targets, length, needed, reportedOn } = result;
   const { point, change } = rows[recommended ?? -1] ?? {};
   switch (decision) {
@@ -125,20 +126,23 @@ function answerOf(result: TuneResult): string {
     case 'too little data':
       return undecided(length, needed, reportedOn.recording?.file);
     case 'no setting': {
-      const spare = rows.some(({ barely }) => barely) ? ' with a safety margin' : '';
+      const marginClause = rows.some(({ barely }) => barely) ? ' with a safety margin' : '';
       const inUse = rows.filter(({ today }) => today);
       const isSystem =
         inUse.length > 0 &&
         inUse.every(({ point: { spec } }) => spec.startsWith(SYSTEM)) &&
-        notesOn(result).length === 0;
+        collectScalingWarnings(result).length === 0;
       const which = isSystem ? `of ${formatList(inUse.map(({ title }) => title))}` : 'that was tried';
-      return `No configuration ${which} meets ${targets.join(' and ')}${spare} on this trace.`;
+      return `No configuration ${which} meets ${targets.join(' and ')}${marginClause} on this trace.`;
     }
   }
 }
 
-/** Settings of today that are models, not the systems themselves. */
-function notesOn({ rows, chosenOn }: TuneResult): string[] {
+/**
+ * Returns warnings for current configurations that are system models whose times were scaled to the trace's
+ * heartbeat interval.
+ */
+function collectScalingWarnings({ rows, chosenOn }: TuneResult): string[] {
   const inUse = rows.filter(({ today }) => today);
   return scalingNotes(
     inUse.map(({ point }) => point.spec),

@@ -1,4 +1,7 @@
-/** What `flatline tune` says if a recording is too short to decide: how long it must be, and how to get there. */
+/**
+ * The messages of `flatline tune` for a trace that is too short: how long the trace must be, and how to
+ * record it.
+ */
 import type { Ms } from '../../harness/base/model.ts';
 import { EXIT } from '../../harness/base/util/errors.ts';
 import { shellQuoted } from '../../harness/base/util/escape.ts';
@@ -9,48 +12,53 @@ import { DAY } from '../../harness/base/util/units.ts';
 import type { AnswerResult } from '../../harness/judge/tuning/result.ts';
 import { type Block, type Fact, text } from '../model.ts';
 
-function daysIn(time: Ms): number {
+function roundUpToDays(time: Ms): number {
   return Math.ceil(time / DAY - 0.05);
 }
 
-function daysText(time: Ms): string {
-  return pluralize(daysIn(time), 'day');
+function formatDays(time: Ms): string {
+  return pluralize(roundUpToDays(time), 'day');
 }
 
-/** Tells readers why a command that printed an answer did not exit 0. */
+/** Appended to inconclusive answers, to explain why the command printed a result but did not exit with 0. */
 export const EXITS_INCONCLUSIVE = `(exit code ${EXIT.inconclusive})`;
 
-/** The answer in one line. @param needed undefined if no length would do */
-export function undecided(length: Ms, needed: Ms | undefined, recording = 'the trace'): string {
+/**
+ * Formats the headline for a trace that allows no decision.
+ * @param needed The required trace length, or undefined if a longer trace would not help.
+ */
+export function undecided(length: Ms, needed: Ms | undefined, traceName = 'the trace'): string {
   return needed === undefined
     ? `Inconclusive ${EXITS_INCONCLUSIVE}: the measured values are too close to the targets.`
-    : `Too little data ${EXITS_INCONCLUSIVE}: ${recording} covers ${formatDurationInWords(length)}, and a recommendation needs ${daysText(needed)}.`;
+    : `Too little data ${EXITS_INCONCLUSIVE}: ${traceName} covers ${formatDurationInWords(length)}, and a recommendation needs ${formatDays(needed)}.`;
 }
 
-/** Labels for the commands that record a trace. */
-interface Hosts {
+/** Labels that say where to run the two commands that record a trace, as in "on one host". */
+interface HostLabels {
   readonly observer: string;
   readonly sender: string;
 }
 
-const ANY_HOSTS: Hosts = { observer: 'on one host', sender: 'on another' };
+const DEFAULT_HOST_LABELS: HostLabels = { observer: 'on one host', sender: 'on another' };
 
-function step(label: string, command: string): Fact {
+function buildStep(label: string, command: string): Fact {
   return [label, { text: `${commandLine()} ${command}`, code: true }];
 }
 
-function recordingSteps(interval: Ms, days: number, file: string, hosts: Hosts): Fact[] {
+function buildRecordingSteps(interval: Ms, days: number, file: string, hosts: HostLabels): Fact[] {
   const every = formatDurationExact(interval);
   return [
-    step(hosts.observer, `trace record --host 0.0.0.0 --interval ${every} --for ${days}d -o ${file}`),
-    step(hosts.sender, `trace send <first host>:7700 --interval ${every}`),
+    buildStep(hosts.observer, `trace record --host 0.0.0.0 --interval ${every} --for ${days}d -o ${file}`),
+    buildStep(hosts.sender, `trace send <first host>:7700 --interval ${every}`),
   ];
 }
 
 /**
- * @param interval between heartbeats
- * @param logs that the heartbeats come from
- * @param isWatched whether flatline watch records them
+ * Builds the instructions for getting a trace that is long enough.
+ * @param needed The required trace length, or undefined if a longer trace would not help.
+ * @param interval The heartbeat interval to record at.
+ * @param logs The log files that the heartbeats were read from, if any.
+ * @param isWatched Whether `flatline watch` is recording the heartbeats.
  */
 export function howToRecord(
   needed: Ms | undefined,
@@ -62,21 +70,26 @@ export function howToRecord(
   if (logs) return [text(`If you still have older logs, pass them too, as in ${logs[0]}*.`)];
   if (isWatched)
     return [
-      text(`Let flatline watch run until it has recorded ${daysText(needed)}, then run flatline tune again.`),
+      text(
+        `Let flatline watch run until it has recorded ${formatDays(needed)}, then run flatline tune again.`,
+      ),
     ];
   return [
     text('Record a longer trace, then run flatline tune again on heartbeats.fltrace:'),
-    { kind: 'facts', facts: recordingSteps(interval, daysIn(needed), 'heartbeats.fltrace', ANY_HOSTS) },
+    {
+      kind: 'facts',
+      facts: buildRecordingSteps(interval, roundUpToDays(needed), 'heartbeats.fltrace', DEFAULT_HOST_LABELS),
+    },
     text(OPEN_PORT),
   ];
 }
 
 type RecordedSystem = Pick<AnswerResult, 'interval' | 'system' | 'settingsFile'>;
 
-/** The commands that record heartbeats for a system and evaluate its settings on them. */
+/** Builds the commands that record heartbeats for a system and then evaluate its settings on the trace. */
 export function stepsToRecord(
   { interval, system, settingsFile }: RecordedSystem,
-  hosts: Hosts = ANY_HOSTS,
+  hosts: HostLabels = DEFAULT_HOST_LABELS,
   length: 'day' | 'week' = 'week',
 ): Block[] {
   const { path, choice } = settingsFile ?? {};
@@ -84,23 +97,28 @@ export function stepsToRecord(
   const settings = file ? ` --settings ${shellQuoted(file)}` : '';
   const trace = length === 'week' ? 'week.fltrace' : 'heartbeats.fltrace';
   const facts = [
-    ...recordingSteps(interval, length === 'week' ? 7 : 1, trace, hosts),
-    step('then', `tune ${trace} --system ${shellQuoted(system)}${settings}`),
+    ...buildRecordingSteps(interval, length === 'week' ? 7 : 1, trace, hosts),
+    buildStep('then', `tune ${trace} --system ${shellQuoted(system)}${settings}`),
   ];
   return [{ kind: 'facts', facts }, text(OPEN_PORT)];
 }
 
-/** More than that is no help. */
-const MOST_DAYS = 90;
+/**
+ * If confirmation would take more days than this, the report states the length but does not suggest recording
+ * it.
+ */
+const MAX_SUGGESTED_DAYS = 90;
 
-/** How much more it takes to be sure of a setting that meets the targets so far. */
+/** Says how long a trace must be to confirm a configuration that meets the targets so far. */
 export function proofText(needed: Ms): string {
-  return daysIn(needed) > MOST_DAYS
-    ? `Confirming this would take a trace of ${daysText(needed)}.`
-    : `To confirm this, record ${daysText(needed)}.`;
+  return roundUpToDays(needed) > MAX_SUGGESTED_DAYS
+    ? `Confirming this would take a trace of ${formatDays(needed)}.`
+    : `To confirm this, record ${formatDays(needed)}.`;
 }
 
-/** The same without targets. */
+/**
+ * Says how long a trace must be to find out whether a faster value is safe. Used when there are no targets.
+ */
 export function perhapsText(needed: Ms): string {
-  return `Another value may detect crashes faster without adding false positives. To find out, record ${daysText(needed)}.`;
+  return `Another value may detect crashes faster without adding false positives. To find out, record ${formatDays(needed)}.`;
 }

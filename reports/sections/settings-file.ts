@@ -1,4 +1,4 @@
-/** What was read from the settings file of a system. */
+/** Describes which values were read from a system's settings file, and which are defaults. */
 
 import { formatDurationInWords } from '../../harness/base/util/format-time.ts';
 import { nounForCount, pluralize } from '../../harness/base/util/text.ts';
@@ -7,76 +7,95 @@ import { defaultsOf, type System, type Values } from '../../harness/catalogue/sy
 import { writeValue } from '../../harness/catalogue/systems/settings/value.ts';
 import type { AnswerResult } from '../../harness/judge/tuning/result.ts';
 
-/** `From application.conf: threshold 8 (line 2). Defaults for 5 other settings.` Empty if it sets none. */
+/**
+ * Describes the values read from a settings file, as in "From application.conf: threshold 8 (line 2).
+ * Defaults for 5 other settings." Returns an empty string if the file sets none.
+ */
 export function settingsRead(
   { path, choice, lines = {}, given = [] }: NonNullable<AnswerResult['settingsFile']>,
   today: Values,
   system: System,
 ): string {
   const { settings } = system;
-  const read = Object.entries(lines).map(([name, own]) => {
-    const where = own.length > 0 ? `${nounForCount(own.length, 'line')} ${own.join(', ')}` : 'included';
+  const read = Object.entries(lines).map(([name, lineNumbers]) => {
+    const where =
+      lineNumbers.length > 0
+        ? `${nounForCount(lineNumbers.length, 'line')} ${lineNumbers.join(', ')}`
+        : 'included';
     return `${name} ${writeValue(settings[name]!, today[name]!)} (${where})`;
   });
   if (read.length === 0) return '';
-  const others = Object.keys(settings).length - read.length - given.length;
-  const instead = given.map((name) => `${name} ${writeValue(settings[name]!, today[name]!)}`);
+  const defaultCount = Object.keys(settings).length - read.length - given.length;
+  const overrides = given.map((name) => `${name} ${writeValue(settings[name]!, today[name]!)}`);
   const chosen = choice === undefined || /^\d+$/.test(choice) ? '' : `, ${choice}`;
   return [
     `From ${path}${chosen}: ${read.join(', ')}.`,
-    ...(instead.length > 0 ? [`From --system: ${instead.join(', ')}.`] : []),
-    ...(others > 0 ? [`Defaults for ${pluralize(others, 'other setting')}.`] : []),
-    ...keptDefaults(system, today),
+    ...(overrides.length > 0 ? [`From --system: ${overrides.join(', ')}.`] : []),
+    ...(defaultCount > 0 ? [`Defaults for ${pluralize(defaultCount, 'other setting')}.`] : []),
+    ...describeOutdatedDefaults(system, today),
   ].join(' ');
 }
 
-/** People keep what an earlier version wrote into their file, and may take it for the default of today. */
-function keptDefaults({ earlier = '', settings }: System, today: Values): string[] {
-  const before = systems[earlier];
+/**
+ * Points out values that equal the default of an earlier version. Users often keep the file that an old
+ * version generated, and may mistake its values for the current defaults.
+ */
+function describeOutdatedDefaults({ earlier = '', settings }: System, today: Values): string[] {
+  const earlierSystem = systems[earlier];
   return Object.entries(settings).flatMap(([name, setting]) => {
-    const own = today[name]!;
-    if (own === setting.default || own !== before?.settings[name]?.default) return [];
-    const [then, now] = [own, setting.default].map((value) => writeValue(setting, value));
-    return [`${name} ${then} is the default for ${before.title}. Later versions default to ${now}.`];
+    const value = today[name]!;
+    if (value === setting.default || value !== earlierSystem?.settings[name]?.default) return [];
+    const oldDefault = writeValue(setting, value);
+    const newDefault = writeValue(setting, setting.default);
+    return [
+      `${name} ${oldDefault} is the default for ${earlierSystem.title}. Later versions default to ${newDefault}.`,
+    ];
   });
 }
 
-/** Where the values of today come from, in a sentence. */
+/** Describes where the current values come from: the settings file, the command line or the defaults. */
 export function settingsBasis(
   { settingsFile, today }: Pick<AnswerResult, 'settingsFile' | 'today'>,
   system: System,
 ): string {
   if (settingsFile?.set.length) return settingsRead(settingsFile, today, system);
-  const usual = defaultsOf(system);
-  // a file without a setting can mean another default than no file
+  const defaults = defaultsOf(system);
+  // A file that omits a setting can imply a different default than having no file, so with a file, a
+  // non-default value need not come from the command line.
   const given = settingsFile
     ? (settingsFile.given ?? [])
-    : Object.keys(today).filter((name) => today[name] !== usual[name]);
-  const shown = (names: readonly string[]): string =>
+    : Object.keys(today).filter((name) => today[name] !== defaults[name]);
+  const formatSettings = (names: readonly string[]): string =>
     names.map((name) => `${name} ${writeValue(system.settings[name]!, today[name]!)}`).join(', ');
   if (given.length > 0) {
-    // the file can have those that --system replaces
+    // Say "none was read" instead of "none is set": the file may contain the settings that --system
+    // overrides.
     const none = settingsFile ? ` (none was read from ${settingsFile.path})` : '';
     return [
-      `Using ${shown(given)}, and defaults for all other settings${none}.`,
-      ...keptDefaults(system, today),
+      `Using ${formatSettings(given)}, and defaults for all other settings${none}.`,
+      ...describeOutdatedDefaults(system, today),
     ].join(' ');
   }
   const names =
     system.redelivery === undefined
-      ? Object.keys(today).filter((name) => decides(system, today, name))
+      ? Object.keys(today).filter((name) => affectsDetection(system, today, name))
       : [system.redelivery];
   const where = settingsFile ? `No value was read from ${settingsFile.path}, so this` : 'This';
   return names.length === 0
     ? 'These times are not configurable.'
-    : `${where} assumes the defaults: ${shown(names)}.${settingsFile ? OTHER_DEFAULTS : ''}`;
+    : `${where} assumes the defaults: ${formatSettings(names)}.${settingsFile ? OTHER_DEFAULTS_NOTE : ''}`;
 }
 
-/** A values file that sets nothing leaves the value to its chart, whose default need not be the system's. */
-const OTHER_DEFAULTS = ' A Helm chart, operator or image may have different defaults.';
+/**
+ * A Helm values file that omits a setting leaves it to the chart, whose default may differ from the system's.
+ */
+const OTHER_DEFAULTS_NOTE = ' A Helm chart, operator or image may have different defaults.';
 
-/** Whether a setting changes when the system suspects anybody. Of two, the shorter one may count. */
-function decides(system: System, today: Values, name: string): boolean {
+/**
+ * Returns true if changing the setting changes the system's model. Both a larger and a smaller value are
+ * tried, because a model may use only the shorter of two settings.
+ */
+function affectsDetection(system: System, today: Values, name: string): boolean {
   const value = today[name]!;
   return [2 * value + 1, value / 3].some(
     (other) =>
@@ -84,7 +103,10 @@ function decides(system: System, today: Values, name: string): boolean {
   );
 }
 
-/** What matters besides the settings that are judged, with the values of today. */
+/**
+ * Returns the system's note on what else matters apart from the evaluated settings. If the note names a
+ * duration setting, its current value is inserted.
+ */
 export function besidesText({ besides, settings }: System, today: Values): string[] {
   if (besides === undefined) return [];
   const names = Object.keys(settings).filter((name) => settings[name]!.unit !== 'number');

@@ -1,10 +1,13 @@
-/** How a scenario ran, and what that cost: the same words in every report. */
+/** One-line summaries of a scenario's setup and overhead, shared by all report formats. */
 import type { Result, ScenarioResult } from '../../harness/base/result.ts';
 import { formatRoundedSeconds } from '../../harness/base/util/format-time.ts';
 import { summarizeHeartbeats } from '../heartbeat-setup.ts';
 import { withUnit } from '../text.ts';
 
-/** `simulated · 4 senders → 1 observer · push every 100 ms · oneshot · 27 s · seed 1` */
+/**
+ * Summarizes how a scenario ran, as in "simulated · 4 senders → 1 observer · push every 100 ms · oneshot · 27
+ * s · seed 1".
+ */
 export function setupOf(scenario: ScenarioResult): string {
   const { cluster, topology, transport, length, trialCount, cutShort, seed } = scenario;
   const duration = formatRoundedSeconds(length);
@@ -22,15 +25,21 @@ export function setupOf(scenario: ScenarioResult): string {
   ].join(' · ');
 }
 
-/** Most of a process's CPU time does not depend on heartbeats, so these make slow heartbeats look expensive. */
-const CPU_PER_HEARTBEAT = ['sender_cpu', 'observer_cpu'];
+/**
+ * The metrics for CPU time per heartbeat. Most of a process's CPU time does not depend on heartbeats, so
+ * these metrics make a long heartbeat interval look expensive.
+ */
+const CPU_PER_HEARTBEAT_METRICS = ['sender_cpu', 'observer_cpu'];
 
-/** The metrics of the scenario as a whole, without zeros; empty if there are none. */
+/**
+ * Formats the nonzero scenario-level metrics, such as traffic and CPU use, on one line. Returns an empty
+ * string if there are none.
+ */
 export function costOf({ metrics }: Pick<Result, 'metrics'>, scenario: ScenarioResult): string {
-  // results of earlier versions have no share of a core
+  // CPU use as a fraction of a core is preferred, but results from earlier versions do not have it.
   const isReplaced = (id: string): boolean =>
-    CPU_PER_HEARTBEAT.includes(id) && `${id}_share` in scenario.metrics;
-  // without a pattern, all rows have the same traffic
+    CPU_PER_HEARTBEAT_METRICS.includes(id) && `${id}_share` in scenario.metrics;
+  // Without a protocol, all rows have the same traffic, so any row will do.
   const wireBytes = scenario.rows.map((row) => row.metrics['wire_bytes_sent']?.value).find(Boolean);
   return metrics
     .flatMap(({ id, label, unit, scope }) => {

@@ -1,4 +1,7 @@
-/** `flatline tune` with the log of a system: how often it suspected peers, and which suspicions a longer timeout would have avoided. */
+/**
+ * The report of `flatline tune` on a system's log: how often the system suspected peers, and which suspicions
+ * a longer timeout would have avoided.
+ */
 
 import { greatest } from '../../harness/base/stats/arrays.ts';
 import { formatDurationInWords, formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
@@ -20,7 +23,10 @@ export function historyReport(result: HistoryResult, system: System): Report<His
   const { settingsFile, stated = [] } = result;
   const given = [...(settingsFile?.given ?? []), ...stated];
   return {
-    title: withNotice(defaultsNotice(settingsFile && { ...settingsFile, given }), answerOf(result, system)),
+    title: withNotice(
+      defaultsNotice(settingsFile && { ...settingsFile, given }),
+      formatHeadline(result, system),
+    ),
     files: filesNamed('tune'),
     facts: [
       ['system', `${system.title}, defaults of ${system.version}`],
@@ -30,12 +36,12 @@ export function historyReport(result: HistoryResult, system: System): Report<His
     sections: [
       {
         blocks: [
-          ...aboutSlowness(result).slice(isMainCause(result) ? 0 : 1),
-          ...aboutSuspicions(result, system),
-          ...settingsInForce(result, system),
-          ...choices(result, system),
-          ...nextStep(result, system),
-          ...aboutUnread(result),
+          ...buildSlownessBlocks(result).slice(isSlownessMainCause(result) ? 0 : 1),
+          ...buildSuspicionBlocks(result, system),
+          ...buildEffectiveSettingsNote(result, system),
+          ...buildOptionBlocks(result, system),
+          ...buildNextStep(result, system),
+          ...buildUnreadLinesWarning(result),
           ...(settingsFile?.notes ?? []).map((note) => text(note, 'warning')),
         ],
       },
@@ -54,107 +60,116 @@ export function historyReport(result: HistoryResult, system: System): Report<His
   };
 }
 
-function endedIn({ suspicions }: HistoryResult): number {
+function countClearedSuspicions({ suspicions }: HistoryResult): number {
   return suspicions.filter(({ lasted }) => lasted !== null).length;
 }
 
-/** What the node did itself comes first, because hardly any timeout cures that. */
-function answerOf(result: HistoryResult, system: System): string {
-  const [worst] = slowest(result);
-  if (!worst) return suspicionsText(result, system);
-  const cure = system.log?.cures?.[worst.what] ?? 'Changing the timeout will not fix this.';
-  return isMainCause(result)
-    ? `Likely cause: this node ${wordingOf(worst.what)}. ${cure}`
-    : `${slownessText(worst)} ${cure} ${suspicionsText(result, system)}`;
+/**
+ * Formats the headline. Slowness of the logging node itself comes first, because a different timeout rarely
+ * fixes it.
+ */
+function formatHeadline(result: HistoryResult, system: System): string {
+  const [worst] = rankSlowness(result);
+  if (!worst) return describeSuspicions(result, system);
+  const remedy = system.log?.cures?.[worst.what] ?? 'Changing the timeout will not fix this.';
+  return isSlownessMainCause(result)
+    ? `Likely cause: this node ${wordingOf(worst.what)}. ${remedy}`
+    : `${describeSlowness(worst)} ${remedy} ${describeSuspicions(result, system)}`;
 }
 
-/** Whether most suspicions came when the node itself was slow. */
-function isMainCause(result: HistoryResult): boolean {
-  const [worst] = slowest(result);
+/**
+ * Returns true if the logging node was slow, and at least half of the suspicions coincided with that
+ * slowness.
+ */
+function isSlownessMainCause(result: HistoryResult): boolean {
+  const [worst] = rankSlowness(result);
   const { suspicions } = result;
   return worst !== undefined && (suspicions.length === 0 || 2 * worst.near >= suspicions.length);
 }
 
-/** Recorded heartbeats cannot show more than the log does. */
-function isCured(result: HistoryResult, system: System): boolean {
-  return result.suspicions.length === 0 && slowest(result).some(({ what }) => system.log?.cures?.[what]);
+/**
+ * Returns true if the log has no suspicions, but shows slowness with a known remedy. Recording heartbeats
+ * would add nothing in that case.
+ */
+function hasKnownRemedy(result: HistoryResult, system: System): boolean {
+  return result.suspicions.length === 0 && rankSlowness(result).some(({ what }) => system.log?.cures?.[what]);
 }
 
-function slowest({ slow = [] }: HistoryResult): SlowNode[] {
+function rankSlowness({ slow = [] }: HistoryResult): SlowNode[] {
   return slow.toSorted((a, b) => b.near - a.near || (b.longest ?? 0) - (a.longest ?? 0));
 }
 
-function aboutSlowness(result: HistoryResult): Block[] {
-  return slowest(result).map((one) => text(slownessText(one)));
+function buildSlownessBlocks(result: HistoryResult): Block[] {
+  return rankSlowness(result).map((slowness) => text(describeSlowness(slowness)));
 }
 
-function slownessText({ what, count, longest, near }: SlowNode): string {
+function describeSlowness({ what, count, longest, near }: SlowNode): string {
   const time = longest === undefined ? '' : ` (up to ${formatDurationInWords(longest)})`;
-  const then =
+  const alarmsSentence =
     near === 0 ? '' : ` ${pluralize(near, 'alarm')} occurred at such a time or shortly afterwards.`;
-  return `The node that wrote this log ${wordingOf(what)} ${timesText(count)}${time}.${then}`;
+  return `The node that wrote this log ${wordingOf(what)} ${formatOccurrences(count)}${time}.${alarmsSentence}`;
 }
 
-function suspicionsText(result: HistoryResult, { log, title }: System): string {
+function describeSuspicions(result: HistoryResult, { log, title }: System): string {
   const { suspicions, length, undated, failovers, unread } = result;
-  const [once, often] = log?.means ?? [`${title} suspected a peer`, `${title} suspected peers`];
+  const [singular, plural] = log?.means ?? [`${title} suspected a peer`, `${title} suspected peers`];
   const time = length < 1000 ? '' : ` in ${undated ? 'at least ' : ''}${formatDurationInWords(length)}`;
   if (suspicions.length === 0 && failovers)
     return `${title} had ${pluralize(failovers, 'failover')}${time}, but this log shows no suspicion that caused ${failovers === 1 ? 'it' : 'them'}.`;
   if (suspicions.length === 0)
     return `${title} suspected no peer${time}${unread === undefined ? '' : ' (in the lines that flatline could read)'}.`;
   const count = suspicions.length;
-  return `${count === 1 ? once : often} ${timesText(count)}${time}. ${recoveryText(result)}`;
+  return `${count === 1 ? singular : plural} ${formatOccurrences(count)}${time}. ${describeRecovery(result)}`;
 }
 
-/** How long the alarms lasted. */
-function recoveryText({ suspicions, undated }: HistoryResult): string {
-  const lasted = suspicions.flatMap((one) => (one.lasted === null ? [] : [one.lasted]));
+/** Describes how long the suspicions lasted before they cleared. */
+function describeRecovery({ suspicions, undated }: HistoryResult): string {
+  const durations = suspicions.flatMap((suspicion) => (suspicion.lasted === null ? [] : [suspicion.lasted]));
   const isSingle = suspicions.length === 1;
-  if (lasted.length === 0) {
+  if (durations.length === 0) {
     if (suspicions.some(({ cameBack }) => cameBack))
       return `The log does not show when ${isSingle ? 'the alarm' : 'the alarms'} cleared.`;
     return isSingle ? 'The alarm did not clear in this log.' : 'No alarm cleared in this log.';
   }
-  const bound = undated ? 'after at least' : lasted.length > 1 ? 'within' : 'after';
-  const when = `${bound} ${formatDurationInWords(greatest(lasted))}`;
+  const bound = undated ? 'after at least' : durations.length > 1 ? 'within' : 'after';
+  const when = `${bound} ${formatDurationInWords(greatest(durations))}`;
   if (isSingle) return `The alarm cleared ${when}.`;
-  if (lasted.length === suspicions.length && !undated) return `Every alarm cleared ${when}.`;
-  if (lasted.length > 1 && undated) return `${lasted.length} alarms cleared, the longest ${when}.`;
-  return `${pluralize(lasted.length, 'alarm')} cleared ${when}.`;
+  if (durations.length === suspicions.length && !undated) return `Every alarm cleared ${when}.`;
+  if (durations.length > 1 && undated) return `${durations.length} alarms cleared, the longest ${when}.`;
+  return `${pluralize(durations.length, 'alarm')} cleared ${when}.`;
 }
 
-function timesText(count: number): string {
+function formatOccurrences(count: number): string {
   return count === 1 ? 'once' : `${count.toLocaleString('en')} times`;
 }
 
-function aboutSuspicions(result: HistoryResult, system: System): Block[] {
+function buildSuspicionBlocks(result: HistoryResult, system: System): Block[] {
   const { suspicions, late, undated, failovers } = result;
-  const ended = endedIn(result);
-  const unseen = suspicions.filter(({ cameBack }) => cameBack).length;
-  const open = suspicions.length - ended - unseen;
-  const isInTitle = !isMainCause(result);
+  const clearedCount = countClearedSuspicions(result);
+  const silentlyClearedCount = suspicions.filter(({ cameBack }) => cameBack).length;
+  const unclearedCount = suspicions.length - clearedCount - silentlyClearedCount;
+  const isInTitle = !isSlownessMainCause(result);
   const lines = [
-    ...(suspicions.length > 0 && !isInTitle ? [suspicionsText(result, system)] : []),
+    ...(suspicions.length > 0 && !isInTitle ? [describeSuspicions(result, system)] : []),
     ...(suspicions.length > 0 && failovers !== undefined
-      ? [failoversText(failovers, suspicions.length)]
+      ? [describeFailovers(failovers, suspicions.length)]
       : []),
     ...(suspicions.length === 0 && failovers
       ? [
-          ...(isInTitle ? [] : [suspicionsText(result, system)]),
+          ...(isInTitle ? [] : [describeSuspicions(result, system)]),
           `A failover can be manual, or triggered by other nodes. Search their logs for “${system.log?.suspicion}”.`,
         ]
       : []),
-    ...(ended > 0
+    ...(clearedCount > 0
       ? ['An alarm that cleared was a false positive or a restart, but the log does not show which.']
       : []),
-    ...(unseen > 0 && ended > 0
+    ...(silentlyClearedCount > 0 && clearedCount > 0
       ? [
-          `${pluralize(unseen, 'alarm')} must have cleared without a log entry, because the same peer was suspected again later.`,
+          `${pluralize(silentlyClearedCount, 'alarm')} must have cleared without a log entry, because the same peer was suspected again later.`,
         ]
       : []),
-    ...(open > 0 && ended > 0
-      ? [`${pluralize(open, 'alarm')} never cleared in this log, which suggests a crash.`]
+    ...(unclearedCount > 0 && clearedCount > 0
+      ? [`${pluralize(unclearedCount, 'alarm')} never cleared in this log, which suggests a crash.`]
       : []),
     ...(late.count > 0
       ? [
@@ -175,32 +190,38 @@ function aboutSuspicions(result: HistoryResult, system: System): Block[] {
   ];
 }
 
-/** One node alone can be wrong, so in some systems others must agree. */
-function failoversText(failovers: number, alarms: number): string {
+/**
+ * Says how many failovers followed the suspicions. In some systems, a suspicion causes a failover only if
+ * other nodes agree.
+ */
+function describeFailovers(failovers: number, suspicionCount: number): string {
   if (failovers > 0) return `${pluralize(failovers, 'failover')} followed.`;
-  return alarms === 1
+  return suspicionCount === 1
     ? 'The alarm did not cause a failover.'
-    : `None of the ${alarms} alarms caused a failover.`;
+    : `None of the ${suspicionCount} alarms caused a failover.`;
 }
 
-/** What a log says besides its heartbeats. */
+/**
+ * Describes what a log shows apart from heartbeats: slowness of the node, suspicions, and lines that could
+ * not be read.
+ */
 export function aboutLog(result: HistoryResult, system: System): Block[] {
-  const suspicions = result.suspicions.length > 0 ? [text(suspicionsText(result, system))] : [];
-  return [...aboutSlowness(result), ...suspicions, ...aboutUnread(result)];
+  const suspicions = result.suspicions.length > 0 ? [text(describeSuspicions(result, system))] : [];
+  return [...buildSlownessBlocks(result), ...suspicions, ...buildUnreadLinesWarning(result)];
 }
 
-function aboutUnread({ unread }: HistoryResult): Block[] {
+function buildUnreadLinesWarning({ unread }: HistoryResult): Block[] {
   return unread === undefined ? [] : [text(`${unread[0]!.toUpperCase()}${unread.slice(1)}`, 'warning')];
 }
 
-function settingsInForce(result: HistoryResult, system: System): Block[] {
+function buildEffectiveSettingsNote(result: HistoryResult, system: System): Block[] {
   const { settingsFile, stated = [], today } = result;
   if (stated.length === 0) return [text(settingsBasis(result, system), 'aside')];
   const values = stated.map((name) => `${name} ${writeValue(system.settings[name]!, today[name]!)}`);
-  const unstated = <T>(all: Readonly<Record<string, T>>): Record<string, T> =>
-    Object.fromEntries(Object.entries(all).filter(([name]) => !stated.includes(name)));
-  const rest = { ...system, settings: unstated(system.settings) };
-  const file = settingsFile && { ...settingsFile, lines: unstated(settingsFile.lines ?? {}) };
+  const omitStated = <T>(byName: Readonly<Record<string, T>>): Record<string, T> =>
+    Object.fromEntries(Object.entries(byName).filter(([name]) => !stated.includes(name)));
+  const rest = { ...system, settings: omitStated(system.settings) };
+  const file = settingsFile && { ...settingsFile, lines: omitStated(settingsFile.lines ?? {}) };
   const lines = [
     `Effective settings, from the log: ${values.join(', ')}.`,
     ...(file ? [settingsRead(file, today, rest)] : []),
@@ -208,30 +229,33 @@ function settingsInForce(result: HistoryResult, system: System): Block[] {
   return [text(lines.join(' '), 'aside')];
 }
 
-/** How fast each value is, and which alarms it would have avoided. */
-function choices(result: HistoryResult, system: System): Block[] {
+/**
+ * Builds a table of alternative values, with the worst-case time of each and the number of suspicions that it
+ * would have avoided.
+ */
+function buildOptionBlocks(result: HistoryResult, system: System): Block[] {
   const { options, shorter, suspicions, clientDefaults = {} } = result;
-  const [today] = options;
-  if (!today || suspicions.length === 0) return [];
-  const ended = endedIn(result);
-  const avoidedBy = (option: OfferedValues): string => {
-    const longer = options.find((one) => one === option);
+  const [current] = options;
+  if (!current || suspicions.length === 0) return [];
+  const clearedCount = countClearedSuspicions(result);
+  const formatAvoidedCount = (option: OfferedValues): string => {
+    const longer = options.find((longerOption) => longerOption === option);
     if (!longer) return UNKNOWN;
-    return isToday(option) ? '' : `${longer.avoided} of ${ended}`;
+    return isToday(option) ? '' : `${longer.avoided} of ${clearedCount}`;
   };
-  const all = [...shorter, ...options];
+  const allOptions = [...shorter, ...options];
   return [
-    text(sentence(takeoverText(today, system))),
+    text(sentence(takeoverText(current, system))),
     tableOf<OfferedValues>(
-      all,
+      allOptions,
       [
-        ...settingColumns(all, withDefaults(system, { title: system.title }, clientDefaults)),
+        ...settingColumns(allOptions, withDefaults(system, { title: system.title }, clientDefaults)),
         atTheLatest(system),
-        ...(ended > 0
+        ...(clearedCount > 0
           ? [
               figures(
                 'alarms avoided',
-                avoidedBy,
+                formatAvoidedCount,
                 'Of the alarms that cleared, the value would have prevented at least this many.',
               ),
             ]
@@ -240,8 +264,10 @@ function choices(result: HistoryResult, system: System): Block[] {
       {
         notes: [
           worstCaseNote(system),
-          ...(ended > 0 ? ['alarms avoided: the value would have prevented at least this many alarms'] : []),
-          ...(shorter.length > 0 && ended > 0
+          ...(clearedCount > 0
+            ? ['alarms avoided: the value would have prevented at least this many alarms']
+            : []),
+          ...(shorter.length > 0 && clearedCount > 0
             ? [`${UNKNOWN}: a log cannot show how many alarms a shorter value would add`]
             : []),
         ],
@@ -253,8 +279,8 @@ function choices(result: HistoryResult, system: System): Block[] {
 
 const UNKNOWN = 'unknown';
 
-function nextStep(result: HistoryResult, system: System): Block[] {
-  if (isCured(result, system))
+function buildNextStep(result: HistoryResult, system: System): Block[] {
+  if (hasKnownRemedy(result, system))
     return [text(`A log is not enough to recommend a timeout ${EXITS_INCONCLUSIVE}.`)];
   const interval = recordingInterval(system, result.today);
   return [

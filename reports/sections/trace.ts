@@ -1,4 +1,4 @@
-/** What the reports of `flatline tune` say about a trace, and its trade-off chart. */
+/** The description and the trade-off chart of a trace, for the reports of `flatline tune`. */
 import type { TopLevelSpec } from 'vega-lite';
 import { formatDurationFiveDigits } from '../../harness/base/util/format-time.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
@@ -10,16 +10,16 @@ import { curveData, FEWEST_HEARTBEATS } from '../charts/curve-data.ts';
 import type { Block, Fact } from '../model.ts';
 import { showValue } from '../text.ts';
 
-type About = Omit<TraceCurves, 'curves' | 'today'>;
+type TraceSummary = Omit<TraceCurves, 'curves' | 'today'>;
 
-export function heartbeatsText({ interval, every = 1, heard, lost, senders }: About): string {
-  const share = lost > 0 ? ` (${showValue(lost / (heard + lost), 'share')})` : '';
-  const used =
+export function heartbeatsText({ interval, every = 1, heard, lost, senders }: TraceSummary): string {
+  const lostPercentage = lost > 0 ? ` (${showValue(lost / (heard + lost), 'share')})` : '';
+  const downsamplingNote =
     every > 1 ? `; 1 in ${round(every)} was used, to match the system's longer heartbeat interval` : '';
-  return `${pluralize(senders, 'sender')}, heartbeats every ${formatDurationFiveDigits(interval / every)}: ${heard} received, ${lost} lost${share}${used}`;
+  return `${pluralize(senders, 'sender')}, heartbeats every ${formatDurationFiveDigits(interval / every)}: ${heard} received, ${lost} lost${lostPercentage}${downsamplingNote}`;
 }
 
-export function traceDetails({ file, about }: About, summary = 'About the trace'): Block {
+export function traceDetails({ file, about }: TraceSummary, summary = 'About the trace'): Block {
   const facts: Fact[] = [
     ['file', file],
     ['origin', about.origin],
@@ -36,7 +36,10 @@ const SEND_TIMES: Readonly<Record<TraceCurves['about']['sendTimes'], string>> = 
   unknown: 'unknown; arrival times are used instead',
 };
 
-/** @param index of the trace, if the chart gets a file of its own */
+/**
+ * Builds the report block that shows the trade-off curves of a trace.
+ * @param index The position of the trace in the report. Pass it to also save the chart as a file.
+ */
 export function tradeoffCurves(
   frontiers: TraceFrontiers,
   by: Quantile,
@@ -45,21 +48,22 @@ export function tradeoffCurves(
 ): Block {
   return {
     kind: 'chart',
-    title: `Detection time, ${QUANTILE_NAME[by]}`,
-    caption: captionOf(frontiers),
+    title: `Detection time, ${QUANTILE_NAMES[by]}`,
+    caption: formatCaption(frontiers),
     spec: () => curvesOf(frontiers, by, order),
     ...(index !== undefined && { file: index === 0 ? 'tune' : `tune-${index + 1}` }),
   };
 }
 
-const QUANTILE_NAME: Readonly<Record<Quantile, string>> = { p50: 'median', p99: 'p99' };
+const QUANTILE_NAMES: Readonly<Record<Quantile, string>> = { p50: 'median', p99: 'p99' };
 
-/** More dark curves would be hard to distinguish. */
-const HIGHLIGHTED = 5;
+/** Limits the number of dark curves in a chart, because more would be hard to tell apart. */
+const MAX_HIGHLIGHTED_CURVES = 5;
 
 /**
- * The trade-off chart of a trace; undefined if there is nothing to draw.
- * @param order detectors, those to highlight first
+ * Builds the Vega-Lite spec for the trade-off chart of a trace. Returns undefined if there is nothing to
+ * draw.
+ * @param order Detector names in order of priority. The first few are highlighted.
  */
 export function curvesOf(
   frontiers: TraceFrontiers,
@@ -69,13 +73,15 @@ export function curvesOf(
   const data = curveData(frontiers, by);
   if (!data) return undefined;
   const rank = ({ detector }: DetectorFrontier): number => order.indexOf(detector);
-  const first = frontiers.detectors.toSorted((a, b) => rank(a) - rank(b)).slice(0, HIGHLIGHTED);
-  const names = first.map(({ name }) => name);
-  return curveChart(data, names, `Detection time, ${QUANTILE_NAME[by]}, seconds`);
+  const highlighted = frontiers.detectors
+    .toSorted((a, b) => rank(a) - rank(b))
+    .slice(0, MAX_HIGHLIGHTED_CURVES);
+  const names = highlighted.map(({ name }) => name);
+  return curveChart(data, names, `Detection time, ${QUANTILE_NAMES[by]}, seconds`);
 }
 
-/** Explains how to read the chart. */
-function captionOf({ trace }: TraceFrontiers): string {
+/** Formats the caption that explains how to read the chart. */
+function formatCaption({ trace }: TraceFrontiers): string {
   return [
     'Crash times are uniformly distributed within the heartbeat interval.',
     'Each curve shows the Pareto-optimal configurations of one detector, and the grey band shows the Pareto front across all detectors.',

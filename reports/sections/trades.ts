@@ -1,4 +1,4 @@
-/** The table of configurations: the same ones, in the same order, in every report of a run. */
+/** The configurations table of a run. Every report format shows the same rows in the same order. */
 import type { Ms } from '../../harness/base/model.ts';
 import type { Figures, ScenarioResult } from '../../harness/base/result.ts';
 import { thinned } from '../../harness/base/stats/arrays.ts';
@@ -21,23 +21,24 @@ import { type Cell, figures, type Table, tableOf, type Verdict, words } from '..
 import { showByteRate, showExposure, showNumber, showRateWithInterval } from '../quantities.ts';
 import { outageSeconds, typicalSeconds } from '../text.ts';
 
-const ALL_OPTIMAL = 'Every row is Pareto-optimal: no other configuration is better in every respect.';
-const KNOWN_TO_ALL = '“Known to all nodes” is the p50 time until every node has detected a crash.';
+const ALL_OPTIMAL_NOTE = 'Every row is Pareto-optimal: no other configuration is better in every respect.';
+const KNOWN_TO_ALL_NOTE = '“Known to all nodes” is the p50 time until every node has detected a crash.';
 
 /**
- * Detection time, false positives and traffic of each configuration, and how they grow with the cluster.
- * @param place where readers find all other configurations
+ * Builds the table of detection time, false positives and traffic per configuration. If the scenarios differ
+ * only in cluster size, a second table shows how the values scale.
+ * @param place Where readers can find the configurations that the table omits, as in "in the report".
  */
 export function tradesTables(group: Group, place = 'in the report'): Table[] {
   const { title, scenarios } = group;
   const winners = winnersOf(group);
   const shown = tradesOf(group);
-  // a run that was stopped may have left one setting no time to notice any
-  const timeOf = (time: Ms | null, { crashes }: Setting): string =>
+  // An interrupted run may have ended before a configuration could detect any crash.
+  const formatTime = (time: Ms | null, { crashes }: Setting): string =>
     time === null && crashes === 0 ? '–' : formatMeasuredSeconds(time);
   if (shown.length === 0) return [];
-  const areBest = shown.length > 1 && shown.every(({ isBest }) => isBest);
-  const hasTail = detectionStatistic(group) === 'p99';
+  const areAllOptimal = shown.length > 1 && shown.every(({ isBest }) => isBest);
+  const hasP99 = detectionStatistic(group) === 'p99';
   const table = tableOf<Setting>(
     shown,
     [
@@ -49,12 +50,13 @@ export function tradesTables(group: Group, place = 'in the report'): Table[] {
       ),
       figures(
         'detection p50',
-        (setting) => (setting.slowest === null ? timeOf(setting.typical, setting) : typicalSeconds(setting)),
+        (setting) =>
+          setting.slowest === null ? formatTime(setting.typical, setting) : typicalSeconds(setting),
         'Median time from a crash to its detection.',
       ),
-      hasTail
-        ? figures('p99', p99Text, '99% of crashes were detected within this time.')
-        : figures('max', (setting) => timeOf(setting.slowest, setting), 'Longest detection time.'),
+      hasP99
+        ? figures('p99', formatP99, '99% of crashes were detected within this time.')
+        : figures('max', (setting) => formatTime(setting.slowest, setting), 'Longest detection time.'),
       figures(
         'false positives',
         ({ falsePositives }) => falsePositives.toLocaleString('en'),
@@ -67,13 +69,13 @@ export function tradesTables(group: Group, place = 'in the report'): Table[] {
       ),
       figures(
         'known to all nodes',
-        (setting) => (setting.cluster ? timeOf(setting.cluster.knownToAll, setting) : '–'),
+        (setting) => (setting.cluster ? formatTime(setting.cluster.knownToAll, setting) : '–'),
         'Median time from a crash until all nodes have detected it.',
       ),
       figures('missed crashes', ({ unnoticed }) => (unnoticed === 0 ? '–' : String(unnoticed))),
       figures(
         shown.some(({ traffic }) => traffic) ? 'wire traffic per node' : 'payload per node',
-        nodeTrafficText,
+        formatNodeTraffic,
         'Bytes per second. On the wire, they include TCP and IP headers, handshakes and ACKs.',
       ),
       figures('msg/s per node', ({ traffic }) =>
@@ -81,14 +83,14 @@ export function tradesTables(group: Group, place = 'in the report'): Table[] {
       ),
       {
         ...words<Setting>('mostly in', (setting) =>
-          scenarios.length > 1 ? placesCell(setting, scenarios) : '',
+          scenarios.length > 1 ? buildWorstScenarioCell(setting, scenarios) : '',
         ),
         minor: shown.length > 1,
       },
-      words('checks', checksCell, 'A configuration that fails a check is never the best.'),
+      words('checks', buildChecksCell, 'A configuration that fails a check is never the best.'),
       words(
         'ruled out by',
-        ruledOutBy,
+        describeDisqualification,
         'Such a configuration is never the best, however good its metrics are.',
       ),
     ],
@@ -97,59 +99,73 @@ export function tradesTables(group: Group, place = 'in the report'): Table[] {
       markOf: (setting) => (winners.includes(setting) ? 'winner' : undefined),
       settingOf: ({ label }) => label,
       notes: [
-        [...(areBest ? [ALL_OPTIMAL] : []), ...aboutTrades(group, place)].join(' '),
-        ...(shown.some(({ cluster }) => cluster) ? [KNOWN_TO_ALL] : []),
+        [...(areAllOptimal ? [ALL_OPTIMAL_NOTE] : []), ...describeTableContext(group, place)].join(' '),
+        ...(shown.some(({ cluster }) => cluster) ? [KNOWN_TO_ALL_NOTE] : []),
       ],
     },
   );
-  return [table, ...growthTable(shown, group)];
+  return [table, ...buildScalingTable(shown, group)];
 }
 
 /**
- * What people need to know to read the table, or the picture of it. Without the interval, nobody can judge a timeout; real systems have
- * intervals of their own.
+ * Returns the context that readers need for the table: the omitted configurations, the heartbeats and the
+ * observed time. A timeout cannot be judged without the heartbeat interval, although real systems set their
+ * own.
  */
-function aboutTrades(group: Group, place: string): string[] {
-  const rest = group.settings.length - tradesOf(group).length;
-  const others = rest === 1 ? 'One more configuration is' : `${pluralize(rest, 'more configuration')} are`;
+function describeTableContext(group: Group, place: string): string[] {
+  const omittedCount = group.settings.length - tradesOf(group).length;
+  const others =
+    omittedCount === 1 ? 'One more configuration is' : `${pluralize(omittedCount, 'more configuration')} are`;
   return [
-    ...(rest > 0 ? [`${others} ${place}.`] : []),
+    ...(omittedCount > 0 ? [`${others} ${place}.`] : []),
     ...describeHeartbeats(group),
     ...(group.observedTime > 0 ? [`Observed: ${showExposure(group.observedTime)}.`] : []),
   ];
 }
 
-/** There is no p99 if more than 1% of crashes ended before they were detected. */
-function p99Text({ p99 = null, crashes }: Setting): string {
+/**
+ * Formats the p99 detection time. The value is "missed" if more than 1% of the crashes ended before they were
+ * detected.
+ */
+function formatP99({ p99 = null, crashes }: Setting): string {
   if (p99 !== null) return formatMeasuredSeconds(p99);
   return crashes > 0 ? 'missed' : '–';
 }
 
-/** Only of heartbeat patterns. Results of flatline 0.3.0 and earlier have just the payload. */
-function nodeTrafficText({ traffic, cluster }: Pick<Figures, 'traffic' | 'cluster'>): string {
+/**
+ * Formats the traffic per node, which only protocols have. Results from flatline 0.3.0 and earlier record
+ * only the payload.
+ */
+function formatNodeTraffic({ traffic, cluster }: Pick<Figures, 'traffic' | 'cluster'>): string {
   const bytes = traffic?.per === 'node' ? traffic.wireBytes : cluster?.traffic;
   return typeof bytes === 'number' ? showByteRate(bytes) : '–';
 }
 
-/** The scenario with most false positives, and its share if there are others. */
-function placesCell(setting: Setting, scenarios: readonly ScenarioResult[]): Cell {
-  const [most, next] = troubleOf(setting, scenarios);
-  if (!most) return { text: '–' };
+/**
+ * Builds the cell that names the scenario with the most false positives, with its percentage if other
+ * scenarios had some too.
+ */
+function buildWorstScenarioCell(setting: Setting, scenarios: readonly ScenarioResult[]): Cell {
+  const [worst, next] = rankScenariosByFalsePositives(setting, scenarios);
+  if (!worst) return { text: '–' };
   return {
-    text: most.scenario.name,
-    ...(next && { small: `${Math.round((100 * most.count) / setting.falsePositives)}% of them` }),
+    text: worst.scenario.name,
+    ...(next && { small: `${Math.round((100 * worst.count) / setting.falsePositives)}% of them` }),
   };
 }
 
-/** How patterns grow with the cluster, if the scenarios differ in nothing but its size. */
-function growthTable(settings: readonly Setting[], group: Group): Table[] {
+/**
+ * Builds a table of how protocols scale with the cluster size. Returns no table unless the scenarios differ
+ * only in size.
+ */
+function buildScalingTable(settings: readonly Setting[], group: Group): Table[] {
   const sizes = sizesIn(group);
   if (sizes.length === 0) return [];
   const columns = sizes.map(({ nodes, id }) =>
     figures(`${nodes.toLocaleString('en')} nodes`, ({ byScenario }: Setting) => {
       const atSize = byScenario.get(id);
       return atSize?.cluster
-        ? `${formatMeasuredSeconds(atSize.cluster.knownToAll)}, ${nodeTrafficText(atSize)}`
+        ? `${formatMeasuredSeconds(atSize.cluster.knownToAll)}, ${formatNodeTraffic(atSize)}`
         : '–';
     }),
   );
@@ -161,37 +177,43 @@ function growthTable(settings: readonly Setting[], group: Group): Table[] {
   ];
 }
 
-/** More rows do not fit on a screen. */
-const MOST_ROWS = 8;
+/** Limits the configurations table to what fits on a screen. */
+const MAX_TABLE_ROWS = 8;
 
-/** All settings if they are few, otherwise those to choose from, the best trades, and the quietest others. The quietest come first. */
+/**
+ * Selects the configurations for the table, sorted by fewest false positives. If there are too many, the
+ * winners and their contenders have priority, then the Pareto front, then a sample of the rest.
+ */
 export function tradesOf(group: Group): readonly Setting[] {
   const { settings } = group;
-  if (settings.length <= MOST_ROWS) return withModels(settings.toSorted(quietFirst));
-  const shown = new Set([...winnersOf(group), ...openIn(group), ...closestIn(group)].slice(0, MOST_ROWS / 2));
+  if (settings.length <= MAX_TABLE_ROWS)
+    return placeModelsAfterSystems(settings.toSorted(compareByFalsePositives));
+  const shown = new Set(
+    [...winnersOf(group), ...openIn(group), ...findClosestToBudget(group)].slice(0, MAX_TABLE_ROWS / 2),
+  );
   const fill = (others: readonly Setting[]): void => {
-    const left = others.filter((one) => !shown.has(one)).toSorted(quietFirst);
-    for (const one of thinned(left, MOST_ROWS - shown.size)) shown.add(one);
+    const remaining = others.filter((setting) => !shown.has(setting)).toSorted(compareByFalsePositives);
+    for (const setting of thinned(remaining, MAX_TABLE_ROWS - shown.size)) shown.add(setting);
   };
   fill(settings.filter(({ isBest }) => isBest));
   fill(settings);
-  return withModels([...shown].toSorted(quietFirst));
+  return placeModelsAfterSystems([...shown].toSorted(compareByFalsePositives));
 }
 
-/** Those that the headline names if none is within the budget. */
-function closestIn(group: Group): readonly Setting[] {
+/** Returns the configurations that the headline names when none is within budget. */
+function findClosestToBudget(group: Group): readonly Setting[] {
   const answer = answerOf(group);
   if (answer?.kind !== 'nobody without false positives') return [];
   return answer.candidates.flatMap((label) => group.settings.filter((setting) => setting.label === label));
 }
 
-/** What a model says stands below the real system that it describes. */
-function withModels(settings: readonly Setting[]): readonly Setting[] {
+/** Reorders the configurations so that each model directly follows the real system that it describes. */
+function placeModelsAfterSystems(settings: readonly Setting[]): readonly Setting[] {
   const models = Map.groupBy(settings, ({ modelOf }) => modelOf);
-  return (models.get(undefined) ?? []).flatMap((one) => [one, ...(models.get(one.label) ?? [])]);
+  return (models.get(undefined) ?? []).flatMap((setting) => [setting, ...(models.get(setting.label) ?? [])]);
 }
 
-function quietFirst(a: Setting, b: Setting): number {
+function compareByFalsePositives(a: Setting, b: Setting): number {
   return (
     Number(hasPersistentSuspicion(a)) - Number(hasPersistentSuspicion(b)) ||
     a.falsePositives - b.falsePositives ||
@@ -200,19 +222,24 @@ function quietFirst(a: Setting, b: Setting): number {
   );
 }
 
-/** The worst verdict of a configuration; empty if it has no checks. */
-function checksCell(setting: Setting): Cell {
+/**
+ * Builds the cell with the worst check verdict of a configuration. The cell is empty if there are no checks.
+ */
+function buildChecksCell(setting: Setting): Cell {
   const verdicts = setting.rows.flatMap(checksOn).map(verdictOf);
-  const verdict = WORST_FIRST.find((one) => verdicts.includes(one));
+  const verdict = VERDICTS_WORST_FIRST.find((severity) => verdicts.includes(severity));
   return { text: verdict === 'fail' ? 'FAIL' : (verdict ?? ''), verdict };
 }
 
-const WORST_FIRST: readonly Verdict[] = ['fail', 'invalid', 'warning', 'inconclusive', 'pass'];
+const VERDICTS_WORST_FIRST: readonly Verdict[] = ['fail', 'invalid', 'warning', 'inconclusive', 'pass'];
 
-/** Why a setting cannot be the best, other than a failed check; empty if there is no such reason. */
-function ruledOutBy(setting: Setting): string {
+/**
+ * Describes why a configuration cannot win, apart from a failed check. Returns an empty string if there is no
+ * such reason.
+ */
+function describeDisqualification(setting: Setting): string {
   const { flaw } = setting;
-  // who is often wrong needs no other reason
+  // A cliff is not worth mentioning if the configuration already has too many false positives.
   if (flaw === undefined || (flaw === 'on a cliff' && isWrongTooOften(setting))) return '';
   return {
     'failed a check': '',
@@ -221,8 +248,8 @@ function ruledOutBy(setting: Setting): string {
   }[flaw];
 }
 
-/** Scenarios in which a setting had false positives, most of them first. */
-function troubleOf(
+/** Returns the scenarios in which a configuration had false positives, highest count first. */
+function rankScenariosByFalsePositives(
   { byScenario }: Setting,
   scenarios: readonly ScenarioResult[],
 ): { readonly scenario: ScenarioResult; readonly count: number }[] {

@@ -1,4 +1,4 @@
-/** The silence that a setting survives, beside silences that others have measured. */
+/** Compares the longest gap that a system's settings tolerate with the gaps in published measurements. */
 
 import { formatDurationCoarse } from '../../harness/base/util/format-time.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
@@ -16,7 +16,7 @@ export function yardstickTable({ silence, places }: NonNullable<AnswerResult['ya
       figures('observed', ({ observed }) =>
         observed ? pluralize(Math.round(observed / HOUR), 'hour') : '–',
       ),
-      words('longer gaps', silencesText),
+      words('longer gaps', describeLongerGaps),
     ],
     {
       title: `Gaps longer than ${formatDurationCoarse(silence, Math.floor)}:`,
@@ -32,11 +32,12 @@ export function yardstickTable({ silence, places }: NonNullable<AnswerResult['ya
   );
 }
 
-function silencesText({ atLeast, atMost, longest, stated }: Yardstick): string {
+function describeLongerGaps({ atLeast, atMost, longest, stated }: Yardstick): string {
   if (longest === undefined) return 'unknown: no freely licensed data';
   if (stated !== undefined) return `${atMost === 0 ? 'none' : 'possible'}: ${stated}`;
   if (atMost === 0) return `none (max ${formatDurationCoarse(longest)})`;
-  const [least, most] = [atLeast, atMost].map((count) => count?.toLocaleString('en'));
+  const least = atLeast?.toLocaleString('en');
+  const most = atMost?.toLocaleString('en');
   const count = most === undefined ? `at least ${least}` : least === most ? least : `${least} to ${most}`;
   return `${count} (max ${formatDurationCoarse(longest)})`;
 }

@@ -1,4 +1,7 @@
-/** The radio buttons that switch the budget, and what each budget means for the choice. */
+/**
+ * The radio buttons that switch the false-positive budget, and the sentence that names the best configuration
+ * for each budget.
+ */
 
 import { formatMeasuredSeconds } from '../../../harness/base/util/format-time.ts';
 import { budgetOf } from '../../../harness/judge/scoring/budget.ts';
@@ -10,12 +13,15 @@ import { showFalsePositiveRate, showNumber } from '../../quantities.ts';
 import { type Html, html } from '../markup.ts';
 import { BUDGET_FACTORS, budgetId, budgetsAround, forEachBudget, OWN_BUDGET_INDEX } from './budget.ts';
 
-/** With one group, the statement on its choice stands beside the buttons. */
+/**
+ * Renders the radio buttons. If there is only one scenario group, its best configuration is named beside
+ * them.
+ */
 export function budgetSelector(groups: readonly Group[]): Html {
-  const ownBudgets = [...new Set(groups.map(budgetOf))];
-  const isShared = ownBudgets.length === 1;
+  const groupBudgets = [...new Set(groups.map(budgetOf))];
+  const isShared = groupBudgets.length === 1;
   const labels = isShared
-    ? budgetsAround(ownBudgets[0]!).map(showNumber)
+    ? budgetsAround(groupBudgets[0]!).map(showNumber)
     : BUDGET_FACTORS.map((factor) => `×${factor}`);
   const buttons = labels.map((label, index) => {
     const state = index === OWN_BUDGET_INDEX ? html`checked` : html`class="other"`;
@@ -26,19 +32,22 @@ export function budgetSelector(groups: readonly Group[]): Html {
 ${groups.length === 1 && budgetStatement(groups[0]!)}</div>`;
 }
 
+/**
+ * Renders the sentence that names the fastest configuration within budget, once for each selectable budget.
+ */
 export function budgetStatement(group: Group): Html {
   if (!hasDetectionTimes(group)) return html``;
-  const versions = forEachBudget('span', budgetOf(group), (budget) => statementOf(group, budget));
+  const versions = forEachBudget('span', budgetOf(group), (budget) => renderBudgetChoice(group, budget));
   return html`<p class="budget-choice" aria-live="polite">${versions}</p>`;
 }
 
-function statementOf(group: Group, budget: number): Html {
+function renderBudgetChoice(group: Group, budget: number): Html {
   const fastest = fastestWithin(group, budget);
   const { verdict, setting, rivals } = fastest;
   if (!setting) return html`<b class="bad">Every configuration is ruled out.</b>`;
   const { name, perHour } = setting;
   if (verdict === 'over budget') {
-    const worst = worstScenario(setting, budget);
+    const worst = describeWorstScenario(setting, budget);
     const rate =
       (perHour.low ?? 0) > budget || !worst ? `${showFalsePositiveRate(perHour)} per link-hour` : worst;
     return group.settings.length === 1
@@ -46,8 +55,8 @@ function statementOf(group: Group, budget: number): Html {
       : html`<b class="bad">None is within budget.</b> The closest eligible configuration, ${name}, has ${rate}.`;
   }
   if (verdict === 'undecided') {
-    const bound = typeof perHour.high === 'number' && perHour.high > budget;
-    const reason = bound
+    const isBoundOverBudget = typeof perHour.high === 'number' && perHour.high > budget;
+    const reason = isBoundOverBudget
       ? `may have up to ${showNumber(perHour.high!)} per link-hour`
       : 'may be within budget';
     return html`<b>This run is too short to decide:</b> ${name} ${reason}.`;
@@ -62,34 +71,40 @@ function statementOf(group: Group, budget: number): Html {
   }
   const tie = rivals.length > 0 && ` Tied with ${names}.`;
   const lead = `${group.settings.length === 1 ? 'Within' : 'Fastest within'} ${limit}`;
-  return html`${lead}: <b class="chosen">${name}</b>, ${time}.${tie || passedOver(group, setting, budget)}`;
+  return html`${lead}: <b class="chosen">${name}</b>, ${time}.${tie || explainFasterRival(group, setting, budget)}`;
 }
 
-/** Explains a point that is below the line and left of the ring, and still not the choice. */
-function passedOver(group: Group, chosen: Setting, budget: number): string {
+/**
+ * Explains why a configuration that looks better on the chart (faster, and within budget) was not chosen.
+ * Returns an empty string if there is nothing to explain.
+ */
+function explainFasterRival(group: Group, chosen: Setting, budget: number): string {
   const statistic = statisticOf(group);
-  const timeOf = (setting: Setting): number =>
+  const getTime = (setting: Setting): number =>
     detectionTimeOf(setting, statistic) ?? Number.POSITIVE_INFINITY;
-  const [leftmost] = group.settings
+  const [fastestRival] = group.settings
     .filter(
       ({ flaw, unnoticed, isComparable, modelOf }) => !flaw && unnoticed === 0 && isComparable && !modelOf,
     )
     .filter((setting) => (setting.perHour.high ?? Number.POSITIVE_INFINITY) <= budget)
     .filter(
       (setting) =>
-        formatMeasuredSeconds(timeOf(setting)) !== formatMeasuredSeconds(timeOf(chosen)) &&
-        timeOf(setting) < timeOf(chosen),
+        formatMeasuredSeconds(getTime(setting)) !== formatMeasuredSeconds(getTime(chosen)) &&
+        getTime(setting) < getTime(chosen),
     )
-    .sort((a, b) => timeOf(a) - timeOf(b));
-  if (!leftmost) return '';
-  const worst = worstScenario(leftmost, budget);
-  if (worst !== undefined) return ` ${leftmost.name} is faster, but has ${worst}.`;
-  if (leftmost.mean! < chosen.mean!) return '';
-  return ` ${leftmost.name} has a lower ${statistic}, but configurations are ranked by mean detection time.`;
+    .sort((a, b) => getTime(a) - getTime(b));
+  if (!fastestRival) return '';
+  const worst = describeWorstScenario(fastestRival, budget);
+  if (worst !== undefined) return ` ${fastestRival.name} is faster, but has ${worst}.`;
+  if (fastestRival.mean! < chosen.mean!) return '';
+  return ` ${fastestRival.name} has a lower ${statistic}, but configurations are ranked by mean detection time.`;
 }
 
-/** `420 per link-hour in gc-pause`, if a scenario exceeds the budget with 95% confidence. */
-function worstScenario({ rows }: Setting, budget: number): string | undefined {
+/**
+ * Describes the worst scenario that exceeds the budget with 95% confidence, as in "420 per link-hour in
+ * gc-pause". Returns undefined if no scenario does.
+ */
+function describeWorstScenario({ rows }: Setting, budget: number): string | undefined {
   const [worst] = rows
     .filter(({ row }) => (row.figures.perHour.low ?? 0) > budget)
     .sort((a, b) => b.row.figures.perHour.value! - a.row.figures.perHour.value!);

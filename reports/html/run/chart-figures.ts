@@ -1,4 +1,7 @@
-/** The large charts at the top of the page: the trade-off, and beside it the frontier or the traffic. */
+/**
+ * The large charts at the top of the run page: detection time against false positives, and a second chart
+ * beside it, usually for traffic.
+ */
 import { greatest } from '../../../harness/base/stats/arrays.ts';
 import { nounForCount, pluralize } from '../../../harness/base/util/text.ts';
 import { budgetOf } from '../../../harness/judge/scoring/budget.ts';
@@ -24,51 +27,58 @@ import { budgetsAround, forEachBudget } from './budget.ts';
 import { grouped } from './page.ts';
 import { innerSize, type PlotMargins, plotSvg } from './plot.ts';
 
-/** Text in a scaled image would be too small on a phone, so a chart is drawn for several widths, and the style sheet shows one. */
-const WIDTHS = { full: 1120, main: 680, side: 400, phone: 330 } as const;
+/**
+ * Chart widths in pixels. Each chart is drawn at several widths and CSS picks the best fit, because scaling a
+ * single image down would make its text too small on a phone.
+ */
+const VARIANT_WIDTHS = { full: 1120, main: 680, side: 400, phone: 330 } as const;
 
-type Variant = keyof typeof WIDTHS;
+type Variant = keyof typeof VARIANT_WIDTHS;
 
-const HEIGHT = 300;
-/** For a single configuration. */
+const DEFAULT_HEIGHT = 300;
+/** The height in pixels of a chart with a single configuration. */
 const SHORT_HEIGHT = 200;
-/** For the labels of many detectors. */
+/** The height in pixels of a chart that needs room for the labels of many detectors. */
 const TALL_HEIGHT = 400;
-const MANY_CURVES = 8;
+const MAX_CURVES_AT_DEFAULT_HEIGHT = 8;
 
 const RATE_MARGINS: PlotMargins = { left: 38, right: 10, top: 6, bottom: 22 };
 const TRAFFIC_MARGINS: PlotMargins = { ...RATE_MARGINS, left: 58 };
 
 export function chartHeight({ points }: TradeoffData): number {
   if (points.length === 1) return SHORT_HEIGHT;
-  return curveNamesOf(points).length > MANY_CURVES ? TALL_HEIGHT : HEIGHT;
+  return curveNamesOf(points).length > MAX_CURVES_AT_DEFAULT_HEIGHT ? TALL_HEIGHT : DEFAULT_HEIGHT;
 }
 
+/** Where a chart appears on the page. */
 export interface Placing {
-  /** Only the first chart of the page has a heading of the second level. */
+  /**
+   * The heading level of the chart's title: 2 for a top-level chart, 3 for a chart nested under another
+   * heading.
+   */
   readonly level: 2 | 3;
-  /** No other chart stands beside it. */
+  /** Whether the chart has the whole row to itself, with no second chart beside it. */
   readonly isAlone: boolean;
 }
 
-export async function tradeoffFigure(group: Group, data: TradeoffData, placing: Placing): Promise<Html> {
+export async function tradeoffFigure(group: Group, data: TradeoffData, placement: Placing): Promise<Html> {
   const isTimed = hasDetectionTimes(group);
   const formats: AxisFormats = { x: isTimed ? 'seconds' : 'none', y: 'number' };
-  const variants: Variant[] = placing.isAlone ? ['full', 'main', 'phone'] : ['main', 'phone'];
-  const drawings = await scatterDrawings(data, variants, formats, RATE_MARGINS);
+  const variants: Variant[] = placement.isAlone ? ['full', 'main', 'phone'] : ['main', 'phone'];
+  const drawings = await drawScatterVariants(data, variants, formats, RATE_MARGINS);
   const flawed = data.points.filter(({ flaw }) => flaw !== undefined);
   const key = [
     data.points.some(isNoneSeen) && html`<span>▽ none seen (drawn at the 95% upper bound)</span>`,
     !data.points.every(isNoneSeen) && html`<span>│ 95% CI</span>`,
     flawed.length > 0 && html`<span><b class="bad">✕</b> ${flawed.length} ruled out: ${flawsIn(data)}</span>`,
   ];
-  return figureHtml({
-    level: placing.level,
+  return renderFigure({
+    level: placement.level,
     heading: isTimed ? 'Detection time against false positives' : 'False positives',
-    caption: html`${conditionsOf(group)} ${isTimed ? 'Lower left is better.' : 'Lower is better.'}`,
+    caption: html`${describeConditions(group)} ${isTimed ? 'Lower left is better.' : 'Lower is better.'}`,
     yTitle: '↑ false positives per link-hour',
-    xTitle: isTimed ? timeTitle(group) : 'no crash was scored, so there is no detection time',
-    alternative: alternativeText('False positives per link-hour', data),
+    xTitle: isTimed ? formatTimeAxisTitle(group) : 'no crash was scored, so there is no detection time',
+    alternative: formatAltText('False positives per link-hour', data),
     drawings,
     key: html`${key}`,
   });
@@ -77,26 +87,29 @@ export async function tradeoffFigure(group: Group, data: TradeoffData, placing: 
 export async function trafficFigure(group: Group, data: TradeoffData, level: 2 | 3): Promise<Html> {
   const { title } = trafficAxisOf(group.settings);
   const formats: AxisFormats = { x: 'seconds', y: 'bytes per second' };
-  return figureHtml({
+  return renderFigure({
     level,
     heading: 'Detection time against traffic',
     caption: html`The same configurations. Lower left is better.`,
     yTitle: `↑ ${title}`,
     xTitle: `detection time, ${statisticOf(group)} →`,
-    alternative: alternativeText('Traffic', data),
-    drawings: await scatterDrawings(data, ['side', 'phone'], formats, TRAFFIC_MARGINS),
+    alternative: formatAltText('Traffic', data),
+    drawings: await drawScatterVariants(data, ['side', 'phone'], formats, TRAFFIC_MARGINS),
     key: html`${data.views.some(({ hollow = [] }) => hollow.length > 0) && html`<span>○ over budget</span>`}`,
   });
 }
 
-/** Without false positives, all points of the trade-off are in one row. This pulls the detectors apart. */
+/**
+ * Renders detection times with one horizontal lane per detector. When there are no false positives, all
+ * points of the trade-off chart fall on one line, and the lanes separate them.
+ */
 export async function lanesFigure(group: Group, data: TradeoffData, level: 2 | 3): Promise<Html> {
   const options = { curveOrder: curveNamesOf(data.points), isSmall: false };
   const margins = { ...RATE_MARGINS, left: 14 };
   const drawings = await drawVariants(['side', 'phone'], chartHeight(data), margins, (size) =>
     laneLayers(data, frameOf([data], size, { x: 'seconds', y: 'none' }), options),
   );
-  return figureHtml({
+  return renderFigure({
     level,
     heading: 'Detection time by detector',
     caption: html`No false positives were seen. Further left is faster.`,
@@ -108,35 +121,42 @@ export async function lanesFigure(group: Group, data: TradeoffData, level: 2 | 3
   });
 }
 
+/**
+ * Renders traffic against detection time for the fastest configuration within budget at each heartbeat
+ * interval.
+ */
 export async function frontierFigure(sweep: Sweep, height: number, level: 2 | 3): Promise<Html> {
-  const ownBudget = budgetOf(sweep.main);
-  const views = budgetsAround(ownBudget).map((budget) => intervalPoints(sweep, budget));
+  const runBudget = budgetOf(sweep.main);
+  const views = budgetsAround(runBudget).map((budget) => intervalPoints(sweep, budget));
   const drawings = await drawVariants(['side', 'phone'], height, TRAFFIC_MARGINS, (size) => {
     return frontierPlot(views, size).layers;
   });
-  const absent = forEachBudget('span', ownBudget, (budget) => {
+  const overBudgetNote = forEachBudget('span', runBudget, (budget) => {
     const intervals = frontierOf(sweep, budget)
       .filter(({ verdict }) => verdict === 'over budget' || verdict === 'none eligible')
       .map(({ interval }) => showHeartbeatInterval(interval));
     return html`${intervals.length > 0 && html`<b class="bad">none within budget at ${fewOf(intervals)}</b>`}`;
   });
-  const described = intervalPoints(sweep, ownBudget).map(({ title, details, caveat }) =>
+  const pointDescriptions = intervalPoints(sweep, runBudget).map(({ title, details, caveat }) =>
     [title, ...details, ...(caveat === undefined ? [] : [caveat])].join(', '),
   );
-  return figureHtml({
+  return renderFigure({
     level,
     heading: 'Detection time against traffic',
     caption: html`The fastest configuration within budget at each interval.`,
     yTitle: `↑ ${trafficAxisOf(sweep.main.settings).title}`,
     xTitle: `detection time, ${statisticOf(...sweep.groups)} →`,
-    alternative: `Traffic against detection time, under the run’s budget. ${described.join('; ') || 'No interval has a configuration within budget'}.`,
+    alternative: `Traffic against detection time, under the run’s budget. ${pointDescriptions.join('; ') || 'No interval has a configuration within budget'}.`,
     drawings,
-    key: absent,
+    key: overBudgetNote,
   });
 }
 
-/** `3 scenarios, simulated, a heartbeat every 100 ms.` Patterns and real systems have intervals of their own. */
-function conditionsOf({ scenarios, cluster, settings }: Group): string {
+/**
+ * Describes the conditions of a run, as in "3 scenarios pooled, simulated, a heartbeat every 100 ms." The
+ * interval is omitted for protocols and real systems, which set their own.
+ */
+function describeConditions({ scenarios, cluster, settings }: Group): string {
   const { name, interval } = scenarios[0]!;
   const hasOwnIntervals = cluster === 'real' || settings.some(({ rows }) => rows[0]!.row.figures.cluster);
   const conditions = [
@@ -151,25 +171,25 @@ function conditionsOf({ scenarios, cluster, settings }: Group): string {
   return `${conditions.join(', ')}.`;
 }
 
-function timeTitle(group: Group): string {
+function formatTimeAxisTitle(group: Group): string {
   const crashes = greatest(group.settings.map((setting) => setting.crashes));
   const sample = crashes > 0 ? ` of ${grouped(crashes)} ${nounForCount(crashes, 'crash', 'crashes')}` : '';
   return `detection time, ${statisticOf(group)}${sample} →`;
 }
 
-function alternativeText(amount: string, { points }: TradeoffData): string {
+function formatAltText(quantity: string, { points }: TradeoffData): string {
   const curves = fewOf(curveNamesOf(points));
-  return `${amount} against detection time for ${pluralize(points.length, 'configuration')} of ${curves}. The tables below have the values.`;
+  return `${quantity} against detection time for ${pluralize(points.length, 'configuration')} of ${curves}. The tables below have the values.`;
 }
 
-function scatterDrawings(
+function drawScatterVariants(
   data: TradeoffData,
   variants: readonly Variant[],
   formats: AxisFormats,
   margins: PlotMargins,
 ): Promise<Html[]> {
   const curveOrder = curveNamesOf(data.points);
-  // every variant has the tooltips that a reader with a mouse sees, except that for phones
+  // Tooltips need a mouse, so the phone variant omits them.
   const withoutTooltips = { ...data, points: data.points.map(({ description: _, ...point }) => point) };
   return drawVariants(variants, chartHeight(data), margins, (size, variant) => {
     const frame = frameOf([data], size, formats);
@@ -182,12 +202,12 @@ function drawVariants(
   variants: readonly Variant[],
   height: number,
   margins: PlotMargins,
-  layersFor: (size: PlotSize, variant: Variant) => readonly object[],
+  buildLayers: (size: PlotSize, variant: Variant) => readonly object[],
 ): Promise<Html[]> {
   return Promise.all(
     variants.map(async (variant) => {
-      const size = innerSize({ width: WIDTHS[variant], height }, margins);
-      return html`<div class="${variant}">${await plotSvg(layersFor(size, variant), size, margins)}</div>`;
+      const size = innerSize({ width: VARIANT_WIDTHS[variant], height }, margins);
+      return html`<div class="${variant}">${await plotSvg(buildLayers(size, variant), size, margins)}</div>`;
     }),
   );
 }
@@ -198,13 +218,13 @@ interface FigureParts {
   readonly caption: Html;
   readonly yTitle: string;
   readonly xTitle: string;
-  /** For readers who cannot see the chart. */
+  /** The text alternative for screen readers. */
   readonly alternative: string;
   readonly drawings: readonly Html[];
   readonly key: Html;
 }
 
-function figureHtml(parts: FigureParts): Html {
+function renderFigure(parts: FigureParts): Html {
   const { level, heading, caption, yTitle, xTitle, alternative, drawings, key } = parts;
   return html`<figure><figcaption><h${level}>${heading}</h${level}><p>${caption}</p></figcaption>
 <p class="y-title">${yTitle}</p><div class="chart" role="img" aria-label="${alternative}">${drawings}</div>

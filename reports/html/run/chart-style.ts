@@ -1,6 +1,9 @@
-/** The styles of the charts at the top of the page. With the headline, they fit 1280 × 900. */
+/**
+ * Styles for the charts at the top of the run page. The headline and the charts together fit a window of 1280
+ * × 900 pixels.
+ */
 
-const headline = `
+const headlineCss = `
 main:has(.charts) h1{font-size:clamp(22px,2.5vw,30px);line-height:1.18;max-width:none;padding-top:20px}
 main:has(.charts) h1.long{font-size:clamp(20px,2.2vw,26px)}
 main:has(.charts) .lead{font-size:16px;line-height:1.45;margin-top:8px;max-width:none}
@@ -9,7 +12,7 @@ main:has(.charts) .answer>pre{margin-top:8px;padding:5px 0}
 .answer+.charts,.passed+.charts{padding-top:16px}.checks+.charts{padding-top:40px}
 `;
 
-const selector = `
+const budgetSelectorCss = `
 .budget{display:flex;flex-wrap:wrap;align-items:center;gap:6px 24px;font-size:14px}
 .budget>div{display:flex;flex-wrap:wrap;align-items:center;gap:4px 10px}.budget .unit{color:var(--soft);font-size:13px}
 .buttons{display:inline-flex;border:1px solid var(--mute);border-radius:6px;overflow:hidden}
@@ -21,7 +24,7 @@ const selector = `
 .budget-choice .chosen{color:var(--go)}
 `;
 
-const charts = `
+const chartRowCss = `
 .chart-row{display:grid;grid-template-columns:minmax(0,680fr) minmax(0,400fr);gap:28px 40px;margin-top:14px}
 .chart-row.alone{grid-template-columns:minmax(0,1fr)}
 .chart-row h2,.chart-row h3{font-size:18px;line-height:1.25}.charts h2.group{margin-top:28px;font-size:22px}
@@ -35,7 +38,7 @@ const charts = `
 .charts>details{font-size:14px}.charts>details>summary{padding:8px 4px}
 `;
 
-const panels = `
+const scenarioPanelsCss = `
 .scenario-panels{display:grid;grid-template-columns:repeat(auto-fill,minmax(196px,1fr));gap:16px 24px;margin-top:16px}
 .scenario-panels.few{grid-template-columns:repeat(auto-fill,minmax(min(100%,310px),1fr));gap:16px 40px}
 .scenario-panels figure{display:grid;grid-row:span 3;grid-template:subgrid/minmax(0,1fr);row-gap:0;max-width:440px}
@@ -45,7 +48,7 @@ const panels = `
 .scenario-panels .nothing{display:grid;place-items:center;margin-top:6px;padding:12px;border-radius:4px;background:var(--strip);color:var(--soft);font-size:12px;text-align:center}
 `;
 
-const narrow = `
+const smallScreenCss = `
 @media (max-width:1040px){.chart-row{grid-template-columns:minmax(0,1fr)}.chart-row figure{max-width:760px}.chart-row figure+figure{max-width:460px}
 .alone .full{display:none}.alone .main{display:block}}
 @media (max-width:640px){header span{font-size:13px}.chart-row h2,.chart-row h3{font-size:16px}.charts .main,.charts .side{display:none}.charts .phone{display:block}.chart-row figure{max-width:460px}
@@ -53,4 +56,10 @@ const narrow = `
 .scenario-panels{grid-template-columns:repeat(auto-fill,minmax(164px,1fr));gap:16px 12px}.scenario-panels:not(.few) figure{max-width:260px}}
 `;
 
-export const chartCss: string = [headline, selector, charts, panels, narrow].join('');
+export const chartCss: string = [
+  headlineCss,
+  budgetSelectorCss,
+  chartRowCss,
+  scenarioPanelsCss,
+  smallScreenCss,
+].join('');

@@ -82,7 +82,9 @@ inChromium((openPage) => {
     '%s: no label overlaps another and nothing scrolls sideways, at any width and budget',
     async (name) => {
       const { page, problems } = await openPage(await pageOf(name));
-      await page.evaluate('for (const one of document.querySelectorAll(".charts details")) one.open = true');
+      await page.evaluate(
+        'for (const details of document.querySelectorAll(".charts details")) details.open = true',
+      );
       for (const width of [320, 390, 768, 1280]) {
         await page.setViewportSize({ width, height: 900 });
         expect(await page.locator('.chart-row figure').first().locator('svg:visible').count()).toBe(1);
@@ -168,7 +170,7 @@ inChromium((openPage) => {
 
   test('a tooltip that the page writes once appears in every table', async () => {
     const { page } = await openPage(await pageOf('sweep'));
-    await page.evaluate('for (const one of document.querySelectorAll("details")) one.open = true');
+    await page.evaluate('for (const details of document.querySelectorAll("details")) details.open = true');
     const head = page.locator('details th', { hasText: /^detection time, max, ms$/ }).last();
     await head.hover();
     expect(await head.getAttribute('title')).toBe('Longest time from a crash to its detection.');

@@ -1,4 +1,7 @@
-/** The top of the page: the budget selector, the trade-off, the frontier, and a panel for each scenario. */
+/**
+ * The chart section of the run page: the budget selector, the trade-off charts, and a small panel for each
+ * scenario.
+ */
 
 import { pluralize } from '../../../harness/base/util/text.ts';
 import { budgetOf } from '../../../harness/judge/scoring/budget.ts';
@@ -14,20 +17,23 @@ import { chartHeight, frontierFigure, lanesFigure, tradeoffFigure, trafficFigure
 import type { RunPage, ShownGroup } from './page.ts';
 import { scenarioPanels } from './scenario-panels.ts';
 
-/** The charts of further projects are collapsed. */
+/** The charts of scenario groups beyond this number are collapsed. */
 const MAX_OPEN_GROUPS = 2;
-/** A run with hundreds of projects would make the page slow. */
-const MAX_GROUPS = 12;
+/**
+ * Limits how many scenario groups get charts, because a run with hundreds of projects would make the page
+ * slow.
+ */
+const MAX_CHARTED_GROUPS = 12;
 
 export async function chartsSection(page: RunPage): Promise<Html> {
-  // a single configuration without crashes has one number, which the headline gives
+  // A single configuration without crashes needs no chart, because the headline states its only number.
   const groups = page.mainGroups.filter((group) => hasDetectionTimes(group) || group.settings.length > 1);
   if (groups.length === 0) return html``;
-  const drawn = groups.slice(0, MAX_GROUPS);
+  const chartedGroups = groups.slice(0, MAX_CHARTED_GROUPS);
   const parts = await Promise.all(
-    drawn.map(async (group, index) => {
+    chartedGroups.map(async (group, index) => {
       const sweep = sweepsOf(page.result.scenarios).find(({ main }) => main.scenarios === group.scenarios);
-      const charts = await groupCharts(group, sweep, index === 0, page);
+      const charts = await renderGroupCharts(group, sweep, index === 0, page);
       if (groups.length === 1) return charts;
       const title = sweep?.title ?? group.title;
       const statement = budgetStatement(group);
@@ -36,12 +42,12 @@ export async function chartsSection(page: RunPage): Promise<Html> {
         : html`<details><summary><b>${title}</b></summary>${statement}${charts}</details>`;
     }),
   );
-  const omitted = groups.length - drawn.length;
-  return html`<section class="charts" aria-label="Trade-off">${budgetSelector(drawn)}
+  const omitted = groups.length - chartedGroups.length;
+  return html`<section class="charts" aria-label="Trade-off">${budgetSelector(chartedGroups)}
 ${parts}${omitted > 0 && html`<p class="aside">Charts are omitted for ${omitted} more. The tables below have their values.</p>`}</section>`;
 }
 
-async function groupCharts(
+async function renderGroupCharts(
   group: ShownGroup,
   sweep: Sweep | undefined,
   isFirst: boolean,
@@ -49,21 +55,21 @@ async function groupCharts(
 ): Promise<Html> {
   const level = page.mainGroups.length === 1 ? 2 : 3;
   const data = tradeoffData(group, budgetsAround(budgetOf(group)));
-  const second = await secondFigure(group, sweep, data, level);
-  const main = await tradeoffFigure(group, data, { level, isAlone: second === undefined });
+  const sideFigure = await renderSideFigure(group, sweep, data, level);
+  const main = await tradeoffFigure(group, data, { level, isAlone: sideFigure === undefined });
   const panels = await scenarioPanels(group, data, page);
   const shownPanels =
     isFirst || panels.text === ''
       ? panels
       : html`<details><summary>${pluralize(group.scenarios.length, 'scenario')}</summary>${panels}</details>`;
-  return html`<div class="chart-row${second === undefined && ' alone'}">${main}${second}</div>
-${shownPanels}${sweep && (await otherIntervals(sweep))}`;
+  return html`<div class="chart-row${sideFigure === undefined && ' alone'}">${main}${sideFigure}</div>
+${shownPanels}${sweep && (await renderOtherIntervals(sweep))}`;
 }
 
-/** So many points in one row cannot all have labels. */
+/** With this many points on one line, there is no room for all labels, so a chart with lanes is added. */
 const MIN_POINTS_FOR_LANES = 6;
 
-function secondFigure(
+function renderSideFigure(
   group: ShownGroup,
   sweep: Sweep | undefined,
   data: TradeoffData,
@@ -78,8 +84,8 @@ function secondFigure(
   return needsLanes ? lanesFigure(group, data, level) : undefined;
 }
 
-async function otherIntervals({ groups, main }: Sweep): Promise<Html> {
-  const others = groups.filter((group) => group !== main).slice(0, MAX_GROUPS);
+async function renderOtherIntervals({ groups, main }: Sweep): Promise<Html> {
+  const others = groups.filter((group) => group !== main).slice(0, MAX_CHARTED_GROUPS);
   const details = others.map(async (group) => {
     const data = tradeoffData(group, budgetsAround(budgetOf(group)));
     const figure = await tradeoffFigure(group, data, { level: 3, isAlone: false });

@@ -1,4 +1,4 @@
-/** Checks that did not pass, right after the answer. */
+/** The section of the run page that lists the checks that did not pass, directly below the headline. */
 import { checksOf, showTally } from '../../checks.ts';
 import { openChecks } from '../../sections/checks.ts';
 import { blocksHtml } from '../blocks.ts';
@@ -7,10 +7,10 @@ import type { RunPage } from './page.ts';
 
 export async function checksSection({ result }: RunPage): Promise<Html> {
   const checks = checksOf(result);
-  const open = openChecks(checks);
+  const notPassed = openChecks(checks);
   if (checks.length === 0) return html``;
-  if (open.length === 0) return html`<p class="passed">All ${checks.length} checks passed.</p>`;
+  if (notPassed.length === 0) return html`<p class="passed">All ${checks.length} checks passed.</p>`;
   return html`<section class="checks" aria-labelledby="checks:"><h2 id="checks:">Checks that did not pass</h2>
 <p class="say">${showTally(checks.map(({ check }) => check))}.</p>
-${await blocksHtml(open)}</section>`;
+${await blocksHtml(notPassed)}</section>`;
 }

@@ -1,4 +1,7 @@
-/** A typical failover of a real system as a picture: who led, who noticed, and when writes worked again. */
+/**
+ * Draws a typical failover of a real system as a timeline: who was leader, when the fault was detected, and
+ * when writes recovered.
+ */
 import type { Ms } from '../../../harness/base/model.ts';
 import type { Failover } from '../../../harness/base/result.ts';
 import { greatest } from '../../../harness/base/stats/arrays.ts';
@@ -7,65 +10,73 @@ import { failoversIn, storyText, struckText } from '../../failovers.ts';
 import { type Html, html } from '../markup.ts';
 import type { RunPage } from './page.ts';
 
-/** Undefined if no fault made writes fail, or changed who leads. */
+/** Renders the failover timeline. Returns undefined if no fault interrupted writes or changed the leader. */
 export function failoverSection({ result }: RunPage): Html | undefined {
-  const all = failoversIn(result);
-  const shown = typicalOf(all);
+  const failovers = failoversIn(result);
+  const shown = findMedianFailover(failovers);
   if (!shown) return undefined;
-  const others = all.filter((one) => one !== shown);
-  const back = writesBack(shown);
-  const end = back === undefined ? '' : ` Writes recovered after ${formatMeasuredSeconds(back)}.`;
-  return html`<section aria-labelledby="failover:"><h2 id="failover:">${struckText(shown)}.${end}</h2>
-${pictureOf(shown)}
-${others.length > 0 && html`<details><summary>${others.length} more</summary><ul class="also">${others.map((one) => html`<li>${storyText(one)}</li>`)}</ul></details>`}</section>`;
+  const others = failovers.filter((failover) => failover !== shown);
+  const recoveryTime = getWriteRecoveryTime(shown);
+  const recoverySentence =
+    recoveryTime === undefined ? '' : ` Writes recovered after ${formatMeasuredSeconds(recoveryTime)}.`;
+  return html`<section aria-labelledby="failover:"><h2 id="failover:">${struckText(shown)}.${recoverySentence}</h2>
+${renderTimeline(shown)}
+${others.length > 0 && html`<details><summary>${others.length} more</summary><ul class="also">${others.map((failover) => html`<li>${storyText(failover)}</li>`)}</ul></details>`}</section>`;
 }
 
-/** Of those that changed something, the one in the middle. What had no end is the longest. */
-function typicalOf(all: readonly Failover[]): Failover | undefined {
-  const lengthOf = (one: Failover): number => writesBack(one) ?? one.leader?.after ?? Number.MAX_VALUE;
-  const felt = all.filter(({ early, outage, leader }) => !early && (outage?.time || leader));
-  return felt.toSorted((a, b) => lengthOf(a) - lengthOf(b))[Math.floor((felt.length - 1) / 2)];
+/**
+ * Returns the failover of median length among those that interrupted writes or changed the leader. A failover
+ * with no known end counts as the longest.
+ */
+function findMedianFailover(failovers: readonly Failover[]): Failover | undefined {
+  const getLength = (failover: Failover): number =>
+    getWriteRecoveryTime(failover) ?? failover.leader?.after ?? Number.MAX_VALUE;
+  const disruptive = failovers.filter(({ early, outage, leader }) => !early && (outage?.time || leader));
+  return disruptive.toSorted((a, b) => getLength(a) - getLength(b))[Math.floor((disruptive.length - 1) / 2)];
 }
 
-function writesBack({ outage }: Failover): Ms | undefined {
+function getWriteRecoveryTime({ outage }: Failover): Ms | undefined {
   return outage && outage.end !== 'open' ? outage.time : undefined;
 }
 
-function pictureOf(failover: Failover): Html {
+function renderTimeline(failover: Failover): Html {
   const { node = 'the cluster', noticed, leader, outage } = failover;
-  const back = writesBack(failover);
+  const recoveryTime = getWriteRecoveryTime(failover);
   const until = 1.25 * greatest([noticed, leader?.after, outage?.time].flatMap((time) => time ?? []));
   const from = -0.15 * until;
-  const place = (time: Ms): number => Number(((100 * (time - from)) / (until - from)).toFixed(2));
-  const bar = (kind: string, start: Ms, end: Ms, label: string): Html | undefined =>
+  const toPercent = (time: Ms): number => Number(((100 * (time - from)) / (until - from)).toFixed(2));
+  const renderBar = (kind: string, start: Ms, end: Ms, label: string): Html | undefined =>
     end <= start
       ? undefined
-      : html`<i class="state ${kind}" style="left:${place(start)}%;width:${Number((place(end) - place(start)).toFixed(2))}%">${label}</i>`;
-  const lane = (name: string, bars: readonly (Html | undefined)[], at?: Ms): Html =>
+      : html`<i class="state ${kind}" style="left:${toPercent(start)}%;width:${Number((toPercent(end) - toPercent(start)).toFixed(2))}%">${label}</i>`;
+  const renderLane = (name: string, bars: readonly (Html | undefined)[], at?: Ms): Html =>
     html`<div><b>${name}</b><span class="lane">${bars}</span><em>${at === undefined ? '' : formatMeasuredSeconds(at)}</em></div>
 `;
   const lanes = [
-    lane(node, [
-      bar('up', from, 0, 'up'),
-      bar('down', 0, until, struckText(failover).slice(node.length + 1)),
+    renderLane(node, [
+      renderBar('up', from, 0, 'up'),
+      renderBar('down', 0, until, struckText(failover).slice(node.length + 1)),
     ]),
     ...(noticed === undefined
       ? []
       : [
-          lane(
+          renderLane(
             'other nodes',
-            [bar('up', from, noticed, `trust ${node}`), bar('stalled', noticed, until, `suspect ${node}`)],
+            [
+              renderBar('up', from, noticed, `trust ${node}`),
+              renderBar('stalled', noticed, until, `suspect ${node}`),
+            ],
             noticed,
           ),
         ]),
     ...(leader
       ? [
-          lane(
+          renderLane(
             'leader',
             [
-              bar('up', from, 0, node),
-              bar('failing', 0, leader.after, 'none'),
-              bar('up', leader.after, until, leader.node),
+              renderBar('up', from, 0, node),
+              renderBar('failing', 0, leader.after, 'none'),
+              renderBar('up', leader.after, until, leader.node),
             ],
             leader.after,
           ),
@@ -73,25 +84,25 @@ function pictureOf(failover: Failover): Html {
       : []),
     ...(outage
       ? [
-          lane(
+          renderLane(
             'writes',
             [
-              bar('up', from, 0, 'succeed'),
-              bar('failing', 0, back ?? until, 'fail'),
-              bar('up', back ?? until, until, 'succeed'),
+              renderBar('up', from, 0, 'succeed'),
+              renderBar('failing', 0, recoveryTime ?? until, 'fail'),
+              renderBar('up', recoveryTime ?? until, until, 'succeed'),
             ],
-            back,
+            recoveryTime,
           ),
         ]
       : []),
   ];
-  return html`<figure class="moment"><div role="img" aria-label="${storyText(failover)}" style="--zero:${place(0)}%">
-${lanes}<div class="axis"><b></b><span>${ticksUntil(until).map((tick) => html`<i style="left:${place(tick)}%">${tick === 0 ? 'fault' : `+${tick / 1000} s`}</i>`)}</span><em></em></div></div></figure>`;
+  return html`<figure class="moment"><div role="img" aria-label="${storyText(failover)}" style="--zero:${toPercent(0)}%">
+${lanes}<div class="axis"><b></b><span>${computeTicks(until).map((tick) => html`<i style="left:${toPercent(tick)}%">${tick === 0 ? 'fault' : `+${tick / 1000} s`}</i>`)}</span><em></em></div></div></figure>`;
 }
 
-/** Round times since the fault, at most six. */
-function ticksUntil(end: Ms): Ms[] {
+/** Returns round tick times from the fault (time 0) until `end`, normally at most six steps. */
+function computeTicks(end: Ms): Ms[] {
   const steps = [100, 200, 500, 1000, 2000, 5000, 10_000, 20_000, 60_000];
-  const step = steps.find((one) => end / one <= 6) ?? 600_000;
+  const step = steps.find((size) => end / size <= 6) ?? 600_000;
   return Array.from({ length: Math.floor(end / step) + 1 }, (_, i) => i * step);
 }

@@ -1,4 +1,7 @@
-/** The longest false positives of each setting: what happened, the heartbeats before it, and the command that explains it in full. */
+/**
+ * Shows the longest false positives of each configuration: what happened, the preceding heartbeats, and the
+ * command that explains the event in full.
+ */
 import type { Ms } from '../../../harness/base/model.ts';
 import type { Incident, Row, ScenarioResult } from '../../../harness/base/result.ts';
 import { formatMeasuredSeconds } from '../../../harness/base/util/format-time.ts';
@@ -11,11 +14,11 @@ import { incidentWords, pictureTitle } from '../../incident/words.ts';
 import { type Html, html } from '../markup.ts';
 import type { RunPage } from './page.ts';
 
-/** Each takes about 3 kB of the page. */
-const MOST_EVENTS = 12;
-const MOST_OF_SETTING = 3;
+/** Limits the page size: each false positive adds about 3 kB. */
+const MAX_SHOWN_EVENTS = 12;
+const MAX_EVENTS_PER_CONFIGURATION = 3;
 
-interface Mistake {
+interface FalsePositive {
   readonly setting: Setting;
   readonly scenario: ScenarioResult;
   readonly longest: NonNullable<Row['longest']>;
@@ -23,55 +26,61 @@ interface Mistake {
 
 export function mistakesSection(page: RunPage): Html {
   const settings = page.groups.flatMap((group) =>
-    // the ones to choose from come first
-    group.settings.toSorted((a, b) => rankOf(b, group.winner) - rankOf(a, group.winner)),
+    // The winner comes first, followed by the Pareto-optimal configurations.
+    group.settings.toSorted((a, b) => getPriority(b, group.winner) - getPriority(a, group.winner)),
   );
-  const all = settings.map(mistakesOf).filter(({ length }) => length > 0);
-  const shown = chosenFrom(all);
+  const eventsByConfiguration = settings.map(listLongestFalsePositives).filter(({ length }) => length > 0);
+  const shown = selectRoundRobin(eventsByConfiguration);
   if (shown.length === 0) return html``;
-  const rest = all.length - new Set(shown.map(({ setting }) => setting)).size;
-  const command = explainCommand(page.result, all[0]![0]!.setting.label);
+  const omittedCount = eventsByConfiguration.length - new Set(shown.map(({ setting }) => setting)).size;
+  const command = explainCommand(page.result, eventsByConfiguration[0]![0]!.setting.label);
   return html`<section class="mistakes" aria-labelledby="mistakes:"><h2 id="mistakes:">Longest false positives</h2>
-<p class="say">Shown for ${rest > 0 ? pluralize(all.length - rest, 'configuration') : 'each configuration'}.${command && html` To explain another false positive, run this command with a different <code>-d</code>, <code>--peer</code> or <code>--at</code>: <code>${command}</code>`}</p>
-${shown.map((mistake) => mistakeHtml(mistake, page))}</section>`;
+<p class="say">Shown for ${omittedCount > 0 ? pluralize(eventsByConfiguration.length - omittedCount, 'configuration') : 'each configuration'}.${command && html` To explain another false positive, run this command with a different <code>-d</code>, <code>--peer</code> or <code>--at</code>: <code>${command}</code>`}</p>
+${shown.map((falsePositive) => renderFalsePositive(falsePositive, page))}</section>`;
 }
 
-function rankOf(setting: Setting, winner: Setting | undefined): number {
+function getPriority(setting: Setting, winner: Setting | undefined): number {
   return setting === winner ? 2 : Number(setting.isBest);
 }
 
-function mistakesOf(setting: Setting): Mistake[] {
+function listLongestFalsePositives(setting: Setting): FalsePositive[] {
   return setting.rows
     .flatMap(({ row: { longest }, scenario }) => (longest ? [{ setting, scenario, longest }] : []))
     .sort((a, b) => b.longest.lasted - a.longest.lasted);
 }
 
-/** The longest of each setting, then the next one of each, and so on. */
-function chosenFrom(all: readonly (readonly Mistake[])[]): Mistake[] {
-  const turns = Array.from({ length: MOST_OF_SETTING }, (_, i) => all.flatMap((own) => own[i] ?? []));
-  const chosen = new Set(turns.flat().slice(0, MOST_EVENTS));
-  return all.flat().filter((one) => chosen.has(one));
+/**
+ * Selects the false positives to show in round-robin order: the longest of each configuration, then the
+ * second longest, and so on.
+ */
+function selectRoundRobin(eventsByConfiguration: readonly (readonly FalsePositive[])[]): FalsePositive[] {
+  const rounds = Array.from({ length: MAX_EVENTS_PER_CONFIGURATION }, (_, i) =>
+    eventsByConfiguration.flatMap((events) => events[i] ?? []),
+  );
+  const chosen = new Set(rounds.flat().slice(0, MAX_SHOWN_EVENTS));
+  return eventsByConfiguration.flat().filter((event) => chosen.has(event));
 }
 
-function mistakeHtml({ setting, scenario, longest }: Mistake, { result }: RunPage): Html {
+function renderFalsePositive({ setting, scenario, longest }: FalsePositive, { result }: RunPage): Html {
   const { trial, lasted, incident } = longest;
   const clock = clockFrom(undefined, incident.interval, trial);
-  const words = incidentWords(incident, { title: setting.name, param: '', today: '' }, clock).join(' ');
+  const explanation = incidentWords(incident, { title: setting.name, param: '', today: '' }, clock).join(' ');
   const where = result.scenarios.length > 1 ? ` in ${scenario.title}` : '';
   const command = explainCommand(result, setting.label, { scenario, longest });
   return html`<details><summary>${setting.name}: ${formatMeasuredSeconds(lasted)}${where} <span>${incident.peer}, trial ${trial + 1}</span></summary>
-<p>${words}</p>${incident.heartbeats.length > 0 && drawing(incident)}${command && html`<p class="fine">Find a fix: <code>${command}</code></p>`}</details>
+<p>${explanation}</p>${incident.heartbeats.length > 0 && renderHeartbeatDiagram(incident)}${command && html`<p class="fine">Find a fix: <code>${command}</code></p>`}</details>
 `;
 }
 
-// The picture has the scale of small charts, so that it fits on a phone.
+// The diagram is as narrow as the small charts, so that it fits on a phone. Sizes are in pixels.
 
 const WIDTH = 360;
-const LEFT = 46;
-const TOP = 18;
-const STEP = 9;
+const LEFT_MARGIN = 46;
+const TOP_MARGIN = 18;
+const ROW_HEIGHT = 9;
 
-const KINDS = {
+/** The CSS class and the legend label for each kind of bar. */
+const BAR_STYLES = {
   waiting: ['wait', 'waiting'],
   suspected: ['dead', 'suspected'],
   'observer paused': ['met', 'observer paused'],
@@ -79,29 +88,32 @@ const KINDS = {
   'link cut': ['met', 'partition'],
 } as const satisfies Readonly<Record<IncidentBar['what'], readonly [string, string]>>;
 
-function drawing(incident: Incident): Html {
+function renderHeartbeatDiagram(incident: Incident): Html {
   const { heartbeats } = incident;
   const { longest, ticks } = scaleOf(incident);
-  const x = (time: Ms): number => Math.round(LEFT + (Math.min(time, longest) / longest) * (WIDTH - LEFT - 8));
-  const y = (row: number): number => TOP + STEP * row + 6;
+  const x = (time: Ms): number =>
+    Math.round(LEFT_MARGIN + (Math.min(time, longest) / longest) * (WIDTH - LEFT_MARGIN - 8));
+  const y = (row: number): number => TOP_MARGIN + ROW_HEIGHT * row + 6;
   const bottom = y(heartbeats.length);
   const paths = new Map<IncidentBar['what'], string>();
-  const [limits, arrivals, lost]: string[][] = [[], [], []] as [string[], string[], string[]];
+  const limits: string[] = [];
+  const arrivals: string[] = [];
+  const lost: string[] = [];
   heartbeats.forEach((heartbeat, row) => {
     for (const { what, from, until } of barsOf(heartbeat, longest))
       paths.set(what, `${paths.get(what) ?? ''}M${x(from)} ${y(row)}H${x(until)}`);
     const { deadline, next } = heartbeat;
-    if (deadline !== null && deadline <= longest) limits!.push(`M${x(deadline)} ${y(row) - 4}v8`);
-    if (next !== null && next <= longest) arrivals!.push(`M${x(next)} ${y(row)}h0`);
+    if (deadline !== null && deadline <= longest) limits.push(`M${x(deadline)} ${y(row) - 4}v8`);
+    if (next !== null && next <= longest) arrivals.push(`M${x(next)} ${y(row)}h0`);
     for (const time of lostIn(heartbeat, incident.interval, longest))
-      lost!.push(`M${x(time) - 2} ${y(row) - 2}l4 4m0-4l-4 4`);
+      lost.push(`M${x(time) - 2} ${y(row) - 2}l4 4m0-4l-4 4`);
   });
   const labels = [0, heartbeats.length - 1].filter((row, i, rows) => rows.indexOf(row) === i);
-  const key = [...paths.keys()].map((what) => KINDS[what]);
+  const key = [...paths.keys()].map((what) => BAR_STYLES[what]);
   return html`<figure><figcaption class="fine">${pictureTitle(incident)}</figcaption><svg viewBox="0 0 ${WIDTH} ${bottom}" role="img" aria-label="Heartbeats of ${incident.peer}">
-${ticks.map((tick) => html`<path class="grid" d="M${x(tick)} ${TOP}V${bottom}"/><text class="tick" x="${x(tick)}" y="11" text-anchor="middle">${tick / 1000} s</text>`)}
-${labels.map((row) => html`<text class="tick" x="${LEFT - 6}" y="${y(row) + 4}" text-anchor="end">${(heartbeats[row]!.at / 1000).toFixed(1)}</text>`)}
-${[...paths].map(([what, path]) => html`<path class="${KINDS[what][0]}" d="${path}"/>`)}
-<path class="limit" d="${limits!.join('')}"/><path class="lost" d="${lost!.join('')}"/><path class="next" d="${arrivals!.join('')}"/></svg>
-<div class="key"><span><i class="next"></i>next heartbeat</span><span><i class="limit"></i>timeout</span>${key.map(([kind, name]) => html`<span><i class="${kind}"></i>${name}</span>`)}${lost!.length > 0 && html`<span>× lost</span>`}</div></figure>`;
+${ticks.map((tick) => html`<path class="grid" d="M${x(tick)} ${TOP_MARGIN}V${bottom}"/><text class="tick" x="${x(tick)}" y="11" text-anchor="middle">${tick / 1000} s</text>`)}
+${labels.map((row) => html`<text class="tick" x="${LEFT_MARGIN - 6}" y="${y(row) + 4}" text-anchor="end">${(heartbeats[row]!.at / 1000).toFixed(1)}</text>`)}
+${[...paths].map(([what, path]) => html`<path class="${BAR_STYLES[what][0]}" d="${path}"/>`)}
+<path class="limit" d="${limits.join('')}"/><path class="lost" d="${lost.join('')}"/><path class="next" d="${arrivals.join('')}"/></svg>
+<div class="key"><span><i class="next"></i>next heartbeat</span><span><i class="limit"></i>timeout</span>${key.map(([kind, name]) => html`<span><i class="${kind}"></i>${name}</span>`)}${lost.length > 0 && html`<span>× lost</span>`}</div></figure>`;
 }

@@ -1,4 +1,4 @@
-/** Draws the layers of a trade-off chart into the page. */
+/** Renders the layers of a trade-off chart as inline SVG. */
 import { drawChart } from '../../charts/draw.ts';
 import { config } from '../../charts/theme.ts';
 import type { PlotSize } from '../../charts/tradeoff/model.ts';
@@ -12,12 +12,15 @@ export interface PlotMargins {
   readonly bottom: number;
 }
 
-/** What is left of an image for the plotted area. */
+/** Returns the size of the plot area: the size of the image minus its margins. */
 export function innerSize(outer: PlotSize, { left, right, top, bottom }: PlotMargins): PlotSize {
   return { width: outer.width - left - right, height: outer.height - top - bottom };
 }
 
-/** @param size of the plotted area */
+/**
+ * Renders Vega-Lite layers as compact SVG.
+ * @param size The size of the plot area, without margins.
+ */
 export async function plotSvg(
   layers: readonly object[],
   size: PlotSize,

@@ -1,27 +1,37 @@
-/** The tables of all scenarios have the same heads and configurations. The page writes each tooltip once, and its script copies it. */
+/**
+ * The tables of all scenarios repeat the same column headers and configurations. To keep the page small, each
+ * tooltip is written once, and the page script copies it on hover.
+ */
 import type { Block, Table } from '../../model.ts';
 
-/** @param written the latest tooltip of each text; the caller passes the same map for all blocks, in the order of the page */
-export function withoutRepeatedTooltips(blocks: readonly Block[], written: Map<string, string>): Block[] {
+/**
+ * Returns the blocks without the tooltips that an earlier table already has.
+ * @param seenTooltips The latest tooltip for each header text. Pass the same map for all blocks, in page
+ * order.
+ */
+export function withoutRepeatedTooltips(
+  blocks: readonly Block[],
+  seenTooltips: Map<string, string>,
+): Block[] {
   return blocks.map((block) => {
-    if (block.kind === 'table') return leanTable(block, written);
+    if (block.kind === 'table') return removeTableTooltips(block, seenTooltips);
     return block.kind === 'details'
-      ? { ...block, blocks: withoutRepeatedTooltips(block.blocks, written) }
+      ? { ...block, blocks: withoutRepeatedTooltips(block.blocks, seenTooltips) }
       : block;
   });
 }
 
-function leanTable(table: Table, written: Map<string, string>): Table {
+function removeTableTooltips(table: Table, seenTooltips: Map<string, string>): Table {
   const isNew = (text: string, tooltip: string | undefined): tooltip is string => {
-    if (tooltip === undefined || written.get(text) === tooltip) return false;
-    written.set(text, tooltip);
+    if (tooltip === undefined || seenTooltips.get(text) === tooltip) return false;
+    seenTooltips.set(text, tooltip);
     return true;
   };
   const columns = table.columns.map(({ definition, ...column }) => ({
     ...column,
     ...(isNew(column.head, definition) && { definition }),
   }));
-  // the script finds these rows by the label in their first cell
+  // `data-setting` is dropped too, because the page script finds these rows by the label in their first cell.
   const rows = table.rows.map(({ setting: _, cells, ...row }) => {
     const { tooltip, ...head } = cells[0]!;
     return { ...row, cells: cells.with(0, { ...head, ...(isNew(head.text, tooltip) && { tooltip }) }) };

@@ -1,4 +1,4 @@
-/** Live repeats beside the simulation. */
+/** The section of the run page that compares live repeats with the simulation. */
 import { statementsOf } from '../../findings.ts';
 import { LIVE_REPEAT_HEADING, liveRepeatTables } from '../../sections/live-repeat.ts';
 import { type Html, html } from '../markup.ts';
@@ -13,7 +13,10 @@ ${statements.map(({ text, more }) => html`<p class="say"><b>${text}</b> ${more}<
 ${liveRepeatTables(result).map(stackedTable)}</section>`;
 }
 
-/** On a phone, live values stand at the left, simulated ones at the right, and the verdict beside the name. */
+/**
+ * Styles for the "Live vs simulated" section. On a phone, live values are on the left, simulated values on
+ * the right, and the verdict is beside the name.
+ */
 export const repeatedCss = `
 .repeated .say{max-width:60em}.repeated .say b{display:block;color:var(--text)}.repeated thead th{max-width:13em}
 @media (max-width:680px){.repeated .stacked tr{grid-template-columns:1fr 1fr;gap:4px 12px}.repeated .stacked td::before{min-height:0}

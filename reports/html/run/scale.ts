@@ -4,25 +4,26 @@ import { ticksBetween } from '../../charts/scale.ts';
 
 /** A logarithmic axis of detection times. */
 export interface TimeScale {
-  /** From 0 to 1. */
+  /** Returns the position of a time on the axis, from 0 to 1. */
   at(time: Ms): number;
-  /** Round numbers, at most this many. */
-  ticks(most: number): Ms[];
+  /** Returns round times for the axis ticks, at most `maxCount` of them. */
+  ticks(maxCount: number): Ms[];
 }
 
 export function timeScale(times: readonly Ms[]): TimeScale {
-  const known = times.filter((time) => time > 0);
-  const high = 1.15 * (known.length > 0 ? greatest(known) : 1000);
-  // at least a factor of ten, so that small differences look small, and at most 10,000
-  const low = Math.min(high / 10, Math.max(high / 1e4, least(known) / 1.15));
+  const positiveTimes = times.filter((time) => time > 0);
+  const high = 1.15 * (positiveTimes.length > 0 ? greatest(positiveTimes) : 1000);
+  // The axis spans at least a factor of 10, so that small differences look small, and at most a factor of
+  // 10,000.
+  const low = Math.min(high / 10, Math.max(high / 1e4, least(positiveTimes) / 1.15));
   const at = (time: Ms): number => Math.log(Math.min(high, Math.max(low, time)) / low) / Math.log(high / low);
   return {
     at,
-    ticks: (most) => ticksBetween(low, high, most).slice(-most),
+    ticks: (maxCount) => ticksBetween(low, high, maxCount).slice(-maxCount),
   };
 }
 
-/** In seconds, without the unit. */
+/** Formats a tick label in seconds, with two significant digits and no unit. */
 export function tickText(time: Ms): string {
   return String(Number((time / 1000).toPrecision(2)));
 }

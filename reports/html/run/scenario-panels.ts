@@ -1,4 +1,4 @@
-/** A small trade-off chart for each scenario, all with the same axes. */
+/** Renders a small trade-off chart for each scenario, all with the same axes. */
 import type { ScenarioResult } from '../../../harness/base/result.ts';
 import { greatest } from '../../../harness/base/stats/arrays.ts';
 import { nounForCount, pluralize } from '../../../harness/base/util/text.ts';
@@ -20,23 +20,26 @@ import { type Html, html } from '../markup.ts';
 import { grouped, type RunPage, type ShownGroup } from './page.ts';
 import { innerSize, type PlotMargins, plotSvg } from './plot.ts';
 
-/** Up to three panels share a row of the page. More are narrower, five to a row. */
-const WIDE = 346;
-const NARROW = 196;
-/** Panels grow with the number of detectors, each of which may need a lane. */
+/**
+ * Panel widths in pixels. Up to three panels are wide and share one row. More panels are narrow, five to a
+ * row.
+ */
+const WIDE_PANEL_WIDTH = 346;
+const NARROW_PANEL_WIDTH = 196;
+/** The panel height, in pixels, grows with the number of detectors, because each detector may need a lane. */
 const MIN_HEIGHT = 140;
 const MAX_HEIGHT = 260;
 const HEIGHT_PER_CURVE = 18;
 const MAX_WIDE_PANELS = 3;
-/** The others are collapsed. */
+/** Panels beyond this number are collapsed. */
 const MAX_OPEN_PANELS = 10;
-/** A run with hundreds of seeds or traces would make the page slow. */
+/** Limits the number of panels, because a run with hundreds of seeds or traces would make the page slow. */
 const MAX_PANELS = 30;
 const MARGINS: PlotMargins = { left: 34, right: 10, top: 6, bottom: 20 };
 
 interface Panel {
   readonly scenario: ScenarioResult;
-  /** The scenario as a group of its own. */
+  /** A group that contains only this scenario. */
   readonly alone: Group;
   readonly data: TradeoffData;
 }
@@ -51,48 +54,51 @@ export async function scenarioPanels(group: ShownGroup, overall: TradeoffData, p
   const isWide = panels.length <= MAX_WIDE_PANELS;
   const curveOrder = curveNamesOf(overall.points);
   const height = Math.min(MAX_HEIGHT, Math.max(MIN_HEIGHT, HEIGHT_PER_CURVE * curveOrder.length));
-  const size = innerSize({ width: isWide ? WIDE : NARROW, height }, MARGINS);
+  const size = innerSize({ width: isWide ? WIDE_PANEL_WIDTH : NARROW_PANEL_WIDTH, height }, MARGINS);
   const charts = panels.map(({ data }) => data);
   const x = hasDetectionTimes(group) ? 'seconds' : 'none';
 
   const figures = await Promise.all(
     panels.map(async (panel) => {
       const { scenario, alone, data } = panel;
-      const isQuiet = data.points.every(isNoneSeen);
-      const frame = frameOf(charts, size, { x, y: isQuiet ? 'none' : 'number' }, [data]);
-      const layers = isQuiet
+      const hasNoFalsePositives = data.points.every(isNoneSeen);
+      const frame = frameOf(charts, size, { x, y: hasNoFalsePositives ? 'none' : 'number' }, [data]);
+      const layers = hasNoFalsePositives
         ? laneLayers(data, frame, { curveOrder, isSmall: true })
         : scatterOf(data, frame, { curveOrder, isSmall: true }).layers;
-      const { rates, times } = captionsOf(panel, isQuiet, group);
+      const { rates, times } = formatCaptions(panel, hasNoFalsePositives, group);
       const flaws = flawsIn(data);
-      const hasValues = data.points.length > 0 && (!isQuiet || hasDetectionTimes(alone));
+      const hasValues = data.points.length > 0 && (!hasNoFalsePositives || hasDetectionTimes(alone));
       const drawing = hasValues
         ? html`<div class="chart" role="img" aria-label="${scenario.title}: ${rates}; ${times}">${await plotSvg(layers, size, MARGINS)}</div><p class="chart-key"><span class="x-title">${times} →</span>${flaws !== '' && html`<span><b class="bad">✕</b> ${flaws}</span>`}</p>`
         : html`<p class="nothing">no crashes and no false positives</p>`;
-      return html`<figure><figcaption><h3><a href="#${page.anchorOf(scenario)}">${titleOf(scenario)}</a></h3> <p>${rates}</p></figcaption>${drawing}</figure>
+      return html`<figure><figcaption><h3><a href="#${page.anchorOf(scenario)}">${formatPanelTitle(scenario)}</a></h3> <p>${rates}</p></figcaption>${drawing}</figure>
 `;
     }),
   );
-  const grid = (some: readonly Html[]): Html =>
-    html`<div class="scenario-panels${isWide && ' few'}">${some}</div>`;
+  const renderGrid = (gridFigures: readonly Html[]): Html =>
+    html`<div class="scenario-panels${isWide && ' few'}">${gridFigures}</div>`;
   const collapsed = figures.slice(MAX_OPEN_PANELS);
   const omitted = group.scenarios.length - panels.length;
-  return html`${grid(figures.slice(0, MAX_OPEN_PANELS))}${
+  return html`${renderGrid(figures.slice(0, MAX_OPEN_PANELS))}${
     collapsed.length > 0 &&
-    html`<details><summary>${pluralize(collapsed.length + omitted, 'more scenario')}</summary>${grid(collapsed)}${omitted > 0 && html`<p class="aside">Panels are omitted for ${omitted} more. Their values are under “All metrics”.</p>`}</details>`
+    html`<details><summary>${pluralize(collapsed.length + omitted, 'more scenario')}</summary>${renderGrid(collapsed)}${omitted > 0 && html`<p class="aside">Panels are omitted for ${omitted} more. Their values are under “All metrics”.</p>`}</details>`
   }`;
 }
 
-/** The chart above names the project, and the interval of a sweep. */
-function titleOf({ title, project, sweep }: ScenarioResult): string {
-  const own = project === undefined ? title : title.replace(`${project} › `, '');
-  return sweep ? own.replace(/, every [^,]+/, '') : own;
+/**
+ * Returns the scenario's title without the project and the swept interval, which the main chart already
+ * names.
+ */
+function formatPanelTitle({ title, project, sweep }: ScenarioResult): string {
+  const shortTitle = project === undefined ? title : title.replace(`${project} › `, '');
+  return sweep ? shortTitle.replace(/, every [^,]+/, '') : shortTitle;
 }
 
-function captionsOf({ scenario, alone, data }: Panel, isQuiet: boolean, group: Group) {
+function formatCaptions({ scenario, alone, data }: Panel, hasNoFalsePositives: boolean, group: Group) {
   const bound = greatest(data.points.map(({ y }) => y.high ?? 0));
   const rates =
-    isQuiet && bound > 0
+    hasNoFalsePositives && bound > 0
       ? `none seen: < ${showNumber(bound)}/link-hour`
       : showExposure(observedTimeIn(scenario));
   if (!hasDetectionTimes(alone))

@@ -1,4 +1,7 @@
-/** Tables that are too wide for a phone. There, each row becomes a grid of labelled cells, so that no column is out of sight. */
+/**
+ * Responsive tables. If a table is too wide for a phone, each row becomes a grid of labelled cells, so that
+ * every column stays visible.
+ */
 import type { Table } from '../../model.ts';
 import { tableHtml } from '../blocks.ts';
 import type { Html } from '../markup.ts';
@@ -9,7 +12,10 @@ export function stackedTable(table: Table): Html {
   return tableHtml(table, 3, { labelsCells: table.columns.length > MAX_COLUMNS_ON_PHONE });
 }
 
-/** `#main\:` outranks the rules of the sections in which these tables stand. */
+/**
+ * Styles for responsive tables. The ID selector `#main\:` raises the specificity above the rules of the
+ * enclosing sections.
+ */
 export const stackedCss = `
 @media (max-width:680px){.stacked,.stacked tbody{display:block}.stacked thead{display:none}
 .stacked tr{display:grid;grid-template-columns:repeat(auto-fill,minmax(80px,1fr));gap:8px 6px;padding:10px 4px;border-top:1px solid var(--line);font-size:14px}

@@ -1,4 +1,7 @@
-/** The styles that only the page of a run needs. Those in ../style.ts are also part of every page of the web site. */
+/**
+ * The styles that only the run page needs. They are separate from ../style.ts, which every page of the
+ * documentation site also includes.
+ */
 import { budgetCss } from './budget.ts';
 import { chartCss } from './chart-style.ts';
 import { overheadCss } from './overhead/style.ts';

@@ -1,4 +1,7 @@
-/** The small tables below the traffic: one heartbeat on the wire, the cost of detectors, and the cost of live processes. */
+/**
+ * The small tables ("cards") below the traffic table: the wire size of one heartbeat, the CPU time and memory
+ * of detectors, and those of live processes.
+ */
 import type { DetectorOverhead, MeasuredOverhead } from '../../../../harness/base/measured.ts';
 import type { ScenarioResult } from '../../../../harness/base/result.ts';
 import { greatest, least } from '../../../../harness/base/stats/arrays.ts';
@@ -14,7 +17,7 @@ import { nodeCount, timesLinks } from './nodes.ts';
 
 type CardCell = Html | string | number;
 
-function card(
+function renderCard(
   title: string,
   heads: readonly CardCell[],
   rows: readonly CardCell[][],
@@ -35,16 +38,19 @@ const TRANSPORT_NAMES: readonly (readonly [WireTransport, string])[] = [
   ['datagram', 'UDP, for comparison'],
 ];
 
-/** Messages of patterns have sizes of their own, so this card is about scenarios without one. */
+/**
+ * Renders the packets and bytes that one heartbeat takes on each transport. Scenarios with a protocol are
+ * ignored, because protocol messages have their own sizes.
+ */
 export function wireCard({ groups }: RunPage): Html | undefined {
-  const used = groups.flatMap(({ scenarios }) =>
+  const heartbeatFormats = groups.flatMap(({ scenarios }) =>
     scenarios.flatMap((scenario) => {
-      const payload = payloadOf(scenario);
+      const payload = getHeartbeatPayloadBytes(scenario);
       return payload === undefined ? [] : [{ payload, transport: scenario.transport }];
     }),
   );
-  if (used.length === 0) return undefined;
-  const byPayload = [...Map.groupBy(used, ({ payload }) => payload)];
+  if (heartbeatFormats.length === 0) return undefined;
+  const byPayload = [...Map.groupBy(heartbeatFormats, ({ payload }) => payload)];
   const [payload] = byPayload.toSorted(([, a], [, b]) => b.length - a.length)[0]!;
   const rows = TRANSPORT_NAMES.map(([transport, description]) => {
     const { packets, bytes } = wireCostOf(transport, payload);
@@ -55,9 +61,9 @@ export function wireCard({ groups }: RunPage): Html | undefined {
       showNumber(bytes / payload),
     ];
   });
-  const transports = formatList([...new Set(used.map(({ transport }) => transport))]);
+  const transports = formatList([...new Set(heartbeatFormats.map(({ transport }) => transport))]);
   const otherSizes = byPayload.length > 1 ? ' Some scenarios use a different heartbeat size.' : '';
-  return card(
+  return renderCard(
     `One ${showNumber(payload)}-byte heartbeat on the wire`,
     ['transport', 'packets', 'bytes', '×\u00a0payload'],
     rows,
@@ -67,101 +73,111 @@ export function wireCard({ groups }: RunPage): Html | undefined {
   );
 }
 
-function payloadOf({ rows }: ScenarioResult): number | undefined {
+function getHeartbeatPayloadBytes({ rows }: ScenarioResult): number | undefined {
   const traffic = rows.find(({ figures }) => figures.traffic?.per === 'link')?.figures.traffic;
   return traffic && traffic.messages > 0 ? Math.round(traffic.bytes / traffic.messages) : undefined;
 }
 
-/** One row for each detector, however many configurations it has. */
+/** Renders the CPU time and memory of each detector, with one row for all of its configurations. */
 export function detectorCard(
   { groups }: RunPage,
   measured: MeasuredOverhead | undefined,
-  extrapolates: boolean,
+  shouldExtrapolate: boolean,
 ): Html {
   const title = 'Detector CPU and memory';
   if (!measured)
-    return card(title, [], [], ['Not measured: this run has no saved CPU or memory measurements.']);
-  const byLabel = new Map(measured.detectors.map((one) => [one.label, one]));
+    return renderCard(title, [], [], ['Not measured: this run has no saved CPU or memory measurements.']);
+  const byLabel = new Map(measured.detectors.map((overhead) => [overhead.label, overhead]));
   const settings = groups.flatMap((group) => group.settings);
-  const detectors = [...Map.groupBy(settings, ({ detector }) => detector)].map(([name, own]) => {
-    const labels = [...new Set(own.map(({ label }) => label))];
-    return { name, overheads: labels.map((label) => byLabel.get(label) ?? unlisted(label)) };
+  const detectors = [...Map.groupBy(settings, ({ detector }) => detector)].map(([name, detectorSettings]) => {
+    const labels = [...new Set(detectorSettings.map(({ label }) => label))];
+    return { name, overheads: labels.map((label) => byLabel.get(label) ?? createUnmeasuredOverhead(label)) };
   });
   const rows = detectors.flatMap(({ name, overheads }) => {
     const cpu = overheads.flatMap(({ cpuPerHeartbeat }) => cpuPerHeartbeat ?? []);
     const memory = overheads.flatMap(({ memoryPerPeer }) => memoryPerPeer ?? []);
     if (cpu.length + memory.length === 0) return [];
     const bytes = memory.flatMap(({ value }) => value ?? []);
-    const ofObserver = bytes.length > 0 ? timesLinks('star', greatest(bytes), 'B') : '–';
+    const observerMemory = bytes.length > 0 ? timesLinks('star', greatest(bytes), 'B') : '–';
     return [
       [
         name,
-        estimatesCell(cpu, showCpuTime),
-        estimatesCell(memory, showBytes),
-        ...(extrapolates ? [ofObserver] : []),
+        renderEstimates(cpu, showCpuTime),
+        renderEstimates(memory, showBytes),
+        ...(shouldExtrapolate ? [observerMemory] : []),
       ],
     ];
   });
   const heads = ['detector', 'CPU per heartbeat', 'memory per peer'];
   const method =
     'Measured in Node.js on this run’s host, excluding network I/O and parsing. A range covers all configurations of a detector.';
-  return card(title, extrapolates ? [...heads, html`observer of ${nodeCount()} nodes`] : heads, rows, [
-    ...(rows.length > 0 ? [method] : []),
-    ...notMeasuredNotes(detectors.flatMap(({ overheads }) => overheads)),
-  ]);
+  return renderCard(
+    title,
+    shouldExtrapolate ? [...heads, html`observer of ${nodeCount()} nodes`] : heads,
+    rows,
+    [
+      ...(rows.length > 0 ? [method] : []),
+      ...describeMissingMeasurements(detectors.flatMap(({ overheads }) => overheads)),
+    ],
+  );
 }
 
-function unlisted(label: string): DetectorOverhead {
+function createUnmeasuredOverhead(label: string): DetectorOverhead {
   return { label, notMeasured: 'the run stored no measurement' };
 }
 
-function notMeasuredNotes(overheads: readonly DetectorOverhead[]): string[] {
-  const gaps = overheads.flatMap(({ label, notMeasured, memoryPerPeer }) => {
+function describeMissingMeasurements(overheads: readonly DetectorOverhead[]): string[] {
+  const omissions = overheads.flatMap(({ label, notMeasured, memoryPerPeer }) => {
     if (notMeasured !== undefined) return [{ label, what: 'Not measured', reason: notMeasured }];
     const reason = memoryPerPeer?.value === null ? memoryPerPeer.note : undefined;
     return reason === undefined ? [] : [{ label, what: 'Memory not measured', reason }];
   });
-  return [...Map.groupBy(gaps, ({ reason }) => reason)].map(
-    ([reason, own]) => `${own[0]!.what} for ${fewOf(own.map(({ label }) => label))}: ${reason}.`,
+  return [...Map.groupBy(omissions, ({ reason }) => reason)].map(
+    ([reason, affected]) =>
+      `${affected[0]!.what} for ${fewOf(affected.map(({ label }) => label))}: ${reason}.`,
   );
 }
 
-/** The range of several estimates, or a single one with its 95% CI. */
-function estimatesCell(estimates: readonly Estimate[], show: (value: number) => string): Html {
+/** Renders the range of several estimates, or a single estimate with its 95% CI. */
+function renderEstimates(estimates: readonly Estimate[], format: (value: number) => string): Html {
   const values = estimates.flatMap(({ value }) => value ?? []);
   const { low, high } = estimates.length === 1 ? estimates[0]! : {};
-  const hasInterval = typeof low === 'number' && typeof high === 'number' && show(low) !== show(high);
-  return html`${rangeText(values, show)}${hasInterval && html`<small>CI ${rangeText([low, high], show)}</small>`}`;
+  const hasInterval = typeof low === 'number' && typeof high === 'number' && format(low) !== format(high);
+  return html`${formatRange(values, format)}${hasInterval && html`<small>CI ${formatRange([low, high], format)}</small>`}`;
 }
 
-/** `24 ns`, `24–28 ns` or `900 B–11 kB` */
-function rangeText(values: readonly number[], show: (value: number) => string): string {
+/** Formats the range of the values, as in `24 ns`, `24–28 ns` or `900 B–11 kB`. */
+function formatRange(values: readonly number[], format: (value: number) => string): string {
   if (values.length === 0) return '–';
-  const low = show(least(values));
-  const high = show(greatest(values));
+  const low = format(least(values));
+  const high = format(greatest(values));
   if (low === high) return low;
   const unit = /[^\d.,]*$/;
   const hasSameUnit = low.match(unit)![0] === high.match(unit)![0];
   return `${hasSameUnit ? low.replace(unit, '') : low}–${high}`;
 }
 
-/** Live scenarios count here even if they only repeat simulated ones. */
+/**
+ * Renders the CPU and memory use of live observer and sender processes. Live repeats of simulated scenarios
+ * are included.
+ */
 export function processCard({ result }: RunPage): Html | undefined {
   const live = result.scenarios.filter(({ cluster, invalid }) => cluster === 'live' && invalid.length === 0);
   const byInterval = Map.groupBy(live, (scenario) => heartbeatIntervalText({ scenarios: [scenario] }));
   const rows = [...byInterval].flatMap(([interval, scenarios]) =>
     ['observer', 'sender'].flatMap((role) => {
-      const valuesOf = (id: string): number[] => scenarios.flatMap(({ metrics }) => metrics[id]?.value ?? []);
-      const shares = valuesOf(`${role}_cpu_share`);
-      const megabytes = valuesOf(`${role}_memory`);
-      if (shares.length + megabytes.length === 0) return [];
-      const cpu = rangeText(shares, (share) => `${showNumber(100 * share)}%`);
-      const memory = rangeText(megabytes, (size) => `${showNumber(size)} MB`);
+      const collectValues = (id: string): number[] =>
+        scenarios.flatMap(({ metrics }) => metrics[id]?.value ?? []);
+      const cpuFractions = collectValues(`${role}_cpu_share`);
+      const megabytes = collectValues(`${role}_memory`);
+      if (cpuFractions.length + megabytes.length === 0) return [];
+      const cpu = formatRange(cpuFractions, (fraction) => `${showNumber(100 * fraction)}%`);
+      const memory = formatRange(megabytes, (size) => `${showNumber(size)} MB`);
       return [[html`${role}<small>every ${interval}</small>`, cpu, memory]];
     }),
   );
   if (rows.length === 0) return undefined;
-  return card('Live process CPU and memory', ['process', 'CPU, share of a core', 'peak memory'], rows, [
+  return renderCard('Live process CPU and memory', ['process', 'CPU, share of a core', 'peak memory'], rows, [
     `Values cover the whole process, including Node.js, trace recording and all detectors.${live.length > 1 ? ' A range covers all scenarios.' : ''}`,
   ]);
 }

@@ -1,4 +1,4 @@
-/** The third axis of the trade-off: traffic, CPU time and memory. */
+/** The "Overhead" section of the run page: traffic, CPU time and memory. */
 import type { MeasuredOverhead } from '../../../../harness/base/measured.ts';
 import { type Html, html } from '../../markup.ts';
 import type { RunPage } from '../page.ts';
@@ -7,13 +7,16 @@ import { linkTrafficHtml } from './links.ts';
 import { nodesField } from './nodes.ts';
 import { patternTrafficHtml } from './patterns.ts';
 
-/** Empty if the run counted no traffic, as with real systems and recordings. */
+/**
+ * Renders the overhead section. The result is empty if the run counted no traffic, as with real systems and
+ * replayed traces.
+ */
 export function overheadSection(page: RunPage, measured: MeasuredOverhead | undefined): Html {
   const links = linkTrafficHtml(page);
   const patterns = patternTrafficHtml(page);
   if (!links && !patterns) return html``;
-  const extrapolates = links !== undefined;
-  return html`<section class="overhead" aria-labelledby="overhead:"><div class="top"><h2 id="overhead:">Overhead</h2>${extrapolates && nodesField()}</div>
+  const shouldExtrapolate = links !== undefined;
+  return html`<section class="overhead" aria-labelledby="overhead:"><div class="top"><h2 id="overhead:">Overhead</h2>${shouldExtrapolate && nodesField()}</div>
 ${links}${patterns}
-<div class="cards">${wireCard(page)}${detectorCard(page, measured, extrapolates)}${processCard(page)}</div></section>`;
+<div class="cards">${wireCard(page)}${detectorCard(page, measured, shouldExtrapolate)}${processCard(page)}</div></section>`;
 }

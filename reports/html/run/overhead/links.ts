@@ -1,4 +1,7 @@
-/** Traffic without a pattern: a row for each heartbeat interval, with its fastest configuration within the budget. */
+/**
+ * The traffic table for scenarios without a protocol. Each row is a heartbeat interval, with its fastest
+ * configuration within budget.
+ */
 import type { BudgetVerdict, Traffic } from '../../../../harness/base/result.ts';
 import { formatMeasuredSeconds } from '../../../../harness/base/util/format-time.ts';
 import { budgetOf } from '../../../../harness/judge/scoring/budget.ts';
@@ -27,48 +30,61 @@ import { forEachBudget } from '../budget.ts';
 import type { RunPage } from '../page.ts';
 import { nodeCount, timesLinks } from './nodes.ts';
 
-/** Undefined if no scenario counted traffic per link. */
+/** Renders the per-link traffic table. Returns undefined if no scenario counted traffic per link. */
 export function linkTrafficHtml({ result, groups }: RunPage): Html | undefined {
-  const sweeps = sweepsWithTraffic(sweepsOf(result.scenarios), groups);
+  const sweeps = listSweepsWithTraffic(sweepsOf(result.scenarios), groups);
   if (sweeps.length === 0) return undefined;
   const shown = sweeps.flatMap((sweep) => sweep.groups);
-  const columns = columnsFor(shown);
+  const columns = buildColumns(shown);
   const bodies = sweeps.map((sweep) =>
-    forEachBudget('tbody', budgetOf(sweep.main), (budget) => sweepRows(sweep, budget, columns)),
+    forEachBudget('tbody', budgetOf(sweep.main), (budget) => renderSweepRows(sweep, budget, columns)),
   );
   return html`<table class="links"><thead><tr><th scope="col">Heartbeat interval<small>fastest configuration within budget</small></th>${columns.map(({ head, detail, isText }) => html`<th scope="col"${isText && html` class="words"`}>${head}<small>${detail}</small></th>`)}</tr></thead>
 ${bodies}</table>
-<p class="say">${budgetOverLinks(sweeps)} Cluster values are extrapolated, not measured: they multiply one link by the number of links and ignore congestion. ${trafficNotes(shown).join(' ')}</p>`;
+<p class="say">${renderClusterBudget(sweeps)} Cluster values are extrapolated, not measured: they multiply one link by the number of links and ignore congestion. ${buildTrafficNotes(shown).join(' ')}</p>`;
 }
 
-/** A group outside any sweep is a sweep of one interval. */
-function sweepsWithTraffic(sweeps: readonly Sweep[], groups: readonly Group[]): Sweep[] {
+/**
+ * Returns the sweeps that have per-link traffic. A group outside any sweep is treated as a sweep of one
+ * interval.
+ */
+function listSweepsWithTraffic(sweeps: readonly Sweep[], groups: readonly Group[]): Sweep[] {
   const swept = new Set(sweeps.flatMap((sweep) => sweep.groups.map(({ scenarios }) => scenarios[0])));
   const single = groups
     .filter(({ scenarios }) => !swept.has(scenarios[0]))
-    .map((group) => ({ title: singleTitle(group, groups), groups: [group], main: group }));
-  return [...sweeps, ...single].filter((sweep) => sweep.groups.every((group) => linkTrafficOf(group)));
+    .map((group) => ({ title: formatGroupTitle(group, groups), groups: [group], main: group }));
+  return [...sweeps, ...single].filter((sweep) => sweep.groups.every((group) => getLinkTraffic(group)));
 }
 
-/** The row names the interval, so the title need not. */
-function singleTitle(group: Group, all: readonly Group[]): string | undefined {
-  const titleOf = ({ scenarios, cluster }: Group): string => scenarios[0]!.project ?? cluster;
-  return all.some((other) => titleOf(other) !== titleOf(group)) ? titleOf(group) : undefined;
+/**
+ * Returns the project or cluster name of a group, if the groups differ in it. The title omits the interval,
+ * which the row already shows.
+ */
+function formatGroupTitle(group: Group, groups: readonly Group[]): string | undefined {
+  const getTitle = ({ scenarios, cluster }: Group): string => scenarios[0]!.project ?? cluster;
+  return groups.some((other) => getTitle(other) !== getTitle(group)) ? getTitle(group) : undefined;
 }
 
-/** All configurations of a scenario judge the same heartbeats. */
-function linkTrafficOf({ settings }: Group): Traffic | undefined {
+/**
+ * Returns the per-link traffic of a group. Any configuration will do, because all receive the same
+ * heartbeats.
+ */
+function getLinkTraffic({ settings }: Group): Traffic | undefined {
   return settings.find(({ traffic }) => traffic?.per === 'link')?.traffic;
 }
 
-/** Below this share of the scheduled heartbeats, readers would wonder where the others are. */
-const NEARLY_ALL_SENT = 0.99;
+/**
+ * If a smaller fraction of the scheduled heartbeats was sent, a note below the table explains the shortfall.
+ */
+const MIN_SENT_FRACTION = 0.99;
 
-function trafficNotes(groups: readonly Group[]): string[] {
-  const sendsFewer = (group: Group): boolean =>
-    (linkTrafficOf(group)!.messages * group.scenarios[0]!.interval) / 1000 < NEARLY_ALL_SENT;
+function buildTrafficNotes(groups: readonly Group[]): string[] {
+  const hasSkippedHeartbeats = (group: Group): boolean =>
+    (getLinkTraffic(group)!.messages * group.scenarios[0]!.interval) / 1000 < MIN_SENT_FRACTION;
   return [
-    ...(groups.some(sendsFewer) ? ['Senders skipped some heartbeats, for example while paused.'] : []),
+    ...(groups.some(hasSkippedHeartbeats)
+      ? ['Senders skipped some heartbeats, for example while paused.']
+      : []),
     ...(groups.some(hasMixedTraffic)
       ? ['Scenarios differ in transport or heartbeat size, so the table shows their mean traffic.']
       : []),
@@ -86,13 +102,13 @@ function hasMixedTraffic({ scenarios }: Group): boolean {
 interface Column {
   readonly head: Html;
   readonly detail: Html | string;
-  /** Labels the cell on a phone, where the table has no head. */
+  /** The label above the cell on a phone, where the table's header row is hidden. */
   readonly label: string;
   readonly isText?: true;
   cell(point: FrontierPoint): Html;
 }
 
-function columnsFor(groups: readonly Group[]): Column[] {
+function buildColumns(groups: readonly Group[]): Column[] {
   const hasP99 = groups.every((group) => detectionStatistic(group) === 'p99');
   const hasRivals = groups.some(({ settings }) => settings.length > 1);
   const limitedBy: Column = {
@@ -107,27 +123,27 @@ function columnsFor(groups: readonly Group[]): Column[] {
       head: html`Detection`,
       detail: hasP99 ? 'p99' : 'p50',
       label: `detection\n${hasP99 ? 'p99' : 'p50'}`,
-      cell: ({ setting }) => (setting ? detectionCell(setting, hasP99) : html`–`),
+      cell: ({ setting }) => (setting ? renderDetectionCell(setting, hasP99) : html`–`),
     },
     {
       head: html`False positives`,
       detail: 'per link-hour, 95% CI',
       label: 'false positives\nper link-hour',
-      cell: ({ setting }) => (setting ? rateCell(setting) : html`–`),
+      cell: ({ setting }) => (setting ? renderRateCell(setting) : html`–`),
     },
     ...(hasRivals ? [limitedBy] : []),
     {
       head: html`One link`,
       detail: 'on the wire',
       label: 'one link\non the wire',
-      cell: ({ group }) => linkCell(group),
+      cell: ({ group }) => renderLinkCell(group),
     },
-    clusterColumn('star', 'Star'),
-    clusterColumn('all-to-all', 'All-to-all'),
+    buildClusterColumn('star', 'Star'),
+    buildClusterColumn('all-to-all', 'All-to-all'),
   ];
 }
 
-function detectionCell(setting: Setting, hasP99: boolean): Html {
+function renderDetectionCell(setting: Setting, hasP99: boolean): Html {
   const { p99 = null, slowest } = setting;
   if (hasP99) {
     return html`<b>${p99 === null ? 'missed' : formatMeasuredSeconds(p99)}</b><small>p50 ${typicalSeconds(setting)}</small>`;
@@ -135,31 +151,31 @@ function detectionCell(setting: Setting, hasP99: boolean): Html {
   return html`<b>${typicalSeconds(setting)}</b><small>max ${formatMeasuredSeconds(slowest)}</small>`;
 }
 
-function rateCell({ perHour }: Setting): Html {
+function renderRateCell({ perHour }: Setting): Html {
   const detail = perHour.value === 0 ? 'none seen' : showRateInterval(perHour);
   return html`${showFalsePositiveRate(perHour)}<small>${detail}</small>`;
 }
 
-function linkCell(group: Group): Html {
-  const { wireBytes, messages } = linkTrafficOf(group)!;
+function renderLinkCell(group: Group): Html {
+  const { wireBytes, messages } = getLinkTraffic(group)!;
   return html`${showByteRate(wireBytes)}<small>${showMessageRate(messages)}</small>`;
 }
 
-function clusterColumn(topology: ClusterTopology, name: string): Column {
+function buildClusterColumn(topology: ClusterTopology, name: string): Column {
   return {
     head: html`${name}, ${nodeCount()} nodes`,
     detail: 'in total, extrapolated',
     label: `${topology}\nextrapolated`,
     cell({ group }) {
-      const { wireBytes, messages } = linkTrafficOf(group)!;
+      const { wireBytes, messages } = getLinkTraffic(group)!;
       return html`${timesLinks(topology, wireBytes, 'B/s')}<small>${timesLinks(topology, messages, 'msg/s')}</small>`;
     },
   };
 }
 
-function sweepRows(sweep: Sweep, budget: number, columns: readonly Column[]): Html {
+function renderSweepRows(sweep: Sweep, budget: number, columns: readonly Column[]): Html {
   const points = frontierOf(sweep, budget);
-  const chosen = chosenPoint(sweep, points);
+  const chosen = findHighlightedPoint(sweep, points);
   const rows = points.map((point) => {
     const interval = `every ${showHeartbeatInterval(point.interval)}`;
     const title = sweep.title === undefined ? interval : `${sweep.title}, ${interval}`;
@@ -167,14 +183,17 @@ function sweepRows(sweep: Sweep, budget: number, columns: readonly Column[]): Ht
       ({ label, isText, cell }) =>
         html`<td data-head="${label}"${isText && html` class="words"`}>${cell(point)}</td>`,
     );
-    return html`<tr${point === chosen && html` class="winner"`}><th scope="row">${title}${configurationOf(point)}</th>${cells}</tr>
+    return html`<tr${point === chosen && html` class="winner"`}><th scope="row">${title}${renderConfiguration(point)}</th>${cells}</tr>
 `;
   });
   return html`${rows}`;
 }
 
-/** A threshold on traffic picks the interval. Without one, the row of the headline is marked. */
-function chosenPoint({ main }: Sweep, points: readonly FrontierPoint[]): FrontierPoint | undefined {
+/**
+ * Returns the row to highlight. If there is a threshold on traffic, that is the recommended interval, and
+ * otherwise the interval that the headline describes.
+ */
+function findHighlightedPoint({ main }: Sweep, points: readonly FrontierPoint[]): FrontierPoint | undefined {
   if (points.length === 1) return undefined;
   if (points.some(({ exceededLimits }) => exceededLimits !== undefined)) return recommendedPoint(points);
   return points.find(({ group, verdict }) => group === main && verdict === 'within budget');
@@ -187,17 +206,17 @@ const VERDICT_NOTES: Readonly<Record<BudgetVerdict, string | undefined>> = {
   'none eligible': 'no configuration is eligible',
 };
 
-function configurationOf({ setting, verdict, exceededLimits = [], isDominated }: FrontierPoint): Html {
+function renderConfiguration({ setting, verdict, exceededLimits = [], isDominated }: FrontierPoint): Html {
   const problems = [VERDICT_NOTES[verdict], ...exceededLimits.map((limit) => `does not pass ${limit}`)];
   return html`${setting && html`<small>${setting.name}</small>`}${problems.map((problem) => problem !== undefined && html`<small class="bad">${problem}</small>`)}${isDominated && html`<small>a longer interval is as fast</small>`}`;
 }
 
-function budgetOverLinks(sweeps: readonly Sweep[]): Html {
-  const [ownBudget, ...others] = new Set(sweeps.map(({ main }) => budgetOf(main)));
+function renderClusterBudget(sweeps: readonly Sweep[]): Html {
+  const [runBudget, ...others] = new Set(sweeps.map(({ main }) => budgetOf(main)));
   if (others.length > 0) return html`False positives also grow with the number of links.`;
   return forEachBudget(
     'span',
-    ownBudget!,
+    runBudget!,
     (budget) =>
       html`With ${nodeCount()} nodes, the budget of ${showBudget(budget)} allows ${timesLinks('star', budget)} per hour in a star and ${timesLinks('all-to-all', budget)} all-to-all.`,
   );

@@ -1,4 +1,7 @@
-/** Values that are extrapolated from one link to a cluster, and the field in which readers set its size. */
+/**
+ * Extrapolates per-link values to a whole cluster, and renders the input field in which readers set the
+ * cluster size.
+ */
 import {
   type ClusterTopology,
   EXAMPLE_NODES,
@@ -9,19 +12,26 @@ import { type Html, html } from '../../markup.ts';
 
 const MAX_NODES = 1_000_000;
 
-/** By the unit that `nodesScript` appends. */
+/** The formatter for each unit. `nodesScript` reads the same unit names from the `data-scale` attribute. */
 const FORMATS = { B: showBytes, 'B/s': showByteRate, 'msg/s': showMessageRate, '': showNumber } as const;
 
-/** Hidden until the script shows it, because it does nothing without JavaScript. */
+/**
+ * Renders the input field for the cluster size. The field is hidden until the page script runs, because it
+ * needs JavaScript.
+ */
 export function nodesField(): Html {
   return html`<label id="nodes:" hidden>Nodes <input type="number" min="2" max="${MAX_NODES}" value="${EXAMPLE_NODES}" required></label>`;
 }
 
+/** Renders the cluster size as a `<span>` that follows the input field. */
 export function nodeCount(): Html {
   return html`<span data-scale="nodes 1">${EXAMPLE_NODES}</span>`;
 }
 
-/** A value of one link, times the links of a cluster. */
+/**
+ * Renders a per-link value multiplied by the number of links in the cluster. The browser updates the total
+ * when the reader changes the cluster size.
+ */
 export function timesLinks(
   topology: ClusterTopology,
   perLink: number,
@@ -32,7 +42,10 @@ export function timesLinks(
   return html`<span data-scale="${`${topology} ${rounded} ${unit}`.trim()}">${total}</span>`;
 }
 
-/** Repeats `linksIn()` and the formats of quantities.ts for browsers. A test compares the two. */
+/**
+ * The browser script that updates the totals when the cluster size changes. The script duplicates `linksIn()`
+ * and the formatters of quantities.ts, and a test checks that they agree.
+ */
 export const nodesScript = `(() => {
   const field = document.getElementById('nodes:');
   if (!field) return;

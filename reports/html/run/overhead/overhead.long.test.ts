@@ -208,7 +208,9 @@ inChromium((openPage) => {
       await page.evaluate(axe);
       for (const width of [320, 390, 768, 1280]) {
         await page.setViewportSize({ width, height: 800 });
-        const overflow = await page.locator('.overhead').evaluate((one) => one.scrollWidth - one.clientWidth);
+        const overflow = await page
+          .locator('.overhead')
+          .evaluate((element) => element.scrollWidth - element.clientWidth);
         const findings = await page.evaluate(
           `axe.run('.overhead').then(({ violations }) => violations.map(({ id }) => id))`,
         );

@@ -1,4 +1,7 @@
-/** Traffic of heartbeat patterns. It does not grow with a fixed number of links, so it is shown only for the sizes that ran. */
+/**
+ * The traffic table for protocols. Their traffic is not proportional to a fixed number of links, so the table
+ * shows only the cluster sizes that ran.
+ */
 import type { Traffic } from '../../../../harness/base/result.ts';
 import { sum } from '../../../../harness/base/stats/arrays.ts';
 import { APPLICATION } from '../../../../harness/catalogue/patterns/define.ts';
@@ -10,50 +13,55 @@ import { showByteRate, showHeartbeatInterval, showMessageRate, showNumber } from
 import { type Html, html } from '../../markup.ts';
 import type { RunPage } from '../page.ts';
 
-/** One pattern at one cluster size, with one row of each scenario. */
+/** The traffic of one protocol at one cluster size, with one result row per scenario. */
 interface PatternTraffic {
   readonly name: string;
   readonly rows: readonly ScoredRow[];
-  /** Absent in results of flatline 0.3.0 and earlier, which have only messages and payload by kind. */
+  /**
+   * The total traffic. Undefined in results from flatline 0.3.0 and earlier, which record only messages and
+   * payload per message kind.
+   */
   readonly traffic: Traffic | undefined;
 }
 
-/** Undefined if no pattern counted its traffic. */
+/** Renders the protocol traffic table. Returns undefined if no protocol counted its traffic. */
 export function patternTrafficHtml({ groups }: RunPage): Html | undefined {
-  const patterns = groups.flatMap(patternsIn);
+  const patterns = groups.flatMap(collectPatternTraffic);
   if (patterns.length === 0) return undefined;
   const isMean = patterns.some(({ rows }) => rows.length > 1);
   return html`<table class="links"><thead><tr><th scope="col">Protocol</th><th scope="col">Sent per node<small>on the wire</small></th><th scope="col">Payload<small>per node</small></th><th scope="col" class="words">Messages/s per node<small>by kind</small></th></tr></thead>
-<tbody>${patterns.map(patternRow)}</tbody></table>
+<tbody>${patterns.map(renderPatternRow)}</tbody></table>
 <p class="say">Protocol traffic is measured at this run’s cluster size. It is not extrapolated, because each protocol scales differently.${isMean && ' Values are means over the scenarios.'} ${describeTopologyChange(groups.flatMap(({ scenarios }) => scenarios))}</p>`;
 }
 
-function patternsIn({ scenarios }: Group): PatternTraffic[] {
+function collectPatternTraffic({ scenarios }: Group): PatternTraffic[] {
   const rows = scenarios.flatMap((scenario) => {
     const counted = scenario.rows.filter(
       (row) => row.modelOf === undefined && Object.keys(row.traffic ?? {}).length > 0,
     );
-    // Detectors on the same pattern judge the same messages.
+    // All detectors on one protocol receive the same messages, so the first row represents the protocol.
     const byPattern = Map.groupBy(counted, (row) => patternLabelOf(scenario, row));
     return [...byPattern].map(([label, [row]]) => ({ label, row: row!, scenario }));
   });
   const bySize = Map.groupBy(rows, ({ label, scenario }) => `${label} ${scenario.nodes}`);
-  return [...bySize.values()].map((own) => {
-    const { label, scenario } = own[0]!;
+  return [...bySize.values()].map((patternRows) => {
+    const { label, scenario } = patternRows[0]!;
     const name = scenario.project === undefined ? label : `${scenario.project}, ${label}`;
-    return { name, rows: own, traffic: sumOf(own.map(({ row }) => row)).traffic };
+    return { name, rows: patternRows, traffic: sumOf(patternRows.map(({ row }) => row)).traffic };
   });
 }
 
-function patternRow({ name, rows, traffic }: PatternTraffic): Html {
+function renderPatternRow({ name, rows, traffic }: PatternTraffic): Html {
   const { scenario, row } = rows[0]!;
   const interval = showHeartbeatInterval(heartbeatIntervalOf(scenario, row)!);
-  const transports = [...new Set(rows.map((one) => one.scenario.transport))].join(' and ');
-  const kinds = trafficByKind(rows);
+  const transports = [...new Set(rows.map((scoredRow) => scoredRow.scenario.transport))].join(' and ');
+  const kinds = computeTrafficByKind(rows);
   const wireBytes = traffic ? showByteRate(traffic.wireBytes) : 'not measured';
-  const messages = showMessageRate(sum(kinds.map((one) => one.messages)));
+  const messages = showMessageRate(sum(kinds.map((kindTraffic) => kindTraffic.messages)));
   const payload = showByteRate(sum(kinds.map(({ bytes }) => bytes)));
-  const byKind = kinds.map((one) => `${one.kind}:\u00a0${showNumber(one.messages)}`).join(', ');
+  const byKind = kinds
+    .map((kindTraffic) => `${kindTraffic.kind}:\u00a0${showNumber(kindTraffic.messages)}`)
+    .join(', ');
   return html`<tr><th scope="row">${name}<small>${showNumber(scenario.nodes!)} nodes, interval ${interval}, ${transports}</small></th><td data-head="sent per node\non the wire"><b>${wireBytes}</b><small>${messages}</small></td><td data-head="payload\nper node">${payload}</td><td data-head="msg/s\nby kind" class="words">${byKind}</td></tr>
 `;
 }
@@ -62,15 +70,19 @@ interface KindTraffic extends Pick<Traffic, 'messages' | 'bytes'> {
   readonly kind: string;
 }
 
-/** The most frequent kind first. Scenarios have the same weights as in the total. */
-function trafficByKind(rows: readonly ScoredRow[]): KindTraffic[] {
-  const weightOf = ({ row }: ScoredRow): number => row.figures.traffic?.seconds ?? 1;
-  const meanOf = (kind: string, what: 'messages' | 'bytes'): number =>
-    sum(rows.map((one) => weightOf(one) * (one.row.traffic?.[kind]?.[what] ?? 0))) / sum(rows.map(weightOf));
+/**
+ * Returns the mean traffic of each message kind, most frequent first. Scenarios are weighted by their
+ * duration, as in the total.
+ */
+function computeTrafficByKind(rows: readonly ScoredRow[]): KindTraffic[] {
+  const getWeight = ({ row }: ScoredRow): number => row.figures.traffic?.seconds ?? 1;
+  const computeMean = (kind: string, field: 'messages' | 'bytes'): number =>
+    sum(rows.map((scoredRow) => getWeight(scoredRow) * (scoredRow.row.traffic?.[kind]?.[field] ?? 0))) /
+    sum(rows.map(getWeight));
   const kinds = new Set(rows.flatMap(({ row }) => Object.keys(row.traffic ?? {})));
-  // Messages of the application are not overhead.
+  // Application messages do not count as detection overhead.
   kinds.delete(APPLICATION);
   return [...kinds]
-    .map((kind) => ({ kind, messages: meanOf(kind, 'messages'), bytes: meanOf(kind, 'bytes') }))
+    .map((kind) => ({ kind, messages: computeMean(kind, 'messages'), bytes: computeMean(kind, 'bytes') }))
     .toSorted((a, b) => b.messages - a.messages);
 }

@@ -1,4 +1,7 @@
-/** The overhead section. Below 760 px, each row of a traffic table becomes a grid of labelled cells. */
+/**
+ * Styles for the overhead section. Below 760 px, each row of a traffic table becomes a grid of labelled
+ * cells.
+ */
 export const overheadCss = `
 .overhead .top{display:flex;flex-wrap:wrap;gap:8px 24px;justify-content:space-between;align-items:center}
 .overhead input{font:inherit;color:inherit;background:none;border:1px solid var(--mute);border-radius:6px;padding:5px 10px;width:7em;margin-left:6px}
