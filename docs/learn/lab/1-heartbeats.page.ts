@@ -1,4 +1,4 @@
-/** The experiments of chapter 1. */
+/** Connects the experiments of chapter 1 (heartbeats) to the controls of its page. */
 
 import { formatSecondsOrMinutesInWords } from '../../../harness/base/util/format-time.ts';
 import {
@@ -33,18 +33,18 @@ near('requests', async () => {
   const result = $('#requests .result');
   const paint = pictureIn($('#requests .stage'));
   const projector = projectorOf('requests');
-  const quiet = Number(input.value);
+  const initialRate = Number(input.value);
   const draw = (count: number): void => {
     const perHour = Number(input.value);
     $('#requests output').textContent = String(perHour);
     paint((width) => drawRequests(perHour, width) + drawNights(perHour, Math.floor(count), width));
   };
   guess('requests', (isRight) => {
-    input.value = String(quiet);
+    input.value = String(initialRate);
     result.textContent = 'One night proves nothing. Here come a hundred typical ones.';
     const done = (): void => {
-      if (Number(input.value) !== quiet) return;
-      result.textContent = `${isRight ? 'Right' : 'No'}: ${formatSecondsOrMinutesInWords(average(nights(quiet)))} on average. How many requests does it take for ten seconds? Move the slider.`;
+      if (Number(input.value) !== initialRate) return;
+      result.textContent = `${isRight ? 'Right' : 'No'}: ${formatSecondsOrMinutesInWords(average(nights(initialRate)))} on average. How many requests does it take for ten seconds? Move the slider.`;
     };
     projector.play({ from: 1, until: NIGHTS, speed: NIGHTS / 4000, draw, done });
   });
@@ -60,37 +60,41 @@ near('requests', async () => {
           : 'That is enough. Would fewer requests do?';
     result.textContent = `${perHour} requests an hour: ${formatSecondsOrMinutesInWords(average(waits))} on average. ${verdict}`;
   });
-  paint((width) => drawRequests(quiet, width, false));
+  paint((width) => drawRequests(initialRate, width, false));
 });
 
 near('interval', async () => {
   const stage = $('#interval .stage');
   const input = $<HTMLInputElement>('#interval input');
-  const longest = Number($('#interval').dataset['answer']);
+  const longestInterval = Number($('#interval').dataset['answer']);
   const paint = pictureIn(stage);
   let touched = false;
   const draw = latest(async (isOld) => {
     const interval = Number(input.value);
-    const picture = intervalPicture(await recordInterval(interval), interval);
+    const timelineData = intervalPicture(await recordInterval(interval), interval);
     if (isOld()) return;
-    const crash = picture.down[0]!.from;
-    const took =
-      (picture.suspected.find(({ until }) => until > crash)?.from ?? Number.POSITIVE_INFINITY) - crash;
+    const crash = timelineData.down[0]!.from;
+    const detectionTime =
+      (timelineData.suspected.find(({ until }) => until > crash)?.from ?? Number.POSITIVE_INFINITY) - crash;
     $('#interval output').textContent = formatMeasuredSecondsNoBreak(interval);
     const messages = Math.round(3_600_000 / interval).toLocaleString('en');
     const verdict =
-      took > WANTED ? 'Too late.' : interval < longest ? 'Can you send less often?' : 'That is it.';
+      detectionTime > WANTED
+        ? 'Too late.'
+        : interval < longestInterval
+          ? 'Can you send less often?'
+          : 'That is it.';
     $('#interval .result').textContent =
-      `Detected after ${Number.isFinite(took) ? formatMeasuredSecondsNoBreak(took) : 'more than 15 s'}, with ${messages} messages an hour. ${verdict}`;
+      `Detected after ${Number.isFinite(detectionTime) ? formatMeasuredSecondsNoBreak(detectionTime) : 'more than 15 s'}, with ${messages} messages an hour. ${verdict}`;
     input.setAttribute('aria-valuetext', `${interval / 1000} seconds`);
     paint((width) =>
       timeline({
-        ...picture,
+        ...timelineData,
         width,
         label: `A heartbeat every ${interval / 1000} s, and a crash`,
       }),
     );
-    if (touched && interval === longest) reveal('interval');
+    if (touched && interval === longestInterval) reveal('interval');
   });
   input.addEventListener('input', () => {
     touched = true;
@@ -108,9 +112,10 @@ near('drift', async () => {
     const work = Number(input.value);
     $('#drift output').textContent = `${work} ms: ${sentInAnHour(work).toLocaleString('en')} an hour`;
     const draw = (at: number, before: number): void => {
-      const beats = (interval: number): boolean => Math.floor(at / interval) > Math.floor(before / interval);
-      if (sound.checked && beats(1000)) beep();
-      if (sound.checked && beats(1000 + work)) beep(587);
+      const hasBeaten = (interval: number): boolean =>
+        Math.floor(at / interval) > Math.floor(before / interval);
+      if (sound.checked && hasBeaten(1000)) beep();
+      if (sound.checked && hasBeaten(1000 + work)) beep(587);
       paint((width) => drawDrift(work, at, width));
     };
     projector.play({ ...DRIFT, speed: 1, draw });

@@ -1,4 +1,6 @@
-/** The experiments of chapter 1 without their page. */
+/**
+ * Simulations and drawings for chapter 1 (heartbeats). This file uses no DOM, so the site build runs it too.
+ */
 
 import { sum } from '../../../harness/base/stats/arrays.ts';
 import {
@@ -27,39 +29,46 @@ import {
 } from './draw.ts';
 import { between, circle, line, moved, type Place, path, picture, text } from './svg.ts';
 
-const MINUTE = 60_000;
+const MINUTE_MS = 60_000;
 
-// 1. Requests find the dead server
+// Experiment 1: without heartbeats, only a customer's request reveals the crash.
 
-/** Requests in an hour of a quiet night. */
-const RATE = 6;
-const HOUR: Span = { from: 0, until: 60 * MINUTE };
-const DEAD_AT = 20 * MINUTE;
+/** The request rate of a quiet night, with which the experiment starts. */
+const QUIET_REQUESTS_PER_HOUR = 6;
+const HOUR_WINDOW: Span = { from: 0, until: 60 * MINUTE_MS };
+const CRASH_AT_MS = 20 * MINUTE_MS;
 
-/** Customers come independently of one another, so the time until the next one is exponential. */
+/**
+ * Simulates an hour of requests to a server that crashes. Returns the rows to draw, and the time in ms until
+ * the first failed request. Customers are independent, so the gaps between requests are exponential.
+ */
 export function requestRows(perHour: number): { readonly rows: Row[]; readonly unnoticed: number } {
   const random = new Rng(42, 'requests');
   const requests: number[] = [];
-  for (let at = 0; at < 3 * HOUR.until; at += random.exponential(HOUR.until / perHour)) requests.push(at);
-  const noticed = requests.find((at) => at > DEAD_AT) ?? HOUR.until;
-  const minutes = (noticed - DEAD_AT) / MINUTE;
+  for (let at = 0; at < 3 * HOUR_WINDOW.until; at += random.exponential(HOUR_WINDOW.until / perHour))
+    requests.push(at);
+  const detectedAt = requests.find((at) => at > CRASH_AT_MS) ?? HOUR_WINDOW.until;
+  const minutes = (detectedAt - CRASH_AT_MS) / MINUTE_MS;
   return {
-    unnoticed: noticed - DEAD_AT,
+    unnoticed: detectedAt - CRASH_AT_MS,
     rows: [
-      { name: 'server', states: [{ from: DEAD_AT, until: HOUR.until, text: 'crashed', bad: true }] },
-      { name: 'requests', dots: requests.filter((at) => at <= noticed) },
+      {
+        name: 'server',
+        states: [{ from: CRASH_AT_MS, until: HOUR_WINDOW.until, text: 'crashed', bad: true }],
+      },
+      { name: 'requests', dots: requests.filter((at) => at <= detectedAt) },
       {
         name: 'errors',
         blocks: [
           {
-            from: DEAD_AT,
-            until: noticed,
+            from: CRASH_AT_MS,
+            until: detectedAt,
             kind: 'unnoticed',
             texts: [`undetected for ${minutes.toFixed(1)} minutes`, `${minutes.toFixed(1)} min`],
           },
           {
-            from: noticed,
-            until: HOUR.until,
+            from: detectedAt,
+            until: HOUR_WINDOW.until,
             kind: 'right',
             texts: ['a customer has seen an error', 'detected'],
           },
@@ -69,38 +78,50 @@ export function requestRows(perHour: number): { readonly rows: Row[]; readonly u
   };
 }
 
-/** @param isKnown false while the reader guesses */
-export const drawRequests = (perHour: number, width: number, isKnown = true): string =>
-  rows(isKnown ? requestRows(perHour).rows : requestRows(perHour).rows.slice(0, 2), {
-    ...HOUR,
-    ...(!isKnown && { now: DEAD_AT + MINUTE }),
+/**
+ * Draws a crash and the first request after it as SVG.
+ * @param isRevealed false hides the outcome while the reader guesses
+ */
+export const drawRequests = (perHour: number, width: number, isRevealed = true): string =>
+  rows(isRevealed ? requestRows(perHour).rows : requestRows(perHour).rows.slice(0, 2), {
+    ...HOUR_WINDOW,
+    ...(!isRevealed && { now: CRASH_AT_MS + MINUTE_MS }),
     width,
     label: 'A crash, and the next request after it',
   });
 
 export const NIGHTS = 100;
-/** The reader looks for the number of requests with which a crash is noticed so soon, on average. */
+/** The reader's goal: find the request rate that gives this mean detection time. */
 export const SOON = 10_000;
 
-/** How long the crash is unnoticed in typical nights: one from each hundredth of all possible ones, in mixed order. */
+/**
+ * Returns the detection time in ms for each of 100 typical nights. The times are a stratified sample of the
+ * exponential distribution (one per percentile), in shuffled order.
+ */
 export const nights = (perHour: number): number[] =>
   Array.from({ length: NIGHTS }, (_, i) => {
-    const share = (((37 * i + 32) % NIGHTS) + 0.5) / NIGHTS;
-    return (-Math.log(1 - share) * HOUR.until) / perHour;
+    const quantile = (((37 * i + 32) % NIGHTS) + 0.5) / NIGHTS;
+    return (-Math.log(1 - quantile) * HOUR_WINDOW.until) / perHour;
   });
 
 export const average = (waits: readonly number[]): number => sum(waits) / waits.length;
 
-/** Each mark is several times the one before it, so that seconds and an hour both fit. */
-const WAITS = { '1 s': 1000, '10 s': SOON, '1 min': MINUTE, '10 min': 10 * MINUTE, '1 hour': 60 * MINUTE };
+/** Tick labels and their times in ms. The axis is logarithmic, so that both seconds and an hour fit. */
+const WAIT_TICKS = {
+  '1 s': 1000,
+  '10 s': SOON,
+  '1 min': MINUTE_MS,
+  '10 min': 10 * MINUTE_MS,
+  '1 hour': 60 * MINUTE_MS,
+};
 
-/** A dot for each of the first `count` nights, piled up where they are alike, and their average. */
+/** Draws a dot plot of the detection times of the first `count` nights, and marks their mean. */
 export function drawNights(perHour: number, count: number, width: number): string {
   const floor = 168;
-  const least = 250;
-  const most = 100 * MINUTE;
+  const axisMin = 250;
+  const axisMax = 100 * MINUTE_MS;
   const x = (ms: number): number =>
-    5 + ((width - 10) * Math.log(Math.max(ms, least) / least)) / Math.log(most / least);
+    5 + ((width - 10) * Math.log(Math.max(ms, axisMin) / axisMin)) / Math.log(axisMax / axisMin);
   const waits = nights(perHour).slice(0, Math.max(1, count));
   const size = width > 500 ? 15 : 9;
   const piles = new Map<number, number>();
@@ -113,7 +134,7 @@ export function drawNights(perHour: number, count: number, width: number): strin
   const name = `average: ${formatSecondsOrMinutesInWords(mean)}`;
   return picture(width, floor + 20, `${waits.length} nights, ${name}`, [
     text('tick', [0, 12], `Time until detection, one dot per night (${waits.length})`),
-    ...Object.entries(WAITS).flatMap(([mark, ms]) => [
+    ...Object.entries(WAIT_TICKS).flatMap(([mark, ms]) => [
       line('grid', [x(ms), 44], [x(ms), floor]),
       text('tick', [x(ms), floor + 16], mark, 'middle'),
     ]),
@@ -124,15 +145,15 @@ export function drawNights(perHour: number, count: number, width: number): strin
   ]);
 }
 
-// 2. The interval
+// Experiment 2: the heartbeat interval determines the detection time.
 
 export const INTERVALS: Span = { from: 20_000, until: 50_000 };
-/** The observer waits for so many intervals. */
-const PATIENCE = 2.5;
+/** The observer's timeout, as a multiple of the heartbeat interval. */
+const TIMEOUT_IN_INTERVALS = 2.5;
 
-/** A crash right after a heartbeat, which is the worst moment. */
+/** Simulates a crash right after a heartbeat, which is the worst case for the detection time. */
 export function recordInterval(interval: number): Promise<Recording> {
-  const planned = (crash: number): TrialPlan => {
+  const planCrashAt = (crash: number): TrialPlan => {
     const input = {
       topology: { shape: 'star', senders: 1 },
       heartbeat: { interval: `${interval}ms` },
@@ -148,36 +169,40 @@ export function recordInterval(interval: number): Promise<Recording> {
     } as ScenarioInput;
     return firstPhase(plan('interval', input));
   };
-  // heartbeats follow a timetable with a random start
-  const { offset } = planned(15_000).nodes.find(({ id }) => id === 'n1')!;
+  // The send schedule has a random offset, so plan the trial once to learn when heartbeats are sent.
+  const { offset } = planCrashAt(15_000).nodes.find(({ id }) => id === 'n1')!;
   const beat = offset + Math.ceil((35_000 - offset) / interval) * interval;
-  return record(planned(Math.round(beat + 10 - INTERVALS.from)));
+  return record(planCrashAt(Math.round(beat + 10 - INTERVALS.from)));
 }
 
 export const intervalPicture = (recording: Recording, interval: number): ReturnType<typeof pictureOf> =>
-  pictureOf(recording, { detector: 'fixed', value: PATIENCE * interval }, INTERVALS);
+  pictureOf(recording, { detector: 'fixed', value: TIMEOUT_IN_INTERVALS * interval }, INTERVALS);
 
+/**
+ * Returns the worst-case detection time in ms for a heartbeat interval, or Infinity if the crash is missed.
+ */
 export async function noticedAfter(interval: number): Promise<number> {
   const { suspected, down } = intervalPicture(await recordInterval(interval), interval);
   const crash = down[0]!.from;
   return (suspected.find(({ until }) => until > crash)?.from ?? Number.POSITIVE_INFINITY) - crash;
 }
 
+/** The reader's goal: find the longest interval that detects the crash within this time. */
 export const WANTED = 3000;
-/** The longest interval with which the crash is noticed in time, among those that the reader can choose. */
-async function longestInterval(): Promise<number> {
+/** Finds the longest interval on the reader's slider that still detects the crash within `WANTED`. */
+async function findLongestInterval(): Promise<number> {
   for (let interval = 5000; ; interval -= 50) if ((await noticedAfter(interval)) <= WANTED) return interval;
 }
 
-// 3. Work, send, sleep
+// Experiment 3: a loop that works, sends and then sleeps drifts behind its schedule.
 
 export const DRIFT: Span = { from: 0, until: 30_000 };
-export const sentInAnHour = (work: number): number => Math.floor((60 * MINUTE) / (1000 + work));
+export const sentInAnHour = (work: number): number => Math.floor((60 * MINUTE_MS) / (1000 + work));
 
-/** How late the newest heartbeat was. */
+/** Returns how many ms the latest heartbeat is behind schedule, if each iteration adds `work` ms. */
 export const lateAt = (work: number, at: number): number => Math.floor(at / (1000 + work)) * work;
 
-/** It beats whenever its arm is at one of its ends. */
+/** Draws a metronome at time `at`. The metronome beats each time its arm reaches either end of the swing. */
 function drawMetronome(kind: string, name: string, foot: Place, interval: number, at: number): string {
   const angle = 0.55 * Math.cos((Math.PI * at) / interval);
   const pivot: Place = [0, -14];
@@ -190,12 +215,15 @@ function drawMetronome(kind: string, name: string, foot: Place, interval: number
   ]);
 }
 
-/** Two metronomes, and below them their beats. A line joins each heartbeat to the moment when it was due. */
+/**
+ * Draws a punctual and a drifting metronome, with their beats on a timeline below. A line joins each late
+ * heartbeat to the time at which it was due.
+ */
 export function drawDrift(work: number, at: number, width: number): string {
   const interval = 1000 + work;
   const { x } = momentAxis(width, DRIFT, 0);
-  const should = 164;
-  const does = 204;
+  const dueY = 164;
+  const sentY = 204;
   const apart = Math.min(170, width / 2 - 62);
   const late = `${(lateAt(work, at) / 1000).toFixed(2)} s`;
   const parts = [
@@ -203,48 +231,47 @@ export function drawDrift(work: number, at: number, width: number): string {
     drawMetronome('side-1', 'does', [width / 2 + apart, 116], interval, at),
     text('soft', [width / 2, 58], 'late by', 'middle'),
     text(work > 0 ? 'large bad' : 'large', [width / 2, 80], late, 'middle'),
-    line('grid', [0, should], [width, should]),
-    line('grid', [0, does], [width, does]),
-    ...ticksOf(DRIFT).map((tick) => text('tick', [x(tick.at), does + 24], tick.text, tick.anchor)),
+    line('grid', [0, dueY], [width, dueY]),
+    line('grid', [0, sentY], [width, sentY]),
+    ...ticksOf(DRIFT).map((tick) => text('tick', [x(tick.at), sentY + 24], tick.text, tick.anchor)),
   ];
   const radius = width > 500 ? 4 : 2.5;
   for (let beat = 1; beat * 1000 <= at; beat++) {
-    const [due, sent]: [Place, Place] = [
-      [x(beat * 1000), should],
-      [x(beat * interval), does],
-    ];
+    const due: Place = [x(beat * 1000), dueY];
+    const sent: Place = [x(beat * interval), sentY];
     if (beat * interval <= at) parts.push(line('thin', due, sent), circle('server side-1', sent, radius));
     parts.push(circle('server side-0', due, radius));
   }
-  return picture(width, does + 30, `A sender that is ${late} behind schedule`, parts);
+  return picture(width, sentY + 30, `A sender that is ${late} behind schedule`, parts);
 }
 
-// Pictures and numbers of the text
+// Static pictures and computed values that the site build inserts into the chapter's text.
 
 export const stills: Stills = {
   async requests(width) {
-    return drawNights(RATE, NIGHTS, width);
+    return drawNights(QUIET_REQUESTS_PER_HOUR, NIGHTS, width);
   },
   async interval(width) {
-    const picture = intervalPicture(await recordInterval(1000), 1000);
-    return timeline({ ...picture, width, label: 'A heartbeat every second, and a crash' });
+    const timelineData = intervalPicture(await recordInterval(1000), 1000);
+    return timeline({ ...timelineData, width, label: 'A heartbeat every second, and a crash' });
   },
   async drift(width) {
     return drawDrift(40, DRIFT.until, width);
   },
 };
 
-const count = (value: number): string => value.toLocaleString('en');
+const formatCount = (value: number): string => value.toLocaleString('en');
 
 export const values: Values = {
-  rate: async () => String(RATE),
-  'first-request': async () => `${Math.round(requestRows(RATE).unnoticed / MINUTE)} minutes`,
-  'soon-rate': async () => String(HOUR.until / SOON),
-  'soon-longer': async () => String(nights(HOUR.until / SOON).filter((wait) => wait > SOON).length),
-  'longest-ms': async () => String(await longestInterval()),
-  longest: async () => formatMeasuredSecondsNoBreak(await longestInterval()),
-  'longest-took': async () => formatMeasuredSecondsNoBreak(await noticedAfter(await longestInterval())),
-  'longest-count': async () => count(Math.round((60 * MINUTE) / (await longestInterval()))),
-  sent: async () => count(sentInAnHour(40)),
+  rate: async () => String(QUIET_REQUESTS_PER_HOUR),
+  'first-request': async () =>
+    `${Math.round(requestRows(QUIET_REQUESTS_PER_HOUR).unnoticed / MINUTE_MS)} minutes`,
+  'soon-rate': async () => String(HOUR_WINDOW.until / SOON),
+  'soon-longer': async () => String(nights(HOUR_WINDOW.until / SOON).filter((wait) => wait > SOON).length),
+  'longest-ms': async () => String(await findLongestInterval()),
+  longest: async () => formatMeasuredSecondsNoBreak(await findLongestInterval()),
+  'longest-took': async () => formatMeasuredSecondsNoBreak(await noticedAfter(await findLongestInterval())),
+  'longest-count': async () => formatCount(Math.round((60 * MINUTE_MS) / (await findLongestInterval()))),
+  sent: async () => formatCount(sentInAnHour(40)),
   behind: async () => String(1000 / 40),
 };

@@ -1,4 +1,4 @@
-/** The experiments of chapter 2. */
+/** Connects the experiments of chapter 2 (failure detection) to the controls of its page. */
 
 import { pluralize } from '../../../harness/base/util/text.ts';
 import {
@@ -49,7 +49,7 @@ near('you', async () => {
   const press = $<HTMLButtonElement>('#you .press');
   const sound = $<HTMLInputElement>('#you [type=checkbox]');
   let attempt = 0;
-  let watched: Watched = await watch(attempt);
+  let round: Watched = await watch(attempt);
   let presses: number[] = [];
   let now = WATCH.from;
   let state: 'before' | 'running' | 'over' = 'before';
@@ -58,17 +58,17 @@ near('you', async () => {
   const draw = (): void => {
     if (!width) return;
     const over = state === 'over';
-    const all = watchRows(watched, presses);
-    // what the reader cannot know yet stays hidden
+    const allRows = watchRows(round, presses);
+    // Until the round ends, hide the server's true state and whether the reader's calls were right.
     const shown = over
-      ? all
+      ? allRows
       : [
-          { name: 'you hear', dots: watched.heard },
+          { name: 'you hear', dots: round.heard },
           {
             name: 'you say',
-            blocks: [...(all[2]!.blocks ?? [])].flatMap((one) =>
-              one.kind === 'wrong' || one.kind === 'right'
-                ? [{ ...one, kind: 'right' as const, texts: ['crashed', '×'] }]
+            blocks: [...(allRows[2]!.blocks ?? [])].flatMap((block) =>
+              block.kind === 'wrong' || block.kind === 'right'
+                ? [{ ...block, kind: 'right' as const, texts: ['crashed', '×'] }]
                 : [],
             ),
             strong: true,
@@ -88,7 +88,7 @@ near('you', async () => {
     go.classList.add('main');
     press.classList.remove('main');
     go.textContent = 'Another server';
-    const [, , you] = watchRows(watched, presses);
+    const [, , you] = watchRows(round, presses);
     $('#you .result').textContent =
       `You: ${you!.note!.replace(' false', you!.note!.endsWith(' 1 false') ? ' false positive' : ' false positives')}.`;
     draw();
@@ -96,7 +96,7 @@ near('you', async () => {
   };
   const start = async (): Promise<void> => {
     stop?.();
-    if (state !== 'before') watched = await watch(++attempt);
+    if (state !== 'before') round = await watch(++attempt);
     presses = [];
     state = 'running';
     press.disabled = false;
@@ -105,17 +105,17 @@ near('you', async () => {
     press.focus();
     go.textContent = 'Start again';
     $('#you .result').textContent = 'Listen …';
-    let shown = Number.NEGATIVE_INFINITY;
+    let lastDrawnAt = Number.NEGATIVE_INFINITY;
     stop = play(
       WATCH.until - WATCH.from,
       (WATCH.until - WATCH.from) / 2,
       (at) => {
         const before = now;
         now = WATCH.from + at;
-        if (sound.checked && watched.heard.some((one) => before < one && one <= now)) beep();
-        // who wants less motion sees heartbeats appear, and no line that moves
-        if (isCalm() && now - shown < 500) return;
-        shown = now;
+        if (sound.checked && round.heard.some((arrival) => before < arrival && arrival <= now)) beep();
+        // With reduced motion, redraw rarely, so that heartbeats appear but the cursor does not glide.
+        if (isCalm() && now - lastDrawnAt < 500) return;
+        lastDrawnAt = now;
         draw();
       },
       end,
@@ -125,11 +125,11 @@ near('you', async () => {
   press.addEventListener('click', () => {
     if (state !== 'running') return;
     presses = [...presses, now];
-    if (now > watched.crash) end();
+    if (now > round.crash) end();
     else $('#you .result').textContent = 'Noted. If a heartbeat arrives now, you were wrong.';
   });
-  onWidth(stage, (wide) => {
-    width = wide;
+  onWidth(stage, (newWidth) => {
+    width = newWidth;
     draw();
   });
 });
@@ -137,14 +137,14 @@ near('you', async () => {
 near('three', async () => {
   const stage = $('#three .stage');
   const time = $<HTMLInputElement>('#three input');
-  const three = await threeSilences();
+  const silences = await threeSilences();
   let isRevealed = false;
   let width = 0;
   const draw = (): void => {
     const now = Number(time.value);
     $('#three output').textContent = `${((now - THREE.from) / 1000).toFixed(1)} s`;
     if (width)
-      stage.innerHTML = rows(threeRows(three, isRevealed), {
+      stage.innerHTML = rows(threeRows(silences, isRevealed), {
         ...THREE,
         width,
         now,
@@ -170,36 +170,40 @@ near('three', async () => {
       reveal('three');
     });
   time.addEventListener('input', draw);
-  onWidth(stage, (wide) => {
-    width = wide;
+  onWidth(stage, (newWidth) => {
+    width = newWidth;
     draw();
   });
 });
 
-/** A timeline with a timeout to drag. */
-function timeoutFigure(
+/** Sets up a timeline whose timeout the reader can drag. Calls `onChange` with the result of each redraw. */
+function setUpTimeoutTimeline(
   id: string,
   recording: Recording,
-  changed: (value: number, alarms: number, took: number | undefined) => void,
+  onChange: (value: number, alarms: number, detectionTime: number | undefined) => void,
 ): void {
   const stage = $(`#${id} .stage`);
   const input = $<HTMLInputElement>(`#${id} input`);
   let width = 0;
   const draw = (): void => {
     const value = Number(input.value);
-    const picture = pictureOf(recording, { detector: 'fixed', value }, ALARMS);
-    const { alarms } = picture;
-    const took = picture.verdict.crashes[0];
+    const timelineData = pictureOf(recording, { detector: 'fixed', value }, ALARMS);
+    const { alarms } = timelineData;
+    const detectionTime = timelineData.verdict.crashes[0];
     $(`#${id} output`).textContent = `${value / 1000} s`;
     input.setAttribute('aria-valuetext', `${value / 1000} seconds, ${alarms} false positives`);
     if (width)
       stage.innerHTML = timeline({
-        ...picture,
+        ...timelineData,
         width,
-        handle: picture.last?.deadline,
+        handle: timelineData.last?.deadline,
         label: `Timeout ${value / 1000} s: ${alarms} false positives`,
       });
-    changed(value, alarms, took !== undefined && Number.isFinite(took) ? took : undefined);
+    onChange(
+      value,
+      alarms,
+      detectionTime !== undefined && Number.isFinite(detectionTime) ? detectionTime : undefined,
+    );
   };
   input.addEventListener('input', draw);
   onDrag(stage, (x, y) => {
@@ -207,7 +211,7 @@ function timeoutFigure(
     const set = (to: number): void => {
       const value = Number(input.value);
       const { last } = pictureOf(recording, { detector: 'fixed', value }, ALARMS);
-      const wanted =
+      const timeout =
         last &&
         settingFor(
           recording,
@@ -216,15 +220,15 @@ function timeoutFigure(
           last.row,
           momentAxis(width, ALARMS).at(to),
         );
-      if (wanted === undefined) return;
-      input.value = String(wanted);
+      if (timeout === undefined) return;
+      input.value = String(timeout);
       draw();
     };
     set(x);
     return set;
   });
-  onWidth(stage, (wide) => {
-    width = wide;
+  onWidth(stage, (newWidth) => {
+    width = newWidth;
     draw();
   });
 }
@@ -234,16 +238,16 @@ near('alarms', async () => {
   $('#alarms').addEventListener('input', () => (touched = true));
   $('#alarms .stage').addEventListener('pointerdown', () => (touched = true));
   let best = Number.POSITIVE_INFINITY;
-  timeoutFigure('alarms', await recordAlarms(), (value, alarms, took) => {
+  setUpTimeoutTimeline('alarms', await recordAlarms(), (value, alarms, detectionTime) => {
     if (alarms === 0) best = Math.min(best, value);
-    const least = Number($('#alarms').dataset['answer']);
+    const shortestTimeout = Number($('#alarms').dataset['answer']);
     const crash =
-      took === undefined
+      detectionTime === undefined
         ? 'the crash is not detected in time'
-        : `the crash goes undetected for ${formatMeasuredSecondsNoBreak(took)}`;
+        : `the crash goes undetected for ${formatMeasuredSecondsNoBreak(detectionTime)}`;
     $('#alarms .result').textContent =
-      `${alarms === 0 ? 'No false positive' : pluralize(alarms, 'false positive')}, ${crash}. ${alarms > 0 ? '' : value > least ? 'Can you go lower?' : 'Right: that is the shortest.'}`;
-    if (touched && best <= least) reveal('alarms');
+      `${alarms === 0 ? 'No false positive' : pluralize(alarms, 'false positive')}, ${crash}. ${alarms > 0 ? '' : value > shortestTimeout ? 'Can you go lower?' : 'Right: that is the shortest.'}`;
+    if (touched && best <= shortestTimeout) reveal('alarms');
   });
 });
 
@@ -251,26 +255,31 @@ near('luck', async () => {
   const stage = $('#luck .stage');
   const input = $<HTMLInputElement>('#luck input');
   let width = 0;
-  let least = Number.POSITIVE_INFINITY;
-  let most = 0;
-  let picture: ReturnType<typeof pictureOf> | undefined;
+  let minDetectionTime = Number.POSITIVE_INFINITY;
+  let maxDetectionTime = 0;
+  let timelineData: ReturnType<typeof pictureOf> | undefined;
   const draw = (): void => {
-    if (picture && width)
-      stage.innerHTML = timeline({ ...picture, width, hide: [], label: 'A crash between two heartbeats' });
+    if (timelineData && width)
+      stage.innerHTML = timeline({
+        ...timelineData,
+        width,
+        hide: [],
+        label: 'A crash between two heartbeats',
+      });
   };
   const measure = latest(async (isOld) => {
     const crash = Number(input.value);
     const recording = await recordLuck(crash);
     if (isOld()) return;
-    picture = pictureOf(recording, { detector: 'fixed', value: LUCK_TIMEOUT }, LUCK);
-    const took = picture.verdict.crashes[0]!;
-    least = Math.min(least, took);
-    most = Math.max(most, took);
+    timelineData = pictureOf(recording, { detector: 'fixed', value: LUCK_TIMEOUT }, LUCK);
+    const detectionTime = timelineData.verdict.crashes[0]!;
+    minDetectionTime = Math.min(minDetectionTime, detectionTime);
+    maxDetectionTime = Math.max(maxDetectionTime, detectionTime);
     $('#luck output').textContent = `at ${((crash - LUCK.from) / 1000).toFixed(2)} s`;
     $('#luck .result').textContent =
-      `Detected after ${formatMeasuredSecondsNoBreak(took)}.${most - least > 10 ? ` So far between ${formatMeasuredSecondsNoBreak(least)} and ${formatMeasuredSecondsNoBreak(most)}.` : ''}`;
+      `Detected after ${formatMeasuredSecondsNoBreak(detectionTime)}.${maxDetectionTime - minDetectionTime > 10 ? ` So far between ${formatMeasuredSecondsNoBreak(minDetectionTime)} and ${formatMeasuredSecondsNoBreak(maxDetectionTime)}.` : ''}`;
     draw();
-    if (least < 2300 && most > 3100) reveal('luck');
+    if (minDetectionTime < 2300 && maxDetectionTime > 3100) reveal('luck');
   });
   input.addEventListener('input', measure);
   onDrag(stage, (x) => {
@@ -282,8 +291,8 @@ near('luck', async () => {
     return set;
   });
   measure();
-  onWidth(stage, (wide) => {
-    width = wide;
+  onWidth(stage, (newWidth) => {
+    width = newWidth;
     draw();
   });
 });
@@ -338,8 +347,8 @@ near('cost', async () => {
       draw();
     };
   });
-  onWidth(stage, (wide) => {
-    width = wide;
+  onWidth(stage, (newWidth) => {
+    width = newWidth;
     draw();
   });
 });

@@ -1,4 +1,4 @@
-/** The experiments of chapter 3. */
+/** Connects the experiments of chapter 3 (building a detector) to the controls of its page. */
 import {
   drawMemory,
   drawTried,
@@ -17,28 +17,28 @@ near('troubles', async () => {
   const lines = $('#troubles .lines');
   const paint = pictureIn(stage);
   let name: TroubleName | undefined;
-  let tried: Tried | undefined;
+  let outcome: Tried | undefined;
   const seen = new Set<TroubleName>();
   const draw = (): void => {
-    const shown = name;
-    const made = tried;
-    if (shown && made) paint((width) => drawTried(shown, made, width));
+    const shownName = name;
+    const shownOutcome = outcome;
+    if (shownName && shownOutcome) paint((width) => drawTried(shownName, shownOutcome, width));
   };
   const showCode = (): void => {
-    const wrong = name && TROUBLES[name].line;
+    const faultyLine = name && TROUBLES[name].line;
     lines.replaceChildren(
       ...FIRST_TRY.map((line, i) => {
-        const shown = document.createElement(i === wrong ? 'mark' : 'span');
-        shown.textContent = `${line}\n`;
-        return shown;
+        const element = document.createElement(i === faultyLine ? 'mark' : 'span');
+        element.textContent = `${line}\n`;
+        return element;
       }),
     );
   };
   showCode();
   const choose = latest(async (isOld) => {
-    const made = await tryOut(name!);
+    const newOutcome = await tryOut(name!);
     if (isOld()) return;
-    tried = made;
+    outcome = newOutcome;
     const { line, why } = TROUBLES[name!];
     const verdict =
       line === undefined ? 'Right, it handles this one.' : 'No, this one breaks the marked line.';
@@ -63,22 +63,22 @@ near('memory', async () => {
   const paint = pictureIn(stage);
   let isOpen = false;
   const draw = (): void => {
-    // as many small memories as large ones
+    // The slider is logarithmic, from 3 to 300 gaps, so that small windows get as much room as large ones.
     const gaps = Math.round(3 * 100 ** (Number(input.value) / 100));
     input.disabled = !isOpen;
     $('#memory output').textContent = isOpen ? `${gaps} gaps` : '';
     input.setAttribute('aria-valuetext', `${gaps} gaps`);
     if (!isOpen) return;
     const { took, alarms } = remembers(recording, gaps);
-    const often = alarms >= 10 ? Math.round(alarms) : Number(alarms.toFixed(1));
+    const falsePositivesPerHour = alarms >= 10 ? Math.round(alarms) : Number(alarms.toFixed(1));
     $('#memory .result').textContent =
-      `With ${gaps} gaps, the crash is detected after ${Number.isFinite(took) ? formatMeasuredSecondsNoBreak(took) : 'more than 20 s'}. On a normal day: ${often} false positives an hour.`;
+      `With ${gaps} gaps, the crash is detected after ${Number.isFinite(took) ? formatMeasuredSecondsNoBreak(took) : 'more than 20 s'}. On a normal day: ${falsePositivesPerHour} false positives an hour.`;
     paint((width) => drawMemory(recording, gaps, width));
   };
-  guess('memory', (isRight, said) => {
+  guess('memory', (isRight, answer) => {
     isOpen = true;
-    // the slider shows what the reader said
-    input.value = String((100 * Math.log(Number.parseInt(said, 10) / 3)) / Math.log(100));
+    // Move the slider to the window size that the reader guessed.
+    input.value = String((100 * Math.log(Number.parseInt(answer, 10) / 3)) / Math.log(100));
     draw();
     const verdict = isRight ? 'Right, 30 gaps are slowest.' : 'No, 30 gaps are slowest.';
     $('#memory .result').textContent = `${verdict} ${$('#memory .result').textContent}`;

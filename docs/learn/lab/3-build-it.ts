@@ -1,4 +1,7 @@
-/** The experiments of chapter 3 without their page: a detector as most people write it first, and what breaks it. */
+/**
+ * Simulations and drawings for chapter 3: a naive detector and the faults that break it. This file uses no
+ * DOM, so the site build runs it too.
+ */
 
 import { formatMeasuredSecondsNoBreak } from '../../../harness/base/util/format-time.ts';
 import {
@@ -12,17 +15,19 @@ import {
 import { opinionBlocks, type Row, rows, type Span, type Stills, type Values } from './draw.ts';
 
 export const WINDOW: Span = { from: 20_000, until: 60_000 };
-const LIFE = WINDOW.until - WINDOW.from;
+const PHASE_LENGTH_MS = WINDOW.until - WINDOW.from;
 
-interface Trouble {
+interface FaultCase {
   readonly name: string;
   readonly faults: readonly object[];
-  /** The line of the first try that goes wrong; undefined if it copes. */
+  /**
+   * The index of the line in `FIRST_TRY` that this fault breaks, or undefined if the naive detector copes.
+   */
   readonly line: number | undefined;
   readonly why: string;
 }
 
-/** The code that the page shows, line by line. */
+/** The source of the naive detector, split into lines for the page to display. */
 export const FIRST_TRY = `let highest = 0;
 let last = Date.now();
 let usual = 1000;
@@ -38,8 +43,9 @@ setInterval(() => {
   if (Date.now() - last > 3 * usual) suspect();
 }, 100);`.split('\n');
 
-const lineOf = (part: string): number => FIRST_TRY.findIndex((line) => line.includes(part));
+const findSourceLine = (part: string): number => FIRST_TRY.findIndex((line) => line.includes(part));
 
+/** The faults that the reader can inject into the naive detector, each with an explanation of the result. */
 export const TROUBLES = {
   twice: {
     name: 'Heartbeats come twice',
@@ -50,19 +56,19 @@ export const TROUBLES = {
   restart: {
     name: 'The server restarts',
     faults: [{ fault: 'crash', node: 'n1', at: '12s', for: '4s', exact: true }],
-    line: lineOf('number <= highest'),
+    line: findSourceLine('number <= highest'),
     why: 'After a restart, the server counts from 1 again. The observer ignores all its heartbeats, for as long as it ran before.',
   },
   clock: {
     name: 'Somebody sets the clock',
     faults: [{ fault: 'clock-jump', node: 'observer', by: '20s', at: '12s', for: '14s' }],
-    line: lineOf('> 3 * usual'),
+    line: findSourceLine('> 3 * usual'),
     why: 'The wall clock jumps forward by 20 seconds. All at once, every server has been silent for 20 seconds. When the clock is set back, the detector learns a negative gap, and is wrong for even longer.',
   },
   pause: {
     name: 'The observer pauses',
     faults: [{ fault: 'stall', node: 'observer', at: '12s', for: '6s' }],
-    line: lineOf('> 3 * usual'),
+    line: findSourceLine('> 3 * usual'),
     why: 'The observer slept for 6 seconds. When it wakes up, its timer runs first, while the heartbeats are still waiting to be read.',
   },
   outage: {
@@ -71,16 +77,19 @@ export const TROUBLES = {
       { fault: 'partition', from: 'n1', at: '6s', for: '12s' },
       { fault: 'crash', node: 'n1', at: '22s', exact: true },
     ],
-    line: lineOf('0.8 * usual'),
+    line: findSourceLine('0.8 * usual'),
     why: 'It learned the outage as a normal gap. Now its timeout is much longer, so it detects the next crash late.',
   },
-} as const satisfies Readonly<Record<string, Trouble>>;
+} as const satisfies Readonly<Record<string, FaultCase>>;
 
 export type TroubleName = keyof typeof TROUBLES;
 
+/** How the naive and the repaired detector behaved under one fault. */
 export interface Tried {
   readonly recording: Recording;
+  /** The periods in which the naive detector suspected the server. */
   readonly first: readonly Span[];
+  /** The periods in which the repaired detector, a fixed timeout of 3 s, suspected the server. */
   readonly repaired: readonly Span[];
 }
 
@@ -90,56 +99,59 @@ export async function tryOut(name: TroubleName): Promise<Tried> {
     heartbeat: { interval: '1s' },
     warmup: '20s',
     background: [{ fault: 'latency', delay: '100ms', jitter: '50ms' }],
-    phases: [{ name: 'trouble', for: `${LIFE}ms`, faults: TROUBLES[name].faults }],
+    phases: [{ name: 'trouble', for: `${PHASE_LENGTH_MS}ms`, faults: TROUBLES[name].faults }],
   } as unknown as ScenarioInput;
   const recording = await record(firstPhase(plan('trouble', input)));
-  // a monotonic clock does not jump
-  const cured =
+  // The repaired detector uses a monotonic clock, so simulate its trial without the clock jump.
+  const repairedRecording =
     name === 'clock'
       ? await record(
           firstPhase(plan('trouble', { ...input, phases: [{ ...input.phases![0]!, faults: [] }] })),
         )
       : recording;
-  const { suspected } = judge(cured, 'fixed', { timeout: '3s' });
+  const { suspected } = judge(repairedRecording, 'fixed', { timeout: '3s' });
   return {
     recording,
-    first: firstTry(recording),
+    first: replayNaiveDetector(recording),
     repaired: suspected.filter(({ from, until }) => until - from > 50),
   };
 }
 
-/** Runs the code that the page shows, on the clock of the observer. */
-function firstTry({ trial, pairs }: Recording): Span[] {
+/**
+ * Replays the heartbeats through the logic of `FIRST_TRY` on the observer's wall clock, and returns the
+ * periods of suspicion.
+ */
+function replayNaiveDetector({ trial, pairs }: Recording): Span[] {
   const { heard, stalls } = pairs[0]!.observation;
   const jumps = trial.plan.faultEvents.flatMap(({ effect, from, until }) =>
     effect.kind === 'clock' ? [{ from, until, ahead: effect.ahead }] : [],
   );
-  const wall = (at: number): number =>
+  const wallClock = (at: number): number =>
     at + (jumps.find(({ from, until }) => from <= at && at < until)?.ahead ?? 0);
-  const lives = heard.incarnation ?? new Uint32Array(heard.at.length);
+  const incarnations = heard.incarnation ?? new Uint32Array(heard.at.length);
   let highest = -1;
-  let last = wall(0);
+  let last = wallClock(0);
   let usual = 1000;
   let next = 0;
   const spans: { from: number; until: number }[] = [];
   let since: number | undefined;
   for (let now = 0; now <= WINDOW.until; now += 100) {
     if (stalls.some(({ from, until }) => from <= now && now < until)) continue;
-    // the timer runs first, and then the messages that have arrived
-    const suspects = wall(now) - last > 3 * usual;
+    // The timer fires before the queued heartbeats are read, as it does after a stall.
+    const suspects = wallClock(now) - last > 3 * usual;
     if (suspects) since ??= now;
     else if (since !== undefined) {
       spans.push({ from: since, until: now });
       since = undefined;
     }
     for (; next < heard.at.length && heard.at[next]! <= now; next++) {
-      // each life of the sender begins with number 0
-      const firstOfLife = heard.seq[lives.indexOf(lives[next]!)]!;
-      const number = lives[next] === 0 ? heard.seq[next]! : heard.seq[next]! - firstOfLife;
+      // The naive sender restarts its sequence numbers at 0 in each incarnation.
+      const firstSeq = heard.seq[incarnations.indexOf(incarnations[next]!)]!;
+      const number = incarnations[next] === 0 ? heard.seq[next]! : heard.seq[next]! - firstSeq;
       if (number <= highest) continue;
       highest = number;
-      usual = 0.8 * usual + 0.2 * (wall(heard.at[next]!) - last);
-      last = wall(heard.at[next]!);
+      usual = 0.8 * usual + 0.2 * (wallClock(heard.at[next]!) - last);
+      last = wallClock(heard.at[next]!);
     }
   }
   if (since !== undefined) spans.push({ from: since, until: WINDOW.until });
@@ -149,8 +161,8 @@ function firstTry({ trial, pairs }: Recording): Span[] {
 export function triedRows(name: TroubleName, { recording, first, repaired }: Tried): Row[] {
   const { truth, observation } = recording.pairs[0]!;
   const crash = truth.lives.find(({ crashed, until }) => crashed && until < WINDOW.until);
-  const back = truth.lives.find(({ from }) => crash && from > crash.until)?.from ?? WINDOW.until;
-  const down = crash ? [{ from: crash.until, until: back }] : [];
+  const restartAt = truth.lives.find(({ from }) => crash && from > crash.until)?.from ?? WINDOW.until;
+  const down = crash ? [{ from: crash.until, until: restartAt }] : [];
   const opinion = (title: string, suspected: readonly Span[], strong = false): Row => ({
     name: title,
     strong,
@@ -179,21 +191,21 @@ export function triedRows(name: TroubleName, { recording, first, repaired }: Tri
   ];
 }
 
-export const drawTried = (name: TroubleName, tried: Tried, width: number): string =>
-  rows(triedRows(name, tried), {
+export const drawTried = (name: TroubleName, outcome: Tried, width: number): string =>
+  rows(triedRows(name, outcome), {
     ...WINDOW,
     width,
     label: `${TROUBLES[name].name}: what two detectors think`,
   });
 
-// 2. How much should it remember?
+// Experiment 2: how many gaps should an adaptive detector remember?
 
 export const MEMORY: Span = { from: 60_000, until: 130_000 };
-/** The answers of the question. The picture has a row for each. */
-const MEMORIES = [5, 30, 300];
+/** The window sizes, in gaps, that the quiz offers as answers. The picture has a row for each. */
+const WINDOW_SIZES = [5, 30, 300];
 const OUTAGE = { at: 20_000, for: 10_000 };
 
-/** An outage, a crash after it, and then hours in which nothing crashes. */
+/** Simulates an outage followed by a crash, and then four hours without faults to count false positives. */
 export function recordMemory(): Promise<Recording> {
   return record(
     plan('memory', {
@@ -216,7 +228,10 @@ export function recordMemory(): Promise<Recording> {
   );
 }
 
-/** The detector of the experiment, φ, with a memory of so many gaps. */
+/**
+ * Scores φ accrual with a window of `window` gaps. Returns the detection time in ms (`took`), the false
+ * positives per hour (`alarms`) and the periods of suspicion.
+ */
 export function remembers(
   recording: Recording,
   window: number,
@@ -241,7 +256,7 @@ export function memoryRows(recording: Recording, window: number): Row[] {
       ],
     },
     { name: 'heard', dots: Array.from(fresh.at) },
-    ...[...new Set([...MEMORIES, window])].map((gaps) => ({
+    ...[...new Set([...WINDOW_SIZES, window])].map((gaps) => ({
       name: `${gaps} gaps`,
       strong: gaps === window,
       blocks: opinionBlocks(
@@ -262,7 +277,7 @@ export const drawMemory = (recording: Recording, window: number, width: number):
     label: 'An outage, then a crash: the opinions of detectors with different windows',
   });
 
-// Pictures and numbers of the text
+// Static pictures and computed values that the site build inserts into the chapter's text.
 
 export const stills: Stills = {
   async troubles(width) {
@@ -273,18 +288,18 @@ export const stills: Stills = {
   },
 };
 
-const took = async (window: number): Promise<string> => {
+const formatDetectionTime = async (window: number): Promise<string> => {
   const { took: ms } = remembers(await recordMemory(), window);
   return Number.isFinite(ms) ? formatMeasuredSecondsNoBreak(ms) : 'more than 20\u00a0s';
 };
-const alarms = async (window: number): Promise<string> =>
+const formatFalsePositiveRate = async (window: number): Promise<string> =>
   String(Math.round(remembers(await recordMemory(), window).alarms));
 
 export const values: Values = {
-  'took-5': () => took(5),
-  'took-30': () => took(30),
-  'took-300': () => took(300),
-  'alarms-5': () => alarms(5),
-  'alarms-30': () => alarms(30),
-  'alarms-300': () => alarms(300),
+  'took-5': () => formatDetectionTime(5),
+  'took-30': () => formatDetectionTime(30),
+  'took-300': () => formatDetectionTime(300),
+  'alarms-5': () => formatFalsePositiveRate(5),
+  'alarms-30': () => formatFalsePositiveRate(30),
+  'alarms-300': () => formatFalsePositiveRate(300),
 };

@@ -1,4 +1,7 @@
-/** The picture that explains φ in chapter 4: the gaps of two networks, and where the detector `phi` reaches 1, 2 and 3. */
+/**
+ * Draws the picture that explains φ in chapter 4: gap histograms of two networks, with the points at which φ
+ * reaches 1, 2 and 3.
+ */
 
 import { formatMeasuredSecondsNoBreak } from '../../../harness/base/util/format-time.ts';
 import {
@@ -10,28 +13,29 @@ import {
   type ScenarioInput,
 } from '../../../harness/run/lab.ts';
 
-/** How much their delays vary. */
-const NETWORKS = { calm: 0.04, rough: 0.11 } as const;
-type Network = keyof typeof NETWORKS;
+/** The sigma of each network's log-normal latency. */
+const LATENCY_SIGMAS = { calm: 0.04, rough: 0.11 } as const;
+type Network = keyof typeof LATENCY_SIGMAS;
 
-const recordHour = (network: Network): Promise<Recording> =>
+const simulateHour = (network: Network): Promise<Recording> =>
   record(
     plan('phi', {
       topology: { shape: 'star', senders: 1 },
       heartbeat: { interval: '1s' },
-      background: [{ fault: 'latency', law: `lognormal:median=2s,sigma=${NETWORKS[network]}` }],
+      background: [{ fault: 'latency', law: `lognormal:median=2s,sigma=${LATENCY_SIGMAS[network]}` }],
       phases: [{ name: 'hour', for: '1h' }],
     } as ScenarioInput),
   );
 
-/** The silence after the last heartbeat at which φ reaches a threshold. */
-function silenceFor(recording: Recording, threshold: number): Ms {
+/** Returns how long after the last heartbeat φ reaches `threshold`. */
+function timeoutAtThreshold(recording: Recording, threshold: number): Ms {
   const last = beats(recording, 'phi', { threshold }).findLast(({ at }) => at !== undefined)!;
   return last.deadline! - last.at!;
 }
 
+/** Formats the timeout that φ accrual with a threshold of 3 has learned on a network. */
 export const phiPatience = async (network: Network): Promise<string> =>
-  formatMeasuredSecondsNoBreak(silenceFor(await recordHour(network), 3));
+  formatMeasuredSecondsNoBreak(timeoutAtThreshold(await simulateHour(network), 3));
 
 const FRAME = { until: 2400, step: 40, lane: 124, bars: 64 } as const;
 
@@ -39,7 +43,7 @@ export async function drawPhi(width: number): Promise<string> {
   const x = (ms: Ms): number => Math.round((10 * width * ms) / FRAME.until) / 10;
   const parts: string[] = [];
   for (const [lane, network] of (['calm', 'rough'] as const).entries()) {
-    const recording = await recordHour(network);
+    const recording = await simulateHour(network);
     const { at } = recording.pairs[0]!.fresh;
     const counts = new Array<number>(FRAME.until / FRAME.step).fill(0);
     for (let i = 1; i < at.length; i++) {
@@ -58,11 +62,11 @@ export async function drawPhi(width: number): Promise<string> {
     });
     parts.push(`<line class="thin" x1="0" x2="${width}" y1="${bottom}" y2="${bottom}"/>`);
     for (const phi of [1, 2, 3]) {
-      const mark = x(silenceFor(recording, phi));
+      const mark = x(timeoutAtThreshold(recording, phi));
       const y = top + 22 * (phi - 1);
-      const share = width > 700 || network === 'calm' ? `: 1 in ${10 ** phi}` : '';
+      const odds = width > 700 || network === 'calm' ? `: 1 in ${10 ** phi}` : '';
       parts.push(
-        `<line class="now" x1="${mark}" x2="${mark}" y1="${y - 10}" y2="${bottom}"/><text class="follows-name" x="${mark + 4}" y="${y}">φ = ${phi}${share}</text>`,
+        `<line class="now" x1="${mark}" x2="${mark}" y1="${y - 10}" y2="${bottom}"/><text class="follows-name" x="${mark + 4}" y="${y}">φ = ${phi}${odds}</text>`,
       );
     }
   }

@@ -1,4 +1,4 @@
-/** The experiments of chapter 4. */
+/** Connects the experiments of chapter 4 (timeouts) to the controls of its page. */
 
 import { pluralize } from '../../../harness/base/util/text.ts';
 import {
@@ -27,19 +27,19 @@ import {
 near('gaps', async () => {
   const stage = $('#gaps .stage');
   const input = $<HTMLInputElement>('#gaps input');
-  const least = Number($('#gaps').dataset['answer']);
+  const shortestTimeout = Number($('#gaps').dataset['answer']);
   const gaps = await dayOfGaps();
   const paint = pictureIn(stage);
   let touched = false;
   const draw = (): void => {
     const timeout = Number(input.value);
-    const alarms = longerThan(gaps, timeout);
+    const falsePositives = longerThan(gaps, timeout);
     $('#gaps output').textContent = formatMeasuredSecondsNoBreak(timeout);
-    input.setAttribute('aria-valuetext', `${timeout / 1000} seconds, ${alarms} false positives`);
+    input.setAttribute('aria-valuetext', `${timeout / 1000} seconds, ${falsePositives} false positives`);
     $('#gaps .result').textContent =
-      `${pluralize(alarms, 'false positive')} a day.${alarms > 1 ? '' : timeout > least ? ' Can you go lower?' : ' Right: that is the shortest.'}`;
+      `${pluralize(falsePositives, 'false positive')} a day.${falsePositives > 1 ? '' : timeout > shortestTimeout ? ' Can you go lower?' : ' Right: that is the shortest.'}`;
     paint((width) => drawGaps(gaps, timeout, width));
-    if (touched && timeout === least) reveal('gaps');
+    if (touched && timeout === shortestTimeout) reveal('gaps');
   };
   const set = (value: number): void => {
     touched = true;
@@ -61,10 +61,11 @@ near('tries', async () => {
   let isOpen = false;
   const draw = (): void => {
     if (!isOpen) return;
-    const { one, three } = tries(losses);
-    const few = (value: number): string => (value < 9.5 ? value.toFixed(1) : String(Math.round(value)));
+    const { one: singleProbeFailures, three: tripleProbeFailures } = tries(losses);
+    const formatPerThousand = (value: number): string =>
+      value < 9.5 ? value.toFixed(1) : String(Math.round(value));
     $('#tries .result').textContent =
-      `Out of a thousand checks of a live server, A gets ${few(one)} wrong, and B ${few(three)}.`;
+      `Out of a thousand checks of a live server, A gets ${formatPerThousand(singleProbeFailures)} wrong, and B ${formatPerThousand(tripleProbeFailures)}.`;
     paint((width) => drawTries(losses, width));
   };
   guess('tries', (isRight) => {
@@ -99,9 +100,9 @@ near('change', async () => {
     draw();
   });
   const measure = latest(async (isOld) => {
-    const made = await recordChange(Number(input.value));
+    const newRecording = await recordChange(Number(input.value));
     if (isOld()) return;
-    recording = made;
+    recording = newRecording;
     draw();
   });
   input.addEventListener('input', measure);

@@ -1,4 +1,6 @@
-/** The experiments of chapter 4 without their page. */
+/**
+ * Simulations and drawings for chapter 4 (timeouts). This file uses no DOM, so the site build runs it too.
+ */
 
 import { upperBound } from '../../../harness/base/stats/arrays.ts';
 import { formatMeasuredSecondsNoBreak } from '../../../harness/base/util/format-time.ts';
@@ -14,11 +16,13 @@ import {
 import { drawPhi, phiPatience } from './4-phi.ts';
 import { type Losses, type Row, rows, type Span, type Stills, ticksOf, type Values } from './draw.ts';
 
-const n = (value: number): string => value.toFixed(1);
+const coord = (value: number): string => value.toFixed(1);
 
-// 1. The gaps of a day
+// Experiment 1: choose a timeout from one day of heartbeat gaps.
 
-/** A day in which some heartbeats are late, some are lost one after the other, and the server pauses now and then. */
+/**
+ * Simulates a day with latency, packet loss and occasional pauses, and returns its gaps in ascending order.
+ */
 export async function dayOfGaps(): Promise<Float64Array> {
   const { pairs } = await record(
     plan('gaps', {
@@ -46,99 +50,112 @@ export function longerThan(gaps: Float64Array, timeout: Ms): number {
   return gaps.length - upperBound(gaps, timeout);
 }
 
-/** The shortest timeout, to 50 ms, that takes at most one gap of the day for a crash. */
+/** Returns the shortest timeout, in steps of 50 ms, that at most one of the sorted `gaps` exceeds. */
 export function shortestFor(gaps: Float64Array): Ms {
   return Math.ceil(gaps.at(-2)! / 50) * 50;
 }
 
-const GAPS = { from: 500, until: 8000, step: 100, height: 260 } as const;
+const GAP_CHART = { from: 500, until: 8000, step: 100, height: 260 } as const;
 const gapAxis = (width: number) => ({
   x: (ms: Ms): number =>
-    ((Math.min(Math.max(ms, GAPS.from), GAPS.until) - GAPS.from) / (GAPS.until - GAPS.from)) * width,
-  at: (x: number): Ms => GAPS.from + (x / width) * (GAPS.until - GAPS.from),
+    ((Math.min(Math.max(ms, GAP_CHART.from), GAP_CHART.until) - GAP_CHART.from) /
+      (GAP_CHART.until - GAP_CHART.from)) *
+    width,
+  at: (x: number): Ms => GAP_CHART.from + (x / width) * (GAP_CHART.until - GAP_CHART.from),
 });
+/** Converts a horizontal position in the gap histogram into a timeout. */
 export const timeoutAt = (width: number, x: number): Ms => gapAxis(width).at(x);
 
-/** How often each gap occurred, on a scale on which one is as visible as ten thousand. */
+/**
+ * Draws a histogram of the gaps, with a handle at `timeout`. The counts are on a logarithmic scale, so that a
+ * single long gap is visible next to ten thousand normal ones.
+ */
 export function drawGaps(gaps: Float64Array, timeout: Ms, width: number): string {
   const { x } = gapAxis(width);
-  const bottom = GAPS.height - 24;
+  const bottom = GAP_CHART.height - 24;
   const parts: string[] = [];
-  for (let ms = 1000; ms <= GAPS.until; ms += 1000)
+  for (let ms = 1000; ms <= GAP_CHART.until; ms += 1000)
     parts.push(
-      `<line class="grid" x1="${n(x(ms))}" x2="${n(x(ms))}" y1="20" y2="${bottom}"/><text class="tick" x="${n(x(ms))}" y="${bottom + 16}" text-anchor="${ms === GAPS.until ? 'end' : 'middle'}">${ms / 1000}${ms === GAPS.until ? ' s' : ''}</text>`,
+      `<line class="grid" x1="${coord(x(ms))}" x2="${coord(x(ms))}" y1="20" y2="${bottom}"/><text class="tick" x="${coord(x(ms))}" y="${bottom + 16}" text-anchor="${ms === GAP_CHART.until ? 'end' : 'middle'}">${ms / 1000}${ms === GAP_CHART.until ? ' s' : ''}</text>`,
     );
-  const most = Math.log10(gaps.length) + 1;
-  const heightOf = (count: number): number => ((Math.log10(count) + 1) / most) * (bottom - 30);
+  const logRange = Math.log10(gaps.length) + 1;
+  const barHeight = (count: number): number => ((Math.log10(count) + 1) / logRange) * (bottom - 30);
   for (const [count, text] of [
     [1, 'once'],
     [100, '100 times'],
     [10_000, '10,000 times'],
   ] as const) {
-    const y = bottom - heightOf(count);
+    const y = bottom - barHeight(count);
     parts.push(
-      `<line class="grid" x1="0" x2="${width}" y1="${n(y)}" y2="${n(y)}"/><text class="tick" x="${width}" y="${n(y - 4)}" text-anchor="end">${text}</text>`,
+      `<line class="grid" x1="0" x2="${width}" y1="${coord(y)}" y2="${coord(y)}"/><text class="tick" x="${width}" y="${coord(y - 4)}" text-anchor="end">${text}</text>`,
     );
   }
-  for (let ms = GAPS.from; ms < GAPS.until; ms += GAPS.step) {
-    const count = longerThan(gaps, ms) - longerThan(gaps, ms + GAPS.step);
+  for (let ms = GAP_CHART.from; ms < GAP_CHART.until; ms += GAP_CHART.step) {
+    const count = longerThan(gaps, ms) - longerThan(gaps, ms + GAP_CHART.step);
     if (count === 0) continue;
-    const height = heightOf(count);
+    const height = barHeight(count);
     const kind = ms >= timeout ? 'wrong' : 'state';
     parts.push(
-      `<rect class="${kind}" x="${n(x(ms) + 0.5)}" y="${n(bottom - height)}" width="${n(x(ms + GAPS.step) - x(ms) - 1)}" height="${n(height)}"/>`,
+      `<rect class="${kind}" x="${coord(x(ms) + 0.5)}" y="${coord(bottom - height)}" width="${coord(x(ms + GAP_CHART.step) - x(ms) - 1)}" height="${coord(height)}"/>`,
     );
   }
   const at = x(timeout);
   parts.push(
-    `<g class="handle"><line x1="${n(at)}" x2="${n(at)}" y1="20" y2="${bottom}"/><circle cx="${n(at)}" cy="28" r="8"/></g>`,
+    `<g class="handle"><line x1="${coord(at)}" x2="${coord(at)}" y1="20" y2="${bottom}"/><circle cx="${coord(at)}" cy="28" r="8"/></g>`,
     `<text class="tick" x="0" y="11">↑ how often a gap of this length came</text>`,
   );
-  return `<svg viewBox="0 0 ${width} ${GAPS.height}" width="${width}" height="${GAPS.height}" role="img" aria-label="Gaps between heartbeats of a day. ${longerThan(gaps, timeout)} are longer than the timeout.">${parts.join('')}</svg>`;
+  return `<svg viewBox="0 0 ${width} ${GAP_CHART.height}" width="${width}" height="${GAP_CHART.height}" role="img" aria-label="Gaps between heartbeats of a day. ${longerThan(gaps, timeout)} are longer than the timeout.">${parts.join('')}</svg>`;
 }
 
-// 2. One long wait, or three tries
+// Experiment 2: one probe with a long timeout, compared with three probes with short timeouts.
 
-const LOST = 0.1;
-/** Seconds that a group of losses lasts, on average. */
-const GROUP = 5;
+const LOSS_RATE = 0.1;
+/** The mean length of a loss burst. */
+const MEAN_BURST_SECONDS = 5;
 export const TRIES: Span = { from: 0, until: 60_000 };
 const CHECKS = 30_000;
 
-/** Whether the network loses a question that is sent in a given second. */
-function network(losses: Losses): boolean[] {
+/** Returns, for each second, whether the network loses a probe that is sent in that second. */
+function simulateLosses(losses: Losses): boolean[] {
   const random = new Rng(42, 'tries', losses);
   let isBad = false;
   return Array.from({ length: 3 * CHECKS }, () => {
-    if (losses === 'alone') return random.float() < LOST;
-    isBad = isBad ? random.float() > 1 / GROUP : random.float() < LOST / (1 - LOST) / GROUP;
+    if (losses === 'alone') return random.float() < LOSS_RATE;
+    isBad = isBad
+      ? random.float() > 1 / MEAN_BURST_SECONDS
+      : random.float() < LOSS_RATE / (1 - LOSS_RATE) / MEAN_BURST_SECONDS;
     return isBad;
   });
 }
 
 export interface Tries {
-  /** Checks of a living server that fail, of a thousand. */
+  /** False positives per 1,000 health checks when the observer sends a single probe. */
   readonly one: number;
+  /** False positives per 1,000 health checks when the observer sends up to three probes. */
   readonly three: number;
+  /** For each second, whether the network lost the probe. */
   readonly lost: readonly boolean[];
 }
 
-/** Every three seconds, one observer asks once and waits for 3 s; the other asks three times, and waits for 1 s each time. */
+/**
+ * Compares two observers that check a live server every 3 s. The first sends one probe and waits 3 s. The
+ * second sends up to three probes and waits 1 s for each.
+ */
 export function tries(losses: Losses): Tries {
-  const lost = network(losses);
-  let one = 0;
-  let three = 0;
+  const lost = simulateLosses(losses);
+  let singleProbeFailures = 0;
+  let tripleProbeFailures = 0;
   for (let i = 0; i < lost.length; i += 3) {
-    if (lost[i]) one++;
-    if (lost[i] && lost[i + 1] && lost[i + 2]) three++;
+    if (lost[i]) singleProbeFailures++;
+    if (lost[i] && lost[i + 1] && lost[i + 2]) tripleProbeFailures++;
   }
-  return { one: (1000 * one) / CHECKS, three: (1000 * three) / CHECKS, lost };
+  return { one: (1000 * singleProbeFailures) / CHECKS, three: (1000 * tripleProbeFailures) / CHECKS, lost };
 }
 
-function triesRows({ lost }: Tries): Row[] {
-  const all = Array.from({ length: 20 }, (_, i) => 3 * i);
-  const alarms = (failed: (i: number) => boolean) =>
-    all
+function buildProbeRetryRows({ lost }: Tries): Row[] {
+  const checkStarts = Array.from({ length: 20 }, (_, i) => 3 * i);
+  const falsePositiveBlocks = (failed: (i: number) => boolean) =>
+    checkStarts
       .filter(failed)
       .map((i) => ({ from: 1000 * i, until: 1000 * (i + 3), kind: 'wrong' as const, texts: ['false', '!'] }));
   const isLost = (i: number): boolean => lost[i]!;
@@ -149,31 +166,31 @@ function triesRows({ lost }: Tries): Row[] {
         .slice(0, 60)
         .flatMap((bad, i) => (bad ? [{ from: 1000 * i, until: 1000 * (i + 1), text: '' }] : [])),
     },
-    { name: 'A: once', dots: all.map((i) => 1000 * i), blocks: alarms(isLost) },
+    { name: 'A: once', dots: checkStarts.map((i) => 1000 * i), blocks: falsePositiveBlocks(isLost) },
     {
       name: 'B: thrice',
-      dots: all.flatMap((i) =>
+      dots: checkStarts.flatMap((i) =>
         [0, 1, 2]
           .filter(
             (k) =>
               k === 0 ||
-              (all.includes(i) && Array.from({ length: k }, (_, j) => isLost(i + j)).every(Boolean)),
+              (checkStarts.includes(i) && Array.from({ length: k }, (_, j) => isLost(i + j)).every(Boolean)),
           )
           .map((k) => 1000 * (i + k)),
       ),
-      blocks: alarms((i) => isLost(i) && isLost(i + 1) && isLost(i + 2)),
+      blocks: falsePositiveBlocks((i) => isLost(i) && isLost(i + 1) && isLost(i + 2)),
     },
   ];
 }
 
 export const drawTries = (losses: Losses, width: number): string =>
-  rows(triesRows(tries(losses)), {
+  rows(buildProbeRetryRows(tries(losses)), {
     ...TRIES,
     width,
     label: 'A minute of two observers that ask whether a server is alive',
   });
 
-// 3. A network that changes
+// Experiment 3: how adaptive timeouts follow a changing network.
 
 export const CHANGE: Span = { from: 60_000, until: 240_000 };
 export const LEARNERS = {
@@ -182,8 +199,11 @@ export const LEARNERS = {
   phi: { title: 'φ accrual', detector: 'phi', params: { threshold: 5, window: 30 } },
 } as const;
 
-/** Calm at first, then slower by up to a second, then an outage. */
-export function recordChange(slower: Ms): Promise<Recording> {
+/**
+ * Simulates a network that is calm at first, then has `extraDelay` ms more latency and jitter for a minute,
+ * and then has an outage.
+ */
+export function recordChange(extraDelay: Ms): Promise<Recording> {
   return record(
     plan('change', {
       topology: { shape: 'star', senders: 1 },
@@ -195,8 +215,16 @@ export function recordChange(slower: Ms): Promise<Recording> {
           name: 'change',
           for: '180s',
           faults: [
-            ...(slower > 0
-              ? [{ fault: 'latency', delay: `${slower}ms`, jitter: `${slower}ms`, at: '40s', for: '60s' }]
+            ...(extraDelay > 0
+              ? [
+                  {
+                    fault: 'latency',
+                    delay: `${extraDelay}ms`,
+                    jitter: `${extraDelay}ms`,
+                    at: '40s',
+                    for: '60s',
+                  },
+                ]
               : []),
             { fault: 'partition', from: 'n1', at: '120s', for: '8s' },
           ],
@@ -206,52 +234,54 @@ export function recordChange(slower: Ms): Promise<Recording> {
   );
 }
 
-const PATIENCE = { most: 8000, height: 280, top: 38 } as const;
+const TIMEOUT_CHART = { most: 8000, height: 280, top: 38 } as const;
 
-const LOOKS = {
+const CURVE_STYLES = {
   fixed: { line: 'steady', name: 'soft', at: 205_000, above: false },
   chen: { line: 'follows', name: 'follows-name', at: 205_000, above: true },
   phi: { line: 'mine', name: 'strong', at: 205_000, above: true },
 } as const;
 
-/** For how long each detector would wait, heartbeat by heartbeat. */
+/** Draws each detector's timeout after every heartbeat as a line chart. */
 export function drawChange(recording: Recording, width: number): string {
-  const bottom = PATIENCE.height - 24;
+  const bottom = TIMEOUT_CHART.height - 24;
   const gutter = width > 700 ? 84 : 0;
   const x = (at: Ms): number =>
     gutter + ((at - CHANGE.from) / (CHANGE.until - CHANGE.from)) * (width - gutter);
   const y = (ms: Ms): number =>
-    bottom - (Math.min(ms, PATIENCE.most) / PATIENCE.most) * (bottom - PATIENCE.top);
+    bottom - (Math.min(ms, TIMEOUT_CHART.most) / TIMEOUT_CHART.most) * (bottom - TIMEOUT_CHART.top);
   const parts = ticksOf(CHANGE).map(
     ({ at, text, anchor }) =>
-      `<line class="grid" x1="${n(x(at))}" x2="${n(x(at))}" y1="${PATIENCE.top}" y2="${bottom}"/><text class="tick" x="${n(x(at))}" y="${bottom + 16}" text-anchor="${anchor}">${text}</text>`,
+      `<line class="grid" x1="${coord(x(at))}" x2="${coord(x(at))}" y1="${TIMEOUT_CHART.top}" y2="${bottom}"/><text class="tick" x="${coord(x(at))}" y="${bottom + 16}" text-anchor="${anchor}">${text}</text>`,
   );
   for (const ms of [2000, 4000, 6000, 8000])
     parts.push(
-      `<line class="grid" x1="${gutter}" x2="${width}" y1="${n(y(ms))}" y2="${n(y(ms))}"/><text class="tick" x="${Math.max(0, gutter - 26)}" y="${n(y(ms) + (gutter ? 4 : -6))}">${ms / 1000} s</text>`,
+      `<line class="grid" x1="${gutter}" x2="${width}" y1="${coord(y(ms))}" y2="${coord(y(ms))}"/><text class="tick" x="${Math.max(0, gutter - 26)}" y="${coord(y(ms) + (gutter ? 4 : -6))}">${ms / 1000} s</text>`,
     );
   for (const { from, until } of recording.pairs[0]!.truth.blocked)
     parts.push(
-      `<rect class="strip" x="${n(x(from))}" y="${PATIENCE.top}" width="${n(x(until) - x(from))}" height="${bottom - PATIENCE.top}"/><text class="tick" x="${n(x(from) - 4)}" y="${bottom - 6}" text-anchor="end">outage</text>`,
+      `<rect class="strip" x="${coord(x(from))}" y="${TIMEOUT_CHART.top}" width="${coord(x(until) - x(from))}" height="${bottom - TIMEOUT_CHART.top}"/><text class="tick" x="${coord(x(from) - 4)}" y="${bottom - 6}" text-anchor="end">outage</text>`,
     );
   for (const { title, detector, params } of Object.values(LEARNERS)) {
-    const seen = beats(recording, detector, params).filter(
+    const visibleBeats = beats(recording, detector, params).filter(
       ({ at }) => at !== undefined && at >= CHANGE.from && at < CHANGE.until,
     );
-    const line = seen.map(({ at, deadline }) => `${n(x(at!))} ${n(y(deadline! - at!))}`).join('L');
-    parts.push(`<path class="curve ${LOOKS[detector].line}" d="M${line}"/>`);
-    // each name stands where its line is apart from the others
-    const { name, at: named, above } = LOOKS[detector];
-    const { at, deadline } = seen.find((beat) => beat.at! > named)!;
+    const line = visibleBeats
+      .map(({ at, deadline }) => `${coord(x(at!))} ${coord(y(deadline! - at!))}`)
+      .join('L');
+    parts.push(`<path class="curve ${CURVE_STYLES[detector].line}" d="M${line}"/>`);
+    // Place each label where its curve is clear of the other curves.
+    const { name, at: labelAt, above } = CURVE_STYLES[detector];
+    const { at, deadline } = visibleBeats.find((beat) => beat.at! > labelAt)!;
     parts.push(
-      `<text class="halo ${name}" x="${n(x(at!))}" y="${n(y(deadline! - at!) + (above ? -8 : 17))}" text-anchor="middle">${title}</text>`,
+      `<text class="halo ${name}" x="${coord(x(at!))}" y="${coord(y(deadline! - at!) + (above ? -8 : 17))}" text-anchor="middle">${title}</text>`,
     );
   }
   parts.push(`<text class="tick" x="0" y="11">↑ timeout after each heartbeat</text>`);
-  return `<svg viewBox="0 0 ${width} ${PATIENCE.height}" width="${width}" height="${PATIENCE.height}" role="img" aria-label="How long three detectors would wait while the network changes">${parts.join('')}</svg>`;
+  return `<svg viewBox="0 0 ${width} ${TIMEOUT_CHART.height}" width="${width}" height="${TIMEOUT_CHART.height}" role="img" aria-label="How long three detectors would wait while the network changes">${parts.join('')}</svg>`;
 }
 
-/** The longest patience in the quarter of a minute after the outage. */
+/** Returns a detector's longest timeout in the 15 s after the outage ends. */
 export function patienceAfter(recording: Recording, name: keyof typeof LEARNERS): Ms {
   const { detector, params } = LEARNERS[name];
   const healed = recording.pairs[0]!.truth.blocked.at(-1)!.until;
@@ -261,7 +291,7 @@ export function patienceAfter(recording: Recording, name: keyof typeof LEARNERS)
   return Math.max(...after.map(({ at, deadline }) => deadline! - at!));
 }
 
-// Pictures and numbers of the text
+// Static pictures and computed values that the site build inserts into the chapter's text.
 
 export const stills: Stills = {
   phi: drawPhi,

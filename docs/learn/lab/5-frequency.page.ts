@@ -1,4 +1,4 @@
-/** The experiments of chapter 5. */
+/** Connects the experiments of chapter 5 (heartbeat frequency) to the controls of its page. */
 import {
   alarmsAnHour,
   arrivals,
@@ -29,7 +29,7 @@ import {
   reveal,
 } from './shared.ts';
 
-function verdictOf({ interval, losses, alarms }: Try): string {
+function describeAttempt({ interval, losses, alarms }: Try): string {
   if (alarms < GOAL) return 'Yes, that is fewer than three. Now let them get lost in bursts.';
   if (losses === 'groups')
     return interval <= 500
@@ -45,7 +45,7 @@ near('speed', async () => {
   const input = $<HTMLInputElement>('#speed input');
   let losses: Losses = 'alone';
   const seen = new Set<Losses>();
-  let tries: Try[] = [];
+  let attempts: Try[] = [];
   const paint = pictureIn(stage);
   const draw = latest(async (isOld) => {
     const interval = Number(input.value);
@@ -54,11 +54,14 @@ near('speed', async () => {
     const recording = await recordSpeed(interval, losses);
     if (isOld()) return;
     const alarms = alarmsAnHour(recording);
-    const now = { interval, losses, alarms };
-    tries = [...tries.filter((one) => one.interval !== interval || one.losses !== losses), now];
+    const current = { interval, losses, alarms };
+    attempts = [
+      ...attempts.filter((attempt) => attempt.interval !== interval || attempt.losses !== losses),
+      current,
+    ];
     $('#speed .result').textContent =
-      `${few(alarms)} false positives an hour, for ${Math.round(3_600_000 / interval).toLocaleString('en')} messages. ${verdictOf(now)}`;
-    paint((width) => drawSpeed(recording, width) + drawTries(tries, width));
+      `${few(alarms)} false positives an hour, for ${Math.round(3_600_000 / interval).toLocaleString('en')} messages. ${describeAttempt(current)}`;
+    paint((width) => drawSpeed(recording, width) + drawTries(attempts, width));
     if (interval < 1000) seen.add(losses);
     if (seen.size === 2) reveal('speed');
   });
@@ -98,7 +101,7 @@ near('together', async () => {
   const projector = projectorOf('together');
   const play = (verdict = ''): void => {
     const jitter = Number(input.value) / 100;
-    const all = arrivals(jitter);
+    const queued = arrivals(jitter);
     $('#together output').textContent = `${input.value}%`;
     result.textContent = 'One second, in slow motion.';
     const done = (): void => {
@@ -109,9 +112,9 @@ near('together', async () => {
       result.textContent = `${verdict}In the busiest 20 ms, ${peak(jitter)} of 100 arrive. ${advice}`;
     };
     projector.play({
-      ...rushOf(all),
+      ...rushOf(queued),
       speed: 0.08,
-      draw: (at) => paint((width) => drawQueue(all, at, width)),
+      draw: (at) => paint((width) => drawQueue(queued, at, width)),
       done,
     });
   };

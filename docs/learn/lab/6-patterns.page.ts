@@ -1,4 +1,7 @@
-/** The experiments of chapter 6. Their simulator is in patterns.js, which loads with the first of them. */
+/**
+ * Connects the experiments of chapter 6 (protocols) to the controls of its page. The protocol simulator is in
+ * patterns.js, which loads when the first experiment starts.
+ */
 
 import { formatMeasuredSecondsNoBreak } from '../../../harness/base/util/format-time.ts';
 import {
@@ -21,13 +24,13 @@ import { $, choice, later, latest, loadScript, near, onDrag, pictureIn, reveal }
 
 type Engine = typeof import('./patterns.ts');
 let loaded: Promise<Engine> | undefined;
-const engine = (): Promise<Engine> => {
+const loadEngine = (): Promise<Engine> => {
   loaded ??= loadScript('patterns.js', 'flatlinePatterns') as Promise<Engine>;
   return loaded;
 };
 
 near('crash', async () => {
-  const { film } = await engine();
+  const { film } = await loadEngine();
   const time = $<HTMLInputElement>('#crash .time');
   const size = $<HTMLInputElement>('#crash .size');
   const result = $('#crash .result');
@@ -55,14 +58,14 @@ near('crash', async () => {
     const victim = crashed ?? CRASHED;
     const bet = chosen;
     $('#crash .size-out').textContent = String(nodes);
-    const made: Runner[] = [];
+    const newRunners: Runner[] = [];
     for (const name of NAMES) {
       await later();
       if (isOld()) return;
-      made.push(runnerOf(name, await film(name, nodes, { crashed: victim }), victim));
+      newRunners.push(runnerOf(name, await film(name, nodes, { crashed: victim }), victim));
     }
     if (isOld()) return;
-    runners = made;
+    runners = newRunners;
     const until = endOf(runners);
     time.max = String(until);
     time.disabled = crashed === undefined;
@@ -105,14 +108,14 @@ near('crash', async () => {
 });
 
 near('split', async () => {
-  const { film } = await engine();
+  const { film } = await loadEngine();
   const stage = $('#split .stage');
   const rule = $<HTMLInputElement>('#split .majority');
   const result = $('#split .result');
   const projector = projectorOf('split');
   const paint = pictureIn(stage);
-  const whole: Shop = { film: await film('push', SERVERS, { apart: firstServers(4) }), sides: [] };
-  let shop = whole;
+  const unpartitioned: Shop = { film: await film('push', SERVERS, { apart: firstServers(4) }), sides: [] };
+  let shop = unpartitioned;
   let apart: readonly number[] | undefined;
   let stroke: Shop['stroke'];
   let now = 0;
@@ -123,16 +126,16 @@ near('split', async () => {
   };
   const run = latest(async (isOld) => {
     const cut = apart;
-    const made = cut && (await film('push', SERVERS, { apart: cut }));
+    const partitionedFilm = cut && (await film('push', SERVERS, { apart: cut }));
     if (isOld()) return;
-    stage.classList.toggle('whole', !made);
-    if (!made) {
-      shop = whole;
+    stage.classList.toggle('whole', !partitionedFilm);
+    if (!partitionedFilm) {
+      shop = unpartitioned;
       result.textContent = 'All ten hear one another. The one with the crown leads.';
       projector.play({ ...QUIET, draw });
       return;
     }
-    shop = { film: made, sides: sidesOf(made, cut, rule.checked) };
+    shop = { film: partitionedFilm, sides: sidesOf(partitionedFilm, cut, rule.checked) };
     result.textContent = 'The cable is cut. Nothing has crashed, and two customers are on their way.';
     const done = (): void => {
       result.textContent = outcomeOf(shop.sides);
@@ -145,7 +148,7 @@ near('split', async () => {
     stroke = [[x, y], to];
     draw(now);
   });
-  const letGo = ({ type }: Event): void => {
+  const onPointerRelease = ({ type }: Event): void => {
     const cut = stroke && type === 'pointerup' && cutBy(...stroke, stage.clientWidth);
     stroke = undefined;
     draw(now);
@@ -153,8 +156,8 @@ near('split', async () => {
     apart = cut;
     run();
   };
-  stage.addEventListener('pointerup', letGo);
-  stage.addEventListener('pointercancel', letGo);
+  stage.addEventListener('pointerup', onPointerRelease);
+  stage.addEventListener('pointercancel', onPointerRelease);
   for (const button of document.querySelectorAll<HTMLElement>('#split [data-apart]'))
     button.addEventListener('click', () => {
       const count = Number(button.dataset['apart']);

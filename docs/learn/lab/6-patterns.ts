@@ -1,4 +1,4 @@
-/** Pictures and numbers of chapter 6. */
+/** Static pictures and computed values that the site build inserts into chapter 6 (protocols). */
 
 import { formatMeasuredSecondsNoBreak } from '../../../harness/base/util/format-time.ts';
 import { CRASHED, drawRace, NAMES, type Runner, runnerOf } from './6-race.ts';
@@ -8,20 +8,23 @@ import type { Stills, Values } from './draw.ts';
 import { film, type Message, type PatternName } from './patterns.ts';
 import { between, line, path, picture, point } from './svg.ts';
 
-const runner = async (name: PatternName, nodes = 10): Promise<Runner> =>
+const simulateCrash = async (name: PatternName, nodes = 10): Promise<Runner> =>
   runnerOf(name, await film(name, nodes, { crashed: CRASHED }), CRASHED);
 
-/** A small picture of ten servers, with an arrow for each message, and a colour for those that have the news. */
+/**
+ * Draws a small cluster of ten servers with an arrow per message. The `informed` servers get the class
+ * `kind`.
+ */
 function drawStep(
   label: string,
   messages: readonly Message[],
   informed: readonly number[],
   kind: string,
 ): string {
-  const where = places(10, [75, 75], 64);
+  const positions = places(10, [75, 75], 64);
   const arrows = messages.map(({ from, to, at }) => {
-    const start = where[from]!;
-    const end = where[to]!;
+    const start = positions[from]!;
+    const end = positions[to]!;
     const length = Math.hypot(end[0] - start[0], end[1] - start[1]);
     const tip = between(end, start, 10 / length);
     const base = between(end, start, 18 / length);
@@ -31,24 +34,28 @@ function drawStep(
     const arrow = at === undefined ? 'arrow lost' : 'arrow';
     return line(arrow, start, base) + path(arrow, head);
   });
-  const kindOf = (node: number): string => (node === CRASHED ? 'dead' : informed.includes(node) ? kind : '');
+  const serverClass = (node: number): string =>
+    node === CRASHED ? 'dead' : informed.includes(node) ? kind : '';
   return picture(150, 150, label, [
     ...arrows,
-    ...where.map((place, node) => drawServer(kindOf(node), place, 8)),
+    ...positions.map((place, node) => drawServer(serverClass(node), place, 8)),
   ]);
 }
 
-/** The messages that bring the last heartbeat of the crashed server to each of the others, with times from that heartbeat. */
+/**
+ * Returns the gossip messages that first carry the crashed server's last heartbeat to each other server.
+ * Arrival times are relative to the sending of that heartbeat.
+ */
 export async function rumour(): Promise<(Message & { readonly at: number })[]> {
-  const { messages } = (await runner('gossip')).film;
+  const { messages } = (await simulateCrash('gossip')).film;
   const { sentAt: began } = messages.findLast(({ from }) => from === CRASHED)!;
-  const since = new Map([[CRASHED, began]]);
-  // messages are in the order of their arrival
+  const informedAt = new Map([[CRASHED, began]]);
+  // A single pass is enough, because the messages are sorted by arrival time.
   return messages.flatMap((message) => {
     const { from, to, sentAt, at } = message;
-    if (at === undefined || since.has(to) || sentAt < (since.get(from) ?? Number.POSITIVE_INFINITY))
+    if (at === undefined || informedAt.has(to) || sentAt < (informedAt.get(from) ?? Number.POSITIVE_INFINITY))
       return [];
-    since.set(to, at);
+    informedAt.set(to, at);
     return [{ ...message, at: at - began }];
   });
 }
@@ -63,32 +70,39 @@ async function drawRumour(servers: number): Promise<string> {
   );
 }
 
-/** The first question that the crashed server leaves unanswered, and what follows from it. */
+/**
+ * Returns the messages of the first SWIM probe that the crashed server fails to answer: the direct ping
+ * (`asks`), the indirect pings (`helped`) and the messages that spread the suspicion (`tells`).
+ */
 export async function probe(): Promise<Record<'asks' | 'helped' | 'tells', Message[]>> {
-  const { messages } = (await runner('swim')).film;
+  const { messages } = (await simulateCrash('swim')).film;
   const sent = messages.toSorted((a, b) => a.sentAt - b.sentAt);
   const ping = sent.find(({ to, kind, at }) => to === CRASHED && kind === 'ping' && at === undefined)!;
   const after = sent.filter(({ sentAt }) => sentAt > ping.sentAt);
   const requests = after.filter(({ from, kind }) => from === ping.from && kind === 'help').slice(0, 3);
-  const tries = requests.map(
+  const indirectPings = requests.map(
     ({ to: helper, at }) =>
       after.find(({ from, to, sentAt }) => from === helper && to === CRASHED && sentAt >= at!)!,
   );
-  // it suspects when the interval is over, and each of its next messages says so
+  // The prober suspects the server once the 1 s interval ends, and piggybacks that on its next messages.
   const tells = after.filter(
     ({ from, to, sentAt }) => from === ping.from && to !== CRASHED && sentAt >= ping.sentAt + 1000,
   );
-  return { asks: [ping], helped: [...requests, ...tries], tells: tells.slice(0, 2) };
+  return { asks: [ping], helped: [...requests, ...indirectPings], tells: tells.slice(0, 2) };
 }
 
 export const stills: Stills = {
   async crash(width) {
-    return drawRace(await Promise.all(NAMES.map((name) => runner(name))), width);
+    return drawRace(await Promise.all(NAMES.map((name) => simulateCrash(name))), width);
   },
   async split(width) {
     const apart = firstServers(4);
-    const made = await film('push', SERVERS, { apart });
-    return drawShop({ film: made, sides: sidesOf(made, apart, false) }, STORY.until, width);
+    const partitionedFilm = await film('push', SERVERS, { apart });
+    return drawShop(
+      { film: partitionedFilm, sides: sidesOf(partitionedFilm, apart, false) },
+      STORY.until,
+      width,
+    );
   },
   'gossip-one': () => drawRumour(1),
   'gossip-some': () => drawRumour(4),
@@ -106,17 +120,19 @@ export const stills: Stills = {
   },
 };
 
-const figures = async (name: PatternName, nodes: number): Promise<string> => {
-  const { knew, finish, film: made } = await runner(name, nodes);
+const formatProtocolResult = async (name: PatternName, nodes: number): Promise<string> => {
+  const { knew, finish, film: history } = await simulateCrash(name, nodes);
   const first = formatMeasuredSecondsNoBreak(Math.min(...knew.values()));
-  const known =
+  const detection =
     knew.size === 1 ? `${first}, by one` : `${first}, by all after ${formatMeasuredSecondsNoBreak(finish)}`;
-  return `${known}; ${Math.round(made.bytes).toLocaleString('en')} B/s`;
+  return `${detection}; ${Math.round(history.bytes).toLocaleString('en')} B/s`;
 };
 
 export const values: Values = {
   ...Object.fromEntries(
-    NAMES.flatMap((name) => [10, 40].map((nodes) => [`${name}-${nodes}`, () => figures(name, nodes)])),
+    NAMES.flatMap((name) =>
+      [10, 40].map((nodes) => [`${name}-${nodes}`, () => formatProtocolResult(name, nodes)]),
+    ),
   ),
   'rumour-some': async () => formatMeasuredSecondsNoBreak((await rumour())[3]!.at),
   'rumour-all': async () => formatMeasuredSecondsNoBreak((await rumour()).at(-1)!.at),

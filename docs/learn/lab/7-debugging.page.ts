@@ -1,4 +1,4 @@
-/** The experiments of chapter 7. */
+/** Connects the experiments of chapter 7 (debugging) to the controls of its page. */
 
 import { pluralize } from '../../../harness/base/util/text.ts';
 import {
@@ -16,9 +16,9 @@ import { projectorOf } from './projector.ts';
 import { $, near, pictureIn, reveal } from './shared.ts';
 import { beep } from './sound.ts';
 
-const SPEED = 4;
-/** The bell swings once in so many milliseconds of the night. */
-const SWING = 2000;
+const PLAYBACK_SPEED = 4;
+/** The period of the bell's swing, in simulated time. */
+const BELL_PERIOD_MS = 2000;
 
 near('alarm', async () => {
   const next = $<HTMLButtonElement>('#alarm .onto');
@@ -30,10 +30,10 @@ near('alarm', async () => {
   const projector = projectorOf('alarm');
   const nights = await Promise.all(ALARMS.map(async (_, i) => heardIn(await recordAlarm(i))));
   let index = 0;
-  let right = 0;
+  let correctCount = 0;
   let isDecided = false;
 
-  /** From the first alarm until the reader has decided. */
+  /** Updates the alarm bell, which rings from the first alarm until the reader picks a cause. */
   const ring = (at: number, before: number): void => {
     const names = accused(nights[index]!, at);
     const rings = names.length > 0 && !isDecided;
@@ -43,16 +43,23 @@ near('alarm', async () => {
         : `${rings ? 'Alarm' : 'The alarm was'} for ${names.join(', ')}${rings ? '! What happened?' : '.'}`;
     if ($('span', bell).textContent !== words) $('span', bell).textContent = words;
     bell.classList.toggle('rings', rings);
-    $('svg', bell).style.rotate = rings ? `${22 * Math.sin((2 * Math.PI * at) / SWING)}deg` : '';
-    if (rings && sound.checked && Math.floor(at / SWING) > Math.floor(before / SWING)) beep(1175);
+    $('svg', bell).style.rotate = rings ? `${22 * Math.sin((2 * Math.PI * at) / BELL_PERIOD_MS)}deg` : '';
+    if (rings && sound.checked && Math.floor(at / BELL_PERIOD_MS) > Math.floor(before / BELL_PERIOD_MS))
+      beep(1175);
   };
   const draw = (at: number, before: number): void => {
     ring(at, before);
     paint((width) => drawAlarm(nights[index]!, at, width));
   };
-  const night = { ...ALARM, speed: SPEED, draw };
+  const night = { ...ALARM, speed: PLAYBACK_SPEED, draw };
   const keepRinging = (): void =>
-    projector.play({ from: ALARM.until, until: ALARM.until + SWING, speed: SPEED, loops: true, draw: ring });
+    projector.play({
+      from: ALARM.until,
+      until: ALARM.until + BELL_PERIOD_MS,
+      speed: PLAYBACK_SPEED,
+      loops: true,
+      draw: ring,
+    });
   const show = (): void => {
     isDecided = false;
     for (const button of buttons) {
@@ -71,8 +78,8 @@ near('alarm', async () => {
       isDecided = true;
       const { name, clue } = ALARMS[index]!;
       const isRight = button.textContent === name;
-      if (isRight) right++;
-      // a disabled button would lose its colour, and the focus
+      if (isRight) correctCount++;
+      // Use aria-disabled, because a disabled button would lose its colour and the keyboard focus.
       for (const other of buttons) {
         other.setAttribute('aria-disabled', 'true');
         other.className = other.textContent === name ? 'main correct' : other === button ? 'mistaken' : '';
@@ -84,11 +91,11 @@ near('alarm', async () => {
       next.disabled = false;
       next.textContent = isLast ? 'Start again' : 'Next alarm';
       if (!isLast) return;
-      result.textContent += ` You found ${right} of ${ALARMS.length} causes.`;
+      result.textContent += ` You found ${correctCount} of ${ALARMS.length} causes.`;
       reveal('alarm');
     });
   next.addEventListener('click', () => {
-    if (index === ALARMS.length - 1) right = 0;
+    if (index === ALARMS.length - 1) correctCount = 0;
     index = (index + 1) % ALARMS.length;
     buttons[0]!.focus({ preventScroll: true });
     show();
@@ -99,12 +106,12 @@ near('alarm', async () => {
 near('week', async () => {
   const stage = $('#week .stage');
   const input = $<HTMLInputElement>('#week input');
-  const all = await week();
+  const weekOfAlarms = await week();
   const paint = pictureIn(stage);
   const draw = (): void => {
-    const least = Number(input.value);
-    const { called, found } = calls(all, least);
-    $('#week output').textContent = pluralize(least, 'alarm');
+    const threshold = Number(input.value);
+    const { called, found } = calls(weekOfAlarms, threshold);
+    $('#week output').textContent = pluralize(threshold, 'alarm');
     const verdict =
       found < 2
         ? 'Too high: you sleep through a real incident.'
@@ -113,7 +120,7 @@ near('week', async () => {
           : 'That works: each page has a reason.';
     $('#week .result').textContent =
       `You are paged ${pluralize(called, 'time')} this week, and catch ${found} of the 2 real incidents. ${verdict}`;
-    paint((width) => drawWeek(all, least, width));
+    paint((width) => drawWeek(weekOfAlarms, threshold, width));
     if (called === 2 && found === 2) reveal('week');
   };
   input.addEventListener('input', draw);

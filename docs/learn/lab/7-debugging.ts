@@ -1,4 +1,6 @@
-/** The experiments of chapter 7 without their page. */
+/**
+ * Simulations and drawings for chapter 7 (debugging). This file uses no DOM, so the site build runs it too.
+ */
 
 import { sum } from '../../../harness/base/stats/arrays.ts';
 import { judge, plan, type Recording, record, type ScenarioInput } from '../../../harness/run/lab.ts';
@@ -7,20 +9,20 @@ import { box, circle, line, picture, text } from './svg.ts';
 
 const NETWORK = [{ fault: 'latency', delay: '100ms', jitter: '80ms' }] as const;
 
-// 1. Five alarms
+// Experiment 1: the reader diagnoses the causes of five alarms.
 
 export const ALARM: Span = { from: 10_000, until: 40_000 };
 export const TIMEOUT = 2500;
 
-interface Alarm {
-  /** What the reader can say. */
+interface QuizCase {
+  /** The true cause of the alarm, worded as on the answer button. */
   readonly name: string;
   readonly faults: readonly object[];
   readonly clue: string;
 }
 
-/** In the order in which the reader meets them. */
-export const ALARMS: readonly Alarm[] = [
+/** The cases of the quiz, in the order in which the reader sees them. */
+export const ALARMS: readonly QuizCase[] = [
   {
     name: 'the server paused',
     faults: [{ fault: 'pause', node: 'n2', at: '12s', for: '5s' }],
@@ -60,20 +62,24 @@ export function recordAlarm(index: number): Promise<Recording> {
   );
 }
 
-/** What the observer knows about one server. */
+/** What the observer saw of one server: its heartbeats, the missing sequence numbers and the alarms. */
 export interface Heard {
   readonly name: string;
   readonly beats: readonly { readonly at: number; readonly number: number }[];
-  /** Numbers that never came: where they belong, and when the next heartbeat showed that. */
+  /**
+   * Heartbeats that never arrived: the interpolated arrival time (`at`), and the time at which the next
+   * heartbeat revealed the loss (`known`).
+   */
   readonly missing: readonly { readonly at: number; readonly known: number }[];
   readonly alarms: readonly Span[];
 }
 
 export function heardIn({ pairs, trial }: Recording): Heard[] {
   return pairs.map(({ fresh, observation }, i): Heard => {
-    const own: Recording = { trial, pairs: [pairs[i]!], scope: UNSCORED };
-    const { suspected } = judge(own, 'fixed', { timeout: `${TIMEOUT}ms` });
-    // these servers count what they send, as in chapter 1; `seq` counts places in the timetable, which a pause skips
+    const singleLink: Recording = { trial, pairs: [pairs[i]!], scope: UNSCORED };
+    const { suspected } = judge(singleLink, 'fixed', { timeout: `${TIMEOUT}ms` });
+    // These servers number the heartbeats that they send, as in chapter 1. `seq` does not fit here, because
+    // it counts slots of the schedule, and a pause skips slots.
     const sent = [...fresh.sentAt, ...observation.lost.sentAt].sort((a, b) => a - b);
     const beats = Array.from(fresh.at, (at, row) => ({ at, number: sent.indexOf(fresh.sentAt[row]!) }));
     const missing = beats.slice(1).flatMap(({ at, number }, row) => {
@@ -86,15 +92,15 @@ export function heardIn({ pairs, trial }: Recording): Heard[] {
     });
     const alarms = suspected
       .filter(({ until }) => until > ALARM.from)
-      // an alarm that ends at once was raised all the same
+      // Stretch very short alarms to 500 ms: they were raised too, and the reader must see them.
       .map(({ from, until }) => ({ from, until: Math.max(until, from + 500) }));
     return { name: 'ABC'[i]!, beats, missing, alarms };
   });
 }
 
-/** The servers for which an alarm has been raised so far. */
-export const accused = (all: readonly Heard[], now: number): string[] =>
-  all.filter(({ alarms }) => alarms.some(({ from }) => from <= now)).map(({ name }) => name);
+/** Returns the names of the servers for which an alarm has been raised by time `now`. */
+export const accused = (servers: readonly Heard[], now: number): string[] =>
+  servers.filter(({ alarms }) => alarms.some(({ from }) => from <= now)).map(({ name }) => name);
 
 const UNSCORED: Recording['scope'] = {
   views: [],
@@ -108,29 +114,32 @@ const UNSCORED: Recording['scope'] = {
   reachable: 0,
 };
 
-const ROW = 66;
+const ROW_HEIGHT_PX = 66;
 
-/** Heartbeats that arrive together stand on one another. A long silence has the numbers before and after it. */
-export function drawAlarm(all: readonly Heard[], now: number, width: number): string {
+/**
+ * Draws each server's heartbeats and alarms up to time `now`. Heartbeats that arrive together are stacked,
+ * and a long gap is labelled with the sequence numbers on both sides.
+ */
+export function drawAlarm(servers: readonly Heard[], now: number, width: number): string {
   const { x } = momentAxis(width - 6, ALARM, 22);
-  const floor = ROW * all.length;
+  const floor = ROW_HEIGHT_PX * servers.length;
   const radius = width > 500 ? 4.5 : 3.5;
   const parts = ticksOf(ALARM).flatMap(({ at, text: mark, anchor }) => [
     line('grid', [x(at), 8], [x(at), floor]),
     text('tick', [x(at), floor + 16], mark, anchor),
   ]);
-  all.forEach(({ name, beats, missing, alarms }, i) => {
-    const y = ROW * i + 40;
+  servers.forEach(({ name, beats, missing, alarms }, i) => {
+    const y = ROW_HEIGHT_PX * i + 40;
     parts.push(text('strong', [0, y + 4], name), line('thin', [x(ALARM.from), y], [x(now), y]));
-    for (const { from, until } of alarms.filter((one) => one.from <= now)) {
-      const wide = Math.max(2, x(Math.min(until, now)) - x(from));
-      parts.push(box('wrong', [x(from), y + 8], wide, 14));
-      if (wide > 44) parts.push(text('on-wrong', [x(from) + wide / 2, y + 19], 'alarm', 'middle'));
+    for (const { from, until } of alarms.filter((alarm) => alarm.from <= now)) {
+      const barWidth = Math.max(2, x(Math.min(until, now)) - x(from));
+      parts.push(box('wrong', [x(from), y + 8], barWidth, 14));
+      if (barWidth > 44) parts.push(text('on-wrong', [x(from) + barWidth / 2, y + 19], 'alarm', 'middle'));
     }
-    const come = beats.filter(({ at }) => ALARM.from <= at && at <= now);
+    const arrived = beats.filter(({ at }) => ALARM.from <= at && at <= now);
     let pile = 0;
-    come.forEach(({ at, number }, row) => {
-      const before = come[row - 1];
+    arrived.forEach(({ at, number }, row) => {
+      const before = arrived[row - 1];
       pile = before && at - before.at < 100 ? pile + 1 : 0;
       parts.push(circle('dot', [x(at), y - 7 * pile], radius));
       if (before && at - before.at > TIMEOUT && x(at) - x(before.at) > 50)
@@ -143,35 +152,36 @@ export function drawAlarm(all: readonly Heard[], now: number, width: number): st
       if (at >= ALARM.from && known <= now) parts.push(circle('server missing', [x(at), y], radius));
   });
   if (now < ALARM.until) parts.push(line('now', [x(now), 8], [x(now), floor]));
-  const told = all.map(({ name, missing, alarms }) => {
-    const lacks = missing.filter(({ at, known }) => at >= ALARM.from && known <= now).length;
+  const summaries = servers.map(({ name, missing, alarms }) => {
+    const missingCount = missing.filter(({ at, known }) => at >= ALARM.from && known <= now).length;
     const raised = alarms.filter(({ from }) => from <= now);
-    return `${name}: alarms ${raised.length}, missing numbers ${lacks}${raised.some(({ until }) => until >= now) ? ', still silent' : ''}`;
+    return `${name}: alarms ${raised.length}, missing numbers ${missingCount}${raised.some(({ until }) => until >= now) ? ', still silent' : ''}`;
   });
-  return picture(width, floor + 22, `Heartbeats of three servers. ${told.join('. ')}`, parts);
+  return picture(width, floor + 22, `Heartbeats of three servers. ${summaries.join('. ')}`, parts);
 }
 
-// 2. A week of alarms
+// Experiment 2: choose how many alarms per hour should page the on-call engineer.
 
 export const DAYS = 7;
-const HOURS = 23;
-/** Real trouble, by day and hour. */
+const HOURS_PER_TRIAL = 23;
+/** The real incidents of the week, as zero-based day and hour. */
 const INCIDENTS = [
   { day: 2, hour: 9 },
   { day: 5, hour: 17 },
 ] as const;
 
 export interface Week {
-  /** Alarms in each hour, from Monday on. */
+  /** The number of alarms in each simulated hour, starting on Monday. */
   readonly hours: readonly number[];
+  /** The indices in `hours` at which a real incident happened. */
   readonly incidents: readonly number[];
 }
 
-/** Seven days with a few lost heartbeats, and with a broken switch on two of them. */
+/** Simulates seven days of light packet loss, with two incidents of heavy loss from a broken switch. */
 export async function week(): Promise<Week> {
   const hours: number[] = [];
   for (let day = 0; day < DAYS; day++) {
-    const incident = INCIDENTS.find((one) => one.day === day);
+    const incident = INCIDENTS.find((planned) => planned.day === day);
     const recording = await record(
       plan(
         `day-${day}`,
@@ -183,7 +193,7 @@ export async function week(): Promise<Week> {
           phases: [
             {
               name: 'day',
-              for: `${HOURS}h`,
+              for: `${HOURS_PER_TRIAL}h`,
               faults: incident ? [{ fault: 'loss', rate: '45%', at: `${incident.hour}h`, for: '50m' }] : [],
             },
           ],
@@ -192,54 +202,59 @@ export async function week(): Promise<Week> {
       ),
     );
     const { falsePositives } = judge(recording, 'fixed', { timeout: '25s' });
-    const count = Array.from({ length: HOURS }, () => 0);
-    for (const { at } of falsePositives) count[Math.min(HOURS - 1, Math.floor((at - 60_000) / 3_600_000))]!++;
+    const count = Array.from({ length: HOURS_PER_TRIAL }, () => 0);
+    for (const { at } of falsePositives)
+      count[Math.min(HOURS_PER_TRIAL - 1, Math.floor((at - 60_000) / 3_600_000))]!++;
     hours.push(...count);
   }
-  return { hours, incidents: INCIDENTS.map(({ day, hour }) => day * HOURS + hour) };
+  return { hours, incidents: INCIDENTS.map(({ day, hour }) => day * HOURS_PER_TRIAL + hour) };
 }
 
-/** How often somebody is called, and how many incidents that finds. */
+/**
+ * Counts the hours whose alarms reach the paging `threshold` (`called`), and the real incidents among them
+ * (`found`).
+ */
 export function calls(
   { hours, incidents }: Week,
-  least: number,
+  threshold: number,
 ): { readonly called: number; readonly found: number } {
-  const called = hours.filter((count) => count >= least).length;
-  return { called, found: incidents.filter((hour) => hours[hour]! >= least).length };
+  const called = hours.filter((count) => count >= threshold).length;
+  return { called, found: incidents.filter((hour) => hours[hour]! >= threshold).length };
 }
 
-/** The lowest limit that finds both incidents and calls nobody for anything else. */
-export function bestLimit(all: Week): number {
-  for (let least = 1; ; least++) if (calls(all, least).called <= all.incidents.length) return least;
+/** Finds the lowest paging threshold that causes no more pages than there are real incidents. */
+export function bestLimit(alarmWeek: Week): number {
+  for (let threshold = 1; ; threshold++)
+    if (calls(alarmWeek, threshold).called <= alarmWeek.incidents.length) return threshold;
 }
 
 const HEIGHT = 220;
-const n = (value: number): string => value.toFixed(1);
+const coord = (value: number): string => value.toFixed(1);
 
-export function drawWeek({ hours, incidents }: Week, least: number, width: number): string {
+export function drawWeek({ hours, incidents }: Week, threshold: number, width: number): string {
   const bottom = HEIGHT - 24;
-  const most = Math.max(...hours, 10);
-  const wide = width / hours.length;
-  const y = (count: number): number => bottom - (count / most) * (bottom - 24);
+  const maxCount = Math.max(...hours, 10);
+  const barWidth = width / hours.length;
+  const y = (count: number): number => bottom - (count / maxCount) * (bottom - 24);
   const parts = ['Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat', 'Sun'].map(
     (day, i) =>
-      `<line class="grid" x1="${n(i * HOURS * wide)}" x2="${n(i * HOURS * wide)}" y1="20" y2="${bottom}"/><text class="tick" x="${n(i * HOURS * wide + 4)}" y="${bottom + 16}">${day}</text>`,
+      `<line class="grid" x1="${coord(i * HOURS_PER_TRIAL * barWidth)}" x2="${coord(i * HOURS_PER_TRIAL * barWidth)}" y1="20" y2="${bottom}"/><text class="tick" x="${coord(i * HOURS_PER_TRIAL * barWidth + 4)}" y="${bottom + 16}">${day}</text>`,
   );
   hours.forEach((count, i) => {
     if (count === 0) return;
-    const kind = count < least ? 'state' : incidents.includes(i) ? 'right' : 'wrong';
+    const kind = count < threshold ? 'state' : incidents.includes(i) ? 'right' : 'wrong';
     parts.push(
-      `<rect class="${kind}" x="${n(i * wide)}" y="${n(y(count))}" width="${n(Math.max(2, wide - 0.5))}" height="${n(bottom - y(count))}"/>`,
+      `<rect class="${kind}" x="${coord(i * barWidth)}" y="${coord(y(count))}" width="${coord(Math.max(2, barWidth - 0.5))}" height="${coord(bottom - y(count))}"/>`,
     );
   });
   parts.push(
-    `<line class="now" x1="0" x2="${width}" y1="${n(y(least - 0.5))}" y2="${n(y(least - 0.5))}"/>`,
+    `<line class="now" x1="0" x2="${width}" y1="${coord(y(threshold - 0.5))}" y2="${coord(y(threshold - 0.5))}"/>`,
     '<text class="tick" x="0" y="11">↑ alarms in an hour</text>',
   );
   return `<svg viewBox="0 0 ${width} ${HEIGHT}" width="${width}" height="${HEIGHT}" role="img" aria-label="Alarms in each hour of a week, and the threshold for paging someone">${parts.join('')}</svg>`;
 }
 
-// Pictures and numbers of the text
+// Static pictures and computed values that the site build inserts into the chapter's text.
 
 export const stills: Stills = {
   async alarm(width) {

@@ -1,6 +1,7 @@
 /**
- * Checks the answer to an exercise with the code of the commands `run` and `detectors check`, so the page says what the terminal says.
- * It runs in a worker, below the reader's code, and a page loads it when somebody presses Run.
+ * The web worker that checks the answer to an exercise. It uses the code of `run` and `detectors check`, so
+ * the page reports what the terminal would. The page loads it on the first Run, and appends it to the
+ * reader's code.
  */
 import { wrappers } from '../../../detectors/wrappers/index.ts';
 import { asWrapped, type DetectorDefinition, defineDetector } from '../../../harness/base/detector.ts';
@@ -22,40 +23,42 @@ import { trustNotes } from '../../../reports/trust.ts';
 import { type Answer, type Feedback, mishap, type Question, type Reply } from './exercise/messages.ts';
 import { hold, prepareContract } from './worker-node.ts';
 
-/** The reader's file, as a function. */
+/**
+ * The reader's detector file, which exercise/script.ts wraps in a function at the top of the worker's script.
+ */
 declare const readerFile: (flatline: object, exported: { default?: DetectorDefinition }) => void;
 
 const reply = (message: Reply): void => postMessage(message);
 
 addEventListener('message', ({ data }: MessageEvent<Question>) => {
-  void feedbackOn(data)
+  void checkAnswer(data)
     .catch((error: unknown) => mishap('Your answer has an error.', messageWithPlace(error)))
     .then(reply);
 });
 
-async function feedbackOn({ answer, trials }: Question): Promise<Feedback> {
+async function checkAnswer({ answer, trials }: Question): Promise<Feedback> {
   reply('working');
   const interval = trials?.[0]?.plan.scenario.heartbeat.interval ?? 1000;
-  const candidate = await candidateOf(answer, interval);
+  const candidate = await buildCandidate(answer, interval);
   reply('working');
-  return trials ? run(candidate, trials) : checkContract(candidate, interval);
+  return trials ? scoreTrials(candidate, trials) : checkContract(candidate, interval);
 }
 
-async function candidateOf(answer: Answer, interval: number): Promise<Candidate> {
-  if ('file' in answer) hold(answer.file, () => definitionIn(answer.file));
+async function buildCandidate(answer: Answer, interval: number): Promise<Candidate> {
+  if ('file' in answer) hold(answer.file, () => evaluateReaderFile(answer.file));
   const definition = await loadDetector({ detector: 'fixed' });
   const [label, params] =
     'file' in answer
       ? [definition.name, {}]
       : [`fixed ${answer.param}=${answer.value}`, { [answer.param]: Number(answer.value) || answer.value }];
   const problems: string[] = [];
-  const found = { definition, ...('file' in answer && { file: answer.file }) };
-  const candidate = createCandidate(found, label, params, interval, ({ message }) => problems.push(message));
+  const loaded = { definition, ...('file' in answer && { file: answer.file }) };
+  const candidate = createCandidate(loaded, label, params, interval, ({ message }) => problems.push(message));
   if (!candidate) throw new Error(problems.join('; '));
   return candidate;
 }
 
-function definitionIn(file: string): DetectorDefinition {
+function evaluateReaderFile(file: string): DetectorDefinition {
   const exported: { default?: DetectorDefinition } = {};
   readerFile({ defineDetector }, exported);
   const { default: definition } = exported;
@@ -64,7 +67,7 @@ function definitionIn(file: string): DetectorDefinition {
   return { ...definition, name: definition.name || file.replace(/\.\w+$/, '') };
 }
 
-async function run(candidate: Candidate, trials: NonNullable<Question['trials']>): Promise<Feedback> {
+async function scoreTrials(candidate: Candidate, trials: NonNullable<Question['trials']>): Promise<Feedback> {
   const { scenario, seed } = trials[0]!.plan;
   const { name } = scenario;
   const source: Source = {
@@ -98,7 +101,7 @@ async function run(candidate: Candidate, trials: NonNullable<Question['trials']>
   const [first, ...others] = statements;
   return {
     isSolved: statements.some(({ kind }) => kind === 'passed all checks'),
-    headline: withoutPlace(first!),
+    headline: stripFilePosition(first!),
     evidence: first!.check?.evidence ?? [],
     ticks: scored.checks.map(({ condition, verdict, measured }) => ({
       state: verdict === 'pass' || verdict === 'fail' ? verdict : 'open',
@@ -110,20 +113,22 @@ async function run(candidate: Candidate, trials: NonNullable<Question['trials']>
     })),
     sentences: [
       ...(first!.more && !first!.check ? [first!.more] : []),
-      ...others.flatMap(sentencesOf),
+      ...others.flatMap(statementToSentences),
       ...trustNotes(result).map((note) => `Warning: ${note}`),
     ],
   };
 }
 
-/** A page does not show the scenario file, so the place of a threshold in it would not help. */
-function withoutPlace({ text, check }: Statement): string {
+/**
+ * Returns a statement's text without the threshold's file position, which does not help a reader in the page.
+ */
+function stripFilePosition({ text, check }: Statement): string {
   return check ? text.replace(`(${check.example.where})`, '').trimEnd() : text;
 }
 
-function sentencesOf(statement: Statement): string[] {
+function statementToSentences(statement: Statement): string[] {
   const { text, more, check } = statement;
-  if (check) return [withoutPlace(statement), ...check.evidence.map((line) => line.join(' '))];
+  if (check) return [stripFilePosition(statement), ...check.evidence.map((line) => line.join(' '))];
   return [[text, more].filter(Boolean).join(' ')];
 }
 
@@ -140,7 +145,7 @@ async function checkContract(candidate: Candidate, interval: number): Promise<Fe
     ticks: verdicts.map(({ sentence, broken }) => ({
       state: broken ? 'fail' : 'pass',
       text: sentence,
-      // a place in the worker's script helps nobody
+      // Strip the blob: URL, because a position in the worker's script means nothing to the reader.
       more: broken
         ? [broken.what.replace(/ at \S*blob:\S+/, ''), ...(broken.fix ? [`fix: ${broken.fix}`] : [])]
         : [],

@@ -1,4 +1,4 @@
-/** The calculator of “Choose a timeout”. */
+/** Connects the timeout calculator on the page “Choose a timeout” to its input fields. */
 import { adviceFor, drawSilence } from './choose-a-timeout.ts';
 import { $ } from './ui.ts';
 
@@ -9,29 +9,29 @@ const losses = field('losses');
 const fields = [interval, spread, losses];
 
 function calculate(): void {
-  for (const one of fields) one.setAttribute('aria-invalid', String(!one.validity.valid));
-  const wrong = fields.find(({ validity }) => !validity.valid);
-  $('#calculator').classList.toggle('invalid', wrong !== undefined);
-  if (wrong) {
-    const name = $('span', wrong.parentElement!).textContent;
+  for (const input of fields) input.setAttribute('aria-invalid', String(!input.validity.valid));
+  const invalidField = fields.find(({ validity }) => !validity.valid);
+  $('#calculator').classList.toggle('invalid', invalidField !== undefined);
+  if (invalidField) {
+    const name = $('span', invalidField.parentElement!).textContent;
     $('#calculator .advice').textContent =
-      `${name}: enter a whole number from ${wrong.min} to ${Number(wrong.max).toLocaleString('en')}.`;
+      `${name}: enter a whole number from ${invalidField.min} to ${Number(invalidField.max).toLocaleString('en')}.`;
     return;
   }
-  const given = {
+  const inputs = {
     interval: interval.valueAsNumber,
     spread: spread.valueAsNumber,
     losses: losses.valueAsNumber,
   };
-  $('#calculator .advice').innerHTML = adviceFor(given);
-  // both widths, because paper is wide also if the screen is narrow
+  $('#calculator .advice').innerHTML = adviceFor(inputs);
+  // Redraw both the wide and the narrow picture, because printing uses the wide one even on a narrow screen.
   for (const picture of document.querySelectorAll('#calculator svg'))
-    picture.outerHTML = drawSilence(given, Number(picture.getAttribute('width')));
+    picture.outerHTML = drawSilence(inputs, Number(picture.getAttribute('width')));
 }
 
-for (const one of fields) {
-  one.readOnly = false;
-  one.addEventListener('input', calculate);
+for (const input of fields) {
+  input.readOnly = false;
+  input.addEventListener('input', calculate);
 }
 $('#print').addEventListener('click', () => print());
 calculate();

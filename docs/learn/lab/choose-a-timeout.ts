@@ -1,42 +1,45 @@
-/** The rule of chapter 2 as a calculator, without its page. */
+/** The timeout calculator, which applies the rule of thumb of chapter 2. This file uses no DOM. */
 
 import { formatDurationExactNoBreak } from '../../../harness/base/util/format-time.ts';
 import type { Stills, Values } from './draw.ts';
 
 export interface Heartbeats {
-  /** Ms. */
+  /** The heartbeat interval, in ms. */
   readonly interval: number;
-  /** The delay of the slowest heartbeat minus that of the fastest, ms. */
+  /** The latency of the slowest heartbeat minus that of the fastest, in ms. */
   readonly spread: number;
-  /** How many in a row may get lost without an alarm. */
+  /** How many consecutive heartbeats may be lost without causing a false positive. */
   readonly losses: number;
 }
 
 const EXAMPLE: Heartbeats = { interval: 1000, spread: 400, losses: 2 };
 
-const littleOf = (interval: number): number => Math.ceil(interval / 10);
+const safetyMargin = (interval: number): number => Math.ceil(interval / 10);
 
-/** The longest silence of a living server is from a fast heartbeat, over the lost ones, to a slow one. */
+/**
+ * Returns the timeout in ms: the longest gap of a live server plus a margin. That gap runs from a fast
+ * heartbeat, across the lost ones, to a slow heartbeat.
+ */
 export const timeoutFor = ({ interval, spread, losses }: Heartbeats): number =>
-  (losses + 1) * interval + spread + littleOf(interval);
+  (losses + 1) * interval + spread + safetyMargin(interval);
 
-export function adviceFor(given: Heartbeats): string {
-  const { interval, spread, losses } = given;
-  const timeout = formatDurationExactNoBreak(timeoutFor(given));
+export function adviceFor(input: Heartbeats): string {
+  const { interval, spread, losses } = input;
+  const timeout = formatDurationExactNoBreak(timeoutFor(input));
   const survived = ['Late heartbeats cause', 'One lost heartbeat causes'][losses];
-  return `<strong>Wait ${timeout}</strong> <b>= ${losses + 1} × ${formatDurationExactNoBreak(interval)} + ${formatDurationExactNoBreak(spread)} + ${formatDurationExactNoBreak(littleOf(interval))}</b><br>${survived ?? `${losses} lost heartbeats in a row cause`} no false positive. The worst-case detection time is ${timeout} plus the network delay.`;
+  return `<strong>Wait ${timeout}</strong> <b>= ${losses + 1} × ${formatDurationExactNoBreak(interval)} + ${formatDurationExactNoBreak(spread)} + ${formatDurationExactNoBreak(safetyMargin(interval))}</b><br>${survived ?? `${losses} lost heartbeats in a row cause`} no false positive. The worst-case detection time is ${timeout} plus the network delay.`;
 }
 
-/** That longest silence, and the timeout below it. */
-export function drawSilence(given: Heartbeats, width: number): string {
-  const { interval, spread, losses } = given;
+/** Draws the longest gap of a live server, with a bar below it that breaks the timeout into its parts. */
+export function drawSilence(input: Heartbeats, width: number): string {
+  const { interval, spread, losses } = input;
   const due = (losses + 1) * interval;
-  const timeout = timeoutFor(given);
+  const timeout = timeoutFor(input);
   const x = (ms: number): number => Math.round(6 + (ms / timeout) * (width - 12));
   const bar = (from: number, until: number, kind: string, texts: readonly string[]): string => {
-    const wide = x(until) - x(from);
-    const text = texts.find((one) => wide > 6.6 * one.length + 4) ?? '';
-    return `<rect class="${kind}" x="${x(from)}" y="44" width="${wide}" height="24"/><text x="${x(from) + wide / 2}" y="60" text-anchor="middle">${text}</text>`;
+    const barWidth = x(until) - x(from);
+    const text = texts.find((label) => barWidth > 6.6 * label.length + 4) ?? '';
+    return `<rect class="${kind}" x="${x(from)}" y="44" width="${barWidth}" height="24"/><text x="${x(from) + barWidth / 2}" y="60" text-anchor="middle">${text}</text>`;
   };
   const parts = [
     `<line class="thin" x1="${x(0)}" x2="${x(timeout)}" y1="28" y2="28"/>`,

@@ -1,4 +1,4 @@
-/** The parts of a picture of a cluster whose nodes watch one another. */
+/** Shared drawing code for pictures of a cluster whose nodes monitor each other. */
 import type { Film, Message, PatternName } from './patterns.ts';
 import { between, circle, type Place, path, point } from './svg.ts';
 
@@ -10,10 +10,12 @@ export const PATTERNS: Readonly<Record<PatternName, string>> = {
   swim: 'SWIM',
 };
 
-/** Seconds of a cluster before its fault, which a page shows again and again. */
+/** Playback options that loop over the last five seconds before the fault, while the cluster is healthy. */
 export const QUIET = { from: -5000, until: 0, speed: 0.6, loops: true } as const;
 
-/** Where the node with this number is: in a circle, the first on top. Halves are between two nodes. */
+/**
+ * Returns a node's position on a circle, with node 0 at the top. An index such as 2.5 lies between two nodes.
+ */
 export function placeOf(node: number, nodes: number, [x, y]: Place, radius: number): Place {
   const angle = (2 * Math.PI * node) / nodes - Math.PI / 2;
   return [x + radius * Math.cos(angle), y + radius * Math.sin(angle)];
@@ -22,35 +24,41 @@ export function placeOf(node: number, nodes: number, [x, y]: Place, radius: numb
 export const places = (nodes: number, centre: Place, radius: number): Place[] =>
   Array.from({ length: nodes }, (_, node) => placeOf(node, nodes, centre, radius));
 
-/** Nobody could follow a message that takes a tenth of a second, so it is drawn for so long. */
-const FLIGHT = 600;
-/** Its way stays for an interval, which shows the shape of the pattern. */
-const TRACE = 1000;
+/** How long a message is drawn in flight. Its real latency of about 100 ms would be too fast to follow. */
+const FLIGHT_MS = 600;
+/** How long a message's path stays visible. One heartbeat interval is enough to show the protocol's shape. */
+const TRAIL_MS = 1000;
 
-/** Messages on their way. @param reach the share of its way after which a message is lost */
+/**
+ * Draws the messages that are in flight at time `at`, and their trails.
+ * @param reach returns the fraction of its path that a lost message travels
+ */
 export function drawTraffic(
   { messages }: Film,
   at: number,
-  where: readonly Place[],
+  positions: readonly Place[],
   reach: (message: Message) => number = () => 1,
 ): string {
-  const ways = new Set<string>();
+  const trails = new Set<string>();
   const dots = { flying: '', lost: '' };
   for (const message of messages) {
     const age = at - message.sentAt;
-    if (age < 0 || age >= TRACE) continue;
-    const from = where[message.from]!;
-    const to = where[message.to]!;
+    if (age < 0 || age >= TRAIL_MS) continue;
+    const from = positions[message.from]!;
+    const to = positions[message.to]!;
     const isLost = message.at === undefined;
-    if (!isLost) ways.add(`M${[point(from), point(to)].sort().join('L')}`);
-    if (age < FLIGHT)
+    if (!isLost) trails.add(`M${[point(from), point(to)].sort().join('L')}`);
+    if (age < FLIGHT_MS)
       dots[isLost ? 'lost' : 'flying'] +=
-        `M${point(between(from, to, Math.min(age / FLIGHT, isLost ? reach(message) : 1)))}h0`;
+        `M${point(between(from, to, Math.min(age / FLIGHT_MS, isLost ? reach(message) : 1)))}h0`;
   }
-  return path('way', [...ways].join('')) + path('flying', dots.flying) + path('flying lost', dots.lost);
+  return path('way', [...trails].join('')) + path('flying', dots.flying) + path('flying lost', dots.lost);
 }
 
-/** @param kind `dead` gets a cross */
+/**
+ * Draws a server as a circle.
+ * @param kind a CSS class; `dead` also adds a cross
+ */
 export function drawServer(kind: string, [x, y]: Place, radius: number): string {
   const arm = Math.round(radius * 4.5) / 10;
   const cross = `M${point([x - arm, y - arm])}l${2 * arm} ${2 * arm}m0 ${-2 * arm}l${-2 * arm} ${2 * arm}`;

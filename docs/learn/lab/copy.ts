@@ -1,14 +1,14 @@
-/** Copies text when a button is pressed, and says so. */
+/** Makes a button copy `text()` to the clipboard, and briefly show the outcome as its label. */
 export function copyOnClick(button: HTMLButtonElement, text: () => string): void {
-  const usual = button.textContent;
-  const say = (words: string): void => {
-    button.textContent = words;
+  const originalLabel = button.textContent;
+  const setLabel = (label: string): void => {
+    button.textContent = label;
   };
   button.addEventListener('click', () => {
     navigator.clipboard.writeText(text()).then(
-      () => say('Copied'),
-      () => say('Not allowed'),
+      () => setLabel('Copied'),
+      () => setLabel('Not allowed'),
     );
-    setTimeout(say, 1500, usual);
+    setTimeout(setLabel, 1500, originalLabel);
   });
 }

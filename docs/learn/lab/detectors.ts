@@ -1,4 +1,4 @@
-/** Detectors as pages show them: their setting in words, and what they think of a recording. */
+/** The detectors that the tutorial offers: their labels and slider ranges, and their results on a trace. */
 
 import { formatDurationExact, formatSecondsNoBreak } from '../../../harness/base/util/format-time.ts';
 import { beats, type Judgement, judge, type Recording } from '../../../harness/run/lab.ts';
@@ -6,39 +6,43 @@ import { type Curve, opinionBlocks, type Span, type Story } from './draw.ts';
 
 export type DetectorName = 'fixed' | 'phi' | 'chen';
 
-/** A detector with the value of its main parameter: a timeout or a margin in ms, or φ. */
+/** A detector with the value of its main parameter: the timeout or margin in ms, or the φ threshold. */
 export interface Setting {
   readonly detector: DetectorName;
   readonly value: number;
 }
 
-interface DetectorText {
+interface DetectorControl {
   readonly title: string;
+  /** The name of the main parameter, which the slider sets. */
   readonly param: string;
+  /** The label of the slider. */
   readonly question: string;
   readonly least: number;
   readonly most: number;
   readonly step: number;
+  /** The slider's initial value. */
   readonly usual: number;
+  /** The parameter values at which the trade-off curve is computed. */
   readonly grid: readonly number[];
   text(value: number): string;
-  /** What it does with this value, in a sentence. */
+  /** Explains in one sentence what the detector does with this parameter value. */
   rule(value: number): string;
-  /** As in a command. */
+  /** Formats the parameter value as it is written on the command line. */
   written(value: number): string;
 }
 
-const lengths = [
+const TIMEOUT_GRID_MS = [
   1050, 1200, 1400, 1600, 1800, 2000, 2250, 2500, 2750, 3000, 3500, 4000, 4500, 5000, 6000, 7000, 8000, 9000,
 ];
-/** Two digits: 2500, 1.3 billion. */
-const rounded = (value: number): string =>
+/** Formats a number with two significant digits, as in "2,500" or "1.3 billion". */
+const formatTwoDigits = (value: number): string =>
   new Intl.NumberFormat('en', {
     maximumSignificantDigits: 2,
     ...(value >= 1e6 && { notation: 'compact', compactDisplay: 'long' }),
   }).format(value);
 
-export const KINDS: Readonly<Record<DetectorName, DetectorText>> = {
+export const KINDS: Readonly<Record<DetectorName, DetectorControl>> = {
   fixed: {
     title: 'Fixed timeout',
     param: 'timeout',
@@ -47,7 +51,7 @@ export const KINDS: Readonly<Record<DetectorName, DetectorText>> = {
     most: 9000,
     step: 50,
     usual: 2500,
-    grid: lengths,
+    grid: TIMEOUT_GRID_MS,
     text: formatSecondsNoBreak,
     written: formatDurationExact,
     rule: (value) => `Suspects the server after ${formatSecondsNoBreak(value)} without a heartbeat.`,
@@ -60,7 +64,7 @@ export const KINDS: Readonly<Record<DetectorName, DetectorText>> = {
     most: 8000,
     step: 50,
     usual: 1500,
-    grid: lengths.map((ms) => ms - 1000),
+    grid: TIMEOUT_GRID_MS.map((ms) => ms - 1000),
     text: formatSecondsNoBreak,
     written: formatDurationExact,
     rule: (value) =>
@@ -78,7 +82,7 @@ export const KINDS: Readonly<Record<DetectorName, DetectorText>> = {
     text: (value) => `φ = ${Number(value.toFixed(1))}`,
     written: (value) => String(Number(value.toFixed(1))),
     rule: (value) =>
-      `Learns how regular heartbeats are. Suspects the server when only one silence in ${rounded(10 ** value)} would last so long.`,
+      `Learns how regular heartbeats are. Suspects the server when only one silence in ${formatTwoDigits(10 ** value)} would last so long.`,
   },
 };
 
@@ -91,29 +95,34 @@ export const paramsOf = ({ detector, value }: Setting): Record<string, unknown> 
         : formatDurationExact(value),
 });
 
+/** The data that a timeline draws for one detector, with that detector's results. */
 export interface Picture extends Omit<Story, 'width' | 'label'> {
   readonly verdict: Judgement;
-  /** False alarms that the picture shows. One may have begun before it. */
+  /** The number of false positives visible in the timeline, including any that began before its start. */
   readonly alarms: number;
-  /** The last heartbeat before the crash, and its row. */
+  /**
+   * The heartbeat whose deadline the reader can drag, with its index (`row`). It is the last heartbeat before
+   * the crash or, without a crash, the last in the first 70% of the timeline.
+   */
   readonly last: { readonly row: number; readonly deadline: number } | undefined;
 }
 
-export function pictureOf(recording: Recording, settings: Setting, window: Span): Picture {
-  const params = paramsOf(settings);
-  const verdict = judge(recording, settings.detector, params);
-  const all = beats(recording, settings.detector, params);
+/** Replays a detector on a trace, and returns what a timeline of `window` needs. */
+export function pictureOf(recording: Recording, configuration: Setting, window: Span): Picture {
+  const params = paramsOf(configuration);
+  const verdict = judge(recording, configuration.detector, params);
+  const heartbeats = beats(recording, configuration.detector, params);
   const { truth, fresh } = recording.pairs[0]!;
   const crash = truth.lives.find(({ crashed, until }) => crashed && until < window.until)?.until;
   const row =
     crash === undefined
       ? fresh.at.findLastIndex((at) => at < window.from + 0.7 * (window.until - window.from))
       : fresh.at.length - 1;
-  const deadline = all.find(({ at }) => at === fresh.at[row])?.deadline;
+  const deadline = heartbeats.find(({ at }) => at === fresh.at[row])?.deadline;
   const down = crash === undefined ? [] : [{ from: crash, until: window.until }];
   return {
     ...window,
-    beats: all,
+    beats: heartbeats,
     paused: truth.senderStalls,
     cut: truth.blocked,
     down,
@@ -126,6 +135,9 @@ export function pictureOf(recording: Recording, settings: Setting, window: Span)
   };
 }
 
+/**
+ * Computes the median detection time and the number of false positives for each parameter value in `grid`.
+ */
 export function curveOf(recording: Recording, detector: DetectorName, grid = KINDS[detector].grid): Curve {
   const points = grid.flatMap((value) => {
     const verdict = judge(recording, detector, paramsOf({ detector, value }));

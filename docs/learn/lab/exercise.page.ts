@@ -1,6 +1,7 @@
 /**
- * Lets readers solve an exercise in the page. It reads all that it needs from the files and the command inside
- * `<div class="exercise">`, and keeps them below as "Take it home", with the reader's answer in them.
+ * Lets the reader solve an exercise in the page. The task comes from the files and the command inside `<div
+ * class="exercise">`. Those move below the editor, under "Run it in a terminal", and follow the reader's
+ * answer.
  */
 import { ask } from './exercise/ask.ts';
 import { type Answer, type Feedback, mishap, type Tick } from './exercise/messages.ts';
@@ -9,42 +10,47 @@ import { $, later, loadScript, plan, type Recording, record, type ScenarioInput 
 const MARKS = { pass: ['✓', 'passed'], fail: ['✗', 'failed'], open: ['○', 'inconclusive'] } as const;
 
 for (const [i, exercise] of document.querySelectorAll<HTMLElement>('.exercise').entries())
-  prepare(exercise, `flatline.exercise.${location.pathname.split('/').at(-1)}.${i + 1}`);
+  setUpExercise(exercise, `flatline.exercise.${location.pathname.split('/').at(-1)}.${i + 1}`);
 
-function prepare(exercise: HTMLElement, key: string): void {
-  const { scenario, start, label, isCode, answerOf, takeHome } = taskIn(exercise);
-  const home = made('details', 'home', made('summary', '', 'Run it in a terminal'), ...exercise.childNodes);
-  const field = made(isCode ? 'textarea' : 'input', '');
-  Object.assign(field, { value: kept(key) ?? start, spellcheck: false, autocapitalize: 'off' });
+function setUpExercise(exercise: HTMLElement, storageKey: string): void {
+  const { scenario, start, label, isCode, answerOf, takeHome } = parseTask(exercise);
+  const terminalSection = createElement(
+    'details',
+    'home',
+    createElement('summary', '', 'Run it in a terminal'),
+    ...exercise.childNodes,
+  );
+  const field = createElement(isCode ? 'textarea' : 'input', '');
+  Object.assign(field, { value: loadAnswer(storageKey) ?? start, spellcheck: false, autocapitalize: 'off' });
   field.setAttribute('autocorrect', 'off');
-  const run = made('button', 'main run-it', 'Run');
-  const reset = made('button', '', 'Start again');
-  const hint = made('small', '', isCode ? 'Ctrl+Enter runs it too.' : 'Enter runs it too.');
-  const feedback = made('div', 'feedback');
+  const run = createElement('button', 'main run-it', 'Run');
+  const reset = createElement('button', '', 'Start again');
+  const hint = createElement('small', '', isCode ? 'Ctrl+Enter runs it too.' : 'Enter runs it too.');
+  const feedback = createElement('div', 'feedback');
   feedback.setAttribute('role', 'status');
-  const editor = made('label', 'editor', made('span', '', label), field);
-  exercise.append(editor, made('div', 'row', run, reset, hint), feedback, home);
+  const editor = createElement('label', 'editor', createElement('span', '', label), field);
+  exercise.append(editor, createElement('div', 'row', run, reset, hint), feedback, terminalSection);
 
-  const showOpen = (): void => {
+  const showUncheckedThresholds = (): void => {
     const limits = Object.entries(scenario?.input.thresholds ?? {});
     feedback.replaceChildren(
-      ...ticksOf(limits.map(([name, limit]) => ({ state: 'open', text: `${name} ${limit}`, more: [] }))),
+      ...renderChecks(limits.map(([name, limit]) => ({ state: 'open', text: `${name} ${limit}`, more: [] }))),
     );
   };
-  const follow = (): void => {
+  const syncAnswer = (): void => {
     if (field instanceof HTMLTextAreaElement) field.rows = field.value.split('\n').length + 1;
     takeHome(field.value);
   };
   field.addEventListener('input', () => {
-    keep(key, field.value);
+    saveAnswer(storageKey, field.value);
     feedback.classList.add('old');
-    follow();
+    syncAnswer();
   });
   reset.addEventListener('click', () => {
     field.value = start;
-    keep(key, undefined);
-    showOpen();
-    follow();
+    saveAnswer(storageKey, undefined);
+    showUncheckedThresholds();
+    syncAnswer();
   });
 
   let trials: Promise<Recording['trial'][]> | undefined;
@@ -52,7 +58,7 @@ function prepare(exercise: HTMLElement, key: string): void {
   const check = async (stop: AbortSignal): Promise<Feedback> => {
     const typed = field.value;
     const checker = String(await loadScript('checker.js', 'flatlineChecker'));
-    trials ??= scenario && trialsOf(scenario.name, scenario.input);
+    trials ??= scenario && simulateTrials(scenario.name, scenario.input);
     const question = { answer: answerOf(typed), ...(trials && { trials: await trials }) };
     return stop.aborted ? mishap('Stopped.') : ask(checker, isCode ? typed : '', question, stop);
   };
@@ -62,7 +68,7 @@ function prepare(exercise: HTMLElement, key: string): void {
     run.textContent = 'Stop';
     exercise.dataset['state'] = 'running';
     feedback.classList.remove('old');
-    feedback.replaceChildren(made('p', '', 'Checking your answer …'));
+    feedback.replaceChildren(createElement('p', '', 'Checking your answer …'));
     const {
       isSolved,
       headline,
@@ -76,10 +82,12 @@ function prepare(exercise: HTMLElement, key: string): void {
     run.textContent = 'Run';
     exercise.dataset['state'] = isSolved ? 'solved' : 'unsolved';
     feedback.replaceChildren(
-      made('p', 'headline', headline),
-      ...evidence.map(([label, text]) => made('p', 'said', made('b', '', label), ` ${text}`)),
-      ...ticksOf(ticks),
-      ...sentences.map((sentence) => made('p', 'said', sentence)),
+      createElement('p', 'headline', headline),
+      ...evidence.map(([label, text]) =>
+        createElement('p', 'said', createElement('b', '', label), ` ${text}`),
+      ),
+      ...renderChecks(ticks),
+      ...sentences.map((sentence) => createElement('p', 'said', sentence)),
     );
   };
   run.addEventListener('click', () => void runOrStop());
@@ -88,35 +96,35 @@ function prepare(exercise: HTMLElement, key: string): void {
     event.preventDefault();
     void runOrStop();
   });
-  showOpen();
-  follow();
+  showUncheckedThresholds();
+  syncAnswer();
 }
 
-interface Task {
+interface ExerciseTask {
   readonly scenario: { readonly name: string; readonly input: ScenarioInput } | undefined;
   readonly isCode: boolean;
   readonly label: string;
   readonly start: string;
   readonly answerOf: (typed: string) => Answer;
-  /** Writes an answer into the file or the command. */
+  /** Writes the reader's answer into the file or command that is shown for use in a terminal. */
   readonly takeHome: (typed: string) => void;
 }
 
-function taskIn(exercise: HTMLElement): Task {
+function parseTask(exercise: HTMLElement): ExerciseTask {
   const files = [...exercise.querySelectorAll<HTMLElement>('.file')];
-  const nameOf = (file: HTMLElement): string => file.querySelector('b')?.textContent ?? '';
+  const fileName = (file: HTMLElement): string => file.querySelector('b')?.textContent ?? '';
   const yaml = files.find(({ dataset }) => dataset['scenario']);
   const scenario = yaml && {
-    name: nameOf(yaml).replace('.yaml', ''),
+    name: fileName(yaml).replace('.yaml', ''),
     input: JSON.parse(yaml.dataset['scenario']!) as ScenarioInput,
   };
   const command = $('code', files.at(-1));
-  // whether it fails is up to the reader now
+  // Remove the trailing comment about the outcome, which depends on the reader's answer here.
   const line = command.textContent.replace(/ {2,}# .*$/, '');
   command.textContent = line;
-  const detector = files.find((file) => nameOf(file).endsWith('.ts'));
+  const detector = files.find((file) => fileName(file).endsWith('.ts'));
   if (detector) {
-    const file = nameOf(detector);
+    const file = fileName(detector);
     const code = $('code', detector);
     return {
       scenario,
@@ -127,21 +135,25 @@ function taskIn(exercise: HTMLElement): Task {
       takeHome: (typed) => code.replaceChildren(typed),
     };
   }
-  const [setting, param = '', start = ''] = /-d fixed:(\w+)=(\S+)/.exec(line)!;
-  const valueIn = (typed: string): string => typed.replace(/\s/g, '');
+  const [detectorFlag, param = '', start = ''] = /-d fixed:(\w+)=(\S+)/.exec(line)!;
+  const stripWhitespace = (typed: string): string => typed.replace(/\s/g, '');
   return {
     scenario,
     isCode: false,
     label: `Your ${param}`,
     start,
-    answerOf: (typed) => ({ param, value: valueIn(typed) }),
+    answerOf: (typed) => ({ param, value: stripWhitespace(typed) }),
     takeHome: (typed) =>
-      command.replaceChildren(line.replace(setting, () => `-d fixed:${param}=${valueIn(typed)}`)),
+      command.replaceChildren(
+        line.replace(detectorFlag, () => `-d fixed:${param}=${stripWhitespace(typed)}`),
+      ),
   };
 }
 
-/** No answer changes what happens to the heartbeats, so they are simulated once. */
-async function trialsOf(name: string, input: ScenarioInput): Promise<Recording['trial'][]> {
+/**
+ * Simulates all trials of the exercise. The answer does not affect the heartbeats, so callers can reuse them.
+ */
+async function simulateTrials(name: string, input: ScenarioInput): Promise<Recording['trial'][]> {
   const trials: Recording['trial'][] = [];
   do {
     await later();
@@ -150,50 +162,64 @@ async function trialsOf(name: string, input: ScenarioInput): Promise<Recording['
   return trials;
 }
 
-/** What failed comes first. Of a long list, what passed is folded. */
-function ticksOf(ticks: readonly Tick[]): HTMLElement[] {
-  const listOf = (some: readonly Tick[]): HTMLElement[] =>
-    some.length === 0 ? [] : [made('ul', 'ticks', ...some.map(itemOf))];
-  if (ticks.length <= 5) return listOf(ticks);
+/** Renders the list of checks. In a long list, failed checks come first and passed checks are collapsed. */
+function renderChecks(ticks: readonly Tick[]): HTMLElement[] {
+  const renderList = (items: readonly Tick[]): HTMLElement[] =>
+    items.length === 0 ? [] : [createElement('ul', 'ticks', ...items.map(renderCheck))];
+  if (ticks.length <= 5) return renderList(ticks);
   const passed = ticks.filter(({ state }) => state === 'pass');
   return [
-    ...listOf(ticks.filter(({ state }) => state !== 'pass')),
-    made('details', '', made('summary', '', `The ${passed.length} rules that passed`), ...listOf(passed)),
+    ...renderList(ticks.filter(({ state }) => state !== 'pass')),
+    createElement(
+      'details',
+      '',
+      createElement('summary', '', `The ${passed.length} rules that passed`),
+      ...renderList(passed),
+    ),
   ];
 }
 
-function itemOf({ state, text, more }: Tick): HTMLElement {
+function renderCheck({ state, text, more }: Tick): HTMLElement {
   const [sign, word] = MARKS[state];
-  const mark = made('span', 'tick-mark', sign);
+  const mark = createElement('span', 'tick-mark', sign);
   mark.setAttribute('role', 'img');
   mark.setAttribute('aria-label', word);
-  return made('li', `is-${state}`, mark, made('b', '', text), ...more.map((line) => made('small', '', line)));
+  return createElement(
+    'li',
+    `is-${state}`,
+    mark,
+    createElement('b', '', text),
+    ...more.map((line) => createElement('small', '', line)),
+  );
 }
 
-/** Texts stay texts, whatever the reader's code has thrown. */
-function made<T extends keyof HTMLElementTagNameMap>(
+/**
+ * Creates an element with children. Strings become text nodes, so errors from the reader's code cannot inject
+ * HTML.
+ */
+function createElement<T extends keyof HTMLElementTagNameMap>(
   tag: T,
   className: string,
-  ...inside: (Node | string)[]
+  ...children: (Node | string)[]
 ): HTMLElementTagNameMap[T] {
   const element = Object.assign(document.createElement(tag), className && { className });
-  element.append(...inside);
+  element.append(...children);
   return element;
 }
 
-function kept(key: string): string | undefined {
+function loadAnswer(key: string): string | undefined {
   try {
     return localStorage.getItem(key) ?? undefined;
   } catch {
-    return undefined; // the reader has forbidden it
+    return undefined; // Storage is blocked.
   }
 }
 
-function keep(key: string, typed: string | undefined): void {
+function saveAnswer(key: string, typed: string | undefined): void {
   try {
     if (typed === undefined) localStorage.removeItem(key);
     else localStorage.setItem(key, typed);
   } catch {
-    // forbidden or full: the answer lasts as long as the page
+    // Storage is blocked or full, so the answer only lasts until the page closes.
   }
 }

@@ -1,15 +1,17 @@
-/** “Is it dead?” on the front page: the reader is the failure detector. */
+/** Runs the game “Is it dead?” on the front page, in which the reader acts as the failure detector. */
 import { suspicionsFrom, WATCH, watch } from './2-failure-detection.ts';
 import { copyOnClick } from './copy.ts';
 import { deedOf, isDecided, monitor, programsDid, scoresOf, story } from './game.ts';
 import { $, isCalm, pictureIn, play } from './shared.ts';
 
-const SPEED = 2;
-const BEGIN = WATCH.from + 1000;
-/** A second press of a nervous finger must not wipe out the result, ms. */
-const GRACE = 700;
+const PLAYBACK_SPEED = 2;
+const START_MS = WATCH.from + 1000;
+/**
+ * Presses this soon after the end of a round are ignored, so that a double click does not clear the result.
+ */
+const RESTART_GRACE_MS = 700;
 
-async function game(): Promise<void> {
+async function startGame(): Promise<void> {
   const section = $('#game');
   const button = $<HTMLButtonElement>('#game .big');
   const pause = $<HTMLButtonElement>('#game .pause');
@@ -17,52 +19,53 @@ async function game(): Promise<void> {
   const rules = words.innerHTML;
   const stage = $('#game .stage');
   const paint = pictureIn(stage);
-  // the style sheet leaves room for the button, also in a low window
+  // The style sheet chooses a height that leaves room for the button even in a short window.
   const height = Math.floor(Number.parseFloat(getComputedStyle(stage).minHeight));
   let attempt = 0;
-  let watched = await watch(attempt);
+  let round = await watch(attempt);
   let presses: number[] = [];
-  let now = BEGIN;
+  let now = START_MS;
   let state: 'before' | 'running' | 'paused' | 'over' = 'before';
-  let isSeen = true;
+  let isVisible = true;
   let endedAt = 0;
-  let said = rules;
+  let currentMessage = rules;
   let stop = (): void => undefined;
 
-  const say = (html: string): void => {
-    // a screen reader repeats whatever is written
-    if (html !== said) words.innerHTML = html;
-    said = html;
+  const showMessage = (html: string): void => {
+    // Skip identical messages, because a screen reader announces every write.
+    if (html !== currentMessage) words.innerHTML = html;
+    currentMessage = html;
   };
   const draw = (): void =>
     paint((width) =>
-      state === 'over' ? story(watched, presses, width) : monitor(watched, presses, now, width, height),
+      state === 'over' ? story(round, presses, width) : monitor(round, presses, now, width, height),
     );
 
-  function comment(): void {
-    const last = suspicionsFrom(presses, watched).at(-1);
-    if (last && last.until > now) say('<b>You say that it is dead.</b> If it beats again, you were wrong …');
-    else if (last) say('<b class="bad">It was alive.</b> That was a false positive. Keep watching.');
-    else say(rules);
+  function updateMessage(): void {
+    const last = suspicionsFrom(presses, round).at(-1);
+    if (last && last.until > now)
+      showMessage('<b>You say that it is dead.</b> If it beats again, you were wrong …');
+    else if (last) showMessage('<b class="bad">It was alive.</b> That was a false positive. Keep watching.');
+    else showMessage(rules);
   }
 
-  /** Time runs only while somebody can see it. */
+  /** Starts or stops the game clock, which only runs while the game is visible. */
   function run(): void {
     stop();
-    if (state !== 'running' || !isSeen || document.hidden) return;
+    if (state !== 'running' || !isVisible || document.hidden) return;
     const from = now;
     let drawn = from;
     const frame = (at: number): void => {
       now = from + at;
-      if (isDecided(watched, presses, now)) end();
-      // who wants less motion sees a new picture twice a second, and no line that moves
-      else if (!isCalm() || now - drawn >= 500 * SPEED) {
+      if (isDecided(round, presses, now)) end();
+      // With reduced motion, redraw twice a second instead of scrolling the line.
+      else if (!isCalm() || now - drawn >= 500 * PLAYBACK_SPEED) {
         drawn = now;
-        comment();
+        updateMessage();
         draw();
       }
     };
-    stop = play(WATCH.until - from, (WATCH.until - from) / SPEED, frame, end);
+    stop = play(WATCH.until - from, (WATCH.until - from) / PLAYBACK_SPEED, frame, end);
   }
 
   function enter(next: typeof state): void {
@@ -75,8 +78,8 @@ async function game(): Promise<void> {
   }
 
   function end(): void {
-    const { you, programs } = scoresOf(watched, presses);
-    say(`<b>You ${deedOf(you)}.</b> ${programsDid(programs)}`);
+    const { you, programs } = scoresOf(round, presses);
+    showMessage(`<b>You ${deedOf(you)}.</b> ${programsDid(programs)}`);
     endedAt = performance.now();
     enter('over');
   }
@@ -84,16 +87,16 @@ async function game(): Promise<void> {
   async function press(): Promise<void> {
     if (state === 'running') {
       presses = [...presses, now];
-      if (isDecided(watched, presses, now)) end();
-      else comment();
+      if (isDecided(round, presses, now)) end();
+      else updateMessage();
       return;
     }
     if (state === 'over') {
-      if (performance.now() - endedAt < GRACE) return;
-      watched = await watch(++attempt);
+      if (performance.now() - endedAt < RESTART_GRACE_MS) return;
+      round = await watch(++attempt);
       presses = [];
-      now = BEGIN;
-      say(rules);
+      now = START_MS;
+      showMessage(rules);
     }
     enter('running');
   }
@@ -101,7 +104,7 @@ async function game(): Promise<void> {
   button.addEventListener('click', () => void press());
   pause.addEventListener('click', () => enter(state === 'paused' ? 'running' : 'paused'));
   addEventListener('keydown', (event) => {
-    if (event.key !== ' ' || event.target !== document.body || state !== 'running' || !isSeen) return;
+    if (event.key !== ' ' || event.target !== document.body || state !== 'running' || !isVisible) return;
     event.preventDefault();
     button.focus({ preventScroll: true });
     void press();
@@ -109,19 +112,19 @@ async function game(): Promise<void> {
   document.addEventListener('visibilitychange', run);
   new IntersectionObserver(
     (entries) => {
-      isSeen = entries.at(-1)!.intersectionRatio >= 0.5;
+      isVisible = entries.at(-1)!.intersectionRatio >= 0.5;
       run();
     },
     { threshold: 0.5 },
   ).observe(stage);
   copyOnClick(
     $<HTMLButtonElement>('#game .share'),
-    () => `Is it dead? I ${deedOf(scoresOf(watched, presses).you)}. You? ${location.href.split('#')[0]}`,
+    () => `Is it dead? I ${deedOf(scoresOf(round, presses).you)}. You? ${location.href.split('#')[0]}`,
   );
-  // shorter words must not move the button under a finger
+  // Fix the height of the text, so that a shorter message does not move the button under the reader's finger.
   words.style.minHeight = `${words.offsetHeight}px`;
   button.disabled = false;
   enter(isCalm() ? 'before' : 'running');
 }
 
-void game();
+void startGame();

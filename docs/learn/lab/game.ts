@@ -1,9 +1,12 @@
-/** “Is it dead?” without its page: the heart line, and how a reader did against three programs. The server is that of chapter 2. */
+/**
+ * Drawing and scoring for the game “Is it dead?”, which compares the reader with three fixed timeouts. The
+ * simulated server comes from chapter 2. This file uses no DOM.
+ */
 import { suspicionsFrom, WATCH, type Watched, watch, watchRows } from './2-failure-detection.ts';
 import { momentAxis, type Row, rows, type Span, type Stills, type Values } from './draw.ts';
 
-/** One beat: milliseconds after it arrived, and how far the line goes up. */
-const BEAT = [
+/** The shape of one ECG spike, as pairs of ms since the heartbeat's arrival and relative height. */
+const SPIKE_SHAPE = [
   [0, 0],
   [50, -0.12],
   [115, 1],
@@ -14,136 +17,157 @@ const BEAT = [
   [470, 0],
 ] as const;
 
-/** The line beats when a heartbeat arrives. It lies at `base`, and a beat is `tall`. */
+/**
+ * Draws an ECG line with a spike at each heartbeat arrival.
+ * @param base the y coordinate of the flat line
+ * @param spikeHeight the height of a spike, in pixels
+ */
 export function heartLine(
-  heard: readonly number[],
+  arrivals: readonly number[],
   { from, until }: Span,
   x: (at: number) => number,
   base: number,
-  tall: number,
+  spikeHeight: number,
 ): string {
-  const points = heard
+  const points = arrivals
     .flatMap((at, i) =>
-      BEAT.filter(([after]) => at + after < (heard[i + 1] ?? Number.POSITIVE_INFINITY)).map(
+      SPIKE_SHAPE.filter(([after]) => at + after < (arrivals[i + 1] ?? Number.POSITIVE_INFINITY)).map(
         ([after, up]) => [at + after, up] as const,
       ),
     )
     .filter(([at]) => at > from && at < until);
   const path = [[from, 0] as const, ...points, [until, 0] as const].map(
-    ([at, up]) => `${x(at).toFixed(1)} ${(base - up * tall).toFixed(1)}`,
+    ([at, up]) => `${x(at).toFixed(1)} ${(base - up * spikeHeight).toFixed(1)}`,
   );
   return `<path class="pulse" d="M${path.join('L')}"/>`;
 }
 
-const tenths = (ms: number): string => (ms / 1000).toFixed(1);
+const formatTenths = (ms: number): string => (ms / 1000).toFixed(1);
 
-/** The last seconds, as a reader sees them who does not know what happened. */
+/**
+ * Draws the live view of the game: the last few seconds of heartbeats and the reader's calls, without the
+ * server's true state.
+ */
 export function monitor(
-  watched: Watched,
+  round: Watched,
   presses: readonly number[],
   now: number,
   width: number,
   height: number,
 ): string {
-  const past = width > 700 ? 10_000 : 7000;
+  const visibleMs = width > 700 ? 10_000 : 7000;
   const tip = 0.88 * width;
   const base = 0.7 * height;
-  const x = (at: number): number => tip * (1 - (now - at) / past);
-  const claims = suspicionsFrom(presses, watched)
-    .filter(({ from }) => from > now - past)
-    .map(({ from, until }, i, all) => {
+  const x = (at: number): number => tip * (1 - (now - at) / visibleMs);
+  const claims = suspicionsFrom(presses, round)
+    .filter(({ from }) => from > now - visibleMs)
+    .map(({ from, until }, i, visible) => {
       const [kind, words] = until <= now ? ['mistake', 'it was alive'] : ['claim', 'dead?'];
-      // words of quick presses would cover one another
-      const name = i === all.length - 1 && x(from) > 50 ? words : '';
+      // Label only the latest press, because the labels of quick presses would overlap.
+      const name = i === visible.length - 1 && x(from) > 50 ? words : '';
       return `<g class="${kind}"><rect x="${x(from)}" y="26" width="${Math.max(2, x(Math.min(until, now)) - x(from))}" height="${height - 52}"/><text x="${x(from)}" y="18" text-anchor="middle">${name}</text></g>`;
     });
-  const silence = now - (watched.heard.findLast((at) => at <= now) ?? now);
+  const silence = now - (round.heard.findLast((at) => at <= now) ?? now);
   const silent =
     silence > 1400
-      ? `<text class="silence" x="${width}" y="${height - 4}" text-anchor="end">silent for ${tenths(silence)} s</text>`
+      ? `<text class="silence" x="${width}" y="${height - 4}" text-anchor="end">silent for ${formatTenths(silence)} s</text>`
       : '';
-  const line = heartLine(watched.heard, { from: now - past, until: now }, x, base, 0.54 * height);
+  const line = heartLine(round.heard, { from: now - visibleMs, until: now }, x, base, 0.54 * height);
   return `<svg viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="img" aria-label="A line that beats when a heartbeat arrives">${claims.join('')}${line}<circle class="tip" cx="${tip}" cy="${base}" r="6"/>${silent}</svg>`;
 }
 
-/** Whether the reader has said “dead” for the last time. Who says it just before the crash waits a moment for the answer. */
-export function isDecided(watched: Watched, presses: readonly number[], now: number): boolean {
-  const last = suspicionsFrom(presses, watched).at(-1);
+/**
+ * Returns whether the reader has made the final call, which ends the round. A call just before the crash
+ * becomes final 2 s after the crash.
+ */
+export function isDecided(round: Watched, presses: readonly number[], now: number): boolean {
+  const last = suspicionsFrom(presses, round).at(-1);
   if (!last) return false;
-  return last.from > watched.crash || (last.until === WATCH.until && now > watched.crash + 2000);
+  return last.from > round.crash || (last.until === WATCH.until && now > round.crash + 2000);
 }
 
 export interface GameScore {
-  /** From the crash until it was noticed, ms; undefined if it never was. */
+  /** The detection time in ms, or undefined if the crash was missed. */
   readonly took: number | undefined;
+  /** The number of false positives. */
   readonly alarms: number;
 }
 
-function scoreOf({ blocks = [] }: Row, crash: number): GameScore {
-  const noticed = blocks.findLast(
+function scoreRow({ blocks = [] }: Row, crash: number): GameScore {
+  const detection = blocks.findLast(
     ({ kind, from, until }) => kind === 'right' && (from > crash || until >= WATCH.until),
   );
   return {
-    took: noticed && noticed.from - crash,
+    took: detection && detection.from - crash,
     alarms: blocks.filter(({ kind }) => kind === 'wrong').length,
   };
 }
 
-function rowsOf(watched: Watched, presses: readonly number[]): { you: Row; programs: Row[] } {
-  // as in a run, an alarm that began during the warm-up does not count
-  const all = watchRows(watched, presses).flatMap((row) =>
+function buildPlayerRows(round: Watched, presses: readonly number[]): { you: Row; programs: Row[] } {
+  // As in a real run, a false positive that began during the warm-up does not count.
+  const scoredRows = watchRows(round, presses).flatMap((row) =>
     row.blocks ? [{ ...row, blocks: row.blocks.filter(({ from }) => from >= WATCH.from) }] : [],
   );
-  return { you: all.find(({ strong }) => strong)!, programs: all.filter(({ strong }) => !strong) };
+  return {
+    you: scoredRows.find(({ strong }) => strong)!,
+    programs: scoredRows.filter(({ strong }) => !strong),
+  };
 }
 
-/** The programs are in the order of their patience. */
+/** Scores a round for the reader (`you`) and for the fixed timeouts (`programs`, shortest timeout first). */
 export function scoresOf(
-  watched: Watched,
+  round: Watched,
   presses: readonly number[],
 ): { readonly you: GameScore; readonly programs: readonly GameScore[] } {
-  const { you, programs } = rowsOf(watched, presses);
-  return { you: scoreOf(you, watched.crash), programs: programs.map((row) => scoreOf(row, watched.crash)) };
+  const { you, programs } = buildPlayerRows(round, presses);
+  return { you: scoreRow(you, round.crash), programs: programs.map((row) => scoreRow(row, round.crash)) };
 }
 
-const times = (count: number): string => (count === 1 ? 'once' : count === 2 ? 'twice' : `${count} times`);
-const wrong = (alarms: number): string => (alarms === 0 ? 'never wrong' : `wrong ${times(alarms)}`);
+const formatTimes = (count: number): string =>
+  count === 1 ? 'once' : count === 2 ? 'twice' : `${count} times`;
+const formatTimesWrong = (alarms: number): string =>
+  alarms === 0 ? 'never wrong' : `wrong ${formatTimes(alarms)}`;
 
-/** What the reader did, after “You” or “I”. */
+/** Describes the reader's score as a phrase that follows "You" or "I", as in "missed the crash". */
 export function deedOf({ took, alarms }: GameScore): string {
-  const buried =
-    alarms === 0 ? 'never declared a live server dead' : `declared a live server dead ${times(alarms)}`;
-  if (took === undefined) return alarms === 0 ? 'missed the crash' : `missed the crash, and ${buried}`;
-  if (took === 0) return `said “dead” just before the crash, and ${buried}`;
-  return `detected the crash after ${tenths(took)}\u00a0s and ${buried}`;
+  const falsePositivesText =
+    alarms === 0 ? 'never declared a live server dead' : `declared a live server dead ${formatTimes(alarms)}`;
+  if (took === undefined)
+    return alarms === 0 ? 'missed the crash' : `missed the crash, and ${falsePositivesText}`;
+  if (took === 0) return `said “dead” just before the crash, and ${falsePositivesText}`;
+  return `detected the crash after ${formatTenths(took)}\u00a0s and ${falsePositivesText}`;
 }
 
 export function programsDid(programs: readonly GameScore[]): string {
-  const [hasty, calm] = [programs[0]!, programs.at(-1)!].map(
-    ({ took = 0, alarms }) => `took ${tenths(took)}\u00a0s and was ${wrong(alarms)}`,
-  );
-  return `The program with the shortest timeout ${hasty}. The one with the longest ${calm}.`;
+  const describe = ({ took = 0, alarms }: GameScore): string =>
+    `took ${formatTenths(took)}\u00a0s and was ${formatTimesWrong(alarms)}`;
+  const shortest = describe(programs[0]!);
+  const longest = describe(programs.at(-1)!);
+  return `The program with the shortest timeout ${shortest}. The one with the longest ${longest}.`;
 }
 
-/** What `rows` keeps free for its notes. */
-const notesIn = (width: number): number => (width > 700 ? 132 : 0);
+/** Returns the width in pixels that the timeline rows reserve for notes on the right. */
+const notesWidth = (width: number): number => (width > 700 ? 132 : 0);
 
-/** The same seconds three times. Without `presses`, nobody has played. */
-export function story(watched: Watched, presses: readonly number[] | undefined, width: number): string {
-  const { you, programs } = rowsOf(watched, presses ?? []);
+/**
+ * Renders the summary of a round as HTML: what happened, what the reader pressed, and what the timeouts
+ * decided. Without `presses`, the reader's part is left out.
+ */
+export function story(round: Watched, presses: readonly number[] | undefined, width: number): string {
+  const { you, programs } = buildPlayerRows(round, presses ?? []);
   const scored = (row: Row): Row => {
-    const { took, alarms } = scoreOf(row, watched.crash);
-    const note = `${took === undefined ? 'missed' : `${tenths(took)} s`}, ${wrong(alarms)}`;
+    const { took, alarms } = scoreRow(row, round.crash);
+    const note = `${took === undefined ? 'missed' : `${formatTenths(took)} s`}, ${formatTimesWrong(alarms)}`;
     return { ...row, name: row.name.replace(/(.*) timeout/, 'waits $1'), note };
   };
   const part = (title: string, shown: readonly Row[], above = ''): string =>
     `<div><h2>${title}</h2>${above}${rows(shown, { ...WATCH, width, label: shown.map(({ name, note }) => `${name}: ${note}`).join('. ') })}</div>`;
   const height = width > 700 ? 84 : 52;
-  const { x } = momentAxis(width - notesIn(width), WATCH, width > 700 ? 84 : 0);
-  const line = `<svg class="whole" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" aria-hidden="true">${heartLine(watched.heard, WATCH, x, 0.75 * height, 0.7 * height)}</svg>`;
-  const note = `crashed at ${tenths(watched.crash - WATCH.from)} s`;
+  const { x } = momentAxis(width - notesWidth(width), WATCH, width > 700 ? 84 : 0);
+  const line = `<svg class="whole" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" aria-hidden="true">${heartLine(round.heard, WATCH, x, 0.75 * height, 0.7 * height)}</svg>`;
+  const note = `crashed at ${formatTenths(round.crash - WATCH.from)} s`;
   return `<div class="story">${[
-    part('What happened', [{ name: 'server', states: watched.states, note }], line),
+    part('What happened', [{ name: 'server', states: round.states, note }], line),
     presses ? part('What you pressed', [scored(you)]) : '',
     part('What three programs said', programs.map(scored)),
   ].join(

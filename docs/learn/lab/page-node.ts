@@ -1,7 +1,10 @@
-/** What reading a recording needs of Node, for a page: one file in memory. The build puts it in place of Node's modules. */
+/**
+ * Browser stand-ins for the Node APIs that the trace reader uses, backed by a single in-memory file. The site
+ * build substitutes this file for `node:fs`, `node:path` and `node:zlib`.
+ */
 import { decompress } from 'fzstd';
 
-/** The part of Node's buffers that recordings use. */
+/** The subset of Node's `Buffer` that the trace reader uses. */
 class Bytes extends Uint8Array {
   equals(other: Uint8Array): boolean {
     return this.length === other.length && this.every((byte, i) => byte === other[i]);
@@ -16,22 +19,23 @@ class Bytes extends Uint8Array {
   }
 }
 
+/** A stand-in for Node's `Buffer`. The site build injects this export by name. */
 export const PageBuffer = {
   alloc: (length: number): Bytes => new Bytes(length),
   allocUnsafe: (length: number): Bytes => new Bytes(length),
-  from: (text: string): Bytes => new Bytes(Array.from(text, (letter) => letter.charCodeAt(0))),
+  from: (text: string): Bytes => new Bytes(Array.from(text, (character) => character.charCodeAt(0))),
 };
 
 let file = new Uint8Array();
 
-/** The file that is read next, whatever its name. */
+/** Sets the contents that `readSync` returns, whichever path the caller opened. */
 export function hold(bytes: Uint8Array<ArrayBuffer>): void {
   file = bytes;
 }
 
 export const openSync = (): number => 0;
 export const closeSync = (): void => undefined;
-/** A page has no folders. */
+/** Returns `path` unchanged, because a file that the reader opens in a browser has no directory. */
 export const basename = (path: string): string => path;
 export const statSync = (): { isDirectory(): boolean } => ({ isDirectory: () => false });
 
@@ -46,7 +50,7 @@ export function zstdDecompressSync(body: Uint8Array): Bytes {
   return new Bytes(buffer as ArrayBuffer, byteOffset, length);
 }
 
-const remainders = Uint32Array.from({ length: 256 }, (_, byte) => {
+const CRC_TABLE = Uint32Array.from({ length: 256 }, (_, byte) => {
   let rest = byte;
   for (let bit = 0; bit < 8; bit++) rest = rest & 1 ? (rest >>> 1) ^ 0xedb88320 : rest >>> 1;
   return rest;
@@ -54,6 +58,6 @@ const remainders = Uint32Array.from({ length: 256 }, (_, byte) => {
 
 export function crc32(bytes: Uint8Array, before = 0): number {
   let rest = ~before;
-  for (const byte of bytes) rest = remainders[(rest ^ byte) & 255]! ^ (rest >>> 8);
+  for (const byte of bytes) rest = CRC_TABLE[(rest ^ byte) & 255]! ^ (rest >>> 8);
   return ~rest >>> 0;
 }

@@ -1,15 +1,15 @@
-/** What all pages can do: search, show where the reader is, copy code, keep ticks, and print. */
+/** The script that every page loads: search, scroll tracking, copy buttons, saved progress and printing. */
 import { copyOnClick } from './copy.ts';
 import { keepPlace, keepTicks, offerPlaces } from './progress.ts';
 
 const page = document.documentElement;
-/** The folder of the site, from this page. */
+/** The relative path from this page to the root of the site. */
 const root = document
   .querySelector<HTMLLinkElement>('link[rel=stylesheet]')!
   .getAttribute('href')!
   .replace('site.css', '');
 
-// the list of sections shows where the reader is
+// Highlight the section that the reader is viewing in the table of contents.
 const links = new Map(
   [...document.querySelectorAll<HTMLAnchorElement>('.contents a')].map((link) => [
     decodeURIComponent(link.hash.slice(1)),
@@ -27,23 +27,24 @@ const spy = new IntersectionObserver(
 );
 for (const section of document.querySelectorAll('article section')) spy.observe(section);
 
-// a label names its first control, which is the output
+// A label only names its first control, which here is the <output>, so name the slider explicitly.
 for (const slider of document.querySelectorAll('label.slider'))
   slider.querySelector('input')?.setAttribute('aria-label', slider.firstElementChild?.textContent ?? '');
 
-// some shells take a comment for words
+// Strip trailing comments from copied commands, because some shells treat them as arguments.
 for (const button of document.querySelectorAll<HTMLButtonElement>('.copy'))
   copyOnClick(button, () => button.previousElementSibling?.textContent?.replace(/ {2,}# .*$/gm, '') ?? '');
 
 keepTicks();
 offerPlaces();
-// “back” shows a page as it was left
+// The back button restores a cached page without running this script again, so refresh the resume links.
 addEventListener('pageshow', ({ persisted }) => persisted && offerPlaces());
 
-// paper shows all answers
+// Expand all answers while the page is printed.
 addEventListener('beforeprint', () => {
   const closed = document.querySelectorAll<HTMLDetailsElement>('article details:not([open])');
-  const show = (isOpen: boolean): void => closed.forEach((one) => one.toggleAttribute('open', isOpen));
+  const show = (isOpen: boolean): void =>
+    closed.forEach((details) => details.toggleAttribute('open', isOpen));
   show(true);
   addEventListener('afterprint', () => show(false), { once: true });
 });
@@ -53,7 +54,7 @@ function load(name: string): void {
   document.head.append(Object.assign(document.createElement('script'), { src: root + name }));
 }
 
-// an experiment with large scripts waits until somebody wants it
+// An experiment with large scripts loads them only when the reader clicks its start button.
 for (const button of document.querySelectorAll<HTMLButtonElement>('[data-wake]'))
   button.addEventListener('click', () => {
     const lab = button.closest<HTMLElement>('.lab')!;
@@ -63,10 +64,10 @@ for (const button of document.querySelectorAll<HTMLButtonElement>('[data-wake]')
     load(button.dataset['wake']!);
   });
 
-interface Entry {
+interface SearchEntry {
   readonly path: string;
   readonly title: string;
-  /** The title of its page, if it is a part of one. */
+  /** The title of the containing page. Absent if the entry is a whole page rather than a section. */
   readonly page?: string;
   readonly words: string;
 }
@@ -74,33 +75,31 @@ interface Entry {
 const form = document.querySelector<HTMLFormElement>('.search')!;
 const input = form.querySelector('input')!;
 const list = form.querySelector('ol')!;
-let entries: readonly Entry[] | undefined;
+let entries: readonly SearchEntry[] | undefined;
 
 Object.assign(globalThis, {
-  flatlineSearch(all: readonly Entry[]) {
-    entries = all;
+  flatlineSearch(index: readonly SearchEntry[]) {
+    entries = index;
     search();
   },
 });
 
 function search(): void {
-  const wanted = input.value.toLowerCase().split(/\s+/).filter(Boolean);
-  list.hidden = wanted.length === 0 || !entries;
+  const terms = input.value.toLowerCase().split(/\s+/).filter(Boolean);
+  list.hidden = terms.length === 0 || !entries;
   if (list.hidden) return;
-  const weigh = ({ path, title, page: whole = '', words }: Entry): number => {
-    const [name, near, text] = [title, whole, words].map((one) => one.toLowerCase()) as [
-      string,
-      string,
-      string,
-    ];
+  const weigh = ({ path, title, page: pageTitle = '', words }: SearchEntry): number => {
+    const titleText = title.toLowerCase();
+    const pageText = pageTitle.toLowerCase();
+    const text = words.toLowerCase();
     let weight = 0;
-    for (const word of wanted) {
+    for (const word of terms) {
       const mentions = text.split(word, 4).length - 1;
-      const found = name.includes(word) ? 5 : Math.max(near.includes(word) ? 2 : 0, mentions);
-      if (found === 0) return 0;
-      weight += found;
+      const score = titleText.includes(word) ? 5 : Math.max(pageText.includes(word) ? 2 : 0, mentions);
+      if (score === 0) return 0;
+      weight += score;
     }
-    // a chapter explains what other pages only use
+    // Rank tutorial chapters higher, because they explain the terms that other pages only use.
     return /^learn\/\d/.test(path) ? 2 * weight : weight;
   };
   const best = entries!
@@ -110,16 +109,16 @@ function search(): void {
     .slice(0, 8);
   list.replaceChildren(
     ...(best.length > 0
-      ? best.map(({ entry }) => itemOf(entry))
+      ? best.map(({ entry }) => renderSearchResult(entry))
       : [Object.assign(document.createElement('li'), { innerHTML: '<p>Nothing found.</p>' })]),
   );
 }
 
-function itemOf({ path, title, page: whole }: Entry): HTMLElement {
+function renderSearchResult({ path, title, page: pageTitle }: SearchEntry): HTMLElement {
   const link = document.createElement('a');
   link.href = root + path;
   link.textContent = title;
-  if (whole) link.append(Object.assign(document.createElement('small'), { textContent: whole }));
+  if (pageTitle) link.append(Object.assign(document.createElement('small'), { textContent: pageTitle }));
   const item = document.createElement('li');
   item.append(link);
   return item;

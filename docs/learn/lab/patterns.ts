@@ -1,4 +1,7 @@
-/** Clusters whose nodes watch one another. They are a script that builds on shared.js, and that a page loads when somebody needs it. */
+/**
+ * Simulates clusters whose nodes monitor each other. This is the entry point of patterns.js, which builds on
+ * shared.js and is loaded on demand.
+ */
 import fixed from '../../../detectors/fixed.ts';
 import type { Candidate, Ms, PatternUse, Scenario } from '../../../harness/base/model.ts';
 import { sumBy } from '../../../harness/base/stats/arrays.ts';
@@ -15,41 +18,43 @@ export type PatternName = 'push' | 'star' | 'ring' | 'gossip' | 'swim';
 export interface Message {
   readonly from: number;
   readonly to: number;
-  /** Such as `heartbeat` or `ping`. */
+  /** The message type, such as `heartbeat` or `ping`. */
   readonly kind: string;
   readonly sentAt: Ms;
-  /** undefined if it was lost. */
+  /** The arrival time, or undefined if the message was lost. */
   readonly at: Ms | undefined;
 }
 
-/** What happened in a cluster, from the moment of the fault. */
+/** The messages and suspicions of a simulated cluster. Times are in ms relative to the fault. */
 export interface Film {
   readonly nodes: number;
   readonly messages: readonly Message[];
-  /** When one node suspects another. */
+  /** The periods in which node `by` suspects node `of`. */
   readonly suspicions: readonly {
     readonly by: number;
     readonly of: number;
     readonly from: Ms;
     readonly until: Ms;
   }[];
-  /** Bytes a second that a node sends, on average. */
+  /** The mean traffic that one node sends, in bytes per second. */
   readonly bytes: number;
 }
 
-/** Before the fault, so that all nodes have heard of one another. */
-const CALM = 20_000;
-const FILM = 30_000;
-/** Films have the messages of so long before the fault. */
-const BEFORE = 6000;
-
-/** How long detectors wait: a rumour needs longer than a heartbeat. */
-const TIMEOUTS: Readonly<Partial<Record<PatternName, Ms>>> = { gossip: 12_000 };
-const TIMEOUT = 5000;
+/** The healthy period before the fault, which lets all nodes learn about each other. */
+const HEALTHY_MS = 20_000;
+const AFTER_FAULT_MS = 30_000;
+/** Messages sent up to this long before the fault are kept for the animation. */
+const LEAD_IN_MS = 6000;
 
 /**
- * @param crashed its number, from 0
- * @param apart the nodes that a partition separates from the others
+ * Timeouts that differ from the default. Gossip needs longer, because a heartbeat spreads over several hops.
+ */
+const TIMEOUT_OVERRIDES: Readonly<Partial<Record<PatternName, Ms>>> = { gossip: 12_000 };
+const DEFAULT_TIMEOUT_MS = 5000;
+
+/**
+ * Simulates a cluster that runs a protocol and suffers one fault.
+ * @param fault either the zero-based index of the node that crashes, or the nodes that a partition isolates
  */
 export async function film(
   name: PatternName,
@@ -59,20 +64,20 @@ export async function film(
   const ids = Array.from({ length: nodes }, (_, i) => `n${i + 1}`);
   const faults =
     'crashed' in fault
-      ? [{ fault: 'crash', node: ids[fault.crashed]!, at: `${CALM}ms`, exact: true }]
+      ? [{ fault: 'crash', node: ids[fault.crashed]!, at: `${HEALTHY_MS}ms`, exact: true }]
       : [
           {
             fault: 'partition',
             from: ids.filter((_, i) => fault.apart.includes(i)),
             to: ids.filter((_, i) => !fault.apart.includes(i)),
             ways: 'both',
-            at: `${CALM}ms`,
+            at: `${HEALTHY_MS}ms`,
           },
         ];
   const input = {
     topology: { shape: 'all-to-all', nodes },
     heartbeat: { interval: '1s' },
-    duration: `${CALM + FILM}ms`,
+    duration: `${HEALTHY_MS + AFTER_FAULT_MS}ms`,
     warmup: '1s',
     background: [{ fault: 'latency', delay: '100ms', jitter: '80ms', from: 'all', to: 'all' }],
     faults,
@@ -89,36 +94,36 @@ export async function film(
   const { planOf, problems } = planTrials(scenario, 42, () => undefined, {}, [use]);
   if (problems.length > 0) throw new Error(problems.map(({ message }) => message).join('\n'));
   const plan = planOf(0);
-  const began = CALM + 1000;
+  const faultAt = HEALTHY_MS + 1000;
   const messages: Message[] = [];
   const trial = await simulatePattern(plan, pattern, use.params, {
     stopped: () => false,
     reached: () => undefined,
     message: ({ from, to, kind, sentAt, at }) => {
-      if (sentAt >= began - BEFORE)
+      if (sentAt >= faultAt - LEAD_IN_MS)
         messages.push({
           from,
           to,
           kind,
-          sentAt: sentAt - began,
-          at: at === undefined ? undefined : at - began,
+          sentAt: sentAt - faultAt,
+          at: at === undefined ? undefined : at - faultAt,
         });
     },
   });
-  const params = fixed.params.parse({ timeout: `${TIMEOUTS[name] ?? TIMEOUT}ms` });
+  const params = fixed.params.parse({ timeout: `${TIMEOUT_OVERRIDES[name] ?? DEFAULT_TIMEOUT_MS}ms` });
   const candidate = { label: name, detector: 'fixed', params, pattern: use } as Candidate;
   const source = opinionsOf(candidate, fixed as never, 0);
-  const numberOf = new Map(ids.map((id, i) => [id, i]));
+  const indexById = new Map(ids.map((id, i) => [id, i]));
   const suspicions = pairsOf(trial).flatMap(({ observation, fresh }) => {
     const { from, to } = observation.link;
     const changes = source.opinionsIn(trial, observation, fresh);
     return opinionTimeline(changes, trial.end.end, source.counts)
-      .spans('suspect', began, trial.end.end)
+      .spans('suspect', faultAt, trial.end.end)
       .map((span) => ({
-        by: numberOf.get(to)!,
-        of: numberOf.get(from)!,
-        from: span.from - began,
-        until: span.until - began,
+        by: indexById.get(to)!,
+        of: indexById.get(from)!,
+        from: span.from - faultAt,
+        until: span.until - faultAt,
       }));
   });
   const sent = sumBy(Object.values(trial.traffic), ({ bytes }) => bytes);

@@ -1,4 +1,7 @@
-/** The playground without its page: what the reader can set, the scenario that it means, and the command that repeats it. */
+/**
+ * The playground's model: the values that the reader can set, the scenario they describe, and the command
+ * that reproduces it. This file uses no DOM.
+ */
 
 import { formatDurationExact } from '../../../harness/base/util/format-time.ts';
 import { firstPhase, plan, type Recording, record, type ScenarioInput } from '../../../harness/run/lab.ts';
@@ -6,15 +9,15 @@ import { KINDS, pictureOf, type Setting } from './detectors.ts';
 import { type Span, type Stills, timeline } from './draw.ts';
 
 export interface Settings extends Setting {
-  /** Heartbeats arrive up to this much earlier or later, ms. */
+  /** The largest deviation of a heartbeat's latency from the mean, in ms. */
   readonly jitter: number;
-  /** Share of lost heartbeats, per cent. */
+  /** The percentage of heartbeats that are lost. */
   readonly loss: number;
-  /** Length of pauses, ms. */
+  /** The length of each process pause in ms, or 0 for no pauses. */
   readonly pause: number;
-  /** Length of network outages, ms. */
+  /** The length of each partition in ms, or 0 for no partitions. */
   readonly cut: number;
-  /** When the server crashes, ms after the start of the picture; NaN: never. */
+  /** The time of the crash in ms from the start of the timeline, or NaN if the server does not crash. */
   readonly crash: number;
 }
 
@@ -33,13 +36,13 @@ export const START: Settings = {
   crash: 21_500,
 };
 
-const PAUSED = 5000;
-const CUT = 12_000;
+const PAUSE_AT_MS = 5000;
+const PARTITION_AT_MS = 12_000;
 
-/** The scenario as `flatline run` takes it. */
+/** Builds the scenario for the playground's controls, in the form that `flatline run` accepts. */
 export function scenarioOf({ jitter, loss, pause, cut, crash }: Settings): ScenarioInput {
   const node = 'n1';
-  const alive = Number.isNaN(crash) ? Number.POSITIVE_INFINITY : crash;
+  const crashAt = Number.isNaN(crash) ? Number.POSITIVE_INFINITY : crash;
   return {
     topology: { shape: 'star', senders: 1 },
     heartbeat: { interval: formatDurationExact(INTERVAL) },
@@ -57,12 +60,12 @@ export function scenarioOf({ jitter, loss, pause, cut, crash }: Settings): Scena
         name: 'picture',
         for: formatDurationExact(LENGTH),
         faults: [
-          ...(pause > 0 && PAUSED + pause < alive
+          ...(pause > 0 && PAUSE_AT_MS + pause < crashAt
             ? [
                 {
                   fault: 'pause' as const,
                   node,
-                  at: formatDurationExact(PAUSED),
+                  at: formatDurationExact(PAUSE_AT_MS),
                   for: formatDurationExact(pause),
                 },
               ]
@@ -72,12 +75,12 @@ export function scenarioOf({ jitter, loss, pause, cut, crash }: Settings): Scena
                 {
                   fault: 'partition' as const,
                   from: node,
-                  at: formatDurationExact(CUT),
+                  at: formatDurationExact(PARTITION_AT_MS),
                   for: formatDurationExact(cut),
                 },
               ]
             : []),
-          ...(alive < Number.POSITIVE_INFINITY
+          ...(crashAt < Number.POSITIVE_INFINITY
             ? [{ fault: 'crash' as const, node, at: formatDurationExact(crash), exact: true }]
             : []),
         ],
@@ -110,22 +113,23 @@ export function scenarioOf({ jitter, loss, pause, cut, crash }: Settings): Scena
   } as ScenarioInput;
 }
 
-/** The scenario as a file. */
-export function yamlOf(value: ScenarioInput): string {
-  const flow = (one: unknown): string => {
-    if (Array.isArray(one)) return `[${one.map(flow).join(', ')}]`;
-    if (typeof one === 'object' && one !== null)
-      return `{ ${Object.entries(one)
-        .map(([key, inner]) => `${key}: ${flow(inner)}`)
+/** Serializes a scenario as a YAML file that the reader can copy. */
+export function yamlOf(scenario: ScenarioInput): string {
+  const toFlowStyle = (value: unknown): string => {
+    if (Array.isArray(value)) return `[${value.map(toFlowStyle).join(', ')}]`;
+    if (typeof value === 'object' && value !== null)
+      return `{ ${Object.entries(value)
+        .map(([key, inner]) => `${key}: ${toFlowStyle(inner)}`)
         .join(', ')} }`;
-    return String(one);
+    return String(value);
   };
   const list = (items: readonly unknown[], indent: string): string =>
-    items.map((one) => `\n${indent}- ${flow(one)}`).join('');
-  return `${Object.entries(value)
-    .map(([key, one]) => {
-      if (key !== 'phases') return Array.isArray(one) ? `${key}:${list(one, '  ')}` : `${key}: ${flow(one)}`;
-      const phases = one as readonly { name: string; for: string; faults: readonly unknown[] }[];
+    items.map((item) => `\n${indent}- ${toFlowStyle(item)}`).join('');
+  return `${Object.entries(scenario)
+    .map(([key, value]) => {
+      if (key !== 'phases')
+        return Array.isArray(value) ? `${key}:${list(value, '  ')}` : `${key}: ${toFlowStyle(value)}`;
+      const phases = value as readonly { name: string; for: string; faults: readonly unknown[] }[];
       return `phases:${phases
         .map(
           ({ name, for: length, faults }) =>
@@ -141,17 +145,18 @@ export const commandOf = ({ detector, value }: Settings): string =>
 
 export const NAME = 'playground';
 
-/** The picture, which takes a millisecond. */
+/** Simulates only the first phase, which the timeline shows. That takes about a millisecond. */
 export const recordPicture = (settings: Settings): Promise<Recording> =>
   record(firstPhase(plan(NAME, scenarioOf(settings))));
-/** Everything. */
+/** Simulates all phases, including the repeated crashes and the hour that counts false positives. */
 export const recordAll = (settings: Settings): Promise<Recording> => record(plan(NAME, scenarioOf(settings)));
 
+/** The playground's static picture. The site build looks this export up by name. */
 export const playgroundStills: Stills = {
   async playground(width) {
-    const picture = pictureOf(await recordPicture(START), START, WINDOW);
+    const timelineData = pictureOf(await recordPicture(START), START, WINDOW);
     return timeline({
-      ...picture,
+      ...timelineData,
       width,
       label: 'Heartbeats, a pause, a crash, and what the observer thinks',
     });

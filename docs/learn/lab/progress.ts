@@ -1,33 +1,41 @@
-/** What a reader has ticked, and where they were in each chapter. It stays on their device; without storage, pages just forget. */
+/**
+ * Saves the reader's ticked checkboxes and position in each chapter in localStorage. If storage is
+ * unavailable, pages work but forget the progress.
+ */
 
 import { currentWording } from './reworded-ticks.ts';
 
-const DONE = 'flatline.done';
-const PLACE = 'flatline.place.';
+const DONE_KEY = 'flatline.done';
+const POSITION_KEY_PREFIX = 'flatline.place.';
 
-function stored(key: string): string {
+function readStorage(key: string): string {
   try {
     return localStorage.getItem(key) ?? '';
   } catch {
-    return ''; // the reader has forbidden it
+    return ''; // Storage is blocked.
   }
 }
 
-function store(key: string, text: string): void {
+function writeStorage(key: string, text: string): void {
   try {
     localStorage.setItem(key, text);
   } catch {
-    // forbidden, or full
+    // Storage is blocked or full, so the progress is not saved.
   }
 }
 
-const all = <E extends HTMLElement>(selector: string): E[] => [...document.querySelectorAll<E>(selector)];
-const ticked = (): Set<string> => new Set(stored(DONE).split('\n').filter(Boolean).map(currentWording));
+const queryAll = <E extends HTMLElement>(selector: string): E[] => [
+  ...document.querySelectorAll<E>(selector),
+];
+const readTickedSentences = (): Set<string> =>
+  new Set(readStorage(DONE_KEY).split('\n').filter(Boolean).map(currentWording));
 
-/** Cards and steps of chapters have the sentences of their ticks. */
-function showTicks(): void {
-  const done = ticked();
-  for (const chapter of all('[data-ticks]')) {
+/**
+ * Updates the progress shown on chapter cards and steps, whose `data-ticks` lists the chapter's checklist.
+ */
+function showProgress(): void {
+  const done = readTickedSentences();
+  for (const chapter of queryAll('[data-ticks]')) {
     const ticks = chapter.dataset['ticks']!.split('|');
     const count = ticks.filter((sentence) => done.has(sentence)).length;
     chapter.classList.toggle('finished', count === ticks.length);
@@ -37,28 +45,29 @@ function showTicks(): void {
   }
 }
 
+/** Restores the checklist's checkboxes from storage, and saves every change. */
 export function keepTicks(): void {
-  for (const box of all<HTMLInputElement>('.task input')) {
-    // the same sentence is the same tick, in a chapter and in the checklist
-    const what = box.closest('label')?.textContent?.trim() ?? '';
+  for (const box of queryAll<HTMLInputElement>('.task input')) {
+    // A checkbox is identified by its sentence, so a chapter and the overall checklist share its state.
+    const sentence = box.closest('label')?.textContent?.trim() ?? '';
     box.disabled = false;
-    box.checked = ticked().has(what);
+    box.checked = readTickedSentences().has(sentence);
     box.addEventListener('change', () => {
-      const done = ticked();
-      if (box.checked) done.add(what);
-      else done.delete(what);
-      store(DONE, [...done].join('\n'));
-      showTicks();
+      const done = readTickedSentences();
+      if (box.checked) done.add(sentence);
+      else done.delete(sentence);
+      writeStorage(DONE_KEY, [...done].join('\n'));
+      showProgress();
     });
   }
-  showTicks();
-  addEventListener('pageshow', showTicks);
+  showProgress();
+  addEventListener('pageshow', showProgress);
 }
 
-/** Shows the links that lead back to where the reader was. */
+/** Shows a "Continue at …" link for each chapter in which the reader has a saved position. */
 export function offerPlaces(): void {
-  for (const link of all<HTMLAnchorElement>('a[data-resume]')) {
-    const [id, title] = stored(PLACE + link.dataset['resume']).split('\n');
+  for (const link of queryAll<HTMLAnchorElement>('a[data-resume]')) {
+    const [id, title] = readStorage(POSITION_KEY_PREFIX + link.dataset['resume']).split('\n');
     if (!id || !title) continue;
     link.hash = id;
     link.textContent = `Continue at “${title}”`;
@@ -66,10 +75,13 @@ export function offerPlaces(): void {
   }
 }
 
-/** The first section is no place to come back to: everybody passes it, also on the way to where they were. */
+/**
+ * Saves `section` as the reader's position in this chapter. The first section is never saved, because the
+ * reader also passes it on the way back to the saved position.
+ */
 export function keepPlace(section: Element): void {
   const chapter = document.querySelector<HTMLElement>('.chapters [data-resume]')?.dataset['resume'];
   const heading = section.firstElementChild;
   if (chapter && heading && section.previousElementSibling?.matches('section'))
-    store(PLACE + chapter, `${heading.id}\n${heading.textContent}`);
+    writeStorage(POSITION_KEY_PREFIX + chapter, `${heading.id}\n${heading.textContent}`);
 }

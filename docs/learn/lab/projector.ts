@@ -1,35 +1,43 @@
-/** Plays the films of an experiment. They wait while nobody sees them, and readers who ask for less motion get the end. */
+/**
+ * Plays the animations of an experiment. Playback waits while the experiment is off screen, and readers who
+ * prefer reduced motion see only the final frame.
+ */
 import type { Span } from './draw.ts';
 import { $, isCalm } from './ui.ts';
 
-/** A stretch of time to show. */
+/** An animation over a span of simulated time. */
 export interface Reel extends Span {
-  /** 2 is twice as fast as life. */
+  /** The playback speed: 2 is twice as fast as real time. */
   readonly speed: number;
-  /** Begins again at its end, and is never done. */
+  /** Whether the animation restarts at its end. A looping animation does not finish by itself. */
   readonly loops?: boolean;
-  /** Shows a moment. `before` is the moment of the last frame, or the same one after a jump. */
+  /**
+   * Draws the frame at time `at`. `before` is the time of the previous frame, or equals `at` after a jump.
+   */
   draw(at: number, before: number): void;
   done?(): void;
 }
 
 export interface Projector {
-  /** Replaces the film that runs. */
+  /** Starts an animation, replacing the current one. */
   play(reel: Reel): void;
-  /** Jumps to a moment, and stays there. */
+  /** Jumps to time `at` and pauses there. */
   seek(at: number): void;
 }
 
-/** After a longer wait for a frame, the film goes on where it was. */
-const LONGEST_FRAME = 250;
+/** Limits the time step of one frame, so that the animation does not skip ahead after the browser stalls. */
+const MAX_FRAME_STEP_MS = 250;
 
-/** The experiment needs a button of the class `pause`. It also plays a finished film again. */
+/**
+ * Creates the player for the experiment with this element ID. The experiment must contain a `.pause` button,
+ * which also replays a finished animation.
+ */
 export function projectorOf(id: string): Projector {
   const button = $<HTMLButtonElement>(`#${id} .pause`);
   let reel: Reel | undefined;
   let at = 0;
   let isPaused = false;
-  let isSeen = false;
+  let isVisible = false;
   let request = 0;
 
   const isOver = (): boolean => reel !== undefined && at >= reel.until;
@@ -39,24 +47,27 @@ export function projectorOf(id: string): Projector {
     shown.draw(at, before);
     if (isOver()) shown.done?.();
   };
-  /** @param last when the last frame was drawn */
+  /**
+   * Updates the button and schedules the next frame.
+   * @param last the timestamp of the previous frame
+   */
   const run = (last?: number): void => {
     cancelAnimationFrame(request);
     const label = isOver() ? 'Replay' : isPaused ? 'Play' : 'Pause';
     if (button.textContent !== label) button.textContent = label;
-    if (!reel || isOver() || isPaused || !isSeen) return;
+    if (!reel || isOver() || isPaused || !isVisible) return;
     request = requestAnimationFrame((now) => {
       const shown = reel!;
-      const next = at + Math.min(now - (last ?? now), LONGEST_FRAME) * shown.speed;
+      const next = at + Math.min(now - (last ?? now), MAX_FRAME_STEP_MS) * shown.speed;
       if (next < shown.until) show(next, at);
       else show(shown.loops ? shown.from : shown.until);
-      // its end may have started another film
+      // The `done` callback may have started another animation, which has its own frame loop.
       if (reel === shown) run(now);
     });
   };
 
   new IntersectionObserver((entries) => {
-    isSeen = entries.at(-1)!.isIntersecting;
+    isVisible = entries.at(-1)!.isIntersecting;
     run();
   }).observe($(`#${id}`));
   button.addEventListener('click', () => {

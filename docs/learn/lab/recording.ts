@@ -1,4 +1,7 @@
-/** Recordings of readers, which never leave their page. A script of its own, loaded when somebody opens one. */
+/**
+ * Reads and scores a reader's trace file in the browser, without uploading it. This is the entry point of
+ * recording.js, which is loaded when the reader opens a file.
+ */
 import { detectors } from '../../../detectors/index.ts';
 import type { DetectorDefinition } from '../../../harness/base/detector.ts';
 import type { Link, Ms } from '../../../harness/base/model.ts';
@@ -7,7 +10,7 @@ import { readTrace } from '../../../harness/trace/read.ts';
 import type { Span } from '../../../harness/trace/timeline.ts';
 import { hold } from './page-node.ts';
 
-/** The sender that was silent for longest, and the moment at which it was. */
+/** The link with the longest gap in a reader's trace. `silence` is that gap. */
 export interface OwnRecording {
   readonly link: Link;
   readonly interval: Ms;
@@ -17,29 +20,30 @@ export interface OwnRecording {
   readonly senders: number;
 }
 
+/** Parses a trace file and returns the link with the longest gap. Throws if no link has three heartbeats. */
 export function readRecording(name: string, bytes: Uint8Array<ArrayBuffer>): OwnRecording {
   hold(bytes);
   const { about, trials } = readTrace(name);
-  const heard = trials
+  const usable = trials
     .flatMap(({ observations }) => observations)
     .map((observation) => ({ ...observation, fresh: dropStale(observation) }))
     .filter(({ fresh }) => fresh.at.length > 2);
-  const all = heard.map(({ link, fresh, until }) => {
+  const links = usable.map(({ link, fresh, until }) => {
     const { at } = fresh;
     let longest = 1;
     for (let i = 2; i < at.length; i++)
       if (at[i]! - at[i - 1]! > at[longest]! - at[longest - 1]!) longest = i;
     return { link, fresh, until, silence: { from: at[longest - 1]!, until: at[longest]! } };
   });
-  const [worst] = all.sort((a, b) => b.silence.until - b.silence.from - (a.silence.until - a.silence.from));
+  const [worst] = links.sort((a, b) => b.silence.until - b.silence.from - (a.silence.until - a.silence.from));
   if (!worst) throw new Error('no sender in the trace has at least three heartbeats');
-  return { ...worst, interval: about.interval, senders: all.length };
+  return { ...worst, interval: about.interval, senders: links.length };
 }
 
 export interface OwnVerdict {
-  /** Suspicions of a sender that came back. */
+  /** The false positives: suspicions that a later heartbeat ended. */
   readonly alarms: readonly Span[];
-  /** How long a crash goes unnoticed, on average over all moments at which it can happen. */
+  /** The mean detection time, averaged over all times at which a crash could happen. */
   readonly noticed: Ms;
 }
 
@@ -54,8 +58,8 @@ export function judgeRecording(
   const { at, seq, sentAt } = fresh;
   const last = at.at(-1)!;
   const alarms = suspicionsOf(link, fresh, create, until).filter((span) => span.until <= last);
-  const judged = create();
-  let patience = 0;
-  for (let i = 0; i < at.length; i++) patience += judged.heartbeat(at[i]!, seq[i]!, sentAt[i]!) - at[i]!;
-  return { alarms, noticed: patience / at.length - interval / 2 };
+  const instance = create();
+  let timeoutSum = 0;
+  for (let i = 0; i < at.length; i++) timeoutSum += instance.heartbeat(at[i]!, seq[i]!, sentAt[i]!) - at[i]!;
+  return { alarms, noticed: timeoutSum / at.length - interval / 2 };
 }

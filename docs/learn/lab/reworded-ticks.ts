@@ -1,4 +1,7 @@
-/** A tick is stored as its sentence, so ticks from earlier versions of the chapters need their current wording. */
+/**
+ * Migrates saved checklist progress. A ticked checkbox is stored as its sentence, so sentences from earlier
+ * versions of the chapters must be mapped to their current wording.
+ */
 
 const REWORDED: readonly (readonly [before: string, after: string])[] = [
   ['keeps its timetable', 'stays on schedule'],

@@ -1,4 +1,6 @@
-/** What all pages share. It is one script, so a reader loads it once. */
+/**
+ * The entry point of shared.js. The code that pages have in common is one script, so browsers load it once.
+ */
 export { formatMeasuredSecondsNoBreak } from '../../../harness/base/util/format-time.ts';
 export * from '../../../harness/run/lab.ts';
 export * from './detectors.ts';

@@ -1,8 +1,11 @@
-/** Sound, for those who ask for it. */
+/** Optional sound for the experiments. */
 
 let audio: AudioContext | undefined;
 
-/** One heartbeat. @param pitch in hertz */
+/**
+ * Plays the short beep of one heartbeat.
+ * @param pitch the frequency in Hz
+ */
 export function beep(pitch = 880): void {
   audio ??= new AudioContext();
   const tone = audio.createOscillator();

@@ -1,4 +1,6 @@
-/** The standings: choose a network, a speed, a detector and a system. */
+/**
+ * Connects the standings page to its controls, which select a network, detection time, detector and system.
+ */
 
 import { formatDurationCoarseNoBreak } from '../../../harness/base/util/format-time.ts';
 import { nounForCount, pluralize } from '../../../harness/base/util/text.ts';
@@ -21,32 +23,32 @@ const { limits, days } = board.data;
 
 interface State {
   network: string;
-  /** Index of the time. */
+  /** The index of the selected detection-time limit in `limits`. */
   limit: number;
   own: string;
   system?: string | undefined;
 }
 
 const state: State = JSON.parse($('#desk').dataset['start']!) as State;
-/** Whose command is shown. */
+/** Whether the details and the command describe the selected detector (`own`) or the selected system. */
 let shown: 'own' | 'system' = 'own';
 let width = 0;
 let stairsWidth = 0;
 
-// the address has what the reader chose
+// Restore the reader's selection from the URL fragment.
 const address = new URLSearchParams(location.hash.slice(1));
-const chosen = (name: string, known: readonly string[]): string | undefined => {
+const readUrlChoice = (name: string, allowed: readonly string[]): string | undefined => {
   const value = address.get(name);
-  return value !== null && known.includes(value) ? value : undefined;
+  return value !== null && allowed.includes(value) ? value : undefined;
 };
-state.network = chosen('network', board.networks) ?? state.network;
-state.own = chosen('detector', board.detectors) ?? state.own;
-state.system = chosen('system', board.systems);
+state.network = readUrlChoice('network', board.networks) ?? state.network;
+state.own = readUrlChoice('detector', board.detectors) ?? state.own;
+state.system = readUrlChoice('system', board.systems);
 const within = limits.indexOf(Number(address.get('within')));
 if (within >= 0) state.limit = within;
 if (state.system) shown = 'system';
 
-interface Said {
+interface SelectionDetails {
   readonly title: string;
   readonly point: Shown;
   readonly days: number;
@@ -54,7 +56,7 @@ interface Said {
   readonly commands: readonly string[];
 }
 
-function said(): Said | undefined {
+function describeSelection(): SelectionDetails | undefined {
   const { network, own, system } = state;
   if (shown === 'system' && system !== undefined) {
     const [point] = board.points(network, system);
@@ -75,9 +77,9 @@ function said(): Said | undefined {
   const result = board.result(network, own);
   const point = board.within(network, own, limits[state.limit]!) ?? board.points(network, own)[0];
   if (!result || !point) return undefined;
-  const written = point.settings.replaceAll(',', ', ').replaceAll('=', ' = ');
+  const paramsText = point.settings.replaceAll(',', ', ').replaceAll('=', ' = ');
   return {
-    title: `${titles[own] ?? own}: ${written}`,
+    title: `${titles[own] ?? own}: ${paramsText}`,
     point,
     days,
     more: '',
@@ -85,15 +87,15 @@ function said(): Said | undefined {
   };
 }
 
-function sentence({ point, days: length, more }: Said): string {
+function formatMeasurement({ point, days: length, more }: SelectionDetails): string {
   const { count, perDay, low, high, p50, p99 } = point;
   const alarms = `${count.toLocaleString('en')} ${nounForCount(count, 'false positive')} in ${pluralize(length, 'day')}`;
   const range = `95% CI ${amount(low)} to ${Number.isFinite(high) ? amount(high) : '∞'}`;
   return `${alarms}: ${amount(perDay)} per day (${range}). Detection time: p50 ${formatDurationCoarseNoBreak(p50)}, p99 ${formatDurationCoarseNoBreak(p99)}. ${more}`;
 }
 
-/** Replaces a table, and keeps the focus on the same button. */
-function replace(selector: string, html: string): void {
+/** Replaces an element's HTML, and moves the keyboard focus to the new copy of the focused button. */
+function replaceKeepingFocus(selector: string, html: string): void {
   const element = $(selector);
   const focused = document.activeElement as HTMLElement | null;
   const [entry] = focused && element.contains(focused) ? Object.entries(focused.dataset) : [];
@@ -124,15 +126,15 @@ function show(): void {
   $('#stats').innerHTML = stats(board, network, limit);
   drawChart();
   drawStairs();
-  replace('#matrix', matrix(board, seconds, network, own));
-  replace('#systems', systemsTable(board, network, system));
+  replaceKeepingFocus('#matrix', matrix(board, seconds, network, own));
+  replaceKeepingFocus('#systems', systemsTable(board, network, system));
   $('#panels').innerHTML = panels(board, own);
   for (const select of document.querySelectorAll<HTMLSelectElement>('select.own')) select.value = own;
   $<HTMLSelectElement>('#system').value = system ?? '';
-  const found = said();
-  $('#point').textContent = found?.title ?? '';
-  $('#point-text').textContent = found ? sentence(found) : 'It was not measured.';
-  $('#command').textContent = found?.commands.join('\n') ?? '';
+  const details = describeSelection();
+  $('#point').textContent = details?.title ?? '';
+  $('#point-text').textContent = details ? formatMeasurement(details) : 'It was not measured.';
+  $('#command').textContent = details?.commands.join('\n') ?? '';
   const parts = { network, within: String(seconds), detector: own, ...(system && { system }) };
   history.replaceState(null, '', `#${new URLSearchParams(parts).toString()}`);
 }
@@ -145,7 +147,7 @@ function choose(change: Partial<State>, which = shown): void {
 
 document.addEventListener('click', ({ target }) => {
   const element = target as Element;
-  // a number belongs to the network above it, and to the name before it
+  // A click on a table cell selects both the network of its column and the detector or system of its row.
   const network = element.closest<HTMLElement>('td[data-n]')?.dataset['n'];
   const button = network
     ? element.closest('tr')?.querySelector<HTMLElement>('th button')
@@ -157,8 +159,8 @@ document.addEventListener('click', ({ target }) => {
   else if (system)
     choose({ ...here, system: system === state.system && !network ? undefined : system }, 'system');
   else if (suite) {
-    for (const one of document.querySelectorAll('[data-suite]'))
-      one.setAttribute('aria-pressed', String(one === button));
+    for (const suiteButton of document.querySelectorAll('[data-suite]'))
+      suiteButton.setAttribute('aria-pressed', String(suiteButton === button));
     $('#suite-command').textContent = suiteCommand(suite);
   }
 });
@@ -167,18 +169,18 @@ $('#limit').addEventListener('input', ({ target }) =>
 );
 for (const select of document.querySelectorAll<HTMLSelectElement>('select.own'))
   select.addEventListener('change', () => choose({ own: select.value }, 'own'));
-const marked = $<HTMLSelectElement>('#system');
-marked.addEventListener('change', () =>
-  choose({ system: marked.value || undefined }, marked.value ? 'system' : 'own'),
+const systemSelect = $<HTMLSelectElement>('#system');
+systemSelect.addEventListener('change', () =>
+  choose({ system: systemSelect.value || undefined }, systemSelect.value ? 'system' : 'own'),
 );
 copyOnClick($<HTMLButtonElement>('#copy'), () => $('#command').textContent!);
-onWidth($('#chart'), (now) => {
-  width = now;
-  $('#chart').style.minHeight = `${chartHeight(now)}px`;
+onWidth($('#chart'), (newWidth) => {
+  width = newWidth;
+  $('#chart').style.minHeight = `${chartHeight(newWidth)}px`;
   drawChart();
 });
-onWidth($('#stairs'), (now) => {
-  stairsWidth = now;
+onWidth($('#stairs'), (newWidth) => {
+  stairsWidth = newWidth;
   drawStairs();
 });
 show();

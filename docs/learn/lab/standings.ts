@@ -1,4 +1,7 @@
-/** The page of standings, as it is without JavaScript. */
+/**
+ * Static pictures and computed values that the site build inserts into the standings page, so that the page
+ * works without JavaScript.
+ */
 import { readFileSync } from 'node:fs';
 import { sumBy } from '../../../harness/base/stats/arrays.ts';
 import {
@@ -22,7 +25,7 @@ export const standings = JSON.parse(
 ) as Standings;
 const board = new Board(standings);
 
-/** A detector of your own. */
+/** The source of the example detector that the page shows as a starting point for the reader's own. */
 export const EXAMPLE = `import { defineDetector } from 'flatline';
 
 /** Waits longer than the longest of the last gaps. */
@@ -42,7 +45,7 @@ export default defineDetector({
   },
 });`;
 
-/** What the page shows first. */
+/** The page's initial selection. */
 const start = { network: 'bursts', limit: 3, own: PUBLISHED };
 const firstOfSuite = standings.suite.settings[0]!.spec;
 const choice = { ...start, seconds: standings.limits[start.limit]! };
@@ -52,7 +55,7 @@ export const stills = {
   stairs: async (width: number): Promise<string> => stairs(board, Math.min(width, 772), start.network),
 };
 
-const options = (names: readonly string[], title: (name: string) => string, chosen?: string): string =>
+const renderOptions = (names: readonly string[], title: (name: string) => string, chosen?: string): string =>
   names
     .map(
       (name) =>
@@ -66,7 +69,7 @@ const day = new Date(standings.date).toLocaleDateString('en-GB', {
   timeZone: 'UTC',
 });
 
-const text: Readonly<Record<string, () => string>> = {
+const placeholders: Readonly<Record<string, () => string>> = {
   version: () => standings.flatline,
   date: () => day,
   days: () => String(standings.days),
@@ -85,12 +88,12 @@ const text: Readonly<Record<string, () => string>> = {
   about: () => networks[start.network]!.text,
   last: () => String(standings.limits.length - 1),
   stats: () => stats(board, start.network, start.limit),
-  detectorOptions: () => options(board.detectors, (name) => titles[name] ?? name, start.own),
-  systemOptions: () => options(board.systems, (name) => systemNamed(standings, name)!.title),
+  detectorOptions: () => renderOptions(board.detectors, (name) => titles[name] ?? name, start.own),
+  systemOptions: () => renderOptions(board.systems, (name) => systemNamed(standings, name)!.title),
   own: () => titles[start.own]!,
   findings: () =>
     findings(board)
-      .map(({ title, text: said }) => `<li><b>${escaped(title)}</b><p>${escaped(said)}</p></li>`)
+      .map(({ title, text: body }) => `<li><b>${escaped(title)}</b><p>${escaped(body)}</p></li>`)
       .join('\n'),
   matrix: () => matrix(board, choice.seconds, start.network, start.own),
   prices: () => prices(board),
@@ -110,17 +113,20 @@ const text: Readonly<Record<string, () => string>> = {
     escaped(
       `npx flatline trace generate ${generateFlags(recordingOf(standings, 'wifi', 'fixed')).join(' ')} -o wifi.fltrace\nnpx flatline tune wifi.fltrace -d ./patient.ts 'fixed:timeout=2.5s|4.5s'`,
     ),
-  // with no event, a 95 % interval ends at three events
+  // The rule of three: if no event was observed, the 95% confidence interval ends at three events.
   surely: () => (standings.days / 3).toFixed(standings.days < 11 ? 1 : 0),
   start: () => JSON.stringify(start),
-  data: () => JSON.stringify(forScript(standings)).replaceAll('<', '\\u003c'),
+  data: () => JSON.stringify(toEmbeddedData(standings)).replaceAll('<', '\\u003c'),
 };
 
 export const values: Readonly<Record<string, () => Promise<string>>> = Object.fromEntries(
-  Object.entries(text).map(([name, value]) => [name, async () => value()]),
+  Object.entries(placeholders).map(([name, value]) => [name, async () => value()]),
 );
 
-/** Without what only `npm run standings` needs to know, and the suite, whose table never changes. */
-function forScript({ suite: _, ...data }: Standings): Omit<Standings, 'suite'> {
-  return { ...data, results: data.results.map((one) => ({ ...one, code: '' })) };
+/**
+ * Returns the data to embed for the page's script. It omits the `code` field, which only `npm run standings`
+ * needs, and the suite, whose table is static.
+ */
+function toEmbeddedData({ suite: _, ...data }: Standings): Omit<Standings, 'suite'> {
+  return { ...data, results: data.results.map((result) => ({ ...result, code: '' })) };
 }

@@ -1,19 +1,22 @@
-/** A server dies, and the reader waits with each system, in real time. */
+/**
+ * Animates the failover chart of the systems pages: after a crash, the reader waits for each system in real
+ * time.
+ */
 const figure = document.querySelector<HTMLElement>('.waits-of')!;
 const [kill, hurry] = figure.querySelectorAll('button') as unknown as [HTMLButtonElement, HTMLButtonElement];
 const clock = figure.querySelector('output')!;
 const rows = [...figure.querySelectorAll<HTMLElement>('[data-after]')];
-const left = Number(figure.dataset['left']);
-const right = Number(figure.dataset['right']);
-const HURRY = 60;
-const TICK = 50;
+const axisMin = Number(figure.dataset['left']);
+const axisMax = Number(figure.dataset['right']);
+const FAST_FORWARD_FACTOR = 60;
+const TICK_MS = 50;
 
 let timer: number | undefined;
 let isHurried = false;
 
 function show(elapsed: number): void {
-  const place = Math.log(Math.max(elapsed, left) / left) / Math.log(right / left);
-  figure.style.setProperty('--now', `${100 * place}%`);
+  const position = Math.log(Math.max(elapsed, axisMin) / axisMin) / Math.log(axisMax / axisMin);
+  figure.style.setProperty('--now', `${100 * position}%`);
   const waiting = rows.filter((row) =>
     row.classList.toggle('waiting', elapsed < Number(row.dataset['after'])),
   );
@@ -37,10 +40,10 @@ kill.addEventListener('click', () => {
   kill.textContent = 'Kill another one';
   timer = window.setInterval(() => {
     const now = performance.now();
-    elapsed += (now - last) * (isHurried ? HURRY : 1);
+    elapsed += (now - last) * (isHurried ? FAST_FORWARD_FACTOR : 1);
     last = now;
     show(elapsed);
-  }, TICK);
+  }, TICK_MS);
   show(0);
 });
 

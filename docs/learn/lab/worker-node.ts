@@ -1,6 +1,6 @@
 /**
- * What checking an exercise needs of Node, for a worker. The build puts it in place of Node, and of the modules of flatline
- * that load detectors and patterns, measure their memory, and find the place of an error.
+ * Browser stand-ins for the worker that checks exercises. The site build substitutes this file for Node's
+ * modules, and for the flatline modules that load detectors, measure their memory and locate errors.
  */
 import fixed from '../../../detectors/fixed.ts';
 import { wrappers } from '../../../detectors/wrappers/index.ts';
@@ -8,49 +8,66 @@ import { type DetectorDefinition, wrappable } from '../../../harness/base/detect
 import { messageOf } from '../../../harness/base/util/errors.ts';
 import { Replay } from '../../../harness/judge/candidates/replay.ts';
 
-let own: { readonly file: string; definition?: DetectorDefinition } | undefined;
+let readerDetector: { readonly file: string; definition?: DetectorDefinition } | undefined;
 
-/** The reader's detector takes the place of the fixed timeout. */
+/** Loads the reader's detector, which `loadDetector` then returns instead of the fixed timeout. */
 export function hold(file: string, load: () => DetectorDefinition): void {
-  own = { file };
-  own.definition = load();
+  readerDetector = { file };
+  readerDetector.definition = load();
 }
 
-/** No exercise asks for it. */
+/** A stand-in that always reports 0 bytes, because no exercise checks a detector's memory. */
 export const stateBytes = async (): Promise<number> => 0;
 
 export const loadDetector = async (): Promise<DetectorDefinition> =>
-  wrappable(own?.definition ?? (fixed as DetectorDefinition), wrappers);
+  wrappable(readerDetector?.definition ?? (fixed as DetectorDefinition), wrappers);
 export const replayLoop = async (): Promise<typeof Replay> => Replay;
 
-/** The reader's code stands at the top of the worker's script, so its lines are those of the editor. */
+/**
+ * Returns an error's message, with its position if it was thrown in the reader's code. That code is at the
+ * top of the worker's script, so the line numbers match the editor's.
+ */
 export function messageWithPlace(thrown: unknown): string {
   const stack = thrown instanceof Error ? (thrown.stack ?? '') : '';
   const [, line, column] = /blob:\S*:(\d+):(\d+)/.exec(stack) ?? [];
-  const isOwn = own && Number(line) <= (globalThis as { readerLines?: number }).readerLines!;
-  return isOwn ? `${messageOf(thrown)} (${own!.file}:${line}:${column})` : messageOf(thrown);
+  const isInReaderCode =
+    readerDetector && Number(line) <= (globalThis as { readerLines?: number }).readerLines!;
+  return isInReaderCode
+    ? `${messageOf(thrown)} (${readerDetector!.file}:${line}:${column})`
+    : messageOf(thrown);
 }
 
-/** What it compares is plain data, made by the same code. */
+/**
+ * A stand-in for the function in `node:util`. Comparing JSON is enough, because the worker only compares
+ * plain data that the same code built.
+ */
 export const isDeepStrictEqual = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b);
 
-/** For the hash by which `compare` knows a scenario. No page shows it. */
+/**
+ * A stand-in for the function in `node:crypto`, whose digest is always empty. The hash only identifies a
+ * scenario for `compare`, and no page shows it.
+ */
 export function createHash(): object {
   const hash = { update: () => hash, digest: () => '' };
   return hash;
 }
 
+/** A stand-in for Node's `process`. The site build injects this export by name. */
 export const workerProcess = {
   env: {},
   argv: [],
-  // the contract looks whether a detector calls these
+  // The detector contract checks whether a detector calls these clocks, so they must exist.
   hrtime: Object.assign(() => [0, 0], { bigint: () => 0n }),
   uptime: (): number => 0,
-  // a browser's clock is too coarse to see a detector slow down; the page's time limit ends such a one
+  // A browser's clock is too coarse to show that a detector slows down. The page's time limit stops it
+  // instead.
   cpuUsage: (): NodeJS.CpuUsage => ({ user: 0, system: 0 }),
 };
 
-/** Lets the contract replace a timer that browsers lack, and wait without shared memory. */
+/**
+ * Installs what the detector contract check needs in a browser: a `setImmediate` that it can replace, and an
+ * `Atomics.wait` that works without shared memory.
+ */
 export function prepareContract(): void {
   Object.assign(globalThis, { setImmediate: (run: () => void) => setTimeout(run) });
   Object.assign(Atomics, {

@@ -1,6 +1,7 @@
 /**
- * Pages score only simulations that they have just run. So checker.js and patterns.js leave out the scoring of real systems and whole
- * clusters, and the check that faults were delivered, which would make pages too heavy. These stand-ins give their results for such a trial.
+ * Stand-ins for the scoring code that checker.js and patterns.js leave out to stay small: real systems, whole
+ * clusters, and the check that faults were injected. Pages only score simulations that they have just run,
+ * and each stand-in returns the result for such a trial.
  */
 import type { Scenario } from '../../../harness/base/model.ts';
 import type { Result } from '../../../harness/base/result.ts';
@@ -23,12 +24,12 @@ export const deliveriesIn = (): never[] => [];
 export const falseAlarmsPerTest = (): number => 0;
 export const repeatedIn = (): never[] => [];
 
-/** Only the HTML report tells the story of the longest false positive. */
+/** A stand-in that tracks nothing, because only the HTML report describes the longest false positive. */
 export const longerMistake = (): undefined => undefined;
 export class LongestTally {
   readonly longest: undefined;
   add(): void {
-    // there is nothing to keep
+    // No page shows the longest false positive, so this stand-in stores nothing.
   }
 }
 

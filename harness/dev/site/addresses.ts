@@ -1,15 +1,17 @@
-/** Which files of the repository are pages of the site, and at which addresses. */
+/** Maps the Markdown files of the repository to their addresses on the site. */
 import { readdirSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { packageRoot } from '../../base/util/host.ts';
 
-/** The names of the Markdown files in a directory of docs/. */
+/** Lists the names of the Markdown files in a subdirectory of docs/. */
 export function markdownIn(folder: string): string[] {
   return readdirSync(join(packageRoot(), 'docs', folder)).filter((name) => name.endsWith('.md'));
 }
 
-/** Pages of the repository outside docs/, and those in its folders. */
-const others = (): string[] => [
+/**
+ * Lists the published files that are outside docs/ or in its reference, evidence and decisions directories.
+ */
+const listOtherPublishedFiles = (): string[] => [
   'ARCHITECTURE.md',
   'CONTRIBUTING.md',
   'docker/README.md',
@@ -18,12 +20,12 @@ const others = (): string[] => [
   ...markdownIn('decisions').map((name) => `docs/decisions/${name}`),
 ];
 
-/** Every Markdown file that the site publishes beside the tutorial. */
+/** Lists every Markdown file that the site publishes, apart from the tutorial. */
 export function manualFiles(): string[] {
-  return ['README.md', ...markdownIn('.').map((name) => `docs/${name}`), ...others()];
+  return ['README.md', ...markdownIn('.').map((name) => `docs/${name}`), ...listOtherPublishedFiles()];
 }
 
-/** Where a file of the repository is on the site; undefined if it is no page. */
+/** Returns the site path of a repository file, or undefined if the file is not published as a page. */
 export function siteAddress(file: string): string | undefined {
   if (file === 'README.md') return 'guides/overview.html';
   if (file === 'docs/README.md') return 'guides/index.html';
@@ -33,7 +35,7 @@ export function siteAddress(file: string): string | undefined {
       .replace(/^docs\/(?!learn\/)/, 'guides/')
       .replace(/^docs\//, '')
       .replace(/\.md$/, '.html');
-  if (!others().includes(file)) return undefined;
+  if (!listOtherPublishedFiles().includes(file)) return undefined;
   return `guides/${file
     .replace(/^docs\//, '')
     .replace(/\/?README\.md$|\.md$/, '')
@@ -41,7 +43,10 @@ export function siteAddress(file: string): string | undefined {
     .toLowerCase()}.html`;
 }
 
-/** undefined if nothing on the site can be linked, so that the words stay without a link. */
+/**
+ * Rewrites a Markdown link in the file `from` for the site. Returns undefined if the target is not published,
+ * in which case the link is rendered as plain text.
+ */
 export function siteLink(from: string, target: string): string | undefined {
   if (/^[a-z]+:|^#/.test(target)) return target;
   const [path, anchor] = target.split('#', 2);

@@ -1,4 +1,4 @@
-/** The site for tests that open it in a browser. */
+/** Builds the site for tests that open it in a browser. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -6,7 +6,10 @@ import { execa } from 'execa';
 import { afterAll } from 'vitest';
 import { packageRoot } from '../../base/util/host.ts';
 
-/** Builds the site, and returns its folder. `SITE=site` takes the one that `npm run site` has built. */
+/**
+ * Builds the site in a temporary directory and returns its path. Set `SITE=site` to reuse the output of `npm
+ * run site` instead.
+ */
 export async function builtSite(): Promise<string> {
   if (process.env['SITE']) return resolve(process.env['SITE']);
   const site = mkdtempSync(join(tmpdir(), 'flatline-site-'));

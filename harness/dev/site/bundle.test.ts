@@ -9,7 +9,7 @@ const [shared, ...pages] = await bundleSite();
 const script = (wanted: string) => pages.find(({ name }) => name === wanted)!;
 
 test('pages need no module of Node, and the script that they share leaves room for their own', () => {
-  // large, and not needed for heartbeats that are pushed
+  // These modules are large, and plain pushed heartbeats do not need them.
   expect(shared!.modules.filter((path) => /patterns\/swim|harness\/systems|jstat|yaml/.test(path))).toEqual(
     [],
   );
@@ -28,7 +28,7 @@ test('patterns.js plays the film of the sources with the simulator of shared.js'
   const page = new Function(
     'matchMedia',
     `${shared!.code}${script('patterns.js').code}return flatlinePatterns;`,
-  )(() => ({ matches: false }));
+  )(() => ({ matches: false })) as typeof import('../../../docs/learn/lab/patterns.ts');
   for (const name of ['push', 'swim'] as const)
     expect(await page.film(name, 4, { apart: [0] })).toEqual(await film(name, 4, { apart: [0] }));
 });

@@ -1,4 +1,6 @@
-/** Bundles the scripts of pages. They are classic scripts, because browsers load no modules from files. */
+/**
+ * Bundles the site's scripts. They are classic scripts, because browsers do not load modules from file: URLs.
+ */
 import { readdirSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { gzipSync } from 'node:zlib';
@@ -12,33 +14,39 @@ import { replacementOf, WORKER_NODE } from './worker-bundle.ts';
 export interface Script {
   readonly name: string;
   readonly code: string;
-  /** Gzipped. */
+  /** The size of the script after gzip. */
   readonly bytes: number;
-  /** Paths of the files whose code it has. */
+  /** The paths of the source files that contribute code to the script. */
   readonly modules: readonly string[];
 }
 
-/** The variable that has everything in shared.js. */
-const SHARED = 'flatline';
+/** The global variable through which shared.js exposes its exports. */
+const SHARED_GLOBAL = 'flatline';
 export const LAB: string = join(packageRoot(), 'docs/learn/lab');
-/** Scripts of pages find these in shared.js, which a reader loads once. */
-const shared = ['shared', 'detectors', 'draw', 'playground', 'ui']
+/** The modules that page scripts take from shared.js instead of bundling their own copy. */
+const SHARED_MODULES = ['shared', 'detectors', 'draw', 'playground', 'ui']
   .map((name) => join(LAB, `${name}.ts`))
   .concat(join(packageRoot(), 'harness/run/lab.ts'));
 
-/** shared.js, and the script of each page in docs/learn/lab/. */
+/**
+ * Bundles shared.js, the scripts that load on demand, and a script for each `.page.ts` file in
+ * docs/learn/lab/.
+ */
 export async function bundleSite(): Promise<Script[]> {
   const pages = readdirSync(LAB).filter((name) => name.endsWith('.page.ts'));
   return [
     ...(await bundleEngine()),
-    // large, so a page loads it when somebody needs it
+    // The trace reader is large, so it is a separate script that pages load on demand.
     await bundleScript(join(LAB, 'recording.ts'), {}, { name: 'flatlineRecording' }),
     ...(await Promise.all(pages.map((name) => bundlePage(join(LAB, name))))),
   ];
 }
 
 const PAGE_NODE = join(LAB, 'page-node.ts');
-/** Folders also offer what no page uses. The bundle leaves that out, and with it all other modules of Node. */
+/**
+ * Replaces Node's fs, path and zlib with browser stand-ins. Other Node modules are marked external: only code
+ * that no page uses imports them, so tree shaking removes them.
+ */
 const withoutNode: Plugin = {
   name: 'without-node',
   resolveId: (id) =>
@@ -49,50 +57,50 @@ const withoutNode: Plugin = {
         : undefined,
 };
 
-/** Scripts that need no engine, so their pages do not load shared.js. */
+/** Page scripts that do not need the simulator, and therefore work without shared.js. */
 export const ALONE: readonly string[] = ['page.js', 'standings.js', 'systems.js', 'choose-a-timeout.js'];
 
 function bundlePage(entry: string): Promise<Script> {
-  if (ALONE.includes(nameOf(entry))) return bundleScript(entry, {}, {});
+  if (ALONE.includes(scriptName(entry))) return bundleScript(entry, {}, {});
   return bundleScript(
     entry,
-    { external: (id, importer) => shared.includes(importer ? resolve(importer, '..', id) : id) },
-    { globals: () => SHARED },
+    { external: (id, importer) => SHARED_MODULES.includes(importer ? resolve(importer, '..', id) : id) },
+    { globals: () => SHARED_GLOBAL },
   );
 }
 
-/** shared.js, and two scripts that build on it, which a page loads when somebody needs them. */
+/** Bundles shared.js together with patterns.js and checker.js, which reuse its modules and load on demand. */
 async function bundleEngine(): Promise<Script[]> {
   const entry = join(LAB, 'shared.ts');
-  const { modules } = await bundleScript(entry, {}, { name: SHARED });
-  // shared.js needs little of scoring, and the rest would bring all statistics with it
+  const { modules } = await bundleScript(entry, {}, { name: SHARED_GLOBAL });
+  // shared.js uses little of the scoring code. Sharing those modules would pull all the statistics into it.
   const reused = modules.filter((path) => !path.startsWith(join(packageRoot(), 'harness/judge/scoring')));
   const input = {
     shared: entry,
     patterns: join(LAB, 'patterns.ts') + COPY,
     checker: join(LAB, 'checker.ts') + COPY,
   };
-  const chunks = await chunksOf(
+  const chunks = await buildChunks(
     { input, plugins: [withCopies(reused, replacementOf), withSmallJstat, withoutNode] },
     { format: 'cjs' },
     { process: [WORKER_NODE, 'workerProcess'] },
   );
   const joiner = joinerOf(chunks);
   return [
-    scriptOf('shared.js', joiner.shared('shared.js', SHARED)),
-    scriptOf('patterns.js', joiner.forPage('patterns.js', 'flatlinePatterns')),
-    scriptOf('checker.js', joiner.forWorker('checker.js', 'flatlineChecker')),
+    describeScript('shared.js', joiner.shared('shared.js', SHARED_GLOBAL)),
+    describeScript('patterns.js', joiner.forPage('patterns.js', 'flatlinePatterns')),
+    describeScript('checker.js', joiner.forWorker('checker.js', 'flatlineChecker')),
   ];
 }
 
-const nameOf = (input: string): string => `${basename(input).replace(/(\.page)?\.ts$/, '')}.js`;
+const scriptName = (input: string): string => `${basename(input).replace(/(\.page)?\.ts$/, '')}.js`;
 
 async function bundleScript(input: string, options: InputOptions, output: OutputOptions): Promise<Script> {
-  const chunks = await chunksOf({ input, ...options }, { format: 'iife', ...output });
-  return scriptOf(nameOf(input), { code: chunks[0]!.code, chunks });
+  const chunks = await buildChunks({ input, ...options }, { format: 'iife', ...output });
+  return describeScript(scriptName(input), { code: chunks[0]!.code, chunks });
 }
 
-async function chunksOf(
+async function buildChunks(
   options: InputOptions,
   output: OutputOptions,
   inject: Record<string, [string, string]> = {},
@@ -106,9 +114,9 @@ async function chunksOf(
     transform: {
       inject: { Buffer: [PAGE_NODE, 'PageBuffer'], ...inject },
       define: {
-        // only the place of an error in a file needs it
+        // Only the code that locates an error in a source file reads this URL, so a placeholder is enough.
         'import.meta.url': '"file:///"',
-        // a page has one thread, and no memory to share
+        // A page runs in a single thread, so it needs no shared memory.
         SharedArrayBuffer: 'ArrayBuffer',
       },
     },
@@ -119,7 +127,7 @@ async function chunksOf(
   return files.filter((file) => file.type === 'chunk');
 }
 
-function scriptOf(name: string, { code, chunks }: Joined): Script {
+function describeScript(name: string, { code, chunks }: Joined): Script {
   const modules = chunks.flatMap((chunk) => Object.entries(chunk.modules));
   return {
     name,

@@ -4,7 +4,9 @@ import { judge, plan, record, type ScenarioInput } from '../../run/lab.ts';
 
 const FASTEST = 20;
 
-/** Three heartbeats in ten get lost, and all delays between the fastest and the slowest are equally likely. */
+/**
+ * The network loses 30% of the heartbeats, and its latency is uniform between the fastest and the slowest.
+ */
 const simulate = ({ interval, spread }: Heartbeats) =>
   record(
     plan('calculator', {
@@ -52,7 +54,7 @@ test.each([
     until,
     lost: seq[i + 1]! - seq[i]! - 1,
   })).filter(({ until }) => until < 10_000 * interval);
-  /** How many heartbeats were missing at each false alarm. */
+  /** Returns how many heartbeats were missing at each false positive. */
   const lostAtAlarms = (timeout: number): number[] =>
     judge(recording, 'fixed', { timeout: `${timeout}ms` }).suspected.flatMap(
       ({ from }) => gaps.find((gap) => gap.from < from && from <= gap.until)?.lost ?? [],
@@ -60,9 +62,9 @@ test.each([
 
   const timeout = timeoutFor(given);
   expect(gaps.filter(({ lost }) => lost === losses).length).toBeGreaterThan(100);
-  // it survives what was asked for, and no more
+  // The timeout tolerates the requested number of losses, and no more.
   expect(Math.min(...lostAtAlarms(timeout))).toBe(losses + 1);
-  // and the spread is needed
+  // The latency spread is a necessary part of the timeout.
   if (spread > 0) expect(Math.min(...lostAtAlarms(timeout - spread))).toBeLessThanOrEqual(losses);
 
   const { slowest, unnoticed } = judge(recording, 'fixed', { timeout: `${timeout}ms` });

@@ -12,7 +12,7 @@ inChromium((_, visit) => {
     ['4-timeouts', 'change'],
   ])('%s: an answer counts that is pressed before the experiment is ready', async (chapter, id) => {
     const { page, problems } = await visit(site, `learn/${chapter}.html`);
-    // far below the first screen, so nothing has prepared it
+    // The experiment is far below the first screen, so it has not been initialised yet.
     expect(await page.locator(`#${id}[data-ready]`).count()).toBe(0);
     await page.locator(`#${id} [data-right]`).dispatchEvent('click');
     await page.locator(`#${id}[data-ready]`).waitFor();

@@ -8,7 +8,10 @@ test.each(Object.keys(TROUBLES) as TroubleName[])(
     const down = server!.states!.filter(({ bad }) => bad);
     const right = opinions.flatMap(({ blocks }) => blocks!).filter(({ kind }) => kind === 'right');
     expect(
-      right.filter(({ from, until }) => !down.some((one) => one.from <= from && until <= one.until + 1500)),
+      right.filter(
+        ({ from, until }) =>
+          !down.some((downtime) => downtime.from <= from && until <= downtime.until + 1500),
+      ),
     ).toEqual([]);
   },
 );

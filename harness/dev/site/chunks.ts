@@ -1,55 +1,63 @@
 /**
- * Joins the chunks of one build into classic scripts, so that no script repeats what shared.js has. Each chunk is a function,
- * because a page that was opened from a file can start a worker only from text, and can read no text but that of a function.
+ * Joins the chunks of one build into classic scripts, so that no script repeats code from shared.js. Each
+ * chunk becomes a function: a page opened from a file can only start a worker from text, and a function's
+ * source is the only script text that such a page can read.
  */
 import type { OutputChunk } from 'rolldown';
 
-/** A script before it is weighed. */
+/** A script's code and the chunks that it contains. */
 export interface Joined {
   readonly code: string;
   readonly chunks: readonly OutputChunk[];
 }
 
-/** The variable in which shared.js keeps its chunks. */
-const CHUNKS = 'flatlineChunks';
-/** Runs a chunk of CommonJS and those that it requires, each once, and returns its exports. */
-const RUN =
+/** The global variable in which shared.js stores its chunks. */
+const CHUNKS_GLOBAL = 'flatlineChunks';
+/**
+ * The source of a minimal CommonJS loader. It runs the first chunk and each required chunk once, and returns
+ * the exports of the first.
+ */
+const LOADER_SOURCE =
   '((chunks,first)=>{const done={},need=name=>(done[name]||chunks[name](done[name]={},need),done[name]);return need(first)})';
 
-const keyOf = ({ fileName }: OutputChunk): string => JSON.stringify(`./${fileName}`);
-const functionsOf = (chunks: readonly OutputChunk[]): string =>
-  chunks.map((chunk) => `${keyOf(chunk)}:function(exports,require){${chunk.code}\n}`).join(',');
+const chunkKey = ({ fileName }: OutputChunk): string => JSON.stringify(`./${fileName}`);
+const wrapAsFunctions = (chunks: readonly OutputChunk[]): string =>
+  chunks.map((chunk) => `${chunkKey(chunk)}:function(exports,require){${chunk.code}\n}`).join(',');
 
-/** An entry, and all chunks that it needs. */
-function neededBy(entry: OutputChunk, all: readonly OutputChunk[]): OutputChunk[] {
+/** Returns an entry chunk and all chunks that it imports, directly or indirectly. */
+function collectDependencies(entry: OutputChunk, allChunks: readonly OutputChunk[]): OutputChunk[] {
   const needed = new Set([entry]);
   for (const { imports } of needed)
-    for (const chunk of all) if (imports.includes(chunk.fileName)) needed.add(chunk);
+    for (const chunk of allChunks) if (imports.includes(chunk.fileName)) needed.add(chunk);
   return [...needed];
 }
 
-/** Each function returns a script that sets a variable. */
+/**
+ * Returns builders for the three kinds of script: shared.js, a page script and a worker script. Each script
+ * assigns its result to the given global variable.
+ */
 export function joinerOf(
-  all: readonly OutputChunk[],
+  allChunks: readonly OutputChunk[],
 ): Record<'shared' | 'forPage' | 'forWorker', (name: string, variable: string) => Joined> {
-  const entryOf = (name: string): OutputChunk => all.find(({ fileName }) => fileName === name)!;
-  const shared = neededBy(entryOf('shared.js'), all);
+  const findEntry = (name: string): OutputChunk => allChunks.find(({ fileName }) => fileName === name)!;
+  const shared = collectDependencies(findEntry('shared.js'), allChunks);
   const addedBy = (name: string): OutputChunk[] =>
-    neededBy(entryOf(name), all).filter((chunk) => !shared.includes(chunk));
-  const withShared = (name: string): string => `{...${CHUNKS},${functionsOf(addedBy(name))}}`;
+    collectDependencies(findEntry(name), allChunks).filter((chunk) => !shared.includes(chunk));
+  const withShared = (name: string): string => `{...${CHUNKS_GLOBAL},${wrapAsFunctions(addedBy(name))}}`;
   return {
     shared: (name, variable) => ({
       chunks: shared,
-      code: `var ${CHUNKS}={${functionsOf(shared)}},${variable}=${RUN}(${CHUNKS},${keyOf(entryOf(name))});`,
+      code: `var ${CHUNKS_GLOBAL}={${wrapAsFunctions(shared)}},${variable}=${LOADER_SOURCE}(${CHUNKS_GLOBAL},${chunkKey(findEntry(name))});`,
     }),
     forPage: (name, variable) => ({
       chunks: addedBy(name),
-      code: `var ${variable}=${RUN}(${withShared(name)},${keyOf(entryOf(name))});`,
+      code: `var ${variable}=${LOADER_SOURCE}(${withShared(name)},${chunkKey(findEntry(name))});`,
     }),
-    // its variable has the whole text of the worker
+    // The variable of a worker script holds the worker's complete source text instead of its exports.
     forWorker(name, variable) {
       const asText = `Object.entries(${withShared(name)}).map(([name,chunk])=>JSON.stringify(name)+":"+chunk)`;
-      const [before, after] = [`${RUN}({`, `},${keyOf(entryOf(name))})`].map((text) => JSON.stringify(text));
+      const before = JSON.stringify(`${LOADER_SOURCE}({`);
+      const after = JSON.stringify(`},${chunkKey(findEntry(name))})`);
       return { chunks: addedBy(name), code: `var ${variable}=${before}+${asText}.join()+${after};` };
     },
   };

@@ -1,4 +1,4 @@
-/** The race and the cut cable of chapter 6. */
+/** Tests the protocol race and the split-brain experiment of chapter 6. */
 import { describe, expect, test } from 'vitest';
 import { probe, rumour } from '../../../docs/learn/lab/6-patterns.ts';
 import {
@@ -48,7 +48,7 @@ describe('the race', async () => {
 
   test('no place, time or price is shown before its moment', () => {
     const { finish } = runners[0]!;
-    expect(runners.map((one) => standing(one, runners, 1000))).toEqual(Array(5).fill('0 of 9 know'));
+    expect(runners.map((runner) => standing(runner, runners, 1000))).toEqual(Array(5).fill('0 of 9 know'));
     expect(drawTracks(runners, finish - 1, 700)).not.toMatch(/1st|all after|B\/s/);
     expect(drawTracks(runners, finish, 700).match(/all after|B\/s/g)).toHaveLength(1);
     expect(drawTracks(runners, endOf(runners), 700).match(/B\/s/g)).toHaveLength(5);

@@ -1,25 +1,32 @@
 /**
- * Keeps shared.js light. The bundler gives it every module that it has in common with another script, with all that the other
- * script needs of that module. So other scripts reuse only the modules that are named, and get copies of the rest.
+ * A bundler plugin that keeps shared.js small. By default, a module that shared.js has in common with another
+ * script goes into shared.js, including the parts that only the other script needs. With this plugin, other
+ * scripts share only the listed modules and get private copies of the rest.
  */
 import { readFileSync } from 'node:fs';
 import { isAbsolute, resolve } from 'node:path';
 import type { Plugin } from 'rolldown';
 
-/** After the path of a module, it names the copy. What a copy imports is a copy too, unless it is reused or a package. */
+/**
+ * The suffix that marks a module ID as a private copy. The imports of a copy are copied too, except for
+ * reused modules and packages.
+ */
 export const COPY = '?copy';
 
-/** @param replacementOf the module that a copy gets in place of one that it imports, if any */
+/**
+ * Creates the plugin that resolves and loads private copies of modules.
+ * @param findReplacement returns the stand-in for a module that a copy imports, if there is one
+ */
 export const withCopies = (
   reused: readonly string[],
-  replacementOf: (id: string, importer: string) => string | undefined,
+  findReplacement: (id: string, importer: string) => string | undefined,
 ): Plugin => ({
   name: 'with-copies',
   resolveId(id, copy) {
     if (id.endsWith(COPY)) return id;
     if (!copy?.endsWith(COPY)) return undefined;
     const importer = copy.replace(COPY, '');
-    const replacement = replacementOf(id, importer);
+    const replacement = findReplacement(id, importer);
     if (replacement) return replacement + COPY;
     if (!id.startsWith('.') && !isAbsolute(id)) return undefined;
     const path = resolve(importer, '..', id);

@@ -1,4 +1,4 @@
-/** Exercises that are solved in the page, and what only the pictures of chapters 2 to 4 have. */
+/** CSS for the in-page exercises, and for the pictures that only chapters 2 to 4 have. */
 export const exerciseCss: string = `
 .js .exercise{margin-top:20px;border:1px solid var(--line);border-left:3px solid var(--mute);border-radius:6px;padding:14px 18px 4px;font-size:15px;line-height:1.5}.js .exercise[data-state=solved]{border-left-color:var(--go)}
 .editor{display:block}.editor span{display:block;font-size:13px;color:var(--soft);margin-bottom:4px}

@@ -1,4 +1,4 @@
-/** Solves the exercises in a browser, takes them home, and compares what the page and the terminal say. */
+/** Solves the exercises in a browser, repeats them in a terminal, and compares the two verdicts. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import axe from 'axe-core';
@@ -15,7 +15,7 @@ const bin = join(packageRoot(), 'harness/app/cli/bin.ts');
 const inOneLine = (text: string): string => text.replace(/\s+/g, ' ');
 const fieldOf = (exercise: Locator): Locator => exercise.locator('textarea, input');
 
-/** Runs an answer, and returns the first sentence about it. */
+/** Submits an answer in the page, and returns the headline of the feedback. */
 async function run(exercise: Locator, answer: string): Promise<string> {
   await fieldOf(exercise).fill(answer);
   await fieldOf(exercise).press('Control+Enter');
@@ -72,7 +72,7 @@ inChromium((_, visit) => {
         expect((await exercise.locator('.is-fail').count()) > 0).toBe(exit === 1);
         const { exitCode, said } = await atHome(exercise);
         expect(exitCode, said).toBe(exit);
-        // the terminal lists all rules of the contract, but of a scenario's checks only those that fail
+        // The terminal lists every contract rule, but only the failed checks of a scenario.
         const rules =
           (await exercise.locator('[data-scenario]').count()) === 0 ? '.ticks :is(b, small)' : '.is-fail b';
         const shown = await exercise.locator(`.headline, .said, ${rules}`).allTextContents();

@@ -12,7 +12,7 @@ import { temporaryFolder } from '../testing/projects.ts';
 const folder = join(packageRoot(), 'docs/learn');
 const chapters = readdirSync(folder).filter((name) => /^\d-.*\.md$/.test(name));
 
-/** A project with flatline, in which `npx flatline` runs the sources. */
+/** A scratch project in which `npx flatline` runs the source code. */
 function project(): string {
   const cwd = temporaryFolder();
   mkdirSync(join(cwd, 'node_modules'));
@@ -39,7 +39,7 @@ test.each(chapters)('%s', { timeout: 300_000 }, async (chapter) => {
   const cwd = project();
   const text = readFileSync(join(folder, chapter), 'utf8');
   const ends = { fails: 0, passes: 0 };
-  // as readers do it: save each file, and run each command, from top to bottom
+  // Follow the chapter as a reader would: save each file and run each command, from top to bottom.
   for (const [, lang, code] of text.matchAll(/^```(\w+)\n([\s\S]*?)^```$/gm)) {
     const [first, name] = /^(?:#|\/\/) (\S+\.\w+)\n/.exec(code!) ?? [];
     if (name) writeFileSync(join(cwd, name), code!.slice(first!.length));
@@ -54,12 +54,12 @@ test.each(chapters)('%s', { timeout: 300_000 }, async (chapter) => {
     const [, end] = / {2,}# (fails|passes)\n$/.exec(code!) ?? [];
     const hostStalled =
       end === 'passes' && code!.includes('trace record') && hasStall(join(cwd, 'shop.fltrace'));
-    // the check rightly fails on a real silence, unless the recorder itself stalled and subtracts that
+    // A real gap rightly fails the check, unless the recorder itself stalled and subtracted that time.
     const expected = hostStalled ? expect.toBeOneOf([0, 1]) : end === 'fails' ? 1 : 0;
     expect([code, exitCode], all).toEqual([code, expected]);
     if (end) ends[end as keyof typeof ends]++;
   }
-  // each of the two exercises has a try that fails, and one that passes
+  // Each of the two exercises has a failing attempt and a passing attempt.
   expect(ends.fails, 'tries that fail').toBeGreaterThanOrEqual(2);
   expect(ends.passes, 'solutions').toBeGreaterThanOrEqual(2);
 });

@@ -1,6 +1,6 @@
-/** The styles of the films in the chapters. */
+/** CSS for the animations in the tutorial's chapters. */
 
-const all = `
+const commonCss = `
 .lab .pause{min-width:84px}.lab .row .pause{margin-left:auto}
 .js .lab:not(.answered) .afterwards{display:none}.beside{display:flex;gap:16px;align-items:start;justify-content:space-between;min-height:56px}.beside .pause{margin-top:8px}.stage svg+svg{margin-top:14px}
 .lab .result.told{color:var(--text);font-size:16px;min-height:4.5em}
@@ -9,7 +9,7 @@ const all = `
 @media (max-width:680px){.lab .row button{min-height:44px}.lab .slider input{height:40px}}
 `;
 
-const clusters = `
+const clusterCss = `
 .drawn .way{fill:none;stroke:var(--mute);stroke-opacity:.35;stroke-width:.75}.flying{stroke:var(--text);stroke-width:4;stroke-linecap:round}.flying.lost{stroke:var(--bad)}
 .few .flying{stroke-width:3}.crowd .flying{stroke-width:1.5}.drawn .crowd .way{stroke-width:.3}.crowd .server{stroke-width:1}
 .server{fill:var(--paper);stroke:var(--text);stroke-width:1.5}.server.knows{fill:var(--text)}.server.dead{fill:var(--bad-strip);stroke:var(--bad)}
@@ -29,7 +29,7 @@ article ol.steps{list-style:none;padding:0;display:grid;grid-template-columns:re
 article ol.steps{grid-template-columns:minmax(0,1fr)}.steps li{display:grid;grid-template-columns:124px 1fr;gap:16px;align-items:center}}
 `;
 
-const others = `
+const otherAnimationsCss = `
 .drawn .mark{stroke:var(--go);stroke-width:2}.drawn .arm{stroke:var(--side);stroke-width:3;stroke-linecap:round}.drawn .goal{fill:var(--go-strip)}.drawn .kept{fill:var(--go)}
 .lab .bell{display:flex;gap:10px;align-items:center;padding:10px 14px;border-radius:6px;background:var(--strip);font-weight:600}.bell svg{fill:currentColor;transform-origin:50% 10%}.lab .bell.rings{background:var(--bad);color:var(--paper)}
 [data-cause][aria-disabled]{cursor:default}[data-cause][aria-disabled]:not(.correct,.mistaken){color:var(--soft);border-color:var(--line)}
@@ -37,4 +37,4 @@ const others = `
 .causes{display:grid;grid-template-columns:repeat(auto-fill,minmax(min(220px,45%),1fr));align-items:stretch}.causes button{padding:4px 8px;line-height:1.2}
 `;
 
-export const filmsCss: string = all + clusters + others;
+export const filmsCss: string = commonCss + clusterCss + otherAnimationsCss;

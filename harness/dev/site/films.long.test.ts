@@ -1,4 +1,7 @@
-/** Plays the films of chapters 1, 5, 6 and 7: with reduced motion, which shows their end, or by a clock that the test moves. */
+/**
+ * Plays the animations of chapters 1, 5, 6 and 7, either with reduced motion, which shows the final frame, or
+ * on a fake clock.
+ */
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { alarmsAnHour, enough, GOAL, recordSpeed } from '../../../docs/learn/lab/5-frequency.ts';
@@ -16,7 +19,7 @@ test('no longer interval than the one that chapter 5 names meets its goal', {
     expect(alarmsAnHour(await recordSpeed(interval, 'alone')), `${interval} ms`).toBeGreaterThanOrEqual(GOAL);
 });
 
-/** Scrolls, and waits until the page has noticed it. */
+/** Scrolls, and waits until the page has reacted to the new position. */
 const scrollTo = (page: Page, selector: string) =>
   page.evaluate(`new Promise((seen) => {
     const element = document.querySelector('${selector}');

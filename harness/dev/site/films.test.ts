@@ -1,4 +1,4 @@
-/** What the films of chapters 1, 5 and 7 show. */
+/** Tests the data behind the animations of chapters 1, 5 and 7. */
 import { expect, test } from 'vitest';
 import { average, lateAt, nights, SOON } from '../../../docs/learn/lab/1-heartbeats.ts';
 import { arrivals, drawQueue, lost, peak, rushOf } from '../../../docs/learn/lab/5-frequency.ts';
@@ -41,7 +41,7 @@ test.each([
 ])('%s: alarms for %s, and missing numbers of “%s”', async (cause, alarms, missing) => {
   const heard = await night(cause);
   expect(accused(heard, ALARM.until).join('')).toBe(alarms);
-  expect(heard.flatMap((one) => (one.missing.length > 0 ? one.name : [])).join('')).toBe(missing);
+  expect(heard.flatMap((server) => (server.missing.length > 0 ? server.name : [])).join('')).toBe(missing);
 });
 
 test('a number is missing only once the next one has arrived', async () => {

@@ -1,6 +1,6 @@
-/** The styles of the game on the front page, of the course around the chapters, and of paper. */
+/** CSS for the game on the front page, the navigation around the chapters, and printing. */
 
-const game = `
+const gameCss = `
 #game h1{font-size:clamp(44px,7vw,80px);line-height:1.05;letter-spacing:-.035em;padding-top:44px}
 #game .lead{margin-top:12px;max-width:52em}#game .stage{margin-top:16px;min-height:clamp(160px,100svh - 390px,300px)}
 .pulse{fill:none;stroke:var(--text);stroke-width:3;stroke-linejoin:round;stroke-linecap:round}.whole .pulse{stroke-width:1.5}.tip{fill:var(--go)}
@@ -17,7 +17,7 @@ const game = `
 @media (max-width:680px){#game h1{padding-top:20px}#game .lead{font-size:17px;line-height:1.4;margin-top:8px}#game .stage{min-height:clamp(160px,100svh - 350px,250px);margin-top:12px}.act{margin-top:12px}.act .big{flex:1 0 100%;min-width:0}[data-state=over] .act .big{flex:1;min-width:0}.act small{flex:1}.story .whole{margin-bottom:-6px}.story>div:has(+div){margin-bottom:-14px}.story h2{margin-bottom:0}.story h2+.rows{margin-top:-4px}#playground{margin-top:64px}}
 `;
 
-const course = `
+const courseCss = `
 .chapters{display:block;margin-top:32px;font-size:13px;line-height:1.25}.chapters+h1{padding-top:24px}
 article .chapters p{display:flex;justify-content:space-between;gap:16px;margin:0;font-size:14px;color:var(--soft);white-space:nowrap}.chapters .resume{overflow:hidden;text-overflow:ellipsis}
 article .chapters ol{display:grid;grid-auto-flow:column;grid-auto-columns:minmax(0,1fr);gap:6px;list-style:none;padding:0;margin:8px 0 0}article .chapters li{margin:0}
@@ -36,8 +36,8 @@ article .cards h3{margin:0;font-size:20px;line-height:1.25}.cards h3 a{color:inh
 @media (max-width:680px){.chapters{margin-top:16px}.chapters li span{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)}.chapters li a{text-align:center;font-size:14px}.chapters+h1{padding-top:12px}article .ways,article .cards li{grid-template-columns:minmax(0,1fr)}.fields{gap:8px}}
 `;
 
-/** Paper shows what a reader without JavaScript sees. */
-const paper = `
+/** Print styles, which show a page as it appears without JavaScript. */
+const printCss = `
 @page{margin:14mm 16mm}
 @media print{
 *{print-color-adjust:exact}
@@ -49,4 +49,4 @@ h2,h3,summary,figcaption{break-after:avoid}tr,pre,.file,.cards li{break-inside:a
 }
 `;
 
-export const frameCss: string = game + course + paper;
+export const frameCss: string = gameCss + courseCss + printCss;

@@ -11,7 +11,7 @@ test.each([0, 1, 2, 3, 4, 5])('server %i: the programs do what the simulator sco
     expect(programs[i]!.took).toBeCloseTo(crashes[0]!, 3);
     expect(programs[i]!.alarms).toBe(falsePositives.length);
   });
-  // the point of the game
+  // The lesson of the game: a shorter timeout detects sooner, but has more false positives.
   expect(programs[0]!.alarms).toBeGreaterThan(programs[2]!.alarms);
   expect(programs[0]!.took).toBeLessThan(programs[2]!.took!);
 });

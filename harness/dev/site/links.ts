@@ -1,8 +1,11 @@
-/** Checks that links between pages lead somewhere. */
+/** Checks the links between the site's pages. */
 import { posix } from 'node:path';
 import type { Page } from './pages.ts';
 
-/** @param downloads files of the site that are no pages */
+/**
+ * Returns each internal link whose page or anchor does not exist, as "page: href".
+ * @param downloads the site's files that are not pages, which are valid targets too
+ */
 export function brokenLinks(pages: readonly Page[], downloads: readonly string[]): string[] {
   const ids = new Map(
     pages.map(({ path, html }) => [path, new Set([...html.matchAll(/\bid="([^"]+)"/g)].map(([, id]) => id))]),
@@ -13,8 +16,8 @@ export function brokenLinks(pages: readonly Page[], downloads: readonly string[]
       const [file, anchor] = href!.split('#', 2);
       const target = file ? posix.join(posix.dirname(path), file) : path;
       if (downloads.includes(target)) return [];
-      const known = ids.get(target);
-      return known && (!anchor || known.has(decodeURIComponent(anchor))) ? [] : [`${path}: ${href}`];
+      const targetIds = ids.get(target);
+      return targetIds && (!anchor || targetIds.has(decodeURIComponent(anchor))) ? [] : [`${path}: ${href}`];
     }),
   );
 }

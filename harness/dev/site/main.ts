@@ -1,4 +1,7 @@
-/** `npm run site` writes the web site to site/: chapters, playground, guides and reference. Open site/index.html. */
+/**
+ * The entry point of `npm run site`, which writes the tutorial, playground, guides and reference to site/.
+ * Open site/index.html to view the result.
+ */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { standings } from '../../../docs/learn/lab/standings.ts';

@@ -1,4 +1,6 @@
-/** The navigation of the site. It follows docs/README.md, so that the pages of the manual are listed in one place. */
+/**
+ * Builds the site's navigation from docs/README.md, so that the pages of the manual are listed in one place.
+ */
 import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { packageRoot } from '../../base/util/host.ts';
@@ -6,7 +8,7 @@ import { siteAddress } from './addresses.ts';
 
 export interface SiteLink {
   readonly title: string;
-  /** From the folder of the site. */
+  /** The page's path, relative to the root of the site. */
   readonly path: string;
 }
 
@@ -16,14 +18,14 @@ export interface ManualSection {
 }
 
 export interface HeaderEntry extends SiteLink {
-  /** Whether the entry is marked as current on a page. */
+  /** Returns whether this entry is highlighted as current on the page at `path`. */
   covers(path: string): boolean;
 }
 
 const INDEX = 'docs/README.md';
-/** The header has room for this many pages of a section that is not collapsed into one entry. */
-const PAGES_IN_HEADER = 2;
-/** These pages are generated for the site, so the manual does not list them. */
+/** How many pages of a section the header lists, unless the section is collapsed into one entry. */
+const MAX_HEADER_PAGES_PER_SECTION = 2;
+/** Pages that are generated for the site, and that docs/README.md therefore does not list. */
 const SITE_ONLY: readonly SiteLink[] = [
   { title: 'Systems', path: 'systems/index.html' },
   { title: 'Standings', path: 'standings.html' },
@@ -33,32 +35,35 @@ export function readManual(): ManualSection[] {
   return sectionsIn(readFileSync(join(packageRoot(), INDEX), 'utf8'));
 }
 
-/** Each heading of the index, with the pages in the first column of its table. */
+/** Parses docs/README.md into one section per heading, with the pages from the first column of its table. */
 export function sectionsIn(index: string): ManualSection[] {
   const [, ...sections] = index.split(/^## /m);
   return sections.map((section) => {
     const rows = [...section.matchAll(/^\| \[([^\]]+)\]\(([^)#]+)/gm)];
     return {
       title: section.slice(0, section.indexOf('\n')),
-      pages: rows.map(([, title, target]) => ({ title: title!, path: addressOf(target!) })),
+      pages: rows.map(([, title, target]) => ({ title: title!, path: requireSiteAddress(target!) })),
     };
   });
 }
 
-function addressOf(target: string): string {
+function requireSiteAddress(target: string): string {
   const address = siteAddress(posix.join(posix.dirname(INDEX), target));
   if (address === undefined) throw new Error(`${INDEX} lists ${target}, which is not a page of the site`);
   return address;
 }
 
-/** The manual in its order, then the pages that only the site has. Sections such as "Guides: tune timeouts" share one entry. */
+/**
+ * Returns the links of the site's header: the manual in its own order, then the site-only pages. Sections
+ * with a common prefix, such as "Guides: tune timeouts", share one entry.
+ */
 export function headerEntries(manual: readonly ManualSection[]): HeaderEntry[] {
   const groups = Map.groupBy(manual, ({ title }) => title.split(':')[0]!);
-  const entries = [...groups].flatMap(([title, sections]) => entriesOf(title, sections));
+  const entries = [...groups].flatMap(([title, sections]) => buildGroupEntries(title, sections));
   return [...entries, ...SITE_ONLY.map(entryForPage)];
 }
 
-function entriesOf(title: string, sections: readonly ManualSection[]): HeaderEntry[] {
+function buildGroupEntries(title: string, sections: readonly ManualSection[]): HeaderEntry[] {
   const pages = sections.flatMap((section) => section.pages);
   const isListed = (path: string): boolean => pages.some((page) => page.path === path);
   if (sections.length > 1) {
@@ -66,13 +71,16 @@ function entriesOf(title: string, sections: readonly ManualSection[]): HeaderEnt
     return [{ title, path: index, covers: (path) => path === index || isListed(path) }];
   }
   const ownIndex = pages.find((page) => page.title === title);
-  if (!ownIndex) return pages.slice(0, PAGES_IN_HEADER).map(entryForPage);
-  // docs/reference/cli.md is published as reference-cli.html
+  if (!ownIndex) return pages.slice(0, MAX_HEADER_PAGES_PER_SECTION).map(entryForPage);
+  // Pages of the section share the index's prefix: docs/reference/cli.md is published as reference-cli.html.
   const prefix = ownIndex.path.replace(/\.html$/, '-');
   return [{ ...ownIndex, covers: (path) => isListed(path) || path.startsWith(prefix) }];
 }
 
-/** The index of a directory covers all pages in it. */
+/**
+ * Builds the header entry for one page. The entry of an index.html is current for every page in its
+ * directory.
+ */
 function entryForPage(page: SiteLink): HeaderEntry {
   const start = page.path.replace(/index\.html$/, '');
   return { ...page, covers: (path) => path.startsWith(start) };

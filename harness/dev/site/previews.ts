@@ -1,4 +1,4 @@
-/** The pictures that chats show beside a link, and the icon. */
+/** Renders the site's icon, and the Open Graph images that chat apps show next to a link. */
 import { readFile } from 'node:fs/promises';
 import { initWasm, Resvg } from '@resvg/resvg-wasm';
 import { WATCH, watch } from '../../../docs/learn/lab/2-failure-detection.ts';
@@ -11,13 +11,16 @@ import { attribute, PREVIEW, partPages, previewOf } from './template.ts';
 
 export const icon: string = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 32 32"><rect width="32" height="32" rx="7" fill="${light.ink}"/><path d="M3 19h3l3.5-12 4 18 2.5-6h13" fill="none" stroke="${light.paper}" stroke-width="2.6" stroke-linecap="round" stroke-linejoin="round"/></svg>`;
 
-/** PNG files by their address: one for each page with a picture, and one for each part, which its other pages share. */
+/**
+ * Renders the PNG files, keyed by site path: the icon, a preview for each page that has a picture, and a
+ * preview for each part of the site, which the remaining pages share.
+ */
 export async function previews(pages: readonly Page[]): Promise<Map<string, Uint8Array>> {
   await initWasm(readFile(new URL(import.meta.resolve('@resvg/resvg-wasm/index_bg.wasm'))));
   const font = { fontBuffers: await Promise.all(weights.map(readWholeFont)), defaultFontFamily: 'Inter' };
   const png = (svg: string, value: number): Uint8Array =>
     new Resvg(svg, { font, fitTo: { mode: 'width', value } }).render().asPng();
-  const flat = await flatLine();
+  const flat = await drawFlatLine();
   const style = stillCss();
   const files = pages
     .filter(({ path, picture }) => picture !== undefined || partPages.includes(path))
@@ -28,21 +31,24 @@ export async function previews(pages: readonly Page[]): Promise<Map<string, Uint
   return new Map([...files, ['icon.png', png(icon, 180)]]);
 }
 
-/** The end of the game on the front page. */
-async function flatLine(): Promise<string> {
+/** Draws the default preview picture: the heartbeat line of the front page's game going flat. */
+async function drawFlatLine(): Promise<string> {
   const { heard, crash } = await watch(0);
   const shown = { from: crash - 6000, until: Math.min(WATCH.until, crash + 5000) };
   const x = (at: number): number => (700 * (at - shown.from)) / (shown.until - shown.from);
   return `<svg viewBox="0 0 708 220">${heartLine(heard, shown, x, 160, 150)}<circle class="tip" cx="700" cy="160" r="6"/></svg>`;
 }
 
-/** The rules of the site that colour pictures, in light colours: resvg knows neither variables nor media. */
+/**
+ * Extracts the site's fill and stroke rules with the light theme's colours inlined, because resvg supports
+ * neither CSS variables nor media queries.
+ */
 function stillCss(): string {
-  const always = siteCss
+  const unconditionalCss = siteCss
     .replace(/\/\*.*?\*\//gs, '')
     .replace(/@[^{]*\{(?:[^{}]*\{(?:[^{}]*\{[^{}]*\})*[^{}]*\})*\s*\}/g, '');
   const colour = (name: string): string => new RegExp(`--${name}:(#\\w+)`).exec(siteCss)?.[1] ?? 'none';
-  return (always.match(/[^{}]+\{[^{}]*\}/g) ?? [])
+  return (unconditionalCss.match(/[^{}]+\{[^{}]*\}/g) ?? [])
     .filter((rule) => /^[\s\w.,>-]+\{.*\b(fill|stroke)/s.test(rule))
     .join('')
     .replace(/var\(--[\w-]+,(var\([^)]*\))\)/g, '$1')
@@ -52,7 +58,7 @@ function stillCss(): string {
 function previewSvg(heading: string, picture: string, style: string): string {
   const { width, height } = PREVIEW;
   const [title = '', subtitle] = heading.split(': ', 2);
-  // a letter of Inter is about 0.56 times as wide as the font is large
+  // Shrink the title to fit. A character in Inter is about 0.56 times as wide as the font size.
   const size = Math.min(subtitle ? 64 : 104, Math.floor((width - 128) / (0.56 * title.length)));
   const line = (text: string, y: number, css: string): string =>
     `<text x="64" y="${y}" style="${css}">${attribute(text)}</text>`;

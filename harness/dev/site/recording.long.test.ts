@@ -26,14 +26,14 @@ test('a page reads the recordings of readers, without Node', async () => {
   );
   const bytes = new Uint8Array(readFileSync(join(cwd, 'w.fltrace')));
   const { code } = (await bundleSite()).find(({ name }) => name === 'recording.js')!;
-  // as a page runs it: nothing of Node but what browsers have too
+  // Run the script as a page does, without Node's globals.
   const page = new Function('process', 'Buffer', `${code}; return flatlineRecording;`)(
     undefined,
     undefined,
   ) as typeof import('../../../docs/learn/lab/recording.ts');
   const recording = page.readRecording('w.fltrace', bytes);
   const { alarms, noticed } = page.judgeRecording(recording, 'fixed', { timeout: '2.1s' });
-  // `tune` begins after a thousand heartbeats
+  // `tune` skips the first 1,000 heartbeats as warm-up.
   const counted = alarms.filter(({ from }) => from > recording.fresh.at[1000]!);
   const { stdout } = await flatline(
     ['tune', 'w.fltrace', '-d', 'fixed:timeout=2.1s', '--json', '--no-cache'],

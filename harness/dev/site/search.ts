@@ -1,4 +1,6 @@
-/** The index of the search: one script, loaded when somebody searches, so that it also works from files. */
+/**
+ * Builds the search index. The index is a script that loads on demand, so search also works from file: URLs.
+ */
 import type { Page } from './pages.ts';
 
 export function searchIndex(pages: readonly Page[]): string {

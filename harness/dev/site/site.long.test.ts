@@ -16,14 +16,14 @@ const site = await builtSite();
 const everyPage = readdirSync(site, { recursive: true, encoding: 'utf8' }).filter((name) =>
   name.endsWith('.html'),
 );
-/** The pages of systems are many, and all alike: their list and every twenty-fifth stand for them. */
+/** The many system pages are all alike, so only their index and every 25th page are tested. */
 const pages = everyPage
   .sort()
   .filter((path, i) => !path.startsWith('systems/') || path === 'systems/index.html' || i % 25 === 0);
-/** The playground, the standings, the chapters and the short way. */
+/** The pages with experiments: the playground, the standings, the chapters and the short tour. */
 const withLabs = pages.filter((path) => /^(index|standings|learn\/(\d.*|short))\.html$/.test(path));
 
-/** Starts all experiments, answers each question, and opens what is folded. */
+/** Starts all experiments, answers each question, and expands all collapsed sections. */
 async function openAll(page: Page): Promise<void> {
   for (const button of await page.locator('[data-wake]').all()) await button.click();
   for (const lab of await page.locator('.lab[id]').all()) {
@@ -36,7 +36,7 @@ async function openAll(page: Page): Promise<void> {
   }`);
 }
 
-/** What people with assistive technology would stumble over. */
+/** Returns the accessibility violations of a page. */
 const obstacles = (page: Page): Promise<string[]> =>
   page.evaluate<string[]>(
     `axe.run({ resultTypes: ['violations'], preload: false }).then(({ violations }) => violations.flatMap(({ id, nodes }) =>
@@ -50,12 +50,15 @@ function gzipped(file: string): number {
   return sizes.get(file)!;
 }
 
-/** All but the index of the search, and what reads a reader's own recording. */
+/** The scripts that count towards a page's size: all except the search index and the trace reader. */
 const counted = readdirSync(site).filter((name) => /^(?!search\.|recording\.).*\.js$/.test(name));
 const namedIn = (text: string): string[] =>
   counted.filter((name) => ['"', '`'].some((quote) => text.includes(quote + name + quote)));
 
-/** All that a page loads, at once or on use: a script counts as soon as the page or one of its scripts names it. */
+/**
+ * Lists the files that a page loads, at once or on demand. A script counts if the page or one of its scripts
+ * names it.
+ */
 function filesOf(path: string): string[] {
   const html = textAt(path);
   const tags = [...html.matchAll(/<(?:script src|img src|link rel="[\w-]+" href)="([^":]+)"/g)];
@@ -82,7 +85,7 @@ test.each(everyPage)('%s has a title, a sentence and a picture for links, and is
   expect(weight).toBeLessThan(200_000);
 });
 
-/** The game runs on a clock that the test winds. */
+/** The game runs on a fake clock that the test advances. */
 async function withClock(page: Page): Promise<void> {
   await page.clock.install({ time: 0 });
   await page.clock.pauseAt(60_000);
@@ -115,7 +118,7 @@ inChromium((_, visit) => {
     const [, took] = /after ([\d.]+)\ss .* once\. You\? file:.*index\.html$/.exec(
       await page.evaluate('copied'),
     )!;
-    // it starts a second into the story, and runs twice as fast
+    // The game starts one second into the trace, and plays at double speed.
     expect(Math.abs(1000 * Number(took) - (WATCH.from + 1000 + 2 * 15_800 - crash))).toBeLessThan(500);
     await page.clock.resume();
     await page.evaluate(axe.source);
@@ -126,7 +129,7 @@ inChromium((_, visit) => {
   test('an address with settings leads to the playground, which shows the figures of these settings', async () => {
     const { page, problems } = await visit(site, 'index.html');
     const address = `${page.url()}#value=1500&loss=20`;
-    // as from a link: a reload would go back to where the reader was
+    // Open the page as a link would, because a reload would restore the scroll position.
     await page.goto('about:blank');
     await page.goto(address);
     await page.locator('html[data-ready=all]').waitFor();
@@ -220,7 +223,7 @@ inChromium((_, visit) => {
       for (const width of [1280, 390]) {
         await page.setViewportSize({ width, height: 900 });
         expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(width);
-        // colours do not depend on the width
+        // Colours do not depend on the viewport width, so each width checks one colour scheme.
         await page.emulateMedia({ colorScheme: width === 390 ? 'dark' : 'light' });
         expect(await obstacles(page)).toEqual([]);
       }
@@ -234,16 +237,16 @@ inChromium((_, visit) => {
     await openAll(page);
     const controls = await page.evaluate<number>(`{
       window.missed = new Set([...document.querySelectorAll('a[href], button, input, select, summary')]
-        .filter((one) => !one.disabled && one.checkVisibility({ visibilityProperty: true })));
+        .filter((control) => !control.disabled && control.checkVisibility({ visibilityProperty: true })));
       addEventListener('focusin', ({ target }) => missed.delete(target));
       missed.size;
     }`);
     expect(controls).toBeGreaterThan(10);
-    // code and tables that scroll are stops too
+    // Scrollable code blocks and tables are tab stops too.
     const others = await page.locator('[tabindex="0"]').count();
-    // it may begin in the middle of the page, and leaves it once
+    // Tabbing may start in the middle of the page, and leaves the page once when it wraps around.
     for (let i = 0; i < controls + others + 5; i++) await page.keyboard.press('Tab');
-    expect(await page.evaluate('[...missed].map((one) => one.outerHTML.slice(0, 100))')).toEqual([]);
+    expect(await page.evaluate('[...missed].map((control) => control.outerHTML.slice(0, 100))')).toEqual([]);
     await page.close();
   });
 

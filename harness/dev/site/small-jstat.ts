@@ -1,7 +1,12 @@
-/** jstat is one script, of which a bundler can drop nothing. Pages get only what harness/base/stats/jstat.d.ts declares. */
+/**
+ * Shrinks jstat for the site. jstat is a single script that a bundler cannot tree-shake, so pages get only
+ * the parts that harness/base/stats/jstat.d.ts declares.
+ */
 import type { Plugin } from 'rolldown';
 
-/** Keeps its core, its special functions, and two distributions. */
+/**
+ * Strips jstat's source down to its core, its special functions, and the beta and Student's t distributions.
+ */
 export function smallJstat(code: string): string {
   const [core, _vectors, special, distributions] = code.split(/^(?=\(function\(jStat, Math\) \{)/m);
   const needed = distributions!.replace(/^jStat\.extend\(jStat\.(?!beta,|studentt,)\w+, \{.*?^\}\);/gms, '');

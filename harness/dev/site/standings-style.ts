@@ -1,4 +1,4 @@
-/** What only the page of standings has. */
+/** CSS that only the standings page uses. */
 export const standingsCss = `
 .standings{margin-top:28px}.desk .standings>.row{margin-bottom:10px;justify-content:flex-start}
 .look{display:grid;grid-template-columns:minmax(0,1fr) 300px;gap:0 48px;align-items:start;margin-top:18px;border-top:1px solid var(--line);padding-top:18px}

@@ -1,4 +1,4 @@
-/** The style sheet of the site: that of reports, and what only these pages have. */
+/** The site's style sheet: the CSS of the HTML report, plus the rules that only the site needs. */
 import { css } from '../../../reports/html/style.ts';
 import { exerciseCss } from './exercise-style.ts';
 import { filmsCss } from './films-style.ts';
@@ -6,7 +6,7 @@ import { frameCss } from './frame-style.ts';
 import { standingsCss } from './standings-style.ts';
 import { systemsCss } from './systems/style.ts';
 
-const learn = `
+const baseCss = `
 header a{color:inherit;text-decoration:none}header a:hover{text-decoration:underline}header nav{margin:0 0 0 auto;gap:4px 16px}header nav [aria-current]{color:var(--text);font-weight:600}
 svg{display:block;max-width:100%;height:auto;overflow:visible;font-size:12px}svg text{fill:var(--text)}svg .tick{fill:var(--soft);font-size:11px}svg .soft{fill:var(--soft)}svg .strong{font-weight:600}svg .bad{fill:var(--bad)}
 .timeline .name{font-weight:600;stroke:none}.beat{stroke:var(--mute);stroke-width:1.25}.beat.lost{stroke-dasharray:2 3}.cross,.crash{stroke:var(--bad);fill:none;stroke-width:1.5}.crash{stroke-width:3;stroke-linecap:round}
@@ -27,7 +27,7 @@ html:not(.js) .needs-js{display:none!important}@media screen{.js .still{display:
 @media (max-width:680px){.wide-only{display:none}.narrow-only{display:block}}
 `;
 
-const text = `
+const articleCss = `
 body.text main{display:grid;grid-template-columns:minmax(0,736px) 220px;gap:0 120px}
 h1{padding-top:40px}article .lead{max-width:none}.meta{color:var(--soft);font-size:14px;margin-top:14px}
 article{font-size:17px;line-height:1.6;overflow-wrap:break-word}article p,article ul,article ol{margin-top:14px}article ul,article ol{padding-left:22px}article li{margin-top:6px}
@@ -51,7 +51,7 @@ article pre{padding:14px 16px;overflow-x:auto;width:auto;min-width:0;white-space
 @media (max-width:680px){article{font-size:16px}article .lead{font-size:18px;line-height:1.5}article section{padding-top:48px}article th,article td{padding-right:10px}.hide-small{display:none}}
 `;
 
-const desk = `
+const interactivePageCss = `
 .desk .lead{max-width:40em}
 section.desk{margin-top:28px}.desk .row{justify-content:space-between;margin-bottom:18px}
 .ahead{opacity:.16}.film{position:absolute;inset:0}.film .grid{opacity:0}
@@ -71,7 +71,7 @@ section.desk{margin-top:28px}.desk .row{justify-content:space-between;margin-bot
 @media (max-width:900px){.two,.next,.goals{grid-template-columns:minmax(0,1fr)}.patient{grid-template-columns:minmax(0,1fr)}.run{grid-template-columns:minmax(0,1fr)}}
 `;
 
-const frame = `
+const layoutCss = `
 header{position:relative}.search{position:relative;margin:0}.search svg{display:none}.search input{font:inherit;color:var(--text);background:var(--paper);border:1px solid var(--line);border-radius:6px;padding:5px 10px;width:150px;min-height:32px}
 .found-pages{position:absolute;right:0;top:38px;z-index:3;list-style:none;margin:0;padding:6px 0;width:min(420px,calc(100vw - 32px));max-height:70vh;overflow:auto;background:var(--paper);border:1px solid var(--mute);border-radius:6px}
 .found-pages a{display:block;padding:8px 14px;color:var(--text);text-decoration:none}.found-pages a:hover,.found-pages a:focus{background:var(--strip)}.found-pages small{display:block;color:var(--soft)}.found-pages p{padding:8px 14px;color:var(--soft)}
@@ -88,13 +88,13 @@ img{max-width:100%;height:auto}
 
 export const siteCss: string = [
   css,
-  learn,
-  text,
-  desk,
+  baseCss,
+  articleCss,
+  interactivePageCss,
   standingsCss,
   systemsCss,
   filmsCss,
   exerciseCss,
-  frame,
+  layoutCss,
   frameCss,
 ].join('');

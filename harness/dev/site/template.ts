@@ -1,25 +1,29 @@
-/** The frame of every page: what surrounds its text. */
+/** The HTML template that surrounds the content of every page on the site. */
 import type { PageSection } from './markdown.ts';
 import { headerEntries, type ManualSection, readManual, type SiteLink } from './navigation.ts';
 
 export interface PageFrame {
   readonly title: string;
   readonly description: string;
-  /** The part of the site that it belongs to. */
+  /** The part of the site to which the page belongs. */
   readonly part: keyof typeof parts;
-  /** From the folder of the site. */
+  /** The page's path, relative to the root of the site. */
   readonly path: string;
   readonly body: string;
-  /** Scripts of the page, from the folder of the site. */
+  /** The paths of the page's scripts, relative to the root of the site. */
   readonly scripts?: readonly string[];
-  /** Listed beside the text. */
+  /** The sections to list in the table of contents beside the text. */
   readonly sections?: readonly PageSection[];
+  /** The layout: `text` for an article, or `desk` for a full-width interactive page. */
   readonly kind: 'desk' | 'text';
-  /** The picture beside a link to it, from the folder of the site. Without it, that of its part. */
+  /**
+   * The path of the link preview image, relative to the root of the site. Defaults to the image of the page's
+   * part.
+   */
   readonly preview?: string;
 }
 
-/** The first page of each part. */
+/** The landing page of each part of the site. */
 const parts = {
   playground: 'index.html',
   learn: 'learn/index.html',
@@ -35,8 +39,8 @@ const manual: readonly ManualSection[] = readManual();
 export const PREVIEW = { width: 1200, height: 630 } as const;
 export const previewOf = (page: string): string => page.replace(/\.html$/, '.png');
 
-/** Where the site is published. Chats show a picture only if its address is absolute. */
-const published = process.env['SITE_URL']?.replace(/([^/])$/, '$1/');
+/** The public URL of the site, if known. Chat apps only show a preview image that has an absolute URL. */
+const siteUrl = process.env['SITE_URL']?.replace(/([^/])$/, '$1/');
 
 export const attribute = (text: string): string =>
   text.replaceAll('&', '&amp;').replaceAll('"', '&quot;').replaceAll('<', '&lt;');
@@ -67,7 +71,7 @@ export function pageOf({
 <meta property="og:site_name" content="flatline">
 <meta property="og:title" content="${attribute(title)}">
 <meta property="og:description" content="${attribute(description)}">
-<meta property="og:image" content="${attribute((published || root) + preview)}">
+<meta property="og:image" content="${attribute((siteUrl || root) + preview)}">
 <meta property="og:image:width" content="${PREVIEW.width}">
 <meta property="og:image:height" content="${PREVIEW.height}">
 <meta name="twitter:card" content="summary_large_image">
@@ -83,7 +87,7 @@ export function pageOf({
 <main id="main">
 ${kind === 'text' ? `<article>\n${body}\n${footer}</article>` : `${body}\n${footer}`}
 ${contents.length > 0 ? `<nav class="contents" aria-label="On this page"><b>On this page</b><ol>${contents.join('')}</ol></nav>` : ''}
-${isManual ? sidebarOf(path, root) : ''}
+${isManual ? renderSidebar(path, root) : ''}
 </main>
 <script>/* without JavaScript, all answers are open */for (const found of document.querySelectorAll('.found')) found.open = false</script>
 ${['page.js', ...scripts].map((script) => `<script src="${root}${script}" defer></script>`).join('\n')}
@@ -96,8 +100,8 @@ function linkTo({ title, path }: SiteLink, root: string, isCurrent: boolean): st
   return `<a href="${root}${path}"${isCurrent ? ' aria-current="page"' : ''}>${attribute(title)}</a>`;
 }
 
-/** All pages of the manual, as its index lists them. */
-function sidebarOf(current: string, root: string): string {
+/** Renders the sidebar with all pages of the manual, in the order of docs/README.md. */
+function renderSidebar(current: string, root: string): string {
   const sections = manual.map(({ title, pages }) => {
     const items = pages.map((page) => `<li>${linkTo(page, root, page.path === current)}</li>`);
     return `<b>${attribute(title)}</b><ol>${items.join('')}</ol>`;

@@ -1,4 +1,4 @@
-/** How the worker that checks exercises is bundled. */
+/** Lists the modules that are replaced by stand-ins in the web worker that checks exercises. */
 import { join, resolve } from 'node:path';
 import { packageRoot } from '../../base/util/host.ts';
 
@@ -13,8 +13,8 @@ const loaders = inPackage(
 
 const WORKER_OMITTED = join(packageRoot(), 'docs/learn/lab/worker-omitted.ts');
 /**
- * No page has a real system, a live run, an interval sweep, an expectation or a command line. None shows the metrics of a whole cluster,
- * or the story of a false positive.
+ * Modules that no page needs. Pages have no real systems, live runs, interval sweeps, expectations or command
+ * line, and show neither cluster-wide metrics nor the details of a false positive.
  */
 const omitted = inPackage(
   'harness/judge/scoring/cluster.ts',
@@ -36,7 +36,10 @@ function isReplaced(id: string, importer: string): boolean {
   return id === 'node:util' || id === 'node:crypto' || loaders.includes(path);
 }
 
-/** A worker has no files. Returns the module that it gets in place of another, if any. */
+/**
+ * Returns the path of the stand-in for an imported module, if it has one. A worker has no file system, so it
+ * cannot use the originals that load files.
+ */
 export function replacementOf(id: string, importer: string): string | undefined {
   if (omitted.includes(resolve(importer, '..', id))) return WORKER_OMITTED;
   return isReplaced(id, importer) ? WORKER_NODE : undefined;

@@ -1,15 +1,22 @@
-/** Has an answer checked in a worker of its own: whatever the reader's code does there, the page goes on. */
+/**
+ * Checks an exercise answer in a separate web worker, so that the reader's code cannot freeze or break the
+ * page.
+ */
 import { type Feedback, mishap, type Question, type Reply } from './messages.ts';
 import { linesIn, scriptOf } from './script.ts';
 
-/** For one step, such as a rule of the contract. A slow phone needs a few seconds. */
-const PATIENCE = 20_000;
-const STUCK =
+/**
+ * The time limit for one step, such as one rule of the detector contract. A slow phone needs a few seconds.
+ */
+const STEP_TIMEOUT_MS = 20_000;
+const STUCK_HINT =
   'Look for a loop that never ends, or for a list that grows with every heartbeat and is read each time.';
 
 /**
- * @param checker the code of checker.ts. A page that was opened from a file can start a worker only from text.
- * @param code the reader's file; empty if the answer is a value
+ * Runs the checker on an answer in a new worker, and resolves with its feedback.
+ * @param checker the bundled source of checker.ts, because a page opened from a file can only start a worker
+ * from text
+ * @param code the reader's detector file, or an empty string if the answer is a parameter value
  */
 export function ask(checker: string, code: string, question: Question, stop: AbortSignal): Promise<Feedback> {
   const script = new Blob([scriptOf(code), checker], { type: 'text/javascript' });
@@ -17,23 +24,23 @@ export function ask(checker: string, code: string, question: Question, stop: Abo
   const worker = new Worker(address);
   let timer: ReturnType<typeof setTimeout> | undefined;
   return new Promise<Feedback>((resolve) => {
-    const wait = (): void => {
+    const restartTimeout = (): void => {
       clearTimeout(timer);
-      const late = mishap(
-        `Your code did not respond for ${PATIENCE / 1000} seconds, so it was stopped.`,
-        STUCK,
+      const timeoutFeedback = mishap(
+        `Your code did not respond for ${STEP_TIMEOUT_MS / 1000} seconds, so it was stopped.`,
+        STUCK_HINT,
       );
-      timer = setTimeout(resolve, PATIENCE, late);
+      timer = setTimeout(resolve, STEP_TIMEOUT_MS, timeoutFeedback);
     };
     worker.addEventListener('message', ({ data }: MessageEvent<Reply>) =>
-      data === 'working' ? wait() : resolve(data),
+      data === 'working' ? restartTimeout() : resolve(data),
     );
     worker.addEventListener('error', (event) => {
       event.preventDefault();
-      resolve(unreadable(event, linesIn(code)));
+      resolve(describeWorkerError(event, linesIn(code)));
     });
-    stop.addEventListener('abort', () => resolve(mishap('Stopped.', STUCK)));
-    wait();
+    stop.addEventListener('abort', () => resolve(mishap('Stopped.', STUCK_HINT)));
+    restartTimeout();
     worker.postMessage(question);
   }).finally(() => {
     clearTimeout(timer);
@@ -42,13 +49,13 @@ export function ask(checker: string, code: string, question: Question, stop: Abo
   });
 }
 
-function unreadable({ message = '', lineno }: ErrorEvent, lines: number): Feedback {
-  const why = message.replace(/^Uncaught /, '');
-  if (!why.startsWith('SyntaxError')) return mishap('The check could not run in this browser.', why);
+function describeWorkerError({ message = '', lineno }: ErrorEvent, lines: number): Feedback {
+  const reason = message.replace(/^Uncaught /, '');
+  if (!reason.startsWith('SyntaxError')) return mishap('The check could not run in this browser.', reason);
   if (lineno > lines)
     return mishap('The code has unbalanced brackets.', 'Check that every (, [ and { is closed exactly once.');
   return mishap(
-    `Line ${lineno} has a syntax error: ${why.replace('SyntaxError: ', '')}.`,
+    `Line ${lineno} has a syntax error: ${reason.replace('SyntaxError: ', '')}.`,
     'Look at this line, and at the end of the one before. The page runs JavaScript: leave out types, and import only defineDetector.',
   );
 }

@@ -1,15 +1,19 @@
-/** What a page and the worker that checks an exercise tell each other. */
+/** The messages between a page and the worker that checks an exercise. */
 import type { Recording } from '../../../../harness/run/lab.ts';
 
-/** The reader's answer: a file with a detector, or a value for a parameter of the fixed timeout. */
+/** The reader's answer: either a detector file, or a value for a parameter of the fixed timeout. */
 export type Answer = { readonly file: string } | { readonly param: string; readonly value: string };
 
 export interface Question {
   readonly answer: Answer;
-  /** For `flatline run --simulate`. Without them, it asks for `flatline detectors check`. */
+  /**
+   * The trials to score, as `flatline run --simulate` does. If absent, the worker checks the detector
+   * contract, as `flatline detectors check` does.
+   */
   readonly trials?: readonly Recording['trial'][];
 }
 
+/** One line in the checklist of the feedback: a threshold or a contract rule, with its verdict. */
 export interface Tick {
   readonly state: 'pass' | 'fail' | 'open';
   readonly text: string;
@@ -19,16 +23,19 @@ export interface Tick {
 export interface Feedback {
   readonly isSolved: boolean;
   readonly headline: string;
-  /** Of a check that did not pass, as the terminal lists it below the headline. */
+  /** The evidence for a check that did not pass, as the terminal lists it below the headline. */
   readonly evidence?: readonly (readonly [label: string, text: string])[];
   readonly ticks: readonly Tick[];
   readonly sentences: readonly string[];
 }
 
-/** `working` says that the reader's code has not got stuck. */
+/**
+ * A message from the worker. `working` signals progress, so the page knows that the reader's code is not
+ * stuck.
+ */
 export type Reply = 'working' | Feedback;
 
-/** For an answer that could not be checked. */
+/** Builds the feedback for an answer that could not be checked, for example because of a syntax error. */
 export const mishap = (headline: string, ...sentences: string[]): Feedback => ({
   isSolved: false,
   headline,

@@ -1,9 +1,13 @@
-/** Turns the reader's file into a function for a worker. Every line keeps its number, so that errors name the right one. */
+/**
+ * Wraps the reader's detector file in a function that a worker can run. Every line keeps its number, so that
+ * errors point to the right line in the editor.
+ */
 export function scriptOf(file: string): string {
   const body = file
     .replace(/^import (\{[^}]*\}) from ['"]flatline['"]/gm, 'const $1 = flatline')
     .replace(/^export default\b/m, 'exported.default =')
-    // browsers know no types; the exercises have them only in declarations of variables
+    // Browsers cannot run TypeScript, so blank out the types. The exercises only annotate variable
+    // declarations.
     .replace(/(?<=\b(?:let|const) \w+):[^=;\n]+/g, (type) => ' '.repeat(type.length));
   return `function readerFile(flatline, exported) {'use strict';${body}\n}\nvar readerLines = ${linesIn(file)};\n`;
 }

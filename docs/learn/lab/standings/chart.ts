@@ -1,4 +1,4 @@
-/** The charts of the standings, as SVG. */
+/** Draws the charts of the standings page as SVG. */
 
 import { formatDurationCoarseNoBreak } from '../../../../harness/base/util/format-time.ts';
 import { STEPS, systemNamed } from '../../../../harness/dev/standings/data.ts';
@@ -14,19 +14,19 @@ interface Axes {
   readonly top: number;
   readonly w: number;
   readonly h: number;
-  /** Where settings without a false alarm are. */
+  /** The y coordinate of configurations without any false positive. */
   readonly zero: number;
-  /** The longest time, in seconds. */
+  /** The largest detection time on the x axis, in seconds. */
   readonly until: number;
   x(ms: number): number;
   y(perDay: number): number;
 }
 
-/** Powers of ten of false alarms a day. */
-const TOP = 4.5;
-const LOWEST = -1.3;
+/** The top of the y axis, as log10 of the false positives per day. */
+const MAX_LOG_RATE = 4.5;
+const MIN_LOG_RATE = -1.3;
 
-function axesOf(
+function createAxes(
   w: number,
   h: number,
   { left = 40, right = 12, top = 26, bottom = 42, until = 100 } = {},
@@ -45,153 +45,174 @@ function axesOf(
       left + ((w - left - right) * Math.log(Math.min(Math.max(ms / 1000, 1), until))) / Math.log(until),
     y: (perDay) => {
       if (perDay === 0) return zero;
-      const power = Math.min(Math.max(Math.log10(perDay), LOWEST), TOP);
-      return end - ((end - top) * (power - LOWEST)) / (TOP - LOWEST);
+      const power = Math.min(Math.max(Math.log10(perDay), MIN_LOG_RATE), MAX_LOG_RATE);
+      return end - ((end - top) * (power - MIN_LOG_RATE)) / (MAX_LOG_RATE - MIN_LOG_RATE);
     },
   };
 }
 
-function frame(a: Axes, times: readonly number[], days: readonly number[], isNamed = true): string {
+function drawGrid(
+  axes: Axes,
+  times: readonly number[],
+  rates: readonly number[],
+  hasAxisTitles = true,
+): string {
   const out: string[] = [];
   for (const seconds of times) {
-    const x = round(a.x(seconds * 1000));
+    const x = round(axes.x(seconds * 1000));
     out.push(
-      `<line class="grid" x1="${x}" x2="${x}" y1="${a.top}" y2="${a.zero + 10}"/><text class="tick" x="${x}" y="${a.zero + 24}" text-anchor="middle">${seconds}</text>`,
+      `<line class="grid" x1="${x}" x2="${x}" y1="${axes.top}" y2="${axes.zero + 10}"/><text class="tick" x="${x}" y="${axes.zero + 24}" text-anchor="middle">${seconds}</text>`,
     );
   }
-  for (const perDay of days) {
-    const y = round(a.y(perDay));
-    const line = `<line class="grid" x1="${a.left}" x2="${a.w - a.right}" y1="${y}" y2="${y}"/>`;
+  for (const perDay of rates) {
+    const y = round(axes.y(perDay));
+    const line = `<line class="grid" x1="${axes.left}" x2="${axes.w - axes.right}" y1="${y}" y2="${y}"/>`;
     const text = perDay >= 1000 ? `${perDay / 1000}k` : perDay;
     out.push(
-      `${perDay ? line : ''}<text class="tick" x="${a.left - 7}" y="${y + 4}" text-anchor="end">${text}</text>`,
+      `${perDay ? line : ''}<text class="tick" x="${axes.left - 7}" y="${y + 4}" text-anchor="end">${text}</text>`,
     );
   }
-  if (isNamed)
+  if (hasAxisTitles)
     out.push(
-      `<text class="tick" x="0" y="11">↑ false positives per day</text><text class="tick" x="${a.w - a.right}" y="${a.h - 2}" text-anchor="end">p99 detection time, s →</text>`,
+      `<text class="tick" x="0" y="11">↑ false positives per day</text><text class="tick" x="${axes.w - axes.right}" y="${axes.h - 2}" text-anchor="end">p99 detection time, s →</text>`,
     );
   return out.join('');
 }
 
-/** Where no detector gets. */
-function unreachable(a: Axes, steps: readonly Shown[]): string {
+/** Shades the region beyond the Pareto front, which no detector reaches. */
+function drawUnreachableRegion(axes: Axes, steps: readonly Shown[]): string {
   if (steps.length === 0) return '';
   const path = steps.map(({ perDay }, i) => {
     const next = steps[i + 1];
-    return `V${round(a.y(perDay))}H${round(next ? a.x(next.p99) : a.w - a.right)}`;
+    return `V${round(axes.y(perDay))}H${round(next ? axes.x(next.p99) : axes.w - axes.right)}`;
   });
-  return `<path class="never" d="M${a.left} ${a.zero + 10}V${a.top}H${round(a.x(steps[0]!.p99))}${path.join('')}V${a.zero + 10}z"/>`;
+  return `<path class="never" d="M${axes.left} ${axes.zero + 10}V${axes.top}H${round(axes.x(steps[0]!.p99))}${path.join('')}V${axes.zero + 10}z"/>`;
 }
 
-const place = (a: Axes, { p99, perDay }: Shown): [number, number] => [round(a.x(p99)), round(a.y(perDay))];
+const toPosition = (axes: Axes, { p99, perDay }: Shown): [number, number] => [
+  round(axes.x(p99)),
+  round(axes.y(perDay)),
+];
 
-const curve = (a: Axes, points: readonly Shown[]): string =>
+const drawCurve = (axes: Axes, points: readonly Shown[]): string =>
   points.length === 0
     ? ''
-    : `<path class="curve mine" d="M${points.map((point) => place(a, point).join(' ')).join('L')}"/>`;
+    : `<path class="curve mine" d="M${points.map((point) => toPosition(axes, point).join(' ')).join('L')}"/>`;
 
-const dots = (a: Axes, points: readonly Shown[], kind: string, radius: number): string =>
+const drawDots = (axes: Axes, points: readonly Shown[], kind: string, radius: number): string =>
   points
-    .map((point) => place(a, point))
+    .map((point) => toPosition(axes, point))
     .map(([x, y]) => `<circle class="${kind}" cx="${x}" cy="${y}" r="${radius}"/>`)
     .join('');
 
 export interface Choice {
   readonly network: string;
+  /** The limit on the p99 detection time. */
   readonly seconds: number;
-  /** The detector whose curve is drawn. */
+  /** The detector whose curve is highlighted. */
   readonly own: string;
-  /** A system to mark. */
+  /** The system whose defaults are marked in the chart, if any. */
   readonly system?: string | undefined;
 }
 
 export const chartHeight = (width: number): number => (width < 500 ? 380 : 440);
 
-/** All settings of all detectors on one network. */
+/** Draws false positives against detection time for every configuration of every detector on one network. */
 export function chart(board: Board, w: number, { network, seconds, own, system }: Choice): string {
-  const a = axesOf(w, chartHeight(w));
-  const isSeen = ({ p99 }: Shown): boolean => p99 <= a.until * 1000;
+  const axes = createAxes(w, chartHeight(w));
+  const isInRange = ({ p99 }: Shown): boolean => p99 <= axes.until * 1000;
   const { best } = board.ranking(network, seconds);
-  const mine = board.points(network, own).filter(isSeen);
+  const highlighted = board.points(network, own).filter(isInRange);
   const others = board.detectors
     .filter((name) => name !== own)
     .flatMap((name) => board.points(network, name));
-  const limit = round(a.x(seconds * 1000 + SLACK));
-  const names = new Names(a);
+  const limit = round(axes.x(seconds * 1000 + SLACK));
+  const labels = new LabelPlacer(axes);
   const out = [
-    unreachable(a, board.frontier(network)),
-    frame(
-      a,
+    drawUnreachableRegion(axes, board.frontier(network)),
+    drawGrid(
+      axes,
       w > 500 ? [1, 2, 3, 5, 10, 20, 30, 60, 100] : [1, 2, 5, 10, 30, 100],
       [0, 0.1, 1, 10, 100, 1000, 10_000],
     ),
-    dots(a, others.filter(isSeen), 'other', 2.5),
-    `<line class="limit" x1="${limit}" x2="${limit}" y1="${a.top}" y2="${a.zero + 10}"/>`,
-    curve(a, mine),
-    ...mine.map((point) => whisker(a, point)),
-    dots(a, mine, 'setting', 3),
+    drawDots(axes, others.filter(isInRange), 'other', 2.5),
+    `<line class="limit" x1="${limit}" x2="${limit}" y1="${axes.top}" y2="${axes.zero + 10}"/>`,
+    drawCurve(axes, highlighted),
+    ...highlighted.map((point) => drawWhisker(axes, point)),
+    drawDots(axes, highlighted, 'setting', 3),
   ];
   if (best) {
-    const [x, y] = place(a, best);
-    names.keepFree(x, y);
+    const [x, y] = toPosition(axes, best);
+    labels.keepFree(x, y);
     out.push(`<circle class="here" cx="${x}" cy="${y}" r="7"/>`);
-    out.push(names.write(x, y, `${w > 500 ? 'best: ' : ''}${amount(best.perDay)} a day`, 'here-name', BELOW));
-  }
-  const [marked] = system === undefined ? [] : board.points(network, system);
-  if (system !== undefined && marked && !givesUp(marked)) {
-    const [x, y] = place(a, marked);
-    const title = systemNamed(board.data, system)!.title;
-    names.keepFree(x, y);
-    out.push(`<circle class="was" cx="${x}" cy="${y}" r="6"/>`);
     out.push(
-      names.write(
+      labels.write(
         x,
         y,
-        `${title}${isSeen(marked) ? '' : `, ${formatDurationCoarseNoBreak(marked.p99)} →`}`,
-        'was-name',
-        ABOVE,
+        `${w > 500 ? 'best: ' : ''}${amount(best.perDay)} a day`,
+        'here-name',
+        OFFSETS_BELOW,
       ),
     );
   }
-  // a curve falls, so there is room to the right above it
+  const [marked] = system === undefined ? [] : board.points(network, system);
+  if (system !== undefined && marked && !givesUp(marked)) {
+    const [x, y] = toPosition(axes, marked);
+    const title = systemNamed(board.data, system)!.title;
+    labels.keepFree(x, y);
+    out.push(`<circle class="was" cx="${x}" cy="${y}" r="6"/>`);
+    out.push(
+      labels.write(
+        x,
+        y,
+        `${title}${isInRange(marked) ? '' : `, ${formatDurationCoarseNoBreak(marked.p99)} →`}`,
+        'was-name',
+        OFFSETS_ABOVE,
+      ),
+    );
+  }
+  // Curves slope downwards, so there is room for the label above and to the right of a point.
   const name = titles[own] ?? own;
-  const named = mine.findLast((point) => a.x(point.p99) + 10 + widthOf(name) <= w) ?? mine[0];
-  if (named) out.push(names.write(...place(a, named), name, 'own-name', ABOVE));
-  out.push(`<text class="tick" x="${a.left + 8}" y="${a.zero - 18}">no detector gets here</text>`);
+  const named =
+    highlighted.findLast((point) => axes.x(point.p99) + 10 + estimateTextWidth(name) <= w) ?? highlighted[0];
+  if (named) out.push(labels.write(...toPosition(axes, named), name, 'own-name', OFFSETS_ABOVE));
+  out.push(`<text class="tick" x="${axes.left + 8}" y="${axes.zero - 18}">no detector gets here</text>`);
   const title = networks[network]!.title;
   const about = `False positives per day against detection time, ${title}. Within ${seconds} s, the best configuration has ${best ? amount(best.perDay) : 'no value'} a day.`;
-  return `<svg class="tradeoff" viewBox="0 0 ${w} ${a.h}" width="${w}" height="${a.h}" role="img" aria-label="${escaped(about)}">${out.join('')}</svg>`;
+  return `<svg class="tradeoff" viewBox="0 0 ${w} ${axes.h}" width="${w}" height="${axes.h}" role="img" aria-label="${escaped(about)}">${out.join('')}</svg>`;
 }
 
-/** The 95 % interval, where it is wide enough to see. */
-function whisker(a: Axes, { p99, low, high, count }: Shown): string {
+/** Draws the 95% confidence interval of a point's false-positive rate, unless it is too narrow to see. */
+function drawWhisker(axes: Axes, { p99, low, high, count }: Shown): string {
   if (count === 0 || high <= low * 1.3) return '';
-  const x = round(a.x(p99));
-  return `<line class="whisker" x1="${x}" x2="${x}" y1="${round(a.y(high))}" y2="${round(a.y(Math.max(low, 0.05)))}"/>`;
+  const x = round(axes.x(p99));
+  return `<line class="whisker" x1="${x}" x2="${x}" y1="${round(axes.y(high))}" y2="${round(axes.y(Math.max(low, 0.05)))}"/>`;
 }
 
-const widthOf = (text: string): number => text.length * 6.8 + 4;
+const estimateTextWidth = (text: string): number => text.length * 6.8 + 4;
 
-const BELOW = [18, 34, -8, -24];
-const ABOVE = [-8, -24, -40, 18, 34];
+const OFFSETS_BELOW = [18, 34, -8, -24];
+const OFFSETS_ABOVE = [-8, -24, -40, 18, 34];
 
-/** Writes names beside points, so that none covers another. */
-class Names {
-  readonly #a: Axes;
+/** Places labels next to points, so that the labels do not overlap. */
+class LabelPlacer {
+  readonly #axes: Axes;
   readonly #taken: { readonly left: number; readonly right: number; readonly y: number }[] = [];
 
-  constructor(a: Axes) {
-    this.#a = a;
+  constructor(axes: Axes) {
+    this.#axes = axes;
   }
 
   keepFree(x: number, y: number): void {
     this.#taken.push({ left: x - 7, right: x + 7, y: y + 4 });
   }
 
-  /** @param offsets from the point, the best one first */
+  /**
+   * Draws a label at the first free position.
+   * @param offsets vertical offsets from the point, in order of preference
+   */
   write(x: number, y: number, text: string, kind: string, offsets: readonly number[]): string {
-    const width = widthOf(text);
+    const width = estimateTextWidth(text);
     const spots = offsets.flatMap((offset) =>
       (offset > 0 ? [x - 10 - width, x + 10] : [x + 10, x - 10 - width]).map((left) => ({
         left,
@@ -200,29 +221,29 @@ class Names {
       })),
     );
     const isFree = (spot: (typeof spots)[number]): boolean =>
-      spot.left >= this.#a.left &&
-      spot.right <= this.#a.w &&
-      spot.y > this.#a.top + 6 &&
-      spot.y < this.#a.zero + 8 &&
+      spot.left >= this.#axes.left &&
+      spot.right <= this.#axes.w &&
+      spot.y > this.#axes.top + 6 &&
+      spot.y < this.#axes.zero + 8 &&
       this.#taken.every(
         ({ left, right, y: other }) =>
           spot.right < left || spot.left > right || Math.abs(other - spot.y) > 14,
       );
     const spot = spots.find(isFree) ?? spots[0]!;
     this.#taken.push(spot);
-    return `<text class="halo ${kind}" x="${round(Math.max(this.#a.left, spot.left))}" y="${round(spot.y)}">${escaped(text)}</text>`;
+    return `<text class="halo ${kind}" x="${round(Math.max(this.#axes.left, spot.left))}" y="${round(spot.y)}">${escaped(text)}</text>`;
   }
 }
 
-/** One detector on one network, small. */
+/** Draws a small trade-off chart for one detector on one network. */
 export function panel(board: Board, network: string, own: string): string {
-  const a = axesOf(352, 190, { left: 30, right: 6, top: 8, bottom: 30, until: 60 });
-  const points = board.points(network, own).filter(({ p99 }) => p99 <= a.until * 1000 + SLACK);
+  const axes = createAxes(352, 190, { left: 30, right: 6, top: 8, bottom: 30, until: 60 });
+  const points = board.points(network, own).filter(({ p99 }) => p99 <= axes.until * 1000 + SLACK);
   const about = `${titles[own] ?? own}, ${networks[network]!.title}`;
-  return `<svg viewBox="0 0 ${a.w} ${a.h}" role="img" aria-label="${escaped(about)}">${unreachable(a, board.frontier(network))}${frame(a, [1, 2, 5, 10, 30, 60], [0, 1, 100, 10_000], false)}${curve(a, points)}${dots(a, points, 'setting', 2.5)}</svg>`;
+  return `<svg viewBox="0 0 ${axes.w} ${axes.h}" role="img" aria-label="${escaped(about)}">${drawUnreachableRegion(axes, board.frontier(network))}${drawGrid(axes, [1, 2, 5, 10, 30, 60], [0, 1, 100, 10_000], false)}${drawCurve(axes, points)}${drawDots(axes, points, 'setting', 2.5)}</svg>`;
 }
 
-/** What a plain timeout costs, step by step. */
+/** Draws the false positives per day of a fixed timeout against its length. The curves fall in steps. */
 export function stairs(board: Board, w: number, network: string): string {
   const left = 40;
   const top = 26;
@@ -264,7 +285,7 @@ export function stairs(board: Board, w: number, network: string): string {
   return `<svg class="tradeoff" viewBox="0 0 ${w} ${h}" width="${w}" height="${h}" role="img" aria-label="False positives per day of a fixed timeout from one to six seconds. They fall in steps, at whole seconds.">${out.join('')}</svg>`;
 }
 
-/** In ms. */
+/** Parses the timeout from parameters such as "timeout=2.5s", and returns it in ms. */
 export function timeoutOf(settings: string): number {
   const [, value, unit] = /^timeout=([\d.]+)(ms|s)/.exec(settings)!;
   return Number(value) * (unit === 's' ? 1000 : 1);

@@ -1,4 +1,7 @@
-/** What the standings show. Each finding is computed, and appears only as long as it holds. */
+/**
+ * The findings on the standings page. Each is computed from the data, and is shown only while the data
+ * supports it.
+ */
 
 import { formatDurationCoarseNoBreak } from '../../../../harness/base/util/format-time.ts';
 import { PUBLISHED, STEPS, systemNamed } from '../../../../harness/dev/standings/data.ts';
@@ -13,31 +16,36 @@ export interface SiteFinding {
 }
 
 export function findings(board: Board): SiteFinding[] {
-  return [plainTimeout, steps, lostHeartbeats, slowAfterOutage, cured, systemsChooseAPrice].flatMap(
-    (find) => find(board) ?? [],
-  );
+  return [
+    findFixedTimeoutAsGood,
+    findTimeoutStep,
+    findPhiSuspectsEveryLoss,
+    findPhiSlowAfterOutage,
+    findTunedPhiAsGood,
+    findSystemTradeOffs,
+  ].flatMap((find) => find(board) ?? []);
 }
 
-const number = (value: number): string => Math.round(value).toLocaleString('en');
+const formatCount = (value: number): string => Math.round(value).toLocaleString('en');
 
-function plainTimeout(board: Board): SiteFinding | undefined {
-  const all = board.networks.flatMap((network) =>
+function findFixedTimeoutAsGood(board: Board): SiteFinding | undefined {
+  const comparisons = board.networks.flatMap((network) =>
     board.data.limits.flatMap((seconds) => {
       const plain = board.within(network, 'fixed', seconds);
       const { best } = board.ranking(network, seconds);
       return plain && best ? [plain.low <= best.high] : [];
     }),
   );
-  const equal = all.filter(Boolean).length;
-  if (equal < 0.9 * all.length) return undefined;
+  const equal = comparisons.filter(Boolean).length;
+  if (equal < 0.9 * comparisons.length) return undefined;
   return {
     title: `A fixed timeout is as good as the best of ${board.detectors.length - 1} detectors.`,
-    text: `On ${board.networks.length} networks and at ${board.data.limits.length} detection times, its confidence interval overlapped that of the best detector in ${equal === all.length ? 'each' : equal} of ${all.length} comparisons. Cleverer detectors mostly offer more ways to get it wrong.`,
+    text: `On ${board.networks.length} networks and at ${board.data.limits.length} detection times, its confidence interval overlapped that of the best detector in ${equal === comparisons.length ? 'each' : equal} of ${comparisons.length} comparisons. Cleverer detectors mostly offer more ways to get it wrong.`,
   };
 }
 
-/** A timeout just below two heartbeats, and one just above. */
-function steps(board: Board): SiteFinding | undefined {
+/** Reports the drop in false positives between timeouts just below and just above two heartbeat intervals. */
+function findTimeoutStep(board: Board): SiteFinding | undefined {
   const at = (ms: number): Shown | undefined =>
     board.points('wifi', STEPS).find(({ settings }) => timeoutOf(settings) === ms);
   const below = at(1900);
@@ -47,27 +55,27 @@ function steps(board: Board): SiteFinding | undefined {
   const factor = below.count / above.count;
   if (factor < 5 || above.count > 2 * later.count) return undefined;
   return {
-    title: `An extra 0.2 s can cut false positives by a factor of ${number(factor)}.`,
-    text: `On Wi-Fi, a timeout of 1.9 s had ${number(below.count)} false positives, and one of 2.1 s had ${number(above.count)}. Another 0.7 s changed little: ${number(later.count)}.`,
+    title: `An extra 0.2 s can cut false positives by a factor of ${formatCount(factor)}.`,
+    text: `On Wi-Fi, a timeout of 1.9 s had ${formatCount(below.count)} false positives, and one of 2.1 s had ${formatCount(above.count)}. Another 0.7 s changed little: ${formatCount(later.count)}.`,
   };
 }
 
-const thresholdOf = ({ settings }: Shown): number => Number(/threshold=([\d.]+)/.exec(settings)![1]);
+const parseThreshold = ({ settings }: Shown): number => Number(/threshold=([\d.]+)/.exec(settings)![1]);
 
-function lostHeartbeats(board: Board): SiteFinding | undefined {
-  // a timeout below two heartbeats suspects somebody for each heartbeat that is lost
+function findPhiSuspectsEveryLoss(board: Board): SiteFinding | undefined {
+  // A timeout below two intervals has one false positive per lost heartbeat, so it counts the losses.
   const lost = board.within('datacenter', 'fixed', 1.5)?.count;
   const same = board.points('datacenter', PUBLISHED).filter(({ count }) => count === lost);
-  const thresholds = same.map(thresholdOf).sort((a, b) => a - b);
+  const thresholds = same.map(parseThreshold).sort((a, b) => a - b);
   if (!lost || thresholds.length < 2) return undefined;
   return {
     title: 'As published, φ accrual mistakes every lost heartbeat for a crash.',
-    text: `In a quiet data center, ${number(lost)} heartbeats were lost. Each loss caused a false positive, at every threshold from ${thresholds[0]} to ${thresholds.at(-1)}.`,
+    text: `In a quiet data center, ${formatCount(lost)} heartbeats were lost. Each loss caused a false positive, at every threshold from ${thresholds[0]} to ${thresholds.at(-1)}.`,
   };
 }
 
-function slowAfterOutage(board: Board): SiteFinding | undefined {
-  const eight = board.points('outages', PUBLISHED).find((point) => thresholdOf(point) === 8);
+function findPhiSlowAfterOutage(board: Board): SiteFinding | undefined {
+  const eight = board.points('outages', PUBLISHED).find((point) => parseThreshold(point) === 8);
   if (!eight || eight.p99 < 5 * eight.p50) return undefined;
   return {
     title: 'One outage slows φ accrual down for a quarter of an hour.',
@@ -75,28 +83,29 @@ function slowAfterOutage(board: Board): SiteFinding | undefined {
   };
 }
 
-function cured(board: Board): SiteFinding | undefined {
-  const [phi, plain] = ['phi', 'fixed'].map((name) => board.within('outages', name, 4.5));
+function findTunedPhiAsGood(board: Board): SiteFinding | undefined {
+  const phi = board.within('outages', 'phi', 4.5);
+  const plain = board.within('outages', 'fixed', 4.5);
   if (!phi || !plain || phi.low > plain.high || plain.low > phi.high) return undefined;
   return {
     title: 'A minimum standard deviation makes φ accrual as good as a fixed timeout.',
-    text: `On the network with outages, φ accrual then has a p99 detection time of ${formatDurationCoarseNoBreak(phi.p99)}, with ${number(phi.count)} false positives. An equally fast fixed timeout has ${number(plain.count)}.`,
+    text: `On the network with outages, φ accrual then has a p99 detection time of ${formatDurationCoarseNoBreak(phi.p99)}, with ${formatCount(phi.count)} false positives. An equally fast fixed timeout has ${formatCount(plain.count)}.`,
   };
 }
 
-function systemsChooseAPrice(board: Board): SiteFinding | undefined {
-  const all = board.systems.flatMap((system) => {
+function findSystemTradeOffs(board: Board): SiteFinding | undefined {
+  const systems = board.systems.flatMap((system) => {
     const [point] = board.points('bursts', system);
     return point && !givesUp(point) ? [{ system, point, times: excess(board, 'bursts', system) }] : [];
   });
-  const priced = all.filter(({ times }) => times < 1.15).sort((a, b) => a.point.p99 - b.point.p99);
-  const fast = priced[0];
-  const slow = priced.findLast(({ point }) => point.p99 < 600_000);
-  if (!fast || !slow || priced.length < all.length / 3) return undefined;
-  const said = ({ system, point }: typeof fast): string =>
+  const efficient = systems.filter(({ times }) => times < 1.15).sort((a, b) => a.point.p99 - b.point.p99);
+  const fast = efficient[0];
+  const slow = efficient.findLast(({ point }) => point.p99 < 600_000);
+  if (!fast || !slow || efficient.length < systems.length / 3) return undefined;
+  const describe = ({ system, point }: typeof fast): string =>
     `${systemNamed(board.data, system)!.title}, with ${formatDurationCoarseNoBreak(point.p99)} and ${amount(point.perDay)} false positives per day`;
   return {
     title: 'Many systems differ in their trade-off, not in the quality of their detector.',
-    text: `For ${priced.length} of ${all.length} systems on the WAN, no equally reliable fixed timeout is 15% faster than the defaults. These systems range from ${said(fast)}, to ${said(slow)}.`,
+    text: `For ${efficient.length} of ${systems.length} systems on the WAN, no equally reliable fixed timeout is 15% faster than the defaults. These systems range from ${describe(fast)}, to ${describe(slow)}.`,
   };
 }

@@ -1,6 +1,8 @@
-/** How the page calls networks and detectors. */
+/** Display names of the networks and detectors on the standings page. */
 
-/** By name of the model, as for `flatline trace generate --model`. */
+/**
+ * The title and description of each network, keyed by the model name of `flatline trace generate --model`.
+ */
 export const networks: Readonly<Record<string, { readonly title: string; readonly text: string }>> = {
   datacenter: {
     title: 'Data center',
@@ -28,7 +30,7 @@ export const networks: Readonly<Record<string, { readonly title: string; readonl
   },
 };
 
-/** Detectors, by what they do. */
+/** The display names of the detectors, grouped by how the detectors work. */
 export const kinds: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'wait a fixed time': {
     fixed: 'fixed timeout',

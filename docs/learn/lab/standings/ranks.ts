@@ -1,4 +1,4 @@
-/** Who is good on which network, at which speed. */
+/** Ranks detectors by false positives, for each network and detection-time limit. */
 import {
   type MeasuredCandidate,
   PUBLISHED,
@@ -8,13 +8,16 @@ import {
 } from '../../../../harness/dev/standings/data.ts';
 import { networks, titles } from './names.ts';
 
-/** A setting of a detector, as it was measured. Times in ms. */
+/** The results of one detector configuration on one network. `p50` and `p99` are detection times in ms. */
 export interface Shown {
   readonly candidate: string;
+  /** The parameter values, as in "timeout=2.5s". */
   readonly settings: string;
   readonly p50: number;
   readonly p99: number;
+  /** The number of false positives in the whole trace. */
   readonly count: number;
+  /** False positives per day. `low` and `high` bound the 95% confidence interval of this rate. */
   readonly perDay: number;
   readonly low: number;
   readonly high: number;
@@ -23,43 +26,47 @@ export interface Shown {
 interface Ranked {
   readonly candidate: string;
   readonly best: Shown;
-  /** Its interval overlaps that of the best. */
+  /** Whether this detector's confidence interval overlaps that of the best detector. */
   readonly isEqual: boolean;
 }
 
 export interface Ranking {
-  /** The most reliable first. */
+  /** The detectors that meet the detection-time limit, ordered from fewest to most false positives. */
   readonly fast: readonly Ranked[];
-  /** Of all detectors but φ accrual as published, whose settings are all shown. */
+  /**
+   * The configuration with the fewest false positives. φ accrual as published does not compete: all of its
+   * configurations are shown.
+   */
   readonly best: Shown | undefined;
-  /** How many detectors are as good as the best. */
+  /** The number of detectors whose confidence interval overlaps that of the best. */
   readonly equal: number;
 }
 
-/** A few milliseconds more than a limit do not count. */
+/** A detection time that exceeds a limit by at most this much still counts as within the limit. */
 export const SLACK = 50;
 
+/** Indexes the standings data, and answers the ranking queries of the page. */
 export class Board {
   readonly data: Standings;
   readonly networks: readonly string[];
-  /** Names of detectors. */
+  /** The names of the detectors that have results, in display order. */
   readonly detectors: readonly string[];
-  /** Names as in `system:akka`. */
+  /** The names of the system models that have results, as in `system:akka`. */
   readonly systems: readonly string[];
   readonly #results: ReadonlyMap<string, MeasuredCandidate>;
-  readonly #shown = new Map<string, readonly Shown[]>();
+  readonly #pointCache = new Map<string, readonly Shown[]>();
 
   constructor(data: Standings) {
     this.data = data;
-    this.#results = new Map(data.results.map((one) => [`${one.network} ${one.candidate}`, one]));
-    const has = new Set(data.results.map(({ network }) => network));
-    this.networks = Object.keys(networks).filter((name) => has.has(name));
+    this.#results = new Map(data.results.map((result) => [`${result.network} ${result.candidate}`, result]));
+    const measuredNetworks = new Set(data.results.map(({ network }) => network));
+    this.networks = Object.keys(networks).filter((name) => measuredNetworks.has(name));
     const candidates = [...new Set(data.results.map(({ candidate }) => candidate))];
-    const known = Object.keys(titles).filter((name) => candidates.includes(name));
+    const titled = Object.keys(titles).filter((name) => candidates.includes(name));
     const others = candidates.filter(
-      (name) => !known.includes(name) && name !== STEPS && !name.startsWith(SYSTEM),
+      (name) => !titled.includes(name) && name !== STEPS && !name.startsWith(SYSTEM),
     );
-    this.detectors = [...known, ...others];
+    this.detectors = [...titled, ...others];
     this.systems = candidates.filter((name) => name.startsWith(SYSTEM));
   }
 
@@ -67,15 +74,17 @@ export class Board {
     return this.#results.get(`${network} ${candidate}`);
   }
 
-  /** From fast to patient. */
+  /** Returns a candidate's measured configurations on a network, from fastest to slowest. */
   points(network: string, candidate: string): readonly Shown[] {
     const name = `${network} ${candidate}`;
-    const known = this.#shown.get(name) ?? shownFrom(this.#results.get(name));
-    this.#shown.set(name, known);
-    return known;
+    const points = this.#pointCache.get(name) ?? unpackPoints(this.#results.get(name));
+    this.#pointCache.set(name, points);
+    return points;
   }
 
-  /** The most reliable setting of a detector that notices 99 of 100 crashes within a time. */
+  /**
+   * Returns the configuration with the fewest false positives whose p99 detection time is within `seconds`.
+   */
   within(network: string, candidate: string, seconds: number): Shown | undefined {
     let best: Shown | undefined;
     for (const point of this.points(network, candidate))
@@ -94,19 +103,21 @@ export class Board {
     return { fast, best, equal: fast.filter((row) => row.isEqual && row.candidate !== PUBLISHED).length };
   }
 
-  /** The fewest false alarms of any detector, as steps from fast to patient. */
+  /**
+   * Returns the Pareto front of all detectors on a network, fastest first. Improvements under 2% are skipped.
+   */
   frontier(network: string): Shown[] {
-    const all = this.detectors
+    const points = this.detectors
       .filter((name) => name !== PUBLISHED)
       .flatMap((name) => this.points(network, name));
     const steps: Shown[] = [];
-    for (const one of all.sort((a, b) => a.p99 - b.p99 || a.perDay - b.perDay))
-      if (steps.length === 0 || one.perDay < steps.at(-1)!.perDay * 0.98) steps.push(one);
+    for (const point of points.sort((a, b) => a.p99 - b.p99 || a.perDay - b.perDay))
+      if (steps.length === 0 || point.perDay < steps.at(-1)!.perDay * 0.98) steps.push(point);
     return steps;
   }
 }
 
-function shownFrom(result: MeasuredCandidate | undefined): Shown[] {
+function unpackPoints(result: MeasuredCandidate | undefined): Shown[] {
   if (!result) return [];
   const { candidate, points } = result;
   return points.map(([settings, p50, p99, count, perDay, low, high]) => ({
@@ -121,5 +132,8 @@ function shownFrom(result: MeasuredCandidate | undefined): Shown[] {
   }));
 }
 
-/** It suspects everybody for good: a crash would find it so. */
+/**
+ * Returns whether a configuration suspects its peers permanently, which shows as a median detection time of
+ * 0.
+ */
 export const givesUp = ({ p50 }: Shown): boolean => p50 === 0;

@@ -1,4 +1,4 @@
-/** The table of the standard suite, as HTML. */
+/** Renders the results of the standard suite as an HTML table. */
 
 import { formatDurationCoarseNoBreak } from '../../../../harness/base/util/format-time.ts';
 import {
@@ -10,24 +10,29 @@ import {
 import { titles } from './names.ts';
 import { amount, escaped } from './words.ts';
 
-/** False alarms an hour. The settings that are equally fast on a quiet network are a group, with a plain timeout first. */
+/**
+ * Renders false positives per hour for each configuration and scenario. Configurations that are equally fast
+ * on a quiet network form a group, which starts with a fixed timeout.
+ */
 export function suiteTable({ scenarios, settings }: Suite, chosen: string): string {
   const groups = Map.groupBy(settings, ({ within }) => within);
   const bodies = Array.from(groups, ([within, group]) => {
-    const columns = scenarios.map((_, i) => figures(group.map(({ cells }) => cells[i]!)));
+    const columns = scenarios.map((_, i) => renderColumn(group.map(({ cells }) => cells[i]!)));
     const rows = group.map(
       ({ spec }, row) =>
-        `<tr><th scope="row"><button data-suite="${escaped(spec)}" aria-pressed="${spec === chosen}">${escaped(nameOf(spec))}</button></th>${columns.map((column) => column[row]).join('')}</tr>`,
+        `<tr><th scope="row"><button data-suite="${escaped(spec)}" aria-pressed="${spec === chosen}">${escaped(detectorTitle(spec))}</button></th>${columns.map((column) => column[row]).join('')}</tr>`,
     );
     return `<tbody><tr class="kind"><th scope="rowgroup">within ${within / 1000} s</th><td colspan="${scenarios.length}"></td></tr>${rows.join('')}</tbody>`;
   });
   return `<table class="grid-of suite"><caption class="hidden">False positives an hour in the standard suite</caption><thead><tr><th scope="col">detector</th>${scenarios.map((name) => `<th scope="col">${name}</th>`).join('')}</tr></thead>${bodies.join('')}</table>`;
 }
 
-const nameOf = (spec: SuiteSetting['spec']): string => titles[detectorOf(spec)] ?? detectorOf(spec);
+const detectorTitle = (spec: SuiteSetting['spec']): string => titles[detectorOf(spec)] ?? detectorOf(spec);
 
-/** One scenario, from top to bottom. Only detectors that are about as fast as the plain timeout compete. */
-function figures(cells: readonly SuiteCell[]): string[] {
+/**
+ * Renders one scenario's cells for a group. Only detectors at most 20% slower than the fixed timeout compete.
+ */
+function renderColumn(cells: readonly SuiteCell[]): string[] {
   const limit = (cells[0]![3] ?? Number.POSITIVE_INFINITY) * 1.2;
   const isFast = ([, , , p99]: SuiteCell): boolean => p99 !== null && p99 <= limit;
   const [best] = cells.filter(isFast).sort((a, b) => a[0] - b[0]);
@@ -37,9 +42,9 @@ function figures(cells: readonly SuiteCell[]): string[] {
     const number = `<span>${amount(perHour)}</span>`;
     if (!isFast(cell) || !best)
       return `<td class="late">${number}<small>${formatDurationCoarseNoBreak(p99)}</small></td>`;
-    const [least, , high] = best;
-    const isGood = low <= (high ?? Number.POSITIVE_INFINITY) || perHour < least * 1.1;
-    const kind = isGood ? 'good' : perHour > least * 10 ? 'l3' : perHour > least * 2 ? 'l2' : '';
+    const [bestRate, , high] = best;
+    const isGood = low <= (high ?? Number.POSITIVE_INFINITY) || perHour < bestRate * 1.1;
+    const kind = isGood ? 'good' : perHour > bestRate * 10 ? 'l3' : perHour > bestRate * 2 ? 'l2' : '';
     return `<td${kind && ` class="${kind}"`}>${number}</td>`;
   });
 }

@@ -1,4 +1,4 @@
-/** The tables of the standings, as HTML. */
+/** Renders the tables of the standings page as HTML. */
 
 import { formatDurationCoarseNoBreak } from '../../../../harness/base/util/format-time.ts';
 import { systemNamed } from '../../../../harness/dev/standings/data.ts';
@@ -7,7 +7,7 @@ import { kinds, networks, titles } from './names.ts';
 import { type Board, givesUp, type Ranking, type Shown } from './ranks.ts';
 import { amount, escaped } from './words.ts';
 
-const heads = (board: Board, network: string): string =>
+const renderNetworkHeaders = (board: Board, network: string): string =>
   board.networks
     .map(
       (name) =>
@@ -15,12 +15,12 @@ const heads = (board: Board, network: string): string =>
     )
     .join('');
 
-const cell = (name: string, network: string, kind: string, text: string): string => {
+const renderCell = (name: string, network: string, kind: string, text: string): string => {
   const classes = [kind, ...(name === network ? ['here'] : [])].filter(Boolean).join(' ');
   return `<td${classes ? ` class="${classes}"` : ''} data-n="${name}">${text}</td>`;
 };
 
-/** False alarms of all detectors on all networks, at one speed. */
+/** Renders the false positives per day of every detector on every network, at one detection-time limit. */
 export function matrix(board: Board, seconds: number, network: string, own: string): string {
   const rankings = new Map(board.networks.map((name) => [name, board.ranking(name, seconds)]));
   const listed = new Set(Object.values(kinds).flatMap((group) => Object.keys(group)));
@@ -30,25 +30,25 @@ export function matrix(board: Board, seconds: number, network: string, own: stri
   ]);
   const others = board.detectors.filter((candidate) => !listed.has(candidate));
   const row = (candidate: string): string =>
-    `<tr${candidate === own ? ' class="today"' : ''}><th scope="row"><button data-own="${candidate}" aria-pressed="${candidate === own}">${escaped(titles[candidate] ?? candidate)}</button></th>${board.networks.map((name) => cell(name, network, ...figure(rankings.get(name)!, candidate))).join('')}</tr>`;
+    `<tr${candidate === own ? ' class="today"' : ''}><th scope="row"><button data-own="${candidate}" aria-pressed="${candidate === own}">${escaped(titles[candidate] ?? candidate)}</button></th>${board.networks.map((name) => renderCell(name, network, ...detectorCell(rankings.get(name)!, candidate))).join('')}</tr>`;
   const bodies = [...groups, ...(others.length > 0 ? [['others', others] as const] : [])].map(
     ([kind, group]) =>
       `<tbody><tr class="kind"><th colspan="${board.networks.length + 1}" scope="rowgroup">${kind}</th></tr>${group.map(row).join('')}</tbody>`,
   );
-  return `<table class="grid-of"><caption class="hidden">False positives per day at a p99 detection time of up to ${seconds} s</caption><thead><tr><th scope="col">detector</th>${heads(board, network)}</tr></thead>${bodies.join('')}</table>`;
+  return `<table class="grid-of"><caption class="hidden">False positives per day at a p99 detection time of up to ${seconds} s</caption><thead><tr><th scope="col">detector</th>${renderNetworkHeaders(board, network)}</tr></thead>${bodies.join('')}</table>`;
 }
 
-function figure({ fast, best }: Ranking, candidate: string): [kind: string, text: string] {
-  const row = fast.find((one) => one.candidate === candidate);
+function detectorCell({ fast, best }: Ranking, candidate: string): [kind: string, text: string] {
+  const row = fast.find((ranked) => ranked.candidate === candidate);
   if (!row) return ['late', 'slower'];
-  const least = best?.perDay ?? 0;
-  const mine = row.best.perDay;
-  const isGood = row.isEqual || mine < least * 1.1 + 0.05;
-  const kind = isGood ? 'good' : mine > least * 10 + 1 ? 'l3' : mine > least * 2 + 0.5 ? 'l2' : '';
-  return [kind, `<span>${amount(mine)}</span>`];
+  const bestRate = best?.perDay ?? 0;
+  const rate = row.best.perDay;
+  const isGood = row.isEqual || rate < bestRate * 1.1 + 0.05;
+  const kind = isGood ? 'good' : rate > bestRate * 10 + 1 ? 'l3' : rate > bestRate * 2 + 0.5 ? 'l2' : '';
+  return [kind, `<span>${amount(rate)}</span>`];
 }
 
-/** The fewest false alarms of any detector. */
+/** Renders the lowest false-positive rate of any detector, for each network and detection-time limit. */
 export function prices(board: Board): string {
   const { limits } = board.data;
   const rows = board.networks.map((name) => {
@@ -61,7 +61,10 @@ export function prices(board: Board): string {
   return `<table class="figures"><thead><tr><th scope="col">p99 detection time</th>${limits.map((limit) => `<th scope="col">${limit} s</th>`).join('')}</tr></thead><tbody>${rows.join('')}</tbody></table>`;
 }
 
-/** How many times as long a system takes as a plain timeout on the same heartbeats that is as reliable. */
+/**
+ * Returns a system's p99 detection time divided by that of an equally reliable fixed timeout on the same
+ * heartbeats, or 1 if either is unknown.
+ */
 export function excess(board: Board, network: string, system: string): number {
   const { plain = 0 } = board.result(network, system) ?? {};
   const [point] = board.points(network, system);
@@ -72,66 +75,69 @@ export function systemsTable(board: Board, network: string, marked: string | und
   const rows = board.systems.map((system) => {
     const [here] = board.points(network, system);
     const { title } = systemNamed(board.data, system)!;
-    const cells = board.networks.map((name) => cell(name, network, ...systemFigure(board, name, system)));
+    const cells = board.networks.map((name) => renderCell(name, network, ...systemCell(board, name, system)));
     return `<tr${system === marked ? ' class="today"' : ''}><th scope="row"><button data-system="${system}" aria-pressed="${system === marked}">${escaped(title)}</button></th><td class="within">${here && !givesUp(here) ? formatDurationCoarseNoBreak(here.p99) : '–'}</td>${cells.join('')}</tr>`;
   });
-  return `<table class="grid-of systems"><thead><tr><th scope="col">system</th><th scope="col">p99 detection</th>${heads(board, network)}</tr></thead><tbody>${rows.join('')}</tbody></table>`;
+  return `<table class="grid-of systems"><thead><tr><th scope="col">system</th><th scope="col">p99 detection</th>${renderNetworkHeaders(board, network)}</tr></thead><tbody>${rows.join('')}</tbody></table>`;
 }
 
-function systemFigure(board: Board, network: string, system: string): [kind: string, text: string] {
+function systemCell(board: Board, network: string, system: string): [kind: string, text: string] {
   const [point] = board.points(network, system);
   if (!point || givesUp(point)) return ['late', point ? 'gives up' : '–'];
-  const times = excess(board, network, system);
-  const factor = times < 1.15 ? '1' : times < 9.95 ? times.toFixed(1) : times.toFixed(0);
+  const slowdown = excess(board, network, system);
+  const factor = slowdown < 1.15 ? '1' : slowdown < 9.95 ? slowdown.toFixed(1) : slowdown.toFixed(0);
   const kind = point.perDay >= 10 ? 'l3' : point.perDay >= 1 ? 'l2' : '';
   return [kind, `<span>${amount(point.perDay)}</span><small>×${factor}</small>`];
 }
 
-/** One detector on all networks. */
+/** Renders a small chart of one detector for each network. */
 export function panels(board: Board, own: string): string {
   return board.networks
     .map(
       (name) =>
-        `<figure><figcaption><h3>${networks[name]!.title}</h3><p>${worstOf(board, name, own)}</p></figcaption>${panel(board, name, own)}</figure>`,
+        `<figure><figcaption><h3>${networks[name]!.title}</h3><p>${describeWorstLimit(board, name, own)}</p></figcaption>${panel(board, name, own)}</figure>`,
     )
     .join('');
 }
 
-/** Where it costs most to use this detector, in a sentence. */
-function worstOf(board: Board, network: string, own: string): string {
-  const all = board.data.limits.slice(1, -1).flatMap((seconds) => {
+/** Describes in a sentence the detection-time limit at which a detector falls furthest behind the best. */
+function describeWorstLimit(board: Board, network: string, own: string): string {
+  const comparisons = board.data.limits.slice(1, -1).flatMap((seconds) => {
     const { fast, best } = board.ranking(network, seconds);
     const mine = fast.find(({ candidate }) => candidate === own);
     return mine && best ? [{ seconds, mine, best }] : [];
   });
-  if (all.length === 0) return 'Never detects crashes within 30 s.';
+  if (comparisons.length === 0) return 'Never detects crashes within 30 s.';
   const cost = ({ mine, best }: { mine: { best: Shown }; best: Shown }): number =>
     (mine.best.perDay + 0.3) / (best.perDay + 0.3);
-  const [worst] = all.filter(({ mine }) => !mine.isEqual).sort((a, b) => cost(b) - cost(a));
+  const [worst] = comparisons.filter(({ mine }) => !mine.isEqual).sort((a, b) => cost(b) - cost(a));
   if (!worst || cost(worst) < 1.15) return 'As good as any other.';
-  const mine = worst.mine.best.perDay;
-  const least = worst.best.perDay;
-  return `Within ${worst.seconds} s, <b${mine > 2 * least + 1 ? ' class="bad"' : ''}>${amount(mine)}</b> false positives per day. The best has ${amount(least)}.`;
+  const rate = worst.mine.best.perDay;
+  const bestRate = worst.best.perDay;
+  return `Within ${worst.seconds} s, <b${rate > 2 * bestRate + 1 ? ' class="bad"' : ''}>${amount(rate)}</b> false positives per day. The best has ${amount(bestRate)}.`;
 }
 
-/** @param limit index of the time */
+/**
+ * Renders the headline numbers beside the chart.
+ * @param limit the index of the selected detection-time limit
+ */
 export function stats(board: Board, network: string, limit: number): string {
   const { limits } = board.data;
   const { best, equal } = board.ranking(network, limits[limit]!);
   const plain = board.within(network, 'fixed', limits[limit]!);
   const faster = limit > 0 ? board.ranking(network, limits[limit - 1]!).best : undefined;
-  const day = (point: Shown | undefined): string =>
+  const formatDailyRate = (point: Shown | undefined): string =>
     point ? `${amount(point.perDay)} <small>false positives per day</small>` : '–';
-  const all = board.detectors.length - 1;
+  const detectorCount = board.detectors.length - 1;
   const rows = [
-    ['Best detector', day(best), 'best'],
-    ['With a fixed timeout', day(plain), ''],
-    ['As good as the best', `${equal} <small>of ${all} detectors</small>`, ''],
+    ['Best detector', formatDailyRate(best), 'best'],
+    ['With a fixed timeout', formatDailyRate(plain), ''],
+    ['As good as the best', `${equal} <small>of ${detectorCount} detectors</small>`, ''],
     ...(faster && best
       ? [
           [
             `Within ${limits[limit - 1]} s instead`,
-            day(faster),
+            formatDailyRate(faster),
             faster.perDay > best.perDay * 2 + 0.1 ? 'bad' : '',
           ],
         ]

@@ -1,4 +1,4 @@
-/** What only the pages of systems have. */
+/** CSS that only the pages about systems use. */
 export const systemsCss = `
 .waits-of{margin-top:28px;font-size:15px;--now:100%}.waits-of output{font-variant-numeric:tabular-nums;font-weight:600}.waits-of [hidden]{display:none}
 article .waits-of ol{list-style:none;padding:0;margin:0}

@@ -1,4 +1,7 @@
-/** A page of all systems, and one for each. Their numbers are those of `flatline tune` and of docs/failovers.md. */
+/**
+ * Generates the Markdown for an overview of all systems and for a page per system. The numbers are the same
+ * as in `flatline tune` and docs/failovers.md.
+ */
 import { toMarkdown } from '../../../../reports/markdown.ts';
 import { answerReport } from '../../../../reports/sections/first-answer.ts';
 import { valueText } from '../../../../reports/sections/options.ts';
@@ -9,8 +12,8 @@ import { readProducts } from '../../failovers/data.ts';
 import { DATA, tableOfOne } from '../../failovers/page.ts';
 import { type SystemWait, systemWaits, waitsFigure } from './wait.ts';
 
-/** Most readers know these. */
-const KNOWN = [
+/** The widely known systems that the overview's chart shows. */
+const WELL_KNOWN_SYSTEMS = [
   'etcd',
   'consul',
   'mongodb',
@@ -22,29 +25,32 @@ const KNOWN = [
   'rabbitmq',
   'hadoop',
 ];
-/** One system stands beside these. */
-const BESIDE = ['etcd', 'kafka', 'hadoop'];
+/** The systems with which each system's own page compares it. */
+const COMPARISON_SYSTEMS = ['etcd', 'kafka', 'hadoop'];
 
-/** Markdown by the name of its page. Links are addresses on the site. */
+/** Returns the Markdown of every systems page, keyed by file name. Its links are already site addresses. */
 export function systemTexts(): Record<string, string> {
-  const all = systemWaits();
+  const waits = systemWaits();
   const among = (names: readonly string[]): SystemWait[] =>
-    all.filter(({ answer }) => names.includes(answer.system));
+    waits.filter(({ answer }) => names.includes(answer.system));
   return Object.fromEntries([
-    ['index.html', overview(among(KNOWN), all)],
-    ...all.map((one) => [one.file, aboutOne(one, among([...BESIDE, one.answer.system]))]),
+    ['index.html', renderOverview(among(WELL_KNOWN_SYSTEMS), waits)],
+    ...waits.map((wait) => [
+      wait.file,
+      renderSystemPage(wait, among([...COMPARISON_SYSTEMS, wait.answer.system])),
+    ]),
   ]) as Record<string, string>;
 }
 
-function overview(known: readonly SystemWait[], all: readonly SystemWait[]): string {
-  const quickest = known[0]!;
-  const slowest = known.at(-1)!;
-  const byName = all.toSorted((a, b) => a.system.title.localeCompare(b.system.title, 'en'));
+function renderOverview(wellKnown: readonly SystemWait[], waits: readonly SystemWait[]): string {
+  const quickest = wellKnown[0]!;
+  const slowest = wellKnown.at(-1)!;
+  const byName = waits.toSorted((a, b) => a.system.title.localeCompare(b.system.title, 'en'));
   return [
     '# Default failover times',
     `How long does your system wait after a server crashes? With default settings, failover takes about ${formatDurationCoarse(quickest.typical)} for ${quickest.system.title}, and about ${formatDurationCoarse(slowest.typical)} for ${slowest.system.title}. Choose a system to see which pauses and outages it tolerates in return.`,
-    waitsFigure(known),
-    `## All ${all.length} systems`,
+    waitsFigure(wellKnown),
+    `## All ${waits.length} systems`,
     [
       '| system | main setting | typical failover | worst case |\n|---|---|--:|--:|',
       ...byName.map(({ system, file, typical, longest }) => {
@@ -56,19 +62,22 @@ function overview(known: readonly SystemWait[], all: readonly SystemWait[]): str
   ].join('\n\n');
 }
 
-function aboutOne(wait: SystemWait, beside: readonly SystemWait[]): string {
+function renderSystemPage(wait: SystemWait, compared: readonly SystemWait[]): string {
   const { system, answer } = wait;
   const report = answerReport(answer, system);
   const { blocks } = report.sections[0]!;
-  // up to the table of values, and without the next step, which is for the terminal
-  const said = blocks.slice(1, blocks.findIndex(({ kind }) => kind === 'table') + 1 || -1);
-  const markdown = toMarkdown({ ...report, facts: [], sections: [{ blocks: said }] }).replace(/^# .*\n/, '');
+  // Keep the report up to its table of values. The next step that follows only applies in a terminal.
+  const keptBlocks = blocks.slice(1, blocks.findIndex(({ kind }) => kind === 'table') + 1 || -1);
+  const markdown = toMarkdown({ ...report, facts: [], sections: [{ blocks: keptBlocks }] }).replace(
+    /^# .*\n/,
+    '',
+  );
   const lead = report.title.replace(`${system.title}: `, 'With default settings, ');
   const command = `npx flatline tune --system ${shellQuoted(answer.system)}`;
   return [
     `# ${escapeMarkdown(system.title)}: default timeouts`,
     escapeMarkdown(lead).replace(/(\d) (?=m?s\b|minutes|hours)/g, '$1\u00a0'),
-    waitsFigure(beside, wait),
+    waitsFigure(compared, wait),
     answer.survives ? '## Pause and outage tolerance' : '## Long-running tasks',
     ...(system.falsePositive
       ? [
@@ -77,17 +86,17 @@ function aboutOne(wait: SystemWait, beside: readonly SystemWait[]): string {
       : []),
     markdown.replace(' (current)', ' (default)'),
     '## Evaluate your own settings',
-    settingsOf(wait),
+    renderSettingsTable(wait),
     ['```sh', `${command}${system.file ? ` --settings ${shellQuoted(system.file.name)}` : ''}`, '```'].join(
       '\n',
     ),
     '[Install flatline](../guides/install.html) to run this command. With a log or a trace, `tune` also [evaluates the settings on your own network](../guides/timeout.html).',
-    ...measured(answer.system),
+    ...renderMeasuredDowntime(answer.system),
     `These are the defaults of ${escapeMarkdown([system.version, system.source].filter(Boolean).join(', '))}. [All systems](index.html)`,
   ].join('\n\n');
 }
 
-function settingsOf({ system, answer }: SystemWait): string {
+function renderSettingsTable({ system, answer }: SystemWait): string {
   const rows = Object.entries(system.settings).map(
     ([name, { description }]) =>
       `| ${name} | ${valueText(system, name, answer.today[name]!)} | ${escapeMarkdown(description)} |`,
@@ -97,7 +106,7 @@ function settingsOf({ system, answer }: SystemWait): string {
     : ['| setting | default | meaning |\n|---|--:|---|', ...rows].join('\n');
 }
 
-function measured(name: string): string[] {
+function renderMeasuredDowntime(name: string): string[] {
   const product = readProducts(DATA).find(({ system }) => system === name);
   if (!product) return [];
   return [

@@ -1,4 +1,7 @@
-/** How long each system waits with its defaults, as `flatline tune` says it, and the bar that shows it. */
+/**
+ * Computes each system's failover time with its default settings, as `flatline tune` does, and renders the
+ * bar chart of those times.
+ */
 import type { Ms } from '../../../base/model.ts';
 import { formatDurationCoarse } from '../../../base/util/format-time.ts';
 import { HOUR } from '../../../base/util/units.ts';
@@ -10,14 +13,14 @@ import type { AnswerResult } from '../../../judge/tuning/result.ts';
 export interface SystemWait {
   readonly system: System;
   readonly answer: AnswerResult;
-  /** From a crash until others have taken over. */
+  /** The typical time from a crash until another node has taken over. `longest` is the worst case. */
   readonly typical: Ms;
   readonly longest: Ms;
-  /** Of its page, in the folder of all. */
+  /** The file name of the system's page, within the site's systems/ directory. */
   readonly file: string;
 }
 
-/** The quickest first. */
+/** Returns the default failover time of every built-in system, fastest first. */
 export function systemWaits(): SystemWait[] {
   return Object.entries(systems)
     .map(([name, system]): SystemWait => {
@@ -28,32 +31,35 @@ export function systemWaits(): SystemWait[] {
     .sort((a, b) => a.typical - b.typical);
 }
 
-const LEFT = 300;
-const RIGHT = 2.5 * HOUR;
-const MARKS: readonly Ms[] = [1000, 10_000, 60_000, 600_000, HOUR];
+const AXIS_MIN_MS = 300;
+const AXIS_MAX_MS = 2.5 * HOUR;
+const TICKS_MS: readonly Ms[] = [1000, 10_000, 60_000, 600_000, HOUR];
 
-/** On a scale on which each step is ten times the one before. */
-const placeOf = (time: Ms): string =>
-  `${((100 * Math.log(Math.max(time, LEFT) / LEFT)) / Math.log(RIGHT / LEFT)).toFixed(1)}%`;
+/** Returns the position of a time on the logarithmic axis, as a CSS percentage. */
+const axisPosition = (time: Ms): string =>
+  `${((100 * Math.log(Math.max(time, AXIS_MIN_MS) / AXIS_MIN_MS)) / Math.log(AXIS_MAX_MS / AXIS_MIN_MS)).toFixed(1)}%`;
 
-const escaped = (text: string): string =>
+const escapeText = (text: string): string =>
   text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('"', '&quot;');
 
-/** A button that kills a server, a clock, and a bar for each system. `systems.page.ts` lets the time pass. */
+/**
+ * Renders the failover chart as HTML: a button that kills a server, a clock, and a bar per system.
+ * `systems.page.ts` animates it.
+ */
 export function waitsFigure(waits: readonly SystemWait[], current?: SystemWait): string {
-  const marks = MARKS.map(
+  const marks = TICKS_MS.map(
     (time) =>
-      `<i style="left:${placeOf(time)}">${time < 60_000 ? formatDurationCoarse(time) : time < HOUR ? `${time / 60_000} min` : '1 h'}</i>`,
+      `<i style="left:${axisPosition(time)}">${time < 60_000 ? formatDurationCoarse(time) : time < HOUR ? `${time / 60_000} min` : '1 h'}</i>`,
   );
   const rows = waits.map((wait) => {
     const { system, typical, longest, file } = wait;
-    const title = escaped(system.title);
+    const title = escapeText(system.title);
     const name = wait === current ? `<b>${title}</b>` : `<a href="${file}">${title}</a>`;
-    const bar = `<span class="bar" style="--typical:${placeOf(typical)};--longest:${placeOf(longest)}"></span>`;
+    const bar = `<span class="bar" style="--typical:${axisPosition(typical)};--longest:${axisPosition(longest)}"></span>`;
     return `<li data-after="${Math.round(typical)}"${wait === current ? ' class="mine"' : ''}>${name}${bar}<span class="time">${formatDurationCoarse(typical)}</span></li>`;
   });
   return [
-    `<figure class="waits-of" data-left="${LEFT}" data-right="${RIGHT}">`,
+    `<figure class="waits-of" data-left="${AXIS_MIN_MS}" data-right="${AXIS_MAX_MS}">`,
     '<div class="row needs-js"><button class="main" data-kill>Kill a server now</button><button data-hurry aria-pressed="false" hidden>60× speed</button><output aria-live="off"></output></div>',
     `<div class="marks" aria-hidden="true"><span></span><span>${marks.join('')}</span></div>`,
     `<ol>${rows.join('')}</ol>`,
