@@ -58,15 +58,13 @@ export function changesIn({ observations, faultRecords }: RecordedTrial): Change
   const firstFaultAt = faultRecords[0]?.began[0] ?? 0;
   return observations
     .flatMap(({ link, opinions }) =>
-      opinions
-        .flat()
-        .map(({ state, at }) => ({
-          at,
-          after: at - firstFaultAt,
-          observer: link.to,
-          peer: link.from,
-          state,
-        })),
+      opinions.flat().map(({ state, at }) => ({
+        at,
+        after: at - firstFaultAt,
+        observer: link.to,
+        peer: link.from,
+        state,
+      })),
     )
     .filter(({ at }) => at > 0)
     .sort((a, b) => a.at - b.at);
