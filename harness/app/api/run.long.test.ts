@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { defineDetector } from '../../base/detector.ts';
-import { descendants, survivors } from '../../dev/testing/cli.ts';
+import { descendants, survivors } from '../../dev/testing/processes.ts';
 import { defineScenario, run } from '../../index.ts';
 
 const patient = defineDetector({

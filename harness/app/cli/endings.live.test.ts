@@ -4,19 +4,10 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { execa } from 'execa';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import {
-  commandOf,
-  leftovers,
-  NO_REPORTS,
-  recorded,
-  resultIn,
-  runningTrial,
-  scenario,
-  spawnFlatline,
-  started,
-  survivors,
-} from '../../dev/testing/cli.ts';
+import { NO_REPORTS, resultIn, spawnFlatline } from '../../dev/testing/cli.ts';
+import { leftovers, recorded, runningTrial, scenario, started } from '../../dev/testing/live-runs.ts';
 import { processLog } from '../../dev/testing/process-log.ts';
+import { commandOf, survivors } from '../../dev/testing/processes.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 
 async function completeRun() {

@@ -5,16 +5,9 @@ import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import type { Result } from '../../base/result.ts';
 import { packageRoot } from '../../base/util/host.ts';
-import {
-  commandOf,
-  descendants,
-  recorded,
-  resultIn,
-  scenario,
-  spawnFlatline,
-  started,
-  survivors,
-} from '../../dev/testing/cli.ts';
+import { resultIn, spawnFlatline } from '../../dev/testing/cli.ts';
+import { recorded, scenario, started } from '../../dev/testing/live-runs.ts';
+import { commandOf, descendants, survivors } from '../../dev/testing/processes.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 
 test('SIGKILL of the harness ends paused nodes and Toxiproxy too, and the run can be recovered', async () => {

@@ -3,7 +3,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Result } from '../../base/result.ts';
-import { NO_REPORTS, resultIn, scenario, spawnFlatline } from '../../dev/testing/cli.ts';
+import { NO_REPORTS, resultIn, spawnFlatline } from '../../dev/testing/cli.ts';
+import { scenario } from '../../dev/testing/live-runs.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 
 test('runs a detector from a file; reports one that throws, and exits with 64', async () => {

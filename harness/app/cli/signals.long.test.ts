@@ -5,14 +5,9 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { packageRoot } from '../../base/util/host.ts';
-import {
-  descendants,
-  recorded,
-  resultIn,
-  scenario,
-  spawnFlatline,
-  survivors,
-} from '../../dev/testing/cli.ts';
+import { resultIn, spawnFlatline } from '../../dev/testing/cli.ts';
+import { recorded, scenario } from '../../dev/testing/live-runs.ts';
+import { descendants, survivors } from '../../dev/testing/processes.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 
 type Run = ReturnType<typeof spawnFlatline>;

@@ -4,17 +4,9 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
-import {
-  descendants,
-  NO_REPORTS,
-  recorded,
-  resultIn,
-  runningTrial,
-  scenario,
-  spawnFlatline,
-  started,
-  survivors,
-} from '../../dev/testing/cli.ts';
+import { NO_REPORTS, resultIn, spawnFlatline } from '../../dev/testing/cli.ts';
+import { recorded, runningTrial, scenario, started } from '../../dev/testing/live-runs.ts';
+import { descendants, survivors } from '../../dev/testing/processes.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { causedBy, recordedSuspicions, trialIn } from '../../dev/testing/suspicions.ts';
 

@@ -3,16 +3,9 @@ import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import {
-  commandOf,
-  leftovers,
-  ownToxiproxy,
-  resultIn,
-  scenario,
-  spawnFlatline,
-  started,
-  survivors,
-} from '../../dev/testing/cli.ts';
+import { resultIn, spawnFlatline } from '../../dev/testing/cli.ts';
+import { leftovers, ownToxiproxy, scenario, started } from '../../dev/testing/live-runs.ts';
+import { commandOf, survivors } from '../../dev/testing/processes.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { ToxiproxyControl } from '../../run/cluster/live/toxiproxy/client.ts';
 

@@ -6,7 +6,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { shellQuoted } from '../../base/util/escape.ts';
-import { toxiproxyBinary } from './cli.ts';
+import { toxiproxyBinary } from './live-runs.ts';
 import { temporaryFolder } from './projects.ts';
 
 interface LoggedProcess {

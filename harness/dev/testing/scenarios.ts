@@ -1,18 +1,9 @@
-/**
- * Test helpers that build small scenarios, generate random scenarios, and list the problems of invalid
- * scenarios.
- */
-import { writeFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
+/** Test helpers that build small scenarios and generate random scenarios. */
 import { fc, test as prop } from '@fast-check/vitest';
-import { expect } from 'vitest';
 import { plansOf, type Scenario } from '../../base/model.ts';
-import { FlatlineError } from '../../base/util/errors.ts';
-import { LIVE, type Refuses } from '../../run/cluster/cluster.ts';
-import { loadScenario } from '../../run/scenario/load.ts';
+import type { Refuses } from '../../run/cluster/cluster.ts';
 import { planTrials } from '../../run/scenario/plan.ts';
 import { type FaultInput, type ScenarioInput, scenarioSchema } from '../../run/scenario/schema.ts';
-import { temporaryFolder } from './projects.ts';
 
 type ScenarioOverrides = Partial<ScenarioInput>;
 
@@ -134,51 +125,6 @@ export function anyScenario(...intervals: string[]): fc.Arbitrary<Partial<Scenar
       phases: [{ name: 'any', for: '5s', faults }],
     }));
 }
-
-// Helpers for tests of invalid scenarios.
-
-/**
- * Loads an invalid scenario, and returns each problem as its line number, the offending text in «», and the
- * message.
- */
-export async function said(text: string, extension = 'yaml', folder = temporaryFolder()): Promise<string[]> {
-  const path = join(folder, `case-${Math.abs(hash(text))}.${extension}`);
-  writeFileSync(path, text);
-  const shown = relative(process.cwd(), path);
-  const file = shown.startsWith('..') ? path : shown;
-  const error = await loadScenario(path, LIVE).then(
-    () => undefined,
-    (thrown: unknown) => thrown,
-  );
-  expect(error).toBeInstanceOf(FlatlineError);
-  const { exit, message } = error as FlatlineError;
-  expect(exit).toBe(64);
-  return message
-    .split('\n')
-    .filter((line) => !/^ +\d* \|/.test(line))
-    .map((line) =>
-      line.replace(file, 'FILE').replace(/^FILE:(\d+):(\d+)/, (_, row: string, col: string) => {
-        const pointed = /^[^\s,}\]]*/.exec(text.split('\n')[Number(row) - 1]!.slice(Number(col) - 1))![0];
-        return `${row} «${pointed}»`;
-      }),
-    );
-}
-
-function hash(text: string): number {
-  return [...text].reduce((sum, c) => (sum * 31 + c.charCodeAt(0)) | 0, 7);
-}
-
-export const head = `description: a test
-topology: { shape: star, senders: 3 }
-heartbeat: { interval: 100ms }
-warmup: 1s
-`;
-export const withFault = (fault: string): string => `${head}phases:
-  - name: a
-    for: 10s
-    faults:
-      - ${fault}
-`;
 
 // Property tests use a fixed seed by default. Set FUZZ_SEED to `random` or to a number to try other cases.
 

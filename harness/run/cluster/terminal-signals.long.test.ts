@@ -5,8 +5,9 @@
 import { writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { scenario, spawnFlatline } from '../../dev/testing/cli.ts';
+import { spawnFlatline } from '../../dev/testing/cli.ts';
 import { guideFolder } from '../../dev/testing/guides.ts';
+import { scenario } from '../../dev/testing/live-runs.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { TOXIPROXY_VERSION } from './live/toxiproxy/install.ts';
 import { which } from './programs.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { said, withFault } from '../../dev/testing/scenarios.ts';
+import { said, withFault } from '../../dev/testing/invalid-scenarios.ts';
 
 /** The problems of a scenario with these faults, for each of a few seeds, without repetitions. */
 async function saidForSeeds(faults: string): Promise<string[]> {

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { head, said, scenario } from '../../dev/testing/scenarios.ts';
+import { head, said } from '../../dev/testing/invalid-scenarios.ts';
+import { scenario } from '../../dev/testing/scenarios.ts';
 import { SIMULATED } from '../cluster/cluster.ts';
 import { trialCount } from './adapt.ts';
 import { loadScenario } from './load.ts';

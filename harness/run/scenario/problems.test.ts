@@ -3,8 +3,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { head, said, withFault } from '../../dev/testing/invalid-scenarios.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { head, said, withFault } from '../../dev/testing/scenarios.ts';
 import { SIMULATED } from '../cluster/cluster.ts';
 import { loadScenario } from './load.ts';
 

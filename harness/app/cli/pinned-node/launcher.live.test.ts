@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
-import { descendants, survivors } from '../../../dev/testing/cli.ts';
+import { descendants, survivors } from '../../../dev/testing/processes.ts';
 import { temporaryFolder, write } from '../../../dev/testing/projects.ts';
 import { PINNED_NODES } from './install.ts';
 import { LAUNCHER_PID } from './launched.ts';

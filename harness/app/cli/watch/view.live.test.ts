@@ -4,14 +4,9 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
-import {
-  descendants,
-  NO_REPORTS,
-  resultIn,
-  scenario,
-  spawnFlatline,
-  survivors,
-} from '../../../dev/testing/cli.ts';
+import { NO_REPORTS, resultIn, spawnFlatline } from '../../../dev/testing/cli.ts';
+import { scenario } from '../../../dev/testing/live-runs.ts';
+import { descendants, survivors } from '../../../dev/testing/processes.ts';
 import { temporaryFolder } from '../../../dev/testing/projects.ts';
 import { recordedSuspicions, trialIn } from '../../../dev/testing/suspicions.ts';
 import { readEvents } from '../../../judge/watch/events.ts';

@@ -1,6 +1,6 @@
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
-import { survivors } from '../../../dev/testing/cli.ts';
+import { survivors } from '../../../dev/testing/processes.ts';
 import { temporaryFolder } from '../../../dev/testing/projects.ts';
 import { LiveCluster } from './cluster.ts';
 import { NodeProcesses } from './processes.ts';

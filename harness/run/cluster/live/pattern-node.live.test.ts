@@ -5,14 +5,9 @@ import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Result } from '../../../base/result.ts';
-import {
-  commandOf,
-  leftovers,
-  recorded,
-  spawnFlatline,
-  started,
-  survivors,
-} from '../../../dev/testing/cli.ts';
+import { spawnFlatline } from '../../../dev/testing/cli.ts';
+import { leftovers, recorded, started } from '../../../dev/testing/live-runs.ts';
+import { commandOf, survivors } from '../../../dev/testing/processes.ts';
 import { temporaryFolder } from '../../../dev/testing/projects.ts';
 import { ScenarioTrace, traceFile } from '../../../trace/run-traces.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
