@@ -1,7 +1,7 @@
 /**
  * The vocabulary of flatline, as types. Each section builds on the earlier ones:
  *
- *  1. A cluster has nodes, and links that carry heartbeats.
+ * 1. A cluster has nodes, and links that carry heartbeats.
  * 2. A candidate is a configuration under test, which forms an opinion of each peer.
  * 3. A fault is a list of timed effects on nodes and links.
  * 4. A scenario describes a cluster and its faults, and checks say what its results must satisfy.

@@ -98,10 +98,11 @@ test('is exact for heartbeat patterns, too', async () => {
 test('two runs of the same scenarios differ only in their circumstances', async () => {
   const folder = folderWithProjects();
   const scenarios = await prepared(folder, { wanted: { projects: ['other'], named: ['a'] } });
-  const one = await completed(scenarios, folder);
+  const first = await completed(scenarios, folder);
   const other = await completed(scenarios, folder);
-  const differing = Object.keys(one.result).filter(
-    (key) => JSON.stringify(Reflect.get(one.result, key)) !== JSON.stringify(Reflect.get(other.result, key)),
+  const differing = Object.keys(first.result).filter(
+    (key) =>
+      JSON.stringify(Reflect.get(first.result, key)) !== JSON.stringify(Reflect.get(other.result, key)),
   );
   expect(CIRCUMSTANCES).toEqual(expect.arrayContaining(differing));
   expect(differing).toContain('id');
@@ -144,7 +145,7 @@ test('accepts a shard without trials', async () => {
 
 test('merges runs of different scenarios, and adds the cluster to the names of those that ran in both', async () => {
   const folder = folderWithProjects();
-  const one = await completed(
+  const first = await completed(
     await prepared(folder, { wanted: { projects: ['one'], named: ['a'] } }),
     folder,
   );
@@ -152,16 +153,16 @@ test('merges runs of different scenarios, and adds the cluster to the names of t
     await prepared(folder, { wanted: { projects: ['other'], named: ['b'] } }),
     folder,
   );
-  const { result } = await mergeAll(join(folder, 'merged'), one.run.folder, other.run.folder);
+  const { result } = await mergeAll(join(folder, 'merged'), first.run.folder, other.run.folder);
   expect(result.scenarios.map(({ title }) => title)).toEqual(['one › a', 'other › b']);
   // what a live run would have written
   const live = join(folder, 'live');
-  cpSync(one.run.folder, live, { recursive: true });
+  cpSync(first.run.folder, live, { recursive: true });
   rewrite(live, (manifest) => ({
     ...manifest,
     scenarios: manifest.scenarios.map((s) => ({ ...s, cluster: 'live' })),
   }));
-  const both = await mergeAll(join(folder, 'merged'), one.run.folder, live);
+  const both = await mergeAll(join(folder, 'merged'), first.run.folder, live);
   expect(both.result.scenarios.map(({ id, title }) => [id, title])).toEqual([
     ['simulated.one.a', 'one › a, simulated'],
     ['live.one.a', 'one › a, live'],

@@ -115,7 +115,7 @@ test('short runs name no winner', () => {
 test('two seeds never name two winners', () => {
   const chosen = SEEDS.map((seed) => {
     const choice = choose(seed, 24, 100);
-    return choice.kind === 'chosen' ? choice.settings.map(({ label }) => label) : [];
+    return choice.kind === 'chosen' ? choice.configurations.map(({ label }) => label) : [];
   });
   for (const labels of chosen) {
     // c is about as often wrong as a setting may be; d and e are equally fast
@@ -129,7 +129,7 @@ test('where every setting is often wrong, the one with the fewest false positive
   const chosen = (hours: number): string[] =>
     SEEDS.flatMap((seed) => {
       const choice = choose(seed, hours, 50, noisy);
-      return choice.kind === 'chosen' ? choice.settings.map(({ label }) => label) : [];
+      return choice.kind === 'chosen' ? choice.configurations.map(({ label }) => label) : [];
     });
   expect(chosen(0.05)).toEqual([]);
   expect(new Set(chosen(3))).toEqual(new Set(['d']));
@@ -176,7 +176,7 @@ test('many short scenarios rule out together what none does alone, but not one o
       id: `t${i}`,
     }));
     const choice = choiceOf(groupsOf(short)[0]!.settings);
-    return choice.kind === 'nobody' ? [] : choice.settings.map(({ label }) => label).sort();
+    return choice.kind === 'nobody' ? [] : choice.configurations.map(({ label }) => label).sort();
   };
   for (const seed of SEEDS.slice(0, 10)) {
     expect(left(seed, { noisy: [8, 200], quiet: [0, 900] })).toEqual(['quiet']);

@@ -1,4 +1,4 @@
-/** The choice among settings with given figures. `choice.long.test.ts` tests it on simulated runs. */
+/** The choice among configurations with given figures. `choice.long.test.ts` tests it on simulated runs. */
 import { describe, expect, test } from 'vitest';
 import type { Check } from '../../base/result.ts';
 import { HOUR } from '../../base/util/units.ts';
@@ -48,7 +48,7 @@ function rowOf(label: string, outcome: Outcome) {
 }
 
 /** @param hours how long each scenario ran */
-function settingsOf(given: Record<string, Given>, hours = 1): Setting[] {
+function buildConfigurations(given: Record<string, Given>, hours = 1): Setting[] {
   const entries = Object.entries(given);
   const count = entries[0]?.[1].scenarios?.length ?? 1;
   const scenarios = Array.from({ length: count }, (_, i) => {
@@ -69,25 +69,25 @@ function settingsOf(given: Record<string, Given>, hours = 1): Setting[] {
   })) as unknown as Setting[];
 }
 
-const labelsOf = (settings: readonly Setting[]) => settings.map(({ label }) => label);
+const labelsOf = (configurations: readonly Setting[]) => configurations.map(({ label }) => label);
 
-/** The choice, with labels for settings and hours for times. */
+/** The choice, with labels for configurations and hours for times. */
 function choose(given: Record<string, Given>, hours?: number) {
-  const choice = choiceOf(settingsOf(given, hours));
+  const choice = choiceOf(buildConfigurations(given, hours));
   if (choice.kind === 'nobody') return choice;
-  const settings = labelsOf(choice.settings);
-  if (choice.kind !== 'too short') return { ...choice, settings };
-  return { ...choice, settings, slower: labelsOf(choice.slower), observe: choice.observe / HOUR };
+  const configurations = labelsOf(choice.configurations);
+  if (choice.kind !== 'too short') return { ...choice, configurations };
+  return { ...choice, configurations, slower: labelsOf(choice.slower), observe: choice.observe / HOUR };
 }
 
-const chosen = (...settings: string[]) => ({ kind: 'chosen', settings });
-const onlyOneLeft = (label: string) => ({ kind: 'only one left', settings: [label] });
+const chosen = (...configurations: string[]) => ({ kind: 'chosen', configurations });
+const onlyOneLeft = (label: string) => ({ kind: 'only one left', configurations: [label] });
 
-function tooShort(settings: string[], hours: number, slower: string[] = []) {
-  return { kind: 'too short', settings, slower, observe: expect.closeTo(hours, 9) };
+function tooShort(configurations: string[], hours: number, slower: string[] = []) {
+  return { kind: 'too short', configurations, slower, observe: expect.closeTo(hours, 9) };
 }
 
-describe('among quiet settings', () => {
+describe('among quiet configurations', () => {
   test('the fastest wins, together with those at most 5 % slower', () => {
     expect(choose({ c: { mean: 106 }, a: { mean: 100 }, b: { mean: 105 } })).toEqual(chosen('a', 'b'));
   });
@@ -146,10 +146,10 @@ describe('one false positive per hour is allowed', () => {
     [1, false],
     [1.01, true],
   ])('a lower bound of %s is too often: %s', (low, expected) => {
-    expect(isWrongTooOften(settingsOf({ a: { mean: 100, rate: [low, 2, 4] } })[0]!)).toBe(expected);
+    expect(isWrongTooOften(buildConfigurations({ a: { mean: 100, rate: [low, 2, 4] } })[0]!)).toBe(expected);
   });
 
-  test('settings slower than a quiet one are out, even if the run is too short', () => {
+  test('configurations slower than a quiet one are out, even if the run is too short', () => {
     const slow = { mean: 300, rate: [0, 0, 9] } as const;
     // 3 × 1.2: the slow one does not count
     expect(choose({ slow, quiet: { mean: 200 }, fast: { mean: 100, rate: UNSURE } })).toEqual(
@@ -346,8 +346,8 @@ describe('how long a run must be', () => {
   });
 });
 
-describe('the quietest settings', () => {
-  const quietest = (given: Record<string, Given>) => labelsOf(quietestOf(settingsOf(given)));
+describe('the quietest configurations', () => {
+  const quietest = (given: Record<string, Given>) => labelsOf(quietestOf(buildConfigurations(given)));
   const some = (mean: number, falsePositives: number, rate: Rate = NOISY): Given => ({
     mean,
     falsePositives,
@@ -365,7 +365,7 @@ describe('the quietest settings', () => {
     ]);
   });
 
-  test('settings whose intervals reach that of the best are as quiet, the fastest first', () => {
+  test('configurations whose intervals reach that of the best are as quiet, the fastest first', () => {
     const given = { a: some(100, 20, [12.1, 20, 30]), b: some(300, 10), c: some(200, 19, [12, 19, 30]) };
     expect(quietest(given)).toEqual(['c', 'b']);
   });

@@ -58,9 +58,9 @@ function comparable({ result, run: { folder } }: RunOutcome): unknown {
 test('stops a scenario after few trials if a threshold clearly fails, whatever the number of threads', async () => {
   // traces contain the path of the scenario
   const folder = temporaryFolder();
-  const one = await completed(lossy('< 20/h'), { folder });
-  const two = await completed(lossy('< 20/h'), { folder, jobs: 2 });
-  const [scenario] = one.result.scenarios;
+  const first = await completed(lossy('< 20/h'), { folder });
+  const second = await completed(lossy('< 20/h'), { folder, jobs: 2 });
+  const [scenario] = first.result.scenarios;
   expect(scenario).toMatchObject({
     state: 'complete',
     cutShort: { condition: 'false_positive_rate < 20/h', row: 'fixed timeout=250ms' },
@@ -69,11 +69,11 @@ test('stops a scenario after few trials if a threshold clearly fails, whatever t
   const { planned, completed: count } = scenario!.trialCount;
   expect([planned, scenario!.cutShort!.trials]).toEqual([16, count]);
   expect([1, 2, 4]).toContain(count);
-  const trace = new ScenarioTrace(traceFile(one.run.folder, scenario!.id));
+  const trace = new ScenarioTrace(traceFile(first.run.folder, scenario!.id));
   expect([...trace.trials()]).toHaveLength(count);
   expect(trace.earlyStop).toEqual(scenario!.cutShort);
-  expect(one.exit).toBe(1);
-  expect(comparable(two)).toEqual(comparable(one));
+  expect(first.exit).toBe(1);
+  expect(comparable(second)).toEqual(comparable(first));
 });
 
 test('runs all trials without abortOnFail, and exits with 0 if the threshold is only a warning', async () => {

@@ -71,7 +71,7 @@ function chooseWithChecks(
   const open =
     choice.kind === 'nobody'
       ? [eligible.reduce((a, b) => (b.falsePositives < a.falsePositives ? b : a))]
-      : choice.settings;
+      : choice.configurations;
   const best = open.find(meetsBudget) ?? open[0]!;
   const findOriginal = ({ label }: Setting): Setting =>
     group.settings.find((configuration) => configuration.label === label)!;
