@@ -6,33 +6,36 @@ import { toCell } from '../../base/util/escape.ts';
 import { observationsIn, type Trace } from '../trace.ts';
 import { type ExportFormat, hasRestarts, rowsOf, trialNumber } from './define.ts';
 
-/** `flatline trace import` reads these files. */
+/** The CSV export format, which `flatline trace import` can read back. */
 const csv: ExportFormat = {
   description: 'one heartbeat per line: seq,sent_ms,arrived_ms (empty if lost),peer',
   ending: '.csv',
   write: (trace, path, signal) =>
-    pipeline(Readable.from(blocksOf(trace)), createWriteStream(path), { signal }),
+    pipeline(Readable.from(generateCsvChunks(trace)), createWriteStream(path), { signal }),
 };
 export default csv;
 
-/** The library quotes names only: numbers never need it, and there are millions of them. */
-function* blocksOf(trace: Trace): Generator<string> {
+/**
+ * Yields the CSV text in chunks. Only names go through the CSV library: numbers never need quoting, and there
+ * are millions of them.
+ */
+function* generateCsvChunks(trace: Trace): Generator<string> {
   const hasObservers = new Set(observationsIn(trace).map(({ link }) => link.to)).size > 1;
   const hasTrials = trace.trials.length > 1;
   const hasIncarnations = hasRestarts(trace);
-  const names = (peer: string, observer: string, trial: string): string =>
+  const formatNameCells = (peer: string, observer: string, trial: string): string =>
     stringify([[peer, ...(hasObservers ? [observer] : []), ...(hasTrials ? [trial] : [])]]);
-  yield `seq,sent_ms,arrived_ms,${hasIncarnations ? 'incarnation,' : ''}${names('peer', 'observer', 'trial')}`;
-  const all = trace.trials.flatMap((trial, i) =>
+  yield `seq,sent_ms,arrived_ms,${hasIncarnations ? 'incarnation,' : ''}${formatNameCells('peer', 'observer', 'trial')}`;
+  const observations = trace.trials.flatMap((trial, i) =>
     trial.observations.map((observation) => ({ trial: String(trialNumber(trial, i)), observation })),
   );
-  for (const { trial, observation } of all) {
-    const end = names(toCell(observation.link.from), toCell(observation.link.to), trial);
+  for (const { trial, observation } of observations) {
+    const nameCells = formatNameCells(toCell(observation.link.from), toCell(observation.link.to), trial);
     for (const { count, seq, sentAt, at, incarnation } of rowsOf(observation)) {
       let text = '';
       for (let i = 0; i < count; i++) {
         const arrived = Number.isNaN(at[i]!) ? '' : at[i]!;
-        text += `${seq[i]!},${sentAt[i]!},${arrived},${hasIncarnations ? `${incarnation[i]!},` : ''}${end}`;
+        text += `${seq[i]!},${sentAt[i]!},${arrived},${hasIncarnations ? `${incarnation[i]!},` : ''}${nameCells}`;
       }
       yield text;
     }

@@ -37,7 +37,7 @@ prop.prop([fc.array(beat, { maxLength: 40 })])(
     );
     rows.forEach(({ sentAt, at }, i) => {
       if (Number.isNaN(at))
-        for (const later of heard.filter((one) => rows.indexOf(one) > i).slice(0, 1))
+        for (const later of heard.filter((row) => rows.indexOf(row) > i).slice(0, 1))
           expect(later.sentAt).toBeGreaterThanOrEqual(sentAt);
     });
     expect(rows.filter(({ at }) => Number.isNaN(at)).length).toBe(observation.lost.seq.length);

@@ -1,38 +1,41 @@
-/** The contract of export formats, and the heartbeats of a trace as rows of a table. */
+/**
+ * The interface that export formats implement, and helpers that turn a trace's heartbeats into table rows.
+ */
 import type { Ms } from '../../base/model.ts';
 import type { Observation, Trace, Trial } from '../trace.ts';
 import { isRecorded } from '../trial.ts';
 
 export interface ExportFormat {
-  /** Shown in lists, on one line. */
+  /** A one-line description for lists of formats. */
   readonly description: string;
-  /** The end of the default name, such as `.csv`. */
+  /** The suffix of the default output name, such as `.csv`. */
   readonly ending: string;
-  /** The export is a folder of files. */
+  /** Set if the format writes a directory of files instead of a single file. */
   readonly folder?: true;
   /**
-   * Writes the whole trace to a new file or folder. The caller renames it, or removes it after an error.
-   * @param stop checked every 65,536 heartbeats
+   * Writes the whole trace to a new file or directory. The caller then renames it, or removes it after an
+   * error.
+   * @param stop Aborts the export. It is checked every 65,536 heartbeats.
    */
   write(trace: Trace, path: string, stop: AbortSignal): Promise<void>;
 }
 
 const BLOCK_ROWS = 65_536;
 
-/** A block of heartbeats in columns. */
+/** A block of `count` heartbeats, stored as one array per column. */
 export interface RowBlock {
   readonly count: number;
   readonly seq: Uint32Array;
   readonly sentAt: Float64Array;
-  /** NaN for a lost heartbeat. */
+  /** Arrival times in ms, with NaN for a lost heartbeat. */
   readonly at: Float64Array;
   readonly incarnation: Uint32Array;
 }
 
 /**
- * The heartbeats of an observation in blocks, so that a long trace is never in memory twice.
- * Arrivals keep their order. A lost heartbeat comes before the first arrival that was sent after it, and takes the incarnation
- * of the arrival before it, because its own is unknown.
+ * Yields the heartbeats of an observation in blocks, so that a long trace is never in memory twice. Arrivals
+ * keep their order. A lost heartbeat is placed before the first arrival that was sent after it. Its
+ * incarnation is unknown, so it gets that of the preceding arrival.
  */
 export function* rowsOf({ heard, lost }: Observation): Generator<RowBlock> {
   const block = {
@@ -66,7 +69,7 @@ export function* rowsOf({ heard, lost }: Observation): Generator<RowBlock> {
   if (count > 0) yield copyRows(block, count);
 }
 
-/** A copy, because the block is reused. */
+/** Copies the first `count` rows out of a block, because the block's arrays are reused. */
 function copyRows(block: Omit<RowBlock, 'count'>, count: number): RowBlock {
   return {
     count,
@@ -77,18 +80,23 @@ function copyRows(block: Omit<RowBlock, 'count'>, count: number): RowBlock {
   };
 }
 
+/** Returns the number of heartbeats in an observation, received or lost. */
 export function countRows({ heard, lost }: Observation): number {
   return heard.at.length + lost.seq.length;
 }
 
-/** Whether any sender restarted, so that the export needs a column for incarnations. */
+/** Returns whether any sender restarted, in which case the export needs an incarnation column. */
 export function hasRestarts({ trials }: Trace): boolean {
   return trials.some(({ observations }) =>
     observations.some(({ heard }) => heard.incarnation?.some((life) => life > 0)),
   );
 }
 
-/** The number of a trial, from 1. @param index within the trace, which may lack trials of a scenario */
+/**
+ * Returns the 1-based number of a trial.
+ * @param index The trial's position in the trace. It is only a fallback, because a trace may hold just some
+ * of a scenario's trials.
+ */
 export function trialNumber(trial: Trial, index: number): number {
   return isRecorded(trial) ? trial.plan.trialIndex + 1 : index + 1;
 }

@@ -1,4 +1,4 @@
-/** The export formats, and the export of a trace. */
+/** The registry of export formats, and the functions that filter and export a trace. */
 
 import { existsSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
@@ -18,12 +18,16 @@ export const exportFormats = { fltrace, csv, parquet, npy } satisfies Record<str
 
 export type ExportName = keyof typeof exportFormats;
 
-/** No trace has this ending, so whatever has it is left over from an export that was killed. */
-const TEMPORARY = '.exporting';
+/**
+ * The suffix of an export in progress. No trace uses it, so an existing file with this suffix was left by a
+ * killed export and is safe to remove.
+ */
+const TEMPORARY_SUFFIX = '.exporting';
 
 /**
- * Writes under a temporary name first, so that the export is complete or absent.
- * @param force replaces an existing file, or a folder that holds an export and nothing else
+ * Exports a trace to `path`. The output is written under a temporary name and then renamed, so the export is
+ * either complete or absent.
+ * @param force Whether to replace an existing file, or a directory that contains only an earlier export.
  */
 export async function exportTrace(
   trace: Trace,
@@ -31,10 +35,10 @@ export async function exportTrace(
   path: string,
   { force, stop }: { readonly force: boolean; readonly stop: AbortSignal },
 ): Promise<void> {
-  checkPath(path, format, force);
-  const temporary = `${path}${TEMPORARY}`;
+  requireReplaceablePath(path, format, force);
+  const temporary = `${path}${TEMPORARY_SUFFIX}`;
   const removeTemporary = (): void => {
-    // rmSync throws if a part of the path is a file
+    // `rmSync` throws if a parent in the path is a regular file.
     if (existsSync(temporary)) rmSync(temporary, { recursive: true, force: true });
   };
   removeTemporary();
@@ -50,40 +54,40 @@ export async function exportTrace(
   }
 }
 
-/** Reduces a trace to one link. */
+/** Returns a copy of the trace that contains only the named link. Throws if the trace has no such link. */
 export function onlyLink(trace: Trace, name: string): Trace {
-  const known = [...new Set(observationsIn(trace).map(({ link }) => linkName(link)))];
-  const isMeant = ({ link }: { readonly link: Link }): boolean => linkName(link) === name;
-  if (known.includes(name)) {
+  const linkNames = [...new Set(observationsIn(trace).map(({ link }) => linkName(link)))];
+  const isSelectedLink = ({ link }: { readonly link: Link }): boolean => linkName(link) === name;
+  if (linkNames.includes(name)) {
     const trials = trace.trials.map((trial) => ({
       ...trial,
-      observations: trial.observations.filter(isMeant),
-      ...(isRecorded(trial) && { unheard: trial.unheard.filter(isMeant) }),
+      observations: trial.observations.filter(isSelectedLink),
+      ...(isRecorded(trial) && { unheard: trial.unheard.filter(isSelectedLink) }),
     }));
     return { ...trace, trials };
   }
-  throw new FlatlineError('unknown-name', `unknown link "${name}"${didYouMean(name, known)}`, {
+  throw new FlatlineError('unknown-name', `unknown link "${name}"${didYouMean(name, linkNames)}`, {
     where: 'flag --link',
-    fix: `use one of ${known.slice(0, 12).join(', ')}${known.length > 12 ? ' …' : ''}`,
+    fix: `use one of ${linkNames.slice(0, 12).join(', ')}${linkNames.length > 12 ? ' …' : ''}`,
   });
 }
 
-/** Reduces a trace to one trial. @param number from 1 */
+/** Returns a copy of the trace that contains only the trial with this 1-based number. */
 export function onlyTrial(trace: Trace, number: number): Trace {
   const trials = trace.trials.filter((trial, i) => trialNumber(trial, i) === number);
   if (trials.length > 0) return { ...trace, trials };
-  const known = trace.trials.map(trialNumber);
+  const trialNumbers = trace.trials.map(trialNumber);
   throw new FlatlineError('unknown-name', `the trace has no trial ${number}`, {
     where: 'flag --trial',
-    fix: `use a number from ${known[0]} to ${known.at(-1)}`,
+    fix: `use a number from ${trialNumbers[0]} to ${trialNumbers.at(-1)}`,
   });
 }
 
-function checkPath(path: string, { folder, ending }: ExportFormat, force: boolean): void {
+function requireReplaceablePath(path: string, { folder, ending }: ExportFormat, force: boolean): void {
   const existing = statSync(path, { throwIfNoEntry: false });
   if (!existing) return;
   const where = resolve(path);
-  if (existing.isDirectory() && !(folder && isExport(path))) {
+  if (existing.isDirectory() && !(folder && isExportFolder(path))) {
     throw new FlatlineError('file-exists', 'this directory already exists and is not an export', {
       where,
       fix: `choose a path that ends in ${ending}`,
@@ -96,8 +100,8 @@ function checkPath(path: string, { folder, ending }: ExportFormat, force: boolea
     });
 }
 
-/** Whether a folder holds nothing but an export. Only such a folder is ever removed. */
-function isExport(folder: string): boolean {
+/** Returns whether a directory contains nothing but an export. No other directory is ever removed. */
+function isExportFolder(folder: string): boolean {
   const names = readdirSync(folder, { recursive: true }).map(String);
   return (
     existsSync(join(folder, 'about.json')) &&

@@ -7,9 +7,9 @@ import { marksIn, truthIn } from '../trial.ts';
 import { countRows, type ExportFormat, hasRestarts, type RowBlock, rowsOf, trialNumber } from './define.ts';
 
 const MAGIC = '\x93NUMPY\x01\x00';
-const ALIGNMENT = 64;
+const ALIGNMENT_BYTES = 64;
 
-/** Files in NumPy's format 1.0 (numpy.lib.format). */
+/** Exports a directory of arrays in NumPy's file format 1.0 (numpy.lib.format). */
 const npy: ExportFormat = {
   description:
     'a directory for NumPy with about.json and, for each link, seq.npy, sent_ms.npy and arrived_ms.npy (nan if lost)',
@@ -18,8 +18,8 @@ const npy: ExportFormat = {
   async write(trace, path, stop) {
     mkdirSync(path);
     const observations = observationsIn(trace);
-    const folders = folderNames(observations);
-    writeFileSync(join(path, 'about.json'), `${JSON.stringify(aboutOf(trace, folders), null, 2)}\n`);
+    const folders = assignFolderNames(observations);
+    writeFileSync(join(path, 'about.json'), `${JSON.stringify(buildAboutJson(trace, folders), null, 2)}\n`);
     const hasIncarnations = hasRestarts(trace);
     for (const [i, observation] of observations.entries()) {
       await writeObservation(observation, join(path, folders[i]!), hasIncarnations, stop);
@@ -61,14 +61,15 @@ async function writeObservation(
 }
 
 /**
- * The magic number, the length of a Python literal, and the literal, which describes the data that follow.
- * @param type in NumPy's notation, for example `<f8`
+ * Builds the header of an .npy file: the magic string, the length of a Python literal, and that literal,
+ * which describes the array.
+ * @param type The data type in NumPy's notation, such as `<f8`.
  */
 export function npyHeader(type: string, count: number): Buffer {
   const literal = `{'descr': '${type}', 'fortran_order': False, 'shape': (${count},), }`;
   const prefix = MAGIC.length + 2;
-  // the data must start at a multiple of 64 bytes
-  const length = Math.ceil((prefix + literal.length + 1) / ALIGNMENT) * ALIGNMENT - prefix;
+  // The format requires the data to start at a multiple of 64 bytes.
+  const length = Math.ceil((prefix + literal.length + 1) / ALIGNMENT_BYTES) * ALIGNMENT_BYTES - prefix;
   const size = Buffer.alloc(2);
   size.writeUInt16LE(length);
   return Buffer.concat([
@@ -83,25 +84,31 @@ function writeAll(file: number, { buffer, byteOffset, byteLength }: Uint32Array 
   for (let written = 0; written < byteLength; ) written += writeSync(file, bytes, written);
 }
 
-/** Unique folder names. Link names may contain any character, and a link may have several observations. */
-function folderNames(observations: readonly Observation[]): string[] {
+/**
+ * Returns a unique directory name for each observation. Link names may contain any character, and a link may
+ * have several observations.
+ */
+function assignFolderNames(observations: readonly Observation[]): string[] {
   const taken = new Set<string>();
-  // some file systems ignore case, or how accents are written
-  const keyOf = (name: string): string => name.normalize('NFC').toLowerCase();
+  // Some file systems ignore case and Unicode normalization when they compare names.
+  const toComparisonKey = (name: string): string => name.normalize('NFC').toLowerCase();
   return observations.map(({ link }) => {
-    const safe = folderName(linkName(link));
+    const safe = toSafeFolderName(linkName(link));
     let name = safe;
-    for (let i = 2; taken.has(keyOf(name)); i++) name = `${safe}~${i}`;
-    taken.add(keyOf(name));
+    for (let i = 2; taken.has(toComparisonKey(name)); i++) name = `${safe}~${i}`;
+    taken.add(toComparisonKey(name));
     return name;
   });
 }
 
-/** File systems accept 255 bytes. The rest is for a number. */
-const LONGEST_NAME = 240;
+/** File systems allow 255 bytes per name. The remainder is reserved for a suffix such as `~2`. */
+const MAX_FOLDER_NAME_BYTES = 240;
 
-/** Letters of all scripts stay, and other characters are encoded as in addresses. */
-function folderName(text: string): string {
+/**
+ * Turns text into a safe directory name. Letters of any script are kept, and unsafe characters are
+ * percent-encoded as in URLs.
+ */
+function toSafeFolderName(text: string): string {
   let name = '';
   for (const letter of text.toWellFormed()) {
     const safe = /[^\0-\x7f]/.test(letter) && /[\p{L}\p{M}\p{N}\p{So}]/u.test(letter);
@@ -111,13 +118,13 @@ function folderName(text: string): string {
       : isSpecial
         ? `%${letter.charCodeAt(0).toString(16)}`
         : encodeURIComponent(letter);
-    if (Buffer.byteLength(name + part) > LONGEST_NAME) break;
+    if (Buffer.byteLength(name + part) > MAX_FOLDER_NAME_BYTES) break;
     name += part;
   }
   return name;
 }
 
-function aboutOf({ about, trials, unfinished }: Trace, folders: readonly string[]) {
+function buildAboutJson({ about, trials, unfinished }: Trace, folders: readonly string[]) {
   let next = 0;
   return {
     about,

@@ -4,7 +4,10 @@ import type { Link } from '../../base/model.ts';
 import type { Trace } from '../trace.ts';
 import { type ExportFormat, hasRestarts, type RowBlock, rowsOf, trialNumber } from './define.ts';
 
-/** One row group per block of heartbeats; the metadata describe the trace. */
+/**
+ * Exports a Parquet file with one row group per block of heartbeats. The file's key-value metadata describes
+ * the trace.
+ */
 const parquet: ExportFormat = {
   description: 'for data frames and SQL: columns seq, sent_ms, arrived_ms (null if lost), peer, observer',
   ending: '.parquet',
@@ -15,15 +18,15 @@ const parquet: ExportFormat = {
     const file = fileWriter(path);
     const writer = new ParquetWriter({
       writer: file,
-      schema: schemaFromColumnData({ columnData: columnsOf(NO_ROWS, NO_LINK, 1, optional) }),
+      schema: schemaFromColumnData({ columnData: buildColumns(NO_ROWS, NO_LINK, 1, optional) }),
       kvMetadata: [{ key: 'flatline', value: JSON.stringify({ about, unfinished }) }],
       createdBy: 'flatline',
     });
-    for (const { link, trial, rows } of blocksOf(trace)) {
+    for (const { link, trial, rows } of iterateTraceBlocks(trace)) {
       await scheduler.yield();
       stop.throwIfAborted();
       await writer.write({
-        columnData: columnsOf(rows, link, trial, optional),
+        columnData: buildColumns(rows, link, trial, optional),
         rowGroupSize: rows.count,
       });
     }
@@ -41,14 +44,14 @@ const NO_ROWS: RowBlock = {
 };
 const NO_LINK = { from: '', to: '' };
 
-function* blocksOf({ trials }: Trace): Generator<{ link: Link; trial: number; rows: RowBlock }> {
+function* iterateTraceBlocks({ trials }: Trace): Generator<{ link: Link; trial: number; rows: RowBlock }> {
   for (const [i, trial] of trials.entries())
     for (const observation of trial.observations)
       for (const rows of rowsOf(observation))
         yield { link: observation.link, trial: trialNumber(trial, i), rows };
 }
 
-function columnsOf(
+function buildColumns(
   { count, seq, sentAt, at, incarnation }: RowBlock,
   { from, to }: Link,
   trial: number,

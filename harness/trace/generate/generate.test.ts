@@ -123,7 +123,9 @@ test.each([
   ['normal:mean=3ms,sd=9ms', '0.5'],
 ])('correlated delays of %s keep their distribution', (delay, correlation) => {
   const way = make({ delay, correlation }, 100_000).heard;
-  const delays = inOrder(way).map((one) => (one as Generated['heard'][number]).at - one.sentAt);
+  const delays = inOrder(way).map(
+    (heartbeat) => (heartbeat as Generated['heard'][number]).at - heartbeat.sentAt,
+  );
   const { mean, variance } = parseDistribution(delay);
   const average = (values: readonly number[]): number =>
     values.reduce((sum, x) => sum + x, 0) / values.length;

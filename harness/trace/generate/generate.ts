@@ -7,46 +7,47 @@ import { type Bursts, meanInterval, type TraceModel } from './models.ts';
 import { Recurrence } from './recurrence.ts';
 import { TcpStream } from './tcp.ts';
 
-interface Sink {
+interface HeartbeatSink {
   heard(seq: number, sentAt: Ms, at: Ms): void;
   lost(seq: number, sentAt: Ms): void;
 }
 
-interface Generated {
+interface GenerationResult {
   readonly until: Ms;
   /** The stalls of the sender and the outages of the network. */
   readonly truth: readonly Truth[];
 }
 
-const YIELD_EVERY = 1 << 16;
+const HEARTBEATS_PER_YIELD = 1 << 16;
 
 /**
- * Passes heartbeats to `sink`, arrivals in order. Yields regularly, with the last sequence number.
- * Every random quantity has its own stream, so that adding a stall keeps the delays.
- * @param count of heartbeats on the sender’s schedule
+ * Generates heartbeats and passes them to `sink`, with arrivals in time order. The generator periodically
+ * yields the latest sequence number. Each random quantity has its own stream, so adding a stall does not
+ * change the delays.
+ * @param count The number of heartbeats on the sender's schedule.
  */
 export function* generate(
   model: TraceModel,
   count: number,
   link: Link,
   random: Rng,
-  sink: Sink,
-): Generator<number, Generated> {
+  sink: HeartbeatSink,
+): Generator<number, GenerationResult> {
   const sender = new Sender(model, random);
-  const outages = outagesOf(model, random);
-  const nextDelay = delays(model, random.fork('delay'));
+  const outages = createOutageSchedules(model, random);
+  const nextDelay = createDelaySampler(model, random.fork('delay'));
   const isLost = independentLosses(model.loss, random.fork('loss'));
   const isLostInBurst = burstLosses(model.bursts, count, random.fork('bursts'));
   const stream = model.tcp && new TcpStream(2 * model.delay.ofNormal(0));
-  const isLostLater = stream && repeatsLost(model, count, random);
-  const inFlight = new InFlight();
+  const isRetransmissionLost = stream && createRetransmissionLoss(model, count, random);
+  const inFlight = new InFlightHeap();
   const deliver = (until: Ms): void => {
     while (inFlight.size > 0 && inFlight.next!.at <= until) {
       const { seq, sentAt, at } = inFlight.take();
       sink.heard(seq, sentAt, at);
     }
   };
-  let newest: Ms = 0;
+  let lastArrival: Ms = 0;
   for (let done = 1; sender.seq < count - 1; done++) {
     sender.send();
     const { seq, sentAt } = sender;
@@ -55,27 +56,28 @@ export function* generate(
     const lost = isLost();
     const lostInBurst = isLostInBurst();
     const delay = nextDelay();
-    const active = outages.flatMap((one, i) => {
-      const end = one.activeUntil(sentAt);
+    const active = outages.flatMap((outage, i) => {
+      const end = outage.activeUntil(sentAt);
       return end === undefined ? [] : [{ end, hold: model.outages![i]!.hold }];
     });
-    const isCut = active.some(({ hold }) => !hold);
+    const isPartitioned = active.some(({ hold }) => !hold);
     const heldUntil = active.reduce(
       (latest, { end, hold }) => (hold ? Math.max(latest, end) : latest),
       sentAt,
     );
     if (stream) {
-      const isLostAt = (at: Ms): boolean => (at === sentAt ? lost || lostInBurst || isCut : isLostLater!(at));
-      newest = Math.max(newest, stream.passes(heldUntil, isLostAt) + delay);
-      inFlight.add({ seq, sentAt, at: newest });
-    } else if (lost || lostInBurst || isCut) {
+      const isLostAt = (at: Ms): boolean =>
+        at === sentAt ? lost || lostInBurst || isPartitioned : isRetransmissionLost!(at);
+      lastArrival = Math.max(lastArrival, stream.passes(heldUntil, isLostAt) + delay);
+      inFlight.add({ seq, sentAt, at: lastArrival });
+    } else if (lost || lostInBurst || isPartitioned) {
       sink.lost(seq, sentAt);
     } else {
       const arrival = heldUntil + delay;
-      newest = model.fifo ? Math.max(newest, arrival) : arrival;
-      inFlight.add({ seq, sentAt, at: newest });
+      lastArrival = model.fifo ? Math.max(lastArrival, arrival) : arrival;
+      inFlight.add({ seq, sentAt, at: lastArrival });
     }
-    if (done % YIELD_EVERY === 0) yield seq;
+    if (done % HEARTBEATS_PER_YIELD === 0) yield seq;
   }
   // Heartbeats with a much longer delay than usual count as lost, so that the trace ends.
   const until = Math.max(sender.sentAt, stream?.free ?? 0) + model.interval + 2 * model.delay.ofNormal(0);
@@ -84,39 +86,50 @@ export function* generate(
     const { seq, sentAt } = inFlight.take();
     sink.lost(seq, sentAt);
   }
-  const spans = ({ started }: Recurrence) =>
+  const clipSpans = ({ started }: Recurrence) =>
     started
       .filter(({ from }) => from < until)
       .map((span) => ({ ...span, until: Math.min(span.until, until) }));
-  const stalls = spans(sender.stalls).map((span) => ({ cause: 'stall' as const, node: link.from, ...span }));
-  const cuts = outages.flatMap(spans).map((span) => ({ cause: 'partition' as const, link, ...span }));
-  return { until, truth: [...stalls, ...cuts] };
+  const stalls = clipSpans(sender.stalls).map((span) => ({
+    cause: 'stall' as const,
+    node: link.from,
+    ...span,
+  }));
+  const partitions = outages
+    .flatMap(clipSpans)
+    .map((span) => ({ cause: 'partition' as const, link, ...span }));
+  return { until, truth: [...stalls, ...partitions] };
 }
 
-function outagesOf({ outages = [], interval }: TraceModel, random: Rng): Recurrence[] {
+function createOutageSchedules({ outages = [], interval }: TraceModel, random: Rng): Recurrence[] {
   return outages.map((rule, i) => {
-    const own = i === 0 ? random.fork('outages') : random.fork('outages', i);
-    return new Recurrence(rule, interval, own);
+    const outageRandom = i === 0 ? random.fork('outages') : random.fork('outages', i);
+    return new Recurrence(rule, interval, outageRandom);
   });
 }
 
-/** Whether the network loses what TCP repeats at this time: the same outages and bursts as for heartbeats, seen ahead of them. */
-function repeatsLost(model: TraceModel, count: number, random: Rng): (at: Ms) => boolean {
-  const outages = outagesOf(model, random);
+/**
+ * Returns a predicate for whether a TCP retransmission at a given time is lost. It draws the same outages and
+ * bursts as the heartbeats see, but from separate copies, because retransmissions look ahead in time.
+ */
+function createRetransmissionLoss(model: TraceModel, count: number, random: Rng): (at: Ms) => boolean {
+  const outages = createOutageSchedules(model, random);
   const isLost = independentLosses(model.loss, random.fork('repeats'));
   const isLostInBurst = burstLosses(model.bursts, count, random.fork('bursts'));
   let heartbeats = 0;
   let inBurst = false;
   return (at) => {
     for (; heartbeats <= at / meanInterval(model); heartbeats++) inBurst = isLostInBurst();
-    const isCut = outages.some((one, i) => one.activeUntil(at) !== undefined && !model.outages![i]!.hold);
-    return isLost() || inBurst || isCut;
+    const isPartitioned = outages.some(
+      (outage, i) => outage.activeUntil(at) !== undefined && !model.outages![i]!.hold,
+    );
+    return isLost() || inBurst || isPartitioned;
   };
 }
 
 /** Decides when each heartbeat is sent. */
 class Sender {
-  /** The last heartbeat that was sent. */
+  /** The sequence number of the last heartbeat sent, or -1 before the first. */
   seq = -1;
   sentAt: Ms = 0;
   readonly stalls: Recurrence;
@@ -129,7 +142,7 @@ class Sender {
     this.stalls = new Recurrence(model.stalls, model.interval, random.fork('stalls'));
   }
 
-  /** Sends the next heartbeat. After a stall, it may skip sequence numbers. */
+  /** Sends the next heartbeat. After a stall, the sender may skip sequence numbers. */
   send(): void {
     const { schedule, interval, stalls } = this.#model;
     if (schedule === 'relative') {
@@ -142,11 +155,14 @@ class Sender {
     const due = this.seq * interval + this.#drawJitter();
     const stallEnd = this.#sendAt(due);
     if (stallEnd === undefined || !stalls?.skip) return;
-    // the newest heartbeat that is due by then
+    // Skip ahead to the newest heartbeat that was due when the stall ended.
     this.seq = Math.max(this.seq, Math.ceil(stallEnd / interval) - 1);
   }
 
-  /** Sends at this time, or at the end of the stall that covers it. Returns that end. */
+  /**
+   * Sets the send time to `time`, or to the end of the stall in progress at that time. Returns the end of
+   * that stall, if there is one.
+   */
   #sendAt(time: Ms): Ms | undefined {
     const due = Math.max(this.sentAt, time);
     const stallEnd = this.stalls.activeUntil(due);
@@ -165,8 +181,8 @@ interface Heartbeat {
   readonly at: Ms;
 }
 
-/** Heartbeats on their way, as a binary heap by arrival. */
-class InFlight {
+/** The heartbeats in flight, in a binary min-heap ordered by arrival time. */
+class InFlightHeap {
   readonly #heap: Heartbeat[] = [];
 
   get size(): number {
@@ -179,15 +195,15 @@ class InFlight {
 
   add(heartbeat: Heartbeat): void {
     const heap = this.#heap;
-    let place = heap.length;
+    let index = heap.length;
     heap.push(heartbeat);
-    while (place > 0) {
-      const parent = (place - 1) >> 1;
+    while (index > 0) {
+      const parent = (index - 1) >> 1;
       if (!arrivesBefore(heartbeat, heap[parent]!)) break;
-      heap[place] = heap[parent]!;
-      place = parent;
+      heap[index] = heap[parent]!;
+      index = parent;
     }
-    heap[place] = heartbeat;
+    heap[index] = heartbeat;
   }
 
   take(): Heartbeat {
@@ -195,30 +211,30 @@ class InFlight {
     const first = heap[0]!;
     const last = heap.pop()!;
     if (heap.length === 0) return first;
-    let place = 0;
+    let index = 0;
     for (;;) {
-      let child = 2 * place + 1;
+      let child = 2 * index + 1;
       if (child >= heap.length) break;
       if (child + 1 < heap.length && arrivesBefore(heap[child + 1]!, heap[child]!)) child++;
       if (!arrivesBefore(heap[child]!, last)) break;
-      heap[place] = heap[child]!;
-      place = child;
+      heap[index] = heap[child]!;
+      index = child;
     }
-    heap[place] = last;
+    heap[index] = last;
     return first;
   }
 }
 
-/** Simultaneous arrivals keep the order in which they were sent. */
+/** Orders heartbeats by arrival time. Simultaneous arrivals keep the order in which they were sent. */
 function arrivesBefore(a: Heartbeat, b: Heartbeat): boolean {
   return a.at < b.at || (a.at === b.at && a.seq < b.seq);
 }
 
 /**
- * Draws one delay after another. Correlated delays use a Gaussian copula: an AR(1) process of standard normal values, each
- * mapped to the delay with the same quantile.
+ * Returns a function that draws successive delays. Correlated delays use a Gaussian copula: an AR(1) process
+ * of standard normal values, each mapped to the delay with the same quantile.
  */
-function delays({ delay, correlation }: TraceModel, random: Rng): () => Ms {
+function createDelaySampler({ delay, correlation }: TraceModel, random: Rng): () => Ms {
   if (correlation === 0) return () => delay.sample(random);
   const innovation = Math.sqrt(1 - correlation * correlation);
   let z = random.normal();
@@ -229,21 +245,24 @@ function delays({ delay, correlation }: TraceModel, random: Rng): () => Ms {
   };
 }
 
-/** Whether the next heartbeat is lost. */
-type Losses = () => boolean;
+/** Returns whether the next heartbeat is lost. Called once per heartbeat. */
+type LossProcess = () => boolean;
 
-function independentLosses(share: number, random: Rng): Losses {
-  return share > 0 ? () => random.float() < share : () => false;
+function independentLosses(probability: number, random: Rng): LossProcess {
+  return probability > 0 ? () => random.float() < probability : () => false;
 }
 
-/** @param count of heartbeats to generate */
-function burstLosses(bursts: Bursts | undefined, count: number, random: Rng): Losses {
+/**
+ * Returns the loss process for a model's bursts.
+ * @param count The number of heartbeats to generate.
+ */
+function burstLosses(bursts: Bursts | undefined, count: number, random: Rng): LossProcess {
   if (bursts === undefined) return () => false;
   return bursts.kind === 'gilbert' ? gilbertLosses(bursts, random) : listedLosses(bursts, count, random);
 }
 
-function gilbertLosses({ enter, leave }: Bursts & { kind: 'gilbert' }, random: Rng): Losses {
-  // start in the stationary distribution
+function gilbertLosses({ enter, leave }: Bursts & { kind: 'gilbert' }, random: Rng): LossProcess {
+  // The channel starts in its stationary distribution.
   let bad = random.float() < enter / (enter + leave);
   return () => {
     const lost = bad;
@@ -253,15 +272,19 @@ function gilbertLosses({ enter, leave }: Bursts & { kind: 'gilbert' }, random: R
 }
 
 function listedLosses(
-  { lengths: all, per }: Bursts & { kind: 'listed' },
+  { lengths: allLengths, per }: Bursts & { kind: 'listed' },
   count: number,
   random: Rng,
-): Losses {
-  const chosen = chooseEvenly(all, Math.round((all.length * count) / per), random.fork('lengths'));
+): LossProcess {
+  const chosen = chooseEvenly(
+    allLengths,
+    Math.round((allLengths.length * count) / per),
+    random.fork('lengths'),
+  );
   const lengths = random.fork('order').shuffled(chosen);
   const lost = sum(lengths);
   // Each burst starts after a different number of delivered heartbeats, so no two bursts touch.
-  const deliveredBefore = distinctNumbers(lengths.length, count - lost, random.fork('places'));
+  const deliveredBefore = drawDistinctIntegers(lengths.length, count - lost, random.fork('places'));
   let heartbeat = 0;
   let burst = 0;
   let remaining = 0;
@@ -278,15 +301,15 @@ function listedLosses(
   };
 }
 
-/** Chooses `count` values, with long and short ones in the same proportion as in `all`. */
-function chooseEvenly(all: readonly number[], count: number, random: Rng): number[] {
-  const sorted = [...all].sort((a, b) => b - a);
+/** Picks `count` values by systematic sampling, so that large and small values keep their proportions. */
+function chooseEvenly(values: readonly number[], count: number, random: Rng): number[] {
+  const sorted = [...values].sort((a, b) => b - a);
   const offset = random.float();
-  return Array.from({ length: count }, (_, i) => sorted[Math.floor(((i + offset) * all.length) / count)]!);
+  return Array.from({ length: count }, (_, i) => sorted[Math.floor(((i + offset) * values.length) / count)]!);
 }
 
-/** Distinct whole numbers from 1 to `end - 1`, ascending. */
-function distinctNumbers(count: number, end: number, random: Rng): number[] {
+/** Draws `count` distinct integers from 1 to `end - 1`, in ascending order. */
+function drawDistinctIntegers(count: number, end: number, random: Rng): number[] {
   const numbers = new Set<number>();
   while (numbers.size < count) numbers.add(1 + random.below(end - 1));
   return [...numbers].sort((a, b) => a - b);

@@ -1,6 +1,7 @@
 /**
- * Models of networks for `trace generate --model`, described in time: a system that sends every ten seconds meets the same outages as one that
- * sends every 100 ms. How often they have trouble is mostly assumed.
+ * Typical networks for `trace generate --model`. They are defined in terms of time, not heartbeats, so a
+ * system that sends every ten seconds sees the same outages as a system that sends every 100 ms. Most of the
+ * failure rates are assumptions.
  */
 import type { Ms } from '../../base/model.ts';
 import { type Distribution, distributionOf } from '../../base/stats/distributions.ts';
@@ -8,21 +9,21 @@ import { HOUR, MINUTE } from '../../base/util/units.ts';
 import type { Recurring } from './recurrence.ts';
 
 export interface NetworkModel {
-  /** One way. */
+  /** The distribution of one-way delays, in ms. */
   readonly delay: Distribution;
-  /** Delays resemble one another for about this time (default: not at all). */
+  /** The time over which delays are correlated. If absent, delays are independent. */
   readonly memory?: Ms;
-  /** Share of packets that are lost one by one. */
+  /** The fraction of packets that are lost independently of each other. */
   readonly loss: number;
-  /** Times in which the network loses everything. */
+  /** Recurring periods in which the network loses every packet. */
   readonly outages?: readonly Recurring[];
-  /** Times in which one of the machines stands still. */
+  /** Recurring periods in which a machine is paused. */
   readonly pauses?: Recurring;
 }
 
 interface NamedNetwork extends NetworkModel {
   readonly description: string;
-  /** Where the figures come from. */
+  /** Where the model's numbers come from. */
   readonly source: string;
 }
 

@@ -1,27 +1,32 @@
-/** Outages and pauses as a function of time: for generated traces, and for whatever else needs the same trouble. */
+/** Schedules recurring outages and pauses over time, for example for generated traces. */
 import type { Ms } from '../../base/model.ts';
 import type { Distribution } from '../../base/stats/distributions.ts';
 import type { Rng } from '../../base/stats/random.ts';
 import type { Span } from '../timeline.ts';
 
+/** How often an outage or a pause recurs, and how long it lasts. */
 export interface Recurring {
-  /** Time from one start to the next: exact if `regular`, otherwise the mean. */
+  /** The time from one start to the next: exact if `regular` is set, and otherwise the mean. */
   readonly every: Ms;
   readonly for: Distribution;
-  /** Periodic instead of random. */
+  /** If set, occurrences are periodic instead of random. */
   readonly regular?: true;
 }
 
 const NEVER: Span = { from: Number.POSITIVE_INFINITY, until: Number.POSITIVE_INFINITY };
 
-/** One after another, without overlaps. The same rule and random numbers give the same ones. */
+/**
+ * Draws the successive, non-overlapping periods of a recurring outage or pause. The same rule and random
+ * stream always give the same periods.
+ */
 export class Recurrence {
-  /** All that started before the last call of `activeUntil`. */
+  /** The periods that had started by the time passed to the last call of `activeUntil`. */
   readonly started: Span[] = [];
   readonly #rule: Recurring | undefined;
   /**
-   * A regular recurrence is late by up to one heartbeat interval. Otherwise, each would cut off the same part of an interval, because its
-   * period is usually a multiple of it.
+   * The heartbeat interval. Each period of a regular recurrence starts late by a random part of it. Without
+   * that, all periods would start at the same phase of the interval, because `every` is usually a multiple of
+   * the interval.
    */
   readonly #interval: Ms;
   readonly #random: Rng;
@@ -39,17 +44,20 @@ export class Recurrence {
       );
   }
 
-  /** The end of the stall or outage at this time, if there is one. Call with ascending times. */
+  /**
+   * Returns the end of the stall or outage in progress at `time`, if there is one. Times must not decrease
+   * from call to call.
+   */
   activeUntil(time: Ms): Ms | undefined {
     while (this.#next.from <= time) {
       this.started.push(this.#next);
-      this.#next = this.#after(this.#next);
+      this.#next = this.#spanAfter(this.#next);
     }
     const until = this.started.at(-1)?.until;
     return until !== undefined && time < until ? until : undefined;
   }
 
-  #after({ until }: Span): Span {
+  #spanAfter({ until }: Span): Span {
     const { every, for: length, regular } = this.#rule!;
     if (regular) return this.#spanFrom(Math.max(until, this.#due + every));
     // `every` is the mean time between starts, so subtract the mean length.

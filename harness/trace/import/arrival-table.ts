@@ -1,6 +1,7 @@
 /**
- * Reads tables that were not made for flatline, as Grafana, databases and monitors export them: each row is an attempt.
- * The first pass profiles the columns, because the first failure can be in the last row. The second one reads the attempts.
+ * Reads tables that were not made for flatline, such as exports from Grafana, databases and monitors. Each
+ * row is one attempt (a probe or heartbeat that succeeded or failed). The first pass profiles the columns,
+ * because the first failure may be in the last row. The second pass reads the attempts.
  */
 import type { Ms } from '../../base/model.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
@@ -22,10 +23,13 @@ import { Spool } from './spool.ts';
 import { ColumnProfile, findStatusColumns, type StatusColumns } from './status-columns.ts';
 import type { SourceLine } from './unused.ts';
 
-/** What spreadsheets write below a table. */
+/** Matches the label of a summary row that a spreadsheet adds below a table. */
 export const TOTAL = /^\s*(?:grand )?(?:total|sum|average|mean|summe|gesamt|somme|suma)\s*:?\s*$/i;
 
-/** The time is in microseconds. A row with a send time but no arrival is lost. */
+/**
+ * A table row with its parsed time in microseconds. A row with a send time but no arrival time is a lost
+ * heartbeat.
+ */
 type TimedRow = readonly [
   line: number,
   at: number,
@@ -34,8 +38,11 @@ type TimedRow = readonly [
   cells: readonly string[],
 ];
 
-/** Senders that together have no more rows than this share of one sender's take turns. */
-const ONE_SENDER = 1.1;
+/**
+ * Guessed senders are taken to be a single sender if together they have at most this many times the rows that
+ * one sender would produce.
+ */
+const MAX_SINGLE_SENDER_ROW_RATIO = 1.1;
 
 export class ArrivalReader {
   readonly #job: ImportJob;
@@ -44,24 +51,24 @@ export class ArrivalReader {
   readonly #clock = new LogClock();
   readonly #clockChanges = new ClockChanges();
   readonly #spool: Spool<TimedRow>;
-  /** Of the columns that are not the time, the sender or the sequence number. */
+  /** Value statistics for each column that has no role such as time, sender or sequence number. */
   readonly #profiles: ReadonlyMap<number, ColumnProfile>;
   readonly #firstRows = new Map<string, SourceLine>();
   #hasLocalTimes: boolean;
   #hasUnknownStatus = false;
   #lastAt = Number.NEGATIVE_INFINITY;
 
-  /** @param first rows that say how all others are written */
+  /** @param firstRows The first data rows, from which the date format is detected. */
   constructor(
     job: ImportJob,
     table: ArrivalColumns,
-    first: readonly (readonly string[])[],
+    firstRows: readonly (readonly string[])[],
     separator: string,
   ) {
     if (table.peer !== undefined && job.peer !== undefined)
       throw new FlatlineError(
         'unsupported',
-        `the log already names its senders${inColumn(table, table.peer)}`,
+        `the log already names its senders${formatInColumn(table, table.peer)}`,
         {
           where: 'flag --peer',
           fix: 'remove --peer',
@@ -74,28 +81,28 @@ export class ArrivalReader {
     this.#profiles = new Map(table.others.map((column) => [column, new ColumnProfile()]));
     this.#hasLocalTimes = table.unit === undefined;
     if (table.unit === undefined)
-      this.#clock.recognize(first.map((cells) => this.#timeIn(cells, table.time)));
+      this.#clock.recognize(firstRows.map((cells) => this.#getTimeText(cells, table.time)));
   }
 
   add(cells: readonly string[], fields: Fields): void {
     const { time, sent, peer, header, width } = this.#table;
     const { line } = fields;
     const hasArrived = sent === undefined || !EMPTY.test(cells[time] ?? '');
-    const text = this.#timeIn(cells, hasArrived ? time : sent);
-    const at = EMPTY.test(text) ? undefined : this.#read(text, fields);
+    const text = this.#getTimeText(cells, hasArrived ? time : sent);
+    const at = EMPTY.test(text) ? undefined : this.#parseTime(text, fields);
     if (at === undefined) {
-      this.#job.unused.addLine(this.#source(line, cells), this.#mayBeAttempt(cells));
+      this.#job.unused.addLine(this.#toSourceLine(line, cells), this.#mayBeAttempt(cells));
       return;
     }
     if (cells.length < width || cells.slice(width).some((cell) => cell !== ''))
-      this.#job.unused.addLine(this.#source(line, cells), true);
-    const sender = this.#senderIn(cells);
+      this.#job.unused.addLine(this.#toSourceLine(line, cells), true);
+    const sender = this.#getSender(cells);
     if (sender === '') throw fields.problem('expected the name of a sender', { field: header[peer!] });
-    if (!this.#firstRows.has(sender)) this.#firstRows.set(sender, this.#source(line, cells));
+    if (!this.#firstRows.has(sender)) this.#firstRows.set(sender, this.#toSourceLine(line, cells));
     for (const [column, profile] of this.#profiles) profile.add(cells[column] ?? '', sender);
     this.#hasLocalTimes &&= isLocalTime(text);
     if (this.#hasLocalTimes) this.#clockChanges.observe(sender, at / 1000);
-    this.#spool.push([line, at, this.#seqIn(cells, fields), hasArrived, cells]);
+    this.#spool.push([line, at, this.#parseSeq(cells, fields), hasArrived, cells]);
   }
 
   async end(): Promise<Conversion> {
@@ -109,7 +116,7 @@ export class ArrivalReader {
     const unused = table.statuses ? [] : table.others.filter((column) => !used.has(column));
     for await (const rows of this.#spool.blocks())
       for (const row of rows) this.#addRow(row, statuses, unused, attempts);
-    job.unused.settle = howToSettle(table, statuses, this.#hasUnknownStatus);
+    job.unused.settle = buildUnclearInputHint(table, statuses, this.#hasUnknownStatus);
     const repeated = await attempts.write(table.isOwnSeq);
     if (repeated > 0)
       job.warn(
@@ -142,16 +149,18 @@ export class ArrivalReader {
     unused: readonly number[],
     attempts: Attempts,
   ): void {
-    const [line, written, seq, hasArrived, cells] = row;
+    const [line, uncorrectedAt, seq, hasArrived, cells] = row;
     const table = this.#table;
-    const sender = this.#senderIn(cells);
-    const at = this.#hasLocalTimes ? 1000 * this.#clockChanges.correct(sender, written / 1000) : written;
+    const sender = this.#getSender(cells);
+    const at = this.#hasLocalTimes
+      ? 1000 * this.#clockChanges.correct(sender, uncorrectedAt / 1000)
+      : uncorrectedAt;
     this.#lastAt = Math.max(this.#lastAt, at);
-    const source = this.#source(line, cells);
+    const source = this.#toSourceLine(line, cells);
     const outcomes = columns.map(({ column, outcomeOf }) => outcomeOf(cells[column] ?? '', sender));
     const isLost = !hasArrived || (!isWide && outcomes.includes('lost'));
     for (const [i, outcome] of outcomes.entries()) {
-      const name = nameOf(table, columns[i]!.column);
+      const name = getColumnName(table, columns[i]!.column);
       if (outcome === 'unknown' && !isLost) {
         this.#job.unused.addUnknownStatus(name, source);
         this.#hasUnknownStatus = true;
@@ -161,7 +170,7 @@ export class ArrivalReader {
     if (!isWide && (isLost || !outcomes.includes('absent'))) attempts.add(sender, at, seq, isLost);
     if (isLost || outcomes.includes('lost')) return;
     for (const column of unused)
-      this.#job.unused.addCell(column, nameOf(table, column), cells[column] ?? '', sender, source);
+      this.#job.unused.addCell(column, getColumnName(table, column), cells[column] ?? '', sender, source);
   }
 
   #requireRepeatedSenders(): void {
@@ -170,25 +179,35 @@ export class ArrivalReader {
     const { peer } = this.#table;
     if (peer === undefined || rows.peers.length < 3 || rows.peers.some(({ heard, lost }) => heard + lost > 1))
       return;
-    throw new FlatlineError('not-enough-data', `each sender${inColumn(this.#table, peer)} has only one row`, {
-      where: log.file,
-      fix: `if that column does not contain senders, ${unused.settle}`,
-    });
+    throw new FlatlineError(
+      'not-enough-data',
+      `each sender${formatInColumn(this.#table, peer)} has only one row`,
+      {
+        where: log.file,
+        fix: `if that column does not contain senders, ${unused.settle}`,
+      },
+    );
   }
 
-  /** Names that take turns, as `an` and `aus` do, are more likely the status of one sender. */
+  /**
+   * Flags a guessed sender column as unclear if its values take turns, as `an` and `aus` (German for on and
+   * off) do. Such values are more likely the status of a single sender.
+   */
   #checkGuessedSenders(interval: Ms): void {
     const { peer, isPeerGuessed } = this.#table;
     const { rows, unused } = this.#job;
     if (!isPeerGuessed || rows.peers.length < 2) return;
     const attempts = sumBy(rows.peers, ({ heard, lost }) => heard + lost);
     const start = rows.peers.reduce((min, { firstSent }) => Math.min(min, firstSent), this.#lastAt);
-    if (attempts > ONE_SENDER * ((this.#lastAt - start) / (1000 * interval) + 1)) return;
+    if (attempts > MAX_SINGLE_SENDER_ROW_RATIO * ((this.#lastAt - start) / (1000 * interval) + 1)) return;
     for (const source of this.#firstRows.values())
-      unused.addUnknownStatus(nameOf(this.#table, peer!), source);
+      unused.addUnknownStatus(getColumnName(this.#table, peer!), source);
   }
 
-  /** Unlike a repeated header, a row of units, a total or a count of rows. */
+  /**
+   * Returns whether a row without a valid time might be an attempt, as opposed to a repeated header, a row of
+   * units, a total or a row count.
+   */
   #mayBeAttempt(cells: readonly string[]): boolean {
     const { header, time } = this.#table;
     if (cells[time] === header[time] || cells.some((cell) => TOTAL.test(cell))) return false;
@@ -200,51 +219,51 @@ export class ArrivalReader {
     );
   }
 
-  #source(line: number, cells: readonly string[]): SourceLine {
+  #toSourceLine(line: number, cells: readonly string[]): SourceLine {
     return { line, text: this.#quote(cells) };
   }
 
-  #senderIn(cells: readonly string[]): string {
+  #getSender(cells: readonly string[]): string {
     const { peer } = this.#table;
     return peer === undefined ? (this.#job.peer ?? DEFAULT_PEER) : fromCell(cells[peer] ?? '');
   }
 
-  /** In microseconds; undefined if it is no time. */
-  #read(text: string, fields: Fields): number | undefined {
+  /** Parses a time cell into microseconds. Returns undefined if the cell is not a time. */
+  #parseTime(text: string, fields: Fields): number | undefined {
     const { unit, header, time } = this.#table;
     if (unit !== undefined) return /\p{Nd}/u.test(text) ? fields.time(text, unit, header[time]) : undefined;
     const at = isTime(text) ? this.#clock.read(text) : undefined;
     return at === undefined || Number.isNaN(at) ? undefined : 1000 * at;
   }
 
-  #seqIn(cells: readonly string[], fields: Fields): number {
+  #parseSeq(cells: readonly string[], fields: Fields): number {
     const { seq, header } = this.#table;
     const text = seq === undefined ? '' : (cells[seq] ?? '');
     return EMPTY.test(text) ? NO_SEQ : fields.seq(text, header[seq!]);
   }
 
-  #timeIn(cells: readonly string[], column: number): string {
+  #getTimeText(cells: readonly string[], column: number): string {
     const { date } = this.#table;
     return [...(date === undefined ? [] : [cells[date]]), cells[column]].join(' ').trim();
   }
 }
 
-function nameOf({ header }: ArrivalColumns, column: number): string {
+function getColumnName({ header }: ArrivalColumns, column: number): string {
   return header[column] || `column ${column + 1}`;
 }
 
-function inColumn({ header }: ArrivalColumns, column: number): string {
+function formatInColumn({ header }: ArrivalColumns, column: number): string {
   return ` in the column ${header[column] ? `"${header[column]}"` : column + 1}`;
 }
 
 function describeMethod(table: ArrivalColumns, { columns, isWide }: StatusColumns): string {
-  const parts = [`arrival times${inColumn(table, table.time)}`];
-  if (table.peer !== undefined) parts.push(`senders${inColumn(table, table.peer)}`);
-  const names = someOf(columns.map(({ column }) => `"${nameOf(table, column)}"`));
+  const parts = [`arrival times${formatInColumn(table, table.time)}`];
+  if (table.peer !== undefined) parts.push(`senders${formatInColumn(table, table.peer)}`);
+  const names = someOf(columns.map(({ column }) => `"${getColumnName(table, column)}"`));
   if (isWide) parts.push(`one sender per column, with its status, in ${names}`);
   else if (columns.length > 0) parts.push(`status in ${names}`);
   if (table.isOwnSeq)
-    parts.push(`sequence numbers${inColumn(table, table.seq!)}, missing numbers are lost heartbeats`);
+    parts.push(`sequence numbers${formatInColumn(table, table.seq!)}, missing numbers are lost heartbeats`);
   else if (columns.length > 0 || table.sent !== undefined)
     parts.push('numbered consecutively, failed attempts are lost');
   else parts.push('numbered consecutively, assuming no loss');
@@ -253,8 +272,11 @@ function describeMethod(table: ArrivalColumns, { columns, isWide }: StatusColumn
 
 const MAX_LISTED_COLUMNS = 20;
 
-/** Starts with what helps: `--columns` alone cannot explain the values of a column that is already a status. */
-function howToSettle(
+/**
+ * Builds the hint that tells the user how to resolve unclear input. The most useful flag comes first:
+ * `--columns` cannot explain the values of a column that is already read as a status.
+ */
+function buildUnclearInputHint(
   { width, time, peer, seq }: ArrivalColumns,
   { columns }: StatusColumns,
   hasUnknownStatus: boolean,

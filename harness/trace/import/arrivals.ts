@@ -8,10 +8,13 @@ import { Sample } from './sample.ts';
 import { addLostBetween, nominalInterval, type Slot, unknownInterval } from './schedule.ts';
 import { DiskList } from './scratch.ts';
 
-/** Output of tcpdump: the time of day, with `-tt` seconds since the epoch, or with `-tttt` a date, then the protocol. */
+/**
+ * Matches a line of tcpdump output: a timestamp followed by the protocol. The timestamp is a time of day,
+ * Unix seconds (`-tt`) or a date and time (`-tttt`).
+ */
 const TCPDUMP = /^(?:\d{9,}|(?:\d{4}-\d\d-\d\d )?\d\d:\d\d:\d\d)\.\d{6,9} (IP6?|ARP)\b/;
 const SEPARATOR = /[\s,;]/;
-/** A date up to the end of its time of day, or else the first field. */
+/** Matches the start of a line through the end of its time of day, or else the line's first field. */
 const THROUGH_TIME = /^.{0,40}?\d:\d\d:\d\d(?:[.,]\d{3,})?[^\s,;]*(?: [AP]M\b)?[,;]?|^\s*[^\s,;]+[,;]?/;
 const MAX_INSPECTED_WORDS = 20;
 
@@ -23,11 +26,11 @@ const arrivals: ImportFormat = {
   async read(job) {
     const { log, options } = job;
     const unit = options.unit ?? (TCPDUMP.test(log.head[0] ?? '') ? 's' : 'ms');
-    const clock = clockOf(log);
-    const timeOf = clock ? datesBy(clock) : numbersIn(job, unit);
+    const clock = detectLogClock(log);
+    const parseTime = clock ? createDateParser(clock) : createNumberParser(job, unit);
     job.unused.settle = 'keep only the heartbeat lines, for example with grep';
     const numbering =
-      options.lost === 'infer' ? await inferLosses(job, timeOf) : await assumeNoLoss(job, timeOf);
+      options.lost === 'infer' ? await inferLosses(job, parseTime) : await assumeNoLoss(job, parseTime);
     return {
       interval: numbering.interval,
       sendTimes: 'unknown',
@@ -41,11 +44,14 @@ const arrivals: ImportFormat = {
 };
 export default arrivals;
 
-/** In microseconds. */
-type TimeOf = (line: string, fields: Fields) => number;
+/** Parses the arrival time of a line, in microseconds. */
+type TimeParser = (line: string, fields: Fields) => number;
 
-/** For lines of any log, which start with a date instead of a number. */
-function clockOf({ head }: Log): LogClock | undefined {
+/**
+ * Returns a clock for logs whose lines start with a date. Returns undefined if the first line starts with a
+ * bare number or has no date.
+ */
+function detectLogClock({ head }: Log): LogClock | undefined {
   const [first = ''] = head;
   if (/^\s*\d+(?:[.,]\d+)?(?:[\s,;]|$)/.test(first)) return undefined;
   const clock = new LogClock();
@@ -53,7 +59,7 @@ function clockOf({ head }: Log): LogClock | undefined {
   return clock.read(first) === undefined ? undefined : clock;
 }
 
-function datesBy(clock: LogClock): TimeOf {
+function createDateParser(clock: LogClock): TimeParser {
   return (line, fields) => {
     const at = clock.read(line);
     if (at !== undefined) return 1000 * at;
@@ -61,7 +67,7 @@ function datesBy(clock: LogClock): TimeOf {
   };
 }
 
-function numbersIn(job: ImportJob, unit: TimeUnit): TimeOf {
+function createNumberParser(job: ImportJob, unit: TimeUnit): TimeParser {
   let hasWarned = false;
   return (line, fields) => {
     const first = firstField(line);
@@ -71,7 +77,7 @@ function numbersIn(job: ImportJob, unit: TimeUnit): TimeOf {
         `read "${line}" as ${first} followed by a second column; if it is a single number, use a decimal point`,
       );
     }
-    return fields.time(first, unit, undefined, fixFor(fields, job));
+    return fields.time(first, unit, undefined, buildBadTimeHint(fields, job));
   };
 }
 
@@ -80,23 +86,24 @@ interface Numbering {
   readonly method: string;
 }
 
-async function assumeNoLoss(job: ImportJob, timeOf: TimeOf): Promise<Numbering> {
+async function assumeNoLoss(job: ImportJob, parseTime: TimeParser): Promise<Numbering> {
   const peer = job.rows.peerIndex(job.peer ?? DEFAULT_PEER);
   let count = 0;
-  await eachArrival(job, timeOf, (at) => job.rows.heard(peer, count++, at, at));
+  await eachArrival(job, parseTime, (at) => job.rows.heard(peer, count++, at, at));
   return { interval: nominalInterval(job), method: 'numbered consecutively, assuming no loss' };
 }
 
 /**
- * Numbers arrivals from the last one backwards. Each gets the sequence number nearest to its time, but a lower one than the
- * arrival after it. So a burst after a stall is no loss, and a gap without a burst is one.
+ * Assigns sequence numbers and infers losses, working backwards from the last arrival. Each arrival gets the
+ * sequence number nearest to its time, but always below that of the next arrival. As a result, a gap followed
+ * by a burst counts as a stall, and a gap without a burst counts as loss.
  */
-async function inferLosses(job: ImportJob, timeOf: TimeOf): Promise<Numbering> {
+async function inferLosses(job: ImportJob, parseTime: TimeParser): Promise<Numbering> {
   const times = new DiskList(job.scratch);
   const gaps = new Sample();
   let first = Number.NaN;
   let last = Number.NaN;
-  await eachArrival(job, timeOf, (at) => {
+  await eachArrival(job, parseTime, (at) => {
     if (times.length === 0) first = at;
     else gaps.push(at - last);
     last = at;
@@ -105,7 +112,7 @@ async function inferLosses(job: ImportJob, timeOf: TimeOf): Promise<Numbering> {
   const interval = job.interval ?? (await meanTypicalGap(times, gaps.quantile(0.5))) / 1000;
   if (!(interval > 0)) throw unknownInterval(job.log);
   const nearest = (at: number): number => Math.floor((at - first) / (1000 * interval) + 0.5);
-  // The number of the first arrival: later ones may push it below 0.
+  // Find the unshifted sequence number of the first arrival, which later arrivals can push below 0.
   let start = 0;
   let k = 0;
   for await (const block of times.forwards())
@@ -127,8 +134,8 @@ async function inferLosses(job: ImportJob, timeOf: TimeOf): Promise<Numbering> {
 }
 
 /**
- * The mean of gaps near the median, which leaves out losses, stalls and bursts. The median itself is not precise enough:
- * an error of 0.1 % adds up to a whole heartbeat after a thousand.
+ * Returns the mean of the gaps near the median, which excludes losses, stalls and bursts. The median itself
+ * is too imprecise: an error of 0.1% adds up to a whole heartbeat after a thousand.
  */
 async function meanTypicalGap(times: DiskList, median: number): Promise<number> {
   let sum = 0;
@@ -146,11 +153,13 @@ async function meanTypicalGap(times: DiskList, median: number): Promise<number> 
   return Math.round(sum / count);
 }
 
-/** Times are in microseconds. */
-async function eachArrival(job: ImportJob, timeOf: TimeOf, each: (at: number) => void): Promise<void> {
+/**
+ * Calls `each` with every arrival time in microseconds. Throws if the times go backwards or the log has none.
+ */
+async function eachArrival(job: ImportJob, parseTime: TimeParser, each: (at: number) => void): Promise<void> {
   let last = Number.NEGATIVE_INFINITY;
   await eachLine(job.log, (text, fields) => {
-    const at = timeOf(text, fields);
+    const at = parseTime(text, fields);
     if (at < last) {
       const isClockChange = isLocalTime(text) && clockChangeAt(at / 1000) === 'back';
       const fix = isClockChange
@@ -166,7 +175,10 @@ async function eachArrival(job: ImportJob, timeOf: TimeOf, each: (at: number) =>
     throw new FlatlineError('not-enough-data', 'the log has no arrivals', { where: job.log.file });
 }
 
-/** What follows the time can say that the attempt failed, in words or in numbers. */
+/**
+ * Records the rest of a line after its time as unused input, because words or numbers there might indicate a
+ * failed attempt.
+ */
 function addUnused({ unused }: ImportJob, text: string, line: number): void {
   const source = { line, text };
   const rest = text.replace(THROUGH_TIME, '').trim();
@@ -182,7 +194,7 @@ function firstField(line: string): string {
   return end < 0 ? text : text.slice(0, end);
 }
 
-function fixFor({ line }: Fields, { log }: ImportJob): string {
+function buildBadTimeHint({ line }: Fields, { log }: ImportJob): string {
   return line === 1
     ? `if this is a header, skip it: tail -n +2 ${log.file} | flatline trace import - --from arrivals`
     : 'remove lines that do not start with a time';

@@ -1,4 +1,7 @@
-/** Numbers the attempts of a table, and adds them to the rows of the trace as heard or lost heartbeats. */
+/**
+ * Assigns sequence numbers to the attempts (probes) in a table, and adds them to the trace as received or
+ * lost heartbeats.
+ */
 import type { Ms } from '../../base/model.ts';
 import { PeerLog } from '../record/peer-log.ts';
 import type { ImportJob } from './define.ts';
@@ -6,26 +9,30 @@ import type { Rows } from './rows.ts';
 import { Sample } from './sample.ts';
 import { RowSorter } from './sort.ts';
 
-/** Of a row without a sequence number. */
+/** The placeholder for a row that has no sequence number. */
 export const NO_SEQ = -1;
 
-const MOSTLY = 0.7;
-/** The ratio of the longest gap to the shortest. */
-const IRREGULAR = 5;
+/** In a list of status changes, more than this fraction of consecutive rows differ in status. */
+const MIN_STATUS_FLIP_FRACTION = 0.7;
+/** Rows count as irregular if the longest gap is more than this many times the shortest. */
+const MIN_IRREGULAR_GAP_RATIO = 5;
 
-/** Takes the attempts of one sender in the order of time, which is in microseconds. */
+/**
+ * Assigns sequence numbers to one sender's attempts, which must be added in time order. Times are in
+ * microseconds.
+ */
 interface Numbering {
   add(at: number, seq: number, isLost: boolean): void;
-  /** Returns how many attempts repeated another one. */
+  /** Finishes the sender, and returns the number of duplicate attempts. */
   end(): number;
 }
 
 export class Attempts {
   readonly #job: ImportJob;
   readonly #sorter: RowSorter;
-  /** Between two rows of a sender, for each number, in microseconds. */
+  /** The time per sequence number between consecutive rows of a sender, in microseconds. */
   readonly #gaps = new Sample();
-  /** Between consecutive attempts of a sender. */
+  /** Statistics of the steps between consecutive attempts of a sender. A flip is a change of status. */
   readonly #steps = { count: 0, flips: 0, shortest: Number.POSITIVE_INFINITY, longest: 0 };
   readonly #previous = new Map<number, { readonly seq: number; readonly at: number }>();
 
@@ -34,7 +41,10 @@ export class Attempts {
     this.#sorter = new RowSorter(job.scratch);
   }
 
-  /** In any order. @param at in microseconds */
+  /**
+   * Adds an attempt. Attempts may be added in any order.
+   * @param at The time in microseconds.
+   */
   add(sender: string, at: number, seq: number, isLost: boolean): void {
     const peer = this.#job.rows.peerIndex(sender);
     this.#sorter.push(peer, at, seq, Number(isLost));
@@ -45,8 +55,9 @@ export class Attempts {
   }
 
   /**
-   * @param isOwnSeq whether each sender counts its own heartbeats
-   * @returns how many attempts were left out because they repeat another one
+   * Sorts and numbers the attempts, and adds them to the job's rows.
+   * @param isOwnSeq Whether each sender numbers its own heartbeats.
+   * @returns The number of attempts that were dropped as duplicates.
    */
   async write(isOwnSeq: boolean): Promise<number> {
     const { rows, interval = this.#gaps.quantile(0.5) / 1000 } = this.#job;
@@ -58,14 +69,14 @@ export class Attempts {
         const peer = block[i]!;
         const at = block[i + 1]!;
         const seq = block[i + 2]!;
-        // whoever asks a database again and again gets the same heartbeat again
+        // Polling a database repeatedly returns the same heartbeat several times.
         if (peer === last.peer && at === last.at && seq === last.seq) {
           repeated++;
           continue;
         }
         if (peer !== last.peer) {
           repeated += numbering?.end() ?? 0;
-          numbering = isOwnSeq ? numberAsSender(rows, peer, interval) : numberConsecutively(rows, peer);
+          numbering = isOwnSeq ? numberBySenderSeq(rows, peer, interval) : numberConsecutively(rows, peer);
         }
         const isLost = block[i + 3] === 1;
         if (peer === last.peer) this.#countStep(at - last.at, isLost !== last.isLost);
@@ -76,10 +87,15 @@ export class Attempts {
     return repeated + (numbering?.end() ?? 0);
   }
 
-  /** After `write`: up and down alternate at irregular times, as in a list of incidents. */
+  /**
+   * Whether the rows look like a list of incidents, in which up and down alternate at irregular times. Valid
+   * only after `write`.
+   */
   get areStatusChanges(): boolean {
     const { count, flips, shortest, longest } = this.#steps;
-    return count > 1 && flips > MOSTLY * count && longest > IRREGULAR * shortest;
+    return (
+      count > 1 && flips > MIN_STATUS_FLIP_FRACTION * count && longest > MIN_IRREGULAR_GAP_RATIO * shortest
+    );
   }
 
   #countStep(gap: number, hasFlipped: boolean): void {
@@ -99,8 +115,11 @@ function numberConsecutively(rows: Rows, peer: number): Numbering {
   };
 }
 
-/** Between two heartbeats, missing numbers say what was lost. Before the first and after the last, only failed attempts do. */
-function numberAsSender(rows: Rows, peer: number, interval: Ms): Numbering {
+/**
+ * Numbers attempts by the sender's own sequence numbers. Between two received heartbeats, missing numbers are
+ * the losses. Before the first and after the last, only failed attempts count as losses.
+ */
+function numberBySenderSeq(rows: Rows, peer: number, interval: Ms): Numbering {
   let lastSeq: number | undefined;
   let failedAt: number[] = [];
   const addFailed = (firstSeq: number): void => {

@@ -1,6 +1,6 @@
-/** Parses the values with which tables report the outcome of a probe: numbers in any spelling, and status words. */
+/** Parses the cell values that report a probe's outcome: numbers in any notation, and status words. */
 
-/** How programs write an empty cell. */
+/** Matches an empty cell, or a placeholder such as `null` or `n/a`. */
 export const EMPTY = /^(?:nan|null|none|n\/?a|#n\/a|nil|undefined|\\n|-|–)?$/i;
 
 const QUANTITY = /^[<>~]?\s?([+-]?(?:\d[\d.,' ]*|[.,]\d+)(?:e[+-]?\d+)?)\s?(?:%|[nmuµμ]?s|secs?|min)?$/i;
@@ -13,11 +13,14 @@ const FALSE_WORD = /^(?:false|f|no|falsch|faux|falso)$/i;
 const FAILURE =
   /\b(?:down|fail\w*|errors?|timed?[ _-]?out|unreachable|unavailable|unhealthy|dead|offline|lost|refused|no (?:reply|response|answer|route))\b/i;
 
-/** The number in `1`, `1,00`, `100 %` or `12.3 ms`, without its unit. Booleans are 1 and 0. NaN for any other text. */
+/**
+ * Parses a cell such as `1`, `1,00`, `100 %` or `12.3 ms` as a number, ignoring the unit. Booleans become 1
+ * and 0, and any other text becomes NaN.
+ */
 export function numberIn(cell: string): number {
   const digits = QUANTITY.exec(cell.normalize('NFKC'))?.[1]?.replaceAll(/[' ]/g, '');
   if (digits === undefined) return TRUE_WORD.test(cell) ? 1 : FALSE_WORD.test(cell) ? 0 : Number.NaN;
-  // The last mark is the decimal one, unless it repeats.
+  // The last point or comma is the decimal separator, unless it occurs more than once.
   const mark = digits.lastIndexOf(',') > digits.lastIndexOf('.') ? ',' : '.';
   const parts = digits.replaceAll(mark === ',' ? '.' : ',', '').split(mark);
   return Number(parts.join(parts.length > 2 ? '' : '.'));

@@ -1,6 +1,6 @@
-/** What the name of a column says about its values. */
+/** Infers the meaning of a table column from its name. */
 
-/** `Sent (ms)`, `sentMs` and `SENT_MS` are `sent_ms`. */
+/** Normalizes a column name to snake case: `Sent (ms)`, `sentMs` and `SENT_MS` all become `sent_ms`. */
 export function plainName(name: string): string {
   const words = name.normalize('NFKC').replaceAll(/(?<=[a-z])(?=[A-Z])/g, ' ');
   return words
@@ -11,12 +11,20 @@ export function plainName(name: string): string {
 }
 
 /**
- * `success`: 1 or true is up. `failure`: 0 or false is up. `status`: words, HTTP codes, or 1 and 0 in either sense.
- * `loss`: the share of lost probes. `latency`: only a probe with a reply has one. `value`: any metric.
+ * The kind of value that a column holds, judging by its name.
+ * - `success`: 1 or true means up.
+ * - `failure`: 0 or false means up.
+ * - `status`: words, HTTP codes, or 1 and 0 with either meaning.
+ * - `loss`: the fraction of lost probes.
+ * - `latency`: filled only if the probe got a reply.
+ * - `value`: any metric.
  */
 export type ColumnTopic = 'success' | 'failure' | 'status' | 'loss' | 'latency' | 'value';
 
-/** The first match counts: `exit_status` is no status, and `timeout_ms` no failure. */
+/**
+ * The keywords of each topic. The first match wins, so `exit_status` is not classified as `status`, nor
+ * `timeout_ms` as `failure`.
+ */
 const TOPICS: readonly (readonly [ColumnTopic | undefined, string])[] = [
   [undefined, 'not|no|total|count|interval|limit|expected|max_\\w+|timeout_(?:ms|s|sec|seconds)|uptime'],
   ['loss', 'loss|packetloss'],
@@ -41,18 +49,24 @@ const MEASUREMENT =
   /(?:^|_)(?:rtt|latency|ping|duration|delay|elapsed|time|jitter|avg|min|max|last|best|wrst|worst|st_?dev|[mun]?s|seconds|bytes|size|length|ttl|hops|cpu|mem|memory|load|temp|temperature)(?:_|$)/;
 
 export function topicOf(name: string): ColumnTopic | undefined {
-  // the labels of a Prometheus series name its sender
+  // Ignore the labels of a Prometheus series, because they identify the sender.
   const plain = plainName(name.split('{')[0]!);
   if (/^(?:time|latency|duration)_total$|^total_(?:time|latency|duration)/.test(plain)) return 'latency';
   return TOPIC_PATTERNS.find(([, pattern]) => pattern.test(plain))?.[0];
 }
 
-/** True for `is_up` and `Loss%`. False for `db1_up`, which also names a sender. */
+/**
+ * Returns whether a column name states a topic and nothing else. This holds for `is_up` and `Loss%`, but not
+ * for `db1_up`, which also names a sender.
+ */
 export function namesOnlyTopic(name: string): boolean {
   return topicOf(name) !== undefined && TOPIC_ONLY.test(plainName(name));
 }
 
-/** Numbers in such a column are no codes, even if there are few different ones. */
+/**
+ * Returns whether a column name indicates a measurement, such as `rtt` or `cpu`. Numbers in such a column are
+ * not status codes, even if they take few distinct values.
+ */
 export function namesMeasurement(name: string): boolean {
   return MEASUREMENT.test(plainName(name));
 }

@@ -1,4 +1,7 @@
-/** Finds the header of a table, however a spreadsheet saved it: below a title, in other letters, with any separator. */
+/**
+ * Finds and parses the header of a CSV file as spreadsheets save it: possibly below a title, in any letter
+ * case and with any separator.
+ */
 import { FlatlineError } from '../../base/util/errors.ts';
 import { didYouMean, nearest } from '../../base/util/suggest.ts';
 import { arrivalsIn, isSeqName, withoutUnit } from './arrival-columns.ts';
@@ -7,71 +10,83 @@ import type { ImportJob } from './define.ts';
 import type { Fields, TimeUnit } from './lines.ts';
 
 export const REQUIRED = ['seq', 'sent_ms', 'arrived_ms'] as const;
-const OPTIONAL = ['peer', 'observer', 'incarnation'] as const;
-const KNOWN = [...REQUIRED, ...OPTIONAL];
-export const HEADER = `start the file with the header ${REQUIRED.join(',')} (optional: ${OPTIONAL.join(',')}), or include a column of times such as 2026-12-01 08:00:00`;
+const OPTIONAL_COLUMNS = ['peer', 'observer', 'incarnation'] as const;
+const KNOWN_COLUMNS = [...REQUIRED, ...OPTIONAL_COLUMNS];
+export const HEADER = `start the file with the header ${REQUIRED.join(',')} (optional: ${OPTIONAL_COLUMNS.join(',')}), or include a column of times such as 2026-12-01 08:00:00`;
 
-const UNIT =
+const MISSING_UNIT_HINT =
   'set the unit with --unit s, or put it in the column name, such as time_s or "time (ms)". Arrival times alone are enough. For a file of bare times without a header, use --from arrivals --unit s';
 
-export type CsvColumn = (typeof KNOWN)[number];
+export type CsvColumn = (typeof KNOWN_COLUMNS)[number];
 
 const SEPARATORS = [',', ';', '\t', '|'] as const;
-/** Titles and notes above a table are short. */
+/** The number of leading lines that are searched for the header. Titles and notes above a table are short. */
 export const MOST_ABOVE = 20;
 
-/** So many lines show what a table has. */
-const MOST_COMPARED = 200;
+/** The number of lines that are sampled to detect a table's separator. */
+const MAX_SAMPLED_LINES = 200;
 
-/** With a unit, such as `sent_s`. */
-const TIMES = {
+/** Alternative names of the time columns. They count only together with a unit, as in `sent_s`. */
+const TIME_COLUMN_ALIASES = {
   sent_ms: /^(?:sent|send)(?:_?(?:at|time))?$/,
   arrived_ms: /^(?:arrived|arrival|received|receive|recv)(?:_?(?:at|time))?$/,
 } as const;
 
-/** The column that a name stands for, in any usual spelling. @param given unit of times */
-function columnNamed(name: string, given: TimeUnit | undefined): CsvColumn | undefined {
-  const known = KNOWN.find((column) => column === plainName(name)) ?? (isSeqName(name) ? 'seq' : undefined);
-  if (known) return known;
-  const { stem, unit } = withoutUnit(name, given);
-  return unit && (['sent_ms', 'arrived_ms'] as const).find((column) => TIMES[column].test(stem));
+/**
+ * Returns the standard column that a header name refers to, in any common spelling.
+ * @param unitOverride The unit of times, from `--unit`.
+ */
+function resolveColumnName(name: string, unitOverride: TimeUnit | undefined): CsvColumn | undefined {
+  const standardColumn =
+    KNOWN_COLUMNS.find((column) => column === plainName(name)) ?? (isSeqName(name) ? 'seq' : undefined);
+  if (standardColumn) return standardColumn;
+  const { stem, unit } = withoutUnit(name, unitOverride);
+  return (
+    unit && (['sent_ms', 'arrived_ms'] as const).find((column) => TIME_COLUMN_ALIASES[column].test(stem))
+  );
 }
 
-/** How many of the columns that every table needs are in these cells. */
-function requiredIn(cells: readonly string[], given?: TimeUnit): number {
-  const names = cells.map((name) => columnNamed(name, given));
+/** Counts the required columns that these cells name. */
+function countRequiredColumns(cells: readonly string[], unitOverride?: TimeUnit): number {
+  const names = cells.map((name) => resolveColumnName(name, unitOverride));
   return REQUIRED.filter((column) => names.includes(column)).length;
 }
 
-/** Whether it has all columns of a table for flatline. */
-export function isComplete(header: readonly string[], given?: TimeUnit): boolean {
-  return requiredIn(header, given) === REQUIRED.length;
+/** Returns whether a header has all the required columns of flatline's own CSV format. */
+export function isComplete(header: readonly string[], unitOverride?: TimeUnit): boolean {
+  return countRequiredColumns(header, unitOverride) === REQUIRED.length;
 }
 
-/** undefined if no line looks like a header. One correct name is enough: `readHeader` explains what is wrong with the others. */
+/**
+ * Detects the separator from a file's first lines. Returns undefined if they do not look like a table. One
+ * correct column name is enough, because `readHeader` explains what is wrong with the others.
+ */
 export function separatorIn(head: readonly string[]): string | undefined {
-  const found = head.slice(0, MOST_ABOVE).flatMap((line) =>
+  const candidates = head.slice(0, MOST_ABOVE).flatMap((line) =>
     SEPARATORS.flatMap((separator) => {
       const cells = line.split(separator);
-      const count = cells.length < REQUIRED.length ? 0 : requiredIn(cells);
+      const count = cells.length < REQUIRED.length ? 0 : countRequiredColumns(cells);
       return count > 0 ? [{ separator, count }] : [];
     }),
   );
-  return found.sort((a, b) => b.count - a.count)[0]?.separator ?? separatorOfArrivals(head);
+  return candidates.sort((a, b) => b.count - a.count)[0]?.separator ?? detectArrivalTableSeparator(head);
 }
 
-/** The one with which the header has most columns. The comma comes last, because dates and numbers can have one, too. */
-function separatorOfArrivals(head: readonly string[]): string | undefined {
-  const lines = head.slice(0, MOST_COMPARED);
-  const found = [...SEPARATORS.slice(1), SEPARATORS[0]].flatMap((separator) => {
-    const table = arrivalsIn(lines.map((line) => cellsOf(line, separator)));
+/**
+ * Detects the separator of a table that lacks flatline's columns, by choosing the separator that gives the
+ * widest header. The comma loses ties, because dates and numbers can contain commas too.
+ */
+function detectArrivalTableSeparator(head: readonly string[]): string | undefined {
+  const lines = head.slice(0, MAX_SAMPLED_LINES);
+  const candidates = [...SEPARATORS.slice(1), SEPARATORS[0]].flatMap((separator) => {
+    const table = arrivalsIn(lines.map((line) => splitCells(line, separator)));
     const isTable = table?.isPlain && (table.header.length > 0 || table.peer !== undefined);
     return isTable ? [{ separator, columns: table.header.length }] : [];
   });
-  return found.sort((a, b) => b.columns - a.columns)[0]?.separator;
+  return candidates.sort((a, b) => b.columns - a.columns)[0]?.separator;
 }
 
-function cellsOf(line: string, separator: string): string[] {
+function splitCells(line: string, separator: string): string[] {
   const cells = [''];
   let isQuoted = false;
   for (const char of line) {
@@ -82,24 +97,30 @@ function cellsOf(line: string, separator: string): string[] {
   return cells;
 }
 
-/** The index of the record with the names, or of the first one if none has them. */
-export function headerAt(records: readonly (readonly string[])[], given?: TimeUnit): number {
-  const counts = records.map((cells) => requiredIn(cells, given));
+/** Returns the index of the record that names the most required columns, or 0 if no record names any. */
+export function headerAt(records: readonly (readonly string[])[], unitOverride?: TimeUnit): number {
+  const counts = records.map((cells) => countRequiredColumns(cells, unitOverride));
   return Math.max(0, counts.indexOf(Math.max(1, ...counts)));
 }
 
+/**
+ * Returns the index of each standard column in a header. Throws if a column is missing, duplicated or
+ * misspelled.
+ */
 export function readHeader(record: readonly string[], fields: Fields, job: ImportJob) {
   const columns: Partial<Record<CsvColumn, number>> = {};
   const unknown: string[] = [];
-  record.forEach((written, at) => {
-    const name = written.trim();
-    const known = columnNamed(name, job.options.unit);
-    const isExact = known === plainName(name);
-    // the exact name counts, or else the first one that means the same
-    const isOther =
-      !isExact && (columns[known!] !== undefined || record.some((one) => plainName(one) === known));
-    if (!known || isOther) unknown.push(name);
-    else if (columns[known] === undefined) columns[known] = at;
+  record.forEach((cell, index) => {
+    const name = cell.trim();
+    const standardColumn = resolveColumnName(name, job.options.unit);
+    const isExact = standardColumn === plainName(name);
+    // A column with the exact standard name wins. Failing that, the first alias does.
+    const isRedundantAlias =
+      !isExact &&
+      (columns[standardColumn!] !== undefined ||
+        record.some((otherName) => plainName(otherName) === standardColumn));
+    if (!standardColumn || isRedundantAlias) unknown.push(name);
+    else if (columns[standardColumn] === undefined) columns[standardColumn] = index;
     else throw fields.problem(`duplicate column "${name}"`);
   });
   for (const column of REQUIRED) {
@@ -111,12 +132,14 @@ export function readHeader(record: readonly string[], fields: Fields, job: Impor
         throw new FlatlineError('not-enough-data', `the column "${time}" has no times`, {
           where: job.log.file,
         });
-      throw fields.problem(`the numbers in "${time}" have neither a unit nor a date`, { fix: UNIT });
+      throw fields.problem(`the numbers in "${time}" have neither a unit nor a date`, {
+        fix: MISSING_UNIT_HINT,
+      });
     }
   }
   // A misspelled optional column is an error; any other unknown column is ignored.
   for (const name of unknown) {
-    const meant = nearest(name, OPTIONAL);
+    const meant = nearest(name, OPTIONAL_COLUMNS);
     if (meant !== undefined && columns[meant as CsvColumn] === undefined)
       throw fields.problem(`unknown column "${name}"; did you mean "${meant}"?`, { fix: HEADER });
   }

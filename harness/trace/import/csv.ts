@@ -26,9 +26,9 @@ import { nominalInterval } from './schedule.ts';
 import { rowQuoter } from './secret-cells.ts';
 import { TimestampCheck } from './timestamps.ts';
 
-const MAX_RECORD = 65_536;
-/** So many records say how the file writes numbers. */
-const FIRST_RECORDS = 1000;
+const MAX_RECORD_SIZE = 65_536;
+/** The number of leading records that are buffered to detect the header and the number format. */
+const SAMPLED_RECORDS = 1000;
 
 const csv: ImportFormat = {
   description:
@@ -44,10 +44,10 @@ const csv: ImportFormat = {
       delimiter: separator,
       record_delimiter: ['\r\n', '\n'],
       relax_column_count: true,
-      // titles can have quotes anywhere
+      // A title above the table can contain quotes anywhere.
       relax_quotes: true,
       skip_empty_lines: true,
-      max_record_size: MAX_RECORD,
+      max_record_size: MAX_RECORD_SIZE,
       on_record: (record: string[], { lines }) => {
         reader.add(record, lines);
         return undefined;
@@ -81,38 +81,38 @@ async function drain(records: AsyncIterable<unknown>): Promise<void> {
 
 type NumberedRecord = readonly [record: readonly string[], line: number];
 
-/** How programs write an empty cell. */
-const NOTHING = /^(?:nan|null|none|n\/?a|nil|-|–)$/i;
-const DATED = /\d:\d\d:\d\d/;
-/** Such as 01/02/2026. */
-const UNCLEAR = /^(?:0?\d|1[0-2])([/-])(?:0?\d|1[0-2])\1\d{2,4}\b/;
+/** Matches the placeholders that programs write for an empty cell. */
+const MISSING_VALUE = /^(?:nan|null|none|n\/?a|nil|-|–)$/i;
+const TIME_OF_DAY = /\d:\d\d:\d\d/;
+/** Matches a date whose day and month could be swapped, such as 01/02/2026. */
+const AMBIGUOUS_DATE = /^(?:0?\d|1[0-2])([/-])(?:0?\d|1[0-2])\1\d{2,4}\b/;
 
-/** Without colours, if it was copied from a terminal. */
-function withoutCodes(cell: string): string {
+/** Trims a cell and removes ANSI escape codes, which text copied from a terminal can contain. */
+function cleanCell(cell: string): string {
   return (cell.includes('\u001B') ? stripVTControlCharacters(cell) : cell).trim();
 }
 
 class RecordReader {
-  /** For tables with other columns than those of flatline. */
+  /** The reader that takes over if the table lacks flatline's standard columns. */
   arrivals: ArrivalReader | undefined;
   hasLocalTimes = false;
   readonly #job: ImportJob;
   readonly #fields: Fields;
   readonly #timestamps: TimestampCheck;
-  /** Until the header is known. */
-  #first: NumberedRecord[] | undefined = [];
+  /** The records that are buffered until the header is known. Undefined afterwards. */
+  #buffered: NumberedRecord[] | undefined = [];
   #columns: Partial<Record<CsvColumn, number>> = {};
-  /** Of columns with times. */
+  /** The unit of each time column. */
   #units: Partial<Record<CsvColumn, TimeUnit>> = {};
   #width = 0;
-  /** For tables that have dates instead of milliseconds. */
+  /** The date parser, if the time columns hold dates instead of numbers. */
   #dates: LogClock | undefined;
   readonly #separator: string;
   #quote: (record: readonly string[]) => string;
-  /** Names by column. */
+  /** The index and name of each column that the import does not use. */
   #unusedColumns: readonly (readonly [column: number, name: string])[] = [];
-  /** By link and incarnation. */
-  readonly #numbers = new Map<string, { lowest: number; highest: number; rows: number }>();
+  /** The range of sequence numbers and the row count, by link and incarnation. */
+  readonly #seqRanges = new Map<string, { lowest: number; highest: number; rows: number }>();
 
   constructor(job: ImportJob, unrelated: boolean, separator: string) {
     this.#separator = separator;
@@ -122,67 +122,68 @@ class RecordReader {
     this.#timestamps = new TimestampCheck({ sent: 'sent_ms', arrived: 'arrived_ms', unrelated });
   }
 
-  /** The first records wait for one another: a header can be below a title, and one number explains another. */
+  /**
+   * Adds a record. The first records are buffered, because the header may be below a title, and a later
+   * number may reveal the decimal separator of an earlier number.
+   */
   add(record: readonly string[], line: number): void {
     if (record.every((cell) => cell.trim() === '')) return;
-    if (!this.#first) this.#read(record, line);
-    else if (this.#first.push([record, line]) === FIRST_RECORDS) this.#begin(this.#first);
+    if (!this.#buffered) this.#read(record, line);
+    else if (this.#buffered.push([record, line]) === SAMPLED_RECORDS) this.#processBuffered(this.#buffered);
   }
 
   end(): void {
-    if (this.#first?.length === 0)
+    if (this.#buffered?.length === 0)
       throw new FlatlineError('invalid-file', 'the file has no header', {
         where: this.#job.log.file,
         fix: HEADER,
       });
-    if (this.#first) this.#begin(this.#first);
+    if (this.#buffered) this.#processBuffered(this.#buffered);
   }
 
-  #begin(records: readonly NumberedRecord[]): void {
-    this.#first = undefined;
-    const all = records.map(([record]) => record);
+  #processBuffered(records: readonly NumberedRecord[]): void {
+    this.#buffered = undefined;
+    const rows = records.map(([record]) => record);
     const { unit, columns: layout } = this.#job.options;
-    const at = headerAt(all.slice(0, MOST_ABOVE), unit);
-    const [header, line] = records[at]!;
-    const table = isComplete(header, unit) ? undefined : arrivalsIn(all, unit, layout);
+    const headerRow = headerAt(rows.slice(0, MOST_ABOVE), unit);
+    const [header, line] = records[headerRow]!;
+    const table = isComplete(header, unit) ? undefined : arrivalsIn(rows, unit, layout);
     if (table) {
-      const times = all.slice(table.start).map((cells) => cells[table.time] ?? '');
-      if (table.unit === undefined) this.#warnIfUnclear(times);
+      const times = rows.slice(table.start).map((cells) => cells[table.time] ?? '');
+      if (table.unit === undefined) this.#warnIfDatesAmbiguous(times);
       else for (const text of times) this.#fields.numbers.learn(text);
-      this.arrivals = new ArrivalReader(this.#job, table, all.slice(table.start), this.#separator);
-      const headerIndex = all.findIndex(
+      this.arrivals = new ArrivalReader(this.#job, table, rows.slice(table.start), this.#separator);
+      const headerIndex = rows.findIndex(
         (cells) => table.header.length > 0 && table.header.every((name, i) => name === cells[i]?.trim()),
       );
-      for (const [record, own] of records.slice(headerIndex < 0 ? table.start : headerIndex + 1))
-        this.#read(record, own);
+      for (const [record, recordLine] of records.slice(headerIndex < 0 ? table.start : headerIndex + 1))
+        this.#read(record, recordLine);
       return;
     }
     this.#fields.line = line;
     this.#columns = readHeader(header, this.#fields, this.#job);
-    this.#refuseStatusOptions();
+    this.#rejectStatusOptions();
     this.#width = header.length;
     this.#quote = rowQuoter(header, this.#separator);
     const used = Object.values(this.#columns);
-    this.#unusedColumns = [...header.map(withoutCodes).entries()].filter(
-      ([column]) => !used.includes(column),
-    );
+    this.#unusedColumns = [...header.map(cleanCell).entries()].filter(([column]) => !used.includes(column));
     this.#job.unused.settle = 'leave arrived_ms empty for each heartbeat that was lost';
     for (const column of ['sent_ms', 'arrived_ms'] as const)
       this.#units[column] = withoutUnit(header[this.#columns[column]!]!, unit).unit ?? 'ms';
     const { numbers } = this.#fields;
-    for (const [record] of records.slice(at + 1))
+    for (const [record] of records.slice(headerRow + 1))
       for (const column of REQUIRED) numbers.learn(this.#text(record, column) ?? '', column === 'seq');
-    const sent = records.slice(at + 1).flatMap(([record]) => this.#text(record, 'sent_ms') || []);
-    if (sent.some((text) => DATED.test(text))) {
+    const sent = records.slice(headerRow + 1).flatMap(([record]) => this.#text(record, 'sent_ms') || []);
+    if (sent.some((text) => TIME_OF_DAY.test(text))) {
       this.#dates = new LogClock();
       this.#dates.recognize(sent);
-      this.#warnIfUnclear(sent);
+      this.#warnIfDatesAmbiguous(sent);
       this.hasLocalTimes = sent.every(isLocalTime);
     }
-    for (const [record, own] of records.slice(at + 1)) this.#read(record, own);
+    for (const [record, recordLine] of records.slice(headerRow + 1)) this.#read(record, recordLine);
   }
 
-  #refuseStatusOptions(): void {
+  #rejectStatusOptions(): void {
     const given = (['columns', 'up', 'down'] as const).find((option) => this.#job.options[option]);
     if (given)
       throw new FlatlineError(
@@ -195,39 +196,40 @@ class RecordReader {
       );
   }
 
-  #warnIfUnclear(dates: readonly string[]): void {
-    const unclear = dates.find((text) => UNCLEAR.test(text));
+  #warnIfDatesAmbiguous(dates: readonly string[]): void {
+    const unclear = dates.find((text) => AMBIGUOUS_DATE.test(text));
     if (unclear !== undefined)
       this.#job.warn(
         `the order of day and month in "${unclear}" is ambiguous, so the date of the trace may be wrong`,
       );
   }
 
-  /** In microseconds. */
-  #time(text: string, column: CsvColumn, fix?: string): number {
+  /** Parses a time cell into microseconds. */
+  #parseTime(text: string, column: CsvColumn, fix?: string): number {
     const at = this.#dates?.read(text);
     return at === undefined ? this.#fields.time(text, this.#units[column]!, column, fix) : 1000 * at;
   }
 
-  /** Time 0 in milliseconds since 1970. */
+  /** The Unix time, in ms, that a parsed time of 0 corresponds to. */
   get epoch(): Ms {
     return this.#dates?.epoch || 0;
   }
 
   #text(record: readonly string[], column: CsvColumn): string | undefined {
     const at = this.#columns[column];
-    return at === undefined || record[at] === undefined ? undefined : withoutCodes(record[at]);
+    return at === undefined || record[at] === undefined ? undefined : cleanCell(record[at]);
   }
 
   #read(record: readonly string[], line: number): void {
     const fields = this.#fields;
     fields.line = line;
     if (this.arrivals) {
-      this.arrivals.add(record.map(withoutCodes), fields);
+      this.arrivals.add(record.map(cleanCell), fields);
       return;
     }
     const text = (column: CsvColumn): string | undefined => this.#text(record, column);
-    // units below the header, another header, or the end of a code block
+    // A row without digits is not a heartbeat. It may be a row of units, a repeated header or the end of a
+    // code block.
     if (!REQUIRED.some((column) => /\d/.test(text(column) ?? ''))) {
       const isHeader = /seq/i.test(text('seq') ?? '');
       this.#job.unused.addLine(
@@ -242,8 +244,8 @@ class RecordReader {
       throw fields.problem(`"${record[0]}" is not a heartbeat`, { fix: 'remove the line below the table' });
     const { rows, peer: defaultPeer = DEFAULT_PEER } = this.#job;
     const seq = fields.seq(text('seq')!, 'seq');
-    const sent = this.#time(text('sent_ms')!, 'sent_ms');
-    const arrived = text('arrived_ms')!.replace(NOTHING, '');
+    const sent = this.#parseTime(text('sent_ms')!, 'sent_ms');
+    const arrived = text('arrived_ms')!.replace(MISSING_VALUE, '');
     const incarnation = fields.seq(text('incarnation') ?? '0', 'incarnation');
     const name = fromCell(text('peer') ?? defaultPeer);
     const observer = fromCell(text('observer') ?? OBSERVER);
@@ -257,18 +259,18 @@ class RecordReader {
       rows.lost(peer, seq, sent);
       return;
     }
-    const at = this.#time(arrived, 'arrived_ms', 'leave it empty if the heartbeat was lost');
+    const at = this.#parseTime(arrived, 'arrived_ms', 'leave it empty if the heartbeat was lost');
     this.#timestamps.heard(fields, peer, seq, sent, at, incarnation);
     rows.heard(peer, seq, sent, at, incarnation);
     if (this.#unusedColumns.length === 0) return;
     const source = { line, text: this.#quote(record) };
     for (const [column, columnName] of this.#unusedColumns)
-      this.#job.unused.addCell(column, columnName, withoutCodes(record[column]!), name, source);
+      this.#job.unused.addCell(column, columnName, cleanCell(record[column]!), name, source);
   }
 
   #count(incarnation: string, seq: number): void {
-    const numbers = this.#numbers.get(incarnation);
-    if (!numbers) this.#numbers.set(incarnation, { lowest: seq, highest: seq, rows: 1 });
+    const numbers = this.#seqRanges.get(incarnation);
+    if (!numbers) this.#seqRanges.set(incarnation, { lowest: seq, highest: seq, rows: 1 });
     else {
       numbers.lowest = Math.min(numbers.lowest, seq);
       numbers.highest = Math.max(numbers.highest, seq);
@@ -276,10 +278,13 @@ class RecordReader {
     }
   }
 
-  /** Heartbeats without a row may have been lost, but only rows without an arrival say so. */
+  /**
+   * Warns about sequence numbers that have no row. Those heartbeats may have been lost, but only a row with
+   * an empty arrival time counts as a loss.
+   */
   warnAboutGaps(): void {
     let missing = 0;
-    for (const { lowest, highest, rows } of this.#numbers.values())
+    for (const { lowest, highest, rows } of this.#seqRanges.values())
       missing += Math.max(0, highest - lowest + 1 - rows);
     if (missing > 0)
       this.#job.warn(

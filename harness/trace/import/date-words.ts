@@ -1,17 +1,23 @@
-/** Systems write months and halves of the day in the language of their computer. Node knows these words. */
+/** Translates the month names and AM/PM markers of localized logs into English, using Node's `Intl` data. */
 
-/** A word can be another month in another language. The first one counts that knows all words of a log. */
+/**
+ * The languages to try, in order. A word can mean different months in different languages, so the first
+ * language that knows all of a log's month names wins.
+ */
 const LANGUAGES =
   'en de es fr pt it ru pl cs tr zh ja ko uk nl sv da nb fi hu ro el bg hr sk sl sr lt lv et id ca gl eu he ar hi th is be az kk'.split(
     ' ',
   );
 export const ENGLISH = 'Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec'.split(' ');
-/** A log with more of them has no months there. */
-const MOST_UNKNOWN = 100;
+/**
+ * The limit on distinct unrecognized words. A log that exceeds it has something other than month names in
+ * that position.
+ */
+const MAX_UNKNOWN_WORDS = 100;
 
 const TIME = String.raw`\d\d?:\d\d:\d\d(?:[.,]\d{1,9})?`;
 const WORD = String.raw`\p{L}[\p{L}\p{M}.]*`;
-/** As in `dic 04 08:00:00`, or in `04 dic 2026`. */
+/** Matches a word in the position of a month name, as in `dic 04 08:00:00` or `04 dic 2026`. */
 const MONTH = new RegExp(
   String.raw`(?<![\p{L}\d])(?:\d\d?[月월]|${WORD})(?= {1,2}\d\d?(?:,? \d{4})?,? +\D{0,6}${TIME})` +
     String.raw`|(?<=(?<!\d)\d\d?[-/ .]{1,2})${WORD}(?=[-/ ,.]{1,2}\d{4}(?!\d))`,
@@ -20,81 +26,90 @@ const MONTH = new RegExp(
 const BESIDE_TIME = new RegExp(String.raw`(?=\p{L})[^\0-\x7f]\.? ?${TIME}|${TIME} ?(?=\p{L})[^\0-\x7f]`, 'u');
 
 interface Language {
-  /** Each with all of its forms. */
+  /** The spellings of each month, starting with January. */
   readonly months: readonly (readonly string[])[];
-  /** A time with each half of the day. */
+  /** Two patterns, which match a time with this language's AM marker and with its PM marker. */
   readonly halves: readonly RegExp[];
 }
 
 export class DateWords {
-  /** Whether a log has others than English ones. */
+  /** Whether the log uses month names or AM/PM markers that are not English. */
   areForeign = false;
   #language: Language | undefined;
-  /** Chinese and Japanese have the same months. */
-  #halves: Language | undefined;
-  /** The number of each month so far, as written. */
+  /**
+   * The language of the AM/PM markers. It is tracked separately, because Chinese and Japanese share their
+   * month names.
+   */
+  #dayPeriodLanguage: Language | undefined;
+  /** The 0-based month for each month name seen so far, keyed by its spelling in the log. */
   #months = new Map<string, number>();
   readonly #unknown = new Set<string>();
 
-  /** For the first lines of a log. */
+  /** Learns the language from one of the log's first lines, and returns that line translated. */
   recognize(text: string): string {
     const translated = this.translate(text);
     const hasHalf = ({ halves }: Language): boolean => halves.some((half) => half.test(text));
-    if (this.#halves) return translated;
-    if (this.#language && hasHalf(this.#language)) this.#halves = this.#language;
-    else if (BESIDE_TIME.test(text)) this.#halves = languageWith(hasHalf);
-    this.areForeign ||= isForeign(this.#halves);
+    if (this.#dayPeriodLanguage) return translated;
+    if (this.#language && hasHalf(this.#language)) this.#dayPeriodLanguage = this.#language;
+    else if (BESIDE_TIME.test(text)) this.#dayPeriodLanguage = findLanguage(hasHalf);
+    this.areForeign ||= isForeign(this.#dayPeriodLanguage);
     return this.translate(text);
   }
 
-  /** The same text with its date and time in English. */
+  /** Returns the text with its month name and AM/PM marker translated into English. */
   translate(text: string): string {
     const month = MONTH.exec(text)?.[0];
     if (month !== undefined && !this.#months.has(month)) this.#learn(month);
     const number = this.#months.get(month ?? '');
     const dated = number === undefined ? text : text.replace(month!, ENGLISH[number]!);
-    const half = this.#halves?.halves.findIndex((one) => one.test(dated)) ?? -1;
-    return half < 0 ? dated : dated.replace(this.#halves!.halves[half]!, `$1$2 ${half === 0 ? 'AM' : 'PM'}`);
+    const half = this.#dayPeriodLanguage?.halves.findIndex((pattern) => pattern.test(dated)) ?? -1;
+    return half < 0
+      ? dated
+      : dated.replace(this.#dayPeriodLanguage!.halves[half]!, `$1$2 ${half === 0 ? 'AM' : 'PM'}`);
   }
 
-  /** Finds the language in which all of them are months. */
+  /** Adds a month name, and finds a language in which it and all earlier names are months. */
   #learn(word: string): void {
-    if (this.#unknown.has(word) || this.#unknown.size > MOST_UNKNOWN) return;
-    const all = [...this.#months.keys(), word];
-    const knows = (test: typeof isForm) =>
-      languageWith(({ months }) => all.every((one) => months.some((forms) => test(forms, plain(one)))));
-    const language = knows(isForm) ?? knows(isShortened);
+    if (this.#unknown.has(word) || this.#unknown.size > MAX_UNKNOWN_WORDS) return;
+    const names = [...this.#months.keys(), word];
+    const findLanguageBy = (test: typeof isPrefixOfForm) =>
+      findLanguage(({ months }) =>
+        names.every((name) => months.some((forms) => test(forms, normalizeWord(name)))),
+      );
+    const language = findLanguageBy(isPrefixOfForm) ?? findLanguageBy(isContractionOfForm);
     if (!language) this.#unknown.add(word);
     else {
       this.#language = language;
       this.areForeign ||= isForeign(language);
-      this.#months = new Map(all.map((one) => [one, monthIn(language.months, plain(one))]));
+      this.#months = new Map(
+        names.map((name) => [name, findMonthIndex(language.months, normalizeWord(name))]),
+      );
     }
   }
 }
 
-function plain(word: string): string {
+function normalizeWord(word: string): string {
   return word.normalize('NFC').toLowerCase().replaceAll('.', '');
 }
 
-function monthIn(months: Language['months'], word: string): number {
-  const month = months.findIndex((forms) => isForm(forms, word));
-  return month < 0 ? months.findIndex((forms) => isShortened(forms, word)) : month;
+function findMonthIndex(months: Language['months'], word: string): number {
+  const month = months.findIndex((forms) => isPrefixOfForm(forms, word));
+  return month < 0 ? months.findIndex((forms) => isContractionOfForm(forms, word)) : month;
 }
 
-function isForm(forms: readonly string[], word: string): boolean {
+function isPrefixOfForm(forms: readonly string[], word: string): boolean {
   return forms.some((form) => form.startsWith(word));
 }
 
-/** Some leave out letters, as in `mrt` for `maart`. */
-function isShortened(forms: readonly string[], word: string): boolean {
-  return forms.some((form) => form[0] === word[0] && hasLetters(form, word));
+/** Returns whether a word abbreviates a month name by omitting letters, as Dutch `mrt` does for `maart`. */
+function isContractionOfForm(forms: readonly string[], word: string): boolean {
+  return forms.some((form) => form[0] === word[0] && containsSubsequence(form, word));
 }
 
-function hasLetters(form: string, word: string): boolean {
-  let found = 0;
-  for (const letter of form) if (letter === word[found]) found++;
-  return found === word.length;
+function containsSubsequence(form: string, word: string): boolean {
+  let matched = 0;
+  for (const letter of form) if (letter === word[matched]) matched++;
+  return matched === word.length;
 }
 
 const languages = new Map<string, Language>();
@@ -103,37 +118,37 @@ function isForeign(language: Language | undefined): boolean {
   return language !== undefined && language !== languages.get('en');
 }
 
-function languageWith(test: (language: Language) => boolean): Language | undefined {
+function findLanguage(test: (language: Language) => boolean): Language | undefined {
   for (const name of LANGUAGES) {
-    const language = languages.get(name) ?? languageOf(name);
+    const language = languages.get(name) ?? loadLanguage(name);
     languages.set(name, language);
     if (test(language)) return language;
   }
   return undefined;
 }
 
-function languageOf(name: string): Language {
-  const partsOf = (options: Intl.DateTimeFormatOptions) => {
+function loadLanguage(name: string): Language {
+  const createFormatter = (options: Intl.DateTimeFormatOptions) => {
     const format = new Intl.DateTimeFormat(name, { ...options, timeZone: 'UTC' });
     return (month: number, hour = 0) => format.formatToParts(Date.UTC(2026, month, 1, hour));
   };
   const styles = (['short', 'long'] as const).map((month) => [
-    partsOf({ month }),
-    partsOf({ month, day: 'numeric' }),
+    createFormatter({ month }),
+    createFormatter({ month, day: 'numeric' }),
   ]);
-  const halfOf = partsOf({ hour: 'numeric', hour12: true });
+  const formatHour = createFormatter({ hour: 'numeric', hour12: true });
   return {
-    // some languages have another form beside a day
+    // Some languages inflect a month name when it appears next to a day.
     months: ENGLISH.map((_, month) =>
       styles.flatMap(([alone, beside]) => [
-        plain(Array.from(alone!(month), ({ value }) => value).join('')),
-        plain(beside!(month).find(({ type }) => type === 'month')!.value),
+        normalizeWord(Array.from(alone!(month), ({ value }) => value).join('')),
+        normalizeWord(beside!(month).find(({ type }) => type === 'month')!.value),
       ]),
     ),
     halves: [9, 21].map((hour) => {
-      const word = halfOf(0, hour).find(({ type }) => type === 'dayPeriod')!.value;
-      const written = word.replaceAll('.', String.raw`\.?`).replaceAll(/\s/g, String.raw`\s?`);
-      return new RegExp(String.raw`(?:${written}\s?(${TIME})|(${TIME})\s?${written})(?!\p{L})`, 'iu');
+      const word = formatHour(0, hour).find(({ type }) => type === 'dayPeriod')!.value;
+      const marker = word.replaceAll('.', String.raw`\.?`).replaceAll(/\s/g, String.raw`\s?`);
+      return new RegExp(String.raw`(?:${marker}\s?(${TIME})|(${TIME})\s?${marker})(?!\p{L})`, 'iu');
     }),
   };
 }

@@ -1,11 +1,17 @@
-/** Local times skip an hour in spring and repeat one in autumn. This finds such changes, and takes them out. */
+/**
+ * Detects and corrects daylight saving changes in local timestamps, which skip an hour in spring and repeat
+ * an hour in autumn.
+ */
 import type { Ms } from '../../base/model.ts';
 import { DAY, HOUR, MINUTE } from '../../base/util/units.ts';
 
 type Change = 'forward' | 'back';
 
-/** Sundays on which Europe, North America, Australia and New Zealand change clocks: month, and first possible day. */
-const SUNDAYS: readonly (readonly [month: number, firstDay: number, change: Change])[] = [
+/**
+ * The Sundays on which Europe, North America, Australia and New Zealand change their clocks, by month and
+ * earliest possible day.
+ */
+const CLOCK_CHANGE_SUNDAYS: readonly (readonly [month: number, firstDay: number, change: Change])[] = [
   [3, 8, 'forward'],
   [3, 25, 'forward'],
   [4, 1, 'back'],
@@ -14,9 +20,9 @@ const SUNDAYS: readonly (readonly [month: number, firstDay: number, change: Chan
   [10, 25, 'back'],
   [11, 1, 'back'],
 ];
-/** A skipped hour with a longer silence around it may as well be an outage. */
-const MAX_GAP_AROUND_CHANGE: Ms = 15 * MINUTE;
-const DOUBLED_RATE = 1.5;
+/** If the silence around a skipped hour is longer than this, the gap could just as well be an outage. */
+const MAX_GAP_AROUND_CHANGE_MS: Ms = 15 * MINUTE;
+const MIN_DOUBLED_RATE_RATIO = 1.5;
 const ZONED = /\d ?(?:Z|UTC|GMT)\b|:\d\d(?:[.,]\d+)? ?[+-]\d\d|^\W*1\d{9}/i;
 
 export const USE_UTC = 'export the times in UTC, or with their offset';
@@ -25,19 +31,25 @@ export function isLocalTime(text: string): boolean {
   return !ZONED.test(text);
 }
 
-/** How clocks may change in the hour of this local time: that from 1, 2 or 3 o'clock. */
+/**
+ * Returns the daylight saving change that could occur in the hour of this local time, if any. Only the hours
+ * that start at 1, 2 or 3 o'clock qualify.
+ */
 export function clockChangeAt(local: Ms): Change | undefined {
   const hour = Math.floor((local % DAY) / HOUR);
   if (!(hour >= 1 && hour <= 3)) return undefined;
   const date = new Date(local);
   if (date.getUTCDay() !== 0) return undefined;
   const day = date.getUTCDate();
-  return SUNDAYS.find(
+  return CLOCK_CHANGE_SUNDAYS.find(
     ([month, first]) => month === date.getUTCMonth() + 1 && day >= first && day < first + 7,
   )?.[2];
 }
 
-/** The warning for a silence that contains the hour that clocks skip. */
+/**
+ * Returns a warning if a silence covers an hour that daylight saving time skips, and undefined if it does
+ * not.
+ */
 export function explainSkippedHour(from: Ms, length: Ms): string | undefined {
   const firstHour = Math.ceil(from / HOUR) * HOUR;
   for (let hour = firstHour; hour + HOUR <= from + length && hour < firstHour + DAY; hour += HOUR) {
@@ -55,17 +67,20 @@ interface HourOfRows {
   count: number;
   first: Ms;
   last: Ms;
-  /** Senders whose times start this hour a second time. */
+  /** The senders whose timestamps pass through this hour a second time. */
   readonly repeatedBy: Set<string>;
 }
 
 interface SenderOrder {
   last: Ms;
-  /** 1 if the oldest row comes first, -1 if the newest does, 0 while unknown. */
+  /** The sort order of the sender's rows: 1 for oldest first, -1 for newest first, and 0 while unknown. */
   direction: number;
 }
 
-/** Give it all times with `observe`, call `resolve`, and then `correct` the same times in the same order. */
+/**
+ * Removes daylight saving changes from local times in two passes. Pass every time to `observe`, call
+ * `resolve`, and then pass the same times to `correct` in the same order.
+ */
 export class ClockChanges {
   readonly #hours = new Map<Ms, HourOfRows>();
   readonly #senders = new Map<string, SenderOrder>();
@@ -90,8 +105,9 @@ export class ClockChanges {
   }
 
   /**
-   * @param epoch the local time that a time of 0 stands for
-   * @returns a warning for each change
+   * Decides which clock changes the observed times contain.
+   * @param epoch The local time that a time of 0 stands for.
+   * @returns A warning for each change.
    */
   resolve(epoch: Ms): string[] {
     const warnings: string[] = [];
@@ -99,7 +115,7 @@ export class ClockChanges {
       const next = start + HOUR;
       const after = this.#hours.get(next + HOUR);
       const isSkipped =
-        !this.#hours.has(next) && after && after.first - hour.last <= HOUR + MAX_GAP_AROUND_CHANGE;
+        !this.#hours.has(next) && after && after.first - hour.last <= HOUR + MAX_GAP_AROUND_CHANGE_MS;
       if (isSkipped && clockChangeAt(next + epoch) === 'forward') {
         this.#changes.push({ hour: next, change: 'forward' });
         warnings.push(
@@ -121,7 +137,7 @@ export class ClockChanges {
     return warnings;
   }
 
-  /** The time on the clock of the oldest row. */
+  /** Returns the time as it would read if the clock had not changed since the oldest row. */
   correct(sender: string, at: Ms): Ms {
     let corrected = at;
     for (const { hour, change } of this.#changes) {
@@ -140,14 +156,17 @@ export class ClockChanges {
   }
 
   #isDoubled(start: Ms, hour: HourOfRows): boolean {
-    const rateOf = ({ count, first, last }: HourOfRows): number => (count - 1) / (last - first);
+    const computeRate = ({ count, first, last }: HourOfRows): number => (count - 1) / (last - first);
     const neighbours = [start - HOUR, start + HOUR].flatMap((other) => this.#hours.get(other) ?? []);
     if (neighbours.length === 0) return hour.repeatedBy.size > 0;
-    return neighbours.some((other) => rateOf(hour) > DOUBLED_RATE * rateOf(other));
+    return neighbours.some((other) => computeRate(hour) > MIN_DOUBLED_RATE_RATIO * computeRate(other));
   }
 }
 
-/** Whether time goes against the order of the file, within one hour of the clock. */
+/**
+ * Returns whether the time jumps against the file's sort order by over a minute, while staying in the same
+ * clock hour.
+ */
 function isJump(last: Ms, at: Ms, direction: number): boolean {
   return Math.floor(last / HOUR) === Math.floor(at / HOUR) && (at - last) * direction < -MINUTE;
 }

@@ -1,4 +1,4 @@
-/** The contract of log formats. */
+/** The interface that import formats implement, and the job that they receive. */
 import type { Ms } from '../../base/model.ts';
 import type { Log, TimeUnit } from './lines.ts';
 import type { Conversion, Rows } from './rows.ts';
@@ -6,17 +6,20 @@ import type { ScratchFile } from './scratch.ts';
 import type { UnusedInput } from './unused.ts';
 
 export interface ImportFormat {
-  /** Shown in lists, on one line. */
+  /** A one-line description for lists of formats. */
   readonly description: string;
   /** The options that apply to this format. */
   readonly options: readonly (keyof FormatOptions)[];
-  /** Whether a log with these first lines can have no other format. */
+  /** Returns whether a log that starts with these lines is unmistakably in this format. */
   recognize(head: readonly string[]): boolean;
-  /** Adds every heartbeat of the log to `job.rows`. Gives what it did not use to `job.unused`. Errors name the file and line. */
+  /**
+   * Adds every heartbeat of the log to `job.rows`, and reports any input that it did not use to `job.unused`.
+   * Errors name the file and line.
+   */
   read(job: ImportJob): Promise<Conversion>;
 }
 
-/** Options that apply to some formats only. */
+/** Import options that apply to only some formats. */
 export interface FormatOptions {
   readonly unit?: TimeUnit | undefined;
   readonly clocks?: 'shared' | 'unrelated' | undefined;
@@ -31,19 +34,23 @@ export interface FormatOptions {
   readonly delay?: Ms | undefined;
 }
 
+/**
+ * Everything that a format needs to import one log: the input, the user's options and the collectors for its
+ * output.
+ */
 export interface ImportJob {
   readonly log: Log;
-  /** Accepts heartbeats in any order. */
+  /** Collects the heartbeats, which may be added in any order. */
   readonly rows: Rows;
   readonly unused: UnusedInput;
-  /** For data that must wait until the whole log is read. */
+  /** Temporary disk storage for data that is needed after the whole log has been read. */
   readonly scratch: ScratchFile;
   readonly options: FormatOptions;
   /** The nominal heartbeat interval, if the user set it. */
   readonly interval?: Ms | undefined;
   /** The sender's name, if the user set it. Formats that read names from the log reject it. */
   readonly peer?: string | undefined;
-  /** Import the log even if lines that were not understood could change the result. */
+  /** Whether to import the log even if lines that were not understood could change the result. */
   readonly ignoreUnread?: boolean | undefined;
   warn(text: string): void;
 }

@@ -3,9 +3,12 @@ import type { ImportFormat } from './define.ts';
 import { eachLine } from './lines.ts';
 import { DEFAULT_PEER } from './rows.ts';
 
-const DEFAULT_INTERVAL = 100;
+const DEFAULT_INTERVAL_MS = 100;
 
-/** Delivery opportunities as mahimahi replays them: Winstein, Sivaraman and Balakrishnan, NSDI 2013. */
+/**
+ * Imports the packet delivery opportunities that the mahimahi emulator replays (Winstein, Sivaraman and
+ * Balakrishnan, NSDI 2013).
+ */
 const delivery: ImportFormat = {
   description:
     'a trace for the mahimahi network emulator: each line is a time, in ms, at which the link can deliver a packet',
@@ -13,7 +16,7 @@ const delivery: ImportFormat = {
   recognize: () => false,
   async read(job) {
     const { log, rows } = job;
-    const interval = job.interval ?? DEFAULT_INTERVAL;
+    const interval = job.interval ?? DEFAULT_INTERVAL_MS;
     const peer = rows.peerIndex(job.peer ?? DEFAULT_PEER);
     let slot = 0;
     let last = Number.NEGATIVE_INFINITY;
@@ -21,7 +24,7 @@ const delivery: ImportFormat = {
       const at = fields.time(text.trim(), 'ms');
       if (at < last) throw fields.outOfOrder(last, at, 'sort the lines with sort -n');
       last = at;
-      // An opportunity delivers the oldest heartbeat that waits, or nothing.
+      // Each opportunity delivers the oldest queued heartbeat, and is wasted if none is queued.
       const sent = Math.round(1000 * slot * interval);
       if (sent <= at) rows.heard(peer, slot++, sent, at);
     });

@@ -1,4 +1,4 @@
-/** Output of fping with -l, -c or -C. The lines are those that src/fping.c prints. */
+/** Imports the output of fping with -l, -c or -C. The line formats come from fping's src/fping.c. */
 import { FlatlineError } from '../../base/util/errors.ts';
 import { isLocalTime } from './daylight-saving.ts';
 import type { ImportFormat, ImportJob } from './define.ts';
@@ -8,27 +8,33 @@ import type { Conversion } from './rows.ts';
 import { addLostBetween, GapFiller, nominalInterval, type Slot } from './schedule.ts';
 import { RowSorter } from './sort.ts';
 
-/** `[1790000000.01050] db1 : [0], 64 bytes, 0.50 ms (0.52 avg, 0% loss)`, or `db1 : [1], timed out (…)`. */
+/**
+ * Matches the result of one probe: `[1790000000.01050] db1 : [0], 64 bytes, 0.50 ms (0.52 avg, 0% loss)` or
+ * `db1 : [1], timed out (…)`.
+ */
 const PROBE =
   /^(?:\[(?<stamp>[^\]]+)\] )?(?<host>\S+(?: \(\S+\))?) +: \[(?<seq>\d+)\], (?:\d+ bytes, (?<rtt>[\d.e+]+) ms|timed out)/;
-/** The summary of -C has all round trips: `db1 : 0.51 - 0.49`. */
+/** Matches the summary of -C, which lists every round trip, as in `db1 : 0.51 - 0.49`. */
 const ROUND_TRIPS = /^(?<host>\S+(?: \(\S+\))?) +:(?<list>(?: (?:\d[\d.e+]*|-))+)$/;
-/** The summary of -c and -l, and the reports of -Q. */
+/** Matches the summary of -c and -l, and the periodic reports of -Q. */
 const TOTALS = /^(?<host>\S+(?: \(\S+\))?) +: xmt\/rcv\/%(?:loss|return) = (?<sent>\d+)\/(?<received>\d+)\//;
-/** The probe that these lines are about has a line of its own, or leaves a gap in the numbers. */
+/**
+ * Matches diagnostics and statistics that can be ignored. Any probe that they mention has its own line, or
+ * leaves a gap in the sequence numbers.
+ */
 const REMARK =
   /for ICMP Echo sent to |: duplicate for \[|: error while sending ping|^\[\d\d:\d\d:\d\d\]$|^ *[\d.]+ (?:targets|alive|unreachable|unknown addresses|timeouts \(|ICMP Echo|other ICMP|ms \(|sec \()/;
 const SINGLE_CHECK = /^\S+ is (?:alive|unreachable)\b/;
-/** Of -p. */
-const DEFAULT_INTERVAL = 1000;
-const MAX_OVERTAKEN = 10;
-const RECOGNIZED_WITHIN = 20;
+/** The default of fping's -p option. */
+const DEFAULT_INTERVAL_MS = 1000;
+const MAX_REORDERED_PROBES = 10;
+const MAX_RECOGNITION_LINES = 20;
 
 const fping: ImportFormat = {
   description: 'output of fping -l, -c or -C for any number of hosts, with or without -D',
   options: [],
   recognize: (head) =>
-    head.slice(0, RECOGNIZED_WITHIN).some((line) => PROBE.test(line) || TOTALS.test(line)) ||
+    head.slice(0, MAX_RECOGNITION_LINES).some((line) => PROBE.test(line) || TOTALS.test(line)) ||
     (head.length > 0 && head.every((line) => SINGLE_CHECK.test(line))) ||
     (ROUND_TRIPS.test(head[0] ?? '') && !/^[\d.]+ /.test(head[0]!.replace(/^\d+(?:\.\d+){3}/, 'host'))),
   async read(job) {
@@ -37,20 +43,20 @@ const fping: ImportFormat = {
         where: 'flag --peer',
         fix: 'remove --peer',
       });
-    const probes = new Probes(job);
+    const probes = new FpingLogReader(job);
     job.unused.settle = 'remove the lines that fping did not write';
-    await eachLine(job.log, (text, fields, ended) => probes.addLine(text, fields, ended), MAX_LINE);
+    await eachLine(job.log, (text, fields, ended) => probes.addLine(text, fields, ended), MAX_LINE_LENGTH);
     return await probes.convert();
   },
 };
 export default fping;
 
-/** A summary of -C has all probes of a host on one line. */
-const MAX_LINE = 2 ** 20;
+/** The limit is high because the summary of -C lists all probes of a host on one line. */
+const MAX_LINE_LENGTH = 2 ** 20;
 
 interface Host {
   readonly peer: number;
-  /** The range of probe numbers, answered or not. */
+  /** The lowest and highest probe numbers, whether or not the probes were answered. */
   lowest: number;
   highest: number;
   hasProbeLines: boolean;
@@ -59,10 +65,10 @@ interface Host {
   last?: Slot;
 }
 
-class Probes {
+class FpingLogReader {
   readonly #job: ImportJob;
   readonly #hosts = new Map<string, Host>();
-  /** Rows of peer, number, round trip and time stamp, in microseconds. */
+  /** One row per reply: peer index, sequence number, round trip and timestamp. Times are in microseconds. */
   readonly #replies: RowSorter;
   readonly #clock = new LogClock();
   #replyCount = 0;
@@ -103,11 +109,12 @@ class Probes {
   ): void {
     const host = this.#host(name!);
     const seq = fields.seq(number!);
-    // A reply can overtake a timeout, but only another run repeats the first number.
+    // A reply can be printed before the timeout of an earlier probe, but only a new run repeats the first
+    // number.
     const isRestart =
       host.hasProbeLines &&
-      (seq === host.lowest || (seq < host.lowest && host.highest > seq + MAX_OVERTAKEN));
-    if (host.hasRoundTrips || isRestart) throw secondRun(fields);
+      (seq === host.lowest || (seq < host.lowest && host.highest > seq + MAX_REORDERED_PROBES));
+    if (host.hasRoundTrips || isRestart) throw secondRunError(fields);
     this.#hasStamps ??= stamp !== undefined;
     if (this.#hasStamps !== (stamp !== undefined))
       throw fields.problem('some probes have a timestamp and others do not');
@@ -115,7 +122,7 @@ class Probes {
     host.lowest = Math.min(host.lowest, seq);
     host.highest = Math.max(host.highest, seq);
     if (rtt !== undefined)
-      this.#addReply(host, seq, rtt, stamp === undefined ? 0 : this.#timeOf(stamp, fields));
+      this.#addReply(host, seq, rtt, stamp === undefined ? 0 : this.#parseStamp(stamp, fields));
   }
 
   #addReply({ peer }: Host, seq: number, rtt: string, at: number): void {
@@ -123,8 +130,11 @@ class Probes {
     this.#replies.push(peer, seq, Math.round(1000 * Number(rtt)), at);
   }
 
-  /** In microseconds. --timestamp-format prints dates. */
-  #timeOf(stamp: string, fields: Fields): number {
+  /**
+   * Parses a timestamp into microseconds. It is in Unix seconds, or a date if fping ran with
+   * --timestamp-format.
+   */
+  #parseStamp(stamp: string, fields: Fields): number {
     if (/^[\d.]+$/.test(stamp)) return fields.time(stamp, 's');
     const at = this.#clock.read(stamp);
     if (at === undefined)
@@ -137,7 +147,7 @@ class Probes {
 
   #addRoundTrips({ host: name, list = '' }: Record<string, string | undefined>, fields: Fields): void {
     const host = this.#host(name!);
-    if (host.hasRoundTrips) throw secondRun(fields);
+    if (host.hasRoundTrips) throw secondRunError(fields);
     const roundTrips = list.trim().split(' ');
     host.hasRoundTrips = true;
     host.highest = Math.max(host.highest, roundTrips.length - 1);
@@ -148,7 +158,10 @@ class Probes {
     });
   }
 
-  /** Before version 5, only the totals show probes that timed out after the last reply. */
+  /**
+   * Handles a line of totals. Before fping 5, only the totals reveal probes that timed out after the last
+   * reply.
+   */
   #addTotals(
     { host: name, sent, received }: Record<string, string | undefined>,
     text: string,
@@ -174,7 +187,7 @@ class Probes {
           fix: 'record with fping -D -l HOST…, without -q and -Q',
         },
       );
-    const scheduled = job.interval ?? DEFAULT_INTERVAL;
+    const scheduled = job.interval ?? DEFAULT_INTERVAL_MS;
     const hosts = [...this.#hosts.values()];
     const filler = new GapFiller(job);
     for await (const block of this.#replies.blocks()) {
@@ -184,16 +197,16 @@ class Probes {
         const rtt = block[i + 2]!;
         const stamp = block[i + 3]!;
         if (seq === host.last?.seq) continue;
-        // fping stamps replies, not requests
+        // The timestamp of an fping line is the time of the reply, not of the request.
         const sent = this.#hasStamps ? stamp - rtt : Math.round(1000 * seq * scheduled);
-        if (host.last && sent < host.last.sent - 1e6) throw this.#clockWentBack(seq);
+        if (host.last && sent < host.last.sent - 1e6) throw this.#backwardsClockError(seq);
         filler.heard(host.peer, seq, sent, sent + rtt);
         host.last = { seq, sent };
         host.first ??= host.last;
       }
     }
     const interval = this.#hasStamps ? nominalInterval(job) : scheduled;
-    // all hosts are probed in the same rounds
+    // All hosts are probed in the same rounds, so any reply gives the schedule for a host that never replied.
     const anyReply = hosts.find(({ first }) => first)!.first!;
     for (const host of hosts) this.#addLostAtEnds(host, anyReply, 1000 * interval);
     const clock = 'the clock of the host that ran fping; delays are round trips';
@@ -213,9 +226,9 @@ class Probes {
   }
 
   #addLostAtEnds({ peer, lowest, highest, first, last }: Host, anyReply: Slot, interval: number): void {
-    const slotAt = (seq: number, known: Slot): Slot => ({
+    const slotAt = (seq: number, reference: Slot): Slot => ({
       seq,
-      sent: known.sent + (seq - known.seq) * interval,
+      sent: reference.sent + (seq - reference.seq) * interval,
     });
     if (first && last) {
       addLostBetween(this.#job, peer, slotAt(lowest - 1, first), first);
@@ -225,7 +238,7 @@ class Probes {
     }
   }
 
-  #clockWentBack(seq: number): FlatlineError {
+  #backwardsClockError(seq: number): FlatlineError {
     const cause = this.#hasLocalTimes ? '; the end of daylight saving time is the likely cause' : '';
     return new FlatlineError('invalid-file', `timestamps go backwards at probe ${seq}${cause}`, {
       where: this.#job.log.file,
@@ -234,7 +247,7 @@ class Probes {
   }
 }
 
-function secondRun(fields: Fields): FlatlineError {
+function secondRunError(fields: Fields): FlatlineError {
   return fields.problem('a second run of fping starts here', {
     fix: 'import each run from its own file, or record one run with fping -D -l',
   });

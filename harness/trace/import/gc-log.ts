@@ -7,31 +7,44 @@ import { DEFAULT_PEER } from './rows.ts';
 import { limitGenerated } from './schedule.ts';
 import { DiskList } from './scratch.ts';
 
-const DEFAULT_INTERVAL = 100;
-const DEFAULT_DELAY = 1;
+const DEFAULT_INTERVAL_MS = 100;
+const DEFAULT_DELAY_MS = 1;
 
-/** HotSpot until Java 8: `1.221: [GC … 0.0166 secs]`, with the time or only the date of its start. Concurrent collections are no pauses. */
+/**
+ * Matches a pause in the HotSpot format up to Java 8, such as `1.221: [GC … 0.0166 secs]`. The uptime or date
+ * marks the start of the pause. Concurrent collections are excluded, because they are not pauses.
+ */
 const CLASSIC =
   /(?:^|: )(?:(\d+[.,]\d+)|\d{4}-[\dT:.,-]+[+-]\d{4}): (?:#\d+: )?\[(?:Full )?GC(?! concurrent)/;
 const CLASSIC_LENGTH = /.*\b(\d+[.,]\d+) secs\]/;
 const TIMES = / \[Times: [^\]]*\]\s*$/;
-/** Until Java 8, with the time of its end. A safepoint stops all threads, and not only for collections. */
+/**
+ * Matches a safepoint line up to Java 8, whose timestamp marks the end of the pause. Safepoints stop all
+ * threads, for collections and for other reasons.
+ */
 const STOPPED = /^(?:.*: )?Total time for which application threads were stopped: (\d+[.,]\d+) seconds/;
 const STAMP = /(?:^|: )(\d+[.,]\d+): /;
-/** Characters of a pause that spans several lines. */
-const MAX_ENTRY = 65_536;
+/** The maximum length, in characters, of a pause entry that spans several lines. */
+const MAX_ENTRY_LENGTH = 65_536;
 
-/** Unified logging since Java 9, with the time of its end: `[0.123s][info][gc] GC(0) Pause Young … 12.3ms`. */
+/**
+ * Matches the unified logging of Java 9 and later, such as `[0.123s][info][gc] GC(0) Pause Young … 12.3ms`.
+ * The timestamp marks the end of the pause.
+ */
 const UNIFIED = /^\[.*\]\s*(?:GC\(\d+\)|Safepoint|Total time for which) /;
-/** A safepoint stops all threads: for a collection that is logged before it, or for something else. Its last form is that of Java 9 to 12. */
+/**
+ * Captures the length and unit of a GC pause or a safepoint. A safepoint stops all threads, either for a
+ * collection that is logged before it or for another reason. The last alternative is the safepoint format of
+ * Java 9 to 12.
+ */
 const UNIFIED_LENGTH =
   /\bPause\b.* (\d+(?:[.,]\d+)?)(ms)\s*$|\bSafepoint ".*\bTotal: (\d+) (ns)|\bthreads were stopped: (\d+[.,]\d+) (s)econds/;
 const UPTIME = /^(?:\[[^\]]*\])*?\[\s*(\d+(?:[.,]\d+)?)(s|ms|ns)\s*\]/;
 const DATE = /^\[?(\d{4}-\d\d-\d\dT[\d:]+[.,]\d+(?:Z|[+-]\d{4}))/;
-/** What Docker and Kubernetes write before each line. */
-const CONTAINER = /^\d{4}-\d\d-\d\dT[\d:.]+Z (?:std(?:out|err) [FP] )?/;
-/** A log that starts later in the life of the JVM is the continuation of another file. */
-const LATEST_START = 60_000_000;
+/** Matches the prefix that Docker and Kubernetes add to each log line. */
+const CONTAINER_PREFIX = /^\d{4}-\d\d-\d\dT[\d:.]+Z (?:std(?:out|err) [FP] )?/;
+/** If a log's first timestamp is later than this JVM uptime, the log is taken to continue another file. */
+const MAX_FIRST_UPTIME_MICROS = 60_000_000;
 
 const gcLog: ImportFormat = {
   description:
@@ -39,11 +52,11 @@ const gcLog: ImportFormat = {
   options: ['stalled', 'delay'],
   recognize: (head) =>
     head
-      .map((line) => line.replace(CONTAINER, ''))
+      .map((line) => line.replace(CONTAINER_PREFIX, ''))
       .some((line) => CLASSIC.test(line) || UNIFIED.test(line) || STOPPED.test(line)),
   async read(job) {
-    const { interval = DEFAULT_INTERVAL, options, scratch, log } = job;
-    const delay = options.delay ?? DEFAULT_DELAY;
+    const { interval = DEFAULT_INTERVAL_MS, options, scratch, log } = job;
+    const delay = options.delay ?? DEFAULT_DELAY_MS;
     const skip = options.stalled === 'skip';
     const reader = new PauseReader();
     const pauses = new DiskList(scratch);
@@ -78,94 +91,99 @@ const gcLog: ImportFormat = {
       epoch: reader.epoch,
       clock: 'the JVM’s clock, shared by sender and observer',
       method: `a heartbeat is sent every ${interval} ms and takes ${delay} ms; ${pauses.length / 2} pauses stall the sender; ${afterPause}`,
-      truth: stallsOf(pauses, job.peer ?? DEFAULT_PEER),
+      truth: iterateStalls(pauses, job.peer ?? DEFAULT_PEER),
     };
   },
 };
 export default gcLog;
 
-/** In microseconds. */
+/** A period in which the JVM was stopped. Times are in microseconds. */
 interface Pause {
   readonly from: number;
   readonly until: number;
 }
 
-/** Reads pauses in order, on the clock of the JVM or, if the log has no uptimes, in microseconds since 1970. */
+/**
+ * Parses the pauses of a GC log in order. Times are microseconds of JVM uptime, or since 1970 if the log has
+ * no uptimes.
+ */
 class PauseReader {
-  /** When the log starts. */
+  /** The time at which the log starts. */
   start = 0;
   /** The end of the last pause so far. */
   end = 0;
-  /** The last pause so far. It is not returned yet, because the next line may extend it. */
+  /** The latest pause, which is held back because the next line may extend it. */
   last: Pause | undefined;
-  /** Time 0 of its clock in milliseconds since 1970. */
+  /** The Unix time, in ms, that a log time of 0 corresponds to. */
   epoch: Ms = 0;
   /** The end of the last pause that was returned. */
-  #returned = 0;
-  /** The text so far of a classic pause that continues on the next line. */
+  #returnedUntil = 0;
+  /** The accumulated text of a pre-Java 9 pause entry that continues on the next line. */
   #entry = '';
   #lastStamp: number | undefined;
 
-  /** Whether the log ends within a pause. */
+  /** Whether the log ends in the middle of a pause entry. */
   get isCutOff(): boolean {
     return this.#entry !== '';
   }
 
-  /** Returns a pause when it is complete. */
+  /** Parses one line. Returns the previous pause once this line shows that it is complete. */
   line(text: string, fields: Fields): Pause | undefined {
-    const own = text.replace(CONTAINER, '');
-    if (this.#entry !== '') return this.#classic(own, fields);
-    if (own.startsWith('[')) return this.#unified(own, fields, dateIn(text));
-    return this.#stopped(own, fields) ?? this.#classic(own, fields);
+    const message = text.replace(CONTAINER_PREFIX, '');
+    if (this.#entry !== '') return this.#parseClassic(message, fields);
+    if (message.startsWith('[')) return this.#parseUnified(message, fields, parseDate(text));
+    return this.#parseStopped(message, fields) ?? this.#parseClassic(message, fields);
   }
 
-  #stopped(text: string, fields: Fields): Pause | undefined {
+  #parseStopped(text: string, fields: Fields): Pause | undefined {
     const [, length] = STOPPED.exec(text) ?? [];
-    const at = length === undefined ? undefined : stampIn(text, fields);
+    const at = length === undefined ? undefined : parseStamp(text, fields);
     if (at === undefined) return undefined;
-    this.#startAt(at, dateIn(text));
-    const until = this.#inOrder(fields, at);
-    return this.#add(until - fields.time(withPoint(length!), 's'), until);
+    this.#startAt(at, parseDate(text));
+    const until = this.#requireInOrder(fields, at);
+    return this.#add(until - fields.time(withDecimalPoint(length!), 's'), until);
   }
 
-  #unified(text: string, fields: Fields, date: Ms | undefined): Pause | undefined {
+  #parseUnified(text: string, fields: Fields, date: Ms | undefined): Pause | undefined {
     const [, uptime, uptimeUnit] = UPTIME.exec(text) ?? [];
     if (uptime === undefined && date === undefined) return undefined;
     const stamp =
-      uptime === undefined ? 1000 * date! : fields.time(withPoint(uptime), uptimeUnit as 's' | 'ms' | 'ns');
+      uptime === undefined
+        ? 1000 * date!
+        : fields.time(withDecimalPoint(uptime), uptimeUnit as 's' | 'ms' | 'ns');
     this.#startAt(stamp, date);
     const [length, unit] = (UNIFIED_LENGTH.exec(text) ?? []).slice(1).filter(Boolean);
     if (length === undefined) return undefined;
-    const until = this.#inOrder(fields, stamp);
-    return this.#add(until - fields.time(withPoint(length), unit as 's' | 'ms' | 'ns'), until);
+    const until = this.#requireInOrder(fields, stamp);
+    return this.#add(until - fields.time(withDecimalPoint(length), unit as 's' | 'ms' | 'ns'), until);
   }
 
-  #classic(text: string, fields: Fields): Pause | undefined {
+  #parseClassic(text: string, fields: Fields): Pause | undefined {
     if (this.#entry === '' && !CLASSIC.test(text)) return undefined;
     this.#entry += text;
     // HotSpot may write other messages and line breaks into an entry, but it closes every bracket.
-    if (hasOpenBracket(this.#entry) && this.#entry.length < MAX_ENTRY) return undefined;
+    if (hasOpenBracket(this.#entry) && this.#entry.length < MAX_ENTRY_LENGTH) return undefined;
     const entry = this.#entry.replace(TIMES, '');
     this.#entry = '';
     const [, length] = CLASSIC_LENGTH.exec(entry) ?? [];
     if (length === undefined) throw fields.problem('the pause has no duration');
-    const at = stampIn(entry, fields)!;
-    this.#startAt(at, dateIn(entry));
-    const from = this.#inOrder(fields, at);
-    return this.#add(from, from + fields.time(withPoint(length), 's'));
+    const at = parseStamp(entry, fields)!;
+    this.#startAt(at, parseDate(entry));
+    const from = this.#requireInOrder(fields, at);
+    return this.#add(from, from + fields.time(withDecimalPoint(length), 's'));
   }
 
-  /** Only the first line with a time matters. */
+  /** Sets the log's start and epoch from its first timestamp. Later calls do nothing. */
   #startAt(stamp: number, date: Ms | undefined): void {
     if (this.#lastStamp !== undefined) return;
     this.#lastStamp = stamp;
     if (date !== undefined) this.epoch = date - stamp / 1000;
-    if (stamp > LATEST_START) this.start = stamp;
+    if (stamp > MAX_FIRST_UPTIME_MICROS) this.start = stamp;
     this.end = this.start;
-    this.#returned = this.start;
+    this.#returnedUntil = this.start;
   }
 
-  #inOrder(fields: Fields, stamp: number): number {
+  #requireInOrder(fields: Fields, stamp: number): number {
     const before = this.#lastStamp!;
     if (stamp < before)
       throw fields.outOfOrder(before, stamp, 'import each run of the JVM from its own file');
@@ -173,22 +191,25 @@ class PauseReader {
     return stamp;
   }
 
-  /** Pauses that overlap are one: a safepoint includes its collections, and times are rounded. */
+  /**
+   * Adds a pause, and returns the previous pause if that is complete. Overlapping pauses are merged, because
+   * a safepoint includes its collections and times are rounded.
+   */
   #add(from: number, until: number): Pause | undefined {
     const { last } = this;
-    if (until <= Math.max(from, this.#returned)) return undefined;
+    if (until <= Math.max(from, this.#returnedUntil)) return undefined;
     this.end = Math.max(this.end, until);
     if (last && from < last.until) {
-      this.last = { from: Math.max(this.#returned, Math.min(from, last.from)), until: this.end };
+      this.last = { from: Math.max(this.#returnedUntil, Math.min(from, last.from)), until: this.end };
       return undefined;
     }
-    this.#returned = last?.until ?? this.start;
-    this.last = { from: Math.max(this.#returned, from), until };
+    this.#returnedUntil = last?.until ?? this.start;
+    this.last = { from: Math.max(this.#returnedUntil, from), until };
     return last;
   }
 }
 
-/** Sends heartbeats on a fixed schedule, except during pauses. */
+/** A simulated sender that sends heartbeats on a fixed schedule, except during pauses. */
 class PausedSender {
   readonly #job: ImportJob;
   readonly #peer: number;
@@ -207,7 +228,10 @@ class PausedSender {
     this.#skip = skip;
   }
 
-  /** Sends everything that is due before the end of this pause. Nothing is sent after the last one. */
+  /**
+   * Sends every heartbeat that is due before the end of this pause. The trace therefore ends with the log's
+   * last pause.
+   */
   pause({ from, until }: Pause): void {
     for (; this.#due() < from; this.#slot++) this.#send(this.#due());
     for (; this.#due() < until; this.#slot++) {
@@ -225,7 +249,7 @@ class PausedSender {
   }
 }
 
-async function* stallsOf(pauses: DiskList, node: string): AsyncGenerator<Truth[]> {
+async function* iterateStalls(pauses: DiskList, node: string): AsyncGenerator<Truth[]> {
   for await (const block of pauses.forwards()) {
     const truth: Truth[] = [];
     for (let i = 0; i < block.length; i += 2)
@@ -240,20 +264,23 @@ function hasOpenBracket(text: string): boolean {
   return depth > 0;
 }
 
-/** In microseconds, since the start of the JVM or, without that, since 1970. */
-function stampIn(text: string, fields: Fields): number | undefined {
+/**
+ * Parses a line's timestamp into microseconds since the JVM started, or since 1970 if the line has only a
+ * date.
+ */
+function parseStamp(text: string, fields: Fields): number | undefined {
   const [, uptime] = STAMP.exec(text) ?? [];
-  const date = dateIn(text);
-  return uptime !== undefined ? fields.time(withPoint(uptime), 's') : date && 1000 * date;
+  const date = parseDate(text);
+  return uptime !== undefined ? fields.time(withDecimalPoint(uptime), 's') : date && 1000 * date;
 }
 
-/** In milliseconds since 1970. */
-function dateIn(text: string): Ms | undefined {
+/** Parses the date at the start of a line into Unix milliseconds. */
+function parseDate(text: string): Ms | undefined {
   const [, date] = DATE.exec(text) ?? [];
-  return date === undefined ? undefined : Date.parse(withPoint(date));
+  return date === undefined ? undefined : Date.parse(withDecimalPoint(date));
 }
 
-/** HotSpot writes numbers with the decimal separator of the locale. */
-function withPoint(number: string): string {
+/** Replaces a decimal comma with a point, because HotSpot uses the locale's decimal separator. */
+function withDecimalPoint(number: string): string {
   return number.replace(',', '.');
 }

@@ -1,4 +1,4 @@
-/** The log formats, and the import of a log into a trace. */
+/** The registry of log formats, and the function that imports a log as a trace. */
 import { accessSync, constants } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Readable } from 'node:stream';
@@ -39,22 +39,25 @@ export const formats = {
   prometheus,
 } as const satisfies Record<string, ImportFormat>;
 
-/** By name. There are more of them than above: systems can describe their logs. */
+/**
+ * Import formats by name. This can include more than the built-in formats, because systems can describe their
+ * own logs.
+ */
 export type LogFormats = Readonly<Record<string, ImportFormat>>;
 
 interface ImportRequest {
-  /** Recognized from the first lines by default. */
+  /** The name of the format. By default, it is detected from the log's first lines. */
   readonly from?: string | undefined;
-  /** Those to choose from (default: `formats`). */
+  /** The formats to choose from. Defaults to the built-in formats. */
   readonly formats?: LogFormats | undefined;
-  /** Path of the trace; an existing file is replaced. */
+  /** The path of the trace to write. An existing file is replaced. */
   readonly out: string;
   readonly name: string;
   readonly licence?: string | undefined;
   readonly interval?: Ms | undefined;
   readonly peer?: string | undefined;
   readonly options: FormatOptions;
-  /** Import the log even if unused columns or lines may mark lost heartbeats. */
+  /** Whether to import the log even if unused columns or lines may mark lost heartbeats. */
   readonly ignoreUnread?: boolean | undefined;
 }
 
@@ -63,52 +66,55 @@ export interface Imported {
   readonly heard: number;
   readonly lost: number;
   readonly links: number;
-  /** From the first heartbeat sent to the last one that arrived or was lost. */
+  /** The time from the first heartbeat sent to the last heartbeat that arrived or was lost. */
   readonly duration: Ms;
-  /** Mean time between heartbeats; null if there was only one. */
+  /** The mean time between heartbeats, or null if there was only one heartbeat. */
   readonly measuredInterval: Ms | null;
   /** Where the nominal interval comes from: `--interval`, the log, or the default for logs that do not contain one. */
   readonly intervalFrom: 'option' | 'log' | 'default';
-  /** The longest times without a heartbeat. */
+  /** The longest gaps between two heartbeats of a sender, longest first. */
   readonly silences: readonly SenderSilence[];
-  /** Heartbeats were lost from the start of the log, until its end, or all the time. */
+  /** The outages that include the start or the end of the log, so that their full length is unknown. */
   readonly openOutages: readonly OpenOutage[];
   readonly about: About;
 }
 
-/** Warn if the measured interval differs from the nominal one by more than this share. */
+/** The import warns if the measured interval differs from the nominal interval by more than this fraction. */
 const INTERVAL_TOLERANCE = 0.1;
-/** Senders have different intervals if the mean gap of one is so many times that of another. */
-const SAME_INTERVAL = 1.5;
+/**
+ * The import warns of different intervals if one sender's mean gap is more than this many times another's.
+ */
+const MAX_SENDER_INTERVAL_RATIO = 1.5;
 
 /**
- * @param path of the log, for messages
- * @param say receives progress and warnings
+ * Converts a log into a trace file, and returns a summary of what was imported.
+ * @param path The path of the log, for messages.
+ * @param report Receives progress messages and warnings.
  */
 export async function importLog(
   source: Readable,
   path: string,
   request: ImportRequest,
-  say: (line: string) => void,
+  report: (line: string) => void,
   stop: AbortSignal,
 ): Promise<Imported> {
   const { out, options } = request;
-  // without a listener, a file that does not exist would crash the process if a check below fails first
+  // Without an error listener, a missing file would crash the process if a check below throws first.
   source.on('error', () => undefined);
   requireWritable(out);
   const log = await openLog(source, path, stop);
-  const all: LogFormats = request.formats ?? formats;
-  const name = request.from ?? recognizeFormat(log, path, all, say);
-  const format = all[name]!;
-  checkOptions(name, all, options);
+  const availableFormats: LogFormats = request.formats ?? formats;
+  const name = request.from ?? recognizeFormat(log, path, availableFormats, report);
+  const format = availableFormats[name]!;
+  checkOptions(name, availableFormats, options);
   const scratch = new ScratchFile(`${out}.scratch`);
   try {
     const rows = new Rows(scratch);
-    const warn = (text: string): void => say(`warning: ${text}`);
+    const warn = (text: string): void => report(`warning: ${text}`);
     const unused = new UnusedInput(log.file);
     const conversion = await format.read({ ...request, log, rows, scratch, unused, warn });
-    const aboutUnused = unused.account(request.ignoreUnread ?? false);
-    if (aboutUnused) warn(aboutUnused);
+    const unusedWarning = unused.account(request.ignoreUnread ?? false);
+    if (unusedWarning) warn(unusedWarning);
     const { interval, sendTimes, clock, method, assumesInterval } = conversion;
     const origin = `${oneLine(log.file)}, imported as ${name}: ${method}`;
     const { licence } = request;
@@ -122,8 +128,9 @@ export async function importLog(
     };
     const measured = rows.meanGap / 1000;
     const gaps = rows.meanGaps.map((gap) => gap / 1000);
-    const [shortest = measured, longest = measured] = [gaps[0], gaps.at(-1)];
-    if (longest > SAME_INTERVAL * shortest) {
+    const shortest = gaps[0] ?? measured;
+    const longest = gaps.at(-1) ?? measured;
+    if (longest > MAX_SENDER_INTERVAL_RATIO * shortest) {
       warn(
         `the senders' intervals range from ${formatDuration(shortest)} to ${formatDuration(longest)}, but a trace has a single interval; import the senders separately`,
       );
@@ -168,15 +175,18 @@ export async function importLog(
   }
 }
 
-/** One line per format, for help texts. */
-export function formatList(all: LogFormats = formats): string {
-  const width = Math.max(...Object.keys(all).map((name) => name.length));
-  return Object.entries(all)
+/** Lists the formats with their descriptions, one per line, for help texts. */
+export function formatList(availableFormats: LogFormats = formats): string {
+  const width = Math.max(...Object.keys(availableFormats).map((name) => name.length));
+  return Object.entries(availableFormats)
     .map(([name, { description }]) => `  ${name.padEnd(width)}  ${description}`)
     .join('\n');
 }
 
-/** Called before the log is read, which may take minutes. */
+/**
+ * Throws if the output directory is not writable. This is checked first, because reading the log may take
+ * minutes.
+ */
 function requireWritable(out: string): void {
   try {
     accessSync(dirname(out), constants.W_OK);
@@ -185,24 +195,29 @@ function requireWritable(out: string): void {
   }
 }
 
-function recognizeFormat({ head }: Log, path: string, all: LogFormats, say: (line: string) => void): string {
-  const found = Object.keys(all).filter((name) => all[name]!.recognize(head));
-  if (found.length === 1) {
-    say(`recognized as ${found[0]}`);
-    return found[0]!;
+function recognizeFormat(
+  { head }: Log,
+  path: string,
+  availableFormats: LogFormats,
+  report: (line: string) => void,
+): string {
+  const matches = Object.keys(availableFormats).filter((name) => availableFormats[name]!.recognize(head));
+  if (matches.length === 1) {
+    report(`recognized as ${matches[0]}`);
+    return matches[0]!;
   }
   throw new FlatlineError('invalid-file', 'unknown log format', {
     where: path,
-    fix: `choose the format with --from:\n${formatList(all)}`,
+    fix: `choose the format with --from:\n${formatList(availableFormats)}`,
   });
 }
 
-function checkOptions(name: string, all: LogFormats, options: FormatOptions): void {
+function checkOptions(name: string, availableFormats: LogFormats, options: FormatOptions): void {
   const given = Object.keys(options) as (keyof FormatOptions)[];
-  const { options: own } = all[name]!;
-  const unused = given.find((option) => options[option] !== undefined && !own.includes(option));
+  const { options: supported } = availableFormats[name]!;
+  const unused = given.find((option) => options[option] !== undefined && !supported.includes(option));
   if (unused === undefined) return;
-  const others = Object.entries(all)
+  const others = Object.entries(availableFormats)
     .filter(([, other]) => other.options.includes(unused))
     .map(([other]) => other);
   throw new FlatlineError('unsupported', `--${unused} does not apply to the format ${name}`, {
@@ -211,7 +226,7 @@ function checkOptions(name: string, all: LogFormats, options: FormatOptions): vo
   });
 }
 
-/** Wraps errors of the file system; returns any other error unchanged. */
+/** Wraps a file system error in a "cannot write the trace" error. Any other error is returned unchanged. */
 function asWriteError(error: unknown, out: string): unknown {
   const { code, syscall } = error as NodeJS.ErrnoException;
   if (code === undefined || syscall === undefined) return error;

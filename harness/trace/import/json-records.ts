@@ -1,39 +1,51 @@
-/** Exports of log stores can be a single JSON value with all records, in any order. Makes a line of each, the oldest first. */
+/**
+ * Converts a log store's export, which can be one JSON value with records in any order, into one record per
+ * line, oldest first.
+ */
 import type { Ms } from '../../base/model.ts';
 import type { Log } from './lines.ts';
 import { LogClock } from './log-clock.ts';
 
-/** So many characters are sorted. Stores export fewer at once. */
-const MOST_SORTED = 2 ** 25;
-/** No record is that long: a block has 64 kB. */
-const MOST_BLOCKS = 256;
-/** A time of day, a number with the name of a time, or how Loki writes it. */
+/** The largest export, in characters, that is sorted by time. Log stores export less than this at once. */
+const MAX_SORTED_CHARACTERS = 2 ** 25;
+/**
+ * A record that spans more than this many 64 kB chunks is taken to be truncated, because no real record is
+ * that long.
+ */
+const MAX_RECORD_CHUNKS = 256;
+/** Matches a time of day, a Unix timestamp under a key such as `ts`, or Loki's nanosecond string. */
 const TIME = /\d:\d\d:\d\d|"(?:@?timestamp|_?time|ts|__REALTIME_TIMESTAMP)"\s*:\s*"?1\d{9}|^\s*"1\d{18}"/i;
 
-/** The same log, unless it is such an export. */
+/**
+ * Returns a log with one JSON record per line if the input is a JSON export. Any other log is returned
+ * unchanged.
+ */
 export async function withRecords(log: Log): Promise<Log> {
-  const depth = depthOfRecords(log.head.join('\n'));
+  const depth = findRecordDepth(log.head.join('\n'));
   if (depth === undefined) return log;
-  const blocks = recordsAt(depth, log.bytes);
-  let first: string[] = [];
+  const blocks = extractRecords(depth, log.bytes);
+  let buffered: string[] = [];
   let next = await blocks.next();
-  for (let size = 0; !next.done && size < MOST_SORTED; next = await blocks.next()) {
-    for (const record of next.value) size += first.push(record) && record.length;
+  for (let size = 0; !next.done && size < MAX_SORTED_CHARACTERS; next = await blocks.next()) {
+    for (const record of next.value) {
+      buffered.push(record);
+      size += record.length;
+    }
   }
-  if (next.done) first = oldestFirst(first);
+  if (next.done) buffered = sortOldestFirst(buffered);
   return {
     file: log.file,
-    head: first.slice(0, 200),
+    head: buffered.slice(0, 200),
     bytes: (async function* () {
-      if (first.length > 0) yield Buffer.from(`${first.join('\n')}\n`);
+      if (buffered.length > 0) yield Buffer.from(`${buffered.join('\n')}\n`);
       for (; !next.done; next = await blocks.next())
         if (next.value.length > 0) yield Buffer.from(`${next.value.join('\n')}\n`);
     })(),
   };
 }
 
-/** Calls `each` for every bracket that is not part of a string. */
-class Brackets {
+/** Scans JSON text in chunks, and calls `each` for every bracket outside a string. */
+class BracketScanner {
   #inString = false;
   #isEscaped = false;
 
@@ -50,18 +62,23 @@ class Brackets {
 }
 
 /**
- * Records are the outermost objects and lists in a list that have a time.
- * @param head the start of a log; undefined if the time belongs to the whole value, as in logs with an object on each line
+ * Returns the nesting depth of the records, which are the outermost array elements that contain a time.
+ * Returns undefined if there are none, or if the top-level value has its own time, as in a log with one
+ * object per line.
+ * @param head The start of the log.
  */
-function depthOfRecords(head: string): number | undefined {
-  // below a comment, or the start of a code block
+function findRecordDepth(head: string): number | undefined {
+  // The JSON may follow one line of other text, such as a comment or the start of a code block.
   if (!/^(?:[^[{\n]*\n)?\s*(?:\{\s*"|\[\s*(?:\{\s*"|\[\s*["{]))/.test(head)) return undefined;
-  /** Those around the current place, with their text, but without lists in it. */
+  /**
+   * The objects and arrays that are open at the current position, each with its text apart from nested
+   * arrays.
+   */
   const open: { readonly isList: boolean; own: string }[] = [];
   let from = 0;
-  let found = Number.POSITIVE_INFINITY;
+  let recordDepth = Number.POSITIVE_INFINITY;
   let hasEnded = false;
-  const take = (bracket: string, at: number): void => {
+  const onBracket = (bracket: string, at: number): void => {
     if (hasEnded) return;
     const last = open.at(-1);
     if (last) last.own += head.slice(from, at);
@@ -74,21 +91,21 @@ function depthOfRecords(head: string): number | undefined {
     const closed = open.pop();
     const parent = open.at(-1);
     hasEnded = !closed || !parent;
-    if (closed && !parent && TIME.test(closed.own)) found = Number.POSITIVE_INFINITY;
+    if (closed && !parent && TIME.test(closed.own)) recordDepth = Number.POSITIVE_INFINITY;
     if (!closed || !parent) return;
-    if (parent.isList && TIME.test(closed.own)) found = Math.min(found, depth);
+    if (parent.isList && TIME.test(closed.own)) recordDepth = Math.min(recordDepth, depth);
     else if (!parent.isList && !closed.isList) parent.own += closed.own;
   };
-  new Brackets().read(head, take);
+  new BracketScanner().read(head, onBracket);
   const hasOwnTime = open[0] !== undefined && TIME.test(open[0].own);
-  return Number.isFinite(found) && !hasOwnTime ? found : undefined;
+  return Number.isFinite(recordDepth) && !hasOwnTime ? recordDepth : undefined;
 }
 
-/** Those that end in each block of text. */
-async function* recordsAt(depth: number, bytes: Log['bytes']): AsyncGenerator<string[]> {
+/** Yields, for each chunk of input, the records at `depth` that end in that chunk. */
+async function* extractRecords(depth: number, bytes: Log['bytes']): AsyncGenerator<string[]> {
   const decoder = new TextDecoder();
-  const brackets = new Brackets();
-  const around: string[] = [];
+  const brackets = new BracketScanner();
+  const openBrackets: string[] = [];
   let parts: string[] = [];
   let isOpen = false;
   for await (const chunk of bytes) {
@@ -97,23 +114,23 @@ async function* recordsAt(depth: number, bytes: Log['bytes']): AsyncGenerator<st
     let from = 0;
     brackets.read(text, (bracket, at) => {
       if (bracket === '{' || bracket === '[') {
-        around.push(bracket);
-        if (around.length !== depth || around.at(-2) !== '[') return;
+        openBrackets.push(bracket);
+        if (openBrackets.length !== depth || openBrackets.at(-2) !== '[') return;
         isOpen = true;
         from = at;
         return;
       }
-      if (isOpen && around.length === depth) {
+      if (isOpen && openBrackets.length === depth) {
         parts.push(text.slice(from, at + 1));
         records.push(parts.join('').replaceAll(/\s*\n\s*/g, ' '));
         isOpen = false;
         parts = [];
       }
-      around.pop();
+      openBrackets.pop();
     });
     if (isOpen) parts.push(text.slice(from));
-    // the end of a record that was cut off
-    if (parts.length > MOST_BLOCKS) {
+    // Give up on a record that never ends, because it was truncated.
+    if (parts.length > MAX_RECORD_CHUNKS) {
       isOpen = false;
       parts = [];
     }
@@ -121,18 +138,19 @@ async function* recordsAt(depth: number, bytes: Log['bytes']): AsyncGenerator<st
   }
 }
 
-function oldestFirst(records: readonly string[]): string[] {
+function sortOldestFirst(records: readonly string[]): string[] {
   const clock = new LogClock();
   clock.recognize(records.slice(0, 200));
   const timed: { readonly at: Ms; text: string }[] = [];
   for (const record of records) {
     const at = clock.read(record);
     const last = timed.at(-1);
-    // some stores write the time and the message as two objects
+    // Some log stores write the time and the message as two separate objects.
     if (at === undefined && last) last.text += `\n${record}`;
     else timed.push({ at: at ?? Number.NEGATIVE_INFINITY, text: record });
   }
-  // records of the same moment are in the order of all others
+  // Reverse a newest-first export before the stable sort, so that records with equal times also end up oldest
+  // first.
   if (timed.length > 0 && timed[0]!.at > timed.at(-1)!.at) timed.reverse();
   return timed.sort((a, b) => a.at - b.at).map(({ text }) => text);
 }

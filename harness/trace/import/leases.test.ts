@@ -22,10 +22,11 @@ function lease({ name = 'kube-node-lease/n1', holder = name.split('/')[1]!, at }
   };
 }
 
-const lines = (all: readonly Given[]): string => all.map((one) => `${JSON.stringify(lease(one))}\n`).join('');
+const lines = (all: readonly Given[]): string =>
+  all.map((renewal) => `${JSON.stringify(lease(renewal))}\n`).join('');
 /** As kubectl prints them. */
 const indented = (all: readonly Given[]): string =>
-  all.map((one) => `${JSON.stringify(lease(one), null, 4)}\n`).join('');
+  all.map((renewal) => `${JSON.stringify(lease(renewal), null, 4)}\n`).join('');
 
 const TWO = [
   { at: 0.125311 },
@@ -46,7 +47,7 @@ test.each([
   ],
   [
     'in events of a watch',
-    TWO.map((one) => `${JSON.stringify({ type: 'MODIFIED', object: lease(one) })}\n`).join(''),
+    TWO.map((renewal) => `${JSON.stringify({ type: 'MODIFIED', object: lease(renewal) })}\n`).join(''),
   ],
 ])('each renewal is a heartbeat of the holder: leases %s', async (_, text) => {
   const { trace, trial, imported, said } = await importText(text);

@@ -5,10 +5,10 @@ import { nominalInterval } from './schedule.ts';
 
 const COMMAND = 'kubectl get lease -A -w -o json';
 const API = /"coordination\.k8s\.io\//;
-/** With up to nine decimals. */
+/** Matches an RFC 3339 timestamp with up to nine decimals. */
 const TIME = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d)$/;
-/** Characters of a JSON object. A list of ten thousand leases has fewer. */
-const MAX_OBJECT = 2 ** 24;
+/** The maximum length of one JSON object, in characters. A list of ten thousand leases fits. */
+const MAX_OBJECT_LENGTH = 2 ** 24;
 
 const leases: ImportFormat = {
   description: `Kubernetes leases of nodes and leaders, from ${COMMAND}; each renewal is a heartbeat`,
@@ -45,41 +45,43 @@ export function endsObject(line: string): boolean {
 }
 
 /**
- * Calls `each` for every JSON object, on a line of its own or as kubectl prints it: only its first and last line are not indented.
- * @param each `fields` is at the first line of the object
+ * Calls `each` for every JSON object in the log. An object is either on one line, or pretty-printed as by
+ * kubectl, with only its first and last lines unindented.
+ * @param each Receives the object, and `fields` positioned at the object's first line.
  */
 async function eachObject(job: ImportJob, each: (object: unknown, fields: Fields) => void): Promise<void> {
   const start = new Fields(job.log.file);
   let text = '';
-  const cutOff = (): void => job.warn(`ignored the object in line ${start.line} because it is truncated`);
+  const warnTruncated = (): void =>
+    job.warn(`ignored the object in line ${start.line} because it is truncated`);
   const handle = (line: string, fields: Fields, ended: boolean): void => {
     const isFirst = startsObject(line);
     if (isFirst) {
-      if (text !== '') cutOff();
+      if (text !== '') warnTruncated();
       text = '';
       start.line = fields.line;
     } else if (text === '') {
       throw fields.problem('expected a JSON object', { fix: `use the output of ${COMMAND}` });
     }
     text += line;
-    if (text.length > MAX_OBJECT) throw start.problem('the object is too long to be a lease');
+    if (text.length > MAX_OBJECT_LENGTH) throw start.problem('the object is too long to be a lease');
     if (!endsObject(line)) return;
     let object: unknown;
     try {
       object = JSON.parse(text);
     } catch (error) {
-      // reported at the end
+      // A truncated last object is reported after the loop.
       if (!ended) return;
       throw start.problem((error as Error).message, { fix: `use the output of ${COMMAND}` });
     }
     text = '';
     each(object, start);
   };
-  await eachLine(job.log, handle, MAX_OBJECT);
-  if (text !== '') cutOff();
+  await eachLine(job.log, handle, MAX_OBJECT_LENGTH);
+  if (text !== '') warnTruncated();
 }
 
-/** The fields of a Lease, a list of them, or an event of a watch. */
+/** The fields that the import reads from a Lease, a list of Leases or a watch event. */
 export interface KubernetesObject {
   readonly kind?: string;
   readonly metadata?: { readonly namespace?: string; readonly name?: string };
@@ -88,15 +90,16 @@ export interface KubernetesObject {
   readonly object?: KubernetesObject;
 }
 
-/** The leases that kubectl prints: alone, in a list, or as the object of an event. */
-export function* leasesIn({ object, ...own }: KubernetesObject): Generator<KubernetesObject> {
-  const one = object ?? own;
-  if (Array.isArray(one.items)) for (const item of one.items) yield* leasesIn({ kind: 'Lease', ...item });
-  else yield one;
+/** Yields the leases in an object that kubectl printed: a single lease, a list, or a watch event. */
+export function* leasesIn({ object, ...topLevel }: KubernetesObject): Generator<KubernetesObject> {
+  const resource = object ?? topLevel;
+  if (Array.isArray(resource.items))
+    for (const item of resource.items) yield* leasesIn({ kind: 'Lease', ...item });
+  else yield resource;
 }
 
 interface Lease {
-  /** Empty after it was released. */
+  /** The identity of the current holder. Empty after the lease was released. */
   holder: string;
   /** The last renewal, in microseconds since 1970. */
   renewed: number;
@@ -107,16 +110,16 @@ interface Lease {
 class Renewals {
   readonly #job: ImportJob;
   readonly #leases = new Map<string, Lease>();
-  /** By holder, the leases that it held, and its number as sender of each. */
+  /** For each holder, the leases that it held and its peer index for each of them. */
   readonly #holders = new Map<string, { readonly lease: string; readonly peer: number }[]>();
-  #older = 0;
+  #outOfOrderCount = 0;
 
   constructor(job: ImportJob) {
     this.#job = job;
   }
 
-  add(given: unknown, fields: Fields): void {
-    for (const one of leasesIn(given as KubernetesObject)) this.#add(one, fields);
+  add(object: unknown, fields: Fields): void {
+    for (const lease of leasesIn(object as KubernetesObject)) this.#add(lease, fields);
   }
 
   #add({ kind, metadata, spec }: KubernetesObject, fields: Fields): void {
@@ -126,31 +129,36 @@ class Renewals {
       });
     const name = `${metadata?.namespace}/${metadata?.name}`;
     const lease = this.#leases.get(name);
-    // released, or never held
+    // The lease was released, or has never been held.
     if (!spec?.holderIdentity || !spec.renewTime) {
       if (lease) lease.holder = '';
       return;
     }
     if (!metadata?.name) throw fields.problem('the lease has no name');
-    const renewed = microsOf(spec.renewTime, name, fields);
+    const renewed = parseMicros(spec.renewTime, name, fields);
     if (lease && renewed <= lease.renewed) {
-      if (renewed < lease.renewed) this.#older++;
+      if (renewed < lease.renewed) this.#outOfOrderCount++;
       return;
     }
     this.#renew(name, lease, spec.holderIdentity, renewed);
   }
 
-  /** Names senders after their holder, and also after the lease if the holder has several. */
+  /** Names each sender after its holder, and appends the lease name if that holder held several leases. */
   end(): void {
     for (const [holder, held] of this.#holders) {
       const isOnly = new Set(held.map(({ lease }) => lease)).size === 1;
       for (const { lease, peer } of held) this.#job.rows.rename(peer, isOnly ? holder : `${holder}/${lease}`);
     }
-    if (this.#older > 0)
-      this.#job.warn(`ignored out-of-order renewals: ${this.#older}. A clock may have been set back.`);
+    if (this.#outOfOrderCount > 0)
+      this.#job.warn(
+        `ignored out-of-order renewals: ${this.#outOfOrderCount}. A clock may have been set back.`,
+      );
   }
 
-  /** A new holder is a new sender, even if it held the lease before: nobody expected renewals from it in between. */
+  /**
+   * Records a renewal as a heartbeat. A new holder becomes a new sender even if it held the lease before,
+   * because no renewals were expected from it in between.
+   */
   #renew(name: string, lease: Lease | undefined, holder: string, renewed: number): void {
     const { rows } = this.#job;
     let current = lease;
@@ -166,8 +174,11 @@ class Renewals {
   }
 }
 
-/** Dates of JavaScript have no microseconds. */
-function microsOf(time: string, lease: string, fields: Fields): number {
+/**
+ * Parses a timestamp into microseconds since 1970. The fraction is parsed separately, because `Date` has only
+ * millisecond precision.
+ */
+function parseMicros(time: string, lease: string, fields: Fields): number {
   const [, seconds, decimals = '', zone] = TIME.exec(time) ?? [];
   const ms = Date.parse(`${seconds}${zone}`);
   if (Number.isNaN(ms))

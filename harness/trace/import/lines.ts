@@ -12,24 +12,25 @@ import { plainText, utf16In } from './text.ts';
 
 /** A log that can be read once, from start to end. */
 export interface Log {
-  /** File name, for errors and for the origin of the trace. */
+  /** The file name, for error messages and for the origin of the trace. */
   readonly file: string;
   /** The first complete lines, without line breaks. */
   readonly head: readonly string[];
-  /** Already decompressed, in UTF-8, with line feeds or Windows line ends. */
+  /** The whole content, decompressed and converted to UTF-8, with LF or CRLF line endings. */
   readonly bytes: AsyncIterable<Uint8Array>;
 }
 
-const MAX_LINE = 65_536;
+const MAX_LINE_LENGTH = 65_536;
 
 /**
- * Calls `each` for every line that is not blank, without its line break and spaces before that.
- * @param each `fields` reads this line; `ended` is false for a last line without a line break, which may be cut off
+ * Calls `each` for every non-blank line of a log, with trailing whitespace removed.
+ * @param each Receives the text, a parser positioned at that line, and `ended`, which is false for a last
+ * line that has no line break and may be truncated.
  */
 export async function eachLine(
   log: Log,
   each: (text: string, fields: Fields, ended: boolean) => void,
-  maxLength = MAX_LINE,
+  maxLength = MAX_LINE_LENGTH,
 ): Promise<void> {
   const decoder = new TextDecoder();
   const fields = new Fields(log.file);
@@ -54,13 +55,16 @@ export async function eachLine(
   if (rest !== '') handle(rest, false);
 }
 
-/** Without spaces at the end, and what text has that was copied from a terminal or a web page. */
+/**
+ * Removes trailing whitespace, and cleans up the ANSI codes and non-breaking spaces of text copied from a
+ * terminal or a web page.
+ */
 export function withoutDecoration(line: string): string {
   const text = line.includes('\u001B') ? stripVTControlCharacters(line) : line;
   return (text.includes('\u00A0') ? text.replaceAll('\u00A0', ' ') : text).trimEnd();
 }
 
-/** Microseconds per unit, and its name. */
+/** For each time unit, its length in microseconds and its full name. */
 export const UNITS = {
   s: [1e6, 'seconds'],
   ms: [1000, 'milliseconds'],
@@ -70,10 +74,10 @@ export const UNITS = {
 export type TimeUnit = keyof typeof UNITS;
 
 const NUMBER = /^[+-]?(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?$/i;
-/** Spreadsheets shorten long numbers, as in 1.69719E+12. */
+/** Matches the scientific notation to which spreadsheets round long numbers, as in 1.69719E+12. */
 const SHORTENED = /^\d\.(\d+)e\+?(\d+)$/i;
 const WITH_UNIT = /^(.*\d)\s*(s|ms|[uµμ]s|ns)$/;
-const CLEAR = 'write numbers with a decimal point and no thousands separators';
+const NUMBER_FORMAT_HINT = 'write numbers with a decimal point and no thousands separators';
 const MAX_SEQ = 2 ** 32 - 1;
 
 /** Parses the fields of the current line. Errors name the file and line. */
@@ -90,33 +94,36 @@ export class Fields {
     return `${this.#file}:${this.line}`;
   }
 
-  /** Returns whole microseconds. @param unit unless the text has its own, as in `12 ms` */
+  /**
+   * Parses a time into whole microseconds.
+   * @param unit The unit to assume unless the text has its own, as in `12 ms`.
+   */
   time(text: string, unit: TimeUnit, field?: string, fix?: string): number {
-    // nearly all are
+    // Fast path: nearly all values are plain numbers.
     if (this.numbers.isPlain(text)) return Math.round(Number(text) * UNITS[unit][0]);
-    const [, number = text, own] = WITH_UNIT.exec(text) ?? [];
-    const plain = this.#plain(number, field);
+    const [, number = text, textUnit] = WITH_UNIT.exec(text) ?? [];
+    const plain = this.#normalizeNumber(number, field);
     const [, decimals = '', exponent = 0] = SHORTENED.exec(plain) ?? [];
     if (Number(exponent) > decimals.length + 3)
       throw this.problem(`${quote(text)} was rounded and has lost its last digits`, {
         field,
         fix: 'in the spreadsheet, format the column as a number, and save the file again',
       });
-    const size = UNITS[own === undefined ? unit : (own.replace(/^[µμ]/, 'u') as TimeUnit)][0];
+    const size = UNITS[textUnit === undefined ? unit : (textUnit.replace(/^[µμ]/, 'u') as TimeUnit)][0];
     const micros = NUMBER.test(plain) ? Math.round(Number(plain) * size) : Number.NaN;
     if (Number.isFinite(micros)) return micros;
     throw this.problem(`expected a number of ${UNITS[unit][1]}, not ${quote(text)}`, { field, fix });
   }
 
-  #plain(text: string, field: string | undefined, isWhole = false): string {
-    return this.numbers.plain(text, (why) => this.problem(why, { field, fix: CLEAR }), isWhole);
+  #normalizeNumber(text: string, field: string | undefined, isWhole = false): string {
+    return this.numbers.plain(text, (why) => this.problem(why, { field, fix: NUMBER_FORMAT_HINT }), isWhole);
   }
 
-  seq(given: string, field?: string): number {
-    const text = this.#plain(given, field, true);
+  seq(rawText: string, field?: string): number {
+    const text = this.#normalizeNumber(rawText, field, true);
     const seq = /^\d{1,10}$/.test(text) ? Number(text) : Number.NaN;
     if (seq <= MAX_SEQ) return seq;
-    throw this.problem(`expected a whole number from 0 to ${MAX_SEQ}, not ${quote(given)}`, { field });
+    throw this.problem(`expected a whole number from 0 to ${MAX_SEQ}, not ${quote(rawText)}`, { field });
   }
 
   problem(
@@ -129,7 +136,7 @@ export class Fields {
     });
   }
 
-  /** The error for a time that is earlier than the one before, in microseconds. */
+  /** Builds the error for a time that is earlier than the previous time. Both are in microseconds. */
   outOfOrder(before: number, time: number, fix: string): FlatlineError {
     return this.problem(`time goes backwards from ${formatMicros(before)} to ${formatMicros(time)}`, { fix });
   }
@@ -139,39 +146,39 @@ function quote(text: string): string {
   return `"${text.length > 40 ? `${text.slice(0, 40)}…` : text}"`;
 }
 
-/** Microseconds as milliseconds, with all known digits. */
+/** Formats a time given in microseconds as milliseconds, without rounding. */
 export function formatMicros(micros: number): string {
   return formatMilliseconds(micros / 1000);
 }
 
 /** The path that messages show for standard input. */
 export const STANDARD_INPUT = 'standard input';
-/** Bytes that are read to recognize the format. */
+/** The number of bytes that are read ahead to detect the format. */
 const HEAD_BYTES = 65_536;
-const GZIP = Buffer.from([0x1f, 0x8b]);
-const CAPTURES = ['d4c3b2a1', 'a1b2c3d4', '4d3cb2a1', 'a1b23c4d', '0a0d0d0a'].map((hex) =>
+const GZIP_SIGNATURE = Buffer.from([0x1f, 0x8b]);
+const PACKET_CAPTURE_SIGNATURES = ['d4c3b2a1', 'a1b2c3d4', '4d3cb2a1', 'a1b23c4d', '0a0d0d0a'].map((hex) =>
   Buffer.from(hex, 'hex'),
 );
 
-/** Excel and LibreOffice; Excel up to 2003. */
-const SPREADSHEETS = ['504b0304', 'd0cf11e0'].map((hex) => Buffer.from(hex, 'hex'));
+/** The file signatures of ZIP (current Excel and LibreOffice files) and of Excel up to 2003. */
+const SPREADSHEET_SIGNATURES = ['504b0304', 'd0cf11e0'].map((hex) => Buffer.from(hex, 'hex'));
 
 export function logFile(path: string): Readable {
   return createReadStream(path);
 }
 
 /**
- * Decompresses the log if necessary, and rejects files that are not text.
- * @param path for messages
+ * Opens a stream as a log. Decompresses it if necessary, and rejects files that are not text.
+ * @param path The path to show in messages.
  */
 export async function openLog(source: Readable, path: string, stop: AbortSignal): Promise<Log> {
   const file = basename(path);
   addAbortSignal(stop, source);
   let start = await peek(source, path);
-  const compressed = start.head.subarray(0, 2).equals(GZIP);
+  const compressed = start.head.subarray(0, 2).equals(GZIP_SIGNATURE);
   if (compressed) {
     const gunzip = createGunzip();
-    // errors reach the reader of `gunzip`
+    // The callback can ignore errors, because they also reach the reader of `gunzip`.
     pipeline(Readable.from(start.bytes), gunzip, () => undefined);
     start = await peek(gunzip, path);
   }
@@ -232,14 +239,14 @@ function requireText(head: Buffer, path: string, compressed: boolean): void {
       'this file is already a flatline trace',
       compressed ? 'decompress it with gunzip' : 'use it directly',
     );
-  if (CAPTURES.some(startsWith)) {
+  if (PACKET_CAPTURE_SIGNATURES.some(startsWith)) {
     const dump = compressed ? `gunzip -c ${argument} | tcpdump -tt -n -r -` : `tcpdump -tt -n -r ${argument}`;
     reject(
       'this file is a packet capture, not text',
       `convert it: ${dump} udp port N | flatline trace import - --from arrivals --unit s`,
     );
   }
-  if (SPREADSHEETS.some(startsWith))
+  if (SPREADSHEET_SIGNATURES.some(startsWith))
     reject(
       'this file is a spreadsheet or an archive, not text',
       'save the sheet as CSV, or extract the archive',
@@ -248,7 +255,10 @@ function requireText(head: Buffer, path: string, compressed: boolean): void {
     reject('this file contains NUL characters, so it is binary or damaged');
 }
 
-/** Drops the last line, which the head may have cut off, unless it is the only one. */
+/**
+ * Splits the start of a log into non-blank lines. The last line may be incomplete, so it is dropped unless it
+ * is the only line.
+ */
 function completeLines(head: Buffer): string[] {
   const lines = head
     .toString()

@@ -1,199 +1,248 @@
-/** Reads the times of log lines, in any spelling that is in use. */
+/** Parses the timestamps of log lines in all common formats. */
 import { stripVTControlCharacters } from 'node:util';
 import type { Ms } from '../../base/model.ts';
 import { greatest } from '../../base/stats/arrays.ts';
 import { DAY, HOUR, MINUTE } from '../../base/util/units.ts';
 import { DateWords, ENGLISH } from './date-words.ts';
 
-/** Lines can be slightly out of order, and the clock goes back by an hour in autumn. */
+/**
+ * How far a log's time may go backwards. Lines can be slightly out of order, and clocks go back by an hour in
+ * autumn.
+ */
 export const SLACK: Ms = 1.5 * HOUR;
 
 const MONTHS = ENGLISH.map((name) => name.toLowerCase());
 const MONTH = `(?<name>${MONTHS.join('|')})[a-z]*`;
 const TIME = String.raw`(?<hour>\d\d?):(?<minute>\d\d):(?<second>\d\d)(?:[.,:](?<fraction>\d+))?(?:\s?(?<half>[AP])(?:\.\s?)?M\b\.?)?(?:\s?(?<zone>Z\b|[+-]\d\d:?\d\d\b))?`;
 
-/** Those that say most come first. */
-const DATED = [
-  // 2026-12-01 08:00:00,123 or 2026-12-01T08:00:00.123Z or 2026/12/01 08:00:00; Kibana: 2026-12-01 @ 08:00:00.123
+/** Patterns for timestamps that include a date, with the most informative formats first. */
+const DATED_PATTERNS = [
+  // ISO order: 2026-12-01 08:00:00,123, 2026-12-01T08:00:00.123Z or 2026/12/01 08:00:00. Kibana writes
+  // 2026-12-01 @ 08:00:00.123.
   String.raw`(?<![\d.])(?<year>\d{4})[-/.](?<month>\d\d?)[-/.](?<day>\d\d?)(?:T|_|,? +(?:@ )?)${TIME}`,
-  // 2026年12月1日 08:00:00
+  // Chinese, Japanese and Korean dates, as in 2026年12月1日 08:00:00.
   String.raw`(?<year>\d{4}) ?[年년] ?(?<month>\d\d?) ?[月월] ?(?<day>\d\d?) ?[日일]\D{0,9}?${TIME}`,
-  // 20261201 08:00:00.123; MySQL up to 5.6: 261201  8:00:00
+  // Dates without separators, as in 20261201 08:00:00.123. MySQL up to 5.6 writes 261201 8:00:00.
   String.raw`(?<!\d)(?<year>(?:20)?\d\d)(?<month>[01]\d)(?<day>[0-3]\d)(?:[T_-]| +)${TIME}`,
-  // 12/01/2026 08:00:00, 1.12.2026 08:00:00 or 26/12/01 08:00:00: which number is the day shows when the date changes
+  // Numeric dates in any order: 12/01/2026 08:00:00, 1.12.2026 08:00:00 or 26/12/01 08:00:00. Which number is
+  // the day becomes clear when the date changes.
   String.raw`(?<![\d.])(?<first>\d\d?)(?<between>[-/. ])(?<middle>\d\d?)\k<between>(?<last>\d{4}|\d\d),? ${TIME}`,
-  // Redis: 01 Dec 2026 08:00:00.123, without a year before version 5; Erlang: 1-Dec-2026::08:00:00; Apache: 01/Dec/2026:08:00:00
+  // Day before month name. Redis writes 01 Dec 2026 08:00:00.123 (without the year before version 5), Erlang
+  // 1-Dec-2026::08:00:00, and Apache 01/Dec/2026:08:00:00.
   String.raw`(?<!\d)(?<day>\d\d?)(?:[-/ ]|\. )${MONTH}[-/ ,.]{1,2}(?:(?<year>\d{4})(?::{1,2}|,? ))?${TIME}`,
-  // Java: Dec 01, 2026 8:00:00 AM; syslog: Dec  1 08:00:00; C: Tue Dec  1 08:00:00 2026
+  // Month name before day. Java writes Dec 01, 2026 8:00:00 AM, syslog Dec 1 08:00:00, and C Tue Dec 1
+  // 08:00:00 2026.
   String.raw`\b${MONTH} +(?<day>\d\d?)(?:,? (?<year>\d{4}))?,? (?:@ )?${TIME}(?: (?<later>\d{4})\b(?![-/.]))?`,
-  // programs of Kubernetes: I1201 08:00:00.123456
+  // The klog format of Kubernetes components, as in I1201 08:00:00.123456.
   String.raw`(?<![\w.])[IWEF](?<month>[01]\d)(?<day>[0-3]\d) ${TIME}`,
-  // 1796112000.123, or in milliseconds, microseconds or nanoseconds
+  // Unix time in seconds, as in 1796112000.123, or in milliseconds, microseconds or nanoseconds.
   String.raw`(?:^|[\s["|:])(?<epoch>1\d{9}(?:\.\d+)?|1\d{12}|1\d{15}|1\d{18})(?![\d.:])`,
 ];
-const UNDATED = String.raw`(?<![\d:])${TIME}`;
-const FORMATS = [...DATED, UNDATED].map((pattern) => new RegExp(pattern, 'i'));
-/** Most lines without a time have nothing like it. */
+const TIME_OF_DAY_PATTERN = String.raw`(?<![\d:])${TIME}`;
+const FORMATS = [...DATED_PATTERNS, TIME_OF_DAY_PATTERN].map((pattern) => new RegExp(pattern, 'i'));
+/** A quick test that rules out most lines without a timestamp. */
 const HAS_TIME = /\d:\d\d:\d\d|1\d{9}/;
-/** Lines of the same log can have months that are spelled otherwise. */
-const NAMED = FORMATS.filter(({ source }) => source.includes('<name>'));
-/** For lines that differ from most others. A bare number there can be anything. */
-const AT_THE_START = DATED.slice(0, -1).map((pattern) => new RegExp(String.raw`^\W{0,3}${pattern}`, 'i'));
+/** The formats with month names. A log in such a format may later turn out to use non-English names. */
+const MONTH_NAME_FORMATS = FORMATS.filter(({ source }) => source.includes('<name>'));
+/**
+ * Fallback formats, anchored at the start of the line, for lines that differ from the log's usual format.
+ * Unix times are excluded, because a bare number could be anything.
+ */
+const LINE_START_FORMATS = DATED_PATTERNS.slice(0, -1).map(
+  (pattern) => new RegExp(String.raw`^\W{0,3}${pattern}`, 'i'),
+);
 
-const ALONE = DATED.map((pattern) => new RegExp(String.raw`^\W*${pattern}\W*$`, 'i'));
-const LONGEST_ALONE = 50;
+const WHOLE_LINE_FORMATS = DATED_PATTERNS.map((pattern) => new RegExp(String.raw`^\W*${pattern}\W*$`, 'i'));
+const MAX_TIMESTAMP_LINE_LENGTH = 50;
 const LEVEL = /^\W*(?:TRACE|DEBUG|INFO|NOTICE|WARN|WARNING|ERROR|FATAL)\b/;
 
 function isTimeAlone(line: string): boolean {
-  return line.length <= LONGEST_ALONE && HAS_TIME.test(line) && ALONE.some((format) => format.test(line));
+  return (
+    line.length <= MAX_TIMESTAMP_LINE_LENGTH &&
+    HAS_TIME.test(line) &&
+    WHOLE_LINE_FORMATS.some((format) => format.test(line))
+  );
 }
 
-/** Copied from the page of a log store, each record can be below a time in the zone of the reader, although it has its own. */
-function haveTimesAbove(lines: readonly string[]): boolean {
-  const written = lines.filter((line) => line.trim() !== '');
-  const below = written.filter((_, i) => i > 0 && isTimeAlone(written[i - 1]!));
+/**
+ * Returns whether records are preceded by lines that hold only a timestamp. Text copied from a log store's
+ * web page can show the viewer's local time above each record, in addition to the record's own timestamp.
+ */
+function hasTimestampLinesAbove(lines: readonly string[]): boolean {
+  const nonBlank = lines.filter((line) => line.trim() !== '');
+  const below = nonBlank.filter((_, i) => i > 0 && isTimeAlone(nonBlank[i - 1]!));
   const dated = below.filter((line) => {
-    const place = placeOfTime(line).replace(LEVEL, '');
-    return !isTimeAlone(line) && AT_THE_START.some((format) => format.test(place));
+    const timeText = extractTimeText(line).replace(LEVEL, '');
+    return !isTimeAlone(line) && LINE_START_FORMATS.some((format) => format.test(timeText));
   });
   return dated.length > 0 && 2 * dated.length >= below.length;
 }
 
-/** What is before the time of a line, unlike one in its message. */
+/** Matches the text that can precede a line's own timestamp, as opposed to a time inside its message. */
 const BEGINS_LINE = /(?:^|["'\t\]}|])[\s[(]*$/;
-/** So many lines show whose time it is. */
-const FEWEST = 3;
-const MUCH = 10;
+/** The minimum number of lines needed to tell a collector's timestamps from the application's. */
+const MIN_DOUBLY_STAMPED_LINES = 3;
+/** The first timestamp is a collector's only if the second advances more than this many times as far. */
+const MIN_CLOCK_ADVANCE_RATIO = 10;
 
-/** Times further on belong to the message. */
-const HEAD = 150;
-/** JSON can have its time at the end. */
+/**
+ * Only this many leading characters are searched for a timestamp. A time further along is part of the
+ * message.
+ */
+const TIMESTAMP_SEARCH_LENGTH = 150;
+/** Captures the time field of a JSON line, which can be anywhere in the line. */
 const JSON_TIME = /"(?:@?timestamp|time|ts|asctime|datetime|__REALTIME_TIMESTAMP)"\s*:\s*"?([^"]+)/i;
 
-function placeOfTime(line: string): string {
+function extractTimeText(line: string): string {
   const [, field] = (line.startsWith('{') && JSON_TIME.exec(line)) || [];
-  const place = field ?? line.slice(0, HEAD);
-  return place.includes('\u001B') ? stripVTControlCharacters(place) : place;
+  const timeText = field ?? line.slice(0, TIMESTAMP_SEARCH_LENGTH);
+  return timeText.includes('\u001B') ? stripVTControlCharacters(timeText) : timeText;
 }
 
-/** The text behind the first time, which can be that of a collector. */
-function behindTime(line: string, time: RegExp): string {
-  const place = placeOfTime(line);
-  const { 0: found = '', index = 0 } = time.exec(place) ?? {};
-  const rest = line.startsWith(place) ? line.slice(index + found.length) : line.replace(place, '');
-  return rest.slice(0, 2 * HEAD);
+/** Returns the text after a line's first timestamp, which may have been added by a log collector. */
+function textAfterFirstTime(line: string, time: RegExp): string {
+  const timeText = extractTimeText(line);
+  const { 0: matched = '', index = 0 } = time.exec(timeText) ?? {};
+  const rest = line.startsWith(timeText) ? line.slice(index + matched.length) : line.replace(timeText, '');
+  return rest.slice(0, 2 * TIMESTAMP_SEARCH_LENGTH);
 }
 
 type Field =
   | ('year' | 'month' | 'name' | 'day' | 'later' | 'epoch')
   | ('first' | 'between' | 'middle' | 'last')
   | ('hour' | 'minute' | 'second' | 'fraction' | 'half' | 'zone');
-type FoundTime = Readonly<Partial<Record<Field, string>>>;
+type TimeFields = Readonly<Partial<Record<Field, string>>>;
 
-/** Only the differences between times count, except that a log with years also has dates. */
+/**
+ * Detects a log's timestamp format and parses its timestamps. Only differences between times are meaningful,
+ * unless the log includes years: then `epoch` gives the absolute date.
+ */
 export class LogClock {
-  /** Of the last time that was read. */
+  /** The resolution of the most recently parsed timestamp: 1 ms or 1 s. */
   precision: Ms = 1;
-  /** Whether lines say when a day has passed. If not, days without a line are missing. */
+  /** Whether the timestamps include a date. If they do not, whole days without a line go unnoticed. */
   hasDates = true;
   #format = FORMATS[0]!;
-  /** For lines without one. */
+  /** The year to assume for timestamps that have none. */
   #year: number | undefined;
   #last = Number.NEGATIVE_INFINITY;
-  /** Other lines of the log can have none. */
+  /** The first UTC offset seen in the log. It also applies to timestamps without an offset. */
   #zone: Ms | undefined;
-  #order: NumberedDate | undefined;
+  #order: NumericDateParser | undefined;
   #leapDay: Ms = 0;
   readonly #words = new DateWords();
-  /** Of the time before that of the line, if it is one of collection. */
-  #collected: RegExp | undefined;
+  /**
+   * The format of the timestamp that a log collector put before each line's own timestamp, if there is one.
+   */
+  #collectorFormat: RegExp | undefined;
   #hasTimesAbove = false;
 
-  /** @param head the first lines of a log; some can be without a time, or have others in their message */
+  /**
+   * Detects the timestamp format.
+   * @param head The log's first lines. Some may have no timestamp, or further times in their message.
+   */
   recognize(head: readonly string[]): void {
-    this.#collected = undefined;
-    this.#hasTimesAbove = haveTimesAbove(head);
+    this.#collectorFormat = undefined;
+    this.#hasTimesAbove = hasTimestampLinesAbove(head);
     const lines = this.#hasTimesAbove ? head.filter((line) => !isTimeAlone(line)) : head;
-    this.#choose(this.#behindCollection(lines) ?? lines.map(placeOfTime));
+    this.#chooseFormat(this.#stripCollectorTimes(lines) ?? lines.map(extractTimeText));
   }
 
-  #choose(texts: readonly string[]): void {
-    const places = texts.map((text) => this.#words.recognize(text));
-    const counts = FORMATS.map((format) => places.filter((place) => format.test(place)).length);
-    const most = greatest(counts);
-    const index = counts.findIndex((count) => count >= most / 2);
+  #chooseFormat(texts: readonly string[]): void {
+    const timeTexts = texts.map((text) => this.#words.recognize(text));
+    const counts = FORMATS.map((format) => timeTexts.filter((timeText) => format.test(timeText)).length);
+    const maxCount = greatest(counts);
+    const index = counts.findIndex((count) => count >= maxCount / 2);
     this.#format = FORMATS[index]!;
-    this.hasDates &&= index < DATED.length || most === 0;
+    this.hasDates &&= index < DATED_PATTERNS.length || maxCount === 0;
     if (this.#year !== undefined) return;
-    for (const place of places) {
-      const { year, later = year } = FORMATS.map((format) => format.exec(place)?.groups).find(hasYear) ?? {};
+    for (const timeText of timeTexts) {
+      const { year, later = year } =
+        FORMATS.map((format) => format.exec(timeText)?.groups).find(hasYear) ?? {};
       if (later) this.#year = Number(later);
     }
   }
 
-  /** Collectors can put their own time before lines that are much older: it hardly goes on while the other does. */
-  #behindCollection(lines: readonly string[]): string[] | undefined {
-    const collected = new LogClock();
-    const written = new LogClock();
-    collected.#choose(lines.map(placeOfTime));
-    const texts = lines.map((line) => behindTime(line, collected.#format));
-    written.#choose(texts);
+  /**
+   * Detects a collector's timestamp in front of much older lines: it barely advances while the lines' own
+   * timestamps do. Returns the text after it for each line, or undefined if there is no such prefix.
+   */
+  #stripCollectorTimes(lines: readonly string[]): string[] | undefined {
+    const collectorClock = new LogClock();
+    const writerClock = new LogClock();
+    collectorClock.#chooseFormat(lines.map(extractTimeText));
+    const texts = lines.map((line) => textAfterFirstTime(line, collectorClock.#format));
+    writerClock.#chooseFormat(texts);
     const times = lines.flatMap((line, i) => {
-      const late = collected.read(line);
-      const early = written.#find(texts[i]!);
-      const before = texts[i]!.slice(0, written.#format.exec(texts[i]!)?.index);
-      const isOwn = late !== undefined && early !== undefined && early <= late && BEGINS_LINE.test(before);
-      return isOwn ? [[early, late] as const] : [];
+      const collectedAt = collectorClock.read(line);
+      const writtenAt = writerClock.#find(texts[i]!);
+      const before = texts[i]!.slice(0, writerClock.#format.exec(texts[i]!)?.index);
+      const isOwn =
+        collectedAt !== undefined &&
+        writtenAt !== undefined &&
+        writtenAt <= collectedAt &&
+        BEGINS_LINE.test(before);
+      return isOwn ? [[writtenAt, collectedAt] as const] : [];
     });
     const first = times[0];
     const last = times.at(-1);
-    if (!first || times.length < Math.max(FEWEST, lines.length / 2)) return undefined;
-    const isOrdered = times.every(([early], i) => early >= (times[i - 1]?.[0] ?? early));
-    if (!isOrdered || last![0] - first[0] <= MUCH * Math.abs(last![1] - first[1])) return undefined;
-    this.#collected = collected.#format;
+    if (!first || times.length < Math.max(MIN_DOUBLY_STAMPED_LINES, lines.length / 2)) return undefined;
+    const isOrdered = times.every(([writtenAt], i) => writtenAt >= (times[i - 1]?.[0] ?? writtenAt));
+    if (!isOrdered || last![0] - first[0] <= MIN_CLOCK_ADVANCE_RATIO * Math.abs(last![1] - first[1]))
+      return undefined;
+    this.#collectorFormat = collectorClock.#format;
     return texts;
   }
 
-  /** Milliseconds since 1970 in the time zone of the first line, or undefined for a line without a time. */
+  /**
+   * Parses a line's timestamp into milliseconds since 1970, in the time zone of the first line. Returns
+   * undefined for a line without a timestamp.
+   */
   read(line: string): Ms | undefined {
     if (this.#hasTimesAbove && isTimeAlone(line)) return undefined;
-    return this.#find(this.#collected ? behindTime(line, this.#collected) : placeOfTime(line));
+    return this.#find(
+      this.#collectorFormat ? textAfterFirstTime(line, this.#collectorFormat) : extractTimeText(line),
+    );
   }
 
   #find(text: string): Ms | undefined {
-    const place = this.#words.areForeign ? this.#words.translate(text) : text;
-    const found = this.#format.exec(place) ?? (HAS_TIME.test(place) ? this.#otherwise(place) : null);
-    return found?.groups && this.#complete(found.groups);
+    const timeText = this.#words.areForeign ? this.#words.translate(text) : text;
+    const match =
+      this.#format.exec(timeText) ?? (HAS_TIME.test(timeText) ? this.#matchOtherFormat(timeText) : null);
+    return match?.groups && this.#toTimestamp(match.groups);
   }
 
-  /** A time that is written in another way than most. */
-  #otherwise(place: string): RegExpExecArray | null | undefined {
-    const others = this.hasDates ? AT_THE_START : [];
-    return this.#inWords(place) ?? firstOf(others, (format) => format.exec(place));
+  /** Matches a timestamp that is not in the log's usual format. */
+  #matchOtherFormat(timeText: string): RegExpExecArray | null | undefined {
+    const others = this.hasDates ? LINE_START_FORMATS : [];
+    return this.#matchTranslated(timeText) ?? firstOf(others, (format) => format.exec(timeText));
   }
 
-  /** The first months of a log can be spelled as in English, and later ones not. */
-  #inWords(place: string): RegExpExecArray | null {
-    if (this.#words.areForeign || !NAMED.includes(this.#format)) return null;
-    return this.#format.exec(this.#words.translate(place));
+  /**
+   * Retries the usual format with the month name translated. A localized log can start with months that are
+   * spelled as in English.
+   */
+  #matchTranslated(timeText: string): RegExpExecArray | null {
+    if (this.#words.areForeign || !MONTH_NAME_FORMATS.includes(this.#format)) return null;
+    return this.#format.exec(this.#words.translate(timeText));
   }
 
-  /** What a time of 0 is in milliseconds since 1970; unknown without a year. */
+  /** The Unix time, in ms, that a parsed time of 0 corresponds to. NaN if the log has no year. */
   get epoch(): Ms {
     if (!this.hasDates || this.#year === undefined) return Number.NaN;
     return -(this.#zone ?? 0) - (this.#order?.shift ?? 0);
   }
 
-  #complete(found: FoundTime): Ms {
-    const { epoch, fraction, zone } = found;
+  #toTimestamp(fields: TimeFields): Ms {
+    const { epoch, fraction, zone } = fields;
     this.precision = epoch || fraction ? 1 : 1000;
     if (epoch) {
       this.#year ??= 1970;
       return this.#remember(Math.round(Number(epoch) / 10 ** (epoch.split('.')[0]!.length - 13)));
     }
-    const ahead = zone === undefined ? this.#zone : zoneOf(zone);
-    this.#zone ??= ahead;
-    return this.#remember(this.#dated(found) + (this.#zone ?? 0) - (ahead ?? 0));
+    const utcOffset = zone === undefined ? this.#zone : parseUtcOffset(zone);
+    this.#zone ??= utcOffset;
+    return this.#remember(this.#toLocalTime(fields) + (this.#zone ?? 0) - (utcOffset ?? 0));
   }
 
   #remember(at: Ms): Ms {
@@ -201,77 +250,85 @@ export class LogClock {
     return at;
   }
 
-  #dated(found: FoundTime): Ms {
-    const { year, later = year, day, first, between, middle, last } = found;
-    const time = timeOfDay(found);
+  #toLocalTime(fields: TimeFields): Ms {
+    const { year, later = year, day, first, between, middle, last } = fields;
+    const time = timeOfDay(fields);
     if (first) {
-      this.#order ??= new NumberedDate(between === '.' ? ORDERS.slice(1) : ORDERS);
+      this.#order ??= new NumericDateParser(between === '.' ? ORDERS.slice(1) : ORDERS);
       const date = this.#order.read([first, middle!, last!].map(Number));
       this.#year ??= new Date(date).getUTCFullYear();
       return date + time;
     }
     if (!day) {
-      // midnight has passed since the last line
-      const missing = Math.ceil((this.#last - SLACK - time) / DAY);
-      return time + Math.max(0, missing) * DAY;
+      // Without a date, a time of day that is well before the previous line's means that midnight has passed.
+      const daysPassed = Math.ceil((this.#last - SLACK - time) / DAY);
+      return time + Math.max(0, daysPassed) * DAY;
     }
-    const at = (of: number): Ms =>
-      Date.UTC(of < 100 ? 2000 + of : of, monthOf(found) - 1, Number(day)) +
+    const at = (fullYear: number): Ms =>
+      Date.UTC(fullYear < 100 ? 2000 + fullYear : fullYear, parseMonth(fields) - 1, Number(day)) +
       time +
-      (monthOf(found) > 2 ? this.#leapDay : 0);
+      (parseMonth(fields) > 2 ? this.#leapDay : 0);
     if (later) {
       this.#year ??= Number(later);
       return at(Number(later));
     }
-    // in a year that nobody knows, there was a 29 February if the log has one
-    if (this.#year === undefined && monthOf(found) === 2 && Number(day) === 29) this.#leapDay = DAY;
+    // If the year is unknown, assume a leap year once the log contains 29 February.
+    if (this.#year === undefined && parseMonth(fields) === 2 && Number(day) === 29) this.#leapDay = DAY;
     if (!Number.isFinite(this.#last)) return at(this.#year ?? 2001);
-    let own = new Date(this.#last).getUTCFullYear();
-    // the first lines of a year can be followed by the last ones of the year before
-    if (at(own) - this.#last > 360 * DAY) own--;
-    while (at(own) < this.#last - SLACK && this.#last - at(own) > 180 * DAY) own++;
-    return at(own);
+    let inferredYear = new Date(this.#last).getUTCFullYear();
+    // Around New Year, lines from the end of the old year can follow the first lines of the new year.
+    if (at(inferredYear) - this.#last > 360 * DAY) inferredYear--;
+    while (at(inferredYear) < this.#last - SLACK && this.#last - at(inferredYear) > 180 * DAY) inferredYear++;
+    return at(inferredYear);
   }
 }
 
-function firstOf<T, R>(all: readonly T[], find: (one: T) => R | null): R | undefined {
-  for (const one of all) {
-    const found = find(one);
-    if (found !== null) return found;
+function firstOf<T, R>(items: readonly T[], find: (item: T) => R | null): R | undefined {
+  for (const item of items) {
+    const result = find(item);
+    if (result !== null) return result;
   }
   return undefined;
 }
 
-function monthOf({ name, month }: FoundTime): number {
+function parseMonth({ name, month }: TimeFields): number {
   return name ? MONTHS.indexOf(name.toLowerCase()) + 1 : Number(month);
 }
 
-function hasYear(found: FoundTime | undefined): found is FoundTime {
-  return found?.year !== undefined || found?.later !== undefined;
+function hasYear(fields: TimeFields | undefined): fields is TimeFields {
+  return fields?.year !== undefined || fields?.later !== undefined;
 }
 
-function zoneOf(text: string): Ms {
+function parseUtcOffset(text: string): Ms {
   const [, sign, hours, minutes] = /([+-])(\d\d):?(\d\d)/.exec(text) ?? [];
   return (sign === '-' ? -1 : 1) * (Number(hours ?? 0) * HOUR + Number(minutes ?? 0) * MINUTE);
 }
 
-function timeOfDay({ hour, minute, second, fraction = '0', half }: FoundTime): Ms {
+function timeOfDay({ hour, minute, second, fraction = '0', half }: TimeFields): Ms {
   const hours = half ? (Number(hour) % 12) + (half.toUpperCase() === 'P' ? 12 : 0) : Number(hour);
   const seconds = Number(second) + Number(`0.${fraction}`);
   return hours * HOUR + Number(minute) * MINUTE + Math.floor(1000 * seconds + 1e-6);
 }
 
 type Order = (numbers: readonly number[]) => readonly [year: number, month: number, day: number];
-/** Americans write the month first, and most others the day. */
+/**
+ * The possible field orders of a numeric date: month first (American), day first (most other countries) and
+ * year first.
+ */
 const ORDERS: readonly Order[] = [
   ([month, day, year]) => [year!, month!, day!],
   ([day, month, year]) => [year!, month!, day!],
   ([year, month, day]) => [year!, month!, day!],
 ];
 
-/** A date such as 12/01/2026. Logs go on from day to day, so the right order is the one in which least time passes. */
-class NumberedDate {
-  /** What to add so that times before the order was known fit together with those after. */
+/**
+ * Parses ambiguous numeric dates such as 12/01/2026. Logs advance day by day, so when the date changes, the
+ * field order that gives the smallest step is chosen.
+ */
+class NumericDateParser {
+  /**
+   * The offset that keeps dates continuous with those that were returned before the field order was known.
+   */
   shift: Ms = 0;
   #orders: readonly Order[];
   #before: readonly number[] | undefined;
@@ -283,22 +340,26 @@ class NumberedDate {
   read(numbers: readonly number[]): Ms {
     const before = this.#before;
     this.#before = numbers;
-    const possible = this.#orders.filter((order) => Number.isFinite(dateOf(order, numbers)));
+    const possible = this.#orders.filter((order) => Number.isFinite(toUtcDate(order, numbers)));
     if (!before) this.#orders = possible;
     else if (this.#orders.length > 1 && numbers.some((number, i) => number !== before[i])) {
-      const stepOf = (order: Order): Ms => Math.abs(dateOf(order, numbers) - dateOf(order, before));
-      const [nearest] = possible.toSorted((a, b) => stepOf(a) - stepOf(b));
+      const measureStep = (order: Order): Ms =>
+        Math.abs(toUtcDate(order, numbers) - toUtcDate(order, before));
+      const [nearest] = possible.toSorted((a, b) => measureStep(a) - measureStep(b));
       if (nearest) {
-        this.shift = dateOf(this.#orders[0]!, before) - dateOf(nearest, before);
+        this.shift = toUtcDate(this.#orders[0]!, before) - toUtcDate(nearest, before);
         this.#orders = [nearest];
       }
     }
-    return this.#orders[0] ? dateOf(this.#orders[0], numbers) + this.shift : Number.NaN;
+    return this.#orders[0] ? toUtcDate(this.#orders[0], numbers) + this.shift : Number.NaN;
   }
 }
 
-/** NaN if there is no such day. */
-function dateOf(order: Order, numbers: readonly number[]): Ms {
+/**
+ * Converts three numbers in the given field order to a UTC date. Returns NaN if the month or day is out of
+ * range.
+ */
+function toUtcDate(order: Order, numbers: readonly number[]): Ms {
   const [year, month, day] = order(numbers);
   const isDay = month >= 1 && month <= 12 && day >= 1 && day <= 31;
   return isDay ? Date.UTC(year < 100 ? 2000 + year : year, month - 1, day) : Number.NaN;

@@ -4,7 +4,7 @@ import { Fields } from './lines.ts';
 /** In milliseconds. @param before values from the start of the file */
 function read(text: string, before: readonly string[] = []): number {
   const fields = new Fields('x.csv');
-  for (const one of before) fields.numbers.learn(one);
+  for (const earlier of before) fields.numbers.learn(earlier);
   return fields.time(text, 'ms') / 1000;
 }
 

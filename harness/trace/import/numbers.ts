@@ -1,48 +1,58 @@
-/** Numbers as people and spreadsheets write them: with a decimal comma, or with separators between thousands. */
+/** Parses numbers in local formats, with a decimal comma or with thousands separators. */
 
 type DecimalMark = '.' | ',';
 
-/** Such as 1,234: one thousand, or little more than one. */
+/** Matches a number such as 1,234, in which the separator could mark either thousands or decimals. */
 const AMBIGUOUS = /^[+-]?[1-9]\d{0,2}[.,]\d{3}$/;
-/** Spaces and apostrophes between thousands. */
-const GAPS = /(?<=\d)[ '’](?=\d{3}(?!\d))/g;
-const MARKED = /^[+-]?\d[\d.,]*[.,]\d*$/;
+/** Matches spaces and apostrophes that are used as thousands separators. */
+const GROUPING_CHARACTERS = /(?<=\d)[ '’](?=\d{3}(?!\d))/g;
+const NUMBER_WITH_SEPARATOR = /^[+-]?\d[\d.,]*[.,]\d*$/;
 
-/** A file writes all of its numbers in the same way, so a clear one explains the others. */
+/**
+ * Infers a file's decimal separator. A file formats all its numbers alike, so one unambiguous number
+ * determines how to read the rest.
+ */
 export class NumberStyle {
   #decimal: DecimalMark | undefined;
-  /** Some were read with a decimal point, because most files have that. */
-  #hasPoints = false;
+  /**
+   * Whether an ambiguous number was already read with a decimal point, which is the default because most
+   * files use it.
+   */
+  #hasAssumedPoint = false;
 
-  /** For the first values of a file, before any of them is read. */
+  /**
+   * Infers the decimal separator from a value, if possible. Call this for a file's first values before
+   * parsing any of them.
+   */
   learn(text: string, isWhole = false): void {
-    this.#decimal ??= decimalIn(tidied(text), isWhole);
+    this.#decimal ??= inferDecimalMark(normalizeDigits(text), isWhole);
   }
 
-  /** Whether it has only one meaning in this file, and any program could read it. */
+  /** Returns whether the text is unambiguous in this file and can be passed to `Number` as it is. */
   isPlain(text: string): boolean {
     return (this.#decimal === '.' ? /^\d+(?:\.\d+)?$/ : /^\d+$/).test(text);
   }
 
   /**
-   * As programs write it: `1.234,5` becomes `1234.5`. Whatever is no number stays as it is.
-   * @param unclear gets the reason if nobody can know what the number is
+   * Converts a number to standard notation, so that `1.234,5` becomes `1234.5`. Text that is not a number is
+   * only tidied.
+   * @param ambiguityError Builds the error to throw, from the reason why the number is ambiguous.
    */
-  plain(given: string, unclear: (why: string) => Error, isWhole = false): string {
-    if (/^\d+$/.test(given)) return given;
-    const text = tidied(given);
-    if (!MARKED.test(text)) return text;
-    const own = decimalIn(text, isWhole);
-    const before = this.#decimal ?? (this.#hasPoints ? '.' : undefined);
-    if (own !== undefined && before !== undefined && own !== before)
-      throw unclear(
-        `"${given}" has a decimal ${NAMES[own]}, but earlier numbers have a decimal ${NAMES[before]}`,
+  plain(rawText: string, ambiguityError: (why: string) => Error, isWhole = false): string {
+    if (/^\d+$/.test(rawText)) return rawText;
+    const text = normalizeDigits(rawText);
+    if (!NUMBER_WITH_SEPARATOR.test(text)) return text;
+    const separator = inferDecimalMark(text, isWhole);
+    const before = this.#decimal ?? (this.#hasAssumedPoint ? '.' : undefined);
+    if (separator !== undefined && before !== undefined && separator !== before)
+      throw ambiguityError(
+        `"${rawText}" has a decimal ${SEPARATOR_NAMES[separator]}, but earlier numbers have a decimal ${SEPARATOR_NAMES[before]}`,
       );
-    this.#decimal ??= own;
+    this.#decimal ??= separator;
     if (this.#decimal === undefined) {
       if (text.includes(','))
-        throw unclear(`"${given}" could mean ${text.replace(',', '')} or ${text.replace(',', '.')}`);
-      this.#hasPoints = true;
+        throw ambiguityError(`"${rawText}" could mean ${text.replace(',', '')} or ${text.replace(',', '.')}`);
+      this.#hasAssumedPoint = true;
     }
     const [decimal, thousands] = this.#decimal === ',' ? [',', '.'] : ['.', ','];
     const number = text.replaceAll(thousands, '').replace(decimal, '.');
@@ -50,16 +60,19 @@ export class NumberStyle {
   }
 }
 
-const NAMES = { '.': 'point', ',': 'comma' } as const;
+const SEPARATOR_NAMES = { '.': 'point', ',': 'comma' } as const;
 
-/** With special spaces, and digits of Asian fonts, as plain ones. */
-function tidied(text: string): string {
-  return text.normalize('NFKC').trim().replaceAll(GAPS, '');
+/**
+ * Normalizes special spaces and full-width digits to ASCII, and removes spaces and apostrophes between
+ * thousands.
+ */
+function normalizeDigits(text: string): string {
+  return text.normalize('NFKC').trim().replaceAll(GROUPING_CHARACTERS, '');
 }
 
-/** What this value says about all others; undefined if it says nothing. */
-function decimalIn(text: string, isWhole: boolean): DecimalMark | undefined {
-  if (!MARKED.test(text)) return undefined;
+/** Returns the decimal separator that a value implies, or undefined if the value gives no evidence. */
+function inferDecimalMark(text: string, isWhole: boolean): DecimalMark | undefined {
+  if (!NUMBER_WITH_SEPARATOR.test(text)) return undefined;
   const marks = text.match(/[.,]/g)!;
   const last = marks.at(-1) as DecimalMark;
   const other = last === '.' ? ',' : '.';

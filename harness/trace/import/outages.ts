@@ -1,21 +1,25 @@
-/** Outages that are no silence between two heartbeats: at the start or end of a log, or from start to end. */
+/** Finds outages at the edges of a log, which do not show up as a gap between two received heartbeats. */
 import type { Ms, NodeId } from '../../base/model.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import { someOf } from '../../base/util/text.ts';
 import type { ImportJob } from './define.ts';
 import type { Rows } from './rows.ts';
 
+/** An outage that includes the start of the log, its end or both, so that its full length is unknown. */
 export interface OpenOutage {
   readonly peer: NodeId;
   readonly when: 'start' | 'end' | 'always';
-  /** The part that the log shows. */
+  /** The length of the part of the outage that the log covers. */
   readonly length: Ms;
 }
 
-/** Senders start and stop at different moments of an interval. */
+/**
+ * A sender is reported as absent only after this many intervals, because senders start and stop at different
+ * phases of an interval.
+ */
 const MIN_ABSENT_INTERVALS = 3;
 
-/** The longest first. */
+/** Returns the outages at the start or end of the log, longest first. */
 export function openOutages({ peers }: Rows): OpenOutage[] {
   const outages = peers.flatMap(
     ({ link, heard, firstLost, lastLost, firstHeardSent, lastHeardSent }): OpenOutage[] => {
@@ -33,8 +37,9 @@ export function openOutages({ peers }: Rows): OpenOutage[] {
 }
 
 /**
- * A sender without rows at the start or the end was either down or not monitored.
- * @param end of the log in microseconds, if that is later than its last attempt
+ * Warns about senders that have no rows at the start or end of the log. Such a sender was either down or not
+ * monitored.
+ * @param end The end of the log in microseconds, if that is later than its last attempt.
  */
 export function warnAboutAbsentSenders(
   { rows, warn }: ImportJob,

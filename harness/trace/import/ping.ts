@@ -8,46 +8,64 @@ import { RowSorter } from './sort.ts';
 import type { SourceLine } from './unused.ts';
 import { isWindowsPing, readWindowsPing } from './windows-ping.ts';
 
-// Linux translates all words but these.
+// Linux ping translates its output, so these patterns rely only on the few words that stay recognizable.
 const START = /^(?:PING|ПІНГ) (\S+)/;
 const STAMP = /^\[(\d+\.\d+)\] /;
 const SEQ = /(?:icmp_[rs]eq|\bseq)[= ](\d+)/;
-/** `icmp_seq=1 ttl=64 time=11.9 ms`: the unit is also мс, 毫秒 or ミリ秒. */
+/**
+ * Matches a reply such as `icmp_seq=1 ttl=64 time=11.9 ms`. The unit may be translated, as in мс, 毫秒 or ミリ秒.
+ */
 const REPLY = /(?:icmp_[rs]eq|\bseq)=(\d+)\b.*[=<](\d+(?:[.,]\d+)?) ?\p{L}{2,3}(?!\p{L})/u;
-/** Without a time, because the reply was too short for it. */
+/**
+ * Identifies a reply that has no round-trip time, which happens if the packet is too small to carry a
+ * timestamp.
+ */
 const UNTIMED = /\b(?:ttl|hlim)=\d+/;
-/** `6 packets transmitted, 3 received, 50% packet loss, time 5004ms` */
+/** Matches the summary line, such as `6 packets transmitted, 3 received, 50% packet loss, time 5004ms`. */
 const SUMMARY = /^[^\d=]*(\d+)[^\d=]*[,，][^=]*\d\s?%/;
 const TOTAL_TIME = /(\d+) ?\p{L}{2,3}$/u;
 const STATISTICS = /^(rtt|round-trip) /;
-const DEFAULT_INTERVAL = 1000;
-const MAX_UNCOUNTED = 1000;
-/** ping counts modulo this. */
-const WRAP = 65_536;
-/** A number at most this far below the newest is a late reply; a lower one means that the count wrapped. */
-const MAX_LATE = 8192;
+const DEFAULT_INTERVAL_MS = 1000;
+const MAX_UNCOUNTED_FAILURES = 1000;
+/** ICMP sequence numbers have 16 bits, so they wrap around at this value. */
+const SEQ_MODULUS = 65_536;
+/**
+ * A sequence number at most this far below the highest so far is a late reply. A lower number means that the
+ * counter wrapped around.
+ */
+const MAX_REORDER_DISTANCE = 8192;
 
-/** Whom this ping is for, if the line says so: only the first one does. */
+/** Returns the target host from ping's opening `PING host` line, or undefined for any other line. */
 export function pingedIn(line: string): string | undefined {
   return START.exec(line)?.[1];
 }
 
-/** The number of the request that this line answers. */
+/** Returns the sequence number of a reply line, or undefined if the line is not a reply. */
 export function replyIn(line: string): number | undefined {
   const [, seq] = REPLY.exec(line) ?? (UNTIMED.test(line) ? SEQ.exec(line) : undefined) ?? [];
   return seq === undefined ? undefined : Number(seq);
 }
 
-/** Whether ping has ended, or lost a request: lines that are no heartbeats. */
+/**
+ * Returns whether a line is ping's header, its closing statistics or a message about a numbered request.
+ * Replies match too, so test for them first.
+ */
 export function isPingTalk(line: string): boolean {
   return (
     START.test(line) || SEQ.test(line) || SUMMARY.test(line) || STATISTICS.test(line) || /^--- /.test(line)
   );
 }
 
-/** A number that goes on after 65,535. */
-export function unwrapped(printed: number, newest: number): number {
-  return newest + ((((printed - newest + MAX_LATE) % WRAP) + WRAP) % WRAP) - MAX_LATE;
+/**
+ * ICMP sequence numbers have 16 bits and wrap around. Returns the number without wrapping, so that 2 becomes
+ * 65,538 if the highest so far is 65,535.
+ */
+export function unwrapped(icmpSeq: number, highestSoFar: number): number {
+  return (
+    highestSoFar +
+    ((((icmpSeq - highestSoFar + MAX_REORDER_DISTANCE) % SEQ_MODULUS) + SEQ_MODULUS) % SEQ_MODULUS) -
+    MAX_REORDER_DISTANCE
+  );
 }
 
 const ping: ImportFormat = {
@@ -57,9 +75,10 @@ const ping: ImportFormat = {
     START.test(head[0] ?? '') || head.slice(0, 10).some((line) => REPLY.test(line)) || isWindowsPing(head),
   async read(job) {
     if (isWindowsPing(job.log.head)) return readWindowsPing(job);
-    const replies = new Replies(job);
+    const replies = new PingReplies(job);
     await eachLine(job.log, (text, fields, ended) => replies.line(text, fields, ended));
-    // the numbers of later replies, or the summary, show the requests that failed before them
+    // Only failures after the last numbered line are unaccounted for. Later sequence numbers or the summary
+    // reveal all earlier failures.
     for (const source of replies.uncountedFailures) job.unused.addLine(source, true);
     if (replies.count === 0)
       throw new FlatlineError('not-enough-data', 'the log has no replies with a round-trip time', {
@@ -70,25 +89,29 @@ const ping: ImportFormat = {
       job.warn(
         `${replies.untimed} replies have no round-trip time, so each uses the time of the previous reply`,
       );
-    return replies.hasStamps ? await fromStamps(job, replies) : await fromSchedule(job, replies);
+    return replies.hasStamps
+      ? await convertFromTimestamps(job, replies)
+      : await convertFromSchedule(job, replies);
   },
 };
 export default ping;
 
-/** The replies of a log, by request number. Numbers that wrap at 65,536 continue. */
-class Replies {
-  /** Rows of 0, number, round trip and time stamp, in microseconds. */
+/** Collects the replies of a ping log by sequence number, and unwraps numbers past 65,535. */
+class PingReplies {
+  /**
+   * One row per reply: a constant 0, sequence number, round trip and timestamp. Times are in microseconds.
+   */
   readonly bySeq: RowSorter;
   count = 0;
-  /** Replies without a time. */
+  /** The number of replies without a round-trip time. */
   untimed = 0;
   hasStamps = false;
-  /** The range of request numbers, answered or not. */
+  /** The lowest and highest sequence numbers, whether or not the requests were answered. */
   lowest = Number.POSITIVE_INFINITY;
   highest = 0;
   /** The mean interval according to ping's summary, in ms. */
   summary: { readonly interval: number; readonly source: string } | undefined;
-  /** The first lines about a failure since the last line with a number. */
+  /** The failure messages since the last line with a sequence number, up to a limit. */
   uncountedFailures: SourceLine[] = [];
   readonly #job: ImportJob;
   #newest: number | undefined;
@@ -113,12 +136,15 @@ class Replies {
       this.#job.warn(`ignored line ${fields.line} because it is truncated: ${text}`);
   }
 
-  /** Such as "no answer yet" or "Destination Host Unreachable": the request was sent and is lost. */
+  /**
+   * Handles a line without a round-trip time. After "no answer yet" or "Destination Host Unreachable", the
+   * request counts as sent and lost.
+   */
   #unanswered(text: string, fields: Fields): void {
     const [, seq] = SEQ.exec(text) ?? [];
     if (seq === undefined) {
       const isFailure = mentionsFailure(text) && !isPingTalk(text) && !this.#hasEnded;
-      if (isFailure && this.uncountedFailures.length < MAX_UNCOUNTED)
+      if (isFailure && this.uncountedFailures.length < MAX_UNCOUNTED_FAILURES)
         this.uncountedFailures.push({ line: fields.line, text });
       return;
     }
@@ -132,7 +158,7 @@ class Replies {
     if (this.#hasStarted)
       throw fields.problem('a second run of ping starts here', { fix: 'import each run from its own file' });
     this.#hasStarted = true;
-    // the first number, unless a reply has number 0
+    // Assume that numbering starts at 1, unless a reply with number 0 turns up.
     this.lowest = 1;
   }
 
@@ -151,16 +177,19 @@ class Replies {
 
   #unwrap(fields: Fields, text: string): number {
     this.uncountedFailures = [];
-    const printed = fields.seq(text, 'icmp_seq');
-    const newest = this.#newest ?? printed;
-    const seq = unwrapped(printed, newest);
-    this.#newest = Math.max(newest, seq);
+    const icmpSeq = fields.seq(text, 'icmp_seq');
+    const highestSoFar = this.#newest ?? icmpSeq;
+    const seq = unwrapped(icmpSeq, highestSoFar);
+    this.#newest = Math.max(highestSoFar, seq);
     this.lowest = Math.min(this.lowest, seq);
     this.highest = Math.max(this.highest, seq);
     return seq;
   }
 
-  /** @param total from the first request to the last, in ms */
+  /**
+   * Handles ping's summary line.
+   * @param total The time from the first request to the last, in ms.
+   */
   #summarise(transmitted: number, total: string | undefined): void {
     this.#hasEnded = true;
     this.uncountedFailures = [];
@@ -172,12 +201,12 @@ class Replies {
   }
 }
 
-/** Without time stamps, send times follow from the interval. */
-async function fromSchedule(job: ImportJob, replies: Replies) {
+/** Converts a log without timestamps, by deriving the send times from the interval. */
+async function convertFromSchedule(job: ImportJob, replies: PingReplies) {
   const { interval, source } =
     job.interval !== undefined
       ? { interval: job.interval, source: 'from --interval' }
-      : (replies.summary ?? { interval: DEFAULT_INTERVAL, source: 'the default of ping' });
+      : (replies.summary ?? { interval: DEFAULT_INTERVAL_MS, source: 'the default of ping' });
   const sentAt = (seq: number): number => Math.round(1000 * seq * interval);
   const range = await addReplies(job, replies, (seq, time) => [sentAt(seq), sentAt(seq) + time]);
   addLostAtEnds(job, replies, range, 1000 * interval);
@@ -190,8 +219,8 @@ async function fromSchedule(job: ImportJob, replies: Replies) {
   } as const;
 }
 
-async function fromStamps(job: ImportJob, replies: Replies) {
-  // ping stamps replies, not requests
+async function convertFromTimestamps(job: ImportJob, replies: PingReplies) {
+  // The timestamp of a ping line is the time of the reply, not of the request.
   const range = await addReplies(job, replies, (_, time, at) => [at - time, at]);
   const interval = job.interval ?? replies.summary?.interval ?? nominalInterval(job);
   addLostAtEnds(job, replies, range, 1000 * interval);
@@ -213,8 +242,8 @@ interface Range {
 /** Adds the replies and the losses between them. */
 async function addReplies(
   job: ImportJob,
-  { bySeq }: Replies,
-  timesOf: (seq: number, time: number, stamp: number) => readonly [sent: number, at: number],
+  { bySeq }: PingReplies,
+  computeTimes: (seq: number, time: number, stamp: number) => readonly [sent: number, at: number],
 ): Promise<Range> {
   const peer = job.rows.peerIndex(job.peer ?? DEFAULT_PEER);
   const filler = new GapFiller(job);
@@ -223,7 +252,7 @@ async function addReplies(
   for await (const block of bySeq.blocks()) {
     for (let i = 0; i < block.length; i += 4) {
       const seq = block[i + 1]!;
-      const [sent, at] = timesOf(seq, block[i + 2]!, block[i + 3]!);
+      const [sent, at] = computeTimes(seq, block[i + 2]!, block[i + 3]!);
       filler.heard(peer, seq, sent, at);
       last = { seq, sent };
       first ??= last;
@@ -235,7 +264,7 @@ async function addReplies(
 /** Adds the losses before the first reply and after the last. */
 function addLostAtEnds(
   job: ImportJob,
-  { lowest, highest }: Replies,
+  { lowest, highest }: PingReplies,
   { peer, first, last }: Range,
   interval: number,
 ): void {

@@ -8,27 +8,28 @@ import { RowSorter } from './sort.ts';
 import { TimestampCheck } from './timestamps.ts';
 
 const COLUMNS = ['seq', 'sent', 'arrived', 'peer', '-'];
-/** A trace file of the PlanetLab heartbeat logs of ten nodes: `<site> <numseq> <timestamp send> <timestamp receive> <hops>`. */
+/**
+ * The column layout of the ten-node PlanetLab heartbeat logs: `<site> <numseq> <timestamp send> <timestamp
+ * receive> <hops>`.
+ */
 const DEFAULT_LAYOUT = ['peer', 'seq', 'sent', 'arrived', '-'];
-const TYPICAL = /^\d+ \d+ \d{12,} \d{12,} \d+\s*$/;
+const DEFAULT_LAYOUT_LINE = /^\d+ \d+ \d{12,} \d{12,} \d+\s*$/;
 
 const planetlab: ImportFormat = {
   description:
     'PlanetLab heartbeat logs, with the columns site, sequence number, send time, arrival time and hops. Times are in ns. For other layouts, set --columns and --unit',
   options: ['columns', 'unit', 'clocks'],
-  recognize: (head) => head.length > 0 && head.every((line) => TYPICAL.test(line)),
+  recognize: (head) => head.length > 0 && head.every((line) => DEFAULT_LAYOUT_LINE.test(line)),
   async read(job) {
     const { log, rows, options, scratch } = job;
     const layout = options.columns ?? DEFAULT_LAYOUT;
     checkLayout(layout, job);
     const unit = options.unit ?? 'ns';
     const unrelatedClocks = options.clocks !== 'shared';
-    const [seqAt, sentAt, arrivedAt, peerAt] = COLUMNS.map((name) => layout.indexOf(name)) as [
-      number,
-      number,
-      number,
-      number,
-    ];
+    const seqAt = layout.indexOf('seq');
+    const sentAt = layout.indexOf('sent');
+    const arrivedAt = layout.indexOf('arrived');
+    const peerAt = layout.indexOf('peer');
     const timestamps = new TimestampCheck({ sent: 'sent', arrived: 'arrived', unrelated: unrelatedClocks });
     const bySeq = new RowSorter(scratch);
     const defaultPeer = job.peer ?? DEFAULT_PEER;
@@ -47,7 +48,7 @@ const planetlab: ImportFormat = {
       timestamps.heard(fields, peer, seq, sent, at);
       bySeq.push(peer, seq, sent, at);
     });
-    // A number may arrive late, so losses are known only at the end.
+    // A heartbeat may arrive out of order, so losses are known only after the whole log is read.
     const filler = new GapFiller(job);
     for await (const block of bySeq.blocks())
       for (let i = 0; i < block.length; i += 4)

@@ -1,4 +1,6 @@
-/** A saved response of the Prometheus API `query_range`, for a metric that is 1 while a target is up. */
+/**
+ * Imports a saved response of the Prometheus `query_range` API, for a metric that is 1 while a target is up.
+ */
 import { FlatlineError, messageOf } from '../../base/util/errors.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import type { ImportFormat, ImportJob } from './define.ts';
@@ -7,9 +9,9 @@ import { warnAboutAbsentSenders } from './outages.ts';
 import { DEFAULT_PEER } from './rows.ts';
 import { addLostBetween, type Slot, unknownInterval } from './schedule.ts';
 
-const MAX_BYTES = 100 * 2 ** 20;
+const MAX_RESPONSE_BYTES = 100 * 2 ** 20;
 const UP_METRIC = /(?:^|[_:])(?:up|probe_success)$/;
-const QUERY =
+const QUERY_HINT =
   'save the response of /api/v1/query_range for probe_success or up, with the scrape interval as step';
 
 interface Labels {
@@ -20,7 +22,7 @@ interface Labels {
 
 interface Series {
   readonly labels: Labels;
-  /** In the order of time, which is in microseconds. */
+  /** The samples in time order. Times are in microseconds. */
   readonly samples: readonly { readonly at: number; readonly isUp: boolean }[];
 }
 
@@ -41,13 +43,13 @@ const prometheus: ImportFormat = {
       head.join(''),
     ),
   async read(job) {
-    const allSeries = seriesIn(await readResponse(job.log), job);
+    const allSeries = parseAllSeries(await readResponse(job.log), job);
     if (job.peer !== undefined && allSeries.length > 1)
       throw new FlatlineError('unsupported', 'the series labels already name the senders', {
         where: 'flag --peer',
         fix: 'remove --peer',
       });
-    const step = stepOf(allSeries) ?? 1000 * (job.interval ?? Number.NaN);
+    const step = estimateStep(allSeries) ?? 1000 * (job.interval ?? Number.NaN);
     if (Number.isNaN(step)) throw unknownInterval(job.log);
     const names = senderNames(allSeries);
     for (const [i, series] of allSeries.entries()) addSeries(job, job.peer ?? names[i]!, series, step);
@@ -69,7 +71,7 @@ async function readResponse({ bytes, file }: Log): Promise<ApiResponse> {
   let size = 0;
   for await (const chunk of bytes) {
     size += chunk.length;
-    if (size > MAX_BYTES)
+    if (size > MAX_RESPONSE_BYTES)
       throw new FlatlineError('too-large', 'the response is larger than 100 MB', {
         where: file,
         fix: 'query fewer series or a shorter range',
@@ -79,21 +81,27 @@ async function readResponse({ bytes, file }: Log): Promise<ApiResponse> {
   try {
     return JSON.parse(new TextDecoder().decode(Buffer.concat(chunks))) ?? {};
   } catch (error) {
-    throw invalid(file, `the file is not one complete JSON value: ${messageOf(error)}`);
+    throw invalidResponseError(file, `the file is not one complete JSON value: ${messageOf(error)}`);
   }
 }
 
-function seriesIn({ status, error, warnings, data }: ApiResponse, { log, warn }: ImportJob): Series[] {
+function parseAllSeries({ status, error, warnings, data }: ApiResponse, { log, warn }: ImportJob): Series[] {
   const { file } = log;
-  if (status === 'error') throw invalid(file, `the query failed: ${String(error)}`);
+  if (status === 'error') throw invalidResponseError(file, `the query failed: ${String(error)}`);
   if (data?.resultType === 'vector' || data?.resultType === 'scalar' || data?.resultType === 'string')
-    throw invalid(file, `the result is a ${data.resultType} from an instant query, which has no history`);
+    throw invalidResponseError(
+      file,
+      `the result is a ${data.resultType} from an instant query, which has no history`,
+    );
   if (data?.resultType !== 'matrix' || !Array.isArray(data.result))
-    throw invalid(file, 'expected a matrix in data.result');
+    throw invalidResponseError(file, 'expected a matrix in data.result');
   if (Array.isArray(warnings) && warnings.length > 0) warn(`Prometheus warned: ${warnings.join('; ')}`);
   const allSeries = data.result.map((entry) => parseSeries(entry ?? {}, file));
   if (allSeries.length === 0)
-    throw new FlatlineError('not-enough-data', 'the query matched no series', { where: file, fix: QUERY });
+    throw new FlatlineError('not-enough-data', 'the query matched no series', {
+      where: file,
+      fix: QUERY_HINT,
+    });
   if (allSeries.some(({ labels }) => labels.__name__ === undefined))
     warn('the series have no metric name; assuming that 1 is up and 0 is down');
   return allSeries;
@@ -103,13 +111,14 @@ function parseSeries({ metric, values }: { metric?: Labels | null; values?: unkn
   const labels = metric ?? {};
   const name = labels.__name__;
   if (name !== undefined && !UP_METRIC.test(name))
-    throw invalid(file, `the metric ${name} does not indicate whether a target is up`);
-  if (!Array.isArray(values) || values.length === 0) throw invalid(file, 'a series has no "values"');
+    throw invalidResponseError(file, `the metric ${name} does not indicate whether a target is up`);
+  if (!Array.isArray(values) || values.length === 0)
+    throw invalidResponseError(file, 'a series has no "values"');
   const samples = values.map((sample: unknown) => {
     const [time, value] = Array.isArray(sample) ? sample : [];
     const number = /^[01](?:\.0+)?$/.test(String(value)) ? Number(value) : undefined;
     if (typeof time !== 'number' || (number === undefined && value !== 'NaN'))
-      throw invalid(
+      throw invalidResponseError(
         file,
         `expected a sample with a time and a value of 0 or 1, not ${JSON.stringify(sample).slice(0, 60)}`,
       );
@@ -118,16 +127,22 @@ function parseSeries({ metric, values }: { metric?: Labels | null; values?: unkn
   return { labels, samples: samples.sort((a, b) => a.at - b.at) };
 }
 
-/** The median gap in microseconds: a range selector such as `up[1h]` returns raw samples, which have jitter. */
-function stepOf(allSeries: readonly Series[]): number | undefined {
+/**
+ * Estimates the step as the median gap between samples, in microseconds. A median is needed because a range
+ * selector such as `up[1h]` returns raw samples, which have jitter.
+ */
+function estimateStep(allSeries: readonly Series[]): number | undefined {
   const gaps = allSeries.flatMap(({ samples }) => samples.slice(1).map(({ at }, i) => at - samples[i]!.at));
   const sorted = Float64Array.from(gaps.filter((gap) => gap > 0)).sort();
-  // longer gaps have missing samples
-  const single = sorted.filter((gap) => gap < 1.5 * sorted[Math.floor(sorted.length / 10)]!);
-  return single[Math.floor(single.length / 2)];
+  // Exclude the longer gaps, which span missing samples.
+  const singleSteps = sorted.filter((gap) => gap < 1.5 * sorted[Math.floor(sorted.length / 10)]!);
+  return singleSteps[Math.floor(singleSteps.length / 2)];
 }
 
-/** The label `instance` if that tells the series apart, or else all labels that differ. */
+/**
+ * Returns a sender name for each series: the `instance` label if it is unique, or else the values of all
+ * labels that differ.
+ */
 function senderNames(allSeries: readonly Series[]): string[] {
   const instances = allSeries.map(({ labels }) => labels.instance);
   if (new Set(instances).size === allSeries.length)
@@ -153,6 +168,6 @@ function addSeries(job: ImportJob, name: string, { samples }: Series, step: numb
   }
 }
 
-function invalid(file: string, message: string): FlatlineError {
-  return new FlatlineError('invalid-file', message, { where: file, fix: QUERY });
+function invalidResponseError(file: string, message: string): FlatlineError {
+  return new FlatlineError('invalid-file', message, { where: file, fix: QUERY_HINT });
 }

@@ -12,16 +12,17 @@ import { RowSorter } from './sort.ts';
 export const DEFAULT_PEER = 'sender';
 export const OBSERVER = 'observer';
 
-/** More names are probably not names, but times or numbers in the wrong column. */
+/** A log with more sender names than this probably has times or numbers in its sender column. */
 const MAX_PEERS = 65_535;
-const INCARNATION = 2 ** 32;
-/** Fewer say little about the interval of a sender. */
-const ENOUGH_GAPS = 10;
+/** The multiplier that packs an incarnation and a 32-bit sequence number into one sort key. */
+const INCARNATION_MULTIPLIER = 2 ** 32;
+/** The minimum number of gaps from which a sender's interval is estimated. */
+const MIN_GAPS_PER_SENDER = 10;
 
-/** The heartbeats of a log, in any order. Times are in microseconds. */
+/** Collects the heartbeats of a log in any order, and sorts them on disk. Times are in microseconds. */
 export class Rows {
-  /** One entry per sender and observer. */
-  readonly peers: Peer[] = [];
+  /** The statistics of each pair of sender and observer, by peer index. */
+  readonly peers: PeerStats[] = [];
   readonly #indexes = new Map<string, number>();
   readonly #sorter: RowSorter;
   readonly #gaps = new Sample();
@@ -30,23 +31,23 @@ export class Rows {
     this.#sorter = new RowSorter(scratch);
   }
 
-  /** Returns the index of a sender, as this observer hears it. Adds the sender if it is new. */
+  /** Returns the peer index for a pair of sender and observer, and adds the pair if it is new. */
   peerIndex(name: string, observer = OBSERVER): number {
     const key = observer === OBSERVER ? name : `${name}\n${observer}`;
-    const known = this.#indexes.get(key);
-    if (known !== undefined) return known;
+    const existing = this.#indexes.get(key);
+    if (existing !== undefined) return existing;
     this.#indexes.set(key, this.peers.length);
     return this.addPeer(name, observer);
   }
 
-  /** Adds a sender, even if another one has this name. Returns its index. */
+  /** Adds a sender, even if its name is already in use, and returns its peer index. */
   addPeer(name: string, observer = OBSERVER): number {
     if (this.peers.length === MAX_PEERS)
       throw new FlatlineError('too-large', `the log has more than ${MAX_PEERS} peers`);
-    return this.peers.push(new Peer({ from: name, to: observer })) - 1;
+    return this.peers.push(new PeerStats({ from: name, to: observer })) - 1;
   }
 
-  /** For names that are known only at the end of the log. */
+  /** Renames a sender, for formats in which names are known only at the end of the log. */
   rename(index: number, name: string): void {
     const peer = this.peers[index]!;
     peer.link = { ...peer.link, from: name };
@@ -72,12 +73,15 @@ export class Rows {
     this.#add(index, peer, seq, sent, Number.POSITIVE_INFINITY, 0);
   }
 
-  /** Median time between consecutive heartbeats, per sequence number; NaN if there are fewer than two. */
+  /**
+   * The median time per sequence number between consecutive heartbeats. NaN if there are fewer than two
+   * heartbeats.
+   */
   get medianGap(): number {
     return this.#gaps.quantile(0.5);
   }
 
-  /** Mean time between heartbeats, per sequence number; NaN if there are fewer than two. */
+  /** The mean time per sequence number between heartbeats. NaN if there are fewer than two heartbeats. */
   get meanGap(): number {
     let time = 0;
     let slots = 0;
@@ -92,14 +96,15 @@ export class Rows {
   /** The mean gap of each sender with enough heartbeats, in ascending order. */
   get meanGaps(): number[] {
     return this.peers
-      .filter(({ lowest, highest }) => highest.seq - lowest.seq >= ENOUGH_GAPS)
+      .filter(({ lowest, highest }) => highest.seq - lowest.seq >= MIN_GAPS_PER_SENDER)
       .map(({ lowest, highest }) => (highest.sent - lowest.sent) / (highest.seq - lowest.seq))
       .sort((a, b) => a - b);
   }
 
   /**
-   * Visits one peer after another: arrivals in order, then lost heartbeats. Call this once.
-   * @param each `at` is Infinity for a lost heartbeat
+   * Calls `each` for every heartbeat, peer by peer: first the arrivals in time order, then the lost
+   * heartbeats. This can be called only once.
+   * @param each Receives an `at` of Infinity for a lost heartbeat.
    */
   async inOrder(
     stop: AbortSignal,
@@ -109,18 +114,24 @@ export class Rows {
       stop.throwIfAborted();
       for (let i = 0; i < block.length; i += 4) {
         const slot = block[i + 2]!;
-        each(block[i]!, slot % INCARNATION, block[i + 3]!, block[i + 1]!, Math.floor(slot / INCARNATION));
+        each(
+          block[i]!,
+          slot % INCARNATION_MULTIPLIER,
+          block[i + 3]!,
+          block[i + 1]!,
+          Math.floor(slot / INCARNATION_MULTIPLIER),
+        );
       }
     }
   }
 
-  #add(index: number, peer: Peer, seq: number, sent: number, at: number, incarnation: number): void {
-    this.#sorter.push(index, at, INCARNATION * incarnation + seq, sent);
+  #add(index: number, peer: PeerStats, seq: number, sent: number, at: number, incarnation: number): void {
+    this.#sorter.push(index, at, INCARNATION_MULTIPLIER * incarnation + seq, sent);
     peer.firstSent = Math.min(peer.firstSent, sent);
     peer.lastSent = Math.max(peer.lastSent, sent);
   }
 
-  #measureGap({ lowest, highest, previous }: Peer, seq: number, sent: number): void {
+  #measureGap({ lowest, highest, previous }: PeerStats, seq: number, sent: number): void {
     if (seq > previous.seq) this.#gaps.push((sent - previous.sent) / (seq - previous.seq));
     setSlot(previous, seq, sent);
     if (seq < lowest.seq) setSlot(lowest, seq, sent);
@@ -128,8 +139,8 @@ export class Rows {
   }
 }
 
-/** One sender, as one observer hears it. */
-class Peer {
+/** Running statistics of the heartbeats from one sender to one observer. */
+class PeerStats {
   link: Link;
   heard = 0;
   lost = 0;
@@ -138,12 +149,15 @@ class Peer {
   lastSent = Number.NEGATIVE_INFINITY;
   firstHeard = Number.POSITIVE_INFINITY;
   lastHeard = Number.NEGATIVE_INFINITY;
-  /** Send times of heartbeats that were lost, and of those that arrived. */
+  /** The first and last send times of lost heartbeats, followed by those of received heartbeats. */
   firstLost = Number.POSITIVE_INFINITY;
   lastLost = Number.NEGATIVE_INFINITY;
   firstHeardSent = Number.POSITIVE_INFINITY;
   lastHeardSent = Number.NEGATIVE_INFINITY;
-  /** Heartbeats of the first incarnation: with the lowest and the highest number, and the one added last. */
+  /**
+   * Three heartbeats of the first incarnation: the lowest-numbered, the highest-numbered and the most
+   * recently added.
+   */
   readonly lowest = { seq: Number.POSITIVE_INFINITY, sent: 0 };
   readonly highest = { seq: Number.NEGATIVE_INFINITY, sent: 0 };
   readonly previous = { seq: Number.POSITIVE_INFINITY, sent: 0 };
@@ -158,25 +172,36 @@ function setSlot(slot: { seq: number; sent: number }, seq: number, sent: number)
   slot.sent = sent;
 }
 
-/** What a format reports after reading a log. */
+/** The metadata that an import format returns after reading a log. */
 export interface Conversion extends Pick<About, 'interval' | 'sendTimes' | 'clock'> {
-  /** The log does not contain the interval, and the user did not set it. */
+  /** Set if the log does not contain the interval, so that a default applies unless the user set it. */
   readonly assumesInterval?: boolean;
-  /** How heartbeats were derived from the log, as a phrase. The trace keeps it as part of its origin. */
+  /**
+   * A phrase that describes how heartbeats were derived from the log. The trace stores it as part of its
+   * origin.
+   */
   readonly method: string;
-  /** Shift times so that the trace starts at 0, because the log's own zero has no meaning. */
+  /** Whether to shift times so that the trace starts at 0, because the log's own zero has no meaning. */
   readonly startAtZero?: boolean;
-  /** Time 0 of the rows in milliseconds since 1970 (default: 0, for rows with such times). */
+  /**
+   * The Unix time, in ms, that a row time of 0 corresponds to. The default of 0 suits rows that hold Unix
+   * times.
+   */
   readonly epoch?: number;
-  /** The times have no zone, so daylight saving time can look like a silence. */
+  /** Set if the timestamps have no time zone, so that a daylight saving change can look like a silence. */
   readonly hasLocalTimes?: boolean;
-  /** Senders had their own clocks: shift send times so that the fastest heartbeat of each has no delay. */
+  /**
+   * Set if senders had their own clocks. Each sender's send times are then shifted so that its fastest
+   * heartbeat has zero delay.
+   */
   readonly unrelatedClocks?: boolean;
-  /** On the clock of the rows, but in ms. */
+  /**
+   * Known faults, such as GC pauses, in blocks. Their times use the same clock as the rows, but are in ms.
+   */
   readonly truth?: AsyncIterable<readonly Truth[]>;
 }
 
-/** How `clock` describes unrelated clocks. */
+/** The `clock` description of a trace whose senders and observer had unrelated clocks. */
 export const SHIFTED_CLOCK =
   'the observer’s clock; each sender’s times are shifted so that its fastest heartbeat has zero delay; clock drift is not corrected';
 
@@ -186,36 +211,40 @@ interface Source {
   readonly conversion: Conversion;
 }
 
-interface Written {
-  /** With the start of the trace, if the log has dates. */
+interface WrittenTrace {
+  /** The trace's metadata, including its start time if the log has dates. */
   readonly about: About;
   readonly duration: Ms;
-  /** The longest ones. */
+  /** The longest gaps between two heartbeats of a sender, longest first. */
   readonly silences: readonly SenderSilence[];
 }
 
+/** Aligns the clocks of the collected heartbeats, and writes them to a trace file. */
 export async function writeRows(
   path: string,
   undated: About,
   source: Source,
   stop: AbortSignal,
-): Promise<Written> {
+): Promise<WrittenTrace> {
   const { rows, conversion } = source;
   const { origin, shifts, duration } = alignClocks(source);
-  const about = { ...undated, ...startOf(origin / 1000 + (conversion.epoch ?? 0)) };
+  const about = { ...undated, ...inferStartedAt(origin / 1000 + (conversion.epoch ?? 0)) };
   const silences = new LongestSilences();
   const writer = new TraceWriter(path, about);
   try {
     let observation = -1;
     const end = (): void => {
       if (observation >= 0)
-        writer.ended(observation, (latest(rows.peers[observation]!, shifts[observation]!) - origin) / 1000);
+        writer.ended(
+          observation,
+          (getEndTime(rows.peers[observation]!, shifts[observation]!) - origin) / 1000,
+        );
     };
     await rows.inOrder(stop, (peer, seq, sent, at, incarnation) => {
       if (peer !== observation) {
         end();
         const { link } = rows.peers[peer]!;
-        const from = (earliest(rows.peers[peer]!, shifts[peer]!) - origin) / 1000;
+        const from = (getStartTime(rows.peers[peer]!, shifts[peer]!) - origin) / 1000;
         observation = writer.startObservation(link, from);
         silences.startPeer(link.from);
       }
@@ -231,10 +260,10 @@ export async function writeRows(
     end();
     for await (const block of conversion.truth ?? []) {
       stop.throwIfAborted();
-      const truth = block.map((one) => ({
-        ...one,
-        from: one.from - origin / 1000,
-        until: one.until - origin / 1000,
+      const truth = block.map((fault) => ({
+        ...fault,
+        from: fault.from - origin / 1000,
+        until: fault.until - origin / 1000,
       }));
       writer.events({ truth });
     }
@@ -246,14 +275,14 @@ export async function writeRows(
   }
 }
 
-/** More than a year, in microseconds. A longer log has a clock that jumped. */
-const MAX_MICROS = 2 ** 45;
+/** The longest time span of a trace, slightly over a year. A log that spans more has a clock that jumped. */
+const MAX_SPAN_MICROS = 2 ** 45;
 
 interface Alignment {
   readonly duration: Ms;
-  /** Subtracted from every time. */
+  /** The offset in microseconds that is subtracted from every time. */
   readonly origin: number;
-  /** By peer, added to its send times. */
+  /** For each peer, the offset in microseconds that is added to its send times. */
   readonly shifts: readonly number[];
 }
 
@@ -268,34 +297,43 @@ function alignClocks({ file, rows: { peers }, conversion }: Source): Alignment {
       { where: file, fix: `remove "${link.from}" from the log` },
     );
   });
-  const ends = peers.map((peer, i) => [earliest(peer, shifts[i]!), latest(peer, shifts[i]!)] as const);
+  const ends = peers.map(
+    (peer, i) => [getStartTime(peer, shifts[i]!), getEndTime(peer, shifts[i]!)] as const,
+  );
   const first = ends.reduce((least, [from]) => Math.min(least, from), Number.POSITIVE_INFINITY);
   const last = ends.reduce((most, [, until]) => Math.max(most, until), Number.NEGATIVE_INFINITY);
-  if (last - first > MAX_MICROS) {
-    const [length, limit] = [(last - first) / 1000, MAX_MICROS / 1000].map(formatDuration);
+  if (last - first > MAX_SPAN_MICROS) {
+    const length = formatDuration((last - first) / 1000);
+    const limit = formatDuration(MAX_SPAN_MICROS / 1000);
     throw new FlatlineError('too-large', `the log spans ${length}, but a trace can span at most ${limit}`, {
       where: file,
       fix: 'check the unit of the times; some formats accept --unit',
     });
   }
-  const keepTimes = !startAtZero && first >= 0 && last <= MAX_MICROS;
+  const keepTimes = !startAtZero && first >= 0 && last <= MAX_SPAN_MICROS;
   return { origin: keepTimes ? 0 : first, shifts, duration: (last - first) / 1000 };
 }
 
-/** Only times in this range count from 1970. Others count from any start, such as that of the computer. */
-const FIRST_DATE = Date.UTC(2001);
-const LAST_DATE = Date.UTC(2100);
+/**
+ * Only times between these two dates are taken to be Unix times. Other times have an arbitrary origin, such
+ * as the machine's boot.
+ */
+const MIN_UNIX_TIME_MS = Date.UTC(2001);
+const MAX_UNIX_TIME_MS = Date.UTC(2100);
 
-function startOf(origin: number): Pick<About, 'startedAt'> {
+function inferStartedAt(origin: number): Pick<About, 'startedAt'> {
   const startedAt = Math.round(origin);
-  return startedAt >= FIRST_DATE && startedAt < LAST_DATE ? { startedAt } : {};
+  return startedAt >= MIN_UNIX_TIME_MS && startedAt < MAX_UNIX_TIME_MS ? { startedAt } : {};
 }
 
-function earliest({ firstSent, firstHeard }: Peer, shift: number): number {
+function getStartTime({ firstSent, firstHeard }: PeerStats, shift: number): number {
   return Math.min(firstSent + shift, firstHeard);
 }
 
-/** Includes lost heartbeats, because the observer waited for them. */
-function latest({ lastSent, lastHeard }: Peer, shift: number): number {
+/**
+ * Returns the time of a peer's last event. Lost heartbeats count too, because the observer was waiting for
+ * them.
+ */
+function getEndTime({ lastSent, lastHeard }: PeerStats, shift: number): number {
   return Math.max(lastSent + shift, lastHeard);
 }

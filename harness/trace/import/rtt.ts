@@ -6,9 +6,10 @@ import { Sample } from './sample.ts';
 import { limitGenerated } from './schedule.ts';
 import { DiskList } from './scratch.ts';
 
-const DEFAULT_INTERVAL = 100;
-const FLOOR = 0.05;
-const FLAW = 'every outage becomes a single late heartbeat, so false positives are underestimated';
+const DEFAULT_INTERVAL_MS = 100;
+const MIN_DELAY_QUANTILE = 0.05;
+const ONE_PER_HEARTBEAT_CAVEAT =
+  'every outage becomes a single late heartbeat, so false positives are underestimated';
 
 const rtt: ImportFormat = {
   description:
@@ -16,9 +17,9 @@ const rtt: ImportFormat = {
   options: ['unit', 'conversion'],
   recognize: () => false,
   async read(job) {
-    const interval = job.interval ?? DEFAULT_INTERVAL;
+    const interval = job.interval ?? DEFAULT_INTERVAL_MS;
     const perHeartbeat = job.options.conversion === 'one-per-heartbeat';
-    if (perHeartbeat) job.warn(`one-per-heartbeat: ${FLAW}`);
+    if (perHeartbeat) job.warn(`one-per-heartbeat: ${ONE_PER_HEARTBEAT_CAVEAT}`);
     const convert = perHeartbeat ? convertOnePerHeartbeat : convertTimeFaithful;
     return {
       interval,
@@ -31,7 +32,11 @@ const rtt: ImportFormat = {
 };
 export default rtt;
 
-/** Keeps the length of outages, but compresses ordinary jitter. @param interval in microseconds */
+/**
+ * Delivers each scheduled heartbeat with the next response. This preserves the length of outages, but
+ * compresses ordinary jitter.
+ * @param interval The heartbeat interval in microseconds.
+ */
 async function convertTimeFaithful(job: ImportJob, interval: number): Promise<string> {
   const times = new DiskList(job.scratch);
   const sample = new Sample();
@@ -42,7 +47,7 @@ async function convertTimeFaithful(job: ImportJob, interval: number): Promise<st
     total += time;
     limitGenerated(fields, total, interval);
   });
-  const floor = sample.quantile(FLOOR);
+  const floor = sample.quantile(MIN_DELAY_QUANTILE);
   const peer = job.rows.peerIndex(job.peer ?? DEFAULT_PEER);
   let slot = 0;
   let answered = 0;
@@ -58,7 +63,11 @@ async function convertTimeFaithful(job: ImportJob, interval: number): Promise<st
   return `time-faithful: a heartbeat is sent every ${formatMicros(interval)} and arrives with the next response, after at least ${formatMicros(floor)} (the 5th percentile)`;
 }
 
-/** Keeps the distribution of delays, but shortens outages. @param interval in microseconds */
+/**
+ * Uses each round trip as the delay of one heartbeat. This preserves the distribution of delays, but shortens
+ * outages.
+ * @param interval The heartbeat interval in microseconds.
+ */
 async function convertOnePerHeartbeat(job: ImportJob, interval: number): Promise<string> {
   const peer = job.rows.peerIndex(job.peer ?? DEFAULT_PEER);
   let slot = 0;
@@ -66,10 +75,10 @@ async function convertOnePerHeartbeat(job: ImportJob, interval: number): Promise
     const sent = Math.round(slot * interval);
     job.rows.heard(peer, slot++, sent, sent + time);
   });
-  return `one-per-heartbeat: each time is the delay of one heartbeat, sent every ${formatMicros(interval)}; ${FLAW}`;
+  return `one-per-heartbeat: each time is the delay of one heartbeat, sent every ${formatMicros(interval)}; ${ONE_PER_HEARTBEAT_CAVEAT}`;
 }
 
-/** Times are in microseconds. */
+/** Calls `each` with every round-trip time in the log, in microseconds. */
 async function eachRoundTrip(
   { log, options }: ImportJob,
   each: (time: number, fields: Fields) => void,

@@ -11,7 +11,7 @@ prop.prop(
   const sample = new Sample();
   for (const value of values) sample.push(value);
   const enough = values.filter(
-    (one) => values.filter((other) => other <= one).length >= share * values.length - 1e-9,
+    (candidate) => values.filter((other) => other <= candidate).length >= share * values.length - 1e-9,
   );
   expect(sample.quantile(share)).toBe(Math.min(...enough));
 });

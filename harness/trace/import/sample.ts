@@ -1,6 +1,9 @@
 const CAPACITY = 2 ** 20;
 
-/** Quantiles of any number of values: exact up to a million, then from every second value, every fourth, and so on. */
+/**
+ * Estimates quantiles of a stream in bounded memory. It is exact up to about a million values, and then keeps
+ * every second value, every fourth, and so on.
+ */
 export class Sample {
   readonly #kept = new Float64Array(CAPACITY);
   #count = 0;
@@ -17,10 +20,13 @@ export class Sample {
     this.#skip = this.#stride - 1;
   }
 
-  /** The smallest value that is at least as large as `share` of all values; NaN if there are none. */
-  quantile(share: number): number {
+  /**
+   * Returns the smallest value that is at least as large as the given fraction of all values, or NaN if there
+   * are none.
+   */
+  quantile(fraction: number): number {
     const sorted = this.#kept.slice(0, this.#count).sort();
-    return sorted[Math.max(0, Math.ceil(share * this.#count - 1e-9) - 1)] ?? Number.NaN;
+    return sorted[Math.max(0, Math.ceil(fraction * this.#count - 1e-9) - 1)] ?? Number.NaN;
   }
 
   #thin(): void {

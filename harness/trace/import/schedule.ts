@@ -4,12 +4,21 @@ import { FlatlineError } from '../../base/util/errors.ts';
 import type { ImportJob } from './define.ts';
 import { type Fields, formatMicros, type Log } from './lines.ts';
 
-/** More than four months at ten heartbeats a second: the times were misread. */
-const MAX_GENERATED = 100_000_000;
-/** More than eleven days of one sender at ten heartbeats a second: the numbers were misread. */
-const MAX_LOST = 10_000_000;
+/**
+ * The limit on generated heartbeats, almost four months at ten per second. Exceeding it means that the times
+ * were misread.
+ */
+const MAX_GENERATED_HEARTBEATS = 100_000_000;
+/**
+ * The limit on one sender's lost heartbeats, over eleven days at ten per second. Exceeding it means that the
+ * sequence numbers were misread.
+ */
+const MAX_LOST_HEARTBEATS = 10_000_000;
 
-/** The nominal interval: set by the user, or the median gap, rounded to three digits as people choose intervals. */
+/**
+ * Returns the nominal heartbeat interval: the value that the user set, or else the median gap. The median is
+ * rounded to three significant digits, because configured intervals are round numbers.
+ */
 export function nominalInterval({
   interval,
   rows,
@@ -36,25 +45,29 @@ export function unknownInterval({ file }: Pick<Log, 'file'>): FlatlineError {
 }
 
 /**
- * For formats that generate heartbeats on a schedule of their own: limits how many.
- * @param until the latest time so far, in microseconds, as the interval is
+ * Throws if a format that generates heartbeats on its own schedule would generate too many.
+ * @param until The latest time so far, in microseconds.
+ * @param interval The heartbeat interval in microseconds.
  */
 export function limitGenerated(fields: Fields, until: number, interval: number): void {
-  if (until <= MAX_GENERATED * interval) return;
+  if (until <= MAX_GENERATED_HEARTBEATS * interval) return;
   throw new FlatlineError(
     'too-large',
-    `${formatMicros(until)} with a heartbeat every ${formatMicros(interval)} exceeds the limit of ${MAX_GENERATED} heartbeats`,
+    `${formatMicros(until)} with a heartbeat every ${formatMicros(interval)} exceeds the limit of ${MAX_GENERATED_HEARTBEATS} heartbeats`,
     { where: fields.where, fix: 'check the unit of the times, or increase --interval' },
   );
 }
 
 export interface Slot {
   readonly seq: number;
-  /** In microseconds. */
+  /** The send time in microseconds. */
   readonly sent: number;
 }
 
-/** Takes heartbeats ordered by peer and sequence number, and adds missing numbers as lost. */
+/**
+ * Adds received heartbeats to the trace, and adds the sequence numbers missing between them as lost.
+ * Heartbeats must be ordered by peer and sequence number.
+ */
 export class GapFiller {
   readonly #job: ImportJob;
   #previous: (Slot & { readonly peer: number }) | undefined;
@@ -71,10 +84,10 @@ export class GapFiller {
   }
 }
 
-/** Adds a lost heartbeat for each number between two slots, evenly spaced in time. */
+/** Adds a lost heartbeat for each sequence number between two heartbeats, evenly spaced in time. */
 export function addLostBetween({ rows, log }: ImportJob, peer: number, before: Slot, after: Slot): void {
   const slots = after.seq - before.seq;
-  if (rows.peers[peer]!.lost + slots > MAX_LOST) {
+  if (rows.peers[peer]!.lost + slots > MAX_LOST_HEARTBEATS) {
     throw new FlatlineError(
       'invalid-file',
       `heartbeats ${before.seq + 1} to ${after.seq - 1} are missing, which is too many for an outage`,

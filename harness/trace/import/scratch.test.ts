@@ -13,7 +13,7 @@ function openScratch(folder = temporaryFolder()): ScratchFile {
 test('a list is read forwards, and backwards by block', async () => {
   const list = new DiskList(openScratch());
   const numbers = Array.from({ length: 150_000 }, (_, i) => i / 8);
-  for (const one of numbers) list.push(one);
+  for (const value of numbers) list.push(value);
   expect(list.length).toBe(numbers.length);
   const forwards: number[] = [];
   for await (const block of list.forwards()) forwards.push(...block);

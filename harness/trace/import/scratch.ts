@@ -15,14 +15,14 @@ export class ScratchFile {
     this.#path = path;
   }
 
-  /** Returns the position to read the numbers from. */
+  /** Appends the numbers to the file, and returns the byte position from which to read them back. */
   append(numbers: Float64Array): number {
     if (this.#file === undefined) {
       this.#file = openSync(this.#path, 'w+');
       rmSync(this.#path);
     }
     const position = this.#end;
-    const bytes = bytesOf(numbers);
+    const bytes = asBuffer(numbers);
     for (let written = 0; written < bytes.length; ) {
       written += writeSync(this.#file, bytes, written, bytes.length - written, position + written);
     }
@@ -31,7 +31,7 @@ export class ScratchFile {
   }
 
   async read(position: number, into: Float64Array): Promise<void> {
-    const bytes = bytesOf(into);
+    const bytes = asBuffer(into);
     for (let done = 0; done < bytes.length; ) {
       const { bytesRead } = await readAt(this.#file!, bytes, done, bytes.length - done, position + done);
       if (bytesRead === 0) throw new RangeError('read past the end of the scratch file');
@@ -45,16 +45,16 @@ export class ScratchFile {
   }
 }
 
-function bytesOf({ buffer, byteOffset, byteLength }: Float64Array): Buffer {
+function asBuffer({ buffer, byteOffset, byteLength }: Float64Array): Buffer {
   return Buffer.from(buffer, byteOffset, byteLength);
 }
 
-const BLOCK = 65_536;
+const NUMBERS_PER_BLOCK = 65_536;
 
-/** A list of numbers of any length. Only its last block is in memory. */
+/** An append-only list of numbers that spills to disk. Only its last block is kept in memory. */
 export class DiskList {
   readonly #scratch: ScratchFile;
-  readonly #block = new Float64Array(BLOCK);
+  readonly #block = new Float64Array(NUMBERS_PER_BLOCK);
   readonly #positions: number[] = [];
   #filled = 0;
 
@@ -63,19 +63,22 @@ export class DiskList {
   }
 
   get length(): number {
-    return BLOCK * this.#positions.length + this.#filled;
+    return NUMBERS_PER_BLOCK * this.#positions.length + this.#filled;
   }
 
   push(value: number): void {
     this.#block[this.#filled++] = value;
-    if (this.#filled < BLOCK) return;
+    if (this.#filled < NUMBERS_PER_BLOCK) return;
     this.#positions.push(this.#scratch.append(this.#block));
     this.#filled = 0;
   }
 
-  /** All numbers, in blocks. A block is valid until you request the next one. */
+  /**
+   * Yields all numbers in blocks, from first to last. A block is valid only until the next block is
+   * requested.
+   */
   async *forwards(): AsyncGenerator<Float64Array> {
-    const buffer = new Float64Array(BLOCK);
+    const buffer = new Float64Array(NUMBERS_PER_BLOCK);
     for (const position of this.#positions) {
       await this.#scratch.read(position, buffer);
       yield buffer;
@@ -83,9 +86,11 @@ export class DiskList {
     yield this.#block.subarray(0, this.#filled);
   }
 
-  /** The last block first. Within a block, numbers keep the order in which they were pushed. */
+  /**
+   * Yields the blocks from last to first. Within a block, numbers keep the order in which they were pushed.
+   */
   async *backwards(): AsyncGenerator<Float64Array> {
-    const buffer = new Float64Array(BLOCK);
+    const buffer = new Float64Array(NUMBERS_PER_BLOCK);
     yield this.#block.subarray(0, this.#filled);
     for (const position of this.#positions.toReversed()) {
       await this.#scratch.read(position, buffer);

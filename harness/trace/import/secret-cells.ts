@@ -1,7 +1,7 @@
-/** Hides the cells of columns such as `password` or `token` when a row of a table is quoted. */
+/** Redacts the cells of columns such as `password` or `token` when a message quotes a table row. */
 import { SECRET_NAME } from '../../base/secrets/find.ts';
 
-/** @returns a function that joins the cells of a row, without its secrets */
+/** Returns a function that joins the cells of a row into one line, with secret cells masked. */
 export function rowQuoter(
   header: readonly string[],
   separator: string,
@@ -9,7 +9,7 @@ export function rowQuoter(
   const secretColumns = header.flatMap((name, column) => (SECRET_NAME.test(name) ? [column] : []));
   if (secretColumns.length === 0) return (cells) => cells.join(separator);
   return (cells) => {
-    // missing cells can shift a secret to the left, and extra ones to the right
+    // In a malformed row, missing cells can shift a secret to the left, and extra cells to the right.
     const left = Math.max(0, header.length - cells.length);
     const right = Math.max(0, cells.length - header.length);
     const isSecret = (column: number): boolean =>

@@ -4,7 +4,7 @@ import type { ScratchFile } from './scratch.ts';
 const BLOCK_CHARACTERS = 2 ** 20;
 const BYTES_PER_NUMBER = Float64Array.BYTES_PER_ELEMENT;
 
-/** Records must survive JSON. */
+/** An append-only list of records that spills to disk. Records must be JSON-serializable. */
 export class Spool<T> {
   readonly #scratch: ScratchFile;
   readonly #blocks: { readonly position: number; readonly bytes: number }[] = [];
@@ -29,7 +29,7 @@ export class Spool<T> {
     this.#characters = 0;
   }
 
-  /** All records, in the order in which they were pushed. */
+  /** Yields all records in blocks, in the order in which they were pushed. */
   async *blocks(): AsyncGenerator<T[]> {
     for (const { position, bytes } of this.#blocks) {
       const block = new Float64Array(Math.ceil(bytes / BYTES_PER_NUMBER));

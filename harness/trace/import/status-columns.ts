@@ -1,4 +1,7 @@
-/** Decides, from the whole table, which columns say whether an attempt succeeded, and reads their cells. */
+/**
+ * Uses statistics of a whole table to find the columns that say whether an attempt succeeded, and interprets
+ * their cells.
+ */
 
 import { FlatlineError } from '../../base/util/errors.ts';
 import type { ArrivalColumns } from './arrival-columns.ts';
@@ -6,18 +9,21 @@ import { EMPTY, mentionsFailure, numberIn, statusWordIn } from './cell-values.ts
 import { type ColumnTopic, namesOnlyTopic, topicOf } from './column-names.ts';
 import type { FormatOptions } from './define.ts';
 
-/** `absent`: the row is no attempt of this sender. `unknown`: only the user can say. */
+/**
+ * What a status cell says about an attempt. `absent` means that the row is not an attempt of this sender, and
+ * `unknown` that only the user can interpret the value.
+ */
 type AttemptOutcome = 'heard' | 'lost' | 'absent' | 'unknown';
 
 interface StatusColumn {
   readonly column: number;
-  /** Call it once per row, in the order of the file. */
+  /** Interprets a status cell. It must be called once per row, in file order, because it can keep state. */
   outcomeOf(cell: string, sender: string): AttemptOutcome;
 }
 
 export interface StatusColumns {
   readonly columns: readonly StatusColumn[];
-  /** Each column is a sender, as in exports of Grafana. */
+  /** Whether each column holds the status of a different sender, as in Grafana exports. */
   readonly isWide: boolean;
 }
 
@@ -27,7 +33,7 @@ const MAX_KEPT_VALUES = 100;
 
 /** Counts the kinds of values in a column. */
 export class ColumnProfile {
-  /** The first different values. */
+  /** The first distinct values in the column, up to `MAX_KEPT_VALUES`. */
   readonly values: Set<string> = new Set();
   empty = 0;
   filled = 0;
@@ -94,40 +100,46 @@ export class ColumnProfile {
     return this.words > this.filled / 2;
   }
 
-  /** A counter goes one way, except after a restart. */
+  /** Whether the column looks like a counter, which moves in one direction except after a restart. */
   get isCounter(): boolean {
     const steps = Math.max(this.#rises, this.#falls);
     const reversals = Math.min(this.#rises, this.#falls);
     return !this.isBinary && steps > Math.max(1, this.numbers / 10) && reversals < steps / 10;
   }
 
-  /** Probes can write their timeout, or 9999, as the latency of a failure. Infinity if the largest value is not like that. */
+  /**
+   * The value that probably marks a failure, because some probes log their timeout or 9999 as the latency.
+   * Infinity if the column's maximum does not look like such a value.
+   */
   get timeoutValue(): number {
     const isRound = this.max >= 999 && [0, 999].includes(this.max % 1000);
     return isRound && this.max > MIN_TIMEOUT_RATIO * this.minPositive ? this.max : Number.POSITIVE_INFINITY;
   }
 
-  /** Series that are sampled at different times leave empty cells in each other's rows. */
+  /**
+   * Whether most values stand alone between empty cells. This happens when series are sampled at different
+   * times and share a table.
+   */
   get isSparse(): boolean {
     return this.filled >= MIN_SPARSE_CELLS && this.#runs > 0.9 * this.filled;
   }
 }
 
-interface Candidate {
+interface ProfiledColumn {
   readonly column: number;
   readonly name: string;
   readonly topic: ColumnTopic | undefined;
   readonly profile: ColumnProfile;
 }
 
-type CellReader = StatusColumn['outcomeOf'];
+type OutcomeReader = StatusColumn['outcomeOf'];
 
 export function findStatusColumns(
   table: ArrivalColumns,
   profiles: ReadonlyMap<number, ColumnProfile>,
   { up, down }: FormatOptions,
 ): StatusColumns {
-  const candidates = [...profiles].map(([column, profile]): Candidate => {
+  const candidates = [...profiles].map(([column, profile]): ProfiledColumn => {
     const name = table.header[column] ?? '';
     return { column, name, topic: topicOf(name), profile };
   });
@@ -139,22 +151,22 @@ export function findStatusColumns(
       fix: 'name it with --columns, such as --columns time,peer,status',
     });
   const hasStatus = chosen.some(({ topic }) => topic !== 'latency' && topic !== 'loss');
-  const isListed = ({ topic }: Candidate): boolean =>
+  const isListed = ({ topic }: ProfiledColumn): boolean =>
     isWide || !hasStatus || (topic !== 'latency' && topic !== 'loss');
   const columns = chosen.map((candidate) => ({
     column: candidate.column,
     outcomeOf:
       (up || down) && isListed(candidate)
-        ? listReader(up, down, isWide ? chosen : [candidate])
-        : cellReader(candidate, isWide),
+        ? createListReader(up, down, isWide ? chosen : [candidate])
+        : createCellReader(candidate, isWide),
   }));
   return { columns, isWide };
 }
 
 function chooseColumns(
   { header, time, peer, statuses }: ArrivalColumns,
-  candidates: readonly Candidate[],
-): { chosen: readonly Candidate[]; isSeries: boolean } {
+  candidates: readonly ProfiledColumn[],
+): { chosen: readonly ProfiledColumn[]; isSeries: boolean } {
   if (statuses) {
     const chosen = candidates.filter(({ column }) => statuses.includes(column));
     return { chosen, isSeries: peer === undefined && !chosen.every(({ name }) => namesOnlyTopic(name)) };
@@ -167,7 +179,7 @@ function chooseColumns(
     const numeric = named.filter(({ profile }) => profile.isNumeric);
     const worded = named.filter(({ profile }) => profile.hasStatusWords);
     const series = isGrafana || numeric.length === 1 ? numeric : binary;
-    // a note such as "ok" beside numeric series is no sender
+    // A column of notes such as "ok" next to several numeric series is not a sender.
     const chosen = series.length > 1 || worded.length === 0 ? series : worded;
     if (chosen.length > 0) {
       const neverUp = named.filter(({ profile, name }) => profile.filled === 0 && resembles(name, chosen));
@@ -179,31 +191,35 @@ function chooseColumns(
     const isOnlyMetric = isGrafana && filled.length === 1;
     return profile.isNumeric && (topic === 'latency' || topic === 'value' || isOnlyMetric);
   });
-  // of several latencies, one may be empty for other reasons, such as that of TLS
+  // Use the fullest latency column, because another (such as TLS time) may be empty for reasons other than
+  // failure.
   const fullest = implicit.toSorted((a, b) => b.profile.filled - a.profile.filled).slice(0, 1);
   return { chosen: explicit.length > 0 ? explicit : fullest, isSeries: false };
 }
 
-/** Whether a column without values is named like the series, as `db3` is like `db1`. */
-function resembles(name: string, series: readonly Candidate[]): boolean {
+/** Returns whether an empty column is named like one of the series, as `db3` is like `db1`. */
+function resembles(name: string, series: readonly ProfiledColumn[]): boolean {
   return series.some((other) => other.name.slice(0, 2) === name.slice(0, 2));
 }
 
-function isStatus({ topic, profile }: Candidate): boolean {
+function isStatus({ topic, profile }: ProfiledColumn): boolean {
   if (topic === 'failure') return profile.isNumeric;
   if (topic === 'value') return profile.isBinary || profile.hasStatusWords;
   if (topic === 'latency') return profile.numbers === 0 && profile.hasStatusWords;
   return topic !== undefined || profile.hasStatusWords;
 }
 
-/** With one list, all other values mean the opposite. */
-function listReader(
+/**
+ * Returns a reader that applies the `--up` and `--down` lists. If only one list is given, all other values
+ * mean the opposite.
+ */
+function createListReader(
   up: readonly string[] | undefined,
   down: readonly string[] | undefined,
-  columns: readonly Candidate[],
-): CellReader {
-  const isUp = matcherOf(up ?? []);
-  const isDown = matcherOf(down ?? []);
+  columns: readonly ProfiledColumn[],
+): OutcomeReader {
+  const isUp = createValueMatcher(up ?? []);
+  const isDown = createValueMatcher(down ?? []);
   if (!up && columns.every((column) => marksOnlyFailures(column, isDown)))
     return (cell) => (isDown(cell) ? 'lost' : EMPTY.test(cell) ? 'heard' : 'unknown');
   return (cell) => {
@@ -213,47 +229,48 @@ function listReader(
   };
 }
 
-/** Whether the column is empty for successful attempts, as one of error messages is. */
-function marksOnlyFailures({ topic, profile }: Candidate, isDown: (cell: string) => boolean): boolean {
+/** Returns whether a column is empty for successful attempts, like a column of error messages. */
+function marksOnlyFailures({ topic, profile }: ProfiledColumn, isDown: (cell: string) => boolean): boolean {
   if (topic === 'latency' || profile.zeros > 0 || profile.ups > 0) return false;
   return [...profile.values].every(isDown) || (profile.numbers === 0 && profile.empty > profile.filled);
 }
 
-function matcherOf(values: readonly string[]): (cell: string) => boolean {
+function createValueMatcher(values: readonly string[]): (cell: string) => boolean {
   const texts = new Set(values.map((value) => value.trim().toLowerCase()));
   const numbers = new Set(values.map(numberIn).filter((value) => !Number.isNaN(value)));
   return (cell) => texts.has(cell.toLowerCase()) || numbers.has(numberIn(cell));
 }
 
-function cellReader(candidate: Candidate, isWide: boolean): CellReader {
+function createCellReader(candidate: ProfiledColumn, isWide: boolean): OutcomeReader {
   const { topic, profile } = candidate;
-  const readNumber = numberReader(candidate, isWide);
+  const readNumber = createNumberReader(candidate, isWide);
   return (cell, sender) => {
     if (EMPTY.test(cell)) {
       if (isWide && profile.isSparse) return 'absent';
       if (topic === 'failure' && profile.filled > 0) return profile.zeros === 0 ? 'heard' : 'unknown';
-      // a column that only marks failures is empty for all other rows
+      // An empty cell is unclear in a column that might only mark failures, because it could then mean
+      // success.
       return profile.numbers === 0 && profile.ups === 0 && profile.filled > 0 ? 'unknown' : 'lost';
     }
     const word = statusWordIn(cell);
     if (word) return word === 'up' ? 'heard' : 'lost';
-    // as in "503 Service Unavailable"
+    // A status cell can have text after its HTTP code, as in "503 Service Unavailable".
     const value = numberIn(topic === 'status' ? cell.replace(/^([1-5]\d\d) .*/, '$1') : cell);
     if (!Number.isNaN(value)) return readNumber(value, sender, cell);
     return profile.isConstant && !mentionsFailure(cell) ? 'heard' : 'unknown';
   };
 }
 
-function numberReader(
-  { name, topic, profile }: Candidate,
+function createNumberReader(
+  { name, topic, profile }: ProfiledColumn,
   isWide: boolean,
 ): (value: number, sender: string, cell: string) => AttemptOutcome {
   const binary = (value: number): AttemptOutcome =>
     value === 1 ? 'heard' : value === 0 ? 'lost' : 'unknown';
   if (topic === 'success') return binary;
-  if (topic === 'loss') return lossReader(name, profile);
+  if (topic === 'loss') return createLossReader(name, profile);
   if (topic === 'failure') {
-    // other columns with larger numbers count failures, and a heartbeat may still have arrived
+    // A column with larger numbers counts failures, so a heartbeat may have arrived despite a nonzero value.
     const isFlag = profile.isBinary || /exit|\brc\b|errno|code/i.test(name);
     return (value) => (value === 0 ? 'heard' : isFlag ? 'lost' : 'unknown');
   }
@@ -261,18 +278,19 @@ function numberReader(
     return (value, _, cell) => {
       if (value >= 200 && value < 400) return 'heard';
       if ((value >= 500 && value < 600) || (value <= 0 && profile.httpCodes > 0)) return 'lost';
-      // exit codes and Nagios have 0 for success
+      // A column of mostly zeros is unclear, because exit codes and Nagios use 0 for success.
       const isClear = /\p{L}/u.test(cell) || (profile.isBinary && profile.ones >= profile.zeros);
       return isClear ? binary(value) : 'unknown';
     };
   }
   if (profile.isBinary && topic !== 'latency') {
-    // a single column that is mostly 0 may as well flag failures
+    // A single column that is mostly 0 could just as well be a failure flag.
     const isClear = isWide || topic === 'value' || profile.ones >= profile.zeros;
     return isClear ? binary : (value) => (value === 1 ? 'heard' : 'unknown');
   }
-  if (profile.isCounter && topic !== 'latency') return counterReader();
-  // A latency of 0 is a rounded one if others are 1, but probes also write 0 or -1 for "no reply".
+  if (profile.isCounter && topic !== 'latency') return createCounterReader();
+  // A latency of 0 is a rounded value if other latencies are 1. However, probes also write 0 or -1 for "no
+  // reply".
   const isZeroRounded = topic === 'latency' && profile.minPositive === 1;
   const looksLikeHttp = topic !== 'latency' && profile.httpOks > profile.numbers / 2;
   return (value) => {
@@ -283,7 +301,7 @@ function numberReader(
   };
 }
 
-function lossReader(name: string, profile: ColumnProfile): (value: number) => AttemptOutcome {
+function createLossReader(name: string, profile: ColumnProfile): (value: number) => AttemptOutcome {
   const isPercent = profile.hasPercentSign || /%|pct|percent/i.test(name) || profile.max === 100;
   const total = isPercent ? 100 : profile.max <= 1 ? 1 : undefined;
   return (value) => {
@@ -293,8 +311,8 @@ function lossReader(name: string, profile: ColumnProfile): (value: number) => At
   };
 }
 
-/** A counter stands still while nothing arrives. */
-function counterReader(): (value: number, sender: string) => AttemptOutcome {
+/** Returns a reader for a counter column, in which a heartbeat has arrived only if the value changed. */
+function createCounterReader(): (value: number, sender: string) => AttemptOutcome {
   const lastBySender = new Map<string, number>();
   return (value, sender) => {
     const hasChanged = lastBySender.get(sender) !== value;

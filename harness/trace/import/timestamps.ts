@@ -2,14 +2,17 @@
 import { type Fields, formatMicros } from './lines.ts';
 
 interface Columns {
-  /** Name of the column with send times, for messages. */
+  /** The name of the send time column, for error messages. */
   readonly sent: string;
   readonly arrived: string;
-  /** Sender and observer have unrelated clocks. */
+  /**
+   * Whether the sender and the observer have unrelated clocks, so that an arrival time may precede its send
+   * time.
+   */
   readonly unrelated: boolean;
 }
 
-interface Newest {
+interface NewestArrival {
   seq: number;
   sent: number;
   incarnation: number;
@@ -18,14 +21,17 @@ interface Newest {
 
 export class TimestampCheck {
   readonly #columns: Columns;
-  /** By peer, the arrival with the highest sequence number. */
-  readonly #newest: Newest[] = [];
+  /** The arrival with the highest sequence number so far, by peer index. */
+  readonly #newest: NewestArrival[] = [];
 
   constructor(columns: Columns) {
     this.#columns = columns;
   }
 
-  /** Times are in microseconds. */
+  /**
+   * Checks a received heartbeat, and throws if its times contradict each other or an earlier row. Times are
+   * in microseconds.
+   */
   heard(fields: Fields, peer: number, seq: number, sent: number, at: number, incarnation = 0): void {
     if (at < sent && !this.#columns.unrelated) {
       throw fields.problem(
@@ -38,18 +44,21 @@ export class TimestampCheck {
     }
     const newest = this.#newest[peer];
     const order = newest ? incarnation - newest.incarnation || seq - newest.seq : 1;
-    if (newest && order * (sent - newest.sent) < 0) throw this.#contradiction(fields, seq, sent, newest);
+    if (newest && order * (sent - newest.sent) < 0) throw this.#contradictionError(fields, seq, sent, newest);
     if (order > 0) this.#newest[peer] = { seq, sent, incarnation, line: fields.line };
   }
 
-  /** Lower numbers than before are not checked: the sender may have restarted. */
+  /**
+   * Checks the send time of a lost heartbeat. A sequence number below the highest so far is not checked,
+   * because the sender may have restarted.
+   */
   lost(fields: Fields, peer: number, seq: number, sent: number): void {
     const newest = this.#newest[peer];
     if (newest && seq > newest.seq && sent < newest.sent)
-      throw this.#contradiction(fields, seq, sent, newest);
+      throw this.#contradictionError(fields, seq, sent, newest);
   }
 
-  #contradiction(fields: Fields, seq: number, sent: number, other: Newest): Error {
+  #contradictionError(fields: Fields, seq: number, sent: number, other: NewestArrival): Error {
     return fields.problem(
       `heartbeat ${seq} was sent at ${formatMicros(sent)}, but heartbeat ${other.seq} (line ${other.line}) was sent at ${formatMicros(other.sent)}`,
       {

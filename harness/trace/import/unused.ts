@@ -1,6 +1,6 @@
 /**
- * Inspects what a format did not use, whatever the format. Any such column or line can say that an attempt failed,
- * and counting it as a heartbeat would lead to a timeout that is too short.
+ * Inspects the columns and lines that an import format did not use. Any of them might indicate a failed
+ * attempt, and counting that attempt as a heartbeat would lead to a timeout that is too short.
  */
 import { accountForLeftovers, type Leftover } from '../../base/unread.ts';
 import { someOf } from '../../base/util/text.ts';
@@ -8,7 +8,7 @@ import { EMPTY, mentionsFailure, numberIn } from './cell-values.ts';
 import { namesMeasurement } from './column-names.ts';
 import { ZeroRuns } from './zero-runs.ts';
 
-/** A status has at most this many values. */
+/** A column with more distinct values than this is not treated as a possible status. */
 const MAX_STATUS_VALUES = 8;
 const MAX_KEPT_LINES = 5;
 const MAX_SHAPES = 1000;
@@ -20,7 +20,7 @@ export interface SourceLine {
 }
 
 export class UnusedInput {
-  /** The flag that tells this format what the leftovers mean. */
+  /** The hint that tells the user how to resolve the unused input in this format, for example with a flag. */
   settle: string | undefined;
   readonly #file: string;
   readonly #lines: Leftover[] = [];
@@ -34,7 +34,10 @@ export class UnusedInput {
     this.#file = file;
   }
 
-  /** A line that the format skipped or could not interpret. */
+  /**
+   * Records a line that the format skipped or could not interpret.
+   * @param isDecisive Whether the line may mark a lost heartbeat, and so could change the result.
+   */
   addLine({ line, text }: SourceLine, isDecisive: boolean, count = 1): void {
     const kind = isDecisive ? 'decisive' : 'other';
     const kept = this.#lines.filter((leftover) => leftover.isDecisive === isDecisive);
@@ -43,36 +46,37 @@ export class UnusedInput {
     this.#counts[kind] += count;
   }
 
-  /** A row whose status column has a value that means neither success nor failure. */
+  /** Records a row whose status column has a value that means neither success nor failure. */
   addUnknownStatus(columnName: string, source: SourceLine): void {
     this.#unclearColumns.add(columnName);
     this.addLine(source, true);
   }
 
-  /** An unused cell of a row that counted as a heartbeat. */
+  /** Records an unused cell of a row that counted as a heartbeat. */
   addCell(column: number, name: string, cell: string, sender: string, source: SourceLine): void {
-    const known = this.#columns.get(column) ?? new UnusedColumn(name || `column ${column + 1}`);
-    this.#columns.set(column, known);
-    // a column that repeats the day has few values, but none of them marks a failure
-    known.add(DATE.test(cell) ? 'date' : cell, sender, source);
+    const unusedColumn = this.#columns.get(column) ?? new UnusedColumn(name || `column ${column + 1}`);
+    this.#columns.set(column, unusedColumn);
+    // All dates are treated as one value. A date column has few distinct values, like a status, but none of
+    // them marks a failure.
+    unusedColumn.add(DATE.test(cell) ? 'date' : cell, sender, source);
   }
 
-  /** An unused word with digits in a line that counted as a heartbeat, such as an HTTP status. */
+  /** Records an unused word with digits, such as an HTTP status, from a line that counted as a heartbeat. */
   addWord(position: number, word: string, source: SourceLine): void {
     this.#words[position] ??= new UnusedColumn('');
     this.#words[position].add(word, '', source);
   }
 
-  /** The unused text of a line that counted as a heartbeat. */
+  /** Records the unused text of a line that counted as a heartbeat. */
   addText(text: string, source: SourceLine): void {
     if (mentionsFailure(text)) this.addLine(source, true);
-    else this.#shapes.add(shapeOf(text), source);
+    else this.#shapes.add(toMessageShape(text), source);
   }
 
   /**
-   * Call it once, after the whole file is read.
-   * @returns the one warning, if there are leftovers that do not stop the import
-   * @throws `unread-input` if a leftover may mark a lost heartbeat and is not accepted
+   * Evaluates all unused input. Call this once, after the whole file is read.
+   * @returns A single warning, if there is unused input that does not stop the import.
+   * @throws `unread-input` if unused input may mark a lost heartbeat and `isAccepted` is false.
    */
   account(isAccepted: boolean): string | undefined {
     for (const { first, count } of this.#shapes.exceptions()) this.addLine(first, true, count);
@@ -85,7 +89,7 @@ export class UnusedInput {
     }
     const unclear = [...this.#unclearColumns].map((name) => `"${name}"`);
     const place = unclear.length > 0 ? `values in ${someOf(unclear)}` : 'lines';
-    const aboutLines = accountForLeftovers(
+    const lineWarning = accountForLeftovers(
       {
         description:
           this.#counts.decisive > 0 ? `${place} that may mark lost heartbeats` : 'lines without a heartbeat',
@@ -97,13 +101,15 @@ export class UnusedInput {
       isAccepted,
     );
     const ignored = [...this.#columns.values()].filter(({ isFilled }) => isFilled).map(({ name }) => name);
-    const aboutColumns = ignored.length > 0 ? `ignored columns: ${someOf(ignored)}` : undefined;
-    return [aboutColumns, aboutLines].filter((text) => text !== undefined).join('; ') || undefined;
+    const columnWarning = ignored.length > 0 ? `ignored columns: ${someOf(ignored)}` : undefined;
+    return [columnWarning, lineWarning].filter((text) => text !== undefined).join('; ') || undefined;
   }
 }
 
-/** The words of a text, without numbers, addresses and ids. */
-function shapeOf(text: string): string {
+/**
+ * Reduces a text to its words, without numbers, addresses and ids, so that similar messages compare equal.
+ */
+function toMessageShape(text: string): string {
   const words = text
     .split(/[^\p{L}\d]+/u)
     .filter((word) => /^\p{L}+$/u.test(word) && !/^[a-f]{2,}$/.test(word));
@@ -115,7 +121,7 @@ interface Occurrences {
   count: number;
 }
 
-/** Counts values, up to a limit of different ones. */
+/** Counts the occurrences of each value, up to a limit on distinct values. */
 class Tally {
   total = 0;
   isOverflowing = false;
@@ -128,13 +134,15 @@ class Tally {
 
   add(value: string, source: SourceLine): void {
     this.total++;
-    const known = this.values.get(value);
-    if (known) known.count++;
+    const occurrences = this.values.get(value);
+    if (occurrences) occurrences.count++;
     else if (this.values.size < this.#limit) this.values.set(value, { first: source, count: 1 });
     else this.isOverflowing = true;
   }
 
-  /** Ids and measurements do not repeat. */
+  /**
+   * Whether the column has a few values that repeat, as a status does. Ids and measurements rarely repeat.
+   */
   get hasFewValues(): boolean {
     return (
       !this.isOverflowing &&
@@ -144,7 +152,7 @@ class Tally {
     );
   }
 
-  /** All values but the most common one. */
+  /** Returns the occurrences of every value except the most common. */
   exceptions(): Occurrences[] {
     return [...this.values.values()].sort((a, b) => b.count - a.count).slice(1);
   }
@@ -155,16 +163,18 @@ class UnusedColumn {
   isFilled = false;
   readonly #isMeasurement: boolean;
   readonly #values = new Tally(MAX_STATUS_VALUES);
-  /** Empty, a number, a number that stands for "none", a word, or the shape of a sentence. */
+  /**
+   * Counts the cells by kind: a positive, negative or zero number, a single word, or the shape of a sentence.
+   */
   readonly #kinds = new Tally(MAX_STATUS_VALUES);
   readonly #zeroRuns = new ZeroRuns<SourceLine>();
   readonly #firstBySender = new Map<string, string>();
-  /** A label, such as a region, is the same in all rows of a sender. */
+  /** Whether the column is constant for each sender, like a region label. */
   #isLabel = true;
   #hasOnlyNumbers = true;
   #hasFractions = false;
   #failures: Occurrences | undefined;
-  #gaps: Occurrences | undefined;
+  #emptyCells: Occurrences | undefined;
 
   constructor(name: string) {
     this.name = name;
@@ -173,8 +183,8 @@ class UnusedColumn {
 
   add(cell: string, sender: string, source: SourceLine): void {
     if (EMPTY.test(cell)) {
-      this.#gaps ??= { first: source, count: 0 };
-      this.#gaps.count++;
+      this.#emptyCells ??= { first: source, count: 0 };
+      this.#emptyCells.count++;
       return;
     }
     this.isFilled = true;
@@ -189,18 +199,20 @@ class UnusedColumn {
       return;
     }
     this.#hasOnlyNumbers = false;
-    this.#kinds.add(cell.includes(' ') ? `text ${shapeOf(cell)}` : 'word', source);
+    this.#kinds.add(cell.includes(' ') ? `text ${toMessageShape(cell)}` : 'word', source);
     if (!mentionsFailure(cell)) return;
     this.#failures ??= { first: source, count: 0 };
     this.#failures.count++;
   }
 
-  /** The rows that differ from the others in a way that may mean a failure. */
+  /** Returns the rows that differ from the rest in a way that may indicate a failure. */
   suspects(): Occurrences[] {
     if (!this.isFilled) return [];
     if (this.#failures) return [this.#failures];
-    if (this.#gaps)
-      return this.#gaps.count > this.#values.total ? [...this.#values.values.values()] : [this.#gaps];
+    if (this.#emptyCells)
+      return this.#emptyCells.count > this.#values.total
+        ? [...this.#values.values.values()]
+        : [this.#emptyCells];
     const isFlag =
       this.#hasOnlyNumbers && [...this.#values.values.keys()].every((cell) => numberIn(cell) <= 1);
     if (this.#isLabel && !(isFlag && !this.#isMeasurement)) return [];
@@ -210,14 +222,14 @@ class UnusedColumn {
     }
     if (this.#values.hasFewValues && !this.#hasFractions) return this.#values.exceptions();
     if (!this.#hasOnlyNumbers) return this.#kinds.hasFewValues ? this.#kinds.exceptions() : [];
-    // an id or a counter starts with a single 0
+    // One zero per sender is not suspicious, because an id or a counter starts at 0.
     const zeros = this.#kinds.values.get('zero');
     const hasZeros =
       zeros !== undefined && zeros.count > this.#firstBySender.size && zeros.count < this.#kinds.total;
     return hasZeros && !this.#zeroRuns.isGauge ? [zeros] : this.#negatives();
   }
 
-  /** -1 stands for "none" if most numbers are positive. */
+  /** Returns the rows with negative numbers if they are rare, because -1 then probably means "no value". */
   #negatives(): Occurrences[] {
     const negatives = this.#kinds.values.get('negative');
     return negatives && negatives.count < this.#kinds.total / 4 ? [negatives] : [];

@@ -1,24 +1,33 @@
 /**
- * The ping of Windows numbers nothing, and translates every word but TTL. So each line between its header and its statistics is a request,
- * and those without a time had no answer.
+ * Imports the output of Windows ping, which prints no sequence numbers and translates every word except TTL.
+ * Each line between the header and the statistics is therefore taken as one request, and a line without a
+ * time as unanswered.
  */
 import { FlatlineError } from '../../base/util/errors.ts';
 import type { ImportJob } from './define.ts';
 import { eachLine, type Fields } from './lines.ts';
 import { type Conversion, DEFAULT_PEER } from './rows.ts';
 
-/** `Reply from 10.0.0.1: bytes=32 time=11ms TTL=64`, or without bytes and TTL from an IPv6 address. */
+/**
+ * Matches a reply such as `Reply from 10.0.0.1: bytes=32 time=11ms TTL=64`. IPv6 replies have no bytes or
+ * TTL, and need the next pattern.
+ */
 const REPLY = /[=<]\s?(\d+)\s?\D{0,8}\sTTL=\d+/;
 const REPLY_V6 = /[:：]\s\S+\s?[=<]\s?(\d+)\s?\D{1,4}$/;
-/** `Pinging 10.0.0.1 with 32 bytes of data:`, and later `Ping statistics for 10.0.0.1:` */
+/** Matches the headings `Pinging 10.0.0.1 with 32 bytes of data:` and `Ping statistics for 10.0.0.1:`. */
 const HEADING = /\d.*[:：]\s*$/;
-/** `    Packets: Sent = 4, Received = 3, Lost = 1 (25% loss),` */
+/** Matches the indented totals line, such as `Packets: Sent = 4, Received = 3, Lost = 1 (25% loss),`. */
 const COUNTS = /^\s.*?=\s?(\d+).*=.*%/;
-/** `Reply from 10.0.0.9: Destination host unreachable.` */
+/**
+ * Distinguishes an error reply, such as `Reply from 10.0.0.9: Destination host unreachable.`, from a timeout.
+ */
 const REFUSAL = /[:：]\s/;
-const INTERVAL = 1000;
-/** It waits 4 seconds for an answer, and sends the next request a second later. */
-const TIMEOUT = 5000;
+const DEFAULT_INTERVAL_MS = 1000;
+/**
+ * The time that a timed-out request takes: Windows ping waits 4 s for a reply, and sends the next request 1 s
+ * later.
+ */
+const TIMED_OUT_REQUEST_MS = 5000;
 
 export function isWindowsPing(head: readonly string[]): boolean {
   return (
@@ -27,19 +36,19 @@ export function isWindowsPing(head: readonly string[]): boolean {
   );
 }
 
-/** Whether this line is an answer. */
+/** Returns whether a line is an IPv4 reply of Windows ping. */
 export function isWindowsReply(line: string): boolean {
   return REPLY.test(line);
 }
 
-/** Whether answers follow. All languages keep the word. */
+/** Returns whether a line is a heading of Windows ping. The word "ping" appears in it in every language. */
 export function isWindowsHeading(line: string): boolean {
   return HEADING.test(line) && /ping/i.test(line);
 }
 
 export async function readWindowsPing(job: ImportJob): Promise<Conversion> {
-  const { interval = INTERVAL } = job;
-  const requests = new Requests(job, interval);
+  const { interval = DEFAULT_INTERVAL_MS } = job;
+  const requests = new WindowsPingReader(job, interval);
   await eachLine(job.log, (text, fields, ended) => requests.line(text, fields, ended));
   if (requests.answered === 0)
     throw new FlatlineError('not-enough-data', 'the log has no replies with a round-trip time', {
@@ -50,17 +59,17 @@ export async function readWindowsPing(job: ImportJob): Promise<Conversion> {
     assumesInterval: true,
     sendTimes: 'scheduled',
     clock: 'the clock of the host that ran ping; delays are round trips',
-    method: `requests are sent every ${interval} ms and arrive one round trip later; one that timed out takes ${TIMEOUT} ms, as is usual on Windows`,
+    method: `requests are sent every ${interval} ms and arrive one round trip later; one that timed out takes ${TIMED_OUT_REQUEST_MS} ms, as is usual on Windows`,
   };
 }
 
-class Requests {
+class WindowsPingReader {
   answered = 0;
   readonly #job: ImportJob;
   readonly #peer: number;
   readonly #interval: number;
   #count = 0;
-  /** Of the next request, in intervals. */
+  /** The position of the next request on the schedule, in intervals since the start. */
   #slot = 0;
   #part: 'start' | 'requests' | 'statistics' = 'start';
 
@@ -77,14 +86,14 @@ class Requests {
         throw fields.problem('a second run of ping starts here', {
           fix: 'import each run from its own file',
         });
-      this.#check(text);
+      this.#checkSummary(text);
     } else if (time !== undefined) {
       this.#part = 'requests';
       this.#reply(fields.time(time, 'ms'));
     } else if (HEADING.test(text)) {
       this.#part = this.#count > 0 ? 'statistics' : 'requests';
     } else if (this.#part === 'requests' && ended) {
-      this.#lost(REFUSAL.test(text) ? this.#interval : TIMEOUT);
+      this.#lost(REFUSAL.test(text) ? this.#interval : TIMED_OUT_REQUEST_MS);
     } else if (!ended) {
       this.#job.warn(`ignored line ${fields.line} because it is truncated: ${text}`);
     }
@@ -102,13 +111,16 @@ class Requests {
     this.#skip(wait);
   }
 
-  /** In microseconds. */
+  /** Advances to the next request, and returns its send time in microseconds. */
   #next(): number {
     this.#count++;
     return Math.round(1000 * this.#interval * this.#slot++);
   }
 
-  /** While it waits for an answer, it sends nothing, and nothing could have arrived. */
+  /**
+   * Marks the intervals that ping spent waiting for a reply as lost. It sent nothing during that time, and
+   * nothing could have arrived.
+   */
   #skip(wait: number): void {
     for (let left = Math.round(wait / this.#interval) - 1; left > 0; left--) {
       this.#job.rows.lost(this.#peer, this.#slot, Math.round(1000 * this.#interval * this.#slot));
@@ -116,7 +128,7 @@ class Requests {
     }
   }
 
-  #check(text: string): void {
+  #checkSummary(text: string): void {
     const [, sent] = COUNTS.exec(text) ?? [];
     if (sent !== undefined && Number(sent) !== this.#count)
       this.#job.warn(`the log has ${this.#count} requests, but the ping summary reports ${sent}`);

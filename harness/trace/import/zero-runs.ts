@@ -1,8 +1,10 @@
-/** Tells an outage, which a probe logs as a run of zeros, from a gauge that is often 0. */
+/** Distinguishes an outage, which a probe logs as a run of zeros, from a gauge that is often 0. */
 
 const MIN_RUN_LENGTH = 3;
-/** Zeros are frequent if they have more than this share of the rows, in more than `FEW_RUNS` runs. */
-const FREQUENT_SHARE = 0.1;
+/**
+ * Zeros count as frequent if they make up more than this fraction of the rows, in more than `FEW_RUNS` runs.
+ */
+const FREQUENT_ZERO_FRACTION = 0.1;
 const FEW_RUNS = 3;
 
 interface Run<Row> {
@@ -16,7 +18,7 @@ export class ZeroRuns<Row> {
   #positives = 0;
   #sum = 0;
   #minPositive = Number.POSITIVE_INFINITY;
-  /** The rows of all runs of at least `MIN_RUN_LENGTH`. */
+  /** The first row and the total row count of all runs of at least `MIN_RUN_LENGTH` zeros. */
   #inLongRuns: Run<Row> | undefined;
   readonly #openBySender = new Map<string, Run<Row>>();
 
@@ -42,13 +44,16 @@ export class ZeroRuns<Row> {
 
   /** Whether 0 is an ordinary value: it is frequent, and other values come close to it. */
   get isGauge(): boolean {
-    const share = this.#zeros / (this.#zeros + this.#positives);
-    const isFrequent = share > FREQUENT_SHARE && this.#runs > FEW_RUNS;
+    const zeroFraction = this.#zeros / (this.#zeros + this.#positives);
+    const isFrequent = zeroFraction > FREQUENT_ZERO_FRACTION && this.#runs > FEW_RUNS;
     const comesClose = this.#minPositive <= Math.max(1, this.#sum / this.#positives / 2);
-    return share > 0.5 ? isFrequent || comesClose : isFrequent && comesClose;
+    return zeroFraction > 0.5 ? isFrequent || comesClose : isFrequent && comesClose;
   }
 
-  /** The rows that may be outages. Among many scattered zeros, a few runs are chance. */
+  /**
+   * The rows that may be outages, if any. Long runs count only if they hold over a quarter of all zeros,
+   * because many scattered zeros form a few runs by chance.
+   */
   get suspects(): Run<Row> | undefined {
     const rows = this.#inLongRuns;
     return rows && this.#positives > 0 && !this.isGauge && rows.count > this.#zeros / 4 ? rows : undefined;

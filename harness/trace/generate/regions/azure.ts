@@ -1,16 +1,21 @@
 /**
- * Round trips between the regions of Azure, in ms: medians of the 30 days until 2 July 2026, from one probe a minute.
+ * Round-trip times between Azure regions, in ms: medians over the 30 days until 2 July 2026, from one probe
+ * per minute.
  *
- * Source: Microsoft, "Azure network round-trip latency statistics", MicrosoftDocs/azure-docs@0185e93, articles/networking/azure-network-latency.md.
- * Licence: CC BY 4.0, https://creativecommons.org/licenses/by/4.0/. Changed: of the two directions, only the longer one stands here. Qatar
- * Central is left out, because the source has 0 for all its pairs.
+ * Source: Microsoft, "Azure network round-trip latency statistics", MicrosoftDocs/azure-docs@0185e93,
+ * articles/networking/azure-network-latency.md.
+ * Licence: CC BY 4.0, https://creativecommons.org/licenses/by/4.0/. Changes: only the longer of the two
+ * directions is listed. Qatar Central is omitted, because the source has 0 for all its pairs.
  */
 import { RoundTrips } from './round-trips.ts';
 
 export const AZURE_SOURCE = 'Microsoft, the 30 days until 2 July 2026, CC BY 4.0';
 
-/** Each region, with its round trips to those above it. A dash is a pair without a figure. */
-const FIGURES = `
+/**
+ * One line per region, with its round-trip times to the regions listed above it. A dash marks a pair without
+ * data.
+ */
+const ROUND_TRIP_MATRIX = `
 Australia Central:
 Australia Central 2: 3
 Australia East: 11 9
@@ -63,7 +68,7 @@ West US 3: 150 149 155 158 164 72 82 237 45 156 61 56 133 141 146 146 194 171 15
 `;
 
 export function azureRoundTrips(): RoundTrips {
-  const lines = FIGURES.trim()
+  const lines = ROUND_TRIP_MATRIX.trim()
     .split('\n')
     .map((line) => line.split(':') as [name: string, times: string]);
   const table = new RoundTrips();

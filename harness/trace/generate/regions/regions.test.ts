@@ -31,16 +31,16 @@ test.each([
   ['Central India', 'UAE North', 34, 32],
   ['South Africa North', 'Germany West Central', 165, 165],
   ['West US 3', 'Korea Central', 135, 137],
-])('Azure between %s and %s: the longer of %d and %d ms', (one, other, there, back) => {
-  expect(readRegions(`azure:${one},${other}`).roundTrip).toBe(Math.max(there, back));
-  expect(readRegions(`azure:${other},${one}`).roundTrip).toBe(Math.max(there, back));
+])('Azure between %s and %s: the longer of %d and %d ms', (region, other, there, back) => {
+  expect(readRegions(`azure:${region},${other}`).roundTrip).toBe(Math.max(there, back));
+  expect(readRegions(`azure:${other},${region}`).roundTrip).toBe(Math.max(there, back));
 });
 
 test('Azure lacks only pairs with Jio India West', () => {
   const table = azureRoundTrips();
   const ids = [...table.names.keys()];
-  const missing = ids.flatMap((one) =>
-    ids.filter((other) => one < other && !table.between(one, other)).map((other) => [one, other]),
+  const missing = ids.flatMap((region) =>
+    ids.filter((other) => region < other && !table.between(region, other)).map((other) => [region, other]),
   );
   expect(ids).toHaveLength(49);
   expect(missing.filter((pair) => !pair.includes('jioindiawest'))).toEqual([]);

@@ -1,4 +1,6 @@
-/** Reads `--network azure:eastus,westeurope` and `--network my-sites.csv:berlin,paris`. */
+/**
+ * Parses region lists such as `--network azure:eastus,westeurope` and `--network my-sites.csv:berlin,paris`.
+ */
 import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { Ms } from '../../../base/model.ts';
@@ -8,14 +10,15 @@ import { AZURE_SOURCE, azureRoundTrips } from './azure.ts';
 import { type RoundTrips, regionId } from './round-trips.ts';
 import { readRoundTrips } from './table.ts';
 
+/** The regions that `--network` selects, with the round-trip times between them. */
 export interface Regions {
-  /** Who measured the round trips, and when; or the name of the file. */
+  /** The origin of the round-trip times: who measured them and when, or the name of the user's file. */
   readonly source: string;
-  /** In the order of the user, and in the spelling of the table. */
+  /** The region names as the table spells them, in the order in which the user listed them. */
   readonly regions: readonly string[];
-  /** The longest of all pairs. */
+  /** The longest round-trip time between any two of the regions. */
   readonly roundTrip: Ms;
-  /** Each pair once, the farthest first. */
+  /** Every pair of regions, sorted by descending round-trip time. */
   readonly pairs: readonly RegionPair[];
 }
 
@@ -24,47 +27,64 @@ interface RegionPair {
   readonly roundTrip: Ms;
 }
 
-/** What everybody must be told who gets an answer from a table. */
+/** The caveat that must accompany every result that is based on a table of round-trip times. */
 export const MEDIANS =
   'These round-trip times are medians, and do not include outages, packet loss or jitter.';
 
-const AZURE = /^azure(?::(.*))?$/is;
-const TABLE = /^(.+?\.(?:csv|tsv|txt|md))(?::(.*))?$/is;
-/** Such as aws:us-east-1,eu-west-1, or a table with another ending. */
-const OTHER = /^(.+):([^:/\\]*,[^:/\\]*)$/s;
+const AZURE_SPEC = /^azure(?::(.*))?$/is;
+const TABLE_FILE_SPEC = /^(.+?\.(?:csv|tsv|txt|md))(?::(.*))?$/is;
+/** Matches region lists with an unknown provider or file extension, such as `aws:us-east-1,eu-west-1`. */
+const OTHER_SPEC = /^(.+):([^:/\\]*,[^:/\\]*)$/s;
 const EXAMPLE = 'azure:eastus,westeurope';
-const MOST_REGIONS = 100;
+const MAX_REGIONS = 100;
 
-/** Whether it names regions, and not a recording. */
-export function namesRegions(written: string): boolean {
-  return TABLE.test(written) || (!existsSync(written) && (AZURE.test(written) || OTHER.test(written)));
+/** Returns whether a `--network` value selects regions, as opposed to naming a trace. */
+export function namesRegions(spec: string): boolean {
+  return (
+    TABLE_FILE_SPEC.test(spec) || (!existsSync(spec) && (AZURE_SPEC.test(spec) || OTHER_SPEC.test(spec)))
+  );
 }
 
-/** A table without names after it means all its regions. */
-export function readRegions(written: string): Regions {
-  const { table, title, source, list, choose } = tableIn(written);
+/**
+ * Parses a `--network` value and looks up the round-trip times between its regions. A table file without a
+ * list of names selects all of its regions.
+ */
+export function readRegions(spec: string): Regions {
+  const { table, title, source, list, choose } = loadTable(spec);
   const named = list?.split(',').filter((name) => name.trim() !== '') ?? [...table.names.values()];
   const ids = [...new Set(named.map(regionId))];
   const regions = ids.map((id) => {
     const name = table.names.get(id);
     if (name !== undefined) return name;
-    const typed = named.find((one) => regionId(one) === id)!.trim();
+    const typed = named.find((requested) => regionId(requested) === id)!.trim();
     const hint = didYouMean(id, table.names.keys());
-    throw wrong('unknown-name', `${title} has no round-trip times for region "${typed}"${hint}`, choose);
+    throw networkFlagError(
+      'unknown-name',
+      `${title} has no round-trip times for region "${typed}"${hint}`,
+      choose,
+    );
   });
   if (regions.length < 2) {
     const given = regions.length === 0 ? 'none was given' : `only ${regions[0]} was given`;
-    throw wrong('missing-value', `a round trip needs two regions, but ${given}`, choose);
+    throw networkFlagError('missing-value', `a round trip needs two regions, but ${given}`, choose);
   }
-  if (regions.length > MOST_REGIONS)
-    throw wrong('too-large', `too many regions: ${regions.length} (the maximum is ${MOST_REGIONS})`, choose);
-  const pairs = regions.flatMap((one, i) =>
+  if (regions.length > MAX_REGIONS)
+    throw networkFlagError(
+      'too-large',
+      `too many regions: ${regions.length} (the maximum is ${MAX_REGIONS})`,
+      choose,
+    );
+  const pairs = regions.flatMap((region, i) =>
     regions.slice(i + 1).map((other): RegionPair => {
-      const roundTrip = table.between(one, other);
-      if (roundTrip !== undefined) return { between: [one, other], roundTrip };
+      const roundTrip = table.between(region, other);
+      if (roundTrip !== undefined) return { between: [region, other], roundTrip };
       const fix =
         'choose other regions, or measure the round trip with ping and put it in a CSV file with the columns from,to,ms';
-      throw wrong('missing-value', `${title} has no round-trip time between ${one} and ${other}`, fix);
+      throw networkFlagError(
+        'missing-value',
+        `${title} has no round-trip time between ${region} and ${other}`,
+        fix,
+      );
     }),
   );
   pairs.sort((a, b) => b.roundTrip - a.roundTrip);
@@ -75,23 +95,23 @@ interface NamedTable {
   readonly table: RoundTrips;
   readonly title: string;
   readonly source: string;
-  /** The names after the colon. */
+  /** The comma-separated region names after the colon. Undefined if a file is given without any. */
   readonly list: string | undefined;
-  /** How to choose regions of it. */
+  /** The hint in error messages that explains how to select regions from this table. */
   readonly choose: string;
 }
 
-function tableIn(written: string): NamedTable {
-  const azure = AZURE.exec(written);
+function loadTable(spec: string): NamedTable {
+  const azure = AZURE_SPEC.exec(spec);
   if (azure) {
     const choose = `name two or more, such as ${EXAMPLE} (see: flatline list regions)`;
     return { table: azureRoundTrips(), title: 'Azure', source: AZURE_SOURCE, list: azure[1] ?? '', choose };
   }
-  const [, file, list] = TABLE.exec(written) ?? OTHER.exec(written) ?? [];
+  const [, file, list] = TABLE_FILE_SPEC.exec(spec) ?? OTHER_SPEC.exec(spec) ?? [];
   const fix = `use ${EXAMPLE}, or a CSV file with the columns from,to,ms, as in my-sites.csv:berlin,paris`;
-  if (file === undefined) throw wrong('invalid-value', `expected regions, not "${written}"`, fix);
+  if (file === undefined) throw networkFlagError('invalid-value', `expected regions, not "${spec}"`, fix);
   if (/^\w+$/.test(file) && !existsSync(file))
-    throw wrong(
+    throw networkFlagError(
       'unknown-name',
       `there is no built-in table of round-trip times for "${file}"${didYouMean(file, ['azure'])}`,
       fix,
@@ -102,6 +122,6 @@ function tableIn(written: string): NamedTable {
   return { table, title: file, source: basename(file), list, choose };
 }
 
-function wrong(code: ErrorCode, message: string, fix: string): FlatlineError {
+function networkFlagError(code: ErrorCode, message: string, fix: string): FlatlineError {
   return new FlatlineError(code, message, { where: 'flag --network', fix });
 }

@@ -1,7 +1,10 @@
-/** A table of round trips between regions. */
+/** A lookup table of round-trip times between regions. */
 import type { Ms } from '../../../base/model.ts';
 
-/** The same for all spellings of a name: `West Europe`, `west-europe` and `westeurope`. What parts two digits stays, as in addresses. */
+/**
+ * Normalizes a region name, so that `West Europe`, `west-europe` and `westeurope` get the same id. A
+ * separator between two digits is kept as a dash, because it matters in IP addresses.
+ */
 export function regionId(name: string): string {
   return name
     .normalize('NFKC')
@@ -11,22 +14,23 @@ export function regionId(name: string): string {
 }
 
 export class RoundTrips {
-  /** As the table writes them, by id. */
+  /** The region names as the table spells them, by normalized id. */
   readonly names: Map<string, string> = new Map();
   readonly #times = new Map<string, Ms>();
 
-  /** Of several times for a pair, in either direction, the longest counts. */
-  add(one: string, other: string, time: Ms): void {
-    for (const name of [one, other])
-      if (!this.names.has(regionId(name))) this.names.set(regionId(name), name);
-    this.#times.set(pairKey(one, other), Math.max(time, this.between(one, other) ?? 0));
+  /**
+   * Adds a round-trip time. If a pair is added several times, in either direction, the longest time is kept.
+   */
+  add(from: string, to: string, time: Ms): void {
+    for (const name of [from, to]) if (!this.names.has(regionId(name))) this.names.set(regionId(name), name);
+    this.#times.set(pairKey(from, to), Math.max(time, this.between(from, to) ?? 0));
   }
 
-  between(one: string, other: string): Ms | undefined {
-    return this.#times.get(pairKey(one, other));
+  between(from: string, to: string): Ms | undefined {
+    return this.#times.get(pairKey(from, to));
   }
 }
 
-function pairKey(one: string, other: string): string {
-  return [regionId(one), regionId(other)].sort().join(' ');
+function pairKey(from: string, to: string): string {
+  return [regionId(from), regionId(to)].sort().join(' ');
 }

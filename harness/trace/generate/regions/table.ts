@@ -1,4 +1,7 @@
-/** Reads the round trips of a user: rows of from,to,ms, or a matrix with the regions above it and on its left. */
+/**
+ * Parses a user's table of round-trip times: either rows of from,to,ms, or a matrix with the regions in its
+ * first row and column.
+ */
 import { CsvError, parse } from 'csv-parse/sync';
 import type { Ms } from '../../../base/model.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
@@ -8,33 +11,34 @@ import { RoundTrips, regionId } from './round-trips.ts';
 
 interface Line {
   readonly cells: readonly string[];
-  /** File and line. */
+  /** The file name and line number, for error messages. */
   readonly where: string;
 }
 
-/** The cell for a pair of regions. */
+/** The unparsed table cell that holds the round-trip time for one pair of regions. */
 interface Entry {
   readonly from: string;
   readonly to: string;
   readonly cell: string;
-  /** The header of its column, or the corner of a matrix, which may name a unit. */
+  /** The column header, or the corner cell of a matrix. Either may name the unit. */
   readonly header: string;
   readonly where: string;
 }
 
-const MOST_BYTES = 2 ** 20;
-const LONGEST: Ms = MINUTE;
-const SHAPES = 'use rows of from,to,ms, or a matrix with the regions in its first row and first column';
+const MAX_TABLE_BYTES = 2 ** 20;
+const MAX_ROUND_TRIP_MS: Ms = MINUTE;
+const TABLE_LAYOUT_HINT =
+  'use rows of from,to,ms, or a matrix with the regions in its first row and first column';
 
 const TIME = /^((?:\d+(?:[.,]\d+)?|[.,]\d+)(?:e[+-]?\d+)?)\s*(ms|msec|s|us|μs)?$/i;
 const UNIT = /(?<![a-z'’])(?:(us|μs|microseconds)|s|secs?|seconds)[)\]]?$/i;
-/** How tables say that they have no figure. */
-const NOTHING = /^(?:|[-–—]+|x|\?|n\/?a|#n\/a|nan|null|none)$/i;
-/** What spreadsheets write below a table, or beside it. */
+/** Matches the placeholders that tables use for a missing value. */
+const MISSING_VALUE = /^(?:|[-–—]+|x|\?|n\/?a|#n\/a|nan|null|none)$/i;
+/** Matches the labels of the summary rows and columns that spreadsheets add. */
 const TOTAL = /^(?:grand )?(?:total|sum|average|mean):?$/i;
 const FROM = /^(?:from|source|src|origin)(?![a-z])/i;
 const TO = /^(?:to|destination|dest|dst|target)(?![a-z])/i;
-/** Of several columns with times, the first of these counts. */
+/** Header patterns for the round-trip column, in order of preference. */
 const TIME_COLUMNS = [
   /median|p50/i,
   /avg|average|mean/i,
@@ -42,33 +46,33 @@ const TIME_COLUMNS = [
 ];
 
 export function readRoundTrips(file: string): RoundTrips {
-  const lines = linesOf(file);
-  const entries = (namedRows(lines) ?? plainRows(lines) ?? matrix(lines)).filter(
+  const lines = readTableLines(file);
+  const entries = (parseHeadedRows(lines) ?? parsePlainRows(lines) ?? parseMatrix(lines)).filter(
     ({ from, to, cell }) =>
-      !NOTHING.test(cell) && !TOTAL.test(from) && !TOTAL.test(to) && regionId(from) !== regionId(to),
+      !MISSING_VALUE.test(cell) && !TOTAL.test(from) && !TOTAL.test(to) && regionId(from) !== regionId(to),
   );
   const hasDecimalCommas = entries.some(({ cell }) => /\d,(?!\d{3}(?!\d))\d|^0,/.test(cell));
   const table = new RoundTrips();
   for (const entry of entries) {
     if (entry.from === '' || entry.to === '')
-      throw invalid(`"${entry.cell}" is missing a region`, entry.where);
-    const time = timeOf(entry, hasDecimalCommas);
-    // published tables have 0 for what they did not measure
+      throw invalidTableError(`"${entry.cell}" is missing a region`, entry.where);
+    const time = parseRoundTrip(entry, hasDecimalCommas);
+    // Published tables use 0 for pairs that were not measured.
     if (time > 0) table.add(entry.from, entry.to, time);
   }
-  if (table.names.size === 0) throw invalid('the table has no round trips', file);
+  if (table.names.size === 0) throw invalidTableError('the table has no round trips', file);
   return table;
 }
 
-/** Without titles, notes and empty lines. */
-function linesOf(file: string): Line[] {
-  if (sizeOf(file) > MOST_BYTES)
+/** Reads the file and splits its lines into cells. Titles, notes and empty lines are dropped. */
+function readTableLines(file: string): Line[] {
+  if (sizeOf(file) > MAX_TABLE_BYTES)
     throw new FlatlineError('too-large', 'the table of round-trip times is larger than 1 MB', {
       where: file,
       fix: 'keep only your regions, with one value per pair',
     });
   const text = readText(file, 'table of round trips').text.replace(/^\uFEFF/, '');
-  const delimiter = separatorOf(text);
+  const delimiter = detectSeparator(text);
   const lines: Line[] = [];
   try {
     parse(text, {
@@ -80,14 +84,14 @@ function linesOf(file: string): Line[] {
       comment_no_infix: true,
       on_record: (record: string[], { lines: number }) => {
         const cells = record.map((cell) => cell.replace(/^[\s"*]+|(?<![\s"*])[\s"*]+$/g, ''));
-        // Markdown has a bar before the first cell too
+        // A Markdown row starts with a bar, which produces an empty first cell.
         if (delimiter === '|' && cells[0] === '' && cells.at(-1) === '') cells.shift();
         lines.push({ cells: cells.slice(0, cells.findLastIndex(Boolean) + 1), where: `${file}:${number}` });
         return undefined;
       },
     });
   } catch (error) {
-    if (error instanceof CsvError) throw invalid(`cannot read the table: ${error.message}`, file);
+    if (error instanceof CsvError) throw invalidTableError(`cannot read the table: ${error.message}`, file);
     throw error;
   }
   const filled = lines.filter(
@@ -97,58 +101,81 @@ function linesOf(file: string): Line[] {
   return filled.map(({ cells, where }) => ({ cells: cells.slice(indent), where }));
 }
 
-/** The comma comes last, because numbers and names can have one too. */
-function separatorOf(text: string): string {
+/**
+ * Guesses the cell separator. The comma is the last resort, because numbers and names can contain commas too.
+ */
+function detectSeparator(text: string): string {
   const lines = text.split(/[\r\n]+/);
   const count = (separator: string): number => lines.filter((line) => line.includes(separator)).length;
-  const [most] = ['\t', ';', '|'].sort((a, b) => count(b) - count(a));
-  return 2 * count(most!) > count(',') ? most! : ',';
+  const [mostFrequent] = ['\t', ';', '|'].sort((a, b) => count(b) - count(a));
+  return 2 * count(mostFrequent!) > count(',') ? mostFrequent! : ',';
 }
 
 const isTime = (cell: string): boolean => TIME.test(cell);
-const isName = (cell: string): boolean => !isTime(cell) && !NOTHING.test(cell);
+const isName = (cell: string): boolean => !isTime(cell) && !MISSING_VALUE.test(cell);
 
-/** Undefined if the table has no such header. */
-function namedRows(lines: readonly Line[]): Entry[] | undefined {
-  const at = lines.findIndex(({ cells }) => [FROM, TO].every((name) => cells.some((one) => name.test(one))));
-  const header = lines[at];
+/**
+ * Parses a table whose header names a "from" and a "to" column. Returns undefined if there is no such header.
+ */
+function parseHeadedRows(lines: readonly Line[]): Entry[] | undefined {
+  const headerIndex = lines.findIndex(({ cells }) =>
+    [FROM, TO].every((name) => cells.some((cell) => name.test(cell))),
+  );
+  const header = lines[headerIndex];
   if (!header) return undefined;
   const regions = [FROM, TO].map((name) => header.cells.findIndex((cell) => name.test(cell)));
-  return entriesOf(lines.slice(at + 1), header.cells, [...regions, timeColumn(header, regions)]);
+  return toEntries(lines.slice(headerIndex + 1), header.cells, [...regions, findTimeColumn(header, regions)]);
 }
 
-/** Two names and a time, with a header in any language or without one. Undefined if the table is a matrix. */
-function plainRows(lines: readonly Line[]): Entry[] | undefined {
-  const at = lines.findIndex(({ cells }) => isTime(cells[2] ?? ''));
-  const rows = lines.slice(at);
-  // a typing error in a matrix looks like a name too, but only in one row
-  if (at < 0 || !rows[0]!.cells.slice(0, 2).every(isName) || rows.some(({ cells }) => isTime(cells[1]!)))
+/**
+ * Parses rows of two names and a time, with a header in any language or with none. Returns undefined if the
+ * table is a matrix.
+ */
+function parsePlainRows(lines: readonly Line[]): Entry[] | undefined {
+  const headerIndex = lines.findIndex(({ cells }) => isTime(cells[2] ?? ''));
+  const rows = lines.slice(headerIndex);
+  // A mistyped number in a matrix also looks like a name, but only in one row, so all rows are checked.
+  if (
+    headerIndex < 0 ||
+    !rows[0]!.cells.slice(0, 2).every(isName) ||
+    rows.some(({ cells }) => isTime(cells[1]!))
+  )
     return undefined;
-  const [from = '', to = '', time = ''] = lines[at - 1]?.cells ?? [];
-  return entriesOf(rows, [from, to, time], [0, 1, 2]);
+  const [from = '', to = '', time = ''] = lines[headerIndex - 1]?.cells ?? [];
+  return toEntries(rows, [from, to, time], [0, 1, 2]);
 }
 
-/** @param columns of from, to and the time */
-function entriesOf(rows: readonly Line[], header: readonly string[], columns: readonly number[]): Entry[] {
+/**
+ * Converts rows to entries, and skips repeated headers.
+ * @param columns The indexes of the "from", "to" and time columns.
+ */
+function toEntries(rows: readonly Line[], header: readonly string[], columns: readonly number[]): Entry[] {
   return rows
     .filter(({ cells }) => columns.some((column) => cells[column] !== header[column]))
     .map((line) => {
-      refuseWider(line, header.length);
+      rejectExtraCells(line, header.length);
       const [from = '', to = '', cell = ''] = columns.map((column) => line.cells[column]);
       return { from, to, cell, header: header[columns[2]!]!, where: line.where };
     });
 }
 
-function timeColumn({ cells, where }: Line, taken: readonly number[]): number {
+function findTimeColumn({ cells, where }: Line, taken: readonly number[]): number {
   const others = [...cells.keys()].filter((column) => !taken.includes(column));
   const fitting = TIME_COLUMNS.map((name) => others.filter((column) => name.test(cells[column]!)));
-  const found = fitting.find((columns) => columns.length > 0) ?? others;
-  if (found.length === 1) return found[0]!;
-  throw invalid('cannot tell which column contains the round-trip times', where, 'name that column "median"');
+  const candidates = fitting.find((columns) => columns.length > 0) ?? others;
+  if (candidates.length === 1) return candidates[0]!;
+  throw invalidTableError(
+    'cannot tell which column contains the round-trip times',
+    where,
+    'name that column "median"',
+  );
 }
 
-/** Pages split a large matrix into several, so each header counts for the rows below it. */
-function matrix(lines: readonly Line[]): Entry[] {
+/**
+ * Parses a matrix. Web pages split a large matrix into several, so each header row applies to the rows below
+ * it.
+ */
+function parseMatrix(lines: readonly Line[]): Entry[] {
   const parts: { header: readonly string[]; rows: Line[] }[] = [];
   for (const line of lines) {
     const { cells } = line;
@@ -157,15 +184,15 @@ function matrix(lines: readonly Line[]): Entry[] {
     else parts.at(-1)?.rows.push(line);
   }
   if (lines[0] && parts.length === 0)
-    throw invalid('the table has no header with region names', lines[0].where);
+    throw invalidTableError('the table has no header with region names', lines[0].where);
   return parts.flatMap(({ header, rows }) => {
-    // a browser does not copy an empty corner
+    // A browser omits the empty corner cell when a table is copied.
     const lacksCorner = rows.some(
       ({ cells }) => header[0] !== '' && regionId(cells[0]!) === regionId(header[0]!),
     );
     const [corner = '', ...columns] = lacksCorner ? ['', ...header] : header;
     return rows.flatMap((line) => {
-      refuseWider(line, columns.length + 1);
+      rejectExtraCells(line, columns.length + 1);
       const [from = '', ...cells] = line.cells;
       const unit = /[([]/.test(corner) ? corner : '';
       return cells.map((cell, i) => ({ from, to: columns[i]!, cell, header: unit, where: line.where }));
@@ -173,34 +200,46 @@ function matrix(lines: readonly Line[]): Entry[] {
   });
 }
 
-function refuseWider({ cells, where }: Line, width: number): void {
+function rejectExtraCells({ cells, where }: Line, width: number): void {
   if (cells.length <= width) return;
   const fix = 'name each column in a header, and write decimals with a point, as in 12.5';
-  throw invalid(`this line has ${cells.length} cells, but the table has ${width} columns`, where, fix);
+  throw invalidTableError(
+    `this line has ${cells.length} cells, but the table has ${width} columns`,
+    where,
+    fix,
+  );
 }
 
 const UNITS: Readonly<Record<string, Ms>> = { ms: 1, msec: 1, s: 1000, us: 0.001, μs: 0.001 };
 
-function timeOf({ from, to, cell, header, where }: Entry, hasDecimalCommas: boolean): Ms {
-  const [, number, own] = TIME.exec(cell) ?? [];
+function parseRoundTrip({ from, to, cell, header, where }: Entry, hasDecimalCommas: boolean): Ms {
+  const [, number, cellUnit] = TIME.exec(cell) ?? [];
   const pair = `between ${from} and ${to}`;
   if (number === undefined)
-    throw invalid(
+    throw invalidTableError(
       `expected a round trip ${pair}, not "${cell}"`,
       where,
       'use a number of milliseconds, such as 87 or 12.5',
     );
   if (/^[1-9]\d{0,2}[.,]\d{3}$/.test(number) && number.includes(',') !== hasDecimalCommas) {
     const fix = `write ${number.replace(/[.,]/, '')}, or use the same decimal separator in every cell, preferably a point`;
-    throw invalid(`"${cell}" is ambiguous: the separator could mark decimals or thousands`, where, fix);
+    throw invalidTableError(
+      `"${cell}" is ambiguous: the separator could mark decimals or thousands`,
+      where,
+      fix,
+    );
   }
   const inHeader = UNIT.exec(header);
-  const unit = own?.normalize('NFKC').toLowerCase() ?? (inHeader ? (inHeader[1] ? 'us' : 's') : 'ms');
+  const unit = cellUnit?.normalize('NFKC').toLowerCase() ?? (inHeader ? (inHeader[1] ? 'us' : 's') : 'ms');
   const time = wholeMicroseconds(Number(number.replace(',', '.')) * UNITS[unit]!);
-  if (time <= LONGEST) return time;
-  throw invalid(`"${cell}" ${pair} is longer than a minute`, where, 'give round-trip times in milliseconds');
+  if (time <= MAX_ROUND_TRIP_MS) return time;
+  throw invalidTableError(
+    `"${cell}" ${pair} is longer than a minute`,
+    where,
+    'give round-trip times in milliseconds',
+  );
 }
 
-function invalid(message: string, where: string, fix = SHAPES): FlatlineError {
+function invalidTableError(message: string, where: string, fix = TABLE_LAYOUT_HINT): FlatlineError {
   return new FlatlineError('invalid-file', message, { where, fix });
 }
