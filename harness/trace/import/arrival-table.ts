@@ -40,7 +40,8 @@ type TimedRow = readonly [
 
 /**
  * Guessed senders are taken to be a single sender if together they have at most this many times the rows that
- * one sender would produce.
+ * one sender would produce. A judgement call: a higher ratio tolerates more jitter, but flags more real
+ * senders.
  */
 const MAX_SINGLE_SENDER_ROW_RATIO = 1.1;
 

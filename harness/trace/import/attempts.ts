@@ -12,7 +12,10 @@ import { RowSorter } from './sort.ts';
 /** The placeholder for a row that has no sequence number. */
 export const NO_SEQ = -1;
 
-/** In a list of status changes, more than this fraction of consecutive rows differ in status. */
+/**
+ * In a list of status changes, more than this fraction of consecutive rows differ in status. A judgement
+ * call: a lower value also flags periodic checks on a lossy link.
+ */
 const MIN_STATUS_FLIP_FRACTION = 0.7;
 /** Rows count as irregular if the longest gap is more than this many times the shortest. */
 const MIN_IRREGULAR_GAP_RATIO = 5;

@@ -20,8 +20,15 @@ const CLOCK_CHANGE_SUNDAYS: readonly (readonly [month: number, firstDay: number,
   [10, 25, 'back'],
   [11, 1, 'back'],
 ];
-/** If the silence around a skipped hour is longer than this, the gap could just as well be an outage. */
+/**
+ * The longest silence, beyond a skipped hour itself, that still counts as a clock change. A judgement call: a
+ * longer gap could just as well be an outage.
+ */
 const MAX_GAP_AROUND_CHANGE_MS: Ms = 15 * MINUTE;
+/**
+ * An hour may have been repeated if its rate of rows is over this many times a neighbouring hour's. The value
+ * is halfway between a normal and a doubled rate.
+ */
 const MIN_DOUBLED_RATE_RATIO = 1.5;
 const ZONED = /\d ?(?:Z|UTC|GMT)\b|:\d\d(?:[.,]\d+)? ?[+-]\d\d|^\W*1\d{9}/i;
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { LogClock } from './log-clock.ts';
 
-/** The same two seconds. */
+/** Each pair of lines is two seconds apart. */
 test.each([
   ['2026-12-01 08:00:00,123 x', '2026-12-01 08:00:02,123 x'],
   ['2026-12-31T23:59:59.5+01:00 x', '2027-01-01T00:00:01.5+01:00 x'],

@@ -7,6 +7,9 @@ import { limitGenerated } from './schedule.ts';
 import { DiskList } from './scratch.ts';
 
 const DEFAULT_INTERVAL_MS = 100;
+/**
+ * The quantile of the round trips that serves as a heartbeat's minimum delay in the time-faithful conversion.
+ */
 const MIN_DELAY_QUANTILE = 0.05;
 const ONE_PER_HEARTBEAT_CAVEAT =
   'every outage becomes a single late heartbeat, so false positives are underestimated';

@@ -27,7 +27,11 @@ export interface StatusColumns {
   readonly isWide: boolean;
 }
 
+/** A column needs at least this many filled cells to count as a sparsely sampled series. */
 const MIN_SPARSE_CELLS = 5;
+/**
+ * A round maximum counts as a probe's timeout only if it is over this many times the smallest positive value.
+ */
 const MIN_TIMEOUT_RATIO = 10;
 const MAX_KEPT_VALUES = 100;
 

@@ -1,5 +1,8 @@
 /** Distinguishes an outage, which a probe logs as a run of zeros, from a gauge that is often 0. */
 
+/**
+ * The fewest consecutive zeros that may be an outage. A judgement call: shorter runs often occur by chance.
+ */
 const MIN_RUN_LENGTH = 3;
 /**
  * Zeros count as frequent if they make up more than this fraction of the rows, in more than `FEW_RUNS` runs.
