@@ -60,7 +60,7 @@ test('names every value if there is room, and else today’s and the advised one
 test('leaves out values that never notice a crash, and draws all others', async () => {
   expect(dotsOf([...choices, choice('9s', null, 0)])).toHaveLength(3);
   expect(adviceChart([choice('9s', null, 0)], '24 hours')).toBeUndefined();
-  const quiet = choices.map((one) => ({ ...one, falsePositives: 0 }));
+  const quiet = choices.map((choice) => ({ ...choice, falsePositives: 0 }));
   for (const some of [choices, quiet, quiet.slice(0, 1)])
     expect(await drawChart(adviceChart(some, '24 hours', 358)!)).toMatch(/^<svg/);
 });

@@ -1,4 +1,6 @@
-/** The chart of `flatline tune --system`: what each value of a setting would do. */
+/**
+ * The chart of `flatline tune --system`: detection time against false positives, for each value of a setting.
+ */
 import type { TopLevelSpec } from 'vega-lite';
 import type { Ms } from '../../harness/base/model.ts';
 import { greatest, least } from '../../harness/base/stats/arrays.ts';
@@ -7,30 +9,35 @@ import { alongLines, nameAt, type Point, placeLabels } from './labels.ts';
 import { along, countAxis, logScale, stripLayer } from './scale.ts';
 import { colour, config, panelSizes, smallTitle, WIDTH } from './theme.ts';
 
+/** One value of a system's setting, with the results that it would give. */
 export interface Choice {
-  /** As operators write it: `3s`. */
+  /** The value as an operator would write it, such as `3s`. */
   readonly name: string;
   readonly mark?: RowMark | undefined;
-  /** Median detection time; null if most crashes are never noticed. */
+  /** The median detection time, or null if most crashes are never detected. */
   readonly time: Ms | null;
   readonly falsePositives: number;
-  /** Drawn in grey. */
+  /** Whether the value misses the user's targets. Such a point is drawn in grey unless it has a mark. */
   readonly missesTargets: boolean;
 }
 
-/** At the bottom, for settings without false positives. */
-const STRIP = 24;
-/** Above the strip if no setting has any, for names. */
-const NAMES = 24;
-/** Means over all ways in which checks can fall between heartbeats can be lower than 1. */
-const FEWEST = 0.5;
+/** The height of the strip at the bottom of the chart, which holds the values without false positives. */
+const STRIP_HEIGHT_PX = 24;
+/** The room for labels above the strip, in a chart in which no value has false positives. */
+const LABEL_ROW_HEIGHT_PX = 24;
+/**
+ * Lower false-positive counts are drawn at this value. A count can be below 1, because it is a mean over all
+ * the ways in which checks can fall between heartbeats.
+ */
+const MIN_PLOTTED_COUNT = 0.5;
 
-/** Pixels: with some space between names in a row. */
-const LETTER = 7.6;
+/** The estimated width of a label's character, with some extra to separate labels in a row. */
+const CHAR_WIDTH_PX = 7.6;
 
 /**
- * @param choices from fast to slow
- * @param period in which false positives were counted: `24 hours`
+ * Builds the Vega-Lite chart. Returns undefined if no value has a detection time.
+ * @param choices The values of the setting, from fastest to slowest detection.
+ * @param period The period in which false positives were counted, such as "24 hours".
  */
 export function adviceChart(
   choices: readonly Choice[],
@@ -39,39 +46,48 @@ export function adviceChart(
 ): TopLevelSpec | undefined {
   const timed = choices.filter(({ time }) => time !== null && time > 0);
   if (timed.length === 0) return undefined;
-  const { width: length, height: usual, layout } = panelSizes(1, width, 0.3);
+  const { width: length, height: defaultHeight, layout } = panelSizes(1, width, 0.3);
   const counts = timed.flatMap(({ falsePositives }) =>
-    falsePositives > 0 ? [Math.max(FEWEST, falsePositives)] : [],
+    falsePositives > 0 ? [Math.max(MIN_PLOTTED_COUNT, falsePositives)] : [],
   );
-  const height = counts.length === 0 ? STRIP + NAMES : Math.max(usual, 220);
-  const x = logScale(timeRange(timed.map(({ time }) => time! / 1000)), length, 0, 'low');
-  const y = logScale([FEWEST / 1.25, Math.max(12, 1.4 * greatest([1, ...counts]))], height, STRIP, 'low');
-  const dots = timed.map((one) => ({
-    ...one,
-    time: one.time! / 1000,
-    count: one.falsePositives > 0 ? Math.max(FEWEST, one.falsePositives) : y.beyond,
-    colour: colour(one.mark === 'winner' ? 'best' : one.missesTargets && !one.mark ? 'muted' : 'ink'),
+  const height = counts.length === 0 ? STRIP_HEIGHT_PX + LABEL_ROW_HEIGHT_PX : Math.max(defaultHeight, 220);
+  const x = logScale(computeTimeRange(timed.map(({ time }) => time! / 1000)), length, 0, 'low');
+  const y = logScale(
+    [MIN_PLOTTED_COUNT / 1.25, Math.max(12, 1.4 * greatest([1, ...counts]))],
+    height,
+    STRIP_HEIGHT_PX,
+    'low',
+  );
+  const dots = timed.map((choice) => ({
+    ...choice,
+    time: choice.time! / 1000,
+    count: choice.falsePositives > 0 ? Math.max(MIN_PLOTTED_COUNT, choice.falsePositives) : y.beyond,
+    colour: colour(
+      choice.mark === 'winner' ? 'best' : choice.missesTargets && !choice.mark ? 'muted' : 'ink',
+    ),
   }));
   const pixel = ({ time, count }: (typeof dots)[number]): Point => ({
     x: x.at(time),
     y: height - y.at(count),
   });
-  const wanted = [...dots.filter(({ mark }) => mark), ...dots.filter(({ mark }) => !mark)].map((dot) => ({
-    dot,
-    name: dot.name,
-    at: [pixel(dot)],
-    prefersAbove: true,
-  }));
+  const labelRequests = [...dots.filter(({ mark }) => mark), ...dots.filter(({ mark }) => !mark)].map(
+    (dot) => ({
+      dot,
+      name: dot.name,
+      at: [pixel(dot)],
+      prefersAbove: true,
+    }),
+  );
   const inside = { left: 0, right: length, top: 0, bottom: height };
-  const labels = placeLabels(wanted, alongLines(dots.map(pixel)), dots.length, inside, LETTER);
-  const whole = y.ticks.filter((tick) => tick >= 1);
+  const labels = placeLabels(labelRequests, alongLines(dots.map(pixel)), dots.length, inside, CHAR_WIDTH_PX);
+  const integerTicks = y.ticks.filter((tick) => tick >= 1);
   const at = {
     x: along('time', x, {
       title: 'Detection time p50, seconds',
       values: x.ticks,
       format: '~r',
     }),
-    y: along('count', y, countAxis({ ...y, ticks: counts.length === 0 ? [] : whole })),
+    y: along('count', y, countAxis({ ...y, ticks: counts.length === 0 ? [] : integerTicks })),
   };
   const ring = { filled: false, fill: colour('paper'), size: 90, strokeWidth: 2.4 };
   return {
@@ -114,8 +130,11 @@ export function adviceChart(
   } as TopLevelSpec;
 }
 
-/** At least a factor of ten, so that small differences look small and the axis has enough ticks. */
-function timeRange(times: readonly number[]): [number, number] {
+/**
+ * Returns the range of the time axis. The range spans at least a factor of ten, so that small differences
+ * look small and the axis has enough ticks.
+ */
+function computeTimeRange(times: readonly number[]): [number, number] {
   const low = least(times) / 1.15;
   const high = greatest(times) * 1.15;
   const missing = Math.max(1, Math.sqrt((10 * low) / high));

@@ -4,29 +4,33 @@ import { greatest, least } from '../../harness/base/stats/arrays.ts';
 import type { Comparison, Margins } from '../../harness/judge/compare/result.ts';
 import { type Colour, colour, config, WIDTH } from './theme.ts';
 
-interface Line {
+interface ComparisonRow {
   readonly name: string;
   readonly comparison: Comparison;
-  /** For tooltips. */
+  /** The values of a and b as text, for the tooltip. */
   readonly figures: string;
   readonly change: string;
 }
 
-/** How much b differs from a in each figure, with intervals and the margin; undefined if all is identical. */
+/**
+ * Builds a chart of the ratio b / a for each metric, with its confidence interval and the margin. Returns
+ * undefined if no metric differs by a known ratio.
+ */
 export function comparisonChart(
-  all: readonly Line[],
+  rows: readonly ComparisonRow[],
   margins: Margins,
   width: number = WIDTH,
 ): TopLevelSpec | undefined {
   const isNarrow = width < WIDTH;
-  const lines = all.filter(({ comparison }) => !comparison.identical && comparison.ratio !== null);
+  const lines = rows.filter(({ comparison }) => !comparison.identical && comparison.ratio !== null);
   if (lines.length === 0) return undefined;
-  // counted ratios, such as 100 times the traffic, have no interval to cut
-  const counted = lines.flatMap(({ comparison: { chance, ratio } }) =>
+  // An exactly counted ratio, such as 100 times the traffic, has no interval to clip, so the axis extends to
+  // it.
+  const exactRatios = lines.flatMap(({ comparison: { chance, ratio } }) =>
     chance === null && ratio ? [ratio] : [],
   );
-  const lowest = least([1 / FARTHEST, ...counted]);
-  const highest = greatest([FARTHEST, ...counted]);
+  const lowest = least([1 / MAX_PLOTTED_RATIO, ...exactRatios]);
+  const highest = greatest([MAX_PLOTTED_RATIO, ...exactRatios]);
   const clamped = (value: number): number => Math.min(highest, Math.max(lowest, value));
   const values = lines.map(({ name, comparison, figures, change }) => {
     const { metric, verdict, ratio, low, high, evidence, chance } = comparison;
@@ -68,7 +72,7 @@ export function comparisonChart(
     field: 'name',
     type: 'nominal' as const,
     sort: order,
-    // on a phone, the setting stands above the figure
+    // On a phone, the label takes two lines: the configuration above the metric.
     axis: isNarrow
       ? { title: null, labelLimit: 150, labelExpr: "split(datum.label, ' · ')" }
       : { title: null, labelLimit: 430 },
@@ -81,7 +85,7 @@ export function comparisonChart(
       'Ratio of b to a for each metric, with confidence intervals and the margin; further right is worse.',
     padding: { left: 8, right: 18, top: 8, bottom: 8 },
     width,
-    height: (isNarrow ? 34 : 24) * order.length + AROUND,
+    height: (isNarrow ? 34 : 24) * order.length + LEGEND_AND_AXIS_HEIGHT_PX,
     autosize: { type: 'fit', contains: 'padding' },
     data: { values },
     layer: [
@@ -123,8 +127,8 @@ export function comparisonChart(
   };
 }
 
-/** Height of the legend and the axis. */
-const AROUND = 80;
+/** The height that the legend and the axis need. */
+const LEGEND_AND_AXIS_HEIGHT_PX = 80;
 const COLOURS: Readonly<Record<ComparisonVerdict, Colour>> = {
   worse: 'bad',
   better: 'best',
@@ -137,7 +141,7 @@ const SHAPES: Readonly<Record<ComparisonVerdict, string>> = {
   inconclusive: 'diamond',
   'no difference': 'circle',
 };
-/** The chart ends at this factor; longer intervals are cut there. */
-const FARTHEST = 10;
+/** The axis ends at this ratio and at its inverse. Longer confidence intervals are clipped. */
+const MAX_PLOTTED_RATIO = 10;
 const TICKS = [0.001, 0.01, 0.1, 0.2, 0.5, 1, 2, 5, 10, 100, 1000];
 const FINE_TICKS = [0.5, 0.6, 0.7, 0.8, 0.9, 0.95, 1, 1.05, 1.1, 1.2, 1.3, 1.5, 2];

@@ -1,7 +1,10 @@
 import type { Spec } from 'vega';
 import { compile, type TopLevelSpec } from 'vega-lite';
 
-/** Converts Vega-Lite to Vega. A warning of the compiler means an empty or wrong chart, so it throws. */
+/**
+ * Compiles a Vega-Lite chart to Vega. Throws on any compiler warning, because a warning means that the chart
+ * would be empty or wrong.
+ */
 export function compileChart(spec: object): Spec {
   const problems: string[] = [];
   const report = (...parts: readonly unknown[]) => {

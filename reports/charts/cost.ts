@@ -7,30 +7,33 @@ import { withUnit } from '../text.ts';
 import { namesIn } from './names.ts';
 import { colour, config, logTicks, WIDTH } from './theme.ts';
 
-/** Process CPU, memory per peer and wire bytes of a scenario; undefined if neither CPU nor memory was measured. */
+/**
+ * Builds bar charts of a scenario's CPU time, memory per peer and traffic. Returns undefined if neither CPU
+ * time nor memory was measured.
+ */
 export function costChart(
   scenario: ScenarioResult,
   metrics: readonly MetricInfo[],
   width: number = WIDTH,
 ): TopLevelSpec | undefined {
-  // results of earlier versions have CPU time only per heartbeat
-  const hasShare = metrics.some(({ id }) => id === 'observer_cpu_share');
+  // Results saved by earlier versions have CPU time only per heartbeat, not as a fraction of a core.
+  const hasCpuFraction = metrics.some(({ id }) => id === 'observer_cpu_share');
   const cpu = ['sender', 'observer'].flatMap((role) =>
-    hasShare
-      ? bar(role, scenario.metrics[`${role}_cpu_share`]?.value, 'share')
-      : bar(role, scenario.metrics[`${role}_cpu`]?.value, 'us'),
+    hasCpuFraction
+      ? buildBar(role, scenario.metrics[`${role}_cpu_share`]?.value, 'share')
+      : buildBar(role, scenario.metrics[`${role}_cpu`]?.value, 'us'),
   );
-  const nameOf = namesIn(scenario);
+  const getShortName = namesIn(scenario);
   const state = scenario.rows.flatMap((row) =>
-    bar(nameOf(row.label), row.metrics['state_bytes']?.value, 'B'),
+    buildBar(getShortName(row.label), row.metrics['state_bytes']?.value, 'B'),
   );
   if (cpu.length + state.length === 0) return undefined;
-  const traffic = trafficBars(scenario);
+  const traffic = buildTrafficBars(scenario);
   const longestName = greatest([...cpu, ...state, ...traffic].map(({ name }) => name.length));
-  const names = Math.min(width / 3, LETTER * longestName);
-  const chart = (values: typeof cpu, title: string) => ({
+  const labelWidth = Math.min(width / 3, CHAR_WIDTH_PX * longestName);
+  const buildPanel = (values: typeof cpu, title: string) => ({
     data: { values },
-    width: Math.round(width - names - VALUES),
+    width: Math.round(width - labelWidth - VALUE_LABEL_WIDTH_PX),
     height: 18 * values.length,
     layer: [
       {
@@ -45,7 +48,7 @@ export function costChart(
             field: 'name',
             type: 'nominal' as const,
             sort: null,
-            axis: { title: null, labelLimit: names, grid: false },
+            axis: { title: null, labelLimit: labelWidth, grid: false },
           },
         },
       },
@@ -65,10 +68,10 @@ export function costChart(
     padding: 4,
     vconcat: [
       ...(cpu.length > 0
-        ? [chart(cpu, hasShare ? 'Process CPU, % of a core' : 'Process CPU per heartbeat, µs')]
+        ? [buildPanel(cpu, hasCpuFraction ? 'Process CPU, % of a core' : 'Process CPU per heartbeat, µs')]
         : []),
-      ...(state.length > 0 ? [chart(state, 'Memory per peer, bytes')] : []),
-      ...(traffic.length > 0 ? [chart(traffic, 'Traffic per node, B/s')] : []),
+      ...(state.length > 0 ? [buildPanel(state, 'Memory per peer, bytes')] : []),
+      ...(traffic.length > 0 ? [buildPanel(traffic, 'Traffic per node, B/s')] : []),
     ],
     resolve: { scale: { x: 'independent', y: 'independent' } },
     config,
@@ -81,32 +84,35 @@ interface Bar {
   readonly text: string;
 }
 
-function bar(name: string, value: number | null | undefined, unit: Unit): Bar[] {
+function buildBar(name: string, value: number | null | undefined, unit: Unit): Bar[] {
   if (value === null || value === undefined) return [];
   return [{ name, value: unit === 'share' ? 100 * value : value, text: withUnit(value, unit) }];
 }
 
-/** With patterns, the wire bytes of each row. Without one, all rows have the same traffic. */
-function trafficBars(scenario: ScenarioResult): Bar[] {
+/**
+ * Returns the traffic bars: one per configuration if the run tests protocols. Otherwise all configurations
+ * have the same traffic, and the bars show its payload and wire bytes.
+ */
+function buildTrafficBars(scenario: ScenarioResult): Bar[] {
   const rows = scenario.rows.filter(({ figures }) => figures.traffic !== undefined);
   const [first] = rows;
   if (first?.figures.traffic?.per === 'link') {
     return [
-      ...bar('payload', first.metrics['bytes_sent']?.value, 'B/s'),
-      ...bar('on the wire', first.metrics['wire_bytes_sent']?.value, 'B/s'),
+      ...buildBar('payload', first.metrics['bytes_sent']?.value, 'B/s'),
+      ...buildBar('on the wire', first.metrics['wire_bytes_sent']?.value, 'B/s'),
     ];
   }
-  const nameOf = namesIn(scenario);
+  const getShortName = namesIn(scenario);
   return rows.flatMap(({ label, metrics }) =>
-    bar(`${nameOf(label)}, on the wire`, metrics['wire_bytes_sent']?.value, 'B/s'),
+    buildBar(`${getShortName(label)}, on the wire`, metrics['wire_bytes_sent']?.value, 'B/s'),
   );
 }
 
-const LETTER = 7;
-/** Room for the values at the ends of bars. */
-const VALUES = 70;
-/** Height of the legend and the axis. */
-const AROUND = 80;
+const CHAR_WIDTH_PX = 7;
+/** The room for the value labels at the ends of the bars. */
+const VALUE_LABEL_WIDTH_PX = 70;
+/** The height that the legend and the axis need. */
+const LEGEND_AND_AXIS_HEIGHT_PX = 80;
 
 const NO_WINDOW = 'no window';
 
@@ -119,54 +125,54 @@ interface Point {
   readonly text: string;
 }
 
-/** Time per heartbeat, from `flatline bench`. */
+/** Builds the chart of each detector's CPU time per heartbeat, from the results of `flatline bench`. */
 export function heartbeatCostChart({ rows, baseline }: BenchResult): TopLevelSpec {
   const points = rows.map((row): Point => {
     const { p50, p99, mean, moe, samples } = row.heartbeat;
     const text = `${p50.toFixed(1)} ns median, ${mean.toFixed(1)} ± ${moe.toFixed(1)} mean, ${p99.toFixed(1)} p99; ${samples} samples`;
     return {
-      ...place(row),
+      ...getCategories(row),
       value: p50,
       low: Math.max(Math.min(p50, mean - moe), p50 / 10),
       high: Math.max(p50, mean + moe),
       text,
     };
   });
-  return benchChart(points, 'Time per heartbeat, ns', baseline.heartbeat.p50);
+  return buildBenchChart(points, 'Time per heartbeat, ns', baseline.heartbeat.p50);
 }
 
-/** Memory per peer, from `flatline bench`. */
+/** Builds the chart of each detector's memory per peer, from the results of `flatline bench`. */
 export function stateCostChart({ rows }: BenchResult): TopLevelSpec {
   const points = rows.map((row): Point => {
     const { bytesPerPeer, peers } = row.state;
     const text = `${bytesPerPeer} bytes, over ${peers} peers`;
-    // a log axis has no zero
-    return { ...place(row), value: Math.max(1, bytesPerPeer), text };
+    // A logarithmic axis cannot show zero, so the value is at least 1.
+    return { ...getCategories(row), value: Math.max(1, bytesPerPeer), text };
   });
-  return benchChart(points, 'Memory per peer, bytes');
+  return buildBenchChart(points, 'Memory per peer, bytes');
 }
 
-function place({ setting, window }: BenchRow): { detector: string; window: string } {
+function getCategories({ setting, window }: BenchRow): { detector: string; window: string } {
   return { detector: setting, window: window === null ? NO_WINDOW : `window ${window}` };
 }
 
-/** Points without a window are in the middle of their row. */
-function windowOrder(points: readonly Point[]): string[] {
+/** Returns the order of window sizes within a chart row. Detectors without a window go in the middle. */
+function orderWindows(points: readonly Point[]): string[] {
   const windows = [...new Set(points.map(({ window }) => window))].filter((window) => window !== NO_WINDOW);
   return windows.toSpliced(Math.floor(windows.length / 2), 0, NO_WINDOW);
 }
 
-/** The larger the window, the darker. */
+/** The colours of the window sizes: the larger the window, the darker the shade. */
 const SHADES = (['muted', 'soft', 'ink'] as const).map(colour);
 
-/** One row per detector, the cheapest on top; one shade per window. */
-function benchChart(points: readonly Point[], title: string, baseline?: number): TopLevelSpec {
-  const all = points.flatMap(({ value, low = value, high = value }) => [value, low, high]);
-  const domain = [Math.min(...all, baseline ?? Infinity) / 1.3, Math.max(...all) * 1.3];
+/** Builds a dot plot with one row per detector, the cheapest at the top, and one shade per window size. */
+function buildBenchChart(points: readonly Point[], title: string, baseline?: number): TopLevelSpec {
+  const plottedValues = points.flatMap(({ value, low = value, high = value }) => [value, low, high]);
+  const domain = [Math.min(...plottedValues, baseline ?? Infinity) / 1.3, Math.max(...plottedValues) * 1.3];
   const highest = (detector: string): number =>
     Math.max(...points.filter((point) => point.detector === detector).map(({ value }) => value));
   const order = [...new Set(points.map(({ detector }) => detector))].sort((a, b) => highest(a) - highest(b));
-  const windows = windowOrder(points);
+  const windows = orderWindows(points);
   const x = { type: 'quantitative' as const, scale: { type: 'log' as const, domain, nice: false } };
   const encoding = {
     y: { field: 'detector', type: 'nominal' as const, sort: order, axis: { title: null, labelLimit: 300 } },
@@ -184,7 +190,7 @@ function benchChart(points: readonly Point[], title: string, baseline?: number):
     description: `${title}, for each detector and window; further left is cheaper.`,
     padding: { left: 8, right: 18, top: 8, bottom: 8 },
     width: WIDTH,
-    height: 24 * order.length + AROUND,
+    height: 24 * order.length + LEGEND_AND_AXIS_HEIGHT_PX,
     autosize: { type: 'fit', contains: 'padding' },
     data: { values: points as Point[] },
     layer: [

@@ -1,4 +1,7 @@
-/** Data of the chart of `flatline tune`: a curve for each detector, and the settings in use today. */
+/**
+ * Prepares the data for the chart of `flatline tune`: a curve for each detector, and the current
+ * configurations.
+ */
 import { greatest, least } from '../../harness/base/stats/arrays.ts';
 import { HOUR } from '../../harness/base/util/units.ts';
 import {
@@ -11,15 +14,17 @@ import type { SettingResult } from '../../harness/judge/tuning/result.ts';
 
 export interface CurveData {
   readonly curves: readonly Corner[];
-  /** The best of all detectors. */
+  /** The Pareto front over all detectors, which is drawn as a wide band. */
   readonly band: readonly Omit<Corner, 'detector'>[];
-  readonly today: readonly TodaySetting[];
-  /** The ranges of the axes, without rates of 0. */
+  /** The configurations that are currently in use. */
+  readonly today: readonly CurrentConfiguration[];
+  /** The range of the time axis, in ms. */
   readonly times: readonly [low: number, high: number];
+  /** The range of the rate axis, in false positives per hour. Rates of 0 are excluded. */
   readonly rates: readonly [low: number, high: number];
 }
 
-/** A corner of a curve. */
+/** A vertex of a detector's step curve of detection time against false-positive rate. */
 export interface Corner {
   readonly detector: string;
   readonly time: number;
@@ -27,8 +32,11 @@ export interface Corner {
   readonly rate: number;
 }
 
-/** A setting in use today, with its intervals. Without false positives, its rate has none. */
-interface TodaySetting extends Omit<Corner, 'detector'> {
+/**
+ * A configuration that is currently in use, with its confidence intervals. The rate has no interval if there
+ * were no false positives.
+ */
+interface CurrentConfiguration extends Omit<Corner, 'detector'> {
   readonly setting: string;
   readonly timeLow: number;
   readonly timeHigh: number;
@@ -36,37 +44,45 @@ interface TodaySetting extends Omit<Corner, 'detector'> {
   readonly rateHigh: number;
 }
 
-/** undefined if no setting has both a detection time and a rate. */
+/**
+ * Computes the chart's curves and axis ranges. Returns undefined if no configuration has both a detection
+ * time and a false-positive rate.
+ */
 export function curveData(frontiers: TraceFrontiers, by: Quantile): CurveData | undefined {
   const { detectors, trace } = frontiers;
-  const today = trace.today.filter((point) => hasPlace(point, by)).map((point) => todaySetting(point, by));
-  const scale = scaleOf(frontiers, by, today);
+  const today = trace.today
+    .filter((point) => isPlottable(point, by))
+    .map((point) => toCurrentConfiguration(point, by));
+  const scale = computeAxisRanges(frontiers, by, today);
   if (!scale) return undefined;
   return {
     curves: detectors.flatMap(({ frontier, name }) =>
-      outline(frontier[by], by, scale).map((corner) => ({ detector: name, ...corner })),
+      buildStepCurve(frontier[by], by, scale).map((corner) => ({ detector: name, ...corner })),
     ),
-    band: outline(frontiers.frontier[by], by, scale),
+    band: buildStepCurve(frontiers.frontier[by], by, scale),
     today,
     ...scale,
   };
 }
 
-/** Corners closer together than this share of the chart look like one. */
-const MIN_DISTANCE = 1 / 300;
-/** Longer bars are cut at this factor. */
-const FAR = 30;
+/** Corners closer together than this fraction of an axis look like one corner, and are merged. */
+const MIN_CORNER_DISTANCE = 1 / 300;
+/** An error bar reaches down to at most its value divided by this factor. */
+const MAX_ERROR_BAR_RATIO = 30;
 
-/** Settings with more than one false positive per so many heartbeats are useless, and would fill half of the chart. */
+/**
+ * The axes leave out configurations with more than one false positive per this many heartbeats. Such
+ * configurations are useless, and would fill half of the chart.
+ */
 export const FEWEST_HEARTBEATS = 20;
 
-/** The ranges of the axes: they cover the frontier and the settings of today, but nothing slower. */
-function scaleOf(
+/** Returns axis ranges that cover the Pareto front and the current configurations, but nothing slower. */
+function computeAxisRanges(
   { frontier, trace }: TraceFrontiers,
   by: Quantile,
-  today: readonly TodaySetting[],
+  today: readonly CurrentConfiguration[],
 ): Pick<CurveData, 'times' | 'rates'> | undefined {
-  const steps = frontier[by].map(({ point }) => point).filter((point) => hasPlace(point, by));
+  const steps = frontier[by].map(({ point }) => point).filter((point) => isPlottable(point, by));
   const useful = steps.filter(({ rate }) => rate.value! <= HOUR / (FEWEST_HEARTBEATS * trace.interval));
   const drawn = useful.length > 0 ? useful : steps;
   if (drawn.length === 0) return undefined;
@@ -79,34 +95,38 @@ function scaleOf(
     ...today.flatMap(({ rateLow, rateHigh }) => [rateLow, rateHigh]),
   ].filter((rate) => rate > 0);
   return {
-    times: [short(least(times) / 1.06), short(greatest(times) * 1.15)],
-    rates: rates.length > 0 ? [short(least(rates) / 1.3), short(greatest(rates) * 1.3)] : [1, 10],
+    times: [roundForChart(least(times) / 1.06), roundForChart(greatest(times) * 1.15)],
+    rates:
+      rates.length > 0 ? [roundForChart(least(rates) / 1.3), roundForChart(greatest(rates) * 1.3)] : [1, 10],
   };
 }
 
-function hasPlace(point: SettingResult, by: Quantile): boolean {
+function isPlottable(point: SettingResult, by: Quantile): boolean {
   const time = timeOf(point, by);
   return time > 0 && Number.isFinite(time) && point.rate.value !== null;
 }
 
-function todaySetting(point: SettingResult, by: Quantile): TodaySetting {
+function toCurrentConfiguration(point: SettingResult, by: Quantile): CurrentConfiguration {
   const time = timeOf(point, by);
   const rate = point.rate.value!;
   const bounds = point.detection.intervals?.[by];
   const { low, high } = point.rate;
   return {
     setting: point.spec,
-    time: short(time),
-    rate: short(rate),
-    timeLow: short(bounds ? Math.max(bounds.low ?? 0, time / FAR) : time),
-    timeHigh: short(bounds?.high ?? time),
-    rateLow: short(Math.max(low ?? rate, rate / FAR)),
-    rateHigh: short(rate > 0 ? (high ?? rate) : 0),
+    time: roundForChart(time),
+    rate: roundForChart(rate),
+    timeLow: roundForChart(bounds ? Math.max(bounds.low ?? 0, time / MAX_ERROR_BAR_RATIO) : time),
+    timeHigh: roundForChart(bounds?.high ?? time),
+    rateLow: roundForChart(Math.max(low ?? rate, rate / MAX_ERROR_BAR_RATIO)),
+    rateHigh: roundForChart(rate > 0 ? (high ?? rate) : 0),
   };
 }
 
-/** Steps down from setting to setting, without corners that are too close together to see. */
-function outline(
+/**
+ * Returns the corners of the step curve through the configurations, without corners that are too close to
+ * tell apart.
+ */
+function buildStepCurve(
   steps: readonly Step[],
   by: Quantile,
   { times, rates }: Pick<CurveData, 'times' | 'rates'>,
@@ -127,16 +147,19 @@ function outline(
   const kept: typeof corners = [];
   for (const [i, corner] of corners.entries()) {
     const before = kept.at(-1);
-    const far =
+    const isDistinct =
       !before ||
-      Math.abs(Math.log(corner.time / before.time)) / width > MIN_DISTANCE ||
-      Math.abs(Math.log(corner.rate / before.rate)) / height > MIN_DISTANCE;
-    if (far || i === corners.length - 1) kept.push(corner);
+      Math.abs(Math.log(corner.time / before.time)) / width > MIN_CORNER_DISTANCE ||
+      Math.abs(Math.log(corner.rate / before.rate)) / height > MIN_CORNER_DISTANCE;
+    if (isDistinct || i === corners.length - 1) kept.push(corner);
   }
-  return kept.map(({ time, rate }) => ({ time: short(time), rate: short(rate) }));
+  return kept.map(({ time, rate }) => ({ time: roundForChart(time), rate: roundForChart(rate) }));
 }
 
-/** Keeps the page small, which has thousands of these numbers, and easy to listen to, because screen readers say some of them. */
-function short(value: number): number {
+/**
+ * Rounds to four significant digits. The page contains thousands of these numbers, and screen readers read
+ * some of them aloud.
+ */
+function roundForChart(value: number): number {
   return Number(value.toPrecision(4));
 }

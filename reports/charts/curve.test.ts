@@ -14,7 +14,7 @@ function chart(today: readonly SettingResult[]) {
   return curvesOf(frontiers, 'p50', ['a', 'b'])!;
 }
 
-/** The names in the chart, with their places. */
+/** Returns the chart's labels with their positions. */
 function names(today: readonly SettingResult[]) {
   const { concat } = chart(today) as unknown as {
     concat: { layer: { mark: Record<string, unknown>; encoding: { y: { value: number } } }[] }[];

@@ -1,19 +1,26 @@
-/** The chart of `flatline tune`: one curve per detector, the best of all detectors as a band, and the settings in use today. */
+/**
+ * The chart of `flatline tune`: one curve per detector, the Pareto front of all detectors as a band, and the
+ * current configurations.
+ */
 import type { TopLevelSpec } from 'vega-lite';
 import type { CurveData } from './curve-data.ts';
 import { alongLines, nameAt, type Point, placeLabels, type Wanted } from './labels.ts';
 import { along, logScale, stripLayer } from './scale.ts';
 import { colour, config, panelSizes, smallTitle, WIDTH } from './theme.ts';
 
-/** At the bottom, for settings without false positives. */
-const STRIP = 24;
-const MOST_NAMES = 8;
+/** The height of the strip at the bottom of the chart, which holds configurations without false positives. */
+const STRIP_HEIGHT_PX = 24;
+const MAX_LABELS = 8;
 
-/** @param highlighted detectors whose curves are dark and have names, the most important first; the others are grey */
+/**
+ * Builds the Vega-Lite chart of detection time against false-positive rate.
+ * @param highlighted The detectors whose curves are dark and labelled, the most important first. All other
+ * curves are grey.
+ */
 export function curveChart(data: CurveData, highlighted: readonly string[], timeTitle: string): TopLevelSpec {
   const { width: length, height, layout } = panelSizes(1, WIDTH);
   const x = logScale([data.times[0] / 1000, data.times[1] / 1000], length, 0, 'low');
-  const y = logScale(data.rates, height, STRIP, 'low');
+  const y = logScale(data.rates, height, STRIP_HEIGHT_PX, 'low');
   const place = <T extends { readonly time: number; readonly rate: number }>(corner: T) => ({
     ...corner,
     time: corner.time / 1000,
@@ -24,28 +31,29 @@ export function curveChart(data: CurveData, highlighted: readonly string[], time
     y: height - y.at(rate),
   });
   const curves = data.curves.map(place);
-  const isFirst = ({ detector }: { readonly detector: string }): boolean => highlighted.includes(detector);
+  const isHighlighted = ({ detector }: { readonly detector: string }): boolean =>
+    highlighted.includes(detector);
   const today = data.today.map((setting) => ({
     ...place(setting),
     timeLow: setting.timeLow / 1000,
     timeHigh: setting.timeHigh / 1000,
   }));
-  const inside = ({ x: across, y: down }: Point): boolean =>
+  const isInside = ({ x: across, y: down }: Point): boolean =>
     across >= 0 && across <= length && down >= 0 && down <= height;
-  const ofToday = today.map((one): Wanted => ({ name: one.setting, at: [pixel(one)] }));
-  const ofCurves = highlighted.map((name): Wanted => {
+  const currentLabels = today.map((current): Wanted => ({ name: current.setting, at: [pixel(current)] }));
+  const curveLabels = highlighted.map((name): Wanted => {
     const corners = curves
       .filter(({ detector }) => detector === name)
       .map(pixel)
-      .filter(inside);
-    return { name, at: spread(corners) };
+      .filter(isInside);
+    return { name, at: pickLabelAnchors(corners) };
   });
   const lines = highlighted.flatMap((name) =>
     alongLines(curves.filter(({ detector }) => detector === name).map(pixel)),
   );
   const points = [...lines, ...today.map(pixel)];
   const area = { left: 0, right: length, top: 0, bottom: height };
-  const labels = placeLabels([...ofToday, ...ofCurves], points, MOST_NAMES, area);
+  const labels = placeLabels([...currentLabels, ...curveLabels], points, MAX_LABELS, area);
   const at = {
     x: along('time', x, { title: timeTitle, values: x.ticks, format: '~r' }),
     y: along('rate', y, {
@@ -82,10 +90,10 @@ export function curveChart(data: CurveData, highlighted: readonly string[], time
           },
           ...[
             {
-              values: curves.filter((corner) => !isFirst(corner)),
+              values: curves.filter((corner) => !isHighlighted(corner)),
               style: { strokeWidth: 0.8, color: colour('muted') },
             },
-            { values: curves.filter(isFirst), style: { strokeWidth: 1.6, color: colour('ink') } },
+            { values: curves.filter(isHighlighted), style: { strokeWidth: 1.6, color: colour('ink') } },
           ].map(({ values, style }) => ({
             data: { values },
             mark: { ...line, ...style },
@@ -106,10 +114,10 @@ export function curveChart(data: CurveData, highlighted: readonly string[], time
             mark: { ...ring, color: colour('best') },
             encoding: { ...at, description: { field: 'setting' } },
           },
-          ...[...labels].flatMap(([one, label]) =>
-            ofToday.includes(one)
-              ? nameAt(one.name, label, colour('best'), false)
-              : nameAt(one.name, label, colour('ink'), true),
+          ...[...labels].flatMap(([request, label]) =>
+            currentLabels.includes(request)
+              ? nameAt(request.name, label, colour('best'), false)
+              : nameAt(request.name, label, colour('ink'), true),
           ),
         ],
       },
@@ -118,8 +126,10 @@ export function curveChart(data: CurveData, highlighted: readonly string[], time
   } as TopLevelSpec;
 }
 
-/** A few corners of a curve, from its middle outwards. */
-function spread(corners: readonly Point[]): Point[] {
-  const shares = [0.5, 0.35, 0.65, 0.2, 0.8, 0.1, 0.9, 0, 1];
-  return [...new Set(shares.flatMap((share) => corners[Math.round(share * (corners.length - 1))] ?? []))];
+/** Picks a few corners of a curve as possible label positions, ordered from the curve's middle outwards. */
+function pickLabelAnchors(corners: readonly Point[]): Point[] {
+  const fractions = [0.5, 0.35, 0.65, 0.2, 0.8, 0.1, 0.9, 0, 1];
+  return [
+    ...new Set(fractions.flatMap((fraction) => corners[Math.round(fraction * (corners.length - 1))] ?? [])),
+  ];
 }

@@ -6,11 +6,12 @@ import { settingsOf } from './names.ts';
 import { along, logScale } from './scale.ts';
 import { colour, config, panelSizes, smallTitle, WIDTH } from './theme.ts';
 
-const MOST_NAMES = 5;
+const MAX_LABELS = 5;
 
 /**
- * The share of crashes that each setting has detected by a given time. A curve that ends below 100 % missed some. The best trades
- * that have room for a name are dark, all others are grey.
+ * Builds a chart of the fraction of crashes that each configuration has detected by a given time. A curve
+ * that ends below 100% missed some crashes. Up to five curves, Pareto-optimal first, are dark and labelled if
+ * there is room; all others are grey. Returns undefined if there are no detection times.
  */
 export function detectionChart(scenario: ScenarioResult, width: number = WIDTH): TopLevelSpec | undefined {
   const rows = scenario.rows.filter(({ detection }) => detection.some(({ time }) => time > 0));
@@ -22,23 +23,50 @@ export function detectionChart(scenario: ScenarioResult, width: number = WIDTH):
   const low = least(times) / 1.1;
   const high = greatest(times) * 1.1;
   const x = logScale([Math.max(low, high / 1000), high], length, 0, 'low');
-  const curves = rows.map((row) => ({ name: row.label, points: pointsOf(row, x.domain) }));
+  const curves = rows.map((row) => ({ name: row.label, points: buildCurvePoints(row, x.domain) }));
   const pixel = ({ time, detected }: Step): Point => ({ x: x.at(time), y: height * (1 - detected) });
-  const first = settingsOf(scenario)
-    .slice(0, MOST_NAMES)
+  const leadingCurves = settingsOf(scenario)
+    .slice(0, MAX_LABELS)
     .flatMap(({ label, name }) => {
-      const curve = curves.find((one) => one.name === label);
-      return curve ? [{ ...curve, label, name, line: cornersOf(curve.points.map(pixel)) }] : [];
+      const curve = curves.find((other) => other.name === label);
+      return curve ? [{ ...curve, label, name, line: addStepCorners(curve.points.map(pixel)) }] : [];
     });
-  const wanted = first.map(({ name, label, points }) => ({
+  const labelRequests = leadingCurves.map(({ name, label, points }) => ({
     name,
     label,
-    at: HEIGHTS.flatMap((share) => points.find(({ detected }) => detected >= share) ?? []).map(pixel),
+    at: LABEL_HEIGHTS.flatMap((fraction) => points.find(({ detected }) => detected >= fraction) ?? []).map(
+      pixel,
+    ),
   }));
-  const lines = first.flatMap(({ line }) => alongLines(line));
+  const lines = leadingCurves.flatMap(({ line }) => alongLines(line));
   const area = { left: 0, right: length, top: 0, bottom: height };
-  const labels = placeLabels(wanted, lines, MOST_NAMES, area);
+  const labels = placeLabels(labelRequests, lines, MAX_LABELS, area);
   const named = new Set([...labels.keys()].map(({ label }) => label));
+  const buildCurveLayer = ({ isLabelled }: { readonly isLabelled: boolean }) => ({
+    data: {
+      values: curves
+        .filter(({ name }) => named.has(name) === isLabelled)
+        .flatMap(({ name, points }) => points.map((point) => ({ name, ...point }))),
+    },
+    mark: {
+      type: 'line',
+      interpolate: 'step-after',
+      clip: true,
+      ...(isLabelled
+        ? { strokeWidth: 1.8, color: colour('ink') }
+        : { strokeWidth: 1, color: colour('muted') }),
+    },
+    encoding: {
+      x: along('time', x, { title: 'Seconds since the crash', values: x.ticks, format: '~r' }),
+      y: {
+        field: 'detected',
+        type: 'quantitative',
+        scale: { domain: [0, 1] },
+        axis: { title: null, format: '.0%', values: [0, 0.25, 0.5, 0.75, 1] },
+      },
+      detail: { field: 'name', type: 'nominal' },
+    },
+  });
   return {
     $schema: 'https://vega.github.io/schema/vega-lite/v6.json',
     description: 'Share of crashes detected over time, for each configuration; further left is faster.',
@@ -49,31 +77,8 @@ export function detectionChart(scenario: ScenarioResult, width: number = WIDTH):
         height,
         title: smallTitle('Crashes detected'),
         layer: [
-          ...[false, true].map((isNamed) => ({
-            data: {
-              values: curves
-                .filter(({ name }) => named.has(name) === isNamed)
-                .flatMap(({ name, points }) => points.map((point) => ({ name, ...point }))),
-            },
-            mark: {
-              type: 'line',
-              interpolate: 'step-after',
-              clip: true,
-              ...(isNamed
-                ? { strokeWidth: 1.8, color: colour('ink') }
-                : { strokeWidth: 1, color: colour('muted') }),
-            },
-            encoding: {
-              x: along('time', x, { title: 'Seconds since the crash', values: x.ticks, format: '~r' }),
-              y: {
-                field: 'detected',
-                type: 'quantitative',
-                scale: { domain: [0, 1] },
-                axis: { title: null, format: '.0%', values: [0, 0.25, 0.5, 0.75, 1] },
-              },
-              detail: { field: 'name', type: 'nominal' },
-            },
-          })),
+          buildCurveLayer({ isLabelled: false }),
+          buildCurveLayer({ isLabelled: true }),
           ...[...labels].flatMap(([{ name }, label]) => nameAt(name, label, colour('ink'), true)),
         ],
       },
@@ -82,11 +87,11 @@ export function detectionChart(scenario: ScenarioResult, width: number = WIDTH):
   } as TopLevelSpec;
 }
 
-/** Where names may stand on a curve. */
-const HEIGHTS = [0.5, 0.65, 0.35, 0.8, 0.2, 0.9, 0.1];
+/** The heights on a curve at which its label may be placed, in order of preference. */
+const LABEL_HEIGHTS = [0.5, 0.65, 0.35, 0.8, 0.2, 0.9, 0.1];
 
-/** A curve goes right, then up. */
-function cornersOf(points: readonly Point[]): Point[] {
+/** Adds the corners of a step curve, which goes right and then up from each point to the next. */
+function addStepCorners(points: readonly Point[]): Point[] {
   return points.flatMap((point, i) => (i === 0 ? [point] : [{ x: point.x, y: points[i - 1]!.y }, point]));
 }
 
@@ -95,12 +100,17 @@ interface Step {
   readonly detected: number;
 }
 
-/** In seconds, from one end of the axis to the other. */
-function pointsOf({ detection: steps }: Row, [first, last]: readonly [number, number]): Step[] {
-  const early = steps.filter(({ time }) => time / 1000 <= first);
-  const later = steps.filter(({ time }) => time / 1000 > first);
+/**
+ * Returns the points of a configuration's curve, with times in seconds, extended to both ends of the axis.
+ */
+function buildCurvePoints(
+  { detection: steps }: Row,
+  [leadingCurves, last]: readonly [number, number],
+): Step[] {
+  const early = steps.filter(({ time }) => time / 1000 <= leadingCurves);
+  const later = steps.filter(({ time }) => time / 1000 > leadingCurves);
   return [
-    { time: first, detected: early.at(-1)?.detected ?? 0 },
+    { time: leadingCurves, detected: early.at(-1)?.detected ?? 0 },
     ...later.map(({ time, detected }) => ({ time: time / 1000, detected })),
     { time: last, detected: steps.at(-1)!.detected },
   ];

@@ -3,7 +3,7 @@ export async function drawChart(spec: object): Promise<string> {
   const vega = await import('vega');
   const { default: stringWidth } = await import('string-width');
   const { compileChart } = await import('./compile.ts');
-  // without a canvas, Vega overestimates the width of text
+  // Without a canvas, Vega overestimates the width of text, so its estimate is replaced here.
   const { textMetrics } = vega as unknown as {
     textMetrics: { width(item: { fontSize?: number }, text: unknown): number };
   };

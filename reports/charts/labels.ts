@@ -1,4 +1,4 @@
-/** Places names beside points and lines, so that none covers another name or point. */
+/** Places labels beside points and lines, so that no label covers another label or a point. */
 import stringWidth from 'string-width';
 import { colour } from './theme.ts';
 
@@ -7,7 +7,7 @@ export interface Point {
   readonly y: number;
 }
 
-/** Where a name stands. `y` is its baseline. */
+/** The position of a placed label, in pixels. `y` is the baseline of the text. */
 export interface Label extends Point {
   readonly anchor: 'start' | 'middle' | 'end';
 }
@@ -19,56 +19,63 @@ export interface Area {
   readonly bottom: number;
 }
 
+/** A label to be placed, with the points that it may be attached to. */
 export interface Wanted {
   readonly name: string;
-  /** Where the name may stand, the best place first. */
+  /** The points beside which the label may be placed, in order of preference. */
   readonly at: readonly Point[];
-  /** Whether the middle above a point is better than its sides, as in a row of points. */
+  /**
+   * Whether to try centring the label above its point before trying the sides. This suits a row of points.
+   */
   readonly prefersAbove?: boolean;
 }
 
-/** A generous estimate for a letter of 12 px. */
-const LETTER = 6.7;
+/** A generous estimate of the width of one character in a 12 px font. */
+const CHAR_WIDTH_PX = 6.7;
 
 /**
- * @param wanted the most important first; those without room get no label
- * @param points must not be covered either
- * @param letter its width; bold ones need more
+ * Places each label at its first free position. A label for which there is no room is left out.
+ * @param requests The labels to place, the most important first.
+ * @param points The points that labels must not cover.
+ * @param charWidth The width of one character in pixels. Bold text needs more than the default.
  */
 export function placeLabels<T extends Wanted>(
-  wanted: readonly T[],
+  requests: readonly T[],
   points: readonly Point[],
-  most: number,
+  maxLabels: number,
   area: Area,
-  letter = LETTER,
+  charWidth = CHAR_WIDTH_PX,
 ): Map<T, Label> {
   const taken: Area[] = [];
   const labels = new Map<T, Label>();
-  const isFree = (label: Label, width: number, own: Point): boolean => {
-    const box = boxOf(label, width);
+  const isFree = (label: Label, width: number, anchorPoint: Point): boolean => {
+    const box = getLabelBox(label, width);
     return (
       box.left >= area.left &&
       box.right <= area.right &&
       box.top >= area.top &&
       box.bottom <= area.bottom &&
-      !taken.some((other) => overlap(box, other)) &&
-      !points.some((point) => (point.x !== own.x || point.y !== own.y) && overlap(box, around(point)))
+      !taken.some((other) => overlaps(box, other)) &&
+      !points.some(
+        (point) =>
+          (point.x !== anchorPoint.x || point.y !== anchorPoint.y) && overlaps(box, getPointBox(point)),
+      )
     );
   };
-  for (const one of wanted) {
-    if (labels.size === most) break;
-    const width = letter * stringWidth(one.name);
-    const found = one.at
-      .flatMap((point) => placesBeside(point, one.prefersAbove).map((label) => ({ label, point })))
+  for (const request of requests) {
+    if (labels.size === maxLabels) break;
+    const width = charWidth * stringWidth(request.name);
+    const placement = request.at
+      .flatMap((point) => listPositionsBeside(point, request.prefersAbove).map((label) => ({ label, point })))
       .find(({ label, point }) => isFree(label, width, point));
-    if (!found) continue;
-    labels.set(one, found.label);
-    taken.push(boxOf(found.label, width));
+    if (!placement) continue;
+    labels.set(request, placement.label);
+    taken.push(getLabelBox(placement.label, width));
   }
   return labels;
 }
 
-function placesBeside({ x, y }: Point, prefersAbove = false): readonly Label[] {
+function listPositionsBeside({ x, y }: Point, prefersAbove = false): readonly Label[] {
   return [
     ...(prefersAbove ? [{ x, y: y - 9, anchor: 'middle' } as const] : []),
     { x: x - 8, y: y + 4, anchor: 'end' },
@@ -81,24 +88,24 @@ function placesBeside({ x, y }: Point, prefersAbove = false): readonly Label[] {
   ];
 }
 
-function boxOf({ x, y, anchor }: Label, width: number): Area {
+function getLabelBox({ x, y, anchor }: Label, width: number): Area {
   const left = anchor === 'start' ? x : anchor === 'end' ? x - width : x - width / 2;
   return { left: left - 1, right: left + width + 1, top: y - 10, bottom: y + 3 };
 }
 
-function around({ x, y }: Point): Area {
+function getPointBox({ x, y }: Point): Area {
   return { left: x - 4, right: x + 4, top: y - 4, bottom: y + 4 };
 }
 
-function overlap(a: Area, b: Area): boolean {
+function overlaps(a: Area, b: Area): boolean {
   return a.left < b.right && a.right > b.left && a.top < b.bottom && a.bottom > b.top;
 }
 
-/** Points on the lines between corners, so that names keep away from them. */
+/** Samples points along a polyline, so that label placement can treat the line as an obstacle. */
 export function alongLines(corners: readonly Point[]): Point[] {
   return corners.flatMap((to, i) => {
     const from = corners[i - 1] ?? to;
-    const steps = Math.ceil(Math.hypot(to.x - from.x, to.y - from.y) / LINE_STEP);
+    const steps = Math.ceil(Math.hypot(to.x - from.x, to.y - from.y) / LINE_STEP_PX);
     return Array.from({ length: steps }, (_, step) => ({
       x: from.x + ((to.x - from.x) * step) / steps,
       y: from.y + ((to.y - from.y) * step) / steps,
@@ -106,12 +113,12 @@ export function alongLines(corners: readonly Point[]): Point[] {
   });
 }
 
-/** Pixels. */
-const LINE_STEP = 6;
+/** The maximum distance between two points sampled along a line. */
+const LINE_STEP_PX = 6;
 
 /**
- * The layers of a Vega-Lite chart that show a name.
- * @param halo interrupts what the name crosses, such as grey lines
+ * Builds the Vega-Lite layers that draw a label.
+ * @param halo Whether to outline the text in the background colour, which hides the lines behind it.
  */
 export function nameAt(
   text: string,
@@ -122,8 +129,8 @@ export function nameAt(
 ) {
   const align = { start: 'left', middle: 'center', end: 'right' }[anchor];
   const mark = { type: 'text', text, align, baseline: 'alphabetic', fontWeight };
-  const around = { color: colour('paper'), stroke: colour('paper'), strokeWidth: 3, strokeJoin: 'round' };
-  return [...(halo ? [around] : []), { color }].map((style) => ({
+  const haloStyle = { color: colour('paper'), stroke: colour('paper'), strokeWidth: 3, strokeJoin: 'round' };
+  return [...(halo ? [haloStyle] : []), { color }].map((style) => ({
     data: { values: [{}] },
     mark: { ...mark, ...style },
     encoding: { x: { value: x }, y: { value: y } },

@@ -1,29 +1,34 @@
-/** Logarithmic axes with room for what has no number, such as "none". */
+/**
+ * Logarithmic axes with an optional strip at one end, for values that a logarithmic scale cannot show, such
+ * as "none".
+ */
 
 import { colour } from './theme.ts';
 
 export interface Scale {
-  /** From the first value to the last, including the strip. */
+  /** The domain of the whole axis, including the strip. */
   readonly domain: readonly [number, number];
-  /** The lowest and the highest value. */
+  /** The lowest and the highest value on the axis, excluding the strip. */
   readonly values: readonly [low: number, high: number];
-  /** The position of things without a number, if there is a strip for them. */
+  /**
+   * The axis value at the centre of the strip. Points that have no number, such as "none", are plotted there.
+   */
   readonly beyond: number;
-  /** Where the strip ends, pixels from the start of the axis. */
+  /** The start and the end of the strip, in pixels from the start of the axis. */
   readonly strip: readonly [from: number, until: number];
-  /** Pixels from the start of the axis. */
+  /** Converts a value to pixels from the start of the axis. */
   at(value: number): number;
   readonly ticks: readonly number[];
 }
 
-/** Pixels between the strip and the first value. */
-const GAP = 8;
+/** The distance between the strip and the nearest value of the axis. */
+const STRIP_GAP_PX = 8;
 
 /**
- * @param values lowest and highest
- * @param length of the axis, pixels
- * @param strip its width, pixels; 0 for none
- * @param side of the axis that has the strip
+ * Creates a logarithmic scale from `low` to `high`.
+ * @param length The length of the axis in pixels.
+ * @param strip The width of the strip in pixels, or 0 for no strip.
+ * @param side The end of the axis that has the strip.
  */
 export function logScale(
   [low, high]: readonly [number, number],
@@ -31,7 +36,7 @@ export function logScale(
   strip: number,
   side: 'low' | 'high',
 ): Scale {
-  const room = strip === 0 ? 0 : strip + GAP;
+  const room = strip === 0 ? 0 : strip + STRIP_GAP_PX;
   const perPixel = Math.log(high / low) / (length - room);
   const domain: [number, number] =
     side === 'low' ? [low * Math.exp(-room * perPixel), high] : [low, high * Math.exp(room * perPixel)];
@@ -42,16 +47,16 @@ export function logScale(
     beyond: domain[0] * Math.exp((from + strip / 2) * perPixel),
     strip: [from, from + strip],
     at: (value) => Math.log(value / domain[0]) / perPixel,
-    ticks: ticksBetween(low, high, (length - room) / TICK),
+    ticks: ticksBetween(low, high, (length - room) / TICK_LABEL_WIDTH_PX),
   };
 }
 
-/** Places a field of a Vega-Lite chart on an axis. */
+/** Returns the Vega-Lite encoding that plots a field on a logarithmic scale. */
 export function along(field: string, { domain }: Scale, axis: object) {
   return { field, type: 'quantitative', scale: { type: 'log', domain, nice: false }, axis };
 }
 
-/** For false positives, with a strip for settings that have none. */
+/** Returns a Vega-Lite axis for false positives, whose strip is labelled "none". */
 export function countAxis({ ticks, beyond }: Scale) {
   return {
     title: null,
@@ -61,12 +66,12 @@ export function countAxis({ ticks, beyond }: Scale) {
   };
 }
 
-/** The strip has no line. */
+/** Returns a Vega-Lite grid colour that hides the grid line inside the strip. */
 export function gridColour(beyond: number) {
   return { condition: { test: `datum.value == ${beyond}`, value: 'transparent' }, value: colour('line') };
 }
 
-/** The layer of a Vega-Lite chart with a strip, whose sides are in pixels. */
+/** Builds the Vega-Lite layer that shades the strip. The sides are given in pixels. */
 export function stripLayer(sides: Readonly<Record<'x' | 'x2' | 'y' | 'y2', number>>) {
   return {
     data: { values: [{}] },
@@ -75,16 +80,19 @@ export function stripLayer(sides: Readonly<Record<'x' | 'x2' | 'y' | 'y2', numbe
   };
 }
 
-/** Pixels that the text of a tick needs. */
-const TICK = 34;
+/** The room that the label of one tick needs. */
+const TICK_LABEL_WIDTH_PX = 34;
 
-/** Round numbers: 1, 2, 5, 10 and so on; if `most` is small, 1, 10 and so on. */
-export function ticksBetween(low: number, high: number, most: number): number[] {
+/**
+ * Returns round ticks for a logarithmic axis: 1, 2, 5, 10 and so on. If that exceeds `maxCount`, returns 1,
+ * 3, 10 and so on, or only the powers of ten.
+ */
+export function ticksBetween(low: number, high: number, maxCount: number): number[] {
   const choices = [[1, 2, 5], [1, 3], [1]].map((steps) => {
     const ticks: number[] = [];
     for (let power = Math.floor(Math.log10(low)); 10 ** power <= high; power++)
       for (const step of steps) ticks.push(Number(`${step}e${power}`));
     return ticks.filter((tick) => tick >= low && tick <= high);
   });
-  return choices.find((ticks) => ticks.length <= most) ?? choices.at(-1)!;
+  return choices.find((ticks) => ticks.length <= maxCount) ?? choices.at(-1)!;
 }

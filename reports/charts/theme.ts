@@ -1,7 +1,10 @@
-/** Colours, symbols and axes of all charts. */
+/** The colours, fonts, sizes and axis styles that all charts share. */
 import type { Config } from 'vega-lite';
 
-/** Grey, and two colours with one meaning each: `best` marks the winner, `bad` marks trouble. */
+/**
+ * The light palette: shades of grey, and two colours with one meaning each. `best` marks the winner, and
+ * `bad` marks a problem.
+ */
 export const light = {
   ink: '#14181d',
   soft: '#56606b',
@@ -26,7 +29,10 @@ export const dark: Readonly<Record<Colour, string>> = {
   bad: '#ff9a5c',
 };
 
-/** A CSS variable, so that browsers can switch between light and dark. Other programs use the fallback, which is light. */
+/**
+ * Returns a theme colour as a CSS variable, so that browsers can switch between light and dark. Other
+ * programs use the variable's fallback, which is the light colour.
+ */
 export function colour(name: Colour): string {
   return `var(--${name}, ${light[name]})`;
 }
@@ -74,39 +80,51 @@ export const config: Config = {
   text: { color: colour('ink'), fontSize: 12 },
 };
 
-/** Of a chart in a report: fits a page of 1120 px with its margins. */
+/**
+ * The default width of a chart in a report, in pixels. With its margins, the chart fits a page of 1120 px.
+ */
 export const WIDTH = 1040;
-/** For pages on a phone. */
+/** The width of a chart on a phone screen, in pixels. */
 export const PHONE = 358;
 
-/** For a panel that needs no heading: says only what its vertical axis shows. */
+/** Returns a small Vega-Lite title that only names the vertical axis, for a panel that needs no heading. */
 export function smallTitle(text: string) {
   return { text, fontSize: 11, fontWeight: 'normal', color: colour('soft') };
 }
 
-/** Around a panel, for its title and axes. */
-const AROUND = { left: 42, right: 10, top: 44, bottom: 38 } as const;
-const PANEL_WIDTH = 340;
-/** Around the whole chart. */
-const EDGE = 4;
+/** The margins around each panel, which hold its title and axes. */
+const PANEL_MARGINS_PX = { left: 42, right: 10, top: 44, bottom: 38 } as const;
+const TARGET_PANEL_WIDTH_PX = 340;
+/** The padding around the whole chart. */
+const CHART_PADDING_PX = 4;
 
-/** The plotted area of each panel in a chart of this width, and the layout of a Vega-Lite `concat` with them. */
+/**
+ * Arranges `count` panels in a chart of the given width. Returns the size of each panel's plot area, and the
+ * layout properties of a Vega-Lite `concat`.
+ */
 export function panelSizes(count: number, width: number, ratio = 0.62) {
-  const columns = Math.min(count, Math.max(1, Math.round(width / PANEL_WIDTH)));
-  const { left, right, top, bottom } = AROUND;
-  const own = Math.floor((width - 2 * EDGE) / columns - left - right);
-  const height = Math.min(400, Math.round(own * ratio));
+  const columns = Math.min(count, Math.max(1, Math.round(width / TARGET_PANEL_WIDTH_PX)));
+  const { left, right, top, bottom } = PANEL_MARGINS_PX;
+  const panelWidth = Math.floor((width - 2 * CHART_PADDING_PX) / columns - left - right);
+  const height = Math.min(400, Math.round(panelWidth * ratio));
   const spacing = { column: left + right, row: top + bottom + 12 };
-  return { width: own, height, layout: { columns, spacing, bounds: 'flush' as const, padding: EDGE } };
+  return {
+    width: panelWidth,
+    height,
+    layout: { columns, spacing, bounds: 'flush' as const, padding: CHART_PADDING_PX },
+  };
 }
 
-/** Powers of ten between `low` and `high`; if they are few, also their multiples by 2 and 5. */
+/**
+ * Returns the powers of ten between `low` and `high`. If the range is short, also returns their multiples by
+ * 2 and 5.
+ */
 export function logTicks(low: number, high: number): number[] {
   const first = Math.floor(Math.log10(low));
   const last = Math.ceil(Math.log10(high));
   const steps = last - first <= 3 ? [1, 2, 5] : [1];
   const ticks: number[] = [];
   for (let power = first; power <= last; power++) for (const step of steps) ticks.push(step * 10 ** power);
-  // Vega would draw a tick outside the scale at its edge, with a wrong label
+  // Vega would draw a tick that is outside the scale at the scale's edge, with a wrong label.
   return ticks.filter((tick) => tick >= low && tick <= high);
 }

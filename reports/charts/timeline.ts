@@ -5,41 +5,56 @@ import { greatest, lastStartedIndex } from '../../harness/base/stats/arrays.ts';
 import { namesIn } from './names.ts';
 import { colour, config, WIDTH } from './theme.ts';
 
-const ROW = 15;
-/** What the bars of settings mean. All other bars are named where they are. */
-const OPINIONS = {
+const ROW_HEIGHT_PX = 15;
+/**
+ * The colour of each kind of suspicion bar. The legend lists only these kinds; other bars are labelled
+ * directly.
+ */
+const SUSPICION_COLOURS = {
   suspected: 'ink',
   'false positive': 'bad',
   'suspected in partition': 'muted',
   'not scored': 'line',
 } as const;
-const OTHERS = { up: 'line', down: 'ink', stalled: 'soft', partitioned: 'soft', fault: 'soft' } as const;
-/** The meaning of dark bars in rows that are no settings. */
-const TITLES: Readonly<Record<string, string>> = {
+const STATE_COLOURS = {
+  up: 'line',
+  down: 'ink',
+  stalled: 'soft',
+  partitioned: 'soft',
+  fault: 'soft',
+} as const;
+/**
+ * The axis labels of the rows that show a node's true state. Each label says what a dark bar in that row
+ * means.
+ */
+const ROW_TITLES: Readonly<Record<string, string>> = {
   truth: 'peer unreachable',
   observer: 'observer stalled',
 };
-const MARGIN = 30;
-const LETTER = 6.5;
-const LEGEND_ENTRY = 170;
+const MARGIN_PX = 30;
+const CHAR_WIDTH_PX = 6.5;
+const LEGEND_ENTRY_WIDTH_PX = 170;
 
-/** A link over time: the truth, the faults, and when each setting suspected, rightly or wrongly. */
+/**
+ * Builds the timeline of one link: the peer's true state, the faults, and the correct and false suspicions of
+ * each configuration.
+ */
 export function timelineChart(
   scenario: ScenarioResult,
   link: LinkPicture,
   width: number = WIDTH,
 ): TopLevelSpec {
-  const nameOf = namesIn(scenario);
+  const getShortName = namesIn(scenario);
   const observerFailed = link.observer.some(({ state }) => state !== 'up');
-  const labels = link.suspected.map(({ label }) => nameOf(label));
+  const labels = link.suspected.map(({ label }) => getShortName(label));
   const rows = ['truth', ...(observerFailed ? ['observer'] : []), 'faults', ...labels];
   const observedTime = link.observedTime.map(([from, until]) => ({ from, until }));
   const end = link.end / 1000;
-  const longest = LETTER * greatest(rows.map((row) => (TITLES[row] ?? row).length));
-  const length = Math.round(width - Math.min(longest, width / 3) - MARGIN);
+  const longest = CHAR_WIDTH_PX * greatest(rows.map((row) => (ROW_TITLES[row] ?? row).length));
+  const length = Math.round(width - Math.min(longest, width / 3) - MARGIN_PX);
   const bars = [
-    ...stateBars('truth', link.truth),
-    ...(observerFailed ? stateBars('observer', link.observer) : []),
+    ...buildStateBars('truth', link.truth),
+    ...(observerFailed ? buildStateBars('observer', link.observer) : []),
     ...link.faults.map(({ fault, from, until }) => ({
       row: 'faults',
       kind: 'fault',
@@ -49,15 +64,20 @@ export function timelineChart(
     })),
     ...link.suspected.flatMap(({ label, spans }) =>
       spans.flatMap(([from, until]) =>
-        splitByTruth(link.truth, observedTime, from, until).map((part) => ({ row: nameOf(label), ...part })),
+        splitByTruth(link.truth, observedTime, from, until).map((part) => ({
+          row: getShortName(label),
+          ...part,
+        })),
       ),
     ),
   ].map((bar) => ({ ...bar, from: bar.from / 1000, until: bar.until / 1000 }));
-  const shown = { ...OPINIONS, ...OTHERS };
-  const kinds = Object.keys(shown) as (keyof typeof shown)[];
-  const named = bars.filter(
+  const colourByKind = { ...SUSPICION_COLOURS, ...STATE_COLOURS };
+  const kinds = Object.keys(colourByKind) as (keyof typeof colourByKind)[];
+  const labelledBars = bars.filter(
     ({ kind, what, from, until }) =>
-      kind in OTHERS && kind !== 'up' && ((until - from) / end) * length > LETTER * what.length + 6,
+      kind in STATE_COLOURS &&
+      kind !== 'up' &&
+      ((until - from) / end) * length > CHAR_WIDTH_PX * what.length + 6,
   );
   const x = {
     field: 'from',
@@ -73,7 +93,7 @@ export function timelineChart(
       title: null,
       labelLimit: width / 3,
       grid: false,
-      labelExpr: `${JSON.stringify(TITLES)}[datum.value] || datum.value`,
+      labelExpr: `${JSON.stringify(ROW_TITLES)}[datum.value] || datum.value`,
     },
   } satisfies PositionFieldDef<string>;
   return {
@@ -81,11 +101,11 @@ export function timelineChart(
     description: `Peer state, faults and suspicions on the link from ${link.from} to ${link.to}.`,
     padding: 4,
     width: length,
-    height: ROW * rows.length,
+    height: ROW_HEIGHT_PX * rows.length,
     data: { values: bars },
     layer: [
       {
-        // the warm-up
+        // This layer shades the warm-up.
         data: { values: [{ from: 0, until: scenario.warmup / 1000 }] },
         mark: { type: 'rect', color: colour('strip') },
         encoding: { x, x2: { field: 'until' } },
@@ -104,17 +124,19 @@ export function timelineChart(
           color: {
             field: 'kind',
             type: 'nominal',
-            scale: { domain: kinds, range: kinds.map((kind) => colour(shown[kind])) },
+            scale: { domain: kinds, range: kinds.map((kind) => colour(colourByKind[kind])) },
             legend: {
-              values: Object.keys(OPINIONS).filter((opinion) => bars.some(({ kind }) => kind === opinion)),
+              values: Object.keys(SUSPICION_COLOURS).filter((opinion) =>
+                bars.some(({ kind }) => kind === opinion),
+              ),
               symbolType: 'square',
-              columns: Math.max(1, Math.floor(length / LEGEND_ENTRY)),
+              columns: Math.max(1, Math.floor(length / LEGEND_ENTRY_WIDTH_PX)),
             },
           },
         },
       },
       {
-        data: { values: named },
+        data: { values: labelledBars },
         mark: { type: 'text', align: 'left', dx: 3, fontSize: 11, color: colour('paper') },
         encoding: { x, y, text: { field: 'what' } },
       },
@@ -125,7 +147,7 @@ export function timelineChart(
 
 const STATES = { up: 'up', down: 'down', stalled: 'stalled', cut: 'partitioned' } as const;
 
-function stateBars(row: string, spans: readonly TruthSpan[]) {
+function buildStateBars(row: string, spans: readonly TruthSpan[]) {
   return spans.map(({ state, from, until }) => ({
     row,
     kind: STATES[state],
@@ -136,8 +158,8 @@ function stateBars(row: string, spans: readonly TruthSpan[]) {
 }
 
 /**
- * Splits a suspicion where the state of the peer changes, and where scoring begins and ends: it leaves out the warm-up, and what
- * the truth policy excuses.
+ * Splits a suspicion wherever the peer's state changes, and wherever scoring starts or stops. Scoring
+ * excludes the warm-up and the periods that the scenario's truth policy excuses.
  */
 function splitByTruth(
   truth: readonly TruthSpan[],
@@ -145,19 +167,20 @@ function splitByTruth(
   from: number,
   until: number,
 ) {
-  const states = during(truth, from, until);
-  const observed = during(observedTime, from, until);
+  const states = findOverlappingSpans(truth, from, until);
+  const observed = findOverlappingSpans(observedTime, from, until);
   const edges = [...states, ...observed].flatMap((span) => [span.from, span.until]);
   const inside = edges.filter((at) => at > from && at < until);
-  const since = states[0]?.state === 'cut' ? 'cut' : 'up';
-  const cuts = [...new Set([from, ...inside, until])].sort((a, b) => a - b);
-  return cuts.slice(1).map((end, i) => {
-    const start = cuts[i]!;
+  const initialState = states[0]?.state === 'cut' ? 'cut' : 'up';
+  const boundaries = [...new Set([from, ...inside, until])].sort((a, b) => a - b);
+  return boundaries.slice(1).map((end, i) => {
+    const start = boundaries[i]!;
     const state = states.find((span) => span.from <= start && start < span.until)?.state ?? 'down';
-    const wrong = observed.some((span) => span.from <= start && start < span.until);
-    // a suspicion that began while the peer was cut off ends with the next heartbeat
+    const isScored = observed.some((span) => span.from <= start && start < span.until);
+    // A suspicion that began during a partition is attributed to the partition until the next heartbeat ends
+    // it.
     return {
-      kind: kindOf(state === 'up' ? since : state, wrong),
+      kind: classifySuspicion(state === 'up' ? initialState : state, isScored),
       from: start,
       until: end,
       what: `the peer was ${STATES[state]}`,
@@ -165,8 +188,11 @@ function splitByTruth(
   });
 }
 
-/** Nobody can tell a peer that is cut off from a dead one, so suspecting it is never shown as wrong. */
-function kindOf(state: TruthSpan['state'], isScored: boolean): keyof typeof OPINIONS {
+/**
+ * Classifies a part of a suspicion. A detector cannot tell a partitioned peer from a dead peer, so a
+ * suspicion during a partition is never shown as a false positive.
+ */
+function classifySuspicion(state: TruthSpan['state'], isScored: boolean): keyof typeof SUSPICION_COLOURS {
   if (state === 'cut') return 'suspected in partition';
   if (isScored) return 'false positive';
   return state === 'down' ? 'suspected' : 'not scored';
@@ -174,7 +200,13 @@ function kindOf(state: TruthSpan['state'], isScored: boolean): keyof typeof OPIN
 
 type Stretch = Pick<TruthSpan, 'from' | 'until'>;
 
-/** The spans that overlap a time. A long trial has thousands. */
-function during<T extends Stretch>(spans: readonly T[], from: number, until: number): readonly T[] {
+/**
+ * Returns the spans that overlap a period. Uses binary search, because a long trial has thousands of spans.
+ */
+function findOverlappingSpans<T extends Stretch>(
+  spans: readonly T[],
+  from: number,
+  until: number,
+): readonly T[] {
   return spans.slice(Math.max(0, lastStartedIndex(spans, from)), lastStartedIndex(spans, until) + 1);
 }

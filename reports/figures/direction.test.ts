@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { partsFromLeft } from './direction.ts';
 
-/** As it stands on paper, from the left. */
+/** Returns a line's characters in visual order, from the left. */
 function seen(line: string): string {
   return partsFromLeft(line)
     .map(({ text, leftwards }) => (leftwards ? [...text].reverse().join('') : text))

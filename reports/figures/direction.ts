@@ -1,38 +1,53 @@
-/** Hebrew and Arabic run from right to left, and numbers among them from left to right. */
+/**
+ * Orders bidirectional text for drawing. Hebrew and Arabic run from right to left, but numbers within them
+ * run from left to right.
+ */
 
-interface Part {
+interface DirectionalRun {
   readonly text: string;
   readonly leftwards: boolean;
 }
 
-const LETTER = String.raw`\p{Script=Hebrew}\p{Script=Arabic}\p{Script=Syriac}\p{Script=Thaana}`;
-/** Anything but letters that run to the right. */
-const INSIDE = String.raw`[${LETTER}\P{L}]*`;
+const RTL_LETTER = String.raw`\p{Script=Hebrew}\p{Script=Arabic}\p{Script=Syriac}\p{Script=Thaana}`;
+/** Matches any sequence of characters that contains no left-to-right letter. */
+const NO_LTR_LETTERS = String.raw`[${RTL_LETTER}\P{L}]*`;
 
-/** From a letter that runs leftwards to the last one, or to a number or bracket that belongs to them. */
-const LEFTWARDS = new RegExp(
-  String.raw`([${LETTER}](?:${INSIDE}[${LETTER}\p{N}])?\p{M}*(?:(?<=[${LETTER}]${INSIDE}\(${INSIDE})\))?)`,
+/**
+ * Matches a right-to-left run: from its first letter to its last letter, or to a trailing number or closing
+ * bracket that belongs to the run.
+ */
+const RTL_RUN = new RegExp(
+  String.raw`([${RTL_LETTER}](?:${NO_LTR_LETTERS}[${RTL_LETTER}\p{N}])?\p{M}*(?:(?<=[${RTL_LETTER}]${NO_LTR_LETTERS}\(${NO_LTR_LETTERS})\))?)`,
   'u',
 );
 
 const NUMBER = /(\p{N}+(?:[.,:/]\p{N}+)*)/u;
 
-/** The parts of a line in the order in which they stand, from the left. It follows Unicode’s rules for a line of English. */
-export function partsFromLeft(line: string): Part[] {
-  const parts = line.split(LEFTWARDS).flatMap((text, i): Part[] => {
+/**
+ * Splits a line into runs of one direction, in visual order from the left. Follows Unicode’s bidirectional
+ * rules for a left-to-right paragraph.
+ */
+export function partsFromLeft(line: string): DirectionalRun[] {
+  const parts = line.split(RTL_RUN).flatMap((text, i): DirectionalRun[] => {
     if (i % 2 === 0) return [{ text, leftwards: false }];
     return text
       .split(NUMBER)
-      .map((inner, j) => (j % 2 === 1 ? { text: inner, leftwards: false } : mirrored(inner)))
+      .map((inner, j) => (j % 2 === 1 ? { text: inner, leftwards: false } : mirrorBrackets(inner)))
       .reverse();
   });
   return parts.filter(({ text }) => text !== '');
 }
 
-const PAIRS = '()[]{}<>«»';
+const BRACKET_PAIRS = '()[]{}<>«»';
 
-/** An opening bracket looks like a closing one. */
-function mirrored(text: string): Part {
-  const turned = text.replace(/[()[\]{}<>«»]/g, (bracket) => PAIRS[PAIRS.indexOf(bracket) ^ 1]!);
+/**
+ * Returns a right-to-left run with its brackets mirrored, because there an opening bracket looks like a
+ * closing bracket.
+ */
+function mirrorBrackets(text: string): DirectionalRun {
+  const turned = text.replace(
+    /[()[\]{}<>«»]/g,
+    (bracket) => BRACKET_PAIRS[BRACKET_PAIRS.indexOf(bracket) ^ 1]!,
+  );
   return { text: turned, leftwards: true };
 }

@@ -6,7 +6,7 @@ import { type FigureName, figures } from './list.ts';
 
 const result = {
   ...withInvalid,
-  scenarios: withInvalid.scenarios.map((one) => ({ ...one, invalid: [] })),
+  scenarios: withInvalid.scenarios.map((scenario) => ({ ...scenario, invalid: [] })),
 };
 const request = { figure: 'tradeoff', format: 'svg', size: 'column' } as const;
 
@@ -47,17 +47,17 @@ test('a PNG has 600 dots per inch', async () => {
 });
 
 test('names files by scenario if there are several', async () => {
-  const [one] = result.scenarios;
-  const several = { ...result, scenarios: [one!, { ...one!, id: 'again', title: 'again' }] };
+  const [scenario] = result.scenarios;
+  const several = { ...result, scenarios: [scenario!, { ...scenario!, id: 'again', title: 'again' }] };
   const files = await drawFigures(several, { ...request, figure: 'detection' });
-  expect(Object.keys(files)).toEqual([`detection-${one!.id}.svg`, 'detection-again.svg']);
+  expect(Object.keys(files)).toEqual([`detection-${scenario!.id}.svg`, 'detection-again.svg']);
   const chosen = await drawFigures(several, { ...request, figure: 'detection', scenarios: ['again'] });
   expect(Object.keys(chosen)).toEqual(['detection.svg']);
 });
 
 test('a scenario may have commas in its name', async () => {
-  const [one] = result.scenarios;
-  const named = ['a, b', 'c'].map((id) => ({ ...one!, id, title: id, name: id }));
+  const [scenario] = result.scenarios;
+  const named = ['a, b', 'c'].map((id) => ({ ...scenario!, id, title: id, name: id }));
   const given = { ...request, figure: 'detection', scenarios: ['c', 'a', 'b'] } as const;
   expect(Object.keys(await drawFigures({ ...result, scenarios: named }, given))).toEqual([
     'detection-c.svg',
@@ -66,8 +66,8 @@ test('a scenario may have commas in its name', async () => {
 });
 
 test('all scenarios can be chosen without their names', async () => {
-  const [one] = result.scenarios;
-  const several = { ...result, scenarios: [one!, { ...one!, id: 'again', title: 'again' }] };
+  const [scenario] = result.scenarios;
+  const several = { ...result, scenarios: [scenario!, { ...scenario!, id: 'again', title: 'again' }] };
   const given = { ...request, figure: 'detection', scenarios: ['all'] } as const;
   expect(Object.keys(await drawFigures(several, given))).toHaveLength(2);
 });

@@ -1,4 +1,6 @@
-/** The fonts of figures: Inter, then those of this machine for letters that it lacks. */
+/**
+ * Loads the fonts of figures: Inter, and fonts installed on this machine for the characters that Inter lacks.
+ */
 import { readdirSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
@@ -14,7 +16,10 @@ const SOURCES: Readonly<Record<Weight, string>> = {
   bold: '600SemiBold/Inter_600SemiBold.ttf',
 };
 
-/** The npm package has its own copy, with fewer characters. */
+/**
+ * Reads the subset of Inter that ships in the npm package. Falls back to the full font if the subset is
+ * absent, as in a source checkout.
+ */
 export async function readFont(weight: Weight): Promise<Buffer> {
   return readFile(new URL(`./${weight}.ttf`, import.meta.url)).catch(() => readWholeFont(weight));
 }
@@ -23,15 +28,15 @@ export async function readWholeFont(weight: Weight): Promise<Buffer> {
   return readFile(new URL(import.meta.resolve(`@expo-google-fonts/inter/${SOURCES[weight]}`)));
 }
 
-/** A font, and which of the wanted letters it can draw. */
+/** A loaded font. `has` is the subset of the requested characters that the font can draw. */
 export interface Face {
   readonly name: string;
   readonly font: Font;
   readonly has: ReadonlySet<string>;
 }
 
-/** Where Linux, macOS and Windows keep fonts. */
-const FOLDERS: readonly string[] = [
+/** The directories in which Linux, macOS and Windows keep fonts. */
+const SYSTEM_FONT_FOLDERS: readonly string[] = [
   '/usr/share/fonts',
   '/usr/local/share/fonts',
   join(homeFolder(), '.local/share/fonts'),
@@ -44,14 +49,15 @@ const FOLDERS: readonly string[] = [
 ];
 
 /**
- * As few fonts as can draw these letters. The first one is that of figures.
- * @param own its content
+ * Returns the main font, followed by only those system fonts that are needed to draw the remaining
+ * characters.
+ * @param mainFont The file content of the main font, Inter.
  */
 export async function facesFor(
   letters: ReadonlySet<string>,
   weight: Weight,
-  own: Buffer,
-  folders = FOLDERS,
+  mainFont: Buffer,
+  folders = SYSTEM_FONT_FOLDERS,
 ): Promise<readonly [Face, ...Face[]]> {
   const { create } = await import('fontkit');
   const open = (content: Buffer, name: string): Face => {
@@ -59,36 +65,40 @@ export async function facesFor(
     const font = 'fonts' in opened ? opened.fonts[0]! : opened;
     return { name, font, has: new Set([...letters].filter((letter) => canDraw(font, letter))) };
   };
-  const faces: [Face, ...Face[]] = [open(own, weight)];
+  const faces: [Face, ...Face[]] = [open(mainFont, weight)];
   const missing = new Set([...letters].filter((letter) => !faces[0].has.has(letter)));
-  for (const path of missing.size > 0 ? fontsIn(folders, weight) : []) {
+  for (const path of missing.size > 0 ? listFontFiles(folders, weight) : []) {
     try {
       const face = open(await readFile(path), `${weight}-${faces.length}`);
       if (![...missing].some((letter) => face.has.has(letter))) continue;
       faces.push(face);
       for (const letter of face.has) missing.delete(letter);
     } catch {
-      // a damaged font, or one that others may not read
+      // A font that is damaged or that the user may not read is skipped.
     }
     if (missing.size === 0) break;
   }
   return faces;
 }
 
-/** A font may have only pictures of emoji, or nothing. */
+/**
+ * Returns whether the font has an outline for the character. A glyph may be empty, or only a bitmap emoji.
+ */
 function canDraw(font: Font, letter: string): boolean {
   const code = letter.codePointAt(0)!;
   return font.hasGlyphForCodePoint(code) && font.glyphForCodePoint(code).path.commands.length > 0;
 }
 
-/** It has a box for every letter. */
-const USELESS = /lastresort/i;
+/** Matches the LastResort font, which is skipped because it draws a placeholder box for every character. */
+const PLACEHOLDER_FONT = /lastresort/i;
 const LIKE_INTER = /sans|arial|segoe/i;
 const UNLIKE_INTER = /italic|oblique|condensed|narrow|mono|serif|light|thin|black/i;
 
-/** Those that look most like Inter first. */
-function fontsIn(folders: readonly string[], weight: Weight): string[] {
-  const differences = (path: string): number => {
+/**
+ * Lists the font files in the directories, starting with those whose names suggest a style most like Inter.
+ */
+function listFontFiles(folders: readonly string[], weight: Weight): string[] {
+  const scoreDissimilarity = (path: string): number => {
     const name = basename(path);
     const signs = [
       UNLIKE_INTER.test(name),
@@ -98,12 +108,12 @@ function fontsIn(folders: readonly string[], weight: Weight): string[] {
     return signs.reduce((sum, sign) => 2 * sum + Number(sign), 0);
   };
   return folders
-    .flatMap(filesIn)
-    .filter((path) => /\.(ttf|otf|ttc|otc)$/i.test(path) && !USELESS.test(path))
-    .sort((a, b) => differences(a) - differences(b) || (a < b ? -1 : 1));
+    .flatMap(listFilesRecursively)
+    .filter((path) => /\.(ttf|otf|ttc|otc)$/i.test(path) && !PLACEHOLDER_FONT.test(path))
+    .sort((a, b) => scoreDissimilarity(a) - scoreDissimilarity(b) || (a < b ? -1 : 1));
 }
 
-function filesIn(folder: string): string[] {
+function listFilesRecursively(folder: string): string[] {
   try {
     return readdirSync(folder, { recursive: true }).map((name) => join(folder, String(name)));
   } catch {

@@ -1,4 +1,4 @@
-/** Figures as files that look the same everywhere. */
+/** Renders figures as SVG, PDF and PNG files that look the same on every machine. */
 import { readFile } from 'node:fs/promises';
 import { FlatlineError } from '../../harness/base/util/errors.ts';
 import { drawChart } from '../charts/draw.ts';
@@ -7,39 +7,44 @@ import { readFont } from './font.ts';
 import { type Size, sizes } from './list.ts';
 import { outlineText } from './outline.ts';
 
-/** Text of 11 px becomes 7.2 pt. */
+/** The scale of printed figures, at which 11 px text becomes 7.2 pt. */
 const POINTS_PER_PIXEL = 0.655;
 const POINTS_PER_MILLIMETRE = 72 / 25.4;
-const WEB_WIDTH = 860;
+const WEB_WIDTH_PX = 860;
 
-/** The width that a chart has to be drawn with, pixels. */
+/** Returns the width in pixels at which a chart must be drawn for a figure size. */
 export function widthOf(size: Size): number {
   const { millimetres } = sizes[size];
   return millimetres === undefined
-    ? WEB_WIDTH
+    ? WEB_WIDTH_PX
     : Math.floor((millimetres * POINTS_PER_MILLIMETRE) / POINTS_PER_PIXEL);
 }
 
-/** Black on white, for printers without colours. */
-const paper: Readonly<Record<Colour, string>> = {
+/** The palette of printed figures: black on white, for monochrome printers. */
+const PRINT_PALETTE: Readonly<Record<Colour, string>> = {
   ...light,
   ink: '#000000',
   soft: '#333333',
   best: '#000000',
 };
 
-/** Hears of letters that a figure shows as boxes, because no font here has them. */
+/**
+ * A callback that receives the characters that a figure shows as boxes, because no installed font has them.
+ */
 export type OnMissing = (letters: string) => void;
 
-/** Text becomes outlines, or stays text if no font here has its letters. */
+/** Renders a chart as SVG. Text is converted to outlines, unless no installed font has its characters. */
 export async function toSvg(spec: object, size: Size): Promise<string> {
   const drawn = await drawChart(spec);
-  const outlined = await outlineText(size === 'web' ? drawn : inColours(drawn, paper));
-  if (size === 'web') return outlined.replace(/^<svg[^>]*>/, (start) => start + followReader());
-  return inPoints(outlined, extentOf(outlined, size));
+  const outlined = await outlineText(size === 'web' ? drawn : applyPalette(drawn, PRINT_PALETTE));
+  if (size === 'web') return outlined.replace(/^<svg[^>]*>/, (start) => start + buildDarkModeStyle());
+  return setSizeInPoints(outlined, computeSizeInPoints(outlined, size));
 }
 
-/** Text stays text, in an embedded font. Only letters that it lacks become outlines. */
+/**
+ * Renders a chart as PDF. Text stays selectable, in an embedded font. Only text with characters that this
+ * font lacks is converted to outlines.
+ */
 export async function toPdf(
   spec: object,
   size: Size,
@@ -50,11 +55,11 @@ export async function toPdf(
     import('pdfkit'),
     import('svg-to-pdfkit'),
   ]);
-  const drawn = inColours(await drawChart(spec), size === 'web' ? light : paper);
+  const drawn = applyPalette(await drawChart(spec), size === 'web' ? light : PRINT_PALETTE);
   const svg = await outlineText(drawn, { foreignOnly: true, onMissing });
-  const { width, height } = extentOf(svg, size);
+  const { width, height } = computeSizeInPoints(svg, size);
   const [regular, bold] = await Promise.all([readFont('regular'), readFont('bold')]);
-  // without a name, it does not load a font of its own
+  // An empty font name stops PDFKit from loading its default font.
   const document = new Document({ size: [width, height], margin: 0, font: '', info: { Title: title } });
   document.registerFont('regular', regular);
   document.registerFont('bold', bold);
@@ -64,7 +69,7 @@ export async function toPdf(
     document.on('end', resolve);
     document.on('error', reject);
   });
-  addSvg(document as never, inPoints(svg, { width, height }).replace(/(\d)pt"/g, '$1"'), 0, 0, {
+  addSvg(document as never, setSizeInPoints(svg, { width, height }).replace(/(\d)pt"/g, '$1"'), 0, 0, {
     assumePt: true,
     fontCallback: (_, isBold) => (isBold ? 'bold' : 'regular'),
   });
@@ -83,39 +88,42 @@ export async function toPng(spec: object, size: Size, onMissing: OnMissing): Pro
       cause,
     });
   });
-  rendering ??= readFile(new URL(import.meta.resolve('@resvg/resvg-wasm/index_bg.wasm'))).then(initWasm);
-  await rendering;
+  wasmInitialization ??= readFile(new URL(import.meta.resolve('@resvg/resvg-wasm/index_bg.wasm'))).then(
+    initWasm,
+  );
+  await wasmInitialization;
   const { millimetres } = sizes[size];
-  const value = millimetres === undefined ? 2 * WEB_WIDTH : Math.round((millimetres / 25.4) * DOTS_PER_INCH);
-  const drawn = inColours(await drawChart(spec), size === 'web' ? light : paper);
+  const value =
+    millimetres === undefined ? 2 * WEB_WIDTH_PX : Math.round((millimetres / 25.4) * DOTS_PER_INCH);
+  const drawn = applyPalette(await drawChart(spec), size === 'web' ? light : PRINT_PALETTE);
   const svg = await outlineText(drawn, { onMissing });
   const image = new Resvg(svg, { background: '#ffffff', fitTo: { mode: 'width', value } });
   return image.render().asPng();
 }
 
-/** The WebAssembly module can be loaded only once. */
-let rendering: Promise<void> | undefined;
+/** The initialization of resvg's WebAssembly module, cached because the module can be loaded only once. */
+let wasmInitialization: Promise<void> | undefined;
 
-/** In points. */
-function extentOf(svg: string, size: Size): { width: number; height: number } {
+/** Returns the width and height of the finished figure, in points. */
+function computeSizeInPoints(svg: string, size: Size): { width: number; height: number } {
   const [, width, height] = /viewBox="0 0 (\S+) (\S+)"/.exec(svg)!.map(Number) as [number, number, number];
   const { millimetres } = sizes[size];
   const scale = millimetres === undefined ? 0.75 : (millimetres * POINTS_PER_MILLIMETRE) / width;
   return { width: round(width * scale), height: round(height * scale) };
 }
 
-function inPoints(
+function setSizeInPoints(
   svg: string,
   { width, height }: { readonly width: number; readonly height: number },
 ): string {
   return svg.replace(/ width="[^"]*" height="[^"]*"/, ` width="${width}pt" height="${height}pt"`);
 }
 
-function inColours(svg: string, colours: Readonly<Record<Colour, string>>): string {
+function applyPalette(svg: string, colours: Readonly<Record<Colour, string>>): string {
   return svg.replace(/var\(--(\w+), #\w+\)/g, (_, name: Colour) => colours[name]);
 }
 
-function followReader(): string {
+function buildDarkModeStyle(): string {
   const variables = Object.entries(dark).map(([name, value]) => `--${name}:${value}`);
   return `<style>svg{color-scheme:light dark}@media(prefers-color-scheme:dark){svg{${variables.join(';')}}}</style>`;
 }

@@ -14,7 +14,11 @@ import {
 import { frontierSheet, tradeoffSheet } from '../charts/tradeoff/sheet.ts';
 import { sentence } from '../text.ts';
 
-/** The frontier of a sweep of intervals, or else all configurations if they differ in traffic. undefined if nothing differs in traffic. */
+/**
+ * Builds the figure of detection time against traffic. Shows the best configuration per heartbeat interval if
+ * the run swept intervals, and otherwise all configurations. Returns undefined if all configurations cause
+ * the same traffic.
+ */
 export function frontierFigure(scenarios: readonly ScenarioResult[], width: number): object | undefined {
   const frontiers = sweepsOf(scenarios).map((sweep) => ({
     title: sweep.title ?? '',

@@ -1,8 +1,10 @@
-/** Text of users, for LaTeX. */
+/** Escapes user-supplied text for LaTeX. */
 import { withoutControls } from '../../harness/base/util/escape.ts';
 
-/** Without further packages, LaTeX has no letters for some of these. */
-const LETTERS: Readonly<Record<string, string>> = {
+/**
+ * The LaTeX replacements of special characters. Without extra packages, LaTeX has no glyph for some of them.
+ */
+const REPLACEMENTS: Readonly<Record<string, string>> = {
   '\\': '\\textbackslash{}',
   '~': '\\textasciitilde{}',
   '^': '\\textasciicircum{}',
@@ -10,7 +12,7 @@ const LETTERS: Readonly<Record<string, string>> = {
   '>': '\\textgreater{}',
   '|': '\\textbar{}',
   '"': "''",
-  // after a line of a table, a bracket would be a length
+  // After the `\\` that ends a table row, LaTeX would read a bare bracket as the start of a length.
   '[': '{[}',
   '–': '--',
   '›': '/',
@@ -25,14 +27,14 @@ const LETTERS: Readonly<Record<string, string>> = {
 export function escapeLatex(text: string): string {
   return withoutControls(text).replace(
     /[[{}$&#%_\\~^<>|"–›φκµ≤≥\n]/g,
-    (letter) => LETTERS[letter] ?? `\\${letter}`,
+    (letter) => REPLACEMENTS[letter] ?? `\\${letter}`,
   );
 }
 
-/** Beyond Latin and its punctuation. */
-const FOREIGN = /[^\0-\u024f\u2000-\u206f]/u;
+/** Matches a character outside the Latin and General Punctuation blocks of Unicode. */
+const NON_LATIN_CHARACTER = /[^\0-\u024f\u2000-\u206f]/u;
 
-/** A letter that pdfLaTeX lacks; undefined if there is none. */
+/** Returns the first character that pdfLaTeX cannot typeset, or undefined if there is none. */
 export function foreignLetter(escaped: string): string | undefined {
-  return FOREIGN.exec(escaped)?.[0];
+  return NON_LATIN_CHARACTER.exec(escaped)?.[0];
 }

@@ -1,4 +1,7 @@
-/** What `flatline report --figure` knows, for its help. */
+/**
+ * The figures, formats and sizes that `flatline report --figure` supports, with descriptions for its help
+ * text.
+ */
 
 export const figures = {
   tradeoff: 'detection time against false positives',

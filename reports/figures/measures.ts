@@ -1,4 +1,7 @@
-/** What figures and tables show of a setting: metrics, by the names of `flatline list metrics`. */
+/**
+ * The values that figures and tables can show for a configuration: mostly metrics, under the names that
+ * `flatline list metrics` prints.
+ */
 
 import type { Unit } from '../../harness/base/model.ts';
 import type { Row } from '../../harness/base/result.ts';
@@ -10,43 +13,57 @@ import { detectorMetrics } from '../../harness/judge/scoring/metrics.ts';
 import { sentence } from '../text.ts';
 
 export interface Measure {
-  /** Absent if it is no metric. */
+  /**
+   * The id of the metric. Absent for a value that is not a listed metric, such as the maximum detection time.
+   */
   readonly id?: string;
-  /** `Mean detection time`. */
+  /** The title of an axis or column, such as "Mean detection time". */
   readonly title: string;
   readonly unit: Unit;
   readonly better: DetectorMetric['better'];
-  /** A time after an event, such as a crash. It goes across a figure, and everything else up. */
+  /**
+   * Whether the value is a time since an event, such as a crash. Such times go on a figure's horizontal axis,
+   * and all other values on the vertical axis.
+   */
   readonly isTime: boolean;
-  /** undefined if it is only known for each scenario. */
+  /**
+   * Returns the row's estimate, or undefined if the value is known only per scenario and the row pools
+   * several.
+   */
   of(row: MeasuredRow): Estimate | undefined;
 }
 
-/** Over several scenarios, somebody must have added up the metrics. */
+/**
+ * The results of one configuration. A row that spans several scenarios has `metrics` only if they were
+ * pooled.
+ */
 export type MeasuredRow = Pick<Row, 'figures'> & Partial<Pick<Row, 'metrics'>>;
 
 export function measureNamed(id: string): Measure {
-  const found = detectorMetrics.find((metric) => metric.id === id);
-  if (found)
+  const definition = detectorMetrics.find((metric) => metric.id === id);
+  if (definition)
     return {
       id,
-      title: titleOf(found),
-      unit: found.unit,
-      better: found.better,
-      isTime: found.aggregate !== undefined,
-      // charts and headlines take this one from the figures
+      title: formatMetricTitle(definition),
+      unit: definition.unit,
+      better: definition.better,
+      isTime: definition.aggregate !== undefined,
+      // The false-positive rate is read from `figures`, so that it matches the charts and headlines.
       of: ({ figures, metrics }) => (id === 'false_positive_rate' ? figures.perHour : metrics?.[id]),
     };
-  const known = detectorMetrics.map((metric) => metric.id);
-  throw new FlatlineError('unknown-name', `unknown metric "${id}"${didYouMean(id, known)}`, {
+  const metricIds = detectorMetrics.map((metric) => metric.id);
+  throw new FlatlineError('unknown-name', `unknown metric "${id}"${didYouMean(id, metricIds)}`, {
     where: 'flag --metric',
     fix: 'see flatline list metrics',
   });
 }
 
-/** `detection_time_p99` becomes “Detection time, 99th percentile”. */
-function titleOf({ metric, aggregate }: DetectorMetric): string {
-  // its unit says that it is a rate
+/**
+ * Returns the display title of a metric, so that `detection_time_p99` becomes “Detection time, 99th
+ * percentile”.
+ */
+function formatMetricTitle({ metric, aggregate }: DetectorMetric): string {
+  // The title omits the word "rate", because the unit already says so.
   if (metric.id === 'false_positive_rate') return 'False positives';
   const name = metric.id.replaceAll('_', ' ');
   if (aggregate === undefined) return sentence(name);
@@ -55,7 +72,7 @@ function titleOf({ metric, aggregate }: DetectorMetric): string {
   return percent === 50 ? `Median ${name}` : `${sentence(name)}, ${percent}th percentile`;
 }
 
-/** No metric, because it grows with the number of crashes. */
+/** The maximum detection time. It is not a listed metric, because it grows with the number of crashes. */
 export const slowest: Measure = {
   title: 'Max detection time',
   unit: 'ms',
@@ -66,7 +83,7 @@ export const slowest: Measure = {
 
 export const falsePositives: Measure = measureNamed('false_positive_rate');
 
-/** Crashes that were never noticed, or not before the node restarted. */
+/** The number of crashes that were never detected, or not before the node restarted. */
 export const missed: Measure = {
   title: 'Missed crashes',
   unit: 'count',

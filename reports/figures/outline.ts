@@ -1,4 +1,4 @@
-/** Replaces the text of a chart by outlines, since no font is installed everywhere. */
+/** Replaces the text of an SVG chart with glyph outlines, because no font is installed on every machine. */
 import { withoutControls } from '../../harness/base/util/escape.ts';
 import { partsFromLeft } from './direction.ts';
 import { type Face, facesFor, readFont, type Weight, weights } from './font.ts';
@@ -6,19 +6,19 @@ import { type Face, facesFor, readFont, type Weight, weights } from './font.ts';
 type Faces = readonly [Face, ...Face[]];
 
 export interface OutlineOptions {
-  /** Only the text that Inter cannot show. */
+  /** Whether to convert only the text that Inter cannot draw. */
   readonly foreignOnly?: boolean;
   /**
-   * Hears of letters that no font of this machine has. They become boxes. Without it, text with such letters stays text, which readers
-   * see in their own fonts.
+   * Called with the characters that no installed font has, which are then drawn as boxes. Without this
+   * callback, text with such characters stays text, and viewers show it in their own fonts.
    */
   readonly onMissing?: (letters: string) => void;
-  /** Folders with fonts, instead of those of this machine. */
+  /** The directories to search for fallback fonts (default: the system's font directories). */
   readonly folders?: readonly string[];
 }
 
-/** What Vega writes. */
-const TEXT = /<text([^>]*)>([^<]*)<\/text>/g;
+/** Matches a text element as Vega writes it, capturing the attributes and the content. */
+const TEXT_ELEMENT = /<text([^>]*)>([^<]*)<\/text>/g;
 const BOX = '□';
 
 export async function outlineText(
@@ -26,31 +26,31 @@ export async function outlineText(
   { foreignOnly = false, onMissing, folders }: OutlineOptions = {},
 ): Promise<string> {
   const svg = withoutControls(drawn);
-  const texts = [...svg.matchAll(TEXT)].map(([, attributes = '', escaped = '']) => ({
-    weight: weightOf(attributes),
-    text: unescaped(escaped),
+  const texts = [...svg.matchAll(TEXT_ELEMENT)].map(([, attributes = '', escaped = '']) => ({
+    weight: readFontWeight(attributes),
+    text: unescapeXml(escaped),
   }));
   const faces = {} as Record<Weight, Faces>;
   for (const weight of weights) {
-    const own = texts.filter((text) => text.weight === weight);
-    const letters = new Set([BOX, ...own.flatMap(({ text }) => lettersIn(text))]);
+    const textsOfWeight = texts.filter((text) => text.weight === weight);
+    const letters = new Set([BOX, ...textsOfWeight.flatMap(({ text }) => listVisibleCharacters(text))]);
     faces[weight] = await facesFor(letters, weight, await readFont(weight), folders);
   }
   const isMissing = (letter: string, weight: Weight): boolean =>
     faces[weight].every(({ has }) => !has.has(letter));
   const missing = texts.flatMap(({ text, weight }) =>
-    lettersIn(text).filter((letter) => isMissing(letter, weight)),
+    listVisibleCharacters(text).filter((letter) => isMissing(letter, weight)),
   );
   if (missing.length > 0) onMissing?.([...new Set(missing)].join(''));
-  // each character is drawn once, because a figure has hundreds
+  // Each glyph is defined once and then referenced, because a figure has hundreds of characters.
   const outlines = new Map<string, string>();
-  const outlined = svg.replace(TEXT, (whole, attributes: string, escaped: string) => {
-    const weight = weightOf(attributes);
-    const text = unescaped(escaped);
-    const letters = lettersIn(text);
+  const outlined = svg.replace(TEXT_ELEMENT, (whole, attributes: string, escaped: string) => {
+    const weight = readFontWeight(attributes);
+    const text = unescapeXml(escaped);
+    const letters = listVisibleCharacters(text);
     if (foreignOnly && letters.every((letter) => faces[weight][0].has.has(letter))) return whole;
     if (!onMissing && letters.some((letter) => isMissing(letter, weight))) return whole;
-    return outline(text, attributes, faces[weight], outlines);
+    return convertTextElement(text, attributes, faces[weight], outlines);
   });
   const paths = [...outlines].map(([id, path]) => `<path id="${id}" d="${path}"/>`);
   return outlined.replace(/^<svg[^>]*>/, (start) => `${start}<defs>${paths.join('')}</defs>`);
@@ -58,30 +58,35 @@ export async function outlineText(
 
 const ENTITIES: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', apos: "'" };
 
-function unescaped(text: string): string {
+function unescapeXml(text: string): string {
   return text.replace(/&(\w+);/g, (entity, name: string) => ENTITIES[name] ?? entity);
 }
 
-function attributeOf(attributes: string, name: string): string {
+function readAttribute(attributes: string, name: string): string {
   return new RegExp(` ${name}="([^"]*)"`).exec(attributes)?.[1] ?? '';
 }
 
-function weightOf(attributes: string): Weight {
-  return Number(attributeOf(attributes, 'font-weight')) >= 600 ? 'bold' : 'regular';
+function readFontWeight(attributes: string): Weight {
+  return Number(readAttribute(attributes, 'font-weight')) >= 600 ? 'bold' : 'regular';
 }
 
-/** What needs ink. */
-function lettersIn(text: string): string[] {
+/** Returns the visible characters of a text, without white space and ignorable code points. */
+function listVisibleCharacters(text: string): string[] {
   return [...text].filter((letter) => !/[\s\p{Default_Ignorable_Code_Point}]/u.test(letter));
 }
 
-/** Adds new characters to the outlines. */
-function outline(text: string, attributes: string, faces: Faces, outlines: Map<string, string>): string {
+/** Converts one text element to an SVG group of glyph references, and adds any new glyphs to `outlines`. */
+function convertTextElement(
+  text: string,
+  attributes: string,
+  faces: Faces,
+  outlines: Map<string, string>,
+): string {
   const [{ font: inter }] = faces;
-  const scale = Number.parseFloat(attributeOf(attributes, 'font-size')) / inter.unitsPerEm;
+  const scale = Number.parseFloat(readAttribute(attributes, 'font-size')) / inter.unitsPerEm;
   let width = 0;
   const glyphs = partsFromLeft(text).flatMap(({ text: part, leftwards }) => {
-    const runs = runsIn(part, faces);
+    const runs = splitByFont(part, faces);
     return (leftwards ? runs.reverse() : runs).flatMap(({ face: { name, font }, text: run }) => {
       const size = inter.unitsPerEm / font.unitsPerEm;
       const laidOut = font.layout(run, undefined, null, null, leftwards ? 'rtl' : null);
@@ -95,7 +100,7 @@ function outline(text: string, attributes: string, faces: Faces, outlines: Map<s
       });
     });
   });
-  const start = { middle: -width / 2, end: -width }[attributeOf(attributes, 'text-anchor')] ?? 0;
+  const start = { middle: -width / 2, end: -width }[readAttribute(attributes, 'text-anchor')] ?? 0;
   const uses = glyphs.map(
     ({ key, x, y }) =>
       `<use xlink:href="#${key}" x="${Math.round(start + x)}"${y === 0 ? '' : ` y="${y}"`}/>`,
@@ -113,20 +118,23 @@ function outline(text: string, attributes: string, faces: Faces, outlines: Map<s
   return `<g${kept}>${uses.join('')}</g>`;
 }
 
-/** The parts of a text that one font draws. A word has one font if possible, because letters of some scripts join. */
-function runsIn(text: string, faces: Faces): { readonly face: Face; text: string }[] {
+/**
+ * Splits a text into runs that each use one font. A word keeps a single font if possible, because the letters
+ * of some scripts join.
+ */
+function splitByFont(text: string, faces: Faces): { readonly face: Face; text: string }[] {
   const runs: { readonly face: Face; text: string }[] = [];
   const add = (part: string, face: Face): void => {
     const last = runs.at(-1);
     if (last?.face === face) last.text += part;
     else runs.push({ face, text: part });
   };
-  const faceOf = (part: string): Face | undefined =>
-    faces.find(({ has }) => lettersIn(part).every((letter) => has.has(letter)));
+  const findFace = (part: string): Face | undefined =>
+    faces.find(({ has }) => listVisibleCharacters(part).every((letter) => has.has(letter)));
   for (const word of text.split(/(?<=\s)/)) {
-    const face = faceOf(word);
+    const face = findFace(word);
     if (face) add(word, face);
-    else for (const letter of word) add(faceOf(letter) ? letter : BOX, faceOf(letter) ?? faces[0]);
+    else for (const letter of word) add(findFace(letter) ? letter : BOX, findFace(letter) ?? faces[0]);
   }
   return runs;
 }

@@ -1,4 +1,7 @@
-/** What figures and tables show: the settings of a run or of `flatline tune`, with their estimates. */
+/**
+ * Collects the data that figures and tables show: the configurations of a run or of `flatline tune`, with
+ * their estimates.
+ */
 import type { Pooled, Row, ScenarioResult } from '../../harness/base/result.ts';
 import { partsOfLabel } from '../../harness/judge/candidates/label.ts';
 import { SYSTEM } from '../../harness/judge/candidates/lineups.ts';
@@ -10,65 +13,75 @@ import type { TraceCurves } from '../../harness/judge/tuning/result.ts';
 import { withFew } from '../text.ts';
 import { type Measure, type MeasuredRow, measureNamed, slowest } from './measures.ts';
 
-/** A panel of a figure, or a group of columns in a table. */
+/** The data of one panel of a figure, or of one group of columns in a table. */
 export interface Plot {
-  /** Of the scenario or recording; empty if it shows all that there is. */
+  /** The title of the scenario or trace. Empty if this plot covers the whole result. */
   readonly title: string;
-  /** Number of crashes. A recording has one at every instant. */
+  /** The number of crashes. Absent for a trace, whose replay assumes a crash at every instant. */
   readonly crashes?: number;
-  /** How long live peers were watched, ms. */
+  /** The total time for which live peers were observed, in ms. */
   readonly observedTime: number;
   readonly settings: readonly PlottedSetting[];
-  /** Absent for the recordings of `tune`. */
+  /** The group of scenarios that the plot shows. Absent for the traces of `flatline tune`. */
   readonly group?: Group;
 }
 
 export interface PlottedSetting extends MeasuredRow {
-  /** As its label names it: `phi`, with a heartbeat pattern `push+phi`, of a real system `system:akka`. */
+  /**
+   * The subject as the label names it: `phi`, or `push+phi` with a protocol, or `system:akka` for a system.
+   */
   readonly detector: string;
-  /** The detector alone: `phi`. */
+  /** The name of the detector without its protocol, such as `phi`. */
   readonly plain: string;
-  /** The name of the detector for people. */
+  /** The display name of the detector. */
   readonly title: string;
   readonly label: string;
-  /** The run says to choose it, or it is in use today. */
+  /**
+   * Whether the run recommends this configuration or, for `flatline tune`, whether it is currently in use.
+   */
   readonly isChosen: boolean;
 }
 
-/** One plot for all scenarios that can be added up. */
+/** Builds one plot for each group of scenarios whose results can be pooled. */
 export function overallPlots(scenarios: readonly ScenarioResult[], pooled: readonly Pooled[]): Plot[] {
-  return groupsOf(scenarios).flatMap((group) => plotOf(group.title ?? '', group, pooled));
+  return groupsOf(scenarios).flatMap((group) => buildGroupPlot(group.title ?? '', group, pooled));
 }
 
-/** One plot for each scenario. */
+/** Builds a separate plot for each scenario. */
 export function scenarioPlots(scenarios: readonly ScenarioResult[]): Plot[] {
   return scenarios.flatMap((scenario) =>
-    groupsOf([scenario]).flatMap((group) => plotOf(scenario.title, group, [])),
+    groupsOf([scenario]).flatMap((group) => buildGroupPlot(scenario.title, group, [])),
   );
 }
 
-function plotOf(title: string, group: Group, pooled: readonly Pooled[]): Plot[] {
-  // without any crash there is nothing to compare
-  const settings = group.settings.filter((one) => one.slowest !== null || one.unnoticed > 0);
+function buildGroupPlot(title: string, group: Group, pooled: readonly Pooled[]): Plot[] {
+  // A configuration that saw no crash has no detection time to compare, so it is left out.
+  const settings = group.settings.filter(
+    (configuration) => configuration.slowest !== null || configuration.unnoticed > 0,
+  );
   if (settings.length === 0) return [];
   const winners = winnersOf(group);
   const titles = group.scenarios.map((scenario) => scenario.title).join();
-  const sums = pooled.find((one) => one.cluster === group.cluster && one.scenarios.join() === titles);
+  const pooledResult = pooled.find(
+    (pool) => pool.cluster === group.cluster && pool.scenarios.join() === titles,
+  );
   return [
     {
       title,
       group,
-      crashes: Math.max(...settings.map((one) => one.crashes)),
+      crashes: Math.max(...settings.map((configuration) => configuration.crashes)),
       observedTime: group.observedTime,
-      settings: settings.map((one) => {
+      settings: settings.map((configuration) => {
         const row =
-          one.rows.length === 1 ? one.rows[0]!.row : sums?.rows.find((sum) => sum.label === one.label);
+          configuration.rows.length === 1
+            ? configuration.rows[0]!.row
+            : pooledResult?.rows.find((sum) => sum.label === configuration.label);
         return {
-          ...nameOf(one),
-          label: one.label,
-          figures: one,
+          ...getDisplayNames(configuration),
+          label: configuration.label,
+          figures: configuration,
           ...(row && { metrics: row.metrics }),
-          isChosen: winners.includes(one),
+          isChosen: winners.includes(configuration),
         };
       }),
     },
@@ -76,14 +89,21 @@ function plotOf(title: string, group: Group, pooled: readonly Pooled[]): Plot[] 
 }
 
 /**
- * The best settings of each detector, and those in use today.
- * @param most of each detector (default: all)
+ * Builds one plot per trace, with the Pareto-optimal configurations of each detector and the current
+ * configurations.
+ * @param maxPerDetector The most configurations to keep for each detector (default: all).
  */
-export function recordingPlots(traces: readonly TraceCurves[], most = Number.POSITIVE_INFINITY): Plot[] {
+export function recordingPlots(
+  traces: readonly TraceCurves[],
+  maxPerDetector = Number.POSITIVE_INFINITY,
+): Plot[] {
   return traces.map((trace) => {
     const { about, observedTime, today } = trace;
-    const best = frontiersOf(trace).detectors.flatMap((one) =>
-      thinned(one.frontier.p99, 'p99', most).map(({ point }) => ({ title: withFew(one.name, one), point })),
+    const best = frontiersOf(trace).detectors.flatMap((detectorFront) =>
+      thinned(detectorFront.frontier.p99, 'p99', maxPerDetector).map(({ point }) => ({
+        title: withFew(detectorFront.name, detectorFront),
+        point,
+      })),
     );
     const titles = new Map(best.map(({ title, point }) => [point.detector, title]));
     const inUse = today.map((point) => ({ title: titles.get(point.detector) ?? point.detector, point }));
@@ -92,13 +112,13 @@ export function recordingPlots(traces: readonly TraceCurves[], most = Number.POS
       observedTime,
       settings: [...inUse, ...best.filter(({ point }) => !today.includes(point))].map(({ title, point }) => {
         const { detector, params } = point;
-        const label = labelOf(point);
+        const label = specToLabel(point);
         const { figures, metrics } = recordedRow(
           { label, detector, title, params },
           { ...point, observedTime },
         );
         return {
-          ...nameOf({ label, detector, title }),
+          ...getDisplayNames({ label, detector, title }),
           label,
           figures,
           metrics,
@@ -109,15 +129,18 @@ export function recordingPlots(traces: readonly TraceCurves[], most = Number.POS
   });
 }
 
-function nameOf(
+function getDisplayNames(
   row: Pick<Row, 'label' | 'detector' | 'title'>,
 ): Pick<PlottedSetting, 'detector' | 'plain' | 'title'> {
   const { name } = partsOfLabel(row);
   return { detector: name, plain: row.detector, title: name === row.detector ? row.title : name };
 }
 
-/** `chen:alpha=50ms,window=8` becomes `chen alpha=50ms window=8`. Of several typed at once, it is a label already. */
-function labelOf({ spec, detector }: TraceCurves['today'][number]): string {
+/**
+ * Converts a spec to a label, so that `chen:alpha=50ms,window=8` becomes `chen alpha=50ms window=8`. The spec
+ * of a configuration from a sweep is already a label.
+ */
+function specToLabel({ spec, detector }: TraceCurves['today'][number]): string {
   if (spec.startsWith(`${detector} `)) return spec;
   const [, params = ''] = /:([\w-]+=.*)$/s.exec(spec) ?? [];
   const name = spec.startsWith(SYSTEM)
@@ -126,12 +149,15 @@ function labelOf({ spec, detector }: TraceCurves['today'][number]): string {
   return [name, ...params.split(/,(?=[\w-]+=)/)].join(' ').trim();
 }
 
-/** All that the setting says, so that readers can repeat it. */
+/** Formats all parameters in a configuration's label, so that readers can reproduce the configuration. */
 export function parametersOf(setting: PlottedSetting): string {
   return partsOfLabel(setting).params.join(', ');
 }
 
-/** A recording has no slowest detection, because it has a crash at every instant. */
+/**
+ * Returns the metric for slow detections: the maximum, or p99 if any plot is of a trace. A trace has no
+ * slowest detection, because its replay assumes a crash at every instant.
+ */
 export function slowestIn(plots: readonly Plot[]): Measure {
   const isRecorded = plots.some(({ crashes }) => crashes === undefined);
   return isRecorded ? measureNamed('detection_time_p99') : slowest;

@@ -1,16 +1,16 @@
-/** Who to cite, as BibTeX: flatline, and the papers that detectors name as their source. */
+/** Generates BibTeX entries for flatline and for the papers that detectors cite as their source. */
 import { detectors } from '../../detectors/index.ts';
 import { escapeLatex } from './latex.ts';
 
 interface Reference {
   readonly key: string;
-  /** `Last, First and Last, First`. */
+  /** The authors in BibTeX form, as in "Last, First and Last, First". */
   readonly author: string;
-  /** As detectors cite it. */
+  /** The title, spelled exactly as in a detector's `cite` text, which is searched for it. */
   readonly title: string;
   readonly year: number;
   readonly journal?: string;
-  /** Volume and number, as in `51(5)`. */
+  /** The journal's volume and number, as in "51(5)". */
   readonly issue?: string;
   readonly booktitle?: string;
   readonly institution?: string;
@@ -145,29 +145,32 @@ const references: readonly Reference[] = [
 ];
 
 /**
- * Entries for flatline and these detectors.
- * @param version of flatline that measured them
+ * Returns the BibTeX entries for flatline and for the papers of the named detectors.
+ * @param version The version of flatline that produced the results.
  */
 export function bibliography(version: string, names: readonly string[]): string {
   const cites = names.flatMap((name) => (Object.hasOwn(detectors, name) ? [detectors[name]!.cite] : []));
   const used = references.filter(({ title }) => cites.some((cite) => cite.includes(title)));
-  const own = entry('misc', 'flatline', {
+  const flatlineEntry = formatEntry('misc', 'flatline', {
     author: 'The Flatline authors',
     title: 'flatline: a benchmark and chaos-testing harness for heartbeat failure detectors',
     howpublished: `Computer software, version ${version}`,
   });
-  return [own, ...used.map(entryOf)].join('\n');
+  return [flatlineEntry, ...used.map(formatReference)].join('\n');
 }
 
-function entryOf({ key, issue = '', ...fields }: Reference): string {
+function formatReference({ key, issue = '', ...fields }: Reference): string {
   const { journal, booktitle } = fields;
   const [, volume, number] = /^(\d+)\((\d+)\)$/.exec(issue) ?? [];
   const kind = journal ? 'article' : booktitle ? 'inproceedings' : 'techreport';
-  return entry(kind, key, { ...fields, ...(volume && { volume, number: number! }) });
+  return formatEntry(kind, key, { ...fields, ...(volume && { volume, number: number! }) });
 }
 
-/** A second pair of braces keeps the case of titles, and groups of authors together. */
-function entry(kind: string, key: string, fields: Readonly<Record<string, string | number>>): string {
+/**
+ * Formats a BibTeX entry. Double braces preserve the case of a title, and stop BibTeX from splitting a group
+ * author into first and last names.
+ */
+function formatEntry(kind: string, key: string, fields: Readonly<Record<string, string | number>>): string {
   const lines = Object.entries(fields).map(([name, value]) => {
     const text = escapeLatex(String(value));
     const isWhole = name === 'title' || (name === 'author' && !text.includes(','));

@@ -22,7 +22,7 @@ const settings: Plot['settings'] = [1, 8].map((threshold) => ({
 }));
 const plot: Plot = { title: '', crashes: 1234, observedTime: 7_200_000, settings };
 
-/** The cells of each line, without fonts. */
+/** Returns the cells of each table line, without font commands. */
 function linesOf(text: string): string[][] {
   const plain = text.replace(/\\(textbf|scriptsize|itshape)\b ?|\\multicolumn\{\d\}\{[^}]*\}+|[{}]/g, '');
   return plain
@@ -50,8 +50,8 @@ test('each setting has its figures, and their intervals below', () => {
 });
 
 test('missed crashes have a column, and metrics can be chosen', () => {
-  const [one] = settings;
-  const missing = { ...one!, figures: { ...one!.figures, unnoticed: 2 } };
+  const [configuration] = settings;
+  const missing = { ...configuration!, figures: { ...configuration!.figures, unnoticed: 2 } };
   expect(linesOf(latexTable([{ ...plot, settings: [missing] }], [], [], 'column')).at(-2)).toEqual([
     'φ accrual (normal),'.replace('φ', '$\\varphi$'),
     '100',
@@ -84,8 +84,8 @@ test('whoever is in front comes first, in bold', () => {
 });
 
 test('names of users are no commands, and letters that LaTeX lacks are named', () => {
-  const named = settings.map((one, i) => ({
-    ...one,
+  const named = settings.map((configuration, i) => ({
+    ...configuration,
     label: `детектор 检测 [x]=${i}%`,
     detector: 'детектор 检测',
     title: 'детектор \u001b检测',

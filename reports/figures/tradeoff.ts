@@ -12,31 +12,37 @@ import { headWithUnit } from '../text.ts';
 import type { Measure } from './measures.ts';
 import type { Plot, PlottedSetting } from './plots.ts';
 
-/** The metrics that replace those of the page's chart. */
+/**
+ * The metrics that `--metric` puts on the axes. An undefined axis keeps the default of the HTML report's
+ * chart.
+ */
 interface Axes {
   readonly x: Measure | undefined;
   readonly y: Measure | undefined;
 }
 
-/** undefined if no configuration has a value on both axes. */
+/**
+ * Builds the trade-off figure with one panel per plot. Returns undefined if no configuration has a value on
+ * both axes.
+ */
 export function tradeoffFigure(
   plots: readonly Plot[],
   measures: readonly Measure[],
-  inFront: readonly string[],
+  highlightedDetectors: readonly string[],
   width: number,
 ): object | undefined {
-  const { x, y } = axesOf(measures);
+  const { x, y } = assignAxes(measures);
   const panels = plots.map((plot) => ({
     title: plot.title,
     xTitle: x?.title ?? `Detection time, ${plot.group ? statisticOf(plot.group) : 'p99'}`,
-    yTitle: y ? axisTitle(y) : RATE_TITLE,
-    data: chartOf(plot, { x, y }, inFront),
+    yTitle: y ? formatAxisTitle(y) : RATE_TITLE,
+    data: buildPanelData(plot, { x, y }, highlightedDetectors),
   }));
   if (panels.every(({ data }) => data.points.every((point) => point.x.value === null))) return undefined;
   return tradeoffSheet(panels, width);
 }
 
-function axesOf(measures: readonly Measure[]): Axes {
+function assignAxes(measures: readonly Measure[]): Axes {
   const [x, secondTime] = measures.filter(({ isTime }) => isTime);
   const [y, secondAmount] = measures.filter(({ isTime }) => !isTime);
   const second = secondTime ?? secondAmount;
@@ -52,28 +58,35 @@ function axesOf(measures: readonly Measure[]): Axes {
   return { x, y: y?.id === 'false_positive_rate' ? undefined : y };
 }
 
-function chartOf({ group, settings }: Plot, axes: Axes, inFront: readonly string[]): TradeoffData {
-  const chart = group ? tradeoffData(group, [budgetOf(group)]) : recordingData(settings);
-  const settingOf = new Map(settings.map((setting) => [setting.label, setting]));
+function buildPanelData(
+  { group, settings }: Plot,
+  axes: Axes,
+  highlightedDetectors: readonly string[],
+): TradeoffData {
+  const chart = group ? tradeoffData(group, [budgetOf(group)]) : buildTraceData(settings);
+  const configurationByLabel = new Map(settings.map((setting) => [setting.label, setting]));
   const points = chart.points.flatMap((point) => {
-    const setting = settingOf.get(point.id);
-    return setting ? onAxes(point, setting, axes) : [];
+    const setting = configurationByLabel.get(point.id);
+    return setting ? projectOntoAxes(point, setting, axes) : [];
   });
   const { budget, choices, isUndecided = false } = chart.views[0]!;
   const view = {
     ...(!axes.y && budget !== undefined && { budget }),
-    // the note is a value of the default axis
+    // The note quotes the default detection time, so it is dropped when another metric is on the time axis.
     choices: axes.x ? choices.map(({ id }) => ({ id })) : choices,
     isUndecided,
     highlighted: points
-      .filter(({ id }) => inFront.includes(settingOf.get(id)!.detector))
+      .filter(({ id }) => highlightedDetectors.includes(configurationByLabel.get(id)!.detector))
       .map(({ curve }) => curve),
   };
   return { ...chart, points, views: [view] };
 }
 
-/** `tune` has targets instead of a budget. Its rings mark the current settings. */
-function recordingData(settings: readonly PlottedSetting[]): TradeoffData {
+/**
+ * Builds the chart data for a trace. `flatline tune` has targets instead of a budget, so there is no budget
+ * line, and rings mark the current configurations.
+ */
+function buildTraceData(settings: readonly PlottedSetting[]): TradeoffData {
   const points = settings.map((setting): TradeoffPoint => {
     const p99 = setting.metrics?.['detection_time_p99']?.value ?? null;
     return {
@@ -90,29 +103,41 @@ function recordingData(settings: readonly PlottedSetting[]): TradeoffData {
   return { points, views: [{ choices, highlighted: [] }] };
 }
 
-/** Empty if the configuration has no value for one of the metrics. */
-function onAxes(point: TradeoffPoint, setting: PlottedSetting, axes: Axes): TradeoffPoint[] {
-  const x = axes.x ? valueOn(axes.x, setting) : point.x;
-  const y = axes.y ? valueOn(axes.y, setting) : point.y;
+/**
+ * Moves a point onto the chosen axes. Returns an empty array if the configuration lacks one of the two
+ * metrics.
+ */
+function projectOntoAxes(point: TradeoffPoint, setting: PlottedSetting, axes: Axes): TradeoffPoint[] {
+  const x = axes.x ? getAxisValue(axes.x, setting) : point.x;
+  const y = axes.y ? getAxisValue(axes.y, setting) : point.y;
   if (!x || !y) return [];
   if (y.value !== null || !axes.y) return [{ ...point, x, y }];
-  // without false positives, they have no duration
+  // A configuration without false positives has no false-positive duration, and is plotted as "none".
   return axes.y.unit === 'ms' ? [{ ...point, x, y: { value: 0 } }] : [];
 }
 
-/** Times in seconds. Of shares that should be high, what is missing: 99.9% and 99.99% look alike on any other axis. */
-function valueOn(measure: Measure, setting: PlottedSetting): Estimate | undefined {
+/**
+ * Returns a configuration's estimate in the units of the axis. Times are in seconds. A fraction that should
+ * be high is plotted as its complement, because 99.9% and 99.99% would otherwise look alike.
+ */
+function getAxisValue(measure: Measure, setting: PlottedSetting): Estimate | undefined {
   const estimate = measure.of(setting);
   if (!estimate) return undefined;
   const { value, low, high } = estimate;
   const isComplement = measure.unit === 'share' && measure.better === 'higher';
-  const shown = (one: number | null | undefined): number | null =>
-    typeof one !== 'number' ? null : measure.unit === 'ms' ? one / 1000 : isComplement ? 1 - one : one;
+  const toAxisUnit = (amount: number | null | undefined): number | null =>
+    typeof amount !== 'number'
+      ? null
+      : measure.unit === 'ms'
+        ? amount / 1000
+        : isComplement
+          ? 1 - amount
+          : amount;
   const [from, until] = isComplement ? [high, low] : [low, high];
-  return { value: shown(value), low: shown(from), high: shown(until) };
+  return { value: toAxisUnit(value), low: toAxisUnit(from), high: toAxisUnit(until) };
 }
 
-function axisTitle({ title, unit, better }: Measure): string {
+function formatAxisTitle({ title, unit, better }: Measure): string {
   if (unit === 'ms') return `${title}, seconds`;
   if (unit === '1/h') return `${title} per link-hour`;
   if (unit === 'share' && better === 'higher') return `1 − ${title.toLowerCase()}`;
@@ -120,27 +145,31 @@ function axisTitle({ title, unit, better }: Measure): string {
 }
 
 /**
- * The detectors that `--highlight` names, as in `-d`.
- * @param names (default: those that the run says to choose)
+ * Resolves the names given to `--highlight`, which are written as for `-d`, to detectors of the plots.
+ * @param names The names to resolve. If undefined, returns the detectors that the run recommends.
  */
 export function highlighted(names: readonly string[] | undefined, plots: readonly Plot[]): string[] {
   const settings = plots.flatMap((plot) => plot.settings);
-  const detectorsOf = (some: readonly PlottedSetting[]): string[] => [
-    ...new Set(some.map(({ detector }) => detector)),
+  const listDetectors = (configurations: readonly PlottedSetting[]): string[] => [
+    ...new Set(configurations.map(({ detector }) => detector)),
   ];
-  if (!names) return detectorsOf(settings.filter(({ isChosen }) => isChosen));
-  const found = names.flatMap((name) => {
+  if (!names) return listDetectors(settings.filter(({ isChosen }) => isChosen));
+  const resolved = names.flatMap((name) => {
     const file = basename(name, extname(name));
-    const own = settings.filter(
-      // a label says how the times of a system were scaled: `system:akka ×0.1`
+    const matches = settings.filter(
+      // A system's label may end with the factor by which its times were scaled, as in `system:akka ×0.1`.
       ({ detector, plain }) => [name, file].includes(plain) || `${detector} `.startsWith(`${name} `),
     );
-    if (own.length > 0) return detectorsOf(own);
-    const known = detectorsOf(settings);
-    throw new FlatlineError('unknown-name', `this run has no detector "${name}"${didYouMean(name, known)}`, {
-      where: 'flag --highlight',
-      fix: `use one of ${known.join(', ')}`,
-    });
+    if (matches.length > 0) return listDetectors(matches);
+    const available = listDetectors(settings);
+    throw new FlatlineError(
+      'unknown-name',
+      `this run has no detector "${name}"${didYouMean(name, available)}`,
+      {
+        where: 'flag --highlight',
+        fix: `use one of ${available.join(', ')}`,
+      },
+    );
   });
-  return [...new Set(found)];
+  return [...new Set(resolved)];
 }

@@ -12,10 +12,10 @@ import { dropStale, suspicionsOf } from '../../judge/candidates/fresh.ts';
 import { standardLineup } from '../../judge/candidates/lineups.ts';
 import { print, printHead } from './print.ts';
 
-const HEARTBEATS = 100_000;
+const HEARTBEAT_COUNT = 100_000;
 
-/** The first setting of each detector of the standard line-up. */
-function benchCandidates(): { name: string; create: () => Detector }[] {
+/** Returns the first configuration of each detector in the standard line-up. */
+function listBenchCandidates(): { name: string; create: () => Detector }[] {
   return standardLineup(INTERVAL).map(({ use, with: fixed, grid }) => {
     const definition = detectors[use]!;
     const [first] = Object.entries(grid).map(([param, values]) => ({ [param]: values[0] }));
@@ -24,11 +24,12 @@ function benchCandidates(): { name: string; create: () => Detector }[] {
   });
 }
 
-const { slots, ...columns } = beats(new Rng(SEED, 'bench'), HEARTBEATS);
+const { slots, ...columns } = beats(new Rng(SEED, 'bench'), HEARTBEAT_COUNT);
 const heard = dropStale({ heard: columns, stalls: [] });
 const link = { from: 'sender', to: 'observer' };
 const end = slots * INTERVAL;
 const bench = new Bench({ time: 1000, warmupTime: 200 });
+// Collects results so that V8 cannot remove the measured loops as dead code.
 let sink = 0;
 bench.add('a bare loop', () => {
   let suspicions = 0;
@@ -39,7 +40,7 @@ bench.add('a bare loop', () => {
   }
   sink += suspicions;
 });
-for (const { name, create } of benchCandidates()) {
+for (const { name, create } of listBenchCandidates()) {
   bench.add(`replay ${name}`, () => {
     sink += suspicionsOf(link, heard, create, end).length;
   });

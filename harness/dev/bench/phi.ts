@@ -1,4 +1,7 @@
-/** Measures how fast flatline replays φ, beside other implementations that run here (`npm run bench`). All get the same heartbeats. */
+/**
+ * Compares how fast flatline replays the φ detector with implementations in Rust and on the JVM (`npm run
+ * bench`). Every implementation gets the same heartbeats.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,10 +15,10 @@ import { RUST } from './peers/rust.ts';
 import { bestOf, compareInTurns } from './peers/turns.ts';
 import { printHead } from './print.ts';
 
-const HEARTBEATS = 1_000_000;
+const HEARTBEAT_COUNT = 1_000_000;
 
 const random = new Rng(SEED, 'bench', 'phi');
-const gaps = Float64Array.from({ length: HEARTBEATS }, () => INTERVAL + 3 * random.normal());
+const gaps = Float64Array.from({ length: HEARTBEAT_COUNT }, () => INTERVAL + 3 * random.normal());
 const params = phi.params.parse({ threshold: 8, window: 1000 });
 
 let now = 0;
@@ -26,14 +29,14 @@ const at = gaps.map((gap) => {
 const link = { from: 'sender', to: 'observer' };
 const life: SenderLife = { link, at, seq: Uint32Array.from(at.keys()), sentAt: at, until: now, stalls: [] };
 
-/** Heartbeats a second. */
-function replayed(): number {
-  const since = performance.now();
-  new Replay(phi.create(params, { interval: INTERVAL }), life).replay(0, HEARTBEATS, newTally());
-  return (1000 * HEARTBEATS) / (performance.now() - since);
+/** Replays all heartbeats once, and returns the throughput in heartbeats per second. */
+function measureReplayRate(): number {
+  const startedAt = performance.now();
+  new Replay(phi.create(params, { interval: INTERVAL }), life).replay(0, HEARTBEAT_COUNT, newTally());
+  return (1000 * HEARTBEAT_COUNT) / (performance.now() - startedAt);
 }
 
-printHead(`φ over ${HEARTBEATS} heartbeats on one core, seed ${SEED}`);
+printHead(`φ over ${HEARTBEAT_COUNT} heartbeats on one core, seed ${SEED}`);
 const folder = mkdtempSync(join(tmpdir(), 'flatline-bench-'));
 try {
   const file = join(folder, 'gaps');
@@ -41,7 +44,7 @@ try {
   const rust = await built(RUST);
   const java = await built(JAVA);
   await compareInTurns('heartbeats', [
-    { name: 'flatline, replay phi', rate: async () => bestOf(replayed) },
+    { name: 'flatline, replay phi', rate: async () => bestOf(measureReplayRate) },
     { name: 'phi-detector 0.4.0 (Rust)', rate: rust, args: ['phi', file] },
     { name: 'Pekko 1.1.3 (JVM)', rate: java, args: [file] },
   ]);

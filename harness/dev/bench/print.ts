@@ -1,14 +1,14 @@
-/** How benchmarks print. */
+/** Output helpers for the benchmarks. */
 import { machine } from '../../base/util/host.ts';
 
 export const print = (text: string): void => void process.stdout.write(`${text}\n`);
 
-/** Begins with the machine, because figures of another one differ. */
+/** Prints the CPU and the Node version at the top of a benchmark, because results depend on the machine. */
 export function printHead(about = ''): void {
   const { cores, cpu, node } = machine();
   print(`${cores} × ${cpu}, Node ${node}${about && `; ${about}`}\n`);
 }
 
-/** The most memory that this process has needed so far. */
+/** Formats the peak resident memory of this process, as in "at most 120 MB so far". */
 export const mostMemory = (): string =>
   `at most ${Math.round(process.resourceUsage().maxRSS / 1024)} MB so far`;

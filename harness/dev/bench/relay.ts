@@ -1,6 +1,6 @@
 /**
- * Measures the relay that impairs packets between real systems, beside the kernel, which carries them otherwise (`npm run bench`). Both
- * take turns.
+ * Compares the relay, which impairs packets between real systems, with the kernel, which forwards packets on
+ * unimpaired links (`npm run bench`). The two paths are measured in alternating rounds.
  */
 import type { Impairment, Ms } from '../../base/model.ts';
 import { formatPercent, round } from '../../base/util/units.ts';
@@ -8,21 +8,24 @@ import { sandboxProblem } from '../../run/cluster/real/sandbox-problem.ts';
 import { startNetworkTrial } from '../testing/real-network/start.ts';
 import { print, printHead } from './print.ts';
 
-const TURNS = 3;
-/** Makes packets take the way through the relay, which does nothing else. */
-const NOTHING: Impairment = { loss: 1e-12 };
-const WAYS: Readonly<Record<string, Impairment | undefined>> = { kernel: undefined, relay: NOTHING };
+const ROUNDS = 3;
+/** A negligible loss rate, which routes packets through the relay without affecting them. */
+const NEGLIGIBLE_IMPAIRMENT: Impairment = { loss: 1e-12 };
+const IMPAIRMENT_BY_PATH: Readonly<Record<string, Impairment | undefined>> = {
+  kernel: undefined,
+  relay: NEGLIGIBLE_IMPAIRMENT,
+};
 
 printHead();
 
 const problem = await sandboxProblem();
 if (problem) print(problem.explained().message);
-else await measure();
+else await measureRelay();
 
-async function measure(): Promise<void> {
+async function measureRelay(): Promise<void> {
   const network = await startNetworkTrial();
-  /** All messages of some turns that arrived. */
-  const during = async (impairment: Impairment | undefined, count: number, every: Ms) => {
+  /** Sends `count` UDP probes under an impairment, and returns the probes that arrived. */
+  const sendProbes = async (impairment: Impairment | undefined, count: number, every: Ms) => {
     if (impairment) await network.impair([[1, 2]], impairment);
     const { arrived } = await network.probe({ transport: 'udp', count, every, patience: 200 });
     await network.heal();
@@ -31,26 +34,28 @@ async function measure(): Promise<void> {
   try {
     const delays = new Map<string, Ms[]>();
     const rates = new Map<string, number[]>();
-    for (let turn = 0; turn < TURNS; turn++) {
-      for (const [way, impairment] of Object.entries(WAYS)) {
-        const calm = await during(impairment, 500, 2);
-        delays.set(way, [...(delays.get(way) ?? []), ...calm.map(({ delay }) => delay)]);
-        const flood = await during(impairment, 20_000, 0);
+    for (let roundIndex = 0; roundIndex < ROUNDS; roundIndex++) {
+      for (const [path, impairment] of Object.entries(IMPAIRMENT_BY_PATH)) {
+        const calm = await sendProbes(impairment, 500, 2);
+        delays.set(path, [...(delays.get(path) ?? []), ...calm.map(({ delay }) => delay)]);
+        const flood = await sendProbes(impairment, 20_000, 0);
         const took = flood.at(-1)!.at - flood[0]!.at;
-        rates.set(way, [...(rates.get(way) ?? []), (1000 * flood.length) / took]);
+        rates.set(path, [...(rates.get(path) ?? []), (1000 * flood.length) / took]);
       }
     }
-    for (const way of Object.keys(WAYS))
+    for (const path of Object.keys(IMPAIRMENT_BY_PATH))
       print(
-        `${way.padEnd(8)} ${spread(delays.get(way)!)} one way   ${round(Math.max(...rates.get(way)!))} packets/s of 100 bytes`,
+        `${path.padEnd(8)} ${formatMedianAndP99(delays.get(path)!)} one way   ${round(Math.max(...rates.get(path)!))} packets/s of 100 bytes`,
       );
     for (const delay of [5, 50]) {
-      const arrived = await during({ delay }, 1000, 2);
-      print(`a delay of ${delay} ms is off by ${spread(arrived.map((one) => one.delay - delay))}`);
+      const arrived = await sendProbes({ delay }, 1000, 2);
+      print(
+        `a delay of ${delay} ms is off by ${formatMedianAndP99(arrived.map((probe) => probe.delay - delay))}`,
+      );
     }
     for (const loss of [0.01, 0.2]) {
       const count = 20_000;
-      const arrived = await during({ loss }, count, 0.2);
+      const arrived = await sendProbes({ loss }, count, 0.2);
       const error = 2 * Math.sqrt((loss * (1 - loss)) / count);
       print(
         `a loss of ${formatPercent(loss)} was ${formatPercent(1 - arrived.length / count)} of ${count} packets (chance alone: ± ${formatPercent(error)})`,
@@ -61,8 +66,9 @@ async function measure(): Promise<void> {
   }
 }
 
-function spread(times: readonly Ms[]): string {
+function formatMedianAndP99(times: readonly Ms[]): string {
   const sorted = [...times].sort((a, b) => a - b);
-  const at = (share: number): string => round(sorted[Math.floor(share * (sorted.length - 1))]!);
-  return `${at(0.5)} ms median, ${at(0.99)} ms p99`;
+  const formatQuantile = (fraction: number): string =>
+    round(sorted[Math.floor(fraction * (sorted.length - 1))]!);
+  return `${formatQuantile(0.5)} ms median, ${formatQuantile(0.99)} ms p99`;
 }

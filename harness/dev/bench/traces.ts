@@ -19,22 +19,27 @@ import { type Observation, observationsIn } from '../../trace/trace.ts';
 import { TraceWriter } from '../../trace/write.ts';
 import { print, printHead } from './print.ts';
 
-const MANY = 10_000_000;
-/** A day at 10 Hz. */
-const DAY = 864_000;
+const LARGE_TRACE_HEARTBEATS = 10_000_000;
+/** The number of heartbeats in one day at 10 Hz. */
+const HEARTBEATS_PER_DAY = 864_000;
 const WINDOW = 1000;
 const BLOCKS = 96;
 const THRESHOLDS = 100;
-const TIMES = 5;
-/** A constant delay in ms, plus a lognormal one with this mean and deviation of its logarithm. */
+const DEFAULT_ATTEMPTS = 5;
+/**
+ * The network delay in ms: the constant `least` plus a lognormal delay, whose logarithm has this `mean` and
+ * standard `deviation`.
+ */
 const DELAY = { least: 20, mean: 0.5, deviation: 0.6 };
-/** Deviation of half-normal timer delays. */
-const SLOP: Ms = 0.2;
+/** The scale (σ) of the half-normal distribution from which the sender's timer delays are drawn. */
+const TIMER_JITTER_MS: Ms = 0.2;
 
-const say = (...cells: readonly string[]): void => print(cells.join('   '));
+const printRow = (...cells: readonly string[]): void => print(cells.join('   '));
 
-/** Heartbeats with timer and network delays, without loss or reordering. */
-function writeMany(path: string, count: number): void {
+/**
+ * Writes a synthetic trace of `count` heartbeats with timer and network delays, but no loss or reordering.
+ */
+function writeSyntheticTrace(path: string, count: number): void {
   const random = new Rng(SEED, 'bench', 'trace');
   const about = {
     name: 'bench',
@@ -48,51 +53,61 @@ function writeMany(path: string, count: number): void {
   const observation = writer.startObservation({ from: 'sender', to: 'observer' });
   let last = 0;
   for (let seq = 0; seq < count; seq++) {
-    const sent = seq * INTERVAL + Math.abs(random.normal()) * SLOP;
+    const sent = seq * INTERVAL + Math.abs(random.normal()) * TIMER_JITTER_MS;
     last = Math.max(last, sent + DELAY.least + Math.exp(DELAY.mean + DELAY.deviation * random.normal()));
     writer.heard(observation, seq, sent, last);
   }
   writer.finish();
 }
 
-/** The fastest of several attempts, because interference only slows down. The first call compiles the code. */
-function fastest(work: () => void, times = TIMES): Ms {
+/**
+ * Returns the fastest of several timed attempts, because interference from other programs only adds time. An
+ * untimed first call lets V8 compile the code.
+ */
+function timeFastestAttempt(work: () => void, times = DEFAULT_ATTEMPTS): Ms {
   work();
   let best = Number.POSITIVE_INFINITY;
   for (let i = 0; i < times; i++) {
-    const since = performance.now();
+    const startedAt = performance.now();
     work();
-    best = Math.min(best, performance.now() - since);
+    best = Math.min(best, performance.now() - startedAt);
   }
   return best;
 }
 
+// Collects results so that V8 cannot remove the measured loops as dead code.
 let sink = 0;
 
-function replayed(observation: SenderLife, create: () => Detector): () => void {
+function prepareReplay(observation: SenderLife, create: () => Detector): () => void {
   return () => {
     const tally = newTally();
     const replay = new Replay(create(), observation);
-    // in blocks, as for curves
-    for (const { from, to } of blocksOf(observation)) replay.replay(from, to, tally);
+    // The replay runs block by block, as it does when flatline computes curves.
+    for (const { from, to } of splitIntoBlocks(observation)) replay.replay(from, to, tally);
     sink += tally.falsePositives;
   };
 }
 
-function* blocksOf({ at }: SenderLife): Generator<{ from: number; to: number }> {
+function* splitIntoBlocks({ at }: SenderLife): Generator<{ from: number; to: number }> {
   const length = Math.ceil(at.length / BLOCKS);
   for (let from = 0; from < at.length; from += length) yield { from, to: Math.min(at.length, from + length) };
 }
 
-/** Calls a loop often on little data first, because V8 then compiles it to faster code. */
-function compiled(work: (observation: SenderLife) => void, observation: SenderLife): () => void {
-  const little = cut(observation, 20_000);
-  for (let i = 0; i < 200; i++) work(little);
+/**
+ * Warms up `work` with many calls on a short input, because V8 then compiles it to faster code. Returns a
+ * function that runs `work` on the full input.
+ */
+function warmUp(work: (observation: SenderLife) => void, observation: SenderLife): () => void {
+  const shortInput = takeFirstHeartbeats(observation, 20_000);
+  for (let i = 0; i < 200; i++) work(shortInput);
   return () => work(observation);
 }
 
-/** Computes the same results as `phi` with a full window, in a single loop with local variables. */
-function phiByHand(z: number): (observation: SenderLife) => void {
+/**
+ * Returns a hand-inlined baseline that computes the same results as `phi` with a full window, in a single
+ * loop with local variables.
+ */
+function createInlinedPhi(z: number): (observation: SenderLife) => void {
   return ({ at, until }) => {
     const gaps = new Float64Array(WINDOW);
     let base = 0;
@@ -121,10 +136,10 @@ function phiByHand(z: number): (observation: SenderLife) => void {
         sum = 0;
         squares = 0;
         for (let i = 0; i < WINDOW; i++) {
-          const one = gaps[i]! - moved;
-          gaps[i] = one;
-          sum += one;
-          squares += one * one;
+          const recentred = gaps[i]! - moved;
+          gaps[i] = recentred;
+          sum += recentred;
+          squares += recentred * recentred;
         }
       }
       const mean = sum / count;
@@ -139,8 +154,8 @@ function phiByHand(z: number): (observation: SenderLife) => void {
   };
 }
 
-/** Checks every millisecond whether the peer is suspected. */
-function polled({ at, seq, sentAt, until }: SenderLife, detector: Detector): () => void {
+/** Returns a baseline that polls the detector every millisecond to see whether the peer is suspected. */
+function preparePolling({ at, seq, sentAt, until }: SenderLife, detector: Detector): () => void {
   return () => {
     let deadline = Number.POSITIVE_INFINITY;
     let k = 0;
@@ -152,24 +167,28 @@ function polled({ at, seq, sentAt, until }: SenderLife, detector: Detector): () 
 }
 
 const path = join(tmpdir(), `flatline-bench-${process.pid}.fltrace`);
-printHead(`traces of ${MANY} heartbeats, seed ${SEED}`);
+printHead(`traces of ${LARGE_TRACE_HEARTBEATS} heartbeats, seed ${SEED}`);
 try {
-  writeMany(path, MANY);
-  const load = fastest(() => {
+  writeSyntheticTrace(path, LARGE_TRACE_HEARTBEATS);
+  const load = timeFastestAttempt(() => {
     sink += observationsIn(readTrace(path)).length;
   }, 3);
-  say(
+  printRow(
     'on disk',
     `${round(statSync(path).size / 1e6)} MB`,
-    `${round((8 * statSync(path).size) / MANY)} bits a heartbeat`,
+    `${round((8 * statSync(path).size) / LARGE_TRACE_HEARTBEATS)} bits a heartbeat`,
   );
-  say('loaded in', formatRoundedSeconds(load));
+  printRow('loaded in', formatRoundedSeconds(load));
   const [recorded] = observationsIn(readTrace(path)) as [Observation];
   const [observation] = livesIn(recorded.link, dropStale(recorded), recorded.until) as [SenderLife];
-  const rate = (name: string, time: Ms, beside = ''): void =>
-    say(name.padEnd(34), `${round(observation.at.length / time / 1000)} M heartbeats/s`.padEnd(22), beside);
+  const printRate = (name: string, time: Ms, beside = ''): void =>
+    printRow(
+      name.padEnd(34),
+      `${round(observation.at.length / time / 1000)} M heartbeats/s`.padEnd(22),
+      beside,
+    );
 
-  const fixed = created(detectors['fixed']!, { timeout: '500ms' });
+  const fixed = createDetectorFactory(detectors['fixed']!, { timeout: '500ms' });
   const bare = ({ at }: SenderLife): void => {
     let suspected = 0;
     let deadline = Number.POSITIVE_INFINITY;
@@ -179,62 +198,69 @@ try {
     }
     sink += suspected;
   };
-  const aLoop = fastest(compiled(bare, observation));
-  rate('a timeout in a bare loop', aLoop);
-  const fixedTime = fastest(replayed(observation, fixed));
-  rate('replay fixed', fixedTime, `${round(fixedTime / aLoop)} × the loop`);
+  const bareLoopTime = timeFastestAttempt(warmUp(bare, observation));
+  printRate('a timeout in a bare loop', bareLoopTime);
+  const fixedTime = timeFastestAttempt(prepareReplay(observation, fixed));
+  printRate('replay fixed', fixedTime, `${round(fixedTime / bareLoopTime)} × the loop`);
 
-  const phi = created(detectors['phi']!, { threshold: 8, window: WINDOW });
-  const margin = detectors['phi']!.family!.margin(parsed(detectors['phi']!, { threshold: 8 }), {
+  const phi = createDetectorFactory(detectors['phi']!, { threshold: 8, window: WINDOW });
+  const margin = detectors['phi']!.family!.margin(parseParams(detectors['phi']!, { threshold: 8 }), {
     interval: INTERVAL,
   });
-  const byHand = fastest(compiled(phiByHand(margin), observation));
-  rate('phi by hand, in one loop', byHand);
-  const single = fastest(replayed(observation, phi));
-  rate('replay phi', single, `${round(single / byHand)} × by hand`);
+  const byHand = timeFastestAttempt(warmUp(createInlinedPhi(margin), observation));
+  printRate('phi by hand, in one loop', byHand);
+  const single = timeFastestAttempt(prepareReplay(observation, phi));
+  printRate('replay phi', single, `${round(single / byHand)} × by hand`);
 
   const margins = Float64Array.from({ length: THRESHOLDS }, (_, i) =>
     detectors['phi']!.family!.margin(
-      parsed(detectors['phi']!, { threshold: 0.5 * 32 ** (i / (THRESHOLDS - 1)), window: WINDOW }),
+      parseParams(detectors['phi']!, { threshold: 0.5 * 32 ** (i / (THRESHOLDS - 1)), window: WINDOW }),
       { interval: INTERVAL },
     ),
   );
-  const curve = fastest(() => {
-    const own = new Curve(margins, 1);
-    own.begin();
-    const state = detectors['phi']!.family!.create(parsed(detectors['phi']!, { window: WINDOW }), {
+  const curve = timeFastestAttempt(() => {
+    const phiCurve = new Curve(margins, 1);
+    phiCurve.begin();
+    const state = detectors['phi']!.family!.create(parseParams(detectors['phi']!, { window: WINDOW }), {
       interval: INTERVAL,
     });
-    for (const { from, to } of blocksOf(observation)) own.replay(state, observation, from, to, 0);
-    sink += own.falsePositives[0]!;
+    for (const { from, to } of splitIntoBlocks(observation)) phiCurve.replay(state, observation, from, to, 0);
+    sink += phiCurve.falsePositives[0]!;
   }, 3);
-  rate(`curve of phi, ${THRESHOLDS} thresholds`, curve, `${round(curve / single)} × one replay`);
-  say('', `100 replays would take ${round((THRESHOLDS * single) / curve)} × as long as the curve`);
-  const short = cut(observation, 100_000);
-  const poll = fastest(polled(short, phi()), 1) * (observation.at.length / short.at.length);
-  say(
+  printRate(`curve of phi, ${THRESHOLDS} thresholds`, curve, `${round(curve / single)} × one replay`);
+  printRow('', `100 replays would take ${round((THRESHOLDS * single) / curve)} × as long as the curve`);
+  const short = takeFirstHeartbeats(observation, 100_000);
+  const poll =
+    timeFastestAttempt(preparePolling(short, phi()), 1) * (observation.at.length / short.at.length);
+  printRow(
     '',
     `polling them every millisecond ${round((THRESHOLDS * poll) / curve)} × (by one of them over ${short.at.length} heartbeats)`,
   );
-  say('\ncurves, from the file on disk to the result, each in a separate process');
+  printRow('\ncurves, from the file on disk to the result, each in a separate process');
   measureCurves('phi:minStd=10ms,window=100|1000');
-  writeMany(path, DAY);
+  writeSyntheticTrace(path, HEARTBEATS_PER_DAY);
   measureCurves('families');
 } finally {
   rmSync(path, { force: true });
 }
-if (sink === -1) say('never');
+if (sink === -1) printRow('never');
 
-function parsed({ params }: DetectorDefinition, written: Record<string, unknown>): Record<string, unknown> {
-  return params.parse(written) as Record<string, unknown>;
+function parseParams(
+  { params }: DetectorDefinition,
+  rawParams: Record<string, unknown>,
+): Record<string, unknown> {
+  return params.parse(rawParams) as Record<string, unknown>;
 }
 
-function created(definition: DetectorDefinition, written: Record<string, unknown>): () => Detector {
-  const params = parsed(definition, written);
+function createDetectorFactory(
+  definition: DetectorDefinition,
+  rawParams: Record<string, unknown>,
+): () => Detector {
+  const params = parseParams(definition, rawParams);
   return () => definition.create(params, { interval: INTERVAL });
 }
 
-function cut(observation: SenderLife, count: number): SenderLife {
+function takeFirstHeartbeats(observation: SenderLife, count: number): SenderLife {
   const { at, seq, sentAt } = observation;
   return {
     ...observation,
@@ -245,9 +271,9 @@ function cut(observation: SenderLife, count: number): SenderLife {
   };
 }
 
-function measureCurves(...what: readonly string[]): void {
+function measureCurves(...detectorArgs: readonly string[]): void {
   const script = fileURLToPath(new URL('./curves.ts', import.meta.url));
-  const args = ['--conditions=flatline-source', script, path, ...what];
+  const args = ['--conditions=flatline-source', script, path, ...detectorArgs];
   const { status } = spawnSync(process.execPath, args, { stdio: ['ignore', 'inherit', 'inherit'] });
-  if (status !== 0) throw new Error(`the curves of ${what.join(' ')} failed`);
+  if (status !== 0) throw new Error(`the curves of ${detectorArgs.join(' ')} failed`);
 }

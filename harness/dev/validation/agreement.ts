@@ -7,23 +7,26 @@ import type { CandidateSpec } from '../../judge/candidates/lineups.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
 import type { ModelFlags } from '../../trace/generate/flags.ts';
 
-/** Settings that are measured on the same heartbeats. */
+/** A group of detector configurations that are measured on the same heartbeats and compared with formulas. */
 export interface Experiment {
-  /** Seeds the random numbers: another id gives other figures. */
+  /** The experiment's id. The id is part of the random seed, so changing it changes the results. */
   readonly id: string;
   readonly title: string;
   readonly description: string;
   readonly method: Method;
   /** The heartbeat interval given to detectors. */
   readonly interval: Ms;
-  /** Heartbeats of each sender that only fill windows. Scored scenarios have a warm-up of their own instead. */
+  /**
+   * The number of initial heartbeats per sender that only fill the detectors' windows and are not measured.
+   * The `scored` method uses the scenario's warm-up instead.
+   */
   readonly warmup?: number;
   readonly cases: readonly ValidationCase[];
-  /** Its values are known to deviate. The description says why. */
+  /** Set if the measured values are known to deviate from the formula. `description` gives the reason. */
   readonly deviates?: true;
 }
 
-/** Where heartbeats come from, and how they are measured. */
+/** How an experiment produces its heartbeats and measures the detectors on them. */
 export type Method =
   /** Simulates a scenario and replays its traces, as `flatline tune` does. */
   | { readonly kind: 'simulated'; readonly scenario: ScenarioInput }
@@ -32,17 +35,17 @@ export type Method =
   /** Generates a trace for each sender, as `flatline trace generate` does, and replays it. */
   | { readonly kind: 'replayed'; readonly model: ModelFlags; readonly senders: number };
 
-/** A setting of a detector, and the values that a formula predicts for it. */
+/** A detector configuration, and the values that a formula predicts for it. */
 export interface ValidationCase {
-  /** Unique among all experiments. */
+  /** The name of the case, which must be unique across all experiments. */
   readonly id: string;
   readonly use: Pick<CandidateSpec, 'use' | 'with'>;
   expected(): Expected;
-  /** Relative precision of the expected values, if they do not come from a formula. */
+  /** The relative precision of the expected values. Absent if they come from a formula and are exact. */
   readonly precision?: number;
 }
 
-/** Times in ms. */
+/** The quality-of-service metrics that a formula predicts. Times are in ms. */
 interface Expected {
   /** E(T_MR), mean time between false positives. */
   readonly recurrence?: Ms;
@@ -58,44 +61,47 @@ interface Expected {
 
 export type Quantity = keyof Expected;
 
+/** The comparison of one measured metric with its predicted value. */
 export interface ValidatedQuantity {
-  /** Id of the validation case. */
+  /** The id of the validation case that this comparison belongs to. */
   readonly setting: string;
   readonly quantity: Quantity;
-  /** In ms, or a share. */
+  /** The predicted value: in ms for times, and a fraction for probabilities. */
   readonly expected: number;
   readonly measured: number;
-  /** One standard error. With few false positives, a confidence interval of the value. */
+  /** One standard error of the measured value, or a confidence interval if there were few false positives. */
   readonly error: number | { readonly low: number; readonly high: number };
-  /** Deviation in standard errors. */
+  /** The difference between the measured and the expected value, in standard errors. */
   readonly z: number;
-  /** Number of false positives or crashes measured; null: a crash at every instant. */
+  /** The number of false positives or crashes measured. Null if a replay assumed a crash at every instant. */
   readonly events: number | null;
   /** Whether the formula agrees with the measurement. */
   readonly verdict: Extract<CheckVerdict, 'pass' | 'fail'>;
 }
 
-/** What was measured on one sender in one trial. Samples are independent of each other. */
+/** The measurements of one sender in one trial. Samples are independent of each other. */
 export interface TrialSample {
   readonly falsePositives: number;
   readonly suspected: Ms;
   readonly observedTime: Ms;
-  /** Integral of the detection time over `crashTime`. */
+  /**
+   * The integral of the detection time over all crash instants. Divided by `crashTime`, it gives the mean.
+   */
   readonly detection: number;
   readonly crashTime: Ms;
 }
 
-/** Largest deviation that still passes, in standard errors. */
-const MAX_DEVIATION = 3;
-/** Probability of a smaller deviation, for a normal distribution. */
+/** The largest deviation from the formula that still passes, in standard errors (the three-sigma rule). */
+const MAX_STANDARD_ERRORS = 3;
+/** The probability that a normally distributed value is within three standard errors of its mean. */
 const CONFIDENCE = 0.9973;
-/** With fewer false positives, a Poisson interval replaces the standard error. */
-const ENOUGH_FOR_ERROR = 100;
-/** With fewer false positives, their durations vary too much to estimate an error. */
-const ENOUGH_FOR_DURATION = 30;
+/** With fewer false positives than this, a Poisson interval replaces the standard error. */
+const MIN_EVENTS_FOR_STANDARD_ERROR = 100;
+/** With fewer false positives than this, their durations vary too much to estimate a standard error. */
+const MIN_EVENTS_FOR_DURATION = 30;
 
-/** Each quantity is a ratio of two sums over samples. */
-const ratios: Readonly<
+/** Each metric is a ratio of two sums over all samples. These functions return one sample's two terms. */
+const ratioTerms: Readonly<
   Record<Quantity, (sample: TrialSample, interval: Ms) => readonly [numerator: number, denominator: number]>
 > = {
   recurrence: ({ observedTime, falsePositives }) => [observedTime, falsePositives],
@@ -105,7 +111,10 @@ const ratios: Readonly<
   chance: ({ falsePositives, observedTime }, interval) => [falsePositives * interval, observedTime],
 };
 
-/** The standard error comes from the variation between samples, so it holds even if false positives of a sender cluster. */
+/**
+ * Compares the metrics of replayed samples with the predicted values. The standard error comes from the
+ * variation between samples, so it is valid even if a sender's false positives are clustered.
+ */
 export function compareSamples(
   validation: ValidationCase,
   samples: readonly TrialSample[],
@@ -113,14 +122,15 @@ export function compareSamples(
 ): ValidatedQuantity[] {
   const events = sum(samples.map(({ falsePositives }) => falsePositives));
   const measurable = quantitiesOf(validation.expected()).filter(
-    ([quantity]) => quantity === 'recurrence' || quantity === 'detection' || events >= ENOUGH_FOR_DURATION,
+    ([quantity]) =>
+      quantity === 'recurrence' || quantity === 'detection' || events >= MIN_EVENTS_FOR_DURATION,
   );
   return measurable.map(([quantity, expected]): ValidatedQuantity => {
-    const pairs = samples.map((sample) => ratios[quantity](sample, interval));
+    const pairs = samples.map((sample) => ratioTerms[quantity](sample, interval));
     const numerator = sum(pairs.map(([value]) => value));
     const denominator = sum(pairs.map(([, value]) => value));
-    if (quantity === 'recurrence' && events < ENOUGH_FOR_ERROR) {
-      return compareCount(validation, expected, events, numerator);
+    if (quantity === 'recurrence' && events < MIN_EVENTS_FOR_STANDARD_ERROR) {
+      return comparePoissonCount(validation, expected, events, numerator);
     }
     const measured = numerator / denominator;
     const squares = sum(pairs.map(([value, base]) => (value - measured * base) ** 2));
@@ -130,7 +140,10 @@ export function compareSamples(
   });
 }
 
-/** @param error one standard error */
+/**
+ * Compares one measured value with its prediction, and passes it if the two are within three standard errors.
+ * The `error` argument is one standard error of the measured value.
+ */
 export function compareValue(
   { id, precision = 0 }: ValidationCase,
   {
@@ -144,12 +157,15 @@ export function compareValue(
   const difference = measured - expected;
   const deviation = Math.sign(difference) * Math.max(0, Math.abs(difference) - precision * expected);
   const z = error > 0 ? deviation / error : deviation === 0 ? 0 : Number.POSITIVE_INFINITY;
-  const verdict = Math.abs(z) <= MAX_DEVIATION ? 'pass' : 'fail';
+  const verdict = Math.abs(z) <= MAX_STANDARD_ERRORS ? 'pass' : 'fail';
   return { setting: id, quantity, expected, measured, error, z, events, verdict };
 }
 
-/** Compares the number of false positives, by its Poisson interval. */
-function compareCount(
+/**
+ * Compares the mean time between false positives with its prediction, using the Poisson interval of the
+ * count.
+ */
+function comparePoissonCount(
   { id }: ValidationCase,
   expected: Ms,
   count: number,
@@ -164,7 +180,7 @@ function compareCount(
     expected,
     measured: count > 0 ? observedTime / count : Number.POSITIVE_INFINITY,
     error,
-    // fewer false positives mean more time between them
+    // The sign is reversed because fewer false positives mean more time between them.
     z: (expectedCount - count) / Math.sqrt(expectedCount),
     events: count,
     verdict: error.low <= expected && expected <= error.high ? 'pass' : 'fail',
@@ -175,30 +191,33 @@ export function quantitiesOf(expected: Expected): [Quantity, number][] {
   return Object.entries(expected) as [Quantity, number][];
 }
 
-interface Mean {
+interface MeanEstimate {
   readonly measured: number;
-  /** One standard error. */
+  /** The standard error of the mean. */
   readonly error: number;
 }
 
-export function meanOf(values: readonly number[]): Mean {
+export function meanOf(values: readonly number[]): MeanEstimate {
   const mean = sum(values) / values.length;
   const squares = sum(values.map((value) => (value - mean) ** 2));
   return { measured: mean, error: Math.sqrt(squares / (values.length - 1) / values.length) };
 }
 
-/** A value at a place between 0 and 1. */
-interface Placed {
+/**
+ * A sample value with its position (`place`) between 0 and 1, such as a crash's phase in the heartbeat
+ * period.
+ */
+interface PositionedValue {
   readonly place: number;
   readonly value: number;
 }
 
 /**
- * The mean of values at evenly spread places. Where they are does not depend on chance, so only the differences between neighbours count for the error
- * (von Neumann’s estimate).
+ * Returns the mean and standard error of values sampled at evenly spaced positions. The positions are not
+ * random, so the variance is estimated from the differences between neighbours (von Neumann’s estimator).
  */
-export function meanOfSpread(all: readonly Placed[]): Mean {
-  const values = all.toSorted((a, b) => a.place - b.place).map(({ value }) => value);
+export function meanOfSpread(samples: readonly PositionedValue[]): MeanEstimate {
+  const values = samples.toSorted((a, b) => a.place - b.place).map(({ value }) => value);
   const squares = sum(values.slice(1).map((value, i) => (value - values[i]!) ** 2));
   const variance = squares / 2 / (values.length - 1);
   return { measured: sum(values) / values.length, error: Math.sqrt(variance / values.length) };

@@ -1,11 +1,14 @@
-/** How often the 95% intervals of short runs contain what a long run of the same scenario finds. */
+/**
+ * Measures the coverage of 95% confidence intervals: how often the interval of a short run contains the value
+ * that a long run of the same scenario finds.
+ */
 import { run } from '../../app/api/run.ts';
 import type { Row } from '../../base/result.ts';
 import type { Estimate } from '../../base/stats/intervals.ts';
 import { detectorMetrics } from '../../judge/scoring/metrics.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
 
-interface Setting {
+interface CoverageCase {
   readonly title: string;
   readonly scenario: ScenarioInput;
   readonly detector: string;
@@ -13,12 +16,15 @@ interface Setting {
 
 const crashes = { fault: 'crash', every: '6s', for: '1500ms' } as const;
 const fullMesh = { shape: 'all-to-all', nodes: 5 } as const;
-const stallOf = (node: string) =>
+const buildStallFault = (node: string) =>
   ({ fault: 'stall', node, every: { mean: '30s' }, for: { mean: '500ms' } }) as const;
-const often = { every: { mean: '12s' }, for: { mean: '2s' } } as const;
+const frequentOutages = { every: { mean: '12s' }, for: { mean: '2s' } } as const;
 
-/** Two minutes each. Some runs see no false positive. */
-const settings: readonly Setting[] = [
+/**
+ * The scenarios whose coverage is measured. A short run lasts two minutes, so some runs see no false
+ * positive.
+ */
+const coverageCases: readonly CoverageCase[] = [
   {
     title: 'loss',
     detector: 'fixed:timeout=350ms',
@@ -44,7 +50,7 @@ const settings: readonly Setting[] = [
     detector: 'fixed:timeout=1s',
     scenario: {
       topology: fullMesh,
-      faults: [stallOf('n1'), stallOf('n2'), { ...crashes, node: 'n5' }],
+      faults: [buildStallFault('n1'), buildStallFault('n2'), { ...crashes, node: 'n5' }],
     },
   },
   {
@@ -53,103 +59,112 @@ const settings: readonly Setting[] = [
     scenario: {
       topology: fullMesh,
       faults: [
-        { fault: 'partition', ...often },
+        { fault: 'partition', ...frequentOutages },
         { ...crashes, node: 'n5' },
       ],
     },
   },
 ];
 
-const RUNS = 200;
-const LONG = '10h';
+const SHORT_RUN_COUNT = 200;
+const LONG_RUN_DURATION = '10h';
 
+/** How often the confidence interval of one metric contained the true value, in one scenario. */
 export interface Coverage {
   readonly setting: string;
   /** The id of the metric. */
   readonly figure: string;
-  /** Runs that have the figure: there are no detection times without a crash. */
+  /**
+   * The number of runs that have a value for the metric. For example, a run without a crash has no detection
+   * time.
+   */
   readonly runs: number;
-  /** Those of them with an interval, and those whose interval contains the truth. */
+  /** The number of runs that have a confidence interval for the metric. */
   readonly bounded: number;
+  /** The number of runs whose confidence interval contains the true value. */
   readonly covered: number;
 }
 
 export async function measureCoverage(seed: number, signal?: AbortSignal): Promise<Coverage[]> {
-  const all: Coverage[] = [];
-  for (const { title, scenario, detector } of settings) {
-    const metricsOf = async (own: number, simulate: true | string): Promise<Row['metrics']> => {
+  const coverages: Coverage[] = [];
+  for (const { title, scenario, detector } of coverageCases) {
+    const simulateMetrics = async (runSeed: number, simulate: true | string): Promise<Row['metrics']> => {
       const result = await run({
         scenario: { ...scenario, duration: '120s' },
         detectors: [detector],
-        seed: own,
+        seed: runSeed,
         simulate,
         signal,
       });
       return result.candidate(detector).json.metrics;
     };
-    const truth = await metricsOf(seed, LONG);
-    const short: Row['metrics'][] = [];
-    for (let i = 1; i <= RUNS; i++) short.push(await metricsOf(seed + i, true));
+    const truth = await simulateMetrics(seed, LONG_RUN_DURATION);
+    const shortRuns: Row['metrics'][] = [];
+    for (let i = 1; i <= SHORT_RUN_COUNT; i++) shortRuns.push(await simulateMetrics(seed + i, true));
     for (const { id, unit } of detectorMetrics) {
-      const seen = short.filter(
+      const runsWithValue = shortRuns.filter(
         (metrics) => metrics[id]!.value !== null || typeof metrics[id]!.low === 'number',
       );
-      const bounded = seen.filter((metrics) => isBounded(metrics[id]!));
+      const bounded = runsWithValue.filter((metrics) => isBounded(metrics[id]!));
       if (truth[id]!.value === null || bounded.length === 0) continue;
       const covered = bounded.filter((metrics) =>
-        contains(metrics[id]!, unit === 'count' ? expectedCount(id, truth, metrics) : truth[id]!.value!),
+        contains(metrics[id]!, unit === 'count' ? scaleCountToRun(id, truth, metrics) : truth[id]!.value!),
       );
-      all.push({
+      coverages.push({
         setting: title,
         figure: id,
-        runs: seen.length,
+        runs: runsWithValue.length,
         bounded: bounded.length,
         covered: covered.length,
       });
     }
   }
-  return all;
+  return coverages;
 }
 
 function isBounded({ low, high }: Estimate): boolean {
   return typeof low === 'number' || typeof high === 'number';
 }
 
-/** Rounding must not decide. */
+/** Returns whether the interval contains the true value, with a tolerance for floating-point rounding. */
 function contains({ low, high }: Estimate, truth: number): boolean {
   return (low ?? 0) <= truth * (1 + 1e-9) && truth * (1 - 1e-9) <= (high ?? Number.POSITIVE_INFINITY);
 }
 
-/** In as many crashes, or in as much observed time, as this run had. */
-function expectedCount(id: string, truth: Row['metrics'], own: Row['metrics']): number {
-  const sizeOf = (metrics: Row['metrics']): number => {
+/**
+ * Scales a count from the long run to a short run, by the ratio of their crashes or of their observed time.
+ */
+function scaleCountToRun(id: string, truth: Row['metrics'], shortRun: Row['metrics']): number {
+  const getExposure = (metrics: Row['metrics']): number => {
     const { n, views = n } = metrics[id]!;
     return views ?? metrics['observed_time']!.value!;
   };
-  return (truth[id]!.value! * sizeOf(own)) / sizeOf(truth);
+  return (truth[id]!.value! * getExposure(shortRun)) / getExposure(truth);
 }
 
-/** For docs/evidence/validation.md. */
-export function coverageSection(all: readonly Coverage[]): string {
-  const titles = settings.map(({ title }) => title);
-  const shares = all.map(({ covered, bounded }) => covered / bounded);
-  const cellOf = (figure: string, setting: string): string => {
-    const found = all.find((one) => one.figure === figure && one.setting === setting);
-    if (!found) return '–';
-    const { runs, bounded, covered } = found;
-    const share = `${Number(((100 * covered) / bounded).toFixed(1))}%`;
-    return bounded === RUNS ? share : `${share} of ${bounded}${bounded === runs ? '' : ` (${runs})`}`;
+/** Renders the section of docs/evidence/validation.md on the coverage of confidence intervals. */
+export function coverageSection(coverages: readonly Coverage[]): string {
+  const titles = coverageCases.map(({ title }) => title);
+  const coveredFractions = coverages.map(({ covered, bounded }) => covered / bounded);
+  const formatCell = (figure: string, setting: string): string => {
+    const coverage = coverages.find((entry) => entry.figure === figure && entry.setting === setting);
+    if (!coverage) return '–';
+    const { runs, bounded, covered } = coverage;
+    const percentage = `${Number(((100 * covered) / bounded).toFixed(1))}%`;
+    return bounded === SHORT_RUN_COUNT
+      ? percentage
+      : `${percentage} of ${bounded}${bounded === runs ? '' : ` (${runs})`}`;
   };
   return [
     '## Intervals',
     '',
-    `**95% confidence intervals contained the true value in at least ${Math.floor(1000 * Math.min(...shares)) / 10}% of runs.** The true value comes from a run of ${LONG} of the same scenario. Each of the ${RUNS} short runs simulated two minutes.`,
+    `**95% confidence intervals contained the true value in at least ${Math.floor(1000 * Math.min(...coveredFractions)) / 10}% of runs.** The true value comes from a run of ${LONG_RUN_DURATION} of the same scenario. Each of the ${SHORT_RUN_COUNT} short runs simulated two minutes.`,
     '',
     `| metric | ${titles.join(' | ')} |`,
     `|---|${titles.map(() => '---:|').join('')}`,
     ...detectorMetrics
-      .filter(({ id }) => all.some(({ figure }) => figure === id))
-      .map(({ id, label }) => `| ${label} | ${titles.map((title) => cellOf(id, title)).join(' | ')} |`),
+      .filter(({ id }) => coverages.some(({ figure }) => figure === id))
+      .map(({ id, label }) => `| ${label} | ${titles.map((title) => formatCell(id, title)).join(' | ')} |`),
     '',
     `“of 150” means that 150 runs had a confidence interval. A number in parentheses is the number of runs that had a value. The median of only a few partitions has no confidence interval, and a run without false positives has no false-positive duration.`,
     '',

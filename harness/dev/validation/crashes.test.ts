@@ -1,4 +1,4 @@
-/** Experiments with crashes can fail. */
+/** Checks that the experiments with crashes can reject a wrong formula. */
 import { expect, test } from 'vitest';
 import { Rng } from '../../base/stats/random.ts';
 import { qualityOf } from '../../judge/tuning/chen-quality.ts';
@@ -10,14 +10,15 @@ test('the error of evenly spread crashes is that of their means', () => {
   const random = new Rng(1, 'spread');
   const deviations: number[] = [];
   for (let sample = 0; sample < 500; sample++) {
-    // detected a period after the last heartbeat, or two if one is lost
+    // A crash is detected one period after the last heartbeat, or two periods after it if a heartbeat is
+    // lost.
     const crashes = Array.from({ length: 200 }, (_, i) => {
       const place = (i + random.float()) / 200;
       return { place, value: 1000 * (random.float() < 0.05 ? 2 - place : 1 - place) };
     });
     const { measured, error } = meanOfSpread(crashes);
     deviations.push((measured - 550) / error);
-    // random crashes would vary several times as much
+    // Treating the crashes as random would overestimate the error.
     if (sample === 0) expect(meanOf(crashes.map(({ value }) => value)).error).toBeGreaterThan(1.3 * error);
   }
   const { measured, error } = meanOf(deviations);
@@ -39,8 +40,8 @@ test('a formula that forgets lost heartbeats does not agree with crashes', async
     }),
   };
   const scenario = { ...method.scenario, phases };
-  const verdictOn = async (one: ValidationCase): Promise<string> => {
-    const short: Experiment = { ...experiment, method: { ...method, scenario }, cases: [one] };
+  const verdictOn = async (validation: ValidationCase): Promise<string> => {
+    const short: Experiment = { ...experiment, method: { ...method, scenario }, cases: [validation] };
     const options = { seed: 1, jobs: 1, stop: new AbortController().signal };
     return (await runExperiment(short, options)).comparisons[0]!.verdict;
   };

@@ -13,7 +13,7 @@ import { experiments } from './experiments.ts';
 import { runExperiment } from './measure.ts';
 import { sectionOf } from './page.ts';
 
-/** The same experiment with fewer senders and heartbeats. */
+/** Returns a version of an experiment's method with fewer senders and heartbeats. */
 function shorten(method: Method, length: string): Method {
   if (method.kind === 'replayed') {
     return { ...method, model: { ...method.model, count: '3001' }, senders: 20 };

@@ -1,4 +1,7 @@
-/** The experiments: settings with a published formula, and networks to measure them on. */
+/**
+ * Defines the validation experiments: detector configurations with a known formula, and the networks on which
+ * they are measured.
+ */
 import type { Ms } from '../../base/model.ts';
 import { parseDistribution } from '../../base/stats/distributions.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
@@ -9,33 +12,44 @@ import type { Experiment, Quantity, ValidationCase } from './agreement.ts';
 import { falsePositiveChance, meanDetection, qualityOfTimeout, recurrenceOfEstimated } from './formulas.ts';
 
 /** The network that Chen, Toueg and Aguilera simulate in their paper. */
-const PAPER = { interval: 1000, loss: 0.01, delay: 'exponential:mean=20ms' } as const;
+const PAPER_NETWORK = { interval: 1000, loss: 0.01, delay: 'exponential:mean=20ms' } as const;
 
-interface NetworkSetting {
+interface NetworkModel {
   readonly interval: Ms;
   readonly loss: number;
   readonly delay: string;
 }
 
-/** E(T_MR) rises in steps, at whole intervals. Higher steps have fewer false positives, so they need more trials. */
+/**
+ * The detection-time bounds at which E(T_MR), the mean time between false positives, steps up: whole
+ * heartbeat intervals. Higher steps have fewer false positives, so they need more trials.
+ */
 const STEPS: readonly { readonly step: Ms; readonly trials: number }[] = [
   { step: 1000, trials: 1 },
   { step: 2000, trials: 4 },
   { step: 3000, trials: 9 },
 ];
-/** Distances from a step: E(T_MR) rises quickly at first, then stays flat. */
-const OFFSETS: readonly Ms[] = [0, 20, 50, 100, 250, 500];
+/** The distances above each step at which E(T_MR) is measured. It rises quickly at first, then stays flat. */
+const STEP_OFFSETS_MS: readonly Ms[] = [0, 20, 50, 100, 250, 500];
 
-const OTHER_NETWORKS: readonly (NetworkSetting & { readonly delta: Ms })[] = [
+const OTHER_NETWORKS: readonly (NetworkModel & { readonly delta: Ms })[] = [
   { interval: 1000, delta: 300, loss: 0, delay: 'exponential:mean=100ms' },
   { interval: 100, delta: 150, loss: 0.05, delay: 'exponential:mean=50ms' },
   { interval: 1000, delta: 1500, loss: 0.2, delay: 'exponential:mean=500ms' },
   { interval: 1000, delta: 500, loss: 0.01, delay: 'constant:value=20ms' },
 ];
 
-/** Phase and scenario names seed random numbers: another name gives other figures. */
-function starOf(setting: NetworkSetting, senders: number, hours: number, trials: number): ScenarioInput {
-  const { interval, loss, delay } = setting;
+/**
+ * Builds a star scenario on the given network. Phase and scenario names are part of the random seed, so
+ * renaming them changes the results.
+ */
+function buildStarScenario(
+  link: NetworkModel,
+  senders: number,
+  hours: number,
+  trials: number,
+): ScenarioInput {
+  const { interval, loss, delay } = link;
   return {
     description: 'Independent senders on a network with known loss and delays.',
     topology: { shape: 'star', senders },
@@ -48,11 +62,11 @@ function starOf(setting: NetworkSetting, senders: number, hours: number, trials:
   };
 }
 
-/** Each sender crashes every thirty heartbeats. */
-function starWithCrashes(setting: NetworkSetting, senders: number, crashes: number): ScenarioInput {
-  const heartbeats = (count: number): string => formatDurationExact(count * setting.interval);
+/** Builds a star scenario in which each sender crashes every thirty heartbeats. */
+function buildCrashScenario(link: NetworkModel, senders: number, crashes: number): ScenarioInput {
+  const heartbeats = (count: number): string => formatDurationExact(count * link.interval);
   return {
-    ...starOf(setting, senders, 1, 1),
+    ...buildStarScenario(link, senders, 1, 1),
     rewarm: heartbeats(6),
     phases: [
       {
@@ -64,9 +78,9 @@ function starWithCrashes(setting: NetworkSetting, senders: number, crashes: numb
   };
 }
 
-function nfdS(
+function buildNfdSCase(
   id: string,
-  setting: NetworkSetting,
+  link: NetworkModel,
   delta: Ms,
   quantities: readonly Quantity[],
 ): ValidationCase {
@@ -74,34 +88,44 @@ function nfdS(
     id,
     use: { use: 'nfd-s', with: { delta: formatDurationExact(delta) } },
     expected: () => {
-      const { interval, loss, delay } = setting;
+      const { interval, loss, delay } = link;
       const network = { loss, delays: parseDistribution(delay) };
       const { recurrence, duration, accuracy, detectionMean } = qualityOf({ interval, delta }, network);
-      const all = { recurrence, duration, accuracy, detection: detectionMean };
-      return Object.fromEntries(quantities.map((quantity) => [quantity, all[quantity as keyof typeof all]]));
+      const predicted = { recurrence, duration, accuracy, detection: detectionMean };
+      return Object.fromEntries(
+        quantities.map((quantity) => [quantity, predicted[quantity as keyof typeof predicted]]),
+      );
     },
   };
 }
 
-const FALSE_POSITIVES: readonly Quantity[] = ['recurrence', 'duration', 'accuracy'];
-/** Replay gives no exact detection times if heartbeats overtake each other: see `deviations`. */
-function replayedQuantities(setting: NetworkSetting): readonly Quantity[] {
-  const overtaken = parseDistribution(setting.delay).tail(setting.interval) > 1e-9;
-  return overtaken ? FALSE_POSITIVES : [...FALSE_POSITIVES, 'detection'];
+const FALSE_POSITIVE_METRICS: readonly Quantity[] = ['recurrence', 'duration', 'accuracy'];
+/**
+ * Returns the metrics that a replay measures exactly on this network. Detection time is excluded if
+ * heartbeats can be reordered: see `deviations`.
+ */
+function listReplayableMetrics(link: NetworkModel): readonly Quantity[] {
+  const canReorder = parseDistribution(link.delay).tail(link.interval) > 1e-9;
+  return canReorder ? FALSE_POSITIVE_METRICS : [...FALSE_POSITIVE_METRICS, 'detection'];
 }
 
-const nameOf = (bound: Ms): string => `T_D^U=${(bound / 1000).toFixed(2)}`;
+const formatBound = (bound: Ms): string => `T_D^U=${(bound / 1000).toFixed(2)}`;
 
 const steps: readonly Experiment[] = STEPS.map(({ step, trials }) => ({
   id: `nfd-s-stairs-${step / 1000}`,
   title: `NFD-S in the paper’s network: T_D^U from ${step / 1000} s`,
   description:
     'A heartbeat every η = 1 s, 1% loss, and exponential delays with a mean of 20 ms. T_D^U = η + δ is the upper bound of the detection time. Just above each whole interval, E(T_MR) grows a hundredfold; it then stays flat while E(T_M) falls. Simulated scenarios, replayed with a crash at every instant.',
-  method: { kind: 'simulated', scenario: starOf(PAPER, 100, 12, trials) },
-  interval: PAPER.interval,
+  method: { kind: 'simulated', scenario: buildStarScenario(PAPER_NETWORK, 100, 12, trials) },
+  interval: PAPER_NETWORK.interval,
   warmup: 10,
-  cases: OFFSETS.map((offset) =>
-    nfdS(`NFD-S ${nameOf(step + offset)}`, PAPER, step + offset - PAPER.interval, replayedQuantities(PAPER)),
+  cases: STEP_OFFSETS_MS.map((offset) =>
+    buildNfdSCase(
+      `NFD-S ${formatBound(step + offset)}`,
+      PAPER_NETWORK,
+      step + offset - PAPER_NETWORK.interval,
+      listReplayableMetrics(PAPER_NETWORK),
+    ),
   ),
 }));
 
@@ -109,10 +133,13 @@ const scored: Experiment = {
   id: 'nfd-s-scored',
   title: 'NFD-S in the paper’s network: scored runs',
   description: 'The same network, simulated and scored as in `flatline run`.',
-  method: { kind: 'scored', scenario: starOf(PAPER, 100, 2, 1) },
-  interval: PAPER.interval,
+  method: { kind: 'scored', scenario: buildStarScenario(PAPER_NETWORK, 100, 2, 1) },
+  interval: PAPER_NETWORK.interval,
   cases: [1000, 1020, 1500, 2000].map((bound) =>
-    nfdS(`NFD-S scored ${nameOf(bound)}`, PAPER, bound - PAPER.interval, ['recurrence', 'duration']),
+    buildNfdSCase(`NFD-S scored ${formatBound(bound)}`, PAPER_NETWORK, bound - PAPER_NETWORK.interval, [
+      'recurrence',
+      'duration',
+    ]),
   ),
 };
 
@@ -123,15 +150,17 @@ const crashes: Experiment = {
   id: 'nfd-s-crashes',
   title: 'NFD-S in the paper’s network: crashes',
   description: CRASHES_DESCRIPTION,
-  method: { kind: 'scored', scenario: starWithCrashes(PAPER, 100, 120) },
-  interval: PAPER.interval,
+  method: { kind: 'scored', scenario: buildCrashScenario(PAPER_NETWORK, 100, 120) },
+  interval: PAPER_NETWORK.interval,
   cases: [1000, 1020, 1500, 2000, 2250, 2500, 3000, 3500].map((bound) =>
-    nfdS(`NFD-S crashes ${nameOf(bound)}`, PAPER, bound - PAPER.interval, ['detection']),
+    buildNfdSCase(`NFD-S crashes ${formatBound(bound)}`, PAPER_NETWORK, bound - PAPER_NETWORK.interval, [
+      'detection',
+    ]),
   ),
 };
 
-const otherNetworks = OTHER_NETWORKS.flatMap((setting): Experiment[] => {
-  const { interval, delta, loss, delay } = setting;
+const otherNetworks = OTHER_NETWORKS.flatMap((link): Experiment[] => {
+  const { interval, delta, loss, delay } = link;
   const name = `η=${formatDurationExact(interval)} δ=${formatDurationExact(delta)} p_L=${formatPercent(loss)} D=${delay}`;
   const id = `nfd-s-${interval}-${delta}-${delay.split(':')[0]}`;
   const hours = interval / 1000;
@@ -140,26 +169,26 @@ const otherNetworks = OTHER_NETWORKS.flatMap((setting): Experiment[] => {
       id,
       title: `NFD-S, ${name}`,
       description: 'A simulated scenario, replayed.',
-      method: { kind: 'simulated', scenario: starOf(setting, 100, 6 * hours, 1) },
+      method: { kind: 'simulated', scenario: buildStarScenario(link, 100, 6 * hours, 1) },
       interval,
       warmup: 10,
-      cases: [nfdS(`NFD-S ${name}`, setting, delta, replayedQuantities(setting))],
+      cases: [buildNfdSCase(`NFD-S ${name}`, link, delta, listReplayableMetrics(link))],
     },
     {
       id: `${id}-crashes`,
       title: `NFD-S, ${name}: crashes`,
       description: CRASHES_DESCRIPTION,
-      method: { kind: 'scored', scenario: starWithCrashes(setting, 100, 60) },
+      method: { kind: 'scored', scenario: buildCrashScenario(link, 100, 60) },
       interval,
-      cases: [nfdS(`NFD-S crashes ${name}`, setting, delta, ['detection'])],
+      cases: [buildNfdSCase(`NFD-S crashes ${name}`, link, delta, ['detection'])],
     },
   ];
 });
 
-/** Most heartbeats overtake others. */
+/** A network whose mean delay exceeds the interval, so that most heartbeats are reordered. */
 const REORDERED = { interval: 100, loss: 0.01, delay: 'exponential:mean=150ms' } as const;
 const REORDERED_TEXT = 'A heartbeat every η = 100 ms, 1% loss, and exponential delays with a mean of 150 ms.';
-/** So many delays that those which have not arrived yet hardly matter for their mean. */
+/** A window so long that the heartbeats still in flight hardly affect its mean delay. */
 const LONG_WINDOW = 10_000;
 
 const reordered: readonly Experiment[] = [
@@ -167,15 +196,15 @@ const reordered: readonly Experiment[] = [
     id: 'reordered',
     title: 'Reordered heartbeats',
     description: `${REORDERED_TEXT} Half of the heartbeats take longer than an interval. The detectors are NFD-S, and NFD-E with the mean delay of the last ${LONG_WINDOW.toLocaleString('en-US')} heartbeats. A simulated scenario, replayed.`,
-    method: { kind: 'simulated', scenario: starOf(REORDERED, 100, 2, 1) },
+    method: { kind: 'simulated', scenario: buildStarScenario(REORDERED, 100, 2, 1) },
     interval: REORDERED.interval,
     warmup: LONG_WINDOW,
     cases: [
       ...[200, 350].map((delta) =>
-        nfdS(`NFD-S reordered δ=${delta / 1000}`, REORDERED, delta, FALSE_POSITIVES),
+        buildNfdSCase(`NFD-S reordered δ=${delta / 1000}`, REORDERED, delta, FALSE_POSITIVE_METRICS),
       ),
       ...[50, 200].map((alpha) =>
-        nfdE(`NFD-E reordered α=${alpha / 1000}`, REORDERED, { alpha, window: LONG_WINDOW }),
+        buildNfdECase(`NFD-E reordered α=${alpha / 1000}`, REORDERED, { alpha, window: LONG_WINDOW }),
       ),
     ],
   },
@@ -183,10 +212,10 @@ const reordered: readonly Experiment[] = [
     id: 'reordered-crashes',
     title: 'Reordered heartbeats: crashes',
     description: `${REORDERED_TEXT} ${CRASHES_DESCRIPTION}`,
-    method: { kind: 'scored', scenario: starWithCrashes(REORDERED, 100, 60) },
+    method: { kind: 'scored', scenario: buildCrashScenario(REORDERED, 100, 60) },
     interval: REORDERED.interval,
     cases: [200, 350].map((delta) =>
-      nfdS(`NFD-S reordered crashes δ=${delta / 1000}`, REORDERED, delta, ['detection']),
+      buildNfdSCase(`NFD-S reordered crashes δ=${delta / 1000}`, REORDERED, delta, ['detection']),
     ),
   },
 ];
@@ -196,11 +225,11 @@ const deviations: readonly Experiment[] = [
     id: 'reordered-replay',
     title: '`tune` underestimates detection times when heartbeats are reordered',
     description: `Replay ignores a heartbeat that arrives after a newer one. If the sender had crashed right after sending that heartbeat, the detector would have accepted it. ${REORDERED_TEXT} With simulated crashes, as in \`flatline run\`, detection times are exact.`,
-    method: { kind: 'simulated', scenario: starOf(REORDERED, 100, 1, 1) },
+    method: { kind: 'simulated', scenario: buildStarScenario(REORDERED, 100, 1, 1) },
     interval: REORDERED.interval,
     warmup: 10,
     cases: [200, 350].map((delta) =>
-      nfdS(`NFD-S replayed crashes δ=${delta / 1000}`, REORDERED, delta, ['detection']),
+      buildNfdSCase(`NFD-S replayed crashes δ=${delta / 1000}`, REORDERED, delta, ['detection']),
     ),
     deviates: true,
   },
@@ -209,9 +238,9 @@ const deviations: readonly Experiment[] = [
     title: 'False positives are undercounted if senders restart often',
     description:
       'Scoring resumes a fixed time after the first heartbeat of a restarted sender. If every false positive begins at the same point of the heartbeat period, one always begins just before scoring resumes. This experiment uses the paper’s network, with a restart every 30 heartbeats.',
-    method: { kind: 'scored', scenario: starWithCrashes(PAPER, 100, 120) },
-    interval: PAPER.interval,
-    cases: [nfdS('NFD-S restarts T_D^U=1.00', PAPER, 0, ['recurrence', 'duration'])],
+    method: { kind: 'scored', scenario: buildCrashScenario(PAPER_NETWORK, 100, 120) },
+    interval: PAPER_NETWORK.interval,
+    cases: [buildNfdSCase('NFD-S restarts T_D^U=1.00', PAPER_NETWORK, 0, ['recurrence', 'duration'])],
     deviates: true,
   },
 ];
@@ -225,11 +254,11 @@ const NORMAL_GAPS = {
   loss: '0%',
 } as const;
 
-const paperDelays = parseDistribution(PAPER.delay);
+const paperDelays = parseDistribution(PAPER_NETWORK.delay);
 
-function nfdE(
+function buildNfdECase(
   id: string,
-  setting: NetworkSetting,
+  link: NetworkModel,
   { alpha, window }: { readonly alpha: Ms; readonly window: number },
 ): ValidationCase {
   return {
@@ -237,8 +266,8 @@ function nfdE(
     use: { use: 'chen', with: { alpha: formatDurationExact(alpha), window } },
     expected: () => ({
       recurrence: recurrenceOfEstimated({
-        ...setting,
-        delays: parseDistribution(setting.delay),
+        ...link,
+        delays: parseDistribution(link.delay),
         alpha,
         window,
       }),
@@ -251,8 +280,8 @@ const timeouts: Experiment = {
   title: 'Plain timeout with a cutoff',
   description:
     'The paper’s network and its two cutoffs c: the detector ignores heartbeats with a delay above c, so T_D^U = timeout + c. Simulated scenarios, replayed.',
-  method: { kind: 'simulated', scenario: starOf(PAPER, 100, 12, 3) },
-  interval: PAPER.interval,
+  method: { kind: 'simulated', scenario: buildStarScenario(PAPER_NETWORK, 100, 12, 3) },
+  interval: PAPER_NETWORK.interval,
   warmup: 10,
   cases: [160, 80].flatMap((cutoff) =>
     [1250, 1500, 2000, 2160, 2500, 3000, 3250].map((bound) => {
@@ -263,7 +292,7 @@ const timeouts: Experiment = {
           use: 'fixed',
           with: { timeout: formatDurationExact(timeout), cutoff: formatDurationExact(cutoff) },
         },
-        expected: () => qualityOfTimeout({ ...PAPER, mean: paperDelays.mean, timeout, cutoff }),
+        expected: () => qualityOfTimeout({ ...PAPER_NETWORK, mean: paperDelays.mean, timeout, cutoff }),
       };
     }),
   ),
@@ -274,12 +303,12 @@ const estimated: Experiment = {
   title: 'NFD-E: estimated arrivals',
   description:
     'The paper’s network and the detector `chen`, which estimates the mean delay E(D) from the last n heartbeats. The formula is that of NFD-S with δ = E(D) + α, averaged over the distribution of the estimate. A short window differs most from NFD-S next to a step, at α = 0.98 s and 1 s. A simulated scenario, replayed.',
-  method: { kind: 'simulated', scenario: starOf(PAPER, 100, 12, 1) },
-  interval: PAPER.interval,
+  method: { kind: 'simulated', scenario: buildStarScenario(PAPER_NETWORK, 100, 12, 1) },
+  interval: PAPER_NETWORK.interval,
   warmup: 1000,
   cases: [1, 32, 1000].flatMap((window) =>
     [50, 250, 980, 1000].map((alpha) =>
-      nfdE(`NFD-E n=${window} α=${alpha / 1000}`, PAPER, { alpha, window }),
+      buildNfdECase(`NFD-E n=${window} α=${alpha / 1000}`, PAPER_NETWORK, { alpha, window }),
     ),
   ),
 };
@@ -321,7 +350,10 @@ const phiDetection: Experiment = {
   })),
 };
 
-/** Pr(false positive) with W = 30, from an independent simulation because there is no formula. `half` is half of its last digit. */
+/**
+ * The probability of a false positive of φ with a window of 30. No formula exists, so the values come from an
+ * independent simulation. `half` is the rounding error: half a unit of the last digit.
+ */
 const SIMULATED_CHANCES = [
   { threshold: 1, chance: 0.1105, half: 0.00005 },
   { threshold: 2, chance: 0.01526, half: 0.000005 },
@@ -335,7 +367,7 @@ const phiScheduled: Experiment = {
     'A heartbeat every η = 1 s with normal delays of 200 ± 10 ms. Neighbouring gaps share a delay, so they are correlated (ρ = −½). The correlation makes false positives slightly rarer for a short window and changes almost nothing for a long one. The expected values for W = 30 come from an independent simulation and are as precise as its printed digits; those for W = 1000 come from the formula for independent gaps. A simulated scenario, replayed.',
   method: {
     kind: 'simulated',
-    scenario: starOf({ interval: 1000, loss: 0, delay: 'normal:mean=200ms,sd=10ms' }, 100, 6, 1),
+    scenario: buildStarScenario({ interval: 1000, loss: 0, delay: 'normal:mean=200ms,sd=10ms' }, 100, 6, 1),
   },
   interval: 1000,
   warmup: 1001,
@@ -358,15 +390,15 @@ const timeoutScored: Experiment = {
   id: 'timeout-scored',
   title: 'Plain timeout and NFD-E: scored runs',
   description: 'Some of the configurations above, simulated and scored as in `flatline run`.',
-  method: { kind: 'scored', scenario: starOf(PAPER, 100, 2, 1) },
-  interval: PAPER.interval,
+  method: { kind: 'scored', scenario: buildStarScenario(PAPER_NETWORK, 100, 2, 1) },
+  interval: PAPER_NETWORK.interval,
   cases: [
     ...timeouts.cases
       .filter(({ id }) => /T_D\^U=(1.25|2.00)$/.test(id))
-      .map((one) => ({ ...one, id: `${one.id} scored` })),
+      .map((validationCase) => ({ ...validationCase, id: `${validationCase.id} scored` })),
     ...estimated.cases
       .filter(({ id }) => /n=(1|32) α=(0.05|0.25|1)$/.test(id))
-      .map((one) => ({ ...one, id: `${one.id} scored` })),
+      .map((validationCase) => ({ ...validationCase, id: `${validationCase.id} scored` })),
   ],
 };
 

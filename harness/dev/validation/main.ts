@@ -1,7 +1,7 @@
 /**
- * Runs all experiments and compares them with published formulas. `npm run validation` prints the results and writes
- * docs/evidence/validation.md. With other seeds, as in `npm run validation -- 7 8`, it only prints. Exits with 1 if a value does
- * not agree with most seeds.
+ * Runs all detector experiments and compares them with published formulas. `npm run validation` prints the
+ * results and writes docs/evidence/validation.md. With other seeds, as in `npm run validation -- 7 8`, the
+ * script only prints. It exits with 1 if a value disagrees with its formula for most seeds.
  */
 import { parseArgs } from 'node:util';
 import { EXIT } from '../../base/util/errors.ts';
@@ -16,17 +16,20 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: { workers: { type: 'string' } },
 });
-/** Of docs/evidence/validation.md: none of them served to design the experiments, and the page says what came out for each. */
-const SEEDS = [101, 102, 103];
+/**
+ * The seeds of docs/evidence/validation.md. None of these seeds was used to design the experiments, and the
+ * page reports the outcome for each.
+ */
+const PUBLISHED_SEEDS = [101, 102, 103];
 
-const seeds = positionals.length === 0 ? SEEDS : positionals.map(Number);
-const invalid = seeds.findIndex((seed) => !Number.isSafeInteger(seed) || seed < 0);
-if (invalid >= 0) {
-  log(`invalid seed "${positionals[invalid]}": use a whole number, such as 7`);
+const seeds = positionals.length === 0 ? PUBLISHED_SEEDS : positionals.map(Number);
+const invalidIndex = seeds.findIndex((seed) => !Number.isSafeInteger(seed) || seed < 0);
+if (invalidIndex >= 0) {
+  log(`invalid seed "${positionals[invalidIndex]}": use a whole number, such as 7`);
   process.exit(EXIT.input);
 }
 const { runs, coverage } = await measured(values.workers, async (workers, stop) => {
-  const all: CompletedRun[] = [];
+  const completedRuns: CompletedRun[] = [];
   for (const seed of seeds) {
     const completed: CompletedExperiment[] = [];
     for (const [i, experiment] of experiments.entries()) {
@@ -34,13 +37,16 @@ const { runs, coverage } = await measured(values.workers, async (workers, stop) 
       const result = await runExperiment(experiment, { seed, jobs: undefined, workers, stop });
       completed.push({ experiment, result });
     }
-    all.push({ seed, completed });
+    completedRuns.push({ seed, completed });
   }
   log('coverage of 95% confidence intervals');
-  return { runs: all as [CompletedRun, ...CompletedRun[]], coverage: await measureCoverage(seeds[0]!, stop) };
+  return {
+    runs: completedRuns as [CompletedRun, ...CompletedRun[]],
+    coverage: await measureCoverage(seeds[0]!, stop),
+  };
 });
 const page = [pageOf(runs, version()), coverageSection(coverage)].join('\n');
 publish(page, positionals.length === 0 ? 'evidence/validation.md' : undefined);
-const wrong = wrongIn(runs);
-for (const value of wrong) log(`does not agree with most seeds: ${value}`);
-process.exitCode = wrong.length > 0 ? EXIT.failed : EXIT.ok;
+const disagreements = wrongIn(runs);
+for (const value of disagreements) log(`does not agree with most seeds: ${value}`);
+process.exitCode = disagreements.length > 0 ? EXIT.failed : EXIT.ok;

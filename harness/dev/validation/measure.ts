@@ -1,4 +1,4 @@
-/** Runs an experiment and compares what it measured with the formulas. */
+/** Runs a detector experiment and compares its measurements with the formulas. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { wrappers } from '../../../detectors/wrappers/index.ts';
 import { asWrapped } from '../../base/detector.ts';
@@ -60,14 +60,16 @@ export interface ExperimentResult {
 
 interface Options {
   readonly seed: number;
-  /** Number of trials to run in parallel (default: number of cores). Does not affect figures. */
+  /** The number of trials to run in parallel (default: the number of cores). Does not affect the results. */
   readonly jobs: number | undefined;
-  /** They simulate trials (default: threads of this process). */
+  /** The remote workers that simulate the trials. If absent, threads of this process simulate them. */
   readonly workers?: RemoteWorkers | undefined;
   readonly stop: AbortSignal;
 }
 
-/** Rejects with an AbortError when stopped. */
+/**
+ * Runs an experiment with its measurement method. Rejects with an AbortError if `options.stop` is aborted.
+ */
 export async function runExperiment(experiment: Experiment, options: Options): Promise<ExperimentResult> {
   const { method } = experiment;
   switch (method.kind) {
@@ -80,7 +82,7 @@ export async function runExperiment(experiment: Experiment, options: Options): P
   }
 }
 
-/** Limits memory: it holds so many trials at a time. */
+/** The number of trials held in memory at a time, which bounds memory use. */
 const TRIALS_PER_BATCH = 4;
 
 async function simulateAndReplay(
@@ -88,34 +90,36 @@ async function simulateAndReplay(
   input: ScenarioInput,
   options: Options,
 ): Promise<ExperimentResult> {
-  const passes = await passesOf(experiment);
+  const passes = await planReplayPasses(experiment);
   const samples: SamplesById = new Map();
   let heartbeats = 0;
   const { plans } = planScenario(experiment.id, input, options.seed);
   for (let first = 0; first < plans.length; first += TRIALS_PER_BATCH) {
     const batch = plans.slice(first, first + TRIALS_PER_BATCH);
     for (const { observations } of await runTrials(batch, [], options)) {
-      const lives = observations.flatMap((one) => livesIn(one.link, dropStale(one), one.until));
+      const lives = observations.flatMap((observation) =>
+        livesIn(observation.link, dropStale(observation), observation.until),
+      );
       heartbeats += sumBy(lives, ({ at }) => at.length);
       await replayAll(passes, lives, experiment, samples);
-      await checkStopped(options);
+      await throwIfStopped(options);
     }
   }
   return { comparisons: compareAll(experiment, samples), heartbeats };
 }
 
-/** Keeps the heartbeats of one sender in memory at a time. */
+/** Generates and replays heartbeats sender by sender, so that only one sender's heartbeats are in memory. */
 async function generateAndReplay(
   experiment: Experiment,
   { model: flags, senders }: Extract<Method, { kind: 'replayed' }>,
   options: Options,
 ): Promise<ExperimentResult> {
   const { model, count } = readModel(flags);
-  // a normal distribution without its negative part has a slightly larger mean
+  // The tolerance is needed because a normal distribution truncated at zero has a slightly larger mean.
   if (Math.abs(meanInterval(model) - experiment.interval) > 1e-6 * experiment.interval) {
     throw new Error(`${experiment.id}: the mean interval is ${meanInterval(model)} ms`);
   }
-  const passes = await passesOf(experiment);
+  const passes = await planReplayPasses(experiment);
   const samples: SamplesById = new Map();
   const at = new Float64Array(count);
   const seq = new Uint32Array(count);
@@ -128,7 +132,7 @@ async function generateAndReplay(
       seq[row++] = slot;
     };
     for (const _ of generate(model, count, link, random, { heard, lost: () => undefined })) {
-      await checkStopped(options);
+      await throwIfStopped(options);
     }
     const life = { link, at, seq, sentAt: at, until: at[count - 1]!, stalls: [] };
     await replayAll(passes, [life], experiment, samples);
@@ -146,36 +150,43 @@ async function simulateAndScore(
   const { candidates, problems } = await resolveCandidates(specs, experiment.interval, '.');
   if (problems.length > 0) throw new Error(`${experiment.id}: ${problems[0]!.message}`);
   const trials = await runTrials(plans, candidates, options);
-  const planned = { ...identityOf(plans), scenario, ...plannedBy(plans), candidates, checks: NO_CHECKS };
+  const planned = { ...buildScenarioId(plans), scenario, ...plannedBy(plans), candidates, checks: NO_CHECKS };
   const scored = await scoreScenario(planned, () => ({ run: { engine: SIMULATOR }, trials: () => trials }));
   const { result, evidence } = scored!;
-  await checkStopped(options);
-  const durations = await falsePositiveDurations(scoringPlan(planned), trials);
-  const comparisons = experiment.cases.flatMap((one, i) =>
-    compareEvidence(one, evidence.get(candidates[i]!.label)!, durations[i]!),
+  await throwIfStopped(options);
+  const durations = await collectFalsePositiveDurations(scoringPlan(planned), trials);
+  const comparisons = experiment.cases.flatMap((validation, i) =>
+    compareEvidence(validation, evidence.get(candidates[i]!.label)!, durations[i]!),
   );
   return { comparisons, heartbeats: result.heartbeats.heard };
 }
 
-/** By candidate. */
-async function falsePositiveDurations(plan: ScoringPlan, trials: readonly RecordedTrial[]): Promise<Ms[][]> {
+/** Returns the durations of all false positives, in one array per candidate. */
+async function collectFalsePositiveDurations(
+  plan: ScoringPlan,
+  trials: readonly RecordedTrial[],
+): Promise<Ms[][]> {
   const scorer = await TrialScorer.create(plan);
   const durations: Ms[][] = plan.candidates.map(() => []);
   for (const trial of trials) {
     const { pairs, opinionOf } = scorer.opinionsIn(trial);
     const { views } = scopeOf(trial, pairs, scoredPhases(trial));
-    durations.forEach((own, candidate) => {
+    durations.forEach((candidateDurations, candidate) => {
       for (const [i, pair] of pairs.entries()) {
         const opinion = opinionOf(candidate, pair);
         if (!opinion) continue;
-        for (const { at, until } of scoreObservation(views[i]!, opinion).falsePositives) own.push(until - at);
+        for (const { at, until } of scoreObservation(views[i]!, opinion).falsePositives)
+          candidateDurations.push(until - at);
       }
     });
   }
   return durations;
 }
 
-/** Treats false positives as independent of each other. Crashes are spread evenly over the heartbeat period. */
+/**
+ * Compares the evidence of a scored run with the formulas. The standard errors assume that false positives
+ * are independent, and that crashes are spread evenly over the heartbeat period.
+ */
 function compareEvidence(
   validation: ValidationCase,
   { observedTime, suspected, firstCrashes }: Evidence,
@@ -197,9 +208,9 @@ function compareEvidence(
   );
 }
 
-// Simulating a scenario.
+// The functions below plan and simulate a scenario.
 
-/** Formulas replace the checks of a scenario. */
+/** Experiments are judged by formulas, so their scenarios have no thresholds or expectations. */
 const NO_CHECKS: Checks = { thresholds: [], expectations: [] };
 
 function planScenario(
@@ -216,13 +227,13 @@ function planScenario(
   return { scenario, plans: plansOf(planned) };
 }
 
-function identityOf(plans: readonly TrialPlan[]): ScenarioId & { readonly cluster: 'simulated' } {
+function buildScenarioId(plans: readonly TrialPlan[]): ScenarioId & { readonly cluster: 'simulated' } {
   const { scenario, seed } = plans[0]!;
   const { name } = scenario;
   return { id: name, title: name, name, cluster: 'simulated', seed, again: '' };
 }
 
-/** In the order of the plans. */
+/** Simulates the trials, and returns them in the order of their plans. */
 async function runTrials(
   plans: readonly TrialPlan[],
   candidates: readonly Candidate[],
@@ -233,7 +244,7 @@ async function runTrials(
     trials.push(trial);
     return [];
   };
-  const scenarios = [{ ...identityOf(plans), ...plannedBy(plans), candidates, record }];
+  const scenarios = [{ ...buildScenarioId(plans), ...plannedBy(plans), candidates, record }];
   const { failure } = await runSimulatedTrials({
     scenarios,
     jobs,
@@ -247,27 +258,33 @@ async function runTrials(
   return trials.sort((a, b) => a.plan.trialIndex - b.plan.trialIndex);
 }
 
-/** Signals arrive only between turns of the event loop. */
-async function checkStopped({ stop }: Options): Promise<void> {
+/** Yields to the event loop, so that signal handlers can run, and throws if the experiment was aborted. */
+async function throwIfStopped({ stop }: Options): Promise<void> {
   await nextTurn();
   stop.throwIfAborted();
 }
 
-// Replaying heartbeats, with the loops of `tuning/`.
+// The functions below replay heartbeats with the same loops that `flatline tune` uses.
 
-/** By id of the validation case. */
+/** The samples of each validation case, keyed by the id of the case. */
 type SamplesById = Map<string, TrialSample[]>;
 
-/** Settings that one pass over the heartbeats measures together. */
-interface Pass {
+/** The configurations that a single replay of the heartbeats measures together. */
+interface ReplayPass {
   readonly task: ReplayTask;
-  /** In the order of the task's settings. */
+  /** The validation cases, in the same order as `task.settings`. */
   readonly cases: readonly ValidationCase[];
 }
 
-/** One pass for all settings of a detector that differ only in their margin. */
-async function passesOf({ cases, interval }: Pick<Experiment, 'cases' | 'interval'>): Promise<Pass[]> {
-  const settings = await Promise.all(
+/**
+ * Groups the cases into replay passes. Configurations of a detector that differ only in their margin share a
+ * pass.
+ */
+async function planReplayPasses({
+  cases,
+  interval,
+}: Pick<Experiment, 'cases' | 'interval'>): Promise<ReplayPass[]> {
+  const configurations = await Promise.all(
     cases.map(async (validation) => {
       const specs = [{ ...validation.use, grid: {} }];
       const { candidates, problems } = await resolveCandidates(specs, interval, '.');
@@ -281,8 +298,8 @@ async function passesOf({ cases, interval }: Pick<Experiment, 'cases' | 'interva
       return { validation, pass, together, margin, setting: { detector, spec, params } };
     }),
   );
-  return [...Map.groupBy(settings, ({ pass }) => pass).values()].map((all) => {
-    const sorted = all.sort((a, b) => a.margin - b.margin);
+  return [...Map.groupBy(configurations, ({ pass }) => pass).values()].map((group) => {
+    const sorted = group.sort((a, b) => a.margin - b.margin);
     const [{ together, setting }] = sorted as [(typeof sorted)[number]];
     return {
       cases: sorted.map(({ validation }) => validation),
@@ -290,15 +307,15 @@ async function passesOf({ cases, interval }: Pick<Experiment, 'cases' | 'interva
         detector: setting.detector,
         together,
         intervals: false,
-        settings: sorted.map((one) => one.setting),
+        settings: sorted.map((configuration) => configuration.setting),
       },
     };
   });
 }
 
-/** Adds a sample per life of a sender to each validation case. */
+/** Replays each uptime period of a sender, and adds one sample per period to each validation case. */
 async function replayAll(
-  passes: readonly Pass[],
+  passes: readonly ReplayPass[],
   lives: readonly SenderLife[],
   { interval, warmup = 0 }: Pick<Experiment, 'interval' | 'warmup'>,
   samples: SamplesById,
@@ -333,5 +350,5 @@ async function replayAll(
 }
 
 function compareAll({ cases, interval }: Experiment, samples: SamplesById): ValidatedQuantity[] {
-  return cases.flatMap((one) => compareSamples(one, samples.get(one.id)!, interval));
+  return cases.flatMap((validation) => compareSamples(validation, samples.get(validation.id)!, interval));
 }

@@ -1,4 +1,7 @@
-/** `npm run pooled-coverage` prints docs/evidence/pooled-rates.md with a new table, and writes it. */
+/**
+ * The script behind `npm run pooled-coverage`. It regenerates the table in docs/evidence/pooled-rates.md, and
+ * prints the page.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../../base/util/host.ts';

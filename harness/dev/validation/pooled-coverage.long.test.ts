@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { measurePooledCoverage, type PoolingMethod } from './pooled-coverage.ts';
 
 test('only the interval that results have contains the pooled rate in every pool', async () => {
-  // not the seed of the published table
+  // The test uses a different seed than the published table.
   const all = await measurePooledCoverage(7);
   for (const { expected, measured } of all) expect(Math.abs(measured / expected - 1)).toBeLessThan(0.2);
   const failingPools = (method: PoolingMethod): string[] =>

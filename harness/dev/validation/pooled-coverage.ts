@@ -1,4 +1,7 @@
-/** How often 95% intervals of the false-positive rate over several scenarios contain the true rate, for three ways to compute them. */
+/**
+ * Measures how often the 95% confidence interval of a false-positive rate, pooled over several scenarios,
+ * contains the true rate. Three ways to compute the interval are compared.
+ */
 import type { Candidate } from '../../base/model.ts';
 import { plansOf } from '../../base/model.ts';
 import type { Figures } from '../../base/result.ts';
@@ -22,84 +25,96 @@ import { scenarioOf } from '../testing/simulated.ts';
 
 const RUNS = 400;
 const LINKS = 8;
-const INTERVAL = 100;
-const DURATION = 30_000;
-/** Expires when three heartbeats in a row are missing. */
+const INTERVAL_MS = 100;
+const DURATION_MS = 30_000;
+/** The detector's timeout, which expires when three heartbeats in a row are missing. */
 const TIMEOUT = '350ms';
-const OUTAGE = 500;
+const OUTAGE_MS = 500;
 
 interface Network {
   readonly name: string;
   readonly faults: readonly FaultInput[];
-  /** The mean number of false positives in one run, over all links. */
+  /** The expected number of false positives in one run, summed over all links. */
   readonly expected: number;
 }
 
 const calm: Network = { name: 'no faults', faults: [], expected: 0 };
 
-/** A false positive is one heartbeat that arrives, followed by three that are lost. */
-function loss(percent: number): Network {
+/**
+ * Builds a network with independent loss. A false positive occurs when a heartbeat arrives and the next three
+ * are lost.
+ */
+function buildLossyNetwork(percent: number): Network {
   const chance = (1 - percent / 100) * (percent / 100) ** 3;
   return {
     name: `${percent} % loss`,
     faults: [{ fault: 'loss', rate: `${percent}%` }],
-    expected: LINKS * (DURATION / INTERVAL - 3) * chance,
+    expected: LINKS * (DURATION_MS / INTERVAL_MS - 3) * chance,
   };
 }
 
-/** Each outage causes one false positive on every link. One that would outlast the run does not start. */
-function outages(meanSeconds: number): Network {
+/**
+ * Builds a network with random partitions. Each partition causes one false positive on every link. A
+ * partition that would outlast the run does not start.
+ */
+function buildOutageNetwork(meanSeconds: number): Network {
   return {
     name: `outages every ${meanSeconds} s`,
-    faults: [{ fault: 'partition', every: { mean: `${meanSeconds}s` }, for: `${OUTAGE}ms` }],
-    expected: (LINKS * (DURATION - OUTAGE)) / (1000 * meanSeconds),
+    faults: [{ fault: 'partition', every: { mean: `${meanSeconds}s` }, for: `${OUTAGE_MS}ms` }],
+    expected: (LINKS * (DURATION_MS - OUTAGE_MS)) / (1000 * meanSeconds),
   };
 }
 
 const POOLS: Readonly<Record<string, readonly Network[]>> = {
-  'independent loss': [loss(10), loss(15), loss(30)],
-  'frequent outages of all links': [outages(6), outages(10)],
-  'one noisy scenario among quiet ones': [loss(30), loss(4), calm],
-  'rare loss': [loss(4), loss(6), calm],
-  'rare outages of all links': [outages(40), outages(90), calm],
-  'rare outages beside loss': [outages(40), loss(10), calm],
+  'independent loss': [buildLossyNetwork(10), buildLossyNetwork(15), buildLossyNetwork(30)],
+  'frequent outages of all links': [buildOutageNetwork(6), buildOutageNetwork(10)],
+  'one noisy scenario among quiet ones': [buildLossyNetwork(30), buildLossyNetwork(4), calm],
+  'rare loss': [buildLossyNetwork(4), buildLossyNetwork(6), calm],
+  'rare outages of all links': [buildOutageNetwork(40), buildOutageNetwork(90), calm],
+  'rare outages beside loss': [buildOutageNetwork(40), buildLossyNetwork(10), calm],
 };
 
-const figuresOf = ({ result }: ScoredScenario): Figures => result.rows[0]!.figures;
+const getFigures = ({ result }: ScoredScenario): Figures => result.rows[0]!.figures;
 
 const METHODS = {
-  /** One interval from the blocks of all scenarios, as if they were one scenario. */
+  /** Computes one interval from the time blocks of all scenarios, as if they were a single scenario. */
   'pooled blocks': (scenarios: readonly ScoredScenario[]): Estimate => {
-    const evidence = scenarios.flatMap((one) => [...one.evidence.values()]);
+    const evidence = scenarios.flatMap((scenario) => [...scenario.evidence.values()]);
     return falsePositiveRate(poolEvidence(evidence, new Rng(0, 'unused')));
   },
-  /** As flatline does it, but a scenario without false positives has the bound of independent ones. */
+  /**
+   * Sums the scenarios as flatline does, except that a scenario without false positives gets the upper bound
+   * that assumes independent false positives.
+   */
   'sum, independent if unseen': (scenarios: readonly ScoredScenario[]): Estimate =>
     pooledRate(
-      scenarios.map(figuresOf).map((figures) => {
+      scenarios.map(getFigures).map((figures) => {
         const high = unseenBound(figures.observedTime) * HOUR;
         return figures.falsePositives > 0 ? figures : { ...figures, perHour: { value: 0, low: 0, high } };
       }),
     ),
-  /** What a result has. */
+  /** The method that flatline uses in its results. */
   sum: (scenarios: readonly ScoredScenario[]): Estimate =>
     pool(scenarios)[0]!.rows[0]!.metrics['false_positive_rate']!,
 } as const;
 
 export type PoolingMethod = keyof typeof METHODS;
 
+/** The coverage that each pooling method achieved on one set of scenarios. */
 export interface PooledCoverage {
   readonly pool: string;
   readonly runs: number;
-  /** False positives per run: by the formula, and as simulated. */
+  /** The number of false positives per run that the formula predicts. */
   readonly expected: number;
+  /** The mean number of false positives per simulated run. */
   readonly measured: number;
   readonly methods: Readonly<Record<PoolingMethod, MethodCoverage>>;
 }
 
 interface MethodCoverage {
-  /** Runs with an upper bound, and those of them whose interval contains the true rate. */
+  /** The number of runs whose interval has an upper bound. */
   readonly bounded: number;
+  /** The number of runs whose interval has an upper bound and contains the true rate. */
   readonly covered: number;
   /** The median upper bound, as a multiple of the true rate. */
   readonly upperBound: number;
@@ -107,8 +122,8 @@ interface MethodCoverage {
 
 export async function measurePooledCoverage(seed: number): Promise<PooledCoverage[]> {
   const detectors = [{ use: 'fixed', with: { timeout: TIMEOUT }, grid: {} }];
-  const { candidates } = await resolveCandidates(detectors, INTERVAL, '.');
-  // pools share the runs of a network
+  const { candidates } = await resolveCandidates(detectors, INTERVAL_MS, '.');
+  // Each network is simulated only once, and its runs are shared by all pools that contain it.
   const runs = new Map<string, ScoredScenario[]>();
   for (const network of Object.values(POOLS).flat()) {
     if (runs.has(network.name)) continue;
@@ -121,16 +136,16 @@ export async function measurePooledCoverage(seed: number): Promise<PooledCoverag
       networks.map(({ name }) => runs.get(name)![i]!),
     );
     const expected = sum(networks.map((network) => network.expected));
-    const trueRate = hourlyRate(expected, networks.length * LINKS * DURATION);
+    const trueRate = hourlyRate(expected, networks.length * LINKS * DURATION_MS);
     const methods = Object.entries(METHODS).map(([method, estimate]) => [
       method,
-      coverageOf(pooledRuns.map(estimate), trueRate),
+      computeCoverage(pooledRuns.map(estimate), trueRate),
     ]);
     return {
       pool: title,
       runs: RUNS,
       expected,
-      measured: sum(pooledRuns.flat().map((one) => figuresOf(one).falsePositives)) / RUNS,
+      measured: sum(pooledRuns.flat().map((scenario) => getFigures(scenario).falsePositives)) / RUNS,
       methods: Object.fromEntries(methods),
     };
   });
@@ -144,20 +159,20 @@ async function runOnce(
   const scenario = scenarioSchema.parse({
     description: name,
     topology: { shape: 'star', senders: LINKS },
-    heartbeat: { interval: `${INTERVAL}ms` },
+    heartbeat: { interval: `${INTERVAL_MS}ms` },
     warmup: '1s',
-    phases: [{ name: 'faults', for: `${DURATION}ms`, faults }],
+    phases: [{ name: 'faults', for: `${DURATION_MS}ms`, faults }],
   });
-  // the name is part of the seed, so networks are independent
+  // The scenario name is part of the seed, so the runs of different networks are independent.
   const plans = plansOf(planTrials({ ...scenario, name, file: name }, seed, () => undefined));
   const trial = await simulate(plans[0]!, { stopped: () => false, reached: () => undefined });
   const source = { run: { engine: SIMULATOR }, trials: () => [trial] };
   const { result, evidence } = (await scoreScenario(scenarioOf(plans, candidates, name), () => source))!;
-  // the pictures of thousands of runs would fill the memory
+  // The per-link chart data is dropped, because keeping it for thousands of runs would exhaust memory.
   return { result: { ...result, links: [] }, evidence };
 }
 
-function coverageOf(estimates: readonly Estimate[], trueRate: number): MethodCoverage {
+function computeCoverage(estimates: readonly Estimate[], trueRate: number): MethodCoverage {
   const bounded = estimates.flatMap(({ low, high }) => (typeof high === 'number' ? { low, high } : []));
   return {
     bounded: bounded.length,
@@ -166,24 +181,25 @@ function coverageOf(estimates: readonly Estimate[], trueRate: number): MethodCov
   };
 }
 
-/** For docs/evidence/pooled-rates.md. */
-export function pooledCoverageTable(all: readonly PooledCoverage[]): string {
+/** Renders the summary and the table of docs/evidence/pooled-rates.md. */
+export function pooledCoverageTable(coverages: readonly PooledCoverage[]): string {
   const methods = Object.keys(METHODS) as PoolingMethod[];
   const percent = ({ covered, bounded }: MethodCoverage): number =>
     Math.floor((1000 * covered) / bounded) / 10;
-  const rows = all.map(({ pool: title, runs, expected, measured, methods: coverage }) => {
+  const rows = coverages.map(({ pool: title, runs, expected, measured, methods: coverage }) => {
     const cells = methods.map((method) => {
       const { bounded, upperBound } = coverage[method];
       const sample = bounded === runs ? '' : ` of ${bounded}`;
       return `${percent(coverage[method])}%${sample} (${round(upperBound)} ×)`;
     });
-    // a name is part of a seed, so only its display changes
+    // A network's name is part of its seed and cannot change, so the space before "%" is removed only for
+    // display.
     const networks = POOLS[title]!.map(({ name }) => name.replace(' %', '%')).join(', ');
     return `| ${title} | ${networks} | ${round(expected)} / ${round(measured)} | ${cells.join(' | ')} |`;
   });
-  const worst = Math.min(...all.map((one) => percent(one.methods.sum)));
+  const worst = Math.min(...coverages.map((coverage) => percent(coverage.methods.sum)));
   return [
-    `**We tested ${all.length} sets of scenarios, with ${RUNS} runs each. For every set, the 95% confidence interval of the combined false-positive rate contained the true rate in at least ${worst}% of the runs.**`,
+    `**We tested ${coverages.length} sets of scenarios, with ${RUNS} runs each. For every set, the 95% confidence interval of the combined false-positive rate contained the true rate in at least ${worst}% of the runs.**`,
     '',
     `| pool | scenarios | false positives per run, expected / measured | ${methods.join(' | ')} |`,
     `|---|---|---:|${methods.map(() => '---:|').join('')}`,

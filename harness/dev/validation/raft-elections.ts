@@ -1,6 +1,7 @@
 /**
- * `npm run raft-elections` repeats an experiment of the Raft paper, prints the results and writes docs/evidence/raft.md. With another seed, as in
- * `npm run raft-elections -- 7`, it only prints.
+ * The script behind `npm run raft-elections`. It repeats the election experiment of the Raft paper, prints
+ * the results and writes docs/evidence/raft.md. With another seed, as in `npm run raft-elections -- 7`, it
+ * only prints.
  */
 import { DEFAULT_SEED, log, publish } from '../scripts.ts';
 import { raftPage } from './raft.ts';

@@ -1,17 +1,20 @@
-/** Repeats the experiment of the Raft paper on leader elections (USENIX ATC 2014, extended version, §9.3, Figure 16) with the pattern `raft`. */
+/**
+ * Repeats the leader-election experiment of the Raft paper (USENIX ATC 2014, extended version, §9.3, Figure
+ * 16) with the built-in `raft` protocol.
+ */
 import type { Ms } from '../../base/model.ts';
 import { greatest, median, sum } from '../../base/stats/arrays.ts';
 import { changesIn, patternTrials } from '../pattern-trials.ts';
 
-/** One line of the figure. Election timeouts are uniform between two values. */
-interface Line {
+/** One curve of the paper's Figure 16: election timeouts are drawn uniformly between `from` and `to`. */
+interface TimeoutRange {
   readonly from: Ms;
   readonly to: Ms;
   readonly published?: string;
   readonly trials?: number;
 }
 
-const lines: readonly Line[] = [
+const timeoutRanges: readonly TimeoutRange[] = [
   { from: 150, to: 150, published: 'over 10 s', trials: 100 },
   { from: 150, to: 151 },
   { from: 150, to: 155, published: 'median 287 ms (calibration target)' },
@@ -24,22 +27,28 @@ const lines: readonly Line[] = [
   { from: 12, to: 24, published: 'mean 35 ms, max 152 ms' },
 ];
 
-/** From a request until its answer: two messages and a write to disk. */
-const BROADCAST_TIME = 15;
-/** The longest time measured. */
-const LIMIT = 10_000;
+/** The paper's broadcast time, from a request to its response: two messages and one disk write. */
+const BROADCAST_TIME_MS = 15;
+/** How long each trial waits for a new leader after the crash. */
+const MAX_ELECTION_TIME_MS = 10_000;
 
 interface Options {
   readonly trials: number;
   readonly seed: number;
-  /** Mean time that a message takes. The rest of the broadcast time is for the disk. */
+  /** The mean one-way message delay. The rest of the broadcast time is spent on the disk write. */
   readonly delay: Ms;
 }
 
-/** Times from the crash of the leader until another node leads. Infinity: more than ten seconds. */
-export async function timesToReplace({ from, to }: Line, { trials, seed, delay }: Options): Promise<Ms[]> {
+/**
+ * Returns each trial's time from the leader's crash until another node leads, or Infinity if that takes more
+ * than ten seconds.
+ */
+export async function timesToReplace(
+  { from, to }: TimeoutRange,
+  { trials, seed, delay }: Options,
+): Promise<Ms[]> {
   const spread = (100 * (to - from)) / from;
-  const write = BROADCAST_TIME - 2 * delay;
+  const write = BROADCAST_TIME_MS - 2 * delay;
   const recorded = await patternTrials(
     `raft:timeout=2,spread=${spread}%,write=${write}ms,behind=3`,
     {
@@ -48,40 +57,51 @@ export async function timesToReplace({ from, to }: Line, { trials, seed, delay }
       heartbeat: { interval: `${from / 2}ms` },
       simulated: { delay: `uniform:min=${0.8 * delay}ms,max=${1.2 * delay}ms`, lag: '0ms' },
       warmup: '1s',
-      phases: [{ name: 'crash', for: `${LIMIT}ms`, faults: [{ fault: 'crash', node: 'n1', at: '0ms' }] }],
+      phases: [
+        {
+          name: 'crash',
+          for: `${MAX_ELECTION_TIME_MS}ms`,
+          faults: [{ fault: 'crash', node: 'n1', at: '0ms' }],
+        },
+      ],
     },
     { trials, seed },
   );
-  // a new leader declares the old one dead
+  // A new leader declares the old leader dead, so the first such declaration marks the end of the election.
   return recorded.map(
     (trial) => changesIn(trial).find(({ state }) => state === 'dead')?.after ?? Number.POSITIVE_INFINITY,
   );
 }
 
-/** With it, the median for 150–155 ms is close to the published one. */
-const FITTED: Ms = 2.5;
-const OTHERS: readonly Ms[] = [1, 4];
+/**
+ * The message delay, calibrated so that the median for timeouts of 150–155 ms is close to the published
+ * median.
+ */
+const CALIBRATED_DELAY_MS: Ms = 2.5;
+const ALTERNATIVE_DELAYS_MS: readonly Ms[] = [1, 4];
 
-/** Writes docs/evidence/raft.md. The same seed gives the same bytes on every machine. */
+/**
+ * Runs the experiment and renders docs/evidence/raft.md. The same seed gives the same bytes on every machine.
+ */
 export async function raftPage(seed: number, trials: number, log: (line: string) => void): Promise<string> {
-  const measure = async (line: Line, delay: Ms) => {
-    log(`${nameOf(line)}, messages of ${delay} ms`);
-    return summaryOf(await timesToReplace(line, { trials: line.trials ?? trials, seed, delay }));
+  const measure = async (line: TimeoutRange, delay: Ms) => {
+    log(`${formatTimeoutRange(line)}, messages of ${delay} ms`);
+    return summarizeTimes(await timesToReplace(line, { trials: line.trials ?? trials, seed, delay }));
   };
-  const rows: { line: Line; summary: ReturnType<typeof summaryOf> }[] = [];
-  for (const line of lines) rows.push({ line, summary: await measure(line, FITTED) });
-  const at = (from: Ms, to: Ms) => rows.find(({ line }) => line.from === from && line.to === to)!;
-  const others: string[] = [];
-  for (const delay of OTHERS)
-    others.push(`${(await measure(at(150, 155).line, delay)).median} with ${delay} ms`);
+  const rows: { line: TimeoutRange; summary: ReturnType<typeof summarizeTimes> }[] = [];
+  for (const line of timeoutRanges) rows.push({ line, summary: await measure(line, CALIBRATED_DELAY_MS) });
+  const findRow = (from: Ms, to: Ms) => rows.find(({ line }) => line.from === from && line.to === to)!;
+  const alternativeMedians: string[] = [];
+  for (const delay of ALTERNATIVE_DELAYS_MS)
+    alternativeMedians.push(`${(await measure(findRow(150, 155).line, delay)).median} with ${delay} ms`);
   return `<!-- generated by npm run raft-elections -->
 # Raft elections
 
-**The \`raft\` protocol elects a new leader within ${at(150, 200).summary.worst} when election timeouts are 150–200 ms. With timeouts of 12–24 ms, it takes ${at(12, 24).summary.mean} on average. The Raft paper measured 513 ms and 35 ms respectively. The simulated message delay was calibrated to match the paper’s median failover time with timeouts of 150–155 ms.**
+**The \`raft\` protocol elects a new leader within ${findRow(150, 200).summary.worst} when election timeouts are 150–200 ms. With timeouts of 12–24 ms, it takes ${findRow(12, 24).summary.mean} on average. The Raft paper measured 513 ms and 35 ms respectively. The simulated message delay was calibrated to match the paper’s median failover time with timeouts of 150–155 ms.**
 
 | election timeout | published | median | mean | max |
 |---|---|---:|---:|---:|
-${rows.map(({ line, summary: { median, mean, worst } }) => `| ${nameOf(line)} | ${line.published ?? ''} | ${median} | ${mean} | ${worst} |`).join('\n')}
+${rows.map(({ line, summary: { median, mean, worst } }) => `| ${formatTimeoutRange(line)} | ${line.published ?? ''} | ${median} | ${mean} | ${worst} |`).join('\n')}
 
 The table shows simulated failover times, from the leader’s crash until a new leader is elected, in ${trials.toLocaleString('en-US')} trials per row (100 for 150–150 ms), with seed ${seed}. \`npm run raft-elections -- 7\` prints the table for another seed, which affects the maxima most. The published times are from Ongaro and Ousterhout, *In Search of an Understandable Consensus Algorithm* (USENIX ATC 2014, extended version), §9.3 and Figure 16. Rows without a published time appear in the paper’s figure, but not in its text.
 
@@ -93,27 +113,27 @@ Five servers have a broadcast time of 15 ms. The leader broadcasts heartbeats at
 
 ## Calibration and assumptions
 
-- **Messages take ${FITTED} ms (±20%), and writing a vote to disk takes ${BROADCAST_TIME - 2 * FITTED} ms.** The paper gives only the sum. We calibrated the delay so that the median for 150–155 ms is close to the published one, so this median is not independent evidence. With other delays, it would be ${others.join(' and ')}.
+- **Messages take ${CALIBRATED_DELAY_MS} ms (±20%), and writing a vote to disk takes ${BROADCAST_TIME_MS - 2 * CALIBRATED_DELAY_MS} ms.** The paper gives only the sum. We calibrated the delay so that the median for 150–155 ms is close to the published one, so this median is not independent evidence. With other delays, it would be ${alternativeMedians.join(' and ')}.
 - **A candidate requests votes while it writes its own vote to disk.** This choice also follows from the published times. If the candidate wrote first, an election would take 25 ms, and could never finish with timeouts of 12–24 ms.
 - **Two of the four remaining servers can win.** The paper’s servers have logs of different lengths, which it does not specify. Here, each server has a shorter log than the previous server.
 - **Timers are exact, and disk writes are the only processing time.**
 `;
 }
 
-function summaryOf(times: readonly Ms[]) {
+function summarizeTimes(times: readonly Ms[]) {
   const mean = sum(times) / times.length;
   return {
-    median: format(median(times)!),
-    // some trials ended too early to know it
-    mean: Number.isFinite(mean) ? format(mean) : '–',
-    worst: format(greatest(times)),
+    median: formatElectionTime(median(times)!),
+    // The mean is unknown if any trial ended before a leader was elected.
+    mean: Number.isFinite(mean) ? formatElectionTime(mean) : '–',
+    worst: formatElectionTime(greatest(times)),
   };
 }
 
-function format(time: Ms): string {
-  return Number.isFinite(time) ? `${Math.round(time)} ms` : `over ${LIMIT / 1000} s`;
+function formatElectionTime(time: Ms): string {
+  return Number.isFinite(time) ? `${Math.round(time)} ms` : `over ${MAX_ELECTION_TIME_MS / 1000} s`;
 }
 
-function nameOf({ from, to }: Line): string {
+function formatTimeoutRange({ from, to }: TimeoutRange): string {
   return `${from}–${to} ms`;
 }

@@ -18,7 +18,7 @@ const rows = read('evidence.md')
   .slice(1)
   .map(cellsOf);
 
-/** The lines below a heading, or all. */
+/** Returns the lines of a page below a heading, or all lines if no heading is given. */
 function linesOf(page: string, anchor: string | undefined): string[] {
   const text = read(page);
   if (anchor === undefined) return text.split('\n');

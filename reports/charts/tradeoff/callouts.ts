@@ -1,4 +1,7 @@
-/** Direct labels. A label never covers another label or a symbol: it moves away on a leader line, or it is left out. */
+/**
+ * Places labels directly on a trade-off chart. A label never covers another label or a symbol: it is moved
+ * away on a leader line, or left out.
+ */
 import stringWidth from 'string-width';
 import { sumBy } from '../../../harness/base/stats/arrays.ts';
 import { type Area, alongLines, type Point } from '../labels.ts';
@@ -9,25 +12,31 @@ export interface TextLine extends TextStyle {
   readonly text: string;
 }
 
+/** A label to be placed beside one of several points. */
 export interface Callout {
   readonly lines: readonly TextLine[];
-  /** The points that it may stand beside, the best one first. */
+  /** The points beside which the label may be placed, in order of preference. */
   readonly anchors: readonly Point[];
-  /** Pixels between an anchor and the text. */
+  /** The distance between the anchor and the text, in pixels. */
   readonly gap: number;
-  /** It may use a leader line and cross curves. Others appear only where there is room. */
+  /**
+   * Whether the label may use a leader line and cross curves. Other labels appear only where there is room.
+   */
   readonly isEssential: boolean;
   readonly preferredSide?: keyof typeof PREFERRED_SIDES;
 }
 
-/** Pixels. Errs on the wide side, because the page uses the font of the reader's system, and DejaVu Sans is the widest common one. */
+/**
+ * Estimates the width of text in pixels. The estimate is generous, because the page uses the reader's system
+ * font, and DejaVu Sans is the widest common font.
+ */
 export function textWidth({ text, size, isBold }: Omit<TextLine, 'ink'>): number {
   const count = (letters: RegExp): number => text.match(letters)?.length ?? 0;
   const ems = 0.62 * stringWidth(text) - 0.27 * count(/[ijlft.,:;/ ]/g) + 0.33 * count(/[mwMW%]/g);
   return (ems + 0.2 * count(/[A-Z=+×<]/g)) * size * (isBold ? 1.16 : 1.02);
 }
 
-/** Breaks a long name at spaces, and shortens what still does not fit. */
+/** Wraps a label at spaces into at most three lines, and truncates any line that is still too wide. */
 export function wrapped(text: string, style: TextStyle, maxWidth: number): TextLine[] {
   const fits = (candidate: string): boolean => textWidth({ ...style, text: candidate }) <= maxWidth;
   const lines: string[] = [];
@@ -47,7 +56,10 @@ export function wrapped(text: string, style: TextStyle, maxWidth: number): TextL
 const MAX_LINES = 3;
 const LINE_SPACING = 1.2;
 
-/** Directions from the anchor to the label, the best first. Curves fall to the right, so the lower left and upper right are free. */
+/**
+ * The directions from an anchor to its label, in order of preference. Curves fall towards the right, so the
+ * lower left and the upper right are usually free.
+ */
 const SIDES: readonly Point[] = [
   { x: -0.8, y: 0.6 },
   { x: 0.8, y: -0.6 },
@@ -59,14 +71,17 @@ const SIDES: readonly Point[] = [
   { x: -0.8, y: -0.6 },
 ];
 const PREFERRED_SIDES = { above: { x: 0, y: -1 }, right: { x: 1, y: 0 } } as const;
-/** A vertical leader would look like a confidence interval. */
+/**
+ * The directions of leader lines. Vertical leaders are excluded, because they would look like confidence
+ * intervals.
+ */
 const LEADER_SIDES: readonly Point[] = [
   ...SIDES.filter(({ x }) => x !== 0),
   ...[-0.94, 0.94].flatMap((y) => [0.34, -0.34].map((x) => ({ x, y }))),
 ];
-const LEADER_LENGTHS = [10, 16, 24, 38, 52, 68, 84, 104];
+const LEADER_LENGTHS_PX = [10, 16, 24, 38, 52, 68, 84, 104];
 
-/** Costs are in pixels of leader line. */
+/** The penalty for a label that crosses a line. Placement costs are measured in pixels of leader line. */
 const CROSSING_COST = 60;
 const LATER_ANCHOR_COST = 3;
 
@@ -78,7 +93,10 @@ interface Placement {
   readonly cost: number;
 }
 
-/** Remembers what a chart has drawn so far. Place the most important labels first. */
+/**
+ * Places labels so that they avoid the symbols, lines and labels already on a chart. Callers should place the
+ * most important labels first.
+ */
 export class CalloutPlacer {
   readonly #area: Area;
   readonly #symbols: (Point & { readonly radius: number })[] = [];
@@ -98,22 +116,28 @@ export class CalloutPlacer {
     this.#linePoints.push(...alongLines(corners));
   }
 
-  /** Puts a caption at the first free place. Returns no marks if there is none. */
+  /**
+   * Places a caption at the first free position, preferring one that crosses no line. Returns no marks if
+   * every position is taken.
+   */
   placeCaption(line: TextLine, places: readonly (Point & { readonly align: Align })[]): ChartMark[] {
-    const size = sizeOf([line]);
+    const size = measureLines([line]);
     const free = places
-      .map((place) => ({ align: place.align, box: boxAt(place, place.align, -1, size) }))
+      .map((place) => ({ align: place.align, box: getTextBox(place, place.align, -1, size) }))
       .filter(({ box }) => this.#isFree(box));
     const best = free.find(({ box }) => !this.#crossesLine(box)) ?? free[0];
     if (!best) return [];
     this.#labels.push(best.box);
-    return textMarks([line], best.box, best.align);
+    return buildTextMarks([line], best.box, best.align);
   }
 
-  /** Returns no marks if there is no room. */
+  /**
+   * Places a label at its cheapest free position, and returns its marks. Returns no marks if there is no
+   * room.
+   */
   place(callout: Callout): ChartMark[] {
     let best: Placement | undefined;
-    for (const candidate of placementsOf(callout, this.#area)) {
+    for (const candidate of listPlacements(callout, this.#area)) {
       if (best && candidate.cost >= best.cost) break;
       if (!this.#isFree(candidate.box) || !this.#isUnambiguous(candidate)) continue;
       const isCrossing = this.#crossesLine(candidate.box);
@@ -123,7 +147,7 @@ export class CalloutPlacer {
     }
     if (!best) return [];
     this.#labels.push(best.box);
-    const marks = textMarks(callout.lines, best.box, best.align);
+    const marks = buildTextMarks(callout.lines, best.box, best.align);
     if (!best.leader) return marks;
     this.#leaderPoints.push(...alongLines(best.leader));
     const style = { type: 'rule', color: colour('muted'), strokeWidth: 0.75 };
@@ -145,7 +169,10 @@ export class CalloutPlacer {
     return this.#linePoints.some((point) => distanceTo(box, point) < 2);
   }
 
-  /** Without a leader, no other symbol may be nearer to the label than its own. A leader must not touch other labels or symbols. */
+  /**
+   * Returns whether a reader can tell which symbol the label belongs to. Without a leader line, the label's
+   * own symbol must be the nearest. A leader line must not touch other labels or symbols.
+   */
   #isUnambiguous({ box, anchor, leader }: Placement): boolean {
     const others = this.#symbols.filter(({ x, y }) => Math.hypot(x - anchor.x, y - anchor.y) > 3);
     if (!leader) {
@@ -166,19 +193,22 @@ interface Extent {
   readonly height: number;
 }
 
-function sizeOf(lines: readonly TextLine[]): Extent {
+function measureLines(lines: readonly TextLine[]): Extent {
   return {
     width: Math.max(...lines.map(textWidth)),
     height: sumBy(lines, ({ size }) => LINE_SPACING * size),
   };
 }
 
-/** The cheapest first. */
-function placementsOf({ lines, anchors, gap, isEssential, preferredSide }: Callout, area: Area): Placement[] {
+/** Lists all possible placements of a label, the cheapest first. */
+function listPlacements(
+  { lines, anchors, gap, isEssential, preferredSide }: Callout,
+  area: Area,
+): Placement[] {
   const leaderLengths = isEssential
-    ? LEADER_LENGTHS.filter((length) => length <= (area.bottom - area.top) / 3)
+    ? LEADER_LENGTHS_PX.filter((length) => length <= (area.bottom - area.top) / 3)
     : [];
-  const size = sizeOf(lines);
+  const size = measureLines(lines);
   const nearSides = preferredSide ? [PREFERRED_SIDES[preferredSide], ...SIDES] : SIDES;
   const placements = anchors.flatMap((anchor, anchorIndex) =>
     [0, ...leaderLengths].flatMap((length) =>
@@ -188,9 +218,9 @@ function placementsOf({ lines, anchors, gap, isEssential, preferredSide }: Callo
           y: anchor.y + side.y * distance,
         });
         const align = side.x === 0 ? 'center' : side.x > 0 ? 'left' : 'right';
-        const box = boxAt(at(gap + length), align, Math.sign(side.y), size);
+        const box = getTextBox(at(gap + length), align, Math.sign(side.y), size);
         return {
-          box: length === 0 ? slidInto(area, box, side) : box,
+          box: length === 0 ? slideIntoArea(area, box, side) : box,
           align,
           anchor,
           leader: length === 0 ? undefined : [at(gap - 2), at(gap + length - 1)],
@@ -202,21 +232,27 @@ function placementsOf({ lines, anchors, gap, isEssential, preferredSide }: Callo
   return placements.sort((a, b) => a.cost - b.cost);
 }
 
-/** @param vertical -1: the box is above the point, 1: below it, 0: beside it */
-function boxAt({ x, y }: Point, align: Align, vertical: number, { width, height }: Extent): Area {
+/**
+ * Returns the bounding box of text that is attached to a point.
+ * @param vertical -1 puts the box above the point, 1 below it, and 0 beside it.
+ */
+function getTextBox({ x, y }: Point, align: Align, vertical: number, { width, height }: Extent): Area {
   const left = x - width * { left: 0, center: 0.5, right: 1 }[align];
   const top = y + (height * (vertical - 1)) / 2;
   return { left, right: left + width, top, bottom: top + height };
 }
 
-/** At the edge of the chart, a label beside its point moves up or down, and one above or below it moves sideways. */
-function slidInto(area: Area, box: Area, side: Point): Area {
+/**
+ * Moves a label that overflows the chart back inside. A label beside its point moves vertically, and a label
+ * above or below its point moves horizontally.
+ */
+function slideIntoArea(area: Area, box: Area, side: Point): Area {
   const dx = side.y === 0 ? 0 : Math.max(0, area.left - box.left) + Math.min(0, area.right - box.right);
   const dy = side.x === 0 ? 0 : Math.max(0, area.top - box.top) + Math.min(0, area.bottom - box.bottom);
   return { left: box.left + dx, right: box.right + dx, top: box.top + dy, bottom: box.bottom + dy };
 }
 
-function textMarks(lines: readonly TextLine[], box: Area, align: Align): ChartMark[] {
+function buildTextMarks(lines: readonly TextLine[], box: Area, align: Align): ChartMark[] {
   const x = { left: box.left, center: (box.left + box.right) / 2, right: box.right }[align];
   let top = box.top;
   return lines.map((line) => {
@@ -226,7 +262,7 @@ function textMarks(lines: readonly TextLine[], box: Area, align: Align): ChartMa
   });
 }
 
-/** Labels side by side need a gap, or they read as one. */
+/** Returns whether two labels overlap or are so close that they would read as a single label. */
 function areAdjacent(a: Area, b: Area): boolean {
   return a.left < b.right + 6 && a.right > b.left - 6 && a.top < b.bottom + 1 && a.bottom > b.top - 1;
 }

@@ -5,28 +5,35 @@ import { isNoneSeen, type PlotFrame, pixelX, pixelY, plottedAmount } from './fra
 import type { ChartMark } from './marks.ts';
 import type { TradeoffPoint } from './model.ts';
 
+/** A point of a trade-off chart, with its position in pixels. */
 export interface PlacedPoint extends TradeoffPoint {
   readonly at: Point;
 }
 
 export interface ChartCurve {
   readonly name: string;
-  /** Its position among all curves of the report, which decides its symbol. */
+  /** The curve's position among all curves of the report, which determines its symbol. */
   readonly rank: number;
-  /** The fastest first. */
+  /** All points of the curve, ordered from fastest to slowest detection. */
   readonly points: readonly PlacedPoint[];
-  /** The points that the line joins. */
+  /** The subset of the points that the curve's line connects. */
   readonly joined: readonly PlacedPoint[];
 }
 
-/** In flat stretches, chance makes a slower configuration a little worse. The line still joins it. */
+/**
+ * The line still connects a slower configuration that is worse by up to this factor. Where a curve is flat,
+ * such differences are due to chance.
+ */
 const FLAT_TOLERANCE = 1.2;
 
 export function curveNamesOf(points: readonly Pick<TradeoffPoint, 'curve'>[]): string[] {
   return [...new Set(points.map(({ curve }) => curve))];
 }
 
-/** @param order the names of all curves of the report */
+/**
+ * Positions the points in a frame and groups them into curves.
+ * @param order The names of all curves of the report, which determine each curve's rank.
+ */
 export function curvesOf(
   points: readonly TradeoffPoint[],
   frame: PlotFrame,
@@ -39,12 +46,20 @@ export function curvesOf(
     }))
     .sort((a, b) => a.at.x - b.at.x || a.at.y - b.at.y);
   return [...Map.groupBy(placed, ({ curve }) => curve)]
-    .map(([name, own]) => ({ name, rank: order.indexOf(name), points: own, joined: joinedPoints(own) }))
+    .map(([name, curvePoints]) => ({
+      name,
+      rank: order.indexOf(name),
+      points: curvePoints,
+      joined: selectJoinedPoints(curvePoints),
+    }))
     .sort((a, b) => a.rank - b.rank);
 }
 
-/** The detector's Pareto front, up to its first "none seen": beyond that, the run cannot tell rates apart. */
-function joinedPoints(fastestFirst: readonly PlacedPoint[]): PlacedPoint[] {
+/**
+ * Selects the points that the line connects: the detector's Pareto front, up to its first point without false
+ * positives. Beyond that point, the run cannot tell rates apart.
+ */
+function selectJoinedPoints(fastestFirst: readonly PlacedPoint[]): PlacedPoint[] {
   const joined: PlacedPoint[] = [];
   let lowest = Number.POSITIVE_INFINITY;
   for (const point of fastestFirst) {
@@ -57,24 +72,28 @@ function joinedPoints(fastestFirst: readonly PlacedPoint[]): PlacedPoint[] {
   return joined;
 }
 
-/** Pixels. Closer symbols look like one. */
-const SAME_PLACE = 2.5;
+/** Symbols that are closer together than this look like a single symbol. */
+const MIN_VISIBLE_DISTANCE_PX = 2.5;
 
+/** Returns whether two curves would be drawn on top of each other. */
 export function coincide(a: ChartCurve, b: ChartCurve): boolean {
   const first = pathOf(a);
   const second = pathOf(b);
   return (
     first.length === second.length &&
-    first.every(({ at }, index) => distanceBetween(at, second[index]!.at) < SAME_PLACE)
+    first.every(({ at }, index) => distanceBetween(at, second[index]!.at) < MIN_VISIBLE_DISTANCE_PX)
   );
 }
 
-/** The points that the name of a curve may stand beside. */
+/**
+ * Returns the points beside which a curve's label may be placed: those on its line, or all points if the line
+ * is empty.
+ */
 export function pathOf({ joined, points }: ChartCurve): readonly PlacedPoint[] {
   return joined.length > 0 ? joined : points;
 }
 
-/** `fixed 650ms` becomes `650ms`. */
+/** Removes the curve's name from the start of a point's name, so that `fixed 650ms` becomes `650ms`. */
 export function nameWithoutCurve({ name, curve }: TradeoffPoint): string {
   return name.startsWith(`${curve} `) ? name.slice(curve.length + 1) : name;
 }
@@ -83,7 +102,7 @@ export function distanceBetween(a: Point, b: Point): number {
   return Math.hypot(a.x - b.x, a.y - b.y);
 }
 
-/** Leaves out points that are closer than `distance` pixels to an earlier one. */
+/** Drops every point that is closer than `distance` pixels to an earlier point that was kept. */
 export function spacedOut(points: readonly PlacedPoint[], distance: number): PlacedPoint[] {
   const kept: PlacedPoint[] = [];
   for (const point of points) {
@@ -92,7 +111,10 @@ export function spacedOut(points: readonly PlacedPoint[], distance: number): Pla
   return kept;
 }
 
-/** The factors make the shapes look equally large. ▽ and ✕ have meanings of their own. */
+/**
+ * The symbols of the curves. The `area` factors make the shapes look equally large. ▽ and ✕ are reserved for
+ * "none seen" and "ruled out".
+ */
 const SHAPES = [
   { shape: 'circle', area: 1 },
   { shape: 'square', area: 0.8 },
@@ -103,8 +125,9 @@ const SHAPES = [
   { shape: 'triangle-left', area: 1.4 },
 ] as const;
 
-const CROSS = 'M-1,-1L1,1M-1,1L1,-1';
+const CROSS_SVG_PATH = 'M-1,-1L1,1M-1,1L1,-1';
 
+/** Returns the colour of a curve: blue if it is highlighted, and otherwise one of two alternating greys. */
 export function inkOf(
   { name, rank }: Pick<ChartCurve, 'name' | 'rank'>,
   highlighted: readonly string[],
@@ -113,12 +136,18 @@ export function inkOf(
   return rank % 2 === 0 ? 'soft' : 'muted';
 }
 
-/** The lighter grey has too little contrast for text. */
+/**
+ * Returns the colour of a curve's label. Grey curves get dark labels, because the lighter grey has too little
+ * contrast for text.
+ */
 export function textInkOf(ink: Colour): Colour {
   return ink === 'best' ? 'best' : 'ink';
 }
 
-/** @param size the area of a circle's bounding box, square pixels */
+/**
+ * Returns the Vega-Lite style of a curve's symbol.
+ * @param size The area of a circle's bounding box, in square pixels.
+ */
 export function symbolStyle(rank: number, ink: Colour, size: number, isHollow = false): ChartMark['style'] {
   const { shape, area } = SHAPES[rank % SHAPES.length]!;
   const paint = isHollow
@@ -127,6 +156,7 @@ export function symbolStyle(rank: number, ink: Colour, size: number, isHollow = 
   return { type: 'point', opacity: 1, shape, size: Math.round(size * area), ...paint };
 }
 
+/** Returns the style of the hollow ▽ that marks a configuration without false positives. */
 export function noneSeenStyle(ink: Colour, size: number): ChartMark['style'] {
   return {
     type: 'point',
@@ -139,6 +169,7 @@ export function noneSeenStyle(ink: Colour, size: number): ChartMark['style'] {
   };
 }
 
+/** Returns the style of the ✕ that marks a configuration that is ruled out. */
 export function flawedStyle(size: number): ChartMark['style'] {
-  return { type: 'point', opacity: 1, shape: CROSS, size, stroke: colour('bad'), strokeWidth: 1.75 };
+  return { type: 'point', opacity: 1, shape: CROSS_SVG_PATH, size, stroke: colour('bad'), strokeWidth: 1.75 };
 }

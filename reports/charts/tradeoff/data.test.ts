@@ -25,7 +25,7 @@ function rowOf(timeout: number, falsePositives: number): Row {
   );
 }
 
-/** The slower of two configurations is within the budget. */
+/** Builds a run of two configurations, of which the slower is within the budget. */
 function shown(falsePositivesOfFaster: number) {
   const rows = [rowOf(500, falsePositivesOfFaster), rowOf(900, 0)];
   const run = { ...result, scenarios: [{ ...scenario, invalid: [], rows }] };

@@ -1,4 +1,4 @@
-/** From the results of a run to the points of its trade-off charts. */
+/** Converts the results of a run into the points of its trade-off charts. */
 import type { Ms } from '../../../harness/base/model.ts';
 import type { Figures, ScenarioResult } from '../../../harness/base/result.ts';
 import { greatest, least } from '../../../harness/base/stats/arrays.ts';
@@ -35,7 +35,10 @@ import {
 import type { IntervalPoint } from './frontier.ts';
 import type { BudgetView, TradeoffData, TradeoffPoint } from './model.ts';
 
-/** All groups of one chart use the same statistic. Results of earlier versions may lack p99. */
+/**
+ * Chooses the detection-time statistic that all groups of a chart share: p99 if every group uses it, and
+ * otherwise p50. Results saved by earlier versions may lack p99.
+ */
 export function statisticOf(...groups: readonly Group[]): DetectionStatistic {
   const hasP99 = (group: Group): boolean =>
     detectionStatistic(group) === 'p99' && group.settings.every(({ p99 }) => p99 !== undefined);
@@ -46,54 +49,67 @@ export function detectionTimeOf(figures: Figures, statistic: DetectionStatistic)
   return statistic === 'p99' ? (figures.p99 ?? null) : figures.typical;
 }
 
-/** False if no crash was scored. The replay of a recording has detection times without crashes. */
+/**
+ * Returns whether any configuration has a scored crash or a detection time. A replayed trace has detection
+ * times but no crashes.
+ */
 export function hasDetectionTimes({ settings }: Pick<Group, 'settings'>): boolean {
   return settings.some(({ crashes, slowest }) => crashes > 0 || slowest !== null);
 }
 
-/** Without any crash there is no time axis, and the configurations stand side by side. */
+/**
+ * Builds the points of a group's trade-off chart, and one view per false-positive budget. Without crashes
+ * there is no time axis, and the configurations are placed side by side.
+ */
 export function tradeoffData(group: Group, budgets: readonly number[]): TradeoffData {
   const statistic = statisticOf(group);
   const isTimed = hasDetectionTimes(group);
-  const { highlighted } = viewOf(group, budgetOf(group));
+  const { highlighted } = buildBudgetView(group, budgetOf(group));
   const points = group.settings.map((setting, index) => {
-    const point = pointOf(setting, curveOf(setting, group), statistic);
+    const point = buildPoint(setting, getCurveName(setting, group), statistic);
     return isTimed ? point : { ...point, x: { value: 2 ** (index / group.settings.length) } };
   });
   return {
     points,
-    // the blue curve stays that of the run's own choice; the ring moves
-    views: budgets.map((budget) => ({ ...viewOf(group, budget), highlighted })),
+    // The highlighted curve stays that of the run's own choice for every budget. Only the ring moves.
+    views: budgets.map((budget) => ({ ...buildBudgetView(group, budget), highlighted })),
     unobservable: `too rare to rule out in ${showExposure(group.observedTime)}`,
   };
 }
 
-/** One scenario of a group, with the choice over all scenarios. Without crashes, it borrows the group's detection times. */
+/**
+ * Builds the chart data of one scenario of a group, marking the choice that was made over all scenarios. A
+ * scenario without crashes borrows the group's detection times.
+ */
 export function scenarioData(scenario: ScenarioResult, group: Group, overall: TradeoffData): TradeoffData {
-  const [alone] = groupsOf([scenario]) as [Group];
-  const statistic = scenarioStatistic(alone, group);
-  const points = alone.settings.flatMap((setting): TradeoffPoint[] => {
+  const [scenarioGroup] = groupsOf([scenario]) as [Group];
+  const statistic = scenarioStatistic(scenarioGroup, group);
+  const points = scenarioGroup.settings.flatMap((setting): TradeoffPoint[] => {
     const pooled = overall.points[group.settings.findIndex(({ label }) => label === setting.label)];
     if (!pooled) return [];
-    const point = pointOf(setting, pooled.curve, statistic);
-    return [{ ...point, name: pooled.name, ...(!hasDetectionTimes(alone) && { x: pooled.x }) }];
+    const point = buildPoint(setting, pooled.curve, statistic);
+    return [{ ...point, name: pooled.name, ...(!hasDetectionTimes(scenarioGroup) && { x: pooled.x }) }];
   });
   return { points, views: overall.views };
 }
 
-/** With fewer crashes, p99 is just the maximum. */
+/** With fewer crashes than this, p99 is simply the maximum. */
 const MIN_CRASHES_FOR_P99 = 100;
 
-/** The panels break down the main chart, so they keep its statistic if they can. p50 would hide the scenario that causes a long tail. */
-export function scenarioStatistic(alone: Group, group: Group): DetectionStatistic {
+/**
+ * Chooses the detection-time statistic of a scenario's panel. Panels break down the main chart, so they keep
+ * its statistic if they have enough crashes: p50 would hide the scenario that causes a long tail.
+ */
+export function scenarioStatistic(scenarioGroup: Group, group: Group): DetectionStatistic {
   const hasEnough =
-    alone.cluster === 'recorded' || alone.settings.every(({ crashes }) => crashes >= MIN_CRASHES_FOR_P99);
+    scenarioGroup.cluster === 'recorded' ||
+    scenarioGroup.settings.every(({ crashes }) => crashes >= MIN_CRASHES_FOR_P99);
   return hasEnough ? statisticOf(group) : 'p50';
 }
 
-function pointOf(setting: Setting, curve: string, statistic: DetectionStatistic): TradeoffPoint {
+function buildPoint(setting: Setting, curve: string, statistic: DetectionStatistic): TradeoffPoint {
   const time = detectionTimeOf(setting, statistic);
-  const flaw = flawOf(setting);
+  const flaw = describeFlaw(setting);
   const isOffCurve = !setting.isComparable || setting.unnoticed > 0 || hasPersistentSuspicion(setting);
   const interval = showRateInterval(setting.perHour);
   const values = [
@@ -115,43 +131,52 @@ function pointOf(setting: Setting, curve: string, statistic: DetectionStatistic)
   };
 }
 
-/** A sweep of both a pattern and its detector has a curve for each variant of the pattern: `push+fixed interval=50ms`. */
-function curveOf(setting: Setting, { settings }: Group): string {
+/**
+ * Returns the name of the curve that a configuration belongs to. A sweep of both a protocol and its detector
+ * has one curve per protocol variant, such as `push+fixed interval=50ms`.
+ */
+function getCurveName(setting: Setting, { settings }: Group): string {
   const { name, params } = partsOfLabel(setting);
   if (setting.traffic?.per !== 'node') return name;
-  const kin = settings.filter((other) => partsOfLabel(other).name === name);
-  // detectors on the same variant judge the same messages
-  const sameTraffic = kin.filter(({ traffic }) => traffic?.wireBytes === setting.traffic?.wireBytes);
+  const sameSubject = settings.filter((other) => partsOfLabel(other).name === name);
+  // Detectors on the same protocol variant see the same messages, so equal traffic identifies a variant.
+  const sameTraffic = sameSubject.filter(({ traffic }) => traffic?.wireBytes === setting.traffic?.wireBytes);
   if (sameTraffic.length < 2) return name;
-  const isInAll = (param: string, some: readonly Setting[]): boolean =>
-    some.every((other) => partsOfLabel(other).params.includes(param));
-  return [name, ...params.filter((param) => isInAll(param, sameTraffic) && !isInAll(param, kin))].join(' ');
+  const isInAll = (param: string, configurations: readonly Setting[]): boolean =>
+    configurations.every((other) => partsOfLabel(other).params.includes(param));
+  return [
+    name,
+    ...params.filter((param) => isInAll(param, sameTraffic) && !isInAll(param, sameSubject)),
+  ].join(' ');
 }
 
-/** `missed crashes, on a cliff`. Empty if no point has a flaw. */
+/**
+ * Lists the distinct reasons why points are ruled out, as in "missed crashes, on a cliff". Returns an empty
+ * string if no point has a flaw.
+ */
 export function flawsIn({ points }: TradeoffData): string {
   const flaws = points.flatMap(({ flaw }) => flaw?.replace(/^missed .*/, 'missed crashes') ?? []);
   return [...new Set(flaws)].join(', ');
 }
 
-function flawOf(setting: Setting): string | undefined {
+function describeFlaw(setting: Setting): string | undefined {
   const { flaw, unnoticed, isComparable, crashes, observedTime } = setting;
   if (flaw === 'failed a check') return flaw;
   if (hasPersistentSuspicion(setting)) return 'kept a peer suspected';
   if (unnoticed > 0) return `missed ${pluralize(unnoticed, 'crash', 'crashes')}`;
   if (!isComparable) return 'not comparable';
   if (crashes > 0 && observedTime === 0) return 'false positives not measured';
-  // far above the budget, a cliff is no news
+  // A cliff is not worth mentioning for a configuration that is already far above the budget.
   return flaw === 'on a cliff' && !isWrongTooOften(setting) ? flaw : undefined;
 }
 
-/** More rings would hide the points. */
+/** The most configurations that get a ring. More rings would hide the points. */
 const MAX_RINGS = 3;
 
-function viewOf(group: Group, budget: number): BudgetView {
+function buildBudgetView(group: Group, budget: number): BudgetView {
   const fastest = fastestWithin(group, budget);
   const { verdict, setting } = fastest;
-  // under the run's own budget, the chart must agree with the headline
+  // With the run's own budget, the chart must show the same winners as the headline.
   const winners = budget === budgetOf(group) ? winnersOf(group) : [];
   const isCandidate = setting !== undefined && verdict !== 'over budget';
   const chosen = winners.length > 0 ? winners.slice(0, MAX_RINGS) : isCandidate ? [setting] : [];
@@ -159,7 +184,7 @@ function viewOf(group: Group, budget: number): BudgetView {
   const statistic = statisticOf(group);
   const choices = chosen.map((choice, index) => {
     const time = `${statistic} ${formatMeasuredSeconds(detectionTimeOf(choice, statistic))}`;
-    const note = flawOf(choice) ?? (isUndecided ? `${time}, undecided` : time);
+    const note = describeFlaw(choice) ?? (isUndecided ? `${time}, undecided` : time);
     return { id: choice.label, ...(index === 0 && { note }) };
   });
   return {
@@ -167,17 +192,22 @@ function viewOf(group: Group, budget: number): BudgetView {
     choices,
     isUndecided,
     highlighted:
-      isUndecided && winners.length === 0 ? [] : chosen.slice(0, 1).map((choice) => curveOf(choice, group)),
+      isUndecided && winners.length === 0
+        ? []
+        : chosen.slice(0, 1).map((choice) => getCurveName(choice, group)),
   };
 }
 
 export interface TrafficAxis {
-  /** `bytes/s per link, on the wire` */
+  /** The title of the axis, such as "traffic per link, on the wire". */
   readonly title: string;
   bytesPerSecond(setting: Setting): number | undefined;
 }
 
-/** Results of earlier versions have only the payload of patterns. */
+/**
+ * Returns the title and the value accessor of the traffic axis. Results saved by earlier versions have only
+ * the payload bytes of protocols, not wire bytes.
+ */
 export function trafficAxisOf(settings: readonly Setting[]): TrafficAxis {
   const per = settings.find(({ traffic }) => traffic)?.traffic?.per;
   if (per === undefined)
@@ -191,10 +221,16 @@ export function trafficAxisOf(settings: readonly Setting[]): TrafficAxis {
   };
 }
 
-/** Smaller differences come from chance, such as the heartbeats that a crashed node did not send. */
+/**
+ * Traffic within this ratio counts as equal. Smaller differences are due to chance, such as the heartbeats
+ * that a crashed node did not send.
+ */
 const SAME_TRAFFIC_RATIO = 1.05;
 
-/** Traffic against detection time. undefined if all configurations cause the same traffic. */
+/**
+ * Builds the data for a chart of traffic against detection time. Returns undefined if all configurations
+ * cause the same traffic.
+ */
 export function trafficData(group: Group, tradeoff: TradeoffData): TradeoffData | undefined {
   const { bytesPerSecond } = trafficAxisOf(group.settings);
   const points = group.settings.flatMap((setting, index) => {
@@ -217,7 +253,10 @@ export function trafficData(group: Group, tradeoff: TradeoffData): TradeoffData 
   return { points, views };
 }
 
-/** Leaves out intervals at which no configuration can be within the budget. */
+/**
+ * Returns one chart point per heartbeat interval of a sweep. Omits the intervals at which no configuration
+ * can be within the budget.
+ */
 export function intervalPoints(sweep: Sweep, budget: number): IntervalPoint[] {
   const statistic = statisticOf(...sweep.groups);
   const { bytesPerSecond } = trafficAxisOf(sweep.groups.flatMap(({ settings }) => settings));
@@ -230,7 +269,7 @@ export function intervalPoints(sweep: Sweep, budget: number): IntervalPoint[] {
     const time = detectionTimeOf(setting, statistic);
     const traffic = bytesPerSecond(setting);
     if (time === null || traffic === undefined) return [];
-    const caveat = caveatOf(point);
+    const caveat = describeCaveat(point);
     return [
       {
         title: `every ${showHeartbeatInterval(interval)}`,
@@ -244,7 +283,7 @@ export function intervalPoints(sweep: Sweep, budget: number): IntervalPoint[] {
   });
 }
 
-function caveatOf({ verdict, exceededLimits = [], isDominated }: FrontierPoint): string | undefined {
+function describeCaveat({ verdict, exceededLimits = [], isDominated }: FrontierPoint): string | undefined {
   if (verdict === 'undecided') return 'undecided';
   if (exceededLimits.length > 0) return 'over the traffic limit';
   return isDominated ? 'more traffic, no faster' : undefined;

@@ -4,6 +4,7 @@ import type { Point } from '../labels.ts';
 import { along, gridColour, logScale, type Scale } from '../scale.ts';
 import type { PlotSize, TradeoffData, TradeoffPoint } from './model.ts';
 
+/** The size and the two scales of a chart's plot area. */
 export interface PlotFrame extends PlotSize {
   readonly x: Scale;
   readonly y: Scale;
@@ -11,7 +12,7 @@ export interface PlotFrame extends PlotSize {
   readonly encoding: Readonly<Record<'x' | 'y', object>>;
 }
 
-/** What the ticks of an axis show. `none`: the axis is hidden. */
+/** The format of an axis's tick labels. `none` hides the axis. */
 type TickFormat = 'seconds' | 'number' | 'bytes per second' | 'none';
 
 export interface AxisFormats {
@@ -19,19 +20,27 @@ export interface AxisFormats {
   readonly y: TickFormat;
 }
 
-/** Pixels at the right, for configurations without a detection time. */
-const MISSED_STRIP = 44;
-/** Pixels at the bottom, for a value of 0 that has no upper bound. */
-const NONE_STRIP = 24;
-/** How far the axis reaches beyond the lowest and the highest budget, as a factor. */
+/** The width of the strip at the right, which holds configurations without a detection time. */
+const MISSED_STRIP_WIDTH_PX = 44;
+/** The height of the strip at the bottom, which holds values of 0 that have no upper bound. */
+const NONE_STRIP_HEIGHT_PX = 24;
+/** The factor by which the vertical axis extends beyond the lowest and the highest budget. */
 const BUDGET_MARGIN = 2;
-/** A shorter axis would make small differences look large. */
+/**
+ * The time axis spans at least this factor, because a shorter axis would make small differences look large.
+ */
 const MIN_TIME_RATIO = 5;
 const MIN_AMOUNT_RATIO = 10;
-/** A configuration that suspects peers all the time detects in 0 s, and must not squeeze the others. */
+/**
+ * The time axis ignores times that are more than this factor below the slowest. A configuration that always
+ * suspects its peers detects in about 0 s, and would squeeze all other points together.
+ */
 const MAX_TIME_RATIO = 10_000;
 
-/** Where a point is on the vertical axis. "None seen" is at its upper bound, never at 0. */
+/**
+ * Returns the value at which a point is plotted on the vertical axis. A value of 0 ("none seen") is plotted
+ * at its upper bound. Returns undefined if there is no such bound.
+ */
 export function plottedAmount({ y }: Pick<TradeoffPoint, 'y'>): number | undefined {
   return y.value || y.high || undefined;
 }
@@ -41,8 +50,10 @@ export function isNoneSeen({ y }: Pick<TradeoffPoint, 'y'>): boolean {
 }
 
 /**
- * @param charts all that share these axes
- * @param drawn those of them that the frame is for; it shows the strip for missed crashes only if they need it
+ * Computes the scales and ticks of a chart's axes.
+ * @param charts All charts that share these axes.
+ * @param drawn The charts that are drawn in this frame. The strip for missed crashes is shown only if one of
+ * these charts needs it.
  */
 export function frameOf(
   charts: readonly TradeoffData[],
@@ -53,45 +64,55 @@ export function frameOf(
   const { width, height } = size;
   const points = charts.flatMap((chart) => chart.points);
   const budgets = charts.flatMap(({ views }) => views.flatMap(({ budget }) => budget ?? []));
-  const missedStrip = points.some(({ x }) => x.value === null) ? Math.min(MISSED_STRIP, width / 6) : 0;
-  const noneStrip = points.some((point) => plottedAmount(point) === undefined) ? NONE_STRIP : 0;
+  const missedStrip = points.some(({ x }) => x.value === null)
+    ? Math.min(MISSED_STRIP_WIDTH_PX, width / 6)
+    : 0;
+  const noneStrip = points.some((point) => plottedAmount(point) === undefined) ? NONE_STRIP_HEIGHT_PX : 0;
 
   const times = points.flatMap(({ x }) => x.value || []);
   const plottedTimes = times.filter((time) => time >= greatest(times) / MAX_TIME_RATIO);
   const sideMargin = Math.min(56, 0.1 * width) / (width - missedStrip);
-  const timeRange = padded(plottedTimes, MIN_TIME_RATIO, sideMargin, sideMargin);
+  const timeRange = computePaddedRange(plottedTimes, MIN_TIME_RATIO, sideMargin, sideMargin);
 
-  // the margins hold the name of the highest curve and the label of the choice
+  // The margins above and below make room for the labels of the highest curve and of the chosen
+  // configuration.
   const amounts = points.flatMap((point) => plottedAmount(point) ?? []);
   const below = Math.min(38, 0.16 * height);
   const above = Math.min(26, 0.14 * height);
   const budgetSpan = budgets.flatMap((budget) => [budget / BUDGET_MARGIN, budget * BUDGET_MARGIN]);
-  const amountRange = padded(amounts, MIN_AMOUNT_RATIO, below / height, above / height, budgetSpan);
+  const amountRange = computePaddedRange(
+    amounts,
+    MIN_AMOUNT_RATIO,
+    below / height,
+    above / height,
+    budgetSpan,
+  );
 
   const sharedX = logScale(timeRange, width, missedStrip, 'high');
   const hasMissed = drawn.some((chart) => chart.points.some((point) => point.x.value === null));
   const x: Scale = hasMissed ? sharedX : { ...sharedX, strip: [width, width] };
   const y = logScale(amountRange, height, noneStrip, 'low');
   const lastTick = valueAt(x, width, hasMissed ? x.strip[0] - 28 : width - 6);
-  const xTicks = roundTicks(timeRange[0], lastTick, x, 40);
-  const yTicks = roundTicks(...amountRange, y, Math.min(22, height / 5));
+  const xTicks = chooseTicks(timeRange[0], lastTick, x, 40);
+  const yTicks = chooseTicks(...amountRange, y, Math.min(22, height / 5));
   return {
     width,
     height,
     x,
     y,
     encoding: {
-      x: along('x', x, axisOf(x, xTicks, formats.x, 'missed')),
-      y: along('y', y, axisOf(y, yTicks, formats.y, 'none')),
+      x: along('x', x, buildAxis(x, xTicks, formats.x, 'missed')),
+      y: along('y', y, buildAxis(y, yTicks, formats.y, 'none')),
     },
   };
 }
 
 /**
- * The margins are shares of the whole axis.
- * @param alsoCovered values that need no margin
+ * Returns a logarithmic axis range that covers the values with margins, and spans at least `minRatio`. The
+ * margins are fractions of the whole axis.
+ * @param alsoCovered Further values that the range must cover, without a margin.
  */
-function padded(
+function computePaddedRange(
   values: readonly number[],
   minRatio: number,
   lowMargin: number,
@@ -99,28 +120,35 @@ function padded(
   alsoCovered: readonly number[] = [],
 ): [number, number] {
   if (values.length === 0) return [0.1, 10];
-  const all = [...values, ...alsoCovered];
-  const ratio = (greatest(all) / least(all)) ** (1 / (1 - lowMargin - highMargin));
+  const covered = [...values, ...alsoCovered];
+  const ratio = (greatest(covered) / least(covered)) ** (1 / (1 - lowMargin - highMargin));
   const low = least([least(values) / ratio ** lowMargin, ...alsoCovered]);
   const paddedHigh = greatest([greatest(values) * ratio ** highMargin, ...alsoCovered]);
-  // an axis that ends just short of a power of ten would leave its largest values without a tick
+  // An axis that ends just short of a power of ten is extended to it, or its largest values would have no
+  // tick.
   const nextPower = 1.02 * 10 ** Math.ceil(Math.log10(paddedHigh));
   const high = nextPower < paddedHigh * ratio ** 0.05 ? nextPower : paddedHigh;
   const widening = Math.max(1, Math.sqrt((minRatio * low) / high));
   return [low / widening, high * widening];
 }
 
-/** Leading digits, and every how many powers of ten they appear. The densest first. */
+/**
+ * The possible tick patterns, the densest first. Each has ticks at the leading `digits`, in every decade
+ * whose exponent is a multiple of `powers`.
+ */
 const TICK_STEPS = [
   { digits: [1, 1.5, 2, 3, 5, 7], powers: 1 },
   { digits: [1, 2, 5], powers: 1 },
   { digits: [1, 3], powers: 1 },
   ...[1, 2, 3, 6].map((powers) => ({ digits: [1], powers })),
 ];
-const ENOUGH_TICKS = 4;
+const MIN_PREFERRED_TICKS = 4;
 
-/** The roundest numbers of which there are enough, at least `spacing` pixels apart. */
-function roundTicks(low: number, high: number, scale: Scale, spacing: number): number[] {
+/**
+ * Chooses the sparsest tick pattern that still gives enough ticks, with ticks at least `spacing` pixels
+ * apart.
+ */
+function chooseTicks(low: number, high: number, scale: Scale, spacing: number): number[] {
   const choices = TICK_STEPS.map(({ digits, powers }) => {
     const ticks: number[] = [];
     for (let power = Math.floor(Math.log10(low)); 10 ** power <= high; power++) {
@@ -131,9 +159,9 @@ function roundTicks(low: number, high: number, scale: Scale, spacing: number): n
   const fits = (ticks: readonly number[]): boolean =>
     ticks.slice(1).every((tick, index) => scale.at(tick) - scale.at(ticks[index]!) >= spacing);
   const fitting = choices.filter(fits);
-  // leaving out powers of ten is only for axes that have no room for them
+  // Patterns that skip powers of ten are used only if the axis has no room for every power.
   const preferred = fitting.filter((ticks) => TICK_STEPS[choices.indexOf(ticks)]!.powers === 1);
-  return preferred.findLast((ticks) => ticks.length >= ENOUGH_TICKS) ?? fitting[0] ?? [];
+  return preferred.findLast((ticks) => ticks.length >= MIN_PREFERRED_TICKS) ?? fitting[0] ?? [];
 }
 
 const TICK_TEXT: Readonly<Record<Exclude<TickFormat, 'none'>, string>> = {
@@ -143,8 +171,11 @@ const TICK_TEXT: Readonly<Record<Exclude<TickFormat, 'none'>, string>> = {
     "replace(format(datum.value, datum.value < 1 ? '~r' : '~s') + 'B/s', /([kMGT]?B)/, ' $1')",
 };
 
-/** @param stripWord stands at the strip, if the scale has one */
-function axisOf(scale: Scale, ticks: readonly number[], format: TickFormat, stripWord: string): object {
+/**
+ * Builds a Vega-Lite axis.
+ * @param stripWord The tick label of the strip, if the scale has a strip.
+ */
+function buildAxis(scale: Scale, ticks: readonly number[], format: TickFormat, stripWord: string): object {
   const plain = { title: null, aria: false, labelFlush: false, labelOverlap: false };
   if (format === 'none') return { ...plain, labels: false, grid: false };
   if (scale.strip[0] === scale.strip[1]) return { ...plain, values: ticks, labelExpr: TICK_TEXT[format] };
@@ -156,21 +187,23 @@ function axisOf(scale: Scale, ticks: readonly number[], format: TickFormat, stri
   };
 }
 
-function clamped({ values: [low, high] }: Scale, value: number): number {
+function clampToScale({ values: [low, high] }: Scale, value: number): number {
   return Math.min(high, Math.max(low, value));
 }
 
-/** Pixels from the left edge. */
+/** Converts a detection time to pixels from the left edge. Null is placed in the strip for missed crashes. */
 export function pixelX({ x }: PlotFrame, seconds: number | null): number {
-  return x.at(seconds === null ? x.beyond : clamped(x, seconds));
+  return x.at(seconds === null ? x.beyond : clampToScale(x, seconds));
 }
 
-/** Pixels from the top edge. */
+/**
+ * Converts a value on the vertical axis to pixels from the top edge. Undefined is placed in the bottom strip.
+ */
 export function pixelY({ y, height }: PlotFrame, amount: number | undefined): number {
-  return height - y.at(amount === undefined ? y.beyond : clamped(y, amount));
+  return height - y.at(amount === undefined ? y.beyond : clampToScale(y, amount));
 }
 
-/** The values on both axes at a pixel. */
+/** Converts a position in pixels to the values on both axes. */
 export function valuesAt(frame: PlotFrame, pixel: Point): Point {
   return {
     x: Number(valueAt(frame.x, frame.width, pixel.x).toPrecision(6)),

@@ -1,4 +1,7 @@
-/** The frontier of a sweep of heartbeat intervals: the fastest configuration within the budget at each one, against its traffic. */
+/**
+ * The chart of a sweep of heartbeat intervals. For each interval, it plots the detection time of the fastest
+ * configuration within the budget against that configuration's traffic.
+ */
 import type { Colour } from '../theme.ts';
 import { colour } from '../theme.ts';
 import { CalloutPlacer, type TextLine, wrapped } from './callouts.ts';
@@ -8,21 +11,27 @@ import { type ChartMark, layersOf, ringMark, textMark } from './marks.ts';
 import type { PlotSize } from './model.ts';
 
 export interface IntervalPoint {
-  /** `every 100 ms` */
+  /** The first line of the point's label, such as "every 100 ms". */
   readonly title: string;
-  /** Further lines of its label, the most important first. */
+  /** Further lines of the point's label, the most important first. */
   readonly details: readonly string[];
   readonly seconds: number;
   readonly bytesPerSecond: number;
-  /** Why it is hollow and not on the line: `undecided`. */
+  /**
+   * The reason why the point is drawn hollow and off the line, such as "undecided". Absent for a normal
+   * point.
+   */
   readonly caveat?: string;
-  /** The interval of the main chart, or the one that a threshold on traffic selects. */
+  /** Whether this is the interval of the main chart, or the interval that a traffic threshold selects. */
   readonly isChosen: boolean;
 }
 
-const RING_RADIUS = 11;
+const RING_RADIUS_PX = 11;
 
-/** @param views the points for each budget, the shortest interval first */
+/**
+ * Builds the axes and the Vega-Lite layers of the chart.
+ * @param views The points for each false-positive budget, ordered from the shortest interval.
+ */
 export function frontierPlot(
   views: readonly (readonly IntervalPoint[])[],
   size: PlotSize,
@@ -35,11 +44,11 @@ export function frontierPlot(
     y: { value: bytesPerSecond },
   }));
   const frame = frameOf([{ points, views: [] }], size, { x: 'seconds', y: 'bytes per second' });
-  const scenes = views.map((view) => sceneOf(view, frame));
+  const scenes = views.map((view) => buildMarks(view, frame));
   return { frame, layers: layersOf(scenes, frame) };
 }
 
-function sceneOf(view: readonly IntervalPoint[], frame: PlotFrame): ChartMark[] {
+function buildMarks(view: readonly IntervalPoint[], frame: PlotFrame): ChartMark[] {
   const { width, height } = frame;
   if (view.length === 0) {
     const centre = { x: width / 2, y: height / 2 };
@@ -63,12 +72,12 @@ function sceneOf(view: readonly IntervalPoint[], frame: PlotFrame): ChartMark[] 
   for (const { at, isChosen, caveat } of points) {
     const style = symbolStyle(0, isChosen ? 'best' : 'ink', 64, caveat !== undefined);
     marks.push({ role: 'point', style, at: [at] });
-    if (isChosen) marks.push(ringMark(at, RING_RADIUS, false));
-    placer.avoidSymbol(at, isChosen ? RING_RADIUS + 1 : 5);
+    if (isChosen) marks.push(ringMark(at, RING_RADIUS_PX, false));
+    placer.avoidSymbol(at, isChosen ? RING_RADIUS_PX + 1 : 5);
   }
   for (const point of points) {
-    const gap = point.isChosen ? RING_RADIUS + 5 : 10;
-    for (const lines of labelsOf(point, 0.6 * width)) {
+    const gap = point.isChosen ? RING_RADIUS_PX + 5 : 10;
+    for (const lines of listLabelVersions(point, 0.6 * width)) {
       const label = placer.place({
         lines,
         anchors: [point.at],
@@ -83,8 +92,11 @@ function sceneOf(view: readonly IntervalPoint[], frame: PlotFrame): ChartMark[] 
   return marks;
 }
 
-/** The full label, then ever shorter ones for crowded charts. */
-function labelsOf({ title, details, caveat, isChosen }: IntervalPoint, maxWidth: number): TextLine[][] {
+/** Returns the versions of a point's label: the full text first, then shorter versions for crowded charts. */
+function listLabelVersions(
+  { title, details, caveat, isChosen }: IntervalPoint,
+  maxWidth: number,
+): TextLine[][] {
   const detailInk: Colour = isChosen ? 'best' : 'soft';
   const heading: TextLine = { text: title, ink: isChosen ? 'best' : 'ink', size: 13, isBold: true };
   const warning = caveat === undefined ? [] : wrapped(caveat, { ink: 'bad', size: 11 }, maxWidth);

@@ -1,4 +1,7 @@
-/** The trade-off charts. The page of a run, `--figure` and the sections of a report all draw the same layers. */
+/**
+ * The entry point of the trade-off charts. The HTML page of a run, `--figure` and report sections all draw
+ * the same layers.
+ */
 import { budgetOf } from '../../../harness/judge/scoring/budget.ts';
 import type { Group } from '../../../harness/judge/scoring/summary.ts';
 import { WIDTH } from '../theme.ts';
@@ -7,7 +10,7 @@ import { tradeoffSheet } from './sheet.ts';
 
 export const RATE_TITLE = 'False positives per link-hour';
 
-/** A panel for each group. undefined if no group has a crash. */
+/** Builds a trade-off chart with one panel per group. Returns undefined if no group has detection times. */
 export function tradeoffChart(groups: readonly Group[]): object | undefined {
   const panels = groups.filter(hasDetectionTimes).map((group) => ({
     title: group.title ?? '',

@@ -1,4 +1,7 @@
-/** If no configuration had a false positive, only detection times differ, and each detector gets a lane. */
+/**
+ * The trade-off chart for runs without any false positives. Only detection times differ, so each detector
+ * gets its own horizontal lane.
+ */
 import { colour } from '../theme.ts';
 import { CalloutPlacer, wrapped } from './callouts.ts';
 import {
@@ -16,11 +19,14 @@ import { type ChartMark, layersOf, ringMark, zoneMark } from './marks.ts';
 import type { BudgetView, TradeoffData } from './model.ts';
 import type { ScatterOptions } from './scene.ts';
 
-const RING_RADIUS = 7;
-/** Pixels above the first lane, for its name. */
-const TOP = 10;
-/** Pixels. In narrower lanes, text above or below the line would seem to belong to the neighbour. */
-const ROOMY_LANE = 25;
+const RING_RADIUS_PX = 7;
+/** The room above the first lane, which holds that lane's label. */
+const TOP_MARGIN_PX = 10;
+/**
+ * The minimum lane height for text above or below the line. In a narrower lane, the text would seem to belong
+ * to the neighbouring lane.
+ */
+const MIN_ROOMY_LANE_PX = 25;
 
 interface LaneScene {
   readonly frame: PlotFrame;
@@ -30,7 +36,10 @@ interface LaneScene {
   readonly isRoomy: boolean;
 }
 
-/** @param frame its vertical axis is hidden */
+/**
+ * Builds the Vega-Lite layers of a chart with one lane per detector.
+ * @param frame A frame whose vertical axis is hidden.
+ */
 export function laneLayers(
   data: TradeoffData,
   frame: PlotFrame,
@@ -38,20 +47,20 @@ export function laneLayers(
 ): object[] {
   const { width, height, x } = frame;
   const curves = curvesOf(data.points, frame, curveOrder);
-  const laneHeight = (height - TOP) / curves.length;
+  const laneHeight = (height - TOP_MARGIN_PX) / curves.length;
   const lanes = curves.map((curve, index) => {
-    const y = TOP + laneHeight * (index + 0.5);
+    const y = TOP_MARGIN_PX + laneHeight * (index + 0.5);
     return { ...curve, points: curve.points.map((point) => ({ ...point, at: { x: point.at.x, y } })) };
   });
   const missedZone = x.strip[0] < width ? [zoneMark({ x: x.strip[0], y: 0 }, { x: width, y: height })] : [];
   const scenes = data.views.map((view) => {
     const placer = new CalloutPlacer({ left: -8, right: width + 4, top: -4, bottom: height });
-    const scene = { frame, view, placer, isSmall, isRoomy: laneHeight >= ROOMY_LANE };
+    const scene = { frame, view, placer, isSmall, isRoomy: laneHeight >= MIN_ROOMY_LANE_PX };
     const isHighlighted = ({ name }: ChartCurve): number => Number(view.highlighted.includes(name));
     const ordered = lanes.toSorted((a, b) => isHighlighted(b) - isHighlighted(a));
     return [
       ...missedZone,
-      ...lanes.flatMap((lane) => laneMarks(lane, scene)),
+      ...lanes.flatMap((lane) => buildLaneMarks(lane, scene)),
       ...ordered.flatMap((lane) => labelLane(lane, scene)),
       ...ordered.flatMap((lane) => labelValues(lane, scene)),
     ];
@@ -59,7 +68,7 @@ export function laneLayers(
   return layersOf(scenes, frame);
 }
 
-function laneMarks(lane: ChartCurve, { view, placer, isSmall }: LaneScene): ChartMark[] {
+function buildLaneMarks(lane: ChartCurve, { view, placer, isSmall }: LaneScene): ChartMark[] {
   const ink = inkOf(lane, view.highlighted);
   const size = isSmall ? 20 : 36;
   const sound = lane.points.filter(({ flaw }) => flaw === undefined);
@@ -76,15 +85,15 @@ function laneMarks(lane: ChartCurve, { view, placer, isSmall }: LaneScene): Char
     marks.push({ role: 'point', style, at: [at] });
   }
   for (const { at } of lane.points.filter((point) => view.choices.some(({ id }) => id === point.id))) {
-    placer.avoidSymbol(at, RING_RADIUS);
-    marks.push(ringMark(at, RING_RADIUS, view.isUndecided === true));
+    placer.avoidSymbol(at, RING_RADIUS_PX);
+    marks.push(ringMark(at, RING_RADIUS_PX, view.isUndecided === true));
   }
   return marks;
 }
 
 function labelLane(lane: ChartCurve, { frame, view, placer, isSmall, isRoomy }: LaneScene): ChartMark[] {
   const style = { ink: textInkOf(inkOf(lane, view.highlighted)), size: isSmall ? 11 : 12, isBold: isRoomy };
-  // without spaces to break at, a long name is shortened
+  // Non-breaking spaces keep the label on one line, so a long name is truncated instead of wrapped.
   const [line] = wrapped(lane.name.replaceAll(' ', '\u00a0'), style, 0.8 * frame.width);
   const first = lane.points[0]!.at;
   const last = lane.points.at(-1)!.at;

@@ -3,7 +3,7 @@ import type { Point } from '../labels.ts';
 import { type Colour, colour } from '../theme.ts';
 import { type PlotFrame, valuesAt } from './frame.ts';
 
-/** From the back to the front. */
+/** The roles of marks in drawing order, from back to front. */
 const ROLES = ['zone', 'budget', 'leader', 'curve', 'interval', 'point', 'front', 'ring', 'label'] as const;
 
 type MarkRole = (typeof ROLES)[number];
@@ -12,11 +12,15 @@ export interface ChartMark {
   readonly role: MarkRole;
   /** A Vega-Lite mark definition. */
   readonly style: { readonly type: string } & Readonly<Record<string, unknown>>;
-  /** One point for a symbol or text, two corners for a rule or rectangle, any number for a line. */
+  /**
+   * The mark's position in pixels: one point for a symbol or text, two corners for a rule or rectangle, and
+   * any number of points for a line.
+   */
   readonly at: readonly Point[];
   readonly text?: string;
-  /** Of a symbol: the label of its configuration, and its values in words. */
+  /** The label of the configuration that a symbol represents. Absent for other marks. */
   readonly id?: string;
+  /** The values of the symbol's configuration in words, for tooltips and screen readers. */
   readonly description?: string | undefined;
 }
 
@@ -28,7 +32,7 @@ export interface TextStyle {
 
 export type Align = 'left' | 'center' | 'right';
 
-/** @param at `y` is the baseline */
+/** Creates a text mark. `at.y` is the baseline of the text. */
 export function textMark(text: string, at: Point, align: Align, { ink, size, isBold }: TextStyle): ChartMark {
   const style = {
     type: 'text',
@@ -45,6 +49,7 @@ export function zoneMark(topLeft: Point, bottomRight: Point): ChartMark {
   return { role: 'zone', style: { type: 'rect', color: colour('strip') }, at: [topLeft, bottomRight] };
 }
 
+/** Creates the ring around a chosen configuration. The ring is grey and dashed if the choice is undecided. */
 export function ringMark(at: Point, radius: number, isUndecided: boolean): ChartMark {
   const style = {
     type: 'point',
@@ -61,9 +66,9 @@ export function ringMark(at: Point, radius: number, isUndecided: boolean): Chart
 export const DESCRIPTION_SEPARATOR = ' \u2063 ';
 
 /**
- * Draws marks that several scenes share only once. The name of a layer lists the scenes that it belongs to, unless it belongs to all:
- * `b0_b2_7`.
- * @param scenes the whole chart, once for each budget
+ * Converts marks to Vega-Lite layers, drawing a mark that several scenes share only once. Unless a layer
+ * belongs to all scenes, its name lists its scenes: `b0_b2_7` is layer 7, shown in scenes 0 and 2.
+ * @param scenes The marks of the whole chart, once for each false-positive budget.
  */
 export function layersOf(scenes: readonly (readonly ChartMark[])[], frame: PlotFrame): object[] {
   const distinct = new Map<string, { mark: ChartMark; scenes: Set<number> }>();
@@ -75,25 +80,25 @@ export function layersOf(scenes: readonly (readonly ChartMark[])[], frame: PlotF
     }
   }
   const entries = [...distinct.values()]
-    .map(({ mark, scenes: own }) => ({
+    .map(({ mark, scenes: markScenes }) => ({
       mark,
-      prefix: own.size === scenes.length ? '' : [...own].map((index) => `b${index}_`).join(''),
+      prefix: markScenes.size === scenes.length ? '' : [...markScenes].map((index) => `b${index}_`).join(''),
     }))
     .toSorted((a, b) => ROLES.indexOf(a.mark.role) - ROLES.indexOf(b.mark.role));
   const layers = Map.groupBy(entries, ({ mark, prefix }) => JSON.stringify([prefix, mark.role, mark.style]));
-  return [...layers.values()].map((same, index) => {
-    const { prefix } = same[0]!;
-    const marks = same.map(({ mark }) => mark);
-    return { ...(prefix !== '' && { name: `${prefix}${index}` }), ...layerOf(marks, frame) };
+  return [...layers.values()].map((layerEntries, index) => {
+    const { prefix } = layerEntries[0]!;
+    const marks = layerEntries.map(({ mark }) => mark);
+    return { ...(prefix !== '' && { name: `${prefix}${index}` }), ...buildLayer(marks, frame) };
   });
 }
 
-/** @param marks have the same role and style */
-function layerOf(marks: readonly ChartMark[], frame: PlotFrame): object {
+/** Builds one Vega-Lite layer from marks that all have the same role and style. */
+function buildLayer(marks: readonly ChartMark[], frame: PlotFrame): object {
   const { role, style, id } = marks[0]!;
   return {
     description: role,
-    data: { values: marks.flatMap((mark, index) => rowsOf(mark, index, frame)) },
+    data: { values: marks.flatMap((mark, index) => toDataRows(mark, index, frame)) },
     mark: { ...style, aria: id !== undefined },
     encoding: {
       ...frame.encoding,
@@ -112,7 +117,7 @@ const EXTRA_CHANNELS: Readonly<Record<string, object>> = {
   text: { text: { field: 'text' } },
 };
 
-function rowsOf(
+function toDataRows(
   { style, at, text, id, description = '' }: ChartMark,
   index: number,
   frame: PlotFrame,

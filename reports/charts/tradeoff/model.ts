@@ -1,48 +1,62 @@
-/** What the trade-off charts show, independent of where they are drawn. */
+/** The data model of the trade-off charts, independent of where they are drawn. */
 import type { Estimate } from '../../../harness/base/stats/intervals.ts';
 
 export interface TradeoffPoint {
-  /** The label of the configuration: `fixed timeout=650ms`. */
+  /** The full label of the configuration, such as `fixed timeout=650ms`. */
   readonly id: string;
-  /** `fixed 650ms` */
+  /** The short name of the configuration, such as `fixed 650ms`. */
   readonly name: string;
-  /** The detector, with its pattern if it has one. Points with the same value form a curve. */
+  /** The name of the detector, with its protocol if it has one. Points with the same name form one curve. */
   readonly curve: string;
-  /** Detection time in seconds; null if too few crashes were detected to know it. */
+  /** The detection time in seconds. Its value is null if too few crashes were detected to estimate it. */
   readonly x: Estimate;
-  /** A value of 0 means that none were seen, and the point is drawn at `high`. */
+  /**
+   * The value on the vertical axis, usually the false-positive rate. A value of 0 means that none were seen,
+   * and the point is then drawn at the upper bound `high`.
+   */
   readonly y: Estimate;
-  /** Why it cannot be chosen, however good its position is: `missed 3 crashes`. */
+  /** The reason why the configuration is ruled out regardless of its position, such as "missed 3 crashes". */
   readonly flaw?: string;
-  /** The flaw distorts its position, so no curve leads through it. */
+  /** Whether a flaw distorts the point's position, so that the curve's line skips the point. */
   readonly isOffCurve?: boolean;
-  /** Its values in words, for a tooltip. */
+  /** The point's values in words, for a tooltip. */
   readonly description?: string;
 }
 
-/** What depends on the budget. */
+/** The parts of a chart that depend on the false-positive budget. */
 export interface BudgetView {
-  /** Where the budget line is; absent if the vertical axis is no false-positive rate. */
+  /** The rate at which the budget line is drawn. Absent if the vertical axis is not a false-positive rate. */
   readonly budget?: number;
-  /** The configurations to choose, the fastest first. `note` is the second line of the label. */
+  /**
+   * The recommended configurations, the fastest first. `note` is the second line of a configuration's label.
+   */
   readonly choices: readonly { readonly id: string; readonly note?: string }[];
-  /** The run is too short to show that the choices are within the budget. */
+  /** Whether the run is too short to show that the chosen configurations are within the budget. */
   readonly isUndecided?: boolean;
-  /** The curves in blue. */
+  /** The names of the curves that are drawn in blue. */
   readonly highlighted: readonly string[];
-  /** Configurations that are drawn hollow, because their rate is not within the budget. */
+  /**
+   * The ids of the configurations that are drawn hollow, because their false-positive rate exceeds the
+   * budget.
+   */
   readonly hollow?: readonly string[];
 }
 
 export interface TradeoffData {
   readonly points: readonly TradeoffPoint[];
-  /** With several views, layers that differ between them have names such as `b0_b2_7`, and the page shows one view at a time. */
+  /**
+   * One view per false-positive budget. The page shows one view at a time, and finds a view's layers by their
+   * names, such as `b0_b2_7`.
+   */
   readonly views: readonly BudgetView[];
-  /** The caption of the zone below the lowest upper bound. */
+  /**
+   * The caption of the shaded zone below the lowest upper bound, where rates are too low for the run to
+   * measure.
+   */
   readonly unobservable?: string;
 }
 
-/** The plotted area in pixels, without axes. */
+/** The size of the plot area in pixels, excluding the axes. */
 export interface PlotSize {
   readonly width: number;
   readonly height: number;

@@ -1,4 +1,7 @@
-/** Which labels the trade-off chart has. In the order of importance: the choice, the names of curves, flaws, parameter values. */
+/**
+ * Chooses and places the labels of a trade-off chart. In order of importance, they show the chosen
+ * configuration, the names of curves, flaws, and parameter values.
+ */
 import { alongLines, type Point } from '../labels.ts';
 import { type TextLine, wrapped } from './callouts.ts';
 import {
@@ -15,21 +18,24 @@ import {
 import type { ChartMark, TextStyle } from './marks.ts';
 import type { Scene } from './scene.ts';
 
-/** With more curves, their names are in regular type, and no values stand beside points. */
-const FEW_CURVES = 6;
-/** Every point gets a label, with a leader line if necessary. */
-const FEW_POINTS = 14;
-/** Only some points on each line get a label. */
-const MANY_POINTS = 40;
-/** Pixels of the plotted area that a label needs for the chart to stay readable. */
+/**
+ * With more curves than this, curve names are not bold, and most curves get no parameter values beside their
+ * points.
+ */
+const MAX_PROMINENT_CURVES = 6;
+/** With at most this many points, every point gets a label, on a leader line if necessary. */
+const MAX_FULLY_LABELLED_POINTS = 14;
+/** With more points than this, only some of the points on each line get a label. */
+const MAX_UNCROWDED_POINTS = 40;
+/** The plot area that each label needs for the chart to stay readable, in square pixels. */
 const AREA_PER_LABEL = 4500;
 const MAX_FLAW_LABELS = 4;
 
-function linesOf(text: string, style: TextStyle, { frame, isSmall }: Scene): TextLine[] {
+function wrapForScene(text: string, style: TextStyle, { frame, isSmall }: Scene): TextLine[] {
   return wrapped(text, style, isSmall ? 0.7 * frame.width : Math.min(230, 0.62 * frame.width));
 }
 
-function maxLabels({ frame }: Scene): number {
+function computeMaxLabels({ frame }: Scene): number {
   return Math.ceil((frame.width * frame.height) / AREA_PER_LABEL);
 }
 
@@ -40,42 +46,47 @@ export function labelChoices(scene: Scene): ChartMark[] {
   return chosen.flatMap((point) => {
     const note = view.choices.find(({ id }) => id === point.id)?.note;
     const lines = [
-      ...linesOf(point.name, { ink, size: 13, isBold: true }, scene),
-      ...(note === undefined ? [] : linesOf(note, { ink, size: 12 }, scene)),
+      ...wrapForScene(point.name, { ink, size: 13, isBold: true }, scene),
+      ...(note === undefined ? [] : wrapForScene(note, { ink, size: 12 }, scene)),
     ];
     return placer.place({ lines, anchors: [point.at], gap: ringRadius + 4, isEssential: true });
   });
 }
 
-/** A curve without a line is labelled with the name of that configuration. Curves that coincide share a label: `fixed = chen`. */
+/**
+ * Labels each curve, and returns the marks and the names of the curves that got no label. A curve with a
+ * single point is labelled with that configuration's name. Curves that coincide share a label, as in `fixed =
+ * chen`.
+ */
 export function labelCurves(scene: Scene): { marks: ChartMark[]; unlabelled: string[] } {
   const { curves, view, chosen, placer, isSmall, ringRadius } = scene;
-  const isLabelledAsChoice = (curve: ChartCurve): boolean => !isSmall && chosen.includes(lonePointOf(curve)!);
-  const priorityOf = ({ name, points }: ChartCurve): number =>
+  const isLabelledAsChoice = (curve: ChartCurve): boolean =>
+    !isSmall && chosen.includes(findLonePoint(curve)!);
+  const getPriority = ({ name, points }: ChartCurve): number =>
     view.highlighted.includes(name) ? 0 : points.some((point) => isParetoOptimal(point, curves)) ? 1 : 2;
   const ordered = curves
     .filter((curve) => !isLabelledAsChoice(curve))
-    .sort((a, b) => priorityOf(a) - priorityOf(b));
+    .sort((a, b) => getPriority(a) - getPriority(b));
   const marks: ChartMark[] = [];
   const unlabelled: string[] = [];
-  for (const [index, same] of coinciding(ordered).entries()) {
-    const [curve] = same as [ChartCurve];
+  for (const [index, coincident] of groupCoincidentCurves(ordered).entries()) {
+    const [curve] = coincident as [ChartCurve];
     const path = pathOf(curve);
-    const isProminent = !isSmall && curves.length <= FEW_CURVES;
+    const isProminent = !isSmall && curves.length <= MAX_PROMINENT_CURVES;
     const style = {
       ink: textInkOf(inkOf(curve, view.highlighted)),
       size: isProminent ? 13 : 11,
-      isBold: curves.length <= FEW_CURVES,
+      isBold: curves.length <= MAX_PROMINENT_CURVES,
     };
-    const flaw = isSmall ? undefined : flawOfLonePoint(curve);
+    const flaw = isSmall ? undefined : getLonePointFlaw(curve);
     const callout = {
       lines: [
-        ...linesOf(sharedName(same, isSmall), style, scene),
-        ...(flaw === undefined ? [] : linesOf(flaw, { ink: 'bad', size: 11 }, scene)),
+        ...wrapForScene(formatSharedName(coincident, isSmall), style, scene),
+        ...(flaw === undefined ? [] : wrapForScene(flaw, { ink: 'bad', size: 11 }, scene)),
       ],
-      anchors: anchorsOf(
+      anchors: listLabelAnchors(
         path,
-        curves.filter((other) => !same.includes(other)),
+        curves.filter((other) => !coincident.includes(other)),
       ),
       gap: chosen.some((point) => distanceBetween(point.at, path[0]!.at) < 3)
         ? ringRadius + 3
@@ -85,15 +96,18 @@ export function labelCurves(scene: Scene): { marks: ChartMark[]; unlabelled: str
       isEssential: true,
       preferredSide: 'above' as const,
     };
-    const placed = index < maxLabels(scene) ? placer.place(callout) : [];
+    const placed = index < computeMaxLabels(scene) ? placer.place(callout) : [];
     marks.push(...placed);
-    if (placed.length === 0) unlabelled.push(...same.map(({ name }) => name));
+    if (placed.length === 0) unlabelled.push(...coincident.map(({ name }) => name));
   }
   return { marks, unlabelled };
 }
 
-/** From the start of the curve on, but first where no other curve runs. */
-function anchorsOf(path: readonly PlacedPoint[], others: readonly ChartCurve[]): Point[] {
+/**
+ * Returns the possible anchors of a curve's label, in order along the curve. Anchors that lie on another
+ * curve come last.
+ */
+function listLabelAnchors(path: readonly PlacedPoint[], others: readonly ChartCurve[]): Point[] {
   const foreign = others.flatMap((other) => alongLines(pathOf(other).map(({ at }) => at)));
   const isShared = (anchor: Point): number =>
     Number(foreign.some((point) => distanceBetween(point, anchor) < 4));
@@ -103,14 +117,14 @@ function anchorsOf(path: readonly PlacedPoint[], others: readonly ChartCurve[]):
     .sort((a, b) => isShared(a) - isShared(b));
 }
 
-/** The point that stands for a curve without a line. */
-function lonePointOf(curve: ChartCurve): PlacedPoint | undefined {
+/** Returns the single point that represents a curve without a line, or undefined if the curve has several. */
+function findLonePoint(curve: ChartCurve): PlacedPoint | undefined {
   const path = pathOf(curve);
   return path.length === 1 ? path[0] : undefined;
 }
 
-function flawOfLonePoint(curve: ChartCurve): string | undefined {
-  return lonePointOf(curve)?.flaw;
+function getLonePointFlaw(curve: ChartCurve): string | undefined {
+  return findLonePoint(curve)?.flaw;
 }
 
 function isParetoOptimal({ at, flaw }: PlacedPoint, curves: readonly ChartCurve[]): boolean {
@@ -118,11 +132,11 @@ function isParetoOptimal({ at, flaw }: PlacedPoint, curves: readonly ChartCurve[
   return flaw === undefined && !curves.some(({ points }) => points.some(dominates));
 }
 
-function coinciding(curves: readonly ChartCurve[]): ChartCurve[][] {
+function groupCoincidentCurves(curves: readonly ChartCurve[]): ChartCurve[][] {
   const groups: ChartCurve[][] = [];
   for (const curve of curves) {
     const group = groups.find(
-      ([first]) => coincide(first!, curve) && flawOfLonePoint(first!) === flawOfLonePoint(curve),
+      ([first]) => coincide(first!, curve) && getLonePointFlaw(first!) === getLonePointFlaw(curve),
     );
     if (group) group.push(curve);
     else groups.push([curve]);
@@ -130,35 +144,36 @@ function coinciding(curves: readonly ChartCurve[]): ChartCurve[][] {
   return groups;
 }
 
-function sharedName(curves: readonly ChartCurve[], isSmall: boolean): string {
-  const names = curves.map((curve) => (isSmall ? undefined : lonePointOf(curve)?.name) ?? curve.name);
+function formatSharedName(curves: readonly ChartCurve[], isSmall: boolean): string {
+  const names = curves.map((curve) => (isSmall ? undefined : findLonePoint(curve)?.name) ?? curve.name);
   return names.length > (isSmall ? 2 : 3) ? `${names[0]} = ${names.length - 1} others` : names.join(' = ');
 }
 
-/** Flaws, and the parameter values along curves. */
+/** Labels individual points with their flaws and their parameter values. */
 export function labelPoints(scene: Scene): ChartMark[] {
   const { curves, chosen, view, placer, isSmall } = scene;
   if (isSmall) return [];
   const pointCount = curves.flatMap(({ points }) => points).length;
-  const isFew = pointCount <= FEW_POINTS;
-  const isCrowded = pointCount > MANY_POINTS;
+  const isFew = pointCount <= MAX_FULLY_LABELLED_POINTS;
+  const isCrowded = pointCount > MAX_UNCROWDED_POINTS;
   const sweeps = curves
     .filter(({ points }) => points.length > 1)
     .sort((a, b) => Number(view.highlighted.includes(b.name)) - Number(view.highlighted.includes(a.name)));
-  const labelled = [...chosen, ...curves.flatMap((curve) => lonePointOf(curve) ?? [])];
+  const labelled = [...chosen, ...curves.flatMap((curve) => findLonePoint(curve) ?? [])];
   const flawed = sweeps.flatMap(({ points }) => points.filter(({ flaw }) => flaw !== undefined));
-  // the flawed points that look best need their reason most
+  // The flawed points that look best (lowest on the chart) are labelled first, because they most need
+  // explaining.
   const explained = spacedOut(
     flawed.filter((point) => !labelled.includes(point)).sort((a, b) => b.at.y - a.at.y),
     isFew ? 0 : 40,
-  ).slice(0, isFew ? FEW_POINTS : MAX_FLAW_LABELS);
+  ).slice(0, isFew ? MAX_FULLY_LABELLED_POINTS : MAX_FLAW_LABELS);
   const flawLabels = explained.flatMap(({ name, flaw, at }) => {
-    const lines = [name, flaw!].flatMap((text) => linesOf(text, { ink: 'bad', size: 11 }, scene));
+    const lines = [name, flaw!].flatMap((text) => wrapForScene(text, { ink: 'bad', size: 11 }, scene));
     return placer.place({ lines, anchors: [at], gap: 8, isEssential: true });
   });
 
   const withValues = sweeps.filter(
-    ({ name }) => isFew || curves.length <= FEW_CURVES || view.highlighted.includes(name),
+    ({ name }) => isFew || curves.length <= MAX_PROMINENT_CURVES || view.highlighted.includes(name),
   );
   const valueLabels = withValues
     .flatMap((curve) => {
@@ -168,24 +183,30 @@ export function labelPoints(scene: Scene): ChartMark[] {
         ? [...candidates]
         : spacedOut(isCrowded ? joined : [...candidates], isCrowded ? 70 : 24);
       const foreign = curves.flatMap((other) => (other === curve ? [] : other.points));
-      // a value alone says whose it is only on a line, and away from other curves
+      // A bare parameter value is unambiguous only for a point on a line and away from other curves.
       const isClear = (point: PlacedPoint): boolean =>
         joined.length > 1 &&
         joined.includes(point) &&
         foreign.every(({ at }) => distanceBetween(at, point.at) > 32);
-      return points.map((point) => ({ point, text: isClear(point) ? parameterOf(point) : point.name }));
+      return points.map((point) => ({
+        point,
+        text: isClear(point) ? formatParameterLabel(point) : point.name,
+      }));
     })
     .filter(({ point }) => !labelled.includes(point) && !explained.includes(point))
-    .slice(0, maxLabels(scene))
+    .slice(0, computeMaxLabels(scene))
     .flatMap(({ point, text }) => {
-      const lines = linesOf(text, { ink: 'soft', size: 11 }, scene);
+      const lines = wrapForScene(text, { ink: 'soft', size: 11 }, scene);
       return placer.place({ lines, anchors: [point.at], gap: 8, isEssential: isFew });
     });
   return [...flawLabels, ...valueLabels];
 }
 
-/** `fixed 650ms` becomes `650ms`. A bare number keeps its detector, or it would look like a value of the axis: `phi 8`. */
-function parameterOf(point: PlacedPoint): string {
+/**
+ * Shortens a point's name to its parameter value, so that `fixed 650ms` becomes `650ms`. A bare number keeps
+ * its detector's name, as in `phi 8`, because it would otherwise look like an axis value.
+ */
+function formatParameterLabel(point: PlacedPoint): string {
   const rest = nameWithoutCurve(point);
   return /^[\d.]+$/.test(rest) ? point.name : rest;
 }

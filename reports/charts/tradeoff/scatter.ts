@@ -1,4 +1,7 @@
-/** The trade-off: detection time against false positives or traffic, one curve per detector. */
+/**
+ * Draws the trade-off scatter plot: detection time against false positives or traffic, with one curve per
+ * detector.
+ */
 import { least } from '../../../harness/base/stats/arrays.ts';
 import { type Colour, colour } from '../theme.ts';
 import { CalloutPlacer } from './callouts.ts';
@@ -20,14 +23,14 @@ import type { ScatterOptions, Scene } from './scene.ts';
 
 export interface Scatter {
   readonly layers: readonly object[];
-  /** Curves for whose names there was no room. */
+  /** The names of the curves whose labels did not fit in the chart. */
   readonly unlabelled: readonly string[];
 }
 
-/** Square pixels. */
+/** The area of a point's symbol, in square pixels. */
 const SYMBOL_SIZE = 42;
 const PANEL_SYMBOL_SIZE = 20;
-/** With more points, symbols are thinned out. */
+/** In a chart with more points than this, crowded symbols are dropped and minor symbols shrink. */
 const MAX_FULL_SIZE_POINTS = 40;
 const MAX_FULL_SIZE_POINTS_IN_PANEL = 12;
 
@@ -44,19 +47,19 @@ export function scatterOf(data: TradeoffData, frame: PlotFrame, options: Scatter
       curves,
       view,
       placer: new CalloutPlacer({ left: 2, right: frame.width + 4, top: -4, bottom: frame.height - 1 }),
-      // rings of tied configurations that touch would hide their points
+      // If the rings of tied configurations would overlap and hide their points, only the first gets a ring.
       chosen: spacedOut(choices, 2 * ringRadius),
       ringRadius,
     };
-    // everything that labels must avoid comes before the first label
+    // All shapes are drawn first, so that the placer knows every obstacle before it places a label.
     const drawing = [
-      ...zones(points, frame),
-      ...budgetLine(scene),
-      ...curves.flatMap((curve) => curveMarks(curve, points.length, scene)),
-      ...rings(scene),
+      ...drawShadedZones(points, frame),
+      ...drawBudgetLine(scene),
+      ...curves.flatMap((curve) => drawCurve(curve, points.length, scene)),
+      ...drawChoiceRings(scene),
     ];
     const choiceLabels = labelChoices(scene);
-    const captions = [...budgetCaption(scene), ...zoneCaption(data, points, scene)];
+    const captions = [...placeBudgetCaption(scene), ...placeZoneCaption(data, points, scene)];
     const names = labelCurves(scene);
     for (const name of names.unlabelled) unlabelled.add(name);
     return [...drawing, ...choiceLabels, ...captions, ...names.marks, ...labelPoints(scene)];
@@ -64,15 +67,18 @@ export function scatterOf(data: TradeoffData, frame: PlotFrame, options: Scatter
   return { layers: layersOf(scenes, frame), unlabelled: [...unlabelled] };
 }
 
-/** The lowest rate that the run could have shown. */
-function lowestUpperBound(points: readonly PlacedPoint[]): number | undefined {
+/**
+ * Returns the lowest rate that the run could have measured: the lowest upper bound among the points without
+ * false positives.
+ */
+function findLowestUpperBound(points: readonly PlacedPoint[]): number | undefined {
   const bounds = points.filter(isNoneSeen).flatMap(({ y }) => y.high || []);
   return bounds.length > 0 ? least(bounds) : undefined;
 }
 
-function zones(points: readonly PlacedPoint[], frame: PlotFrame): ChartMark[] {
+function drawShadedZones(points: readonly PlacedPoint[], frame: PlotFrame): ChartMark[] {
   const { width, height, x, y } = frame;
-  const bound = lowestUpperBound(points);
+  const bound = findLowestUpperBound(points);
   const top = bound === undefined ? height - y.strip[1] : pixelY(frame, bound);
   const corners = [
     { x: 0, y: top },
@@ -83,13 +89,13 @@ function zones(points: readonly PlacedPoint[], frame: PlotFrame): ChartMark[] {
     .map((corner) => zoneMark(corner, { x: width, y: height }));
 }
 
-function zoneCaption(
+function placeZoneCaption(
   { unobservable }: TradeoffData,
   points: readonly PlacedPoint[],
   scene: Scene,
 ): ChartMark[] {
   const { frame, placer, isSmall } = scene;
-  if (isSmall || unobservable === undefined || lowestUpperBound(points) === undefined) return [];
+  if (isSmall || unobservable === undefined || findLowestUpperBound(points) === undefined) return [];
   const y = frame.height - 3;
   return placer.placeCaption({ text: unobservable, ink: 'soft', size: 11 }, [
     { x: frame.width - 6, y, align: 'right' },
@@ -97,7 +103,7 @@ function zoneCaption(
   ]);
 }
 
-function budgetLine({ view, frame, placer, isSmall }: Scene): ChartMark[] {
+function drawBudgetLine({ view, frame, placer, isSmall }: Scene): ChartMark[] {
   if (view.budget === undefined) return [];
   const y = pixelY(frame, view.budget);
   const at = [0, frame.width].map((x) => ({ x, y }));
@@ -106,7 +112,7 @@ function budgetLine({ view, frame, placer, isSmall }: Scene): ChartMark[] {
   return [{ role: 'budget', style, at }];
 }
 
-function budgetCaption({ view, frame, placer, isSmall }: Scene): ChartMark[] {
+function placeBudgetCaption({ view, frame, placer, isSmall }: Scene): ChartMark[] {
   if (view.budget === undefined || isSmall) return [];
   const line = pixelY(frame, view.budget);
   const places = [line - 3, line + 18].flatMap((y) => [
@@ -116,26 +122,30 @@ function budgetCaption({ view, frame, placer, isSmall }: Scene): ChartMark[] {
   return placer.placeCaption({ text: 'budget', ink: 'bad', size: 12, isBold: true }, places);
 }
 
-/** Draws the symbol of a choice again: it may be grey, small or thinned out in its curve. */
-function rings(scene: Scene): ChartMark[] {
+/**
+ * Draws a ring around each chosen configuration. The symbol is redrawn too, because in its curve it may be
+ * grey, small or omitted.
+ */
+function drawChoiceRings(scene: Scene): ChartMark[] {
   const { chosen, curves, placer, ringRadius, view, isSmall } = scene;
   const isUndecided = view.isUndecided === true;
   return chosen.flatMap((point): ChartMark[] => {
     placer.avoidSymbol(point.at, ringRadius + 1);
     const curve = curves.find(({ name }) => name === point.curve)!;
     const size = isSmall ? PANEL_SYMBOL_SIZE : SYMBOL_SIZE;
-    const { style, at } = symbolMark(point, curve, isUndecided ? 'soft' : 'best', size, scene);
+    const { style, at } = drawSymbol(point, curve, isUndecided ? 'soft' : 'best', size, scene);
     return [{ role: 'ring', style, at }, ringMark(point.at, ringRadius, isUndecided)];
   });
 }
 
-function curveMarks(curve: ChartCurve, pointCount: number, scene: Scene): ChartMark[] {
+function drawCurve(curve: ChartCurve, pointCount: number, scene: Scene): ChartMark[] {
   const { view, isSmall } = scene;
   const ink = inkOf(curve, view.highlighted);
   const isCrowded = pointCount > (isSmall ? MAX_FULL_SIZE_POINTS_IN_PANEL : MAX_FULL_SIZE_POINTS);
   const sound = curve.points.filter(({ flaw }) => flaw === undefined);
   const flawed = curve.points.filter(({ flaw }) => flaw !== undefined);
-  // from the end, so that the first "none seen" always keeps its symbol
+  // The points are thinned from the slow end, so that the first point without false positives keeps its
+  // symbol.
   const joined = curve.joined.filter((point) => sound.includes(point)).toReversed();
   const prominent = isCrowded ? spacedOut(joined, isSmall ? 12 : 14) : joined;
   const others = sound.filter((point) => !joined.includes(point));
@@ -144,25 +154,27 @@ function curveMarks(curve: ChartCurve, pointCount: number, scene: Scene): ChartM
   const size = isSmall ? PANEL_SYMBOL_SIZE : SYMBOL_SIZE;
   const grey = inkOf(curve, []);
   return [
-    ...lines(curve, ink, scene),
-    ...prominent.flatMap((point) => intervals(point, ink, scene)),
-    ...(isCrowded ? [] : [...minor, ...crosses]).flatMap((point) => intervals(point, 'muted', scene)),
-    ...minor.map((point) => symbolMark(point, curve, grey, (isCrowded ? 0.4 : 0.7) * size, scene)),
-    ...prominent.map((point) => symbolMark(point, curve, ink, size, scene)),
-    ...crosses.flatMap((point) => flawMarks(point, curve, (isCrowded ? 0.8 : 1.2) * size, scene)),
+    ...drawCurveLines(curve, ink, scene),
+    ...prominent.flatMap((point) => drawErrorBars(point, ink, scene)),
+    ...(isCrowded ? [] : [...minor, ...crosses]).flatMap((point) => drawErrorBars(point, 'muted', scene)),
+    ...minor.map((point) => drawSymbol(point, curve, grey, (isCrowded ? 0.4 : 0.7) * size, scene)),
+    ...prominent.map((point) => drawSymbol(point, curve, ink, size, scene)),
+    ...crosses.flatMap((point) => drawFlawedPoint(point, curve, (isCrowded ? 0.8 : 1.2) * size, scene)),
   ];
 }
 
-/** An ✕, in front of a faint ▽ if it stands at an upper bound. */
-function flawMarks(point: PlacedPoint, curve: ChartCurve, size: number, scene: Scene): ChartMark[] {
-  const cross = symbolMark(point, curve, 'bad', size, scene);
+/**
+ * Draws an ✕ for a flawed point. If the point is plotted at an upper bound, a faint ▽ is drawn behind the ✕.
+ */
+function drawFlawedPoint(point: PlacedPoint, curve: ChartCurve, size: number, scene: Scene): ChartMark[] {
+  const cross = drawSymbol(point, curve, 'bad', size, scene);
   if (!isNoneSeen(point) || scene.isSmall) return [cross];
   scene.placer.avoidSymbol(point.at, 9);
   const style = { ...noneSeenStyle('muted', 2.6 * size), strokeWidth: 1 };
   return [{ role: 'point', style, at: [point.at] }, cross];
 }
 
-function lines({ joined }: ChartCurve, ink: Colour, { placer, isSmall }: Scene): ChartMark[] {
+function drawCurveLines({ joined }: ChartCurve, ink: Colour, { placer, isSmall }: Scene): ChartMark[] {
   const seen = joined.filter((point) => !isNoneSeen(point)).map(({ at }) => at);
   const noneSeen = joined.find(isNoneSeen);
   const strokeWidth = (ink === 'best' ? 2.25 : 1.5) * (isSmall ? 0.75 : 1);
@@ -176,8 +188,8 @@ function lines({ joined }: ChartCurve, ink: Colour, { placer, isSmall }: Scene):
   return marks;
 }
 
-/** The 95% CIs, unless the symbol would hide them. */
-function intervals(point: PlacedPoint, ink: Colour, { frame, placer, isSmall }: Scene): ChartMark[] {
+/** Draws a point's 95% confidence intervals, except those so short that the symbol would hide them. */
+function drawErrorBars(point: PlacedPoint, ink: Colour, { frame, placer, isSmall }: Scene): ChartMark[] {
   const { x, y, at } = point;
   const horizontal = [x.low, x.high].map((end) => ({
     x: x.value !== null && typeof end === 'number' ? pixelX(frame, end) : at.x,
@@ -196,7 +208,7 @@ function intervals(point: PlacedPoint, ink: Colour, { frame, placer, isSmall }: 
     });
 }
 
-function symbolMark(
+function drawSymbol(
   point: PlacedPoint,
   { rank }: ChartCurve,
   ink: Colour,

@@ -1,4 +1,6 @@
-/** What drawing and labelling share while they build a chart for one budget. */
+/**
+ * The state that the drawing and labelling code share while building a chart for one false-positive budget.
+ */
 import type { CalloutPlacer } from './callouts.ts';
 import type { ChartCurve, PlacedPoint } from './curves.ts';
 import type { PlotFrame } from './frame.ts';
@@ -7,7 +9,7 @@ import type { BudgetView } from './model.ts';
 export interface ScatterOptions {
   /** The names of all curves of the report, so that a detector has the same symbol in every chart. */
   readonly curveOrder: readonly string[];
-  /** A small panel names only curves. */
+  /** Whether the chart is a small panel, which labels only its curves. */
   readonly isSmall: boolean;
 }
 
@@ -16,7 +18,7 @@ export interface Scene extends ScatterOptions {
   readonly curves: readonly ChartCurve[];
   readonly view: BudgetView;
   readonly placer: CalloutPlacer;
-  /** The points of `view.choices`. */
+  /** The plotted points of the configurations in `view.choices`, each of which gets a ring. */
   readonly chosen: readonly PlacedPoint[];
   readonly ringRadius: number;
 }

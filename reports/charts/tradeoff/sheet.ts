@@ -1,4 +1,7 @@
-/** Trade-off charts that stand alone, as in a paper: panels with their titles, and a key. The page writes both in HTML. */
+/**
+ * Builds standalone trade-off charts, as for a paper, with panel titles and a legend. The HTML page does not
+ * use these, because it writes its titles and legend in HTML.
+ */
 import { colour, config, panelSizes, smallTitle } from '../theme.ts';
 import { textWidth } from './callouts.ts';
 import { curveNamesOf, flawedStyle, inkOf, noneSeenStyle, symbolStyle } from './curves.ts';
@@ -9,7 +12,7 @@ import type { TradeoffData } from './model.ts';
 import { scatterOf } from './scatter.ts';
 
 export interface Titled<T> {
-  /** Empty if the sheet needs none. */
+  /** The title of the panel, or an empty string if the panel needs none. */
   readonly title: string;
   readonly xTitle: string;
   readonly yTitle: string;
@@ -17,10 +20,13 @@ export interface Titled<T> {
 }
 
 const HEIGHT_TO_WIDTH = 0.72;
-/** More entries would repeat symbols. */
-const MAX_CURVES_IN_KEY = 7;
+/** The legend lists at most this many curves, because there are only seven symbols. */
+const MAX_CURVES_IN_LEGEND = 7;
 
-/** @param panels have one view each, and share their axes */
+/**
+ * Builds a standalone Vega-Lite chart from trade-off panels.
+ * @param panels The panels, which share their axes. Each must have exactly one view.
+ */
 export function tradeoffSheet(
   panels: readonly Titled<TradeoffData>[],
   width: number,
@@ -37,7 +43,7 @@ export function tradeoffSheet(
   const views = charts.flatMap((chart) => chart.views);
   const highlighted = views.flatMap((view) => view.highlighted);
   const unlabelled = [...new Set(scatters.flatMap((scatter) => scatter.unlabelled))];
-  const key: KeyEntry[] = [
+  const legend: LegendEntry[] = [
     ...(points.some((point) => isNoneSeen(point) && point.y.high)
       ? [{ text: 'none seen (95% upper bound)', style: noneSeenStyle('soft', 30) }]
       : []),
@@ -45,32 +51,36 @@ export function tradeoffSheet(
     ...(views.some(({ hollow = [] }) => hollow.length > 0)
       ? [{ text: 'over the false-positive budget', style: symbolStyle(0, 'soft', 42, true) }]
       : []),
-    ...unlabelled.slice(0, MAX_CURVES_IN_KEY).map((name) => {
+    ...unlabelled.slice(0, MAX_CURVES_IN_LEGEND).map((name) => {
       const rank = curveOrder.indexOf(name);
       return { text: name, style: symbolStyle(rank, inkOf({ name, rank }, highlighted), 42) };
     }),
   ];
-  const specs = panels.map((panel, index) => panelSpec(panel, frames[index]!, scatters[index]!.layers));
-  return sheetOf(panels, specs, size, key);
+  const specs = panels.map((panel, index) => buildPanelSpec(panel, frames[index]!, scatters[index]!.layers));
+  return assembleSheet(panels, specs, size, legend);
 }
 
 export function frontierSheet(panels: readonly Titled<readonly IntervalPoint[]>[], width: number): object {
-  const size = panelSizes(panels.length, width - BYTE_TICKS_MARGIN, HEIGHT_TO_WIDTH);
+  const size = panelSizes(panels.length, width - BYTE_TICKS_MARGIN_PX, HEIGHT_TO_WIDTH);
   const specs = panels.map((panel) => {
     const { frame, layers } = frontierPlot([panel.data], size);
-    return panelSpec(panel, frame, layers);
+    return buildPanelSpec(panel, frame, layers);
   });
-  return sheetOf(panels, specs, size, []);
+  return assembleSheet(panels, specs, size, []);
 }
 
-/** `500 kB/s` is wider than the ticks for which panels have room. */
-const BYTE_TICKS_MARGIN = 18;
+/** The extra margin for tick labels such as "500 kB/s", which are wider than a panel normally allows. */
+const BYTE_TICKS_MARGIN_PX = 18;
 
 function extraMargin({ y }: AxisFormats): number {
-  return y === 'bytes per second' ? BYTE_TICKS_MARGIN : 0;
+  return y === 'bytes per second' ? BYTE_TICKS_MARGIN_PX : 0;
 }
 
-function panelSpec({ title, xTitle, yTitle }: Titled<unknown>, frame: PlotFrame, layers: readonly object[]) {
+function buildPanelSpec(
+  { title, xTitle, yTitle }: Titled<unknown>,
+  frame: PlotFrame,
+  layers: readonly object[],
+) {
   const { width, height } = frame;
   const axisTitle = {
     data: { values: [{}] },
@@ -85,39 +95,39 @@ function panelSpec({ title, xTitle, yTitle }: Titled<unknown>, frame: PlotFrame,
   };
 }
 
-function sheetOf(
+function assembleSheet(
   panels: readonly Titled<unknown>[],
   specs: readonly object[],
   size: ReturnType<typeof panelSizes>,
-  key: readonly KeyEntry[],
+  legend: readonly LegendEntry[],
 ): object {
   const { columns, spacing, bounds, padding } = size.layout;
   const { xTitle, yTitle } = panels[0]!;
-  const keyWidth = columns * (size.width + spacing.column) - spacing.column;
+  const legendWidth = columns * (size.width + spacing.column) - spacing.column;
   return {
     $schema: 'https://vega.github.io/schema/vega-lite/v6.json',
     description: `${xTitle} against ${yTitle}; lower left is better.`,
     padding,
     bounds,
-    // the room for the title of the first panel
+    // The spacing below the legend leaves room for the title of the first panel.
     spacing: panels.some(({ title }) => title !== '') ? 54 : 32,
     vconcat: [
-      ...(key.length > 0 ? [keySpec(key, keyWidth)] : []),
+      ...(legend.length > 0 ? [buildLegendSpec(legend, legendWidth)] : []),
       { columns, spacing, bounds, concat: specs },
     ],
     config,
   };
 }
 
-interface KeyEntry {
+interface LegendEntry {
   readonly text: string;
   readonly style: ChartMark['style'];
 }
 
-const KEY_ROW_HEIGHT = 17;
+const LEGEND_ROW_HEIGHT_PX = 17;
 
-/** Symbols with their meanings, in as many rows as they need. */
-function keySpec(entries: readonly KeyEntry[], width: number): object {
+/** Builds the legend: symbols with their meanings, wrapped into as many rows as needed. */
+function buildLegendSpec(entries: readonly LegendEntry[], width: number): object {
   let left = 0;
   let row = 0;
   const layer = entries.flatMap(({ text, style }) => {
@@ -139,11 +149,11 @@ function keySpec(entries: readonly KeyEntry[], width: number): object {
       mark,
       encoding: {
         x: { value: left + (mark === style ? 5 : 14) },
-        y: { value: KEY_ROW_HEIGHT * (row + 0.5) },
+        y: { value: LEGEND_ROW_HEIGHT_PX * (row + 0.5) },
       },
     }));
     left += length + 8;
     return layers;
   });
-  return { width, height: KEY_ROW_HEIGHT * (row + 1), layer };
+  return { width, height: LEGEND_ROW_HEIGHT_PX * (row + 1), layer };
 }

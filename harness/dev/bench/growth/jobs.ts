@@ -1,16 +1,25 @@
-/** The main jobs of flatline, each with something that can be ten times as much. Later jobs read what earlier ones wrote. */
+/**
+ * The workloads of the growth benchmark: flatline's main commands, each with an input that can be scaled
+ * tenfold. Order matters, because later jobs read the files that earlier jobs wrote.
+ */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 export interface Job {
   readonly name: string;
-  /** What there is more of. */
+  /** The quantity that is scaled, such as "simulated hours" or "heartbeats". */
   readonly of: string;
-  /** Nearly nothing, which shows the cost of the start; one size; and ten times as much. */
+  /**
+   * Three input sizes: a minimal size that measures the startup cost, a base size, and ten times the base
+   * size.
+   */
   readonly sizes: readonly [number, number, number];
-  /** The name of the run that it makes. */
+  /** The name under which the job saves its run. Absent if the job saves no run. */
   readonly makes?: string;
-  /** Arguments of the command line. It runs in the folder, which each size has for itself. */
+  /**
+   * Returns the command-line arguments for an input size. The command runs in `folder`, which is a separate
+   * directory for each of the three sizes.
+   */
   command(size: number, folder: string): readonly string[];
 }
 
@@ -18,21 +27,21 @@ const HOURS = [0.02, 1, 10] as const;
 const SCENARIOS = [1, 30, 300] as const;
 const HEARTBEATS = [1000, 300_000, 3_000_000] as const;
 
-function run(...args: string[]): string[] {
+function buildRunArgs(...args: string[]): string[] {
   return ['run', ...args, '--reporter', 'json', '--quiet'];
 }
 
-function scenario(folder: string, name: string, fields: object): string {
+function writeScenarioFile(folder: string, name: string, fields: object): string {
   const file = join(folder, `${name}.yaml`);
   writeFileSync(file, JSON.stringify({ description: 'a bench', duration: '30s', ...fields }));
   return file;
 }
 
-const many = (count: number, one: (i: number) => string): string[] =>
-  Array.from({ length: count }, (_, i) => one(i));
+const generateStrings = (count: number, generate: (i: number) => string): string[] =>
+  Array.from({ length: count }, (_, i) => generate(i));
 
 const CRASHES = { fault: 'crash', node: 'senders', every: '10s', for: '3s' };
-const FIXED = ['fixed:timeout=300ms', 'fixed:timeout=1s'];
+const FIXED_DETECTORS = ['fixed:timeout=300ms', 'fixed:timeout=1s'];
 
 export const JOBS: readonly Job[] = [
   {
@@ -40,7 +49,7 @@ export const JOBS: readonly Job[] = [
     of: 'simulated hours',
     sizes: HOURS,
     makes: 'long',
-    command: (hours) => run('crash', '--simulate', `${hours}h`),
+    command: (hours) => buildRunArgs('crash', '--simulate', `${hours}h`),
   },
   {
     name: 'report',
@@ -60,8 +69,8 @@ export const JOBS: readonly Job[] = [
     sizes: SCENARIOS,
     makes: 'many',
     command: (count, folder) => {
-      const files = many(count, (i) => scenario(folder, `s${i}`, { faults: [CRASHES] }));
-      return run(...files, '--simulate', '-d', ...FIXED);
+      const files = generateStrings(count, (i) => writeScenarioFile(folder, `s${i}`, { faults: [CRASHES] }));
+      return buildRunArgs(...files, '--simulate', '-d', ...FIXED_DETECTORS);
     },
   },
   {
@@ -89,7 +98,13 @@ export const JOBS: readonly Job[] = [
     sizes: [1, 20, 200],
     makes: 'settings',
     command: (count) =>
-      run('crash', '--simulate', '10m', '-d', ...many(count, (i) => `fixed:timeout=${200 + i}ms`)),
+      buildRunArgs(
+        'crash',
+        '--simulate',
+        '10m',
+        '-d',
+        ...generateStrings(count, (i) => `fixed:timeout=${200 + i}ms`),
+      ),
   },
   {
     name: 'run',
@@ -97,8 +112,11 @@ export const JOBS: readonly Job[] = [
     sizes: [3, 1000, 10_000],
     makes: 'star',
     command: (senders, folder) => {
-      const file = scenario(folder, 'star', { topology: { shape: 'star', senders }, faults: [CRASHES] });
-      return run(file, '--simulate', '-d', FIXED[1]!);
+      const file = writeScenarioFile(folder, 'star', {
+        topology: { shape: 'star', senders },
+        faults: [CRASHES],
+      });
+      return buildRunArgs(file, '--simulate', '-d', FIXED_DETECTORS[1]!);
     },
   },
   {
@@ -108,8 +126,8 @@ export const JOBS: readonly Job[] = [
     makes: 'swim',
     command: (nodes, folder) => {
       const faults = [{ fault: 'crash', node: 'n1', at: '5s' }];
-      const file = scenario(folder, 'swim', { topology: { shape: 'all-to-all', nodes }, faults });
-      return run(file, '--simulate', '-p', 'swim');
+      const file = writeScenarioFile(folder, 'swim', { topology: { shape: 'all-to-all', nodes }, faults });
+      return buildRunArgs(file, '--simulate', '-p', 'swim');
     },
   },
   {

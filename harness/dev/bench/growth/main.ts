@@ -1,6 +1,7 @@
 /**
- * Measures how time and memory of each main job grow when there is ten times as much to do (`npm run bench`). The factor of time leaves out
- * the start, so 10 means that time grows with the work. Processor time counts, because other programs slow down a clock.
+ * Measures how the CPU time and memory of each main command grow when its input grows tenfold (`npm run
+ * bench`). The growth factor of time excludes startup, so a factor of 10 means linear growth. CPU time is
+ * used because other programs distort wall-clock time.
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,75 +12,79 @@ import { round } from '../../../base/util/units.ts';
 import { print, printHead } from '../print.ts';
 import { JOBS, type Job } from './jobs.ts';
 
-/** From here on, a job is marked: processor time of the same work differs by a factor of up to two. */
-const TOO_MUCH = 20;
-/** Less than this many seconds is not worth a factor. */
-const NOTICEABLE = 1;
-/** At the smaller sizes, where the start takes most of the time. */
-const ATTEMPTS = 2;
+/**
+ * A job whose time grows by more than this factor is flagged. Linear growth is 10, and the CPU time of
+ * identical work varies by a factor of up to two.
+ */
+const MAX_GROWTH_FACTOR = 20;
+/** No growth factor is reported for a job that takes less CPU time than this beyond startup. */
+const MIN_WORK_SECONDS = 1;
+/** The number of attempts at the two smaller sizes, where startup takes most of the time. */
+const SMALL_SIZE_ATTEMPTS = 2;
 const BIN = fileURLToPath(new URL('../../../app/cli/bin.ts', import.meta.url));
-const USAGE = new URL('./usage.ts', import.meta.url).href;
+const USAGE_HOOK_URL = new URL('./usage.ts', import.meta.url).href;
 
 interface Usage {
   readonly seconds: number;
   readonly megabytes: number;
 }
 
-async function measured(args: readonly string[], cwd: string): Promise<Usage> {
+async function measureCommand(args: readonly string[], cwd: string): Promise<Usage> {
   const file = join(cwd, 'usage.json');
   const { exitCode, stderr } = await execaNode(BIN, args, {
     cwd,
     env: { FLATLINE_USAGE: file },
-    nodeOptions: ['--conditions=flatline-source', `--import=${USAGE}`],
+    nodeOptions: ['--conditions=flatline-source', `--import=${USAGE_HOOK_URL}`],
     reject: false,
   });
-  // 1 to 3 are verdicts
+  // Exit codes 1 to 3 report the verdict of a completed command, so they are not errors here.
   if (exitCode === undefined || exitCode > 3)
     throw new Error(`flatline ${args.join(' ').slice(0, 200)}: ${stderr}`);
   return JSON.parse(readFileSync(file, 'utf8')) as Usage;
 }
 
-/** The least of several attempts, because interference only adds to it. */
-async function least(job: Job, size: number, folder: string, attempts: number): Promise<Usage> {
-  const all: Usage[] = [];
+/** Returns the lowest CPU time and memory of several attempts, because interference only adds to both. */
+async function measureLowestUsage(job: Job, size: number, folder: string, attempts: number): Promise<Usage> {
+  const usages: Usage[] = [];
   const { makes } = job;
   const args = [...job.command(size, folder), ...(makes ? ['--name', makes] : [])];
   for (let i = 0; i < attempts; i++) {
     if (makes) rmSync(join(folder, '.flatline', 'runs', makes), { recursive: true, force: true });
-    all.push(await measured(args, folder));
+    usages.push(await measureCommand(args, folder));
   }
   return {
-    seconds: Math.min(...all.map(({ seconds }) => seconds)),
-    megabytes: Math.min(...all.map(({ megabytes }) => megabytes)),
+    seconds: Math.min(...usages.map(({ seconds }) => seconds)),
+    megabytes: Math.min(...usages.map(({ megabytes }) => megabytes)),
   };
 }
 
-async function growth(job: Job): Promise<string[]> {
+async function measureGrowth(job: Job): Promise<string[]> {
   const { name, of, sizes } = job;
-  const [start, one, ten] = sizes;
-  const nothing = await least(job, start, folders.start, ATTEMPTS);
-  const usual = await least(job, one, folders.one, ATTEMPTS);
-  const much = await least(job, ten, folders.ten, 1);
-  const each = (usage: Usage, size: number): number => (usage.seconds - nothing.seconds) / (size - start);
-  const factor = (10 * each(much, ten)) / each(usual, one);
-  const grows = much.seconds - nothing.seconds > NOTICEABLE;
+  const [minimalSize, baseSize, tenfoldSize] = sizes;
+  const startupUsage = await measureLowestUsage(job, minimalSize, folders.minimal, SMALL_SIZE_ATTEMPTS);
+  const baseUsage = await measureLowestUsage(job, baseSize, folders.base, SMALL_SIZE_ATTEMPTS);
+  const tenfoldUsage = await measureLowestUsage(job, tenfoldSize, folders.tenfold, 1);
+  const secondsPerUnit = (usage: Usage, size: number): number =>
+    (usage.seconds - startupUsage.seconds) / (size - minimalSize);
+  const factor = (10 * secondsPerUnit(tenfoldUsage, tenfoldSize)) / secondsPerUnit(baseUsage, baseSize);
+  const isMeasurable = tenfoldUsage.seconds - startupUsage.seconds > MIN_WORK_SECONDS;
   return [
     name.padEnd(16),
-    `${one} → ${ten} ${of}`.padEnd(34),
-    `${round(usual.seconds)} → ${round(much.seconds)} s`.padEnd(15),
-    (grows ? `× ${round(factor)}` : 'hardly').padEnd(8),
-    `${round(usual.megabytes)} → ${round(much.megabytes)} MB`.padEnd(16),
-    `× ${round(much.megabytes / usual.megabytes)}`.padEnd(7),
-    grows && (factor < 0 || factor > TOO_MUCH) ? 'time grows faster than the work' : '',
+    `${baseSize} → ${tenfoldSize} ${of}`.padEnd(34),
+    `${round(baseUsage.seconds)} → ${round(tenfoldUsage.seconds)} s`.padEnd(15),
+    (isMeasurable ? `× ${round(factor)}` : 'hardly').padEnd(8),
+    `${round(baseUsage.megabytes)} → ${round(tenfoldUsage.megabytes)} MB`.padEnd(16),
+    `× ${round(tenfoldUsage.megabytes / baseUsage.megabytes)}`.padEnd(7),
+    isMeasurable && (factor < 0 || factor > MAX_GROWTH_FACTOR) ? 'time grows faster than the work' : '',
   ];
 }
 
 printHead('CPU time and memory of each job');
 const folder = mkdtempSync(join(tmpdir(), 'flatline-bench-'));
-const folders = { start: join(folder, 'start'), one: join(folder, 'one'), ten: join(folder, 'ten') };
-for (const one of Object.values(folders)) mkdirSync(one);
+const folders = { minimal: join(folder, 'start'), base: join(folder, 'one'), tenfold: join(folder, 'ten') };
+for (const sizeFolder of Object.values(folders)) mkdirSync(sizeFolder);
 try {
-  for (const job of JOBS) print((await growth(job)).join('   ').trimEnd());
+  for (const job of JOBS) print((await measureGrowth(job)).join('   ').trimEnd());
 } finally {
   rmSync(folder, { recursive: true });
 }

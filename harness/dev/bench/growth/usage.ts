@@ -1,4 +1,7 @@
-/** Loaded into a process to measure it: writes its processor time and memory to a file when it ends. */
+/**
+ * A hook that the growth benchmark preloads with `--import`. When the process exits, the hook writes its CPU
+ * time and peak memory to the file that `FLATLINE_USAGE` names.
+ */
 import { writeFileSync } from 'node:fs';
 import { isMainThread } from 'node:worker_threads';
 

@@ -1,8 +1,8 @@
-/** Pekko’s own φ detector, on the JVM. */
+/** A Java program that benchmarks Pekko’s φ detector, for comparison with flatline's. */
 import type { Program } from './program.ts';
 import { PASSES } from './turns.ts';
 
-const MAIN = `import java.nio.ByteBuffer;
+const JAVA_SOURCE = `import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,7 +71,7 @@ export const JAVA: Program = {
   </dependencies>
 </project>
 `,
-    'Phi.java': MAIN,
+    'Phi.java': JAVA_SOURCE,
   },
   build: ['mvn', '--quiet', '--batch-mode', 'dependency:copy-dependencies', '-DoutputDirectory=lib'],
   run: ['java', '-cp', 'lib/*', 'Phi.java'],

@@ -1,4 +1,7 @@
-/** A program that measures a peer. It is built once, in the cache folder, and prints how much it does in a second. */
+/**
+ * Builds and runs external programs that benchmark third-party implementations. Each program is built once,
+ * in the cache directory, and prints its throughput per second.
+ */
 import { hash } from 'node:crypto';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -7,24 +10,30 @@ import { cacheFolder } from '../../../base/util/host.ts';
 
 export interface Program {
   readonly name: string;
-  /** By path. */
+  /** The contents of the program's source files, keyed by relative path. */
   readonly files: Readonly<Record<string, string>>;
-  /** Both run in the folder of the files. */
+  /**
+   * The build command with its arguments. Both `build` and `run` execute in the directory of the source
+   * files.
+   */
   readonly build: readonly [string, ...string[]];
   readonly run: readonly [string, ...string[]];
 }
 
-/** Why a peer cannot be measured here. */
+/** The reason why a third-party benchmark cannot run on this machine, such as a missing compiler. */
 export interface Skipped {
   readonly skipped: string;
 }
 
-/** Returns a function that runs the program and returns what it printed. */
+/**
+ * Builds the program unless it is cached. Returns a function that runs the program and resolves to the
+ * throughput that it prints, or `Skipped` if the build failed.
+ */
 export async function built(program: Program): Promise<((...args: string[]) => Promise<number>) | Skipped> {
   const { name, files, build, run } = program;
   const folder = cacheFolder(`peer-${name}-${hash('sha256', JSON.stringify(program)).slice(0, 12)}`);
-  const done = join(folder, 'built');
-  if (!existsSync(done)) {
+  const builtMarker = join(folder, 'built');
+  if (!existsSync(builtMarker)) {
     rmSync(folder, { recursive: true, force: true });
     for (const [path, text] of Object.entries(files)) {
       mkdirSync(dirname(join(folder, path)), { recursive: true });
@@ -38,8 +47,8 @@ export async function built(program: Program): Promise<((...args: string[]) => P
       const reason = error.code === 'ENOENT' ? `${command} is not installed` : error.shortMessage;
       return { skipped: reason.split('\n')[0]! };
     }
-    writeFileSync(done, '');
+    writeFileSync(builtMarker, '');
   }
-  const [command, ...first] = run;
-  return async (...args) => Number((await execa(command, [...first, ...args], { cwd: folder })).stdout);
+  const [command, ...runArgs] = run;
+  return async (...args) => Number((await execa(command, [...runArgs, ...args], { cwd: folder })).stdout);
 }

@@ -1,8 +1,8 @@
-/** Peers in Rust: `phi-detector`, and the ring of tasks of `simulacra`. */
+/** A Rust program that benchmarks two crates: `phi-detector`, and `simulacra` with a ring of tasks. */
 import type { Program } from './program.ts';
 import { PASSES } from './turns.ts';
 
-const MAIN = `use std::time::{Duration, Instant};
+const RUST_SOURCE = `use std::time::{Duration, Instant};
 
 fn main() {
     let arguments: Vec<String> = std::env::args().collect();
@@ -81,7 +81,7 @@ edition = "2024"
 phi-detector = "=0.4.0"
 simulacra = "=0.1.0"
 `,
-    'src/main.rs': MAIN,
+    'src/main.rs': RUST_SOURCE,
   },
   build: ['cargo', 'build', '--release', '--quiet'],
   run: ['target/release/peers'],

@@ -1,27 +1,37 @@
-/** Compares speeds fairly on a busy machine: everybody works in turns, and the best turn of each counts. */
+/**
+ * Compares throughput fairly on a busy machine: the implementations take turns, and the best turn of each
+ * counts.
+ */
 import { round } from '../../../base/util/units.ts';
 import { print } from '../print.ts';
 import type { Skipped } from './program.ts';
 
-/** Each turn has several passes: the first ones compile the code. The programs of the peers do the same. */
+/**
+ * The number of passes in each turn. The first passes warm up the JIT compiler. The Rust and Java programs
+ * make the same number of passes.
+ */
 export const PASSES = 10;
 
 const TURNS = 5;
 
 export interface Contender {
   readonly name: string;
-  /** What it did in a second. */
+  /** Runs the benchmark and resolves to its throughput per second, or says why the benchmark was skipped. */
   readonly rate: ((...args: string[]) => Promise<number>) | Skipped;
   readonly args?: readonly string[];
 }
 
+/** Calls `rate` once per pass, and returns the highest throughput. */
 export function bestOf(rate: () => number): number {
   let best = 0;
   for (let pass = 0; pass < PASSES; pass++) best = Math.max(best, rate());
   return best;
 }
 
-/** Prints the rate of each, and how many times as fast the first one is. */
+/**
+ * Runs the contenders in turns. Prints the best throughput of each, and how many times as fast the first
+ * contender (flatline) is.
+ */
 export async function compareInTurns(
   unit: string,
   contenders: readonly [Contender, ...Contender[]],

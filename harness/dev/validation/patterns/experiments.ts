@@ -1,4 +1,4 @@
-/** Expected values that the built-in protocols must reproduce. */
+/** Lists the experiments that compare the built-in protocols with expected values. */
 import { gossipDetections, gossipFalsePositives } from './gossip.ts';
 import type { Options, PublishedFigure } from './measure.ts';
 import { falseDeclarations, firstDetections, ownDetections, suspicionTimeouts } from './swim.ts';

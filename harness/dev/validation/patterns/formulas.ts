@@ -1,15 +1,17 @@
-/** What published formulas predict for heartbeat patterns. Times are in heartbeat intervals. */
+/** Formulas that predict the behaviour of the SWIM protocol. Times are in heartbeat intervals. */
 
 /**
- * SWIM: mean time from a crash to the first ping of the crashed node. Every node begins its intervals at its own time, and pings all others
- * once per round, in random order.
+ * Returns SWIM's mean time from a crash until any node first pings the crashed node. The nodes' intervals are
+ * not synchronized, and each node pings all others once per round, in random order.
  */
 export function firstPing(nodes: number): number {
   const others = nodes - 1;
   let mean = 0;
   let later = 1;
   for (let ping = 1; ping < 2 * others; ping++) {
-    // the chance that a node pings it in this of its intervals; the last one of a round can be followed by the first one of the next
+    // `chance` is the probability that a node first pings the crashed node in its interval number `ping`. The
+    // wait can span two rounds, because the node may already have pinged the crashed node in the current
+    // round.
     const missed = Math.max(0, ping - others);
     const chance =
       (ping <= others
@@ -22,13 +24,16 @@ export function firstPing(nodes: number): number {
   return mean;
 }
 
-/** SWIM: mean time from a crash until a given node pings the crashed one. */
+/** Returns SWIM's mean time from a crash until one particular node pings the crashed node. */
 export function ownPing(nodes: number): number {
   const others = nodes - 1;
   return (7 * others ** 2 - 1) / (12 * others);
 }
 
-/** SWIM: probability that at least one node declares a given live node dead in an interval, if each message arrives with probability `q`. */
+/**
+ * Returns the probability that, in one SWIM interval, at least one node declares a given live node dead. Each
+ * message arrives with probability `q`, and `helpers` is the number of indirect pings.
+ */
 export function falseDeclaration(nodes: number, q: number, helpers: number): number {
   const perProbe = (1 - q ** 2) * (1 - q ** 4) ** helpers;
   return 1 - (1 - perProbe / (nodes - 1)) ** (nodes - 1);

@@ -1,4 +1,7 @@
-/** Gossip with a fixed timeout as T_fail, against an independent simulation of the paper’s protocol. */
+/**
+ * Compares the gossip protocol, with a fixed timeout as T_fail, with an independent simulation of the paper’s
+ * protocol.
+ */
 import type { Ms } from '../../../base/model.ts';
 import { sum } from '../../../base/stats/arrays.ts';
 import { dropStale } from '../../../judge/candidates/fresh.ts';
@@ -11,64 +14,77 @@ import { meanOf } from '../agreement.ts';
 import { type Options, type PublishedFigure, trialsOf } from './measure.ts';
 
 /**
- * False positives per second and pair of nodes, by T_fail in seconds, and the share of time in which pairs trust each other for 8 s. The
- * simulation counted n / (n − 1) times as many false positives as there are per pair, which `perPair` corrects.
+ * The results of the independent simulation. `rates` gives false positives per second and pair of nodes,
+ * keyed by T_fail in seconds. `accuracy` is the query accuracy with T_fail = 8 s. That simulation counted n /
+ * (n − 1) times as many false positives as there are per pair, which `correctToPerPair` undoes.
  */
-const EXPECTED = [
+const EXPECTED_FALSE_POSITIVES = [
   { nodes: 8, trials: 200, rates: { 4: 0.04272, 6: 0.00544, 8: 6.352e-4 }, accuracy: 0.999461 },
   { nodes: 16, trials: 100, rates: { 4: 0.05856, 6: 0.009028, 8: 1.182e-3 }, accuracy: 0.998889 },
   { nodes: 32, trials: 60, rates: { 4: 0.06747, 6: 0.01211, 8: 1.69e-3 }, accuracy: 0.99835 },
 ];
-const perPair = (rate: number, nodes: number): number => (rate * (nodes - 1)) / nodes;
+const correctToPerPair = (rate: number, nodes: number): number => (rate * (nodes - 1)) / nodes;
 
-/** Mean time from a crash to the suspicion by each node, without T_fail. */
-const DETECTION = [
+/**
+ * The expected detection times. `beyond` is the mean time from a crash until a node suspects the crashed
+ * node, minus T_fail, in seconds.
+ */
+const EXPECTED_DETECTION_TIMES = [
   { nodes: 8, trials: 300, beyond: 1.49 },
   { nodes: 16, trials: 200, beyond: 2.18 },
   { nodes: 32, trials: 150, beyond: 2.96 },
 ];
 
-const WARMUP: Ms = 30_000;
+const WARMUP_MS: Ms = 30_000;
 
-/** When the detector `fixed` suspects, as it does in a run. */
-async function fixedTimeout(
+/**
+ * Returns a function that lists the periods in which the `fixed` detector suspects the peer of an
+ * observation, using the same code as `flatline run`.
+ */
+async function loadFixedTimeoutDetector(
   seconds: number,
-): Promise<(trial: RecordedTrial, one: Observation) => readonly Span[]> {
+): Promise<(trial: RecordedTrial, observation: Observation) => readonly Span[]> {
   const use = { use: 'fixed', with: { timeout: `${seconds}s` }, grid: {} };
   const [candidate] = (await resolveCandidates([use], 1000, '.')).candidates;
   const source = opinionsOf(candidate!, (await loadDetector(candidate!))!, 0);
-  return (trial, one) => {
+  return (trial, observation) => {
     const { end } = trial.end;
-    const opinions = opinionTimeline(source.opinionsIn(trial, one, dropStale(one)), end);
-    return opinions.spans('suspect', WARMUP, end);
+    const opinions = opinionTimeline(source.opinionsIn(trial, observation, dropStale(observation)), end);
+    return opinions.spans('suspect', WARMUP_MS, end);
   };
 }
 
 export async function gossipFalsePositives(options: Options): Promise<PublishedFigure[]> {
   const rows: PublishedFigure[] = [];
   const seconds = 200;
-  for (const { nodes, trials, rates, accuracy } of EXPECTED) {
+  for (const { nodes, trials, rates, accuracy } of EXPECTED_FALSE_POSITIVES) {
     const detectors = await Promise.all(
       Object.entries(rates).map(async ([timeout, rate]) => {
-        const suspicions = await fixedTimeout(Number(timeout));
+        const suspicions = await loadFixedTimeoutDetector(Number(timeout));
         return { timeout, rate, suspicions, counted: [] as number[], trusted: [] as number[] };
       }),
     );
     const observed = nodes * (nodes - 1) * seconds;
-    const scenario = { warmup: `${WARMUP}ms`, phases: [{ name: 'all', for: `${seconds}s` }] };
+    const scenario = { warmup: `${WARMUP_MS}ms`, phases: [{ name: 'all', for: `${seconds}s` }] };
     const setup = { name: `gossip-${nodes}`, nodes, pattern: 'gossip', trials, scenario };
     for await (const trial of trialsOf(setup, options)) {
       for (const { suspicions, counted, trusted } of detectors) {
-        const spans = trial.observations.flatMap((one) => suspicions(trial, one));
+        const spans = trial.observations.flatMap((observation) => suspicions(trial, observation));
         const suspected = spans.reduce((sum, { from, until }) => sum + until - from, 0) / 1000;
-        counted.push(spans.filter(({ from }) => from > WARMUP).length / observed);
+        counted.push(spans.filter(({ from }) => from > WARMUP_MS).length / observed);
         trusted.push(1 - suspected / observed);
       }
     }
     for (const { timeout, rate, counted } of detectors) {
       const setting = `${nodes} nodes, T_fail = ${timeout} s`;
       const metric = 'false positives per second and pair';
-      rows.push({ setting, metric, published: perPair(rate, nodes), ...meanOf(counted), precision: 0.01 });
+      rows.push({
+        setting,
+        metric,
+        published: correctToPerPair(rate, nodes),
+        ...meanOf(counted),
+        precision: 0.01,
+      });
     }
     const setting = `${nodes} nodes, T_fail = 8 s`;
     rows.push({
@@ -83,20 +99,22 @@ export async function gossipFalsePositives(options: Options): Promise<PublishedF
 
 export async function gossipDetections(options: Options): Promise<PublishedFigure[]> {
   const timeout = 12;
-  const suspicions = await fixedTimeout(timeout);
+  const suspicions = await loadFixedTimeoutDetector(timeout);
   const rows: PublishedFigure[] = [];
-  for (const { nodes, trials, beyond } of DETECTION) {
+  for (const { nodes, trials, beyond } of EXPECTED_DETECTION_TIMES) {
     const times: number[] = [];
     const scenario = {
-      warmup: `${WARMUP}ms`,
+      warmup: `${WARMUP_MS}ms`,
       phases: [{ name: 'all', for: '40s', faults: [{ fault: 'crash' as const, node: 'n1', at: '0s' }] }],
     };
     const name = `gossip-crash-${nodes}`;
     for await (const trial of trialsOf({ name, nodes, pattern: 'gossip', trials, scenario }, options)) {
-      const about = trial.observations.filter(({ link }) => link.from === 'n1');
+      const observationsOfCrashed = trial.observations.filter(({ link }) => link.from === 'n1');
       const crash = trial.faultRecords[0]!.began[0];
-      const last = about.map((one) => suspicions(trial, one).at(-1)!.from - crash);
-      times.push(sum(last) / last.length / 1000 - timeout);
+      const detectionTimes = observationsOfCrashed.map(
+        (observation) => suspicions(trial, observation).at(-1)!.from - crash,
+      );
+      times.push(sum(detectionTimes) / detectionTimes.length / 1000 - timeout);
     }
     rows.push({
       setting: `${nodes} nodes`,

@@ -1,18 +1,23 @@
 /**
- * Lifeguard’s main experiment: of 128 nodes, some stop handling messages again and again. All their false positives are about the other
- * nodes, which are healthy.
+ * Repeats the main experiment of the Lifeguard paper: some of 128 nodes repeatedly stop handling messages.
+ * Only declarations that one of the other, healthy nodes is dead count as false positives.
  */
 import type { FaultInput } from '../../../run/scenario/schema.ts';
 import { changesTo } from '../../pattern-trials.ts';
 import { type Options, trialsOf } from './measure.ts';
 
+/** The totals that one SWIM variant produced in the Lifeguard experiment. */
 export interface Share {
   readonly name: string;
-  /** False positives about healthy nodes, at all nodes. */
+  /** The number of times that any node declared a healthy node dead. */
   readonly falsePositives: number;
+  /** The number of false positives whose observer was a healthy node. */
   readonly atHealthyNodes: number;
   readonly messages: number;
-  /** In the paper, in % of plain SWIM: at all nodes, at healthy nodes, messages. */
+  /**
+   * The paper's results, as percentages of plain SWIM: false positives at all nodes, false positives at
+   * healthy nodes, and messages.
+   */
   readonly published: readonly [all: number, healthy: number, messages: number];
 }
 
@@ -30,14 +35,18 @@ const VARIANTS = [
   },
 ] as const;
 
-/** How many nodes block, for how long, and how long they run in between. In seconds. */
+/**
+ * The experiment's parameter grid: how many nodes block, for how many seconds, and how many seconds they run
+ * between two blocks.
+ */
 export const BLOCKED = { nodes: [8, 32], for: [16.384, 32.768], between: [0.064, 4.096] } as const;
 
 /**
- * In the paper, a node blocks when it sends or receives a message, while its timers go on. So its messages wait from the start, and the
- * whole node as soon as it has sent its next ping.
+ * Builds the faults that imitate the paper's blocking, in which a node blocks when it sends or receives a
+ * message while its timers keep running. The node's messages are held from the start, and the whole node
+ * stalls once it has sent its next ping.
  */
-function blocking(length: number, between: number): FaultInput[] {
+function buildBlockingFaults(length: number, between: number): FaultInput[] {
   const every = `${length + between}s`;
   return [
     { fault: 'partition', kind: 'hold', from: 'blocked', to: 'all', every, for: '1s' },
@@ -46,11 +55,11 @@ function blocking(length: number, between: number): FaultInput[] {
 }
 
 export async function lifeguard(options: Options): Promise<Share[]> {
-  const shares: Share[] = [];
+  const results: Share[] = [];
   for (const { name, uses, published } of VARIANTS) {
     const parts = ['probeByHealth', 'suspicionByHealth', 'buddy'] as const;
-    const settings = parts.map((part) => `${part}=${(uses as readonly string[]).includes(part)}`);
-    const sum = { falsePositives: 0, atHealthyNodes: 0, messages: 0 };
+    const params = parts.map((part) => `${part}=${(uses as readonly string[]).includes(part)}`);
+    const totals = { falsePositives: 0, atHealthyNodes: 0, messages: 0 };
     for (const count of BLOCKED.nodes)
       for (const length of BLOCKED.for)
         for (const between of BLOCKED.between) {
@@ -58,23 +67,25 @@ export async function lifeguard(options: Options): Promise<Share[]> {
           const setup = {
             name: `blocked-${count}-${length}-${between}`,
             nodes: NODES,
-            pattern: `swim:suspicion=5,${settings.join(',')}`,
+            pattern: `swim:suspicion=5,${params.join(',')}`,
             trials: 2,
             scenario: {
               groups: { blocked },
               simulated: { delay: '1ms', lag: '0ms' },
               warmup: '15s',
-              phases: [{ name: 'all', for: '2m', faults: blocking(length, between) }],
+              phases: [{ name: 'all', for: '2m', faults: buildBlockingFaults(length, between) }],
             },
           };
           for await (const trial of trialsOf(setup, options)) {
-            const wrong = changesTo('dead', trial).filter(({ peer }) => !blocked.includes(peer));
-            sum.falsePositives += wrong.length;
-            sum.atHealthyNodes += wrong.filter(({ observer }) => !blocked.includes(observer)).length;
-            for (const { messages } of Object.values(trial.traffic)) sum.messages += messages;
+            const falsePositives = changesTo('dead', trial).filter(({ peer }) => !blocked.includes(peer));
+            totals.falsePositives += falsePositives.length;
+            totals.atHealthyNodes += falsePositives.filter(
+              ({ observer }) => !blocked.includes(observer),
+            ).length;
+            for (const { messages } of Object.values(trial.traffic)) totals.messages += messages;
           }
         }
-    shares.push({ name, ...sum, published });
+    results.push({ name, ...totals, published });
   }
-  return shares;
+  return results;
 }

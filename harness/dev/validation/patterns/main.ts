@@ -1,6 +1,7 @@
 /**
- * Simulates all patterns with published numbers. `npm run validate-patterns` prints the results and writes docs/evidence/patterns.md. With
- * another seed, as in `npm run validate-patterns -- 7`, it only prints. Exits with 1 if a value does not agree.
+ * Simulates the protocols that have expected values. `npm run validate-patterns` prints the results and
+ * writes docs/evidence/patterns.md. With another seed, as in `npm run validate-patterns -- 7`, the script
+ * only prints. It exits with 1 if a measured value disagrees with its expected value.
  */
 import { EXIT } from '../../../base/util/errors.ts';
 import { DEFAULT_SEED, log, publish } from '../../scripts.ts';

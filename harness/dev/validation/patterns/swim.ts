@@ -1,4 +1,4 @@
-/** SWIM against the formulas of its paper, and against the suspicion timeouts of memberlist. */
+/** Compares simulated SWIM with the formulas of its paper, and with the suspicion timeouts of memberlist. */
 
 import { sum } from '../../../base/stats/arrays.ts';
 import { changesTo } from '../../pattern-trials.ts';
@@ -6,11 +6,14 @@ import { meanOf } from '../agreement.ts';
 import { falseDeclaration, firstPing, ownPing } from './formulas.ts';
 import { type Options, type PublishedFigure, trialsOf } from './measure.ts';
 
-const PLAIN = 'probeByHealth=false,suspicionByHealth=false,buddy=false';
-/** Each node finds out by itself, and declares a death at once. */
-const ALONE = `${PLAIN},suspicion=0,repeats=0`;
+const WITHOUT_LIFEGUARD = 'probeByHealth=false,suspicionByHealth=false,buddy=false';
+/**
+ * SWIM parameters under which each node detects a crash by itself, and declares the peer dead without a
+ * suspicion period.
+ */
+const WITHOUT_DISSEMINATION = `${WITHOUT_LIFEGUARD},suspicion=0,repeats=0`;
 
-const crash = (at: string, length: string) => ({
+const buildCrashScenario = (at: string, length: string) => ({
   warmup: '5s',
   phases: [{ name: 'all', for: length, faults: [{ fault: 'crash' as const, node: 'n1', at }] }],
 });
@@ -26,9 +29,9 @@ export async function firstDetections(options: Options): Promise<PublishedFigure
     const setup = {
       name: `first-${nodes}`,
       nodes,
-      pattern: `swim:${PLAIN}`,
+      pattern: `swim:${WITHOUT_LIFEGUARD}`,
       trials,
-      scenario: crash('0s', '12s'),
+      scenario: buildCrashScenario('0s', '12s'),
     };
     for await (const trial of trialsOf(setup, options))
       times.push(changesTo('suspect', trial)[0]!.after / 1000);
@@ -38,14 +41,25 @@ export async function firstDetections(options: Options): Promise<PublishedFigure
   return rows;
 }
 
-/** Crashes at every point of a round, because all nodes begin their rounds at the start of the trial. */
+/**
+ * Measures how long each node takes to ping a crashed node. The crash is repeated at every point of a round,
+ * because all nodes begin their rounds at the start of the trial.
+ */
 export async function ownDetections(options: Options): Promise<PublishedFigure[]> {
   const nodes = 10;
   const means: number[] = [];
   let longest = 0;
   for (let second = 0; second < nodes - 1; second++) {
-    const setup = { name: `own-${second}`, nodes, pattern: `swim:${ALONE},helpers=0`, trials: 50 };
-    for await (const trial of trialsOf({ ...setup, scenario: crash(`${10 + second}s`, '50s') }, options)) {
+    const setup = {
+      name: `own-${second}`,
+      nodes,
+      pattern: `swim:${WITHOUT_DISSEMINATION},helpers=0`,
+      trials: 50,
+    };
+    for await (const trial of trialsOf(
+      { ...setup, scenario: buildCrashScenario(`${10 + second}s`, '50s') },
+      options,
+    )) {
       const times = changesTo('dead', trial).map(({ after }) => after / 1000 - 1);
       means.push(sum(times) / times.length);
       longest = Math.max(longest, ...times);
@@ -81,7 +95,7 @@ export async function falseDeclarations(options: Options): Promise<PublishedFigu
     const setup = {
       name: `loss-${nodes}-${loss}-${helpers}`,
       nodes,
-      pattern: `swim:${ALONE},helpers=${helpers}`,
+      pattern: `swim:${WITHOUT_DISSEMINATION},helpers=${helpers}`,
       trials,
       scenario: {
         background: [{ fault: 'loss' as const, rate: `${loss}%` }],
@@ -89,22 +103,25 @@ export async function falseDeclarations(options: Options): Promise<PublishedFigu
         phases: [{ name: 'all', for: `${seconds}s` }],
       },
     };
-    const shares: number[] = [];
+    const rates: number[] = [];
     for await (const trial of trialsOf(setup, options)) {
       const scored = changesTo('dead', trial).filter(({ at }) => at >= 2000);
-      // several nodes may declare the same one dead in the same interval
+      // Several nodes may declare the same peer dead in one interval, which counts as one false positive.
       const hit = new Set(scored.map(({ at, peer }) => `${peer} ${Math.floor(at / 1000)}`));
-      shares.push(hit.size / (nodes * seconds));
+      rates.push(hit.size / (nodes * seconds));
     }
     const setting = `${nodes} nodes, ${loss}% loss, ${helpers} helpers`;
     const published = falseDeclaration(nodes, 1 - loss / 100, helpers);
-    rows.push({ setting, metric: 'false positives per node per interval', published, ...meanOf(shares) });
+    rows.push({ setting, metric: 'false positives per node per interval', published, ...meanOf(rates) });
   }
   return rows;
 }
 
-/** As memberlist computes them. It cuts the logarithm after three digits. */
-const TIMEOUTS = [
+/**
+ * The suspicion timeouts in seconds that memberlist computes: `alone` for an unconfirmed suspicion, and
+ * `shared` without Lifeguard. memberlist truncates the logarithm of the cluster size to three decimals.
+ */
+const MEMBERLIST_TIMEOUTS = [
   { nodes: 10, settings: 'suspicion=4', alone: 24, shared: 4 },
   { nodes: 100, settings: 'suspicion=4', alone: 48, shared: 8 },
   { nodes: 128, settings: 'suspicion=5', alone: 63.21, shared: 10.535 },
@@ -113,14 +130,14 @@ const TIMEOUTS = [
 
 export async function suspicionTimeouts(options: Options): Promise<PublishedFigure[]> {
   const rows: PublishedFigure[] = [];
-  for (const { nodes, settings, alone, shared } of TIMEOUTS) {
+  for (const { nodes, settings, alone, shared } of MEMBERLIST_TIMEOUTS) {
     for (const { extra, metric, published } of [
       { extra: 'repeats=0', metric: 'unconfirmed suspicion, s', published: alone },
       { extra: 'suspicionByHealth=false', metric: 'suspicion without Lifeguard, s', published: shared },
     ]) {
       const pattern = `swim:${settings},${extra}`;
       const name = `timeout-${nodes}-${extra}`;
-      const scenario = crash('0s', `${Math.ceil(published) + 10}s`);
+      const scenario = buildCrashScenario('0s', `${Math.ceil(published) + 10}s`);
       for await (const trial of trialsOf({ name, nodes, pattern, trials: 1, scenario }, options)) {
         const [first] = changesTo('suspect', trial);
         const death = changesTo('dead', trial).find(({ observer }) => observer === first!.observer)!;
