@@ -1,4 +1,7 @@
-/** Why did a setting suspect a live peer, or notice a crash so late? Finds the event in a recording, and says what would have prevented it. */
+/**
+ * Explains why a configuration suspected a live peer, or detected a crash late. Finds the event in a trace
+ * and reports which configuration would have prevented it.
+ */
 import type { Ms, NodeId } from '../../base/model.ts';
 import type { Incident, IncidentCause } from '../../base/result.ts';
 import { partitionPoint } from '../../base/stats/arrays.ts';
@@ -19,85 +22,92 @@ import type { ExplainedSetting } from './settings.ts';
 
 const EXPLANATION_SCHEMA = 'flatline-explanation/1';
 
+/** The result of `flatline explain` for one event in a trace or a run. */
 export interface Explanation {
   readonly schema: typeof EXPLANATION_SCHEMA;
   readonly flatline: string;
-  /** As typed. */
+  /** The trace or run that was explained, as the user typed it. */
   readonly recording: string;
-  /** About the settings file: that it yielded no value, and what was not read. */
+  /** Notices about the settings file: that no value was found in it, and which parts were not read. */
   readonly settingsNotices?: readonly string[];
-  /** Of a run: its scenario. */
+  /** The name of the scenario. Only set when a run is explained. */
   readonly scenario?: string;
-  /** Of a run: what it counts for this setting in that scenario, or in all if nothing went wrong. */
+  /**
+   * The run's counts for this configuration in that scenario, or summed over all scenarios if nothing went
+   * wrong. Only set when a run is explained.
+   */
   readonly counts?: RunCounts;
-  /** Of a run: rows for which the replay does not count what the run stored. Absent without any. */
+  /** The rows of a run whose replayed counts differ from the stored counts. Absent if there are none. */
   readonly mismatches?: readonly ReplayMismatch[];
-  /** Of a run, from 0. */
+  /** The zero-based index of the trial. Only set when a run is explained. */
   readonly trial?: number;
-  /** When the times of the incident begin, in ms since 1970, if known. */
+  /** The wall-clock time from which the times of the incident count, in ms since the epoch, if known. */
   readonly startedAt?: number;
-  /** Of `--at`, and of the times in the text, if it was named. */
+  /** The time zone for `--at` and for the times in the report, if the user specified it. */
   readonly timeZone?: string;
   readonly setting: {
     readonly kind: ExplainedSetting['kind'];
     readonly title: string;
     readonly param: string;
     readonly today: string;
-    /** It uses TCP, so a lost heartbeat would have come late instead. */
+    /**
+     * Whether the system uses TCP, so that a lost heartbeat would have been retransmitted and arrived late.
+     */
     readonly repeats?: boolean;
-    /** It was in use at that time, but another one is now. */
+    /** Whether this configuration was in use at the time of the event but has since been replaced. */
     readonly isPast?: boolean;
   };
-  /** Nothing went wrong at the time that was asked about. The nearest event counts from the start of the recording. */
+  /** Set if nothing went wrong at the requested time. `nearest.at` is relative to the start of the trace. */
   readonly nothing?: {
-    /** As typed. */
+    /** The value of `--at`, as the user typed it. */
     readonly at: string;
     readonly peer?: string;
     readonly nearest?: { readonly kind: Incident['kind']; readonly peer: string; readonly at: Ms };
-    /** Explains the nearest event. */
+    /** The command that explains the nearest event. */
     readonly command?: string;
   };
-  /** Absent if there are too few heartbeats to judge anything. */
+  /** The event that is explained. Absent if there are too few heartbeats to evaluate anything. */
   readonly incident?: Incident;
-  /** When the peer was taken for dead, if the watch did not listen for some of the time that it allowed. */
+  /** When the peer was suspected. Only set if the watch was not listening during part of the timeout. */
   readonly suspectedAt?: Ms;
-  /** The detector still learned, so this does not count as a false positive. */
+  /** Set if the detector was still warming up, so that the suspicion does not count as a false positive. */
   readonly isEarly?: true;
-  /** The watch did not record at the time that was asked about, or during the incident. */
+  /** The period in which the watch was not recording, if it affects the requested time or the incident. */
   readonly gap?: Gap;
-  /** What followed the crash in the recording of a watch; times as in the incident. */
+  /** What happened after the crash in the trace of a watch. Times have the same origin as in `incident`. */
   readonly after?:
     | {
         readonly what: 'silent now';
-        /** When its last heartbeat came, if that was not recorded. */
+        /** When the peer's last heartbeat arrived, if that heartbeat is missing from the trace. */
         readonly unrecorded?: Ms;
       }
     | { readonly what: 'heard again'; readonly until: Ms };
-  /** Set if most peers were silent at that moment. */
+  /** How many of the peers were silent at the moment of the event. Only set if most of them were. */
   readonly together?: { readonly silent: number; readonly of: number };
-  /** What each setting would have done, from fast to slow. */
+  /** How each configuration would have handled the event, ordered from fast to slow. */
   readonly outcomes: readonly SettingOutcome[];
   readonly remedy?: SettingOutcome;
-  /** The command that decides whether to change the setting, on all of the recording. */
+  /** The command that decides, from the whole trace, whether to change the configuration. */
   readonly decide?: string;
-  /** What the figures of all settings rest on. */
+  /** The amount of data on which the configurations were evaluated. */
   readonly basis: Basis;
-  /** What is missing of the recording. */
+  /** The damaged files of the trace, whose data is missing from the analysis. */
   readonly damaged?: readonly DamagedFile[];
 }
 
 export interface RunCounts {
   readonly falsePositives: number;
-  /** Once per observer. */
+  /** The number of missed crashes. A crash counts once for each observer that missed it. */
   readonly missedCrashes: number;
 }
 
+/** A row of a run whose replay yields other counts than the stored result. */
 export interface ReplayMismatch {
   readonly scenario: string;
   readonly label: string;
-  /** Of a user's detector. */
+  /** The path of the detector's file. Only set for a custom detector. */
   readonly file?: string;
-  /** The version that stored the result. */
+  /** The flatline version that stored the result. */
   readonly flatline: string;
   readonly stored: RunCounts;
   readonly replayed: RunCounts;
@@ -106,57 +116,64 @@ export interface ReplayMismatch {
 interface Basis {
   readonly heartbeats: number;
   readonly peers: number;
-  /** From the first heartbeat to the end, of all trials together, without gaps. */
+  /**
+   * The time from the first heartbeat to the end, summed over all trials and excluding unrecorded periods.
+   */
   readonly length: Ms;
 }
 
-/** A recording, a period of a long one, or a scenario of a run. */
+/**
+ * The data that `explain` searches in one pass: a whole trace, one period of a long trace, or one scenario of
+ * a run.
+ */
 export interface Chapter {
   readonly startedAt?: number | undefined;
   readonly scenario?: string;
-  /** The time whose events it explains (default: all). Its stories begin earlier and end later. */
+  /** The time span in which to look for events (default: all). The stories may extend beyond this span. */
   readonly own?: Span;
-  /** How long it was recorded (default: until the end of its stories). */
+  /** The recorded duration of the chapter (default: until its last story ends). */
   readonly length?: Ms;
   stories(): Iterable<ExplainedStory>;
 }
 
-/** A trace file with what stands at its beginning. */
+/** One trace file, with the metadata from its header. */
 export interface TracePart {
   readonly path: string;
   readonly about: About;
   readonly run: TracedRun | undefined;
-  /** In ms since 1970, if it is one of several. */
+  /** When this file begins, in ms since the epoch. Only set if the trace consists of several files. */
   readonly began?: number;
-  /** How many heartbeats it has, if it is one of several. */
+  /** The number of heartbeats in this file. Only meaningful if the trace consists of several files. */
   readonly heard: number;
 }
 
-/** Which event people ask about, as they write it. */
+/** The user's unparsed options that select the event to explain. */
 export interface NamedEvent {
   readonly peer?: string | undefined;
-  /** `3h12m` after the start, `03:12` or an ISO time. */
+  /** The time of the event: an offset into the trace (`3h12m`), a time of day (`03:12`) or an ISO time. */
   readonly at?: string | undefined;
-  /** Of `at` (default: UTC). */
+  /** The time zone in which `at` is interpreted (default: UTC). */
   readonly timeZone?: string | undefined;
 }
 
-/** Adds up what the figures rest on, while others read the same stories. */
+/**
+ * Counts the peers, heartbeats and recorded time that an explanation is based on, as the stories are read.
+ */
 export class BasisTally {
   readonly #peers = new Set<NodeId>();
   #heartbeats = 0;
   #length: Ms = 0;
-  #chapter: Ms = 0;
+  #chapterLength: Ms = 0;
 
   add(story: PeerStory): void {
     this.#peers.add(story.link.from);
     this.#heartbeats += story.at.length;
-    this.#chapter = Math.max(this.#chapter, story.time(story.until));
+    this.#chapterLength = Math.max(this.#chapterLength, story.time(story.until));
   }
 
-  endChapter({ length = this.#chapter }: Chapter): void {
+  endChapter({ length = this.#chapterLength }: Chapter): void {
     this.#length += length;
-    this.#chapter = 0;
+    this.#chapterLength = 0;
   }
 
   get peers(): ReadonlySet<NodeId> {
@@ -168,7 +185,10 @@ export class BasisTally {
   }
 }
 
-/** The event in the chapter, or else the closest call. @param tally takes what was read */
+/**
+ * Searches a chapter for the requested event and for the closest call, using the current configuration.
+ * @param tally accumulates the amount of data that was read
+ */
 export function findIn(
   chapter: Chapter,
   { settings }: Pick<ExplainedSetting, 'settings'>,
@@ -189,34 +209,37 @@ export function findIn(
   return { found, closest, counts: { falsePositives: tried.falsePositives, missedCrashes } };
 }
 
-/** @param chapters from which the price of other settings comes; the one with the event is the first */
+/**
+ * Builds the explanation of an event: its cause, and how alternative configurations would have handled it.
+ * @param chapters the data on which the alternatives are evaluated, starting with the event's chapter
+ */
 export function explainEvent(
   { event, chapter }: { readonly event: FoundEvent; readonly chapter: Chapter },
   chapters: Iterable<Chapter>,
   setting: ExplainedSetting,
   interval: Ms,
 ): Omit<Explanation, 'recording'> {
-  const incident = onClock(incidentIn(event, interval, setting.memory), event.story);
+  const incident = toClockTime(buildIncident(event, interval, setting.memory), event.story);
   const { settings } = setting;
-  const tries =
+  const alternatives =
     event.story.isImplied || event.kind === 'close call'
       ? []
-      : [...worthTrying(event, settings), ...setting.against(incident.cause)];
-  const searches = tries.map((one) => new Search(one, undefined, interval));
+      : [...selectAlternatives(event, settings), ...setting.against(incident.cause)];
+  const searches = alternatives.map((alternative) => new Search(alternative, undefined, interval));
   const tally = new BasisTally();
   const silence = new SharedSilence(event, interval);
   let isFirst = true;
   if (searches.length > 0)
-    for (const one of chapters) {
-      for (const story of one.stories()) {
+    for (const evaluatedChapter of chapters) {
+      for (const story of evaluatedChapter.stories()) {
         tally.add(story);
         if (isFirst) silence.add(story);
         for (const search of searches) search.add(story);
       }
       isFirst = false;
-      tally.endChapter(one);
+      tally.endChapter(evaluatedChapter);
     }
-  const outcomes = tries.map((one, i) => outcomeOf(event, one, searches[i]!.tried));
+  const outcomes = alternatives.map((alternative, i) => outcomeOf(event, alternative, searches[i]!.tried));
   const remedy = outcomes.length > 0 ? remedyAmong(event.kind, outcomes) : undefined;
   return {
     ...aboutSetting(setting),
@@ -224,8 +247,8 @@ export function explainEvent(
     ...(event.story.trial !== undefined && { trial: event.story.trial }),
     ...(chapter.startedAt !== undefined && { startedAt: chapter.startedAt }),
     incident,
-    ...aboutSuspicion(event, incident),
-    ...afterCrash(event),
+    ...describeSuspicion(event, incident),
+    ...describeCrashAftermath(event),
     ...(silence.isShared && { together: silence.together }),
     outcomes,
     ...(remedy && { remedy }),
@@ -233,7 +256,7 @@ export function explainEvent(
   };
 }
 
-function aboutSuspicion({ kind, story, from }: FoundEvent, { at, allowed }: Incident) {
+function describeSuspicion({ kind, story, from }: FoundEvent, { at, allowed }: Incident) {
   if (kind === 'close call' || story.trial !== undefined) return {};
   const suspectedAt = story.time(from);
   return {
@@ -242,8 +265,8 @@ function aboutSuspicion({ kind, story, from }: FoundEvent, { at, allowed }: Inci
   };
 }
 
-/** What people would not see from the incident. */
-function afterCrash({ kind, story: { ending, after } }: FoundEvent): Pick<Explanation, 'after'> {
+/** Returns what became of a crashed peer afterwards, which the incident itself does not show. */
+function describeCrashAftermath({ kind, story: { ending, after } }: FoundEvent): Pick<Explanation, 'after'> {
   if (!kind.endsWith('detection') || ending !== 'gone' || !after || after.what === 'recording ended')
     return {};
   return {
@@ -254,12 +277,15 @@ function afterCrash({ kind, story: { ending, after } }: FoundEvent): Pick<Explan
   };
 }
 
-/** How many peers were silent when one was taken for dead: what they share may be the reason. */
+/**
+ * Counts how many peers were silent when a peer was suspected. If most were, the cause may be something that
+ * they share.
+ */
 class SharedSilence {
   readonly #event: FoundEvent;
   readonly #interval: Ms;
   readonly #silent = new Set<NodeId>();
-  readonly #all = new Set<NodeId>();
+  readonly #presentPeers = new Set<NodeId>();
 
   constructor(event: FoundEvent, interval: Ms) {
     this.#event = event;
@@ -268,11 +294,11 @@ class SharedSilence {
 
   add({ trial, link, at, until, after, time }: PeerStory): void {
     const { story, from } = this.#event;
-    // each peer of a watch has a time of its own
+    // In a watch, each peer has its own time base, so convert to a common one before comparing.
     const moment = story.time(from);
     const end = after?.until ?? time(until);
     if (trial !== story.trial || link.to !== story.link.to || moment < time(at[0]!) || moment > end) return;
-    this.#all.add(link.from);
+    this.#presentPeers.add(link.from);
     const next = partitionPoint(at.length, (row) => time(at[row]!) < moment);
     const last = at[Math.max(0, next - 1)]!;
     const silence = next < at.length ? at[next]! - last : end - time(last);
@@ -280,30 +306,37 @@ class SharedSilence {
   }
 
   get together() {
-    return { silent: this.#silent.size, of: this.#all.size };
+    return { silent: this.#silent.size, of: this.#presentPeers.size };
   }
 
-  /** Most of at least three. */
+  /** Whether there are at least three peers and more than half of them were silent. */
   get isShared(): boolean {
     const { silent, of } = this.together;
     return of >= 3 && silent > of / 2;
   }
 }
 
-/** So many shorter and longer settings are shown. */
-const EACH_SIDE = 2;
+/** How many faster and how many slower configurations are shown next to the current configuration. */
+const NEIGHBOURS_PER_SIDE = 2;
 
-/** The neighbours of the setting, and the first longer one that would have tolerated the silence. */
-function worthTrying(event: FoundEvent, { all }: ExplainedSetting['settings']): WatchedSetting[] {
-  const today = all.findIndex(({ isToday }) => isToday);
-  const near = all.slice(Math.max(0, today - EACH_SIDE), today + EACH_SIDE + 1);
+/**
+ * Returns the current configuration and its neighbours. If none of them avoids a false positive, adds the
+ * first slower configuration that does.
+ */
+function selectAlternatives(event: FoundEvent, { all }: ExplainedSetting['settings']): WatchedSetting[] {
+  const currentIndex = all.findIndex(({ isToday }) => isToday);
+  const neighbours = all.slice(
+    Math.max(0, currentIndex - NEIGHBOURS_PER_SIDE),
+    currentIndex + NEIGHBOURS_PER_SIDE + 1,
+  );
   const tolerates = (setting: WatchedSetting): boolean =>
     outcomeOf(event, setting, { falsePositives: 0, allowed: 0 }).outcome === 'avoided';
-  if (event.kind !== 'false positive' || near.some(tolerates)) return near;
-  const longer = all.slice(today + EACH_SIDE + 1).find(tolerates);
-  return longer ? [...near, longer] : near;
+  if (event.kind !== 'false positive' || neighbours.some(tolerates)) return neighbours;
+  const longer = all.slice(currentIndex + NEIGHBOURS_PER_SIDE + 1).find(tolerates);
+  return longer ? [...neighbours, longer] : neighbours;
 }
 
+/** Returns the fields that every explanation starts with: schema, version and the explained configuration. */
 export function aboutSetting({ kind, title, settings, repeats, isPast }: ExplainedSetting) {
   const today = settings.all.find(({ isToday }) => isToday)!.name;
   return {
@@ -320,7 +353,7 @@ export function aboutSetting({ kind, title, settings, repeats, isPast }: Explain
   } as const;
 }
 
-function incidentIn(event: FoundEvent, interval: Ms, memory: number | undefined): Incident {
+function buildIncident(event: FoundEvent, interval: Ms, memory: number | undefined): Incident {
   const { kind, row, from, story, judged, counted } = event;
   if (counted) return incidentOfFalsePositive(story, judged, counted, interval);
   return incidentOf(
@@ -332,23 +365,29 @@ function incidentIn(event: FoundEvent, interval: Ms, memory: number | undefined)
   );
 }
 
-/** Of a recording, pauses of the watch are taken out of the time of peers, but people read a clock. */
-function onClock(incident: Incident, story: PeerStory): Incident {
+/**
+ * Converts the times of an incident to clock time, which the user reads. A peer's own time base excludes the
+ * pauses of the watch. Incidents of a run are returned unchanged.
+ */
+function toClockTime(incident: Incident, story: PeerStory): Incident {
   if (story.trial !== undefined) return incident;
   const { cause } = incident;
   return {
     ...incident,
     at: story.time(incident.at),
-    heartbeats: incident.heartbeats.map((one) => ({ ...one, at: story.time(one.at) })),
-    cause: 'at' in cause ? { ...cause, at: story.time(cause.at) } : (moved(cause, story) as IncidentCause),
+    heartbeats: incident.heartbeats.map((heartbeat) => ({ ...heartbeat, at: story.time(heartbeat.at) })),
+    cause:
+      'at' in cause
+        ? { ...cause, at: story.time(cause.at) }
+        : (spanCauseToClockTime(cause, story) as IncidentCause),
   };
 }
 
-function moved(cause: IncidentCause, { time }: PeerStory): IncidentCause {
+function spanCauseToClockTime(cause: IncidentCause, { time }: PeerStory): IncidentCause {
   return 'from' in cause ? { ...cause, from: time(cause.from), until: time(cause.until) } : cause;
 }
 
-/** Throws if nobody has heard of it. */
+/** Throws if the user named a peer that does not appear in the trace. */
 export function requirePeer(peer: string | undefined, { peers }: BasisTally): void {
   if (peer === undefined || peers.has(peer)) return;
   throw new FlatlineError('unknown-name', `the trace has no peer ${peer}${didYouMean(peer, [...peers])}`, {

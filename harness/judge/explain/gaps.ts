@@ -1,35 +1,49 @@
-/** Time of which the recording of a watch knows nothing, and what the watch has told about it. */
+/**
+ * Finds the periods that are missing from the trace of a watch, and the events that the watch logged about
+ * them.
+ */
 import type { Ms } from '../../base/model.ts';
 import { clockTime, gapsIn, type OneRecording } from '../../trace/one-recording.ts';
 import type { Span } from '../../trace/timeline.ts';
 import type { WatchEvent } from '../watch/peer.ts';
 
-/** Events have whole milliseconds. */
+/**
+ * Two times within this tolerance count as equal, because logged events are rounded to whole milliseconds.
+ */
 export const SAME_TIME: Ms = 2;
-/** So many events are shown. */
-const MOST_TOLD = 6;
+/** The maximum number of logged events that are shown for one unrecorded period. */
+const MAX_SHOWN_EVENTS = 6;
 
+/** A period that is missing from the trace of a watch. */
 export interface Gap {
-  /** `not recorded`: it ran for some of the time, such as with a full disk. */
+  /**
+   * Why the period is missing. `not recorded` means that the watch ran for at least part of it but did not
+   * record, for example because the disk was full.
+   */
   readonly why: 'off' | 'paused' | 'not recorded';
   readonly from: Ms;
-  /** null: nothing was recorded after it. */
+  /** The end of the period, or null if recording never resumed. */
   readonly until: Ms | null;
-  /** Whether it includes all of the time that was asked about. */
+  /** Whether the period covers all of the time that the user asked about. */
   readonly isAsked: boolean;
-  /** The events nearest to that time, with `at` like other times here. */
+  /**
+   * The logged events closest to the requested time. Their `at` has the same origin as `from` and `until`.
+   */
   readonly told: readonly WatchEvent[];
 }
 
-/** @param next when the recording goes on after its end, which is a gap too */
+/**
+ * Returns the unrecorded periods of a trace, in clock time.
+ * @param next when recording resumes after the end of this trace; the time until then is unrecorded too
+ */
 export function gapsByClock(recording: OneRecording, next?: Ms): Span[] {
   const { clock, end } = recording;
   const gaps = gapsIn(recording).map(({ from, until }) => ({
     from: clockTime(clock, from),
     until: clockTime(clock, until),
   }));
-  // where the clock was set back, it showed both
-  const both = gaps.map(({ from, until }) =>
+  // If the clock was set back, the period ends before it starts. Keep both instants as empty spans.
+  const forwardSpans = gaps.map(({ from, until }) =>
     until < from
       ? [
           { from, until: from },
@@ -37,21 +51,29 @@ export function gapsByClock(recording: OneRecording, next?: Ms): Span[] {
         ]
       : { from, until },
   );
-  return [...both.flat(), ...(next === undefined ? [] : [{ from: clockTime(clock, end), until: next }])];
+  return [
+    ...forwardSpans.flat(),
+    ...(next === undefined ? [] : [{ from: clockTime(clock, end), until: next }]),
+  ];
 }
 
-/** With a heartbeat of the same process, as far as anybody knows. */
+/**
+ * Whether the event ends a suspicion with a heartbeat that, as far as is known, came from the same process.
+ */
 export function endsSuspicion({ what }: WatchEvent): boolean {
   return what === 'false positive' || what === 'came back';
 }
 
-/** Whether the recording lacks some of the silence that an event tells of. */
+/** Whether the silence that a logged event reports overlaps the given unrecorded period. */
 export function reachesInto({ at, silence }: WatchEvent, { from, until }: Span): boolean {
   return at > from + SAME_TIME && at - silence <= until + SAME_TIME;
 }
 
-/** How the notes about a full disk or a clock change begin: as `WatchSession` writes them, and as flatline 0.3.0 and earlier did. */
-const ABOUT_RECORDING: readonly string[] = [
+/**
+ * The prefixes of notes about a full disk or a clock change, as written by `WatchSession` and by flatline
+ * 0.3.0 and earlier.
+ */
+const RECORDING_NOTE_PREFIXES: readonly string[] = [
   'stopped recording',
   'resumed recording',
   'detected that the system clock ',
@@ -59,50 +81,56 @@ const ABOUT_RECORDING: readonly string[] = [
   'the clock ',
 ];
 
-/** A note that says nothing about the recording, such as the last words of a watch that ends. */
-function isAside({ what, text = '' }: WatchEvent): boolean {
-  return what === 'note' && !ABOUT_RECORDING.some((start) => text.startsWith(start));
+/** Whether the event is a note that is unrelated to recording, such as the final message of a watch. */
+function isUnrelatedNote({ what, text = '' }: WatchEvent): boolean {
+  return what === 'note' && !RECORDING_NOTE_PREFIXES.some((start) => text.startsWith(start));
 }
 
-interface Question {
+interface GapQuery {
   readonly peer: string | undefined;
-  /** The time that was asked about. */
+  /** The time that the user asked about. */
   readonly asked: Span | undefined;
-  /** The silence that is explained. */
+  /** The silence that is being explained. */
   readonly silence: Span | undefined;
-  /** When the recording goes on after its end. */
+  /** When recording resumes after the end of this trace. */
   readonly next: Ms;
 }
 
-/** The one that matters to the answer. All times count from the start of this recording. */
+/**
+ * Returns the unrecorded period that affects the requested time or the explained silence, if there is any.
+ * Times in the query and in the result are relative to the start of this trace.
+ */
 export function gapFor(
   recording: OneRecording,
-  told: readonly WatchEvent[],
-  { peer, asked, silence, next }: Question,
+  loggedEvents: readonly WatchEvent[],
+  { peer, asked, silence, next }: GapQuery,
 ): Gap | undefined {
-  const events = told.map((one) => ({ ...one, at: one.at - recording.about.startedAt! }));
-  const own = events.filter((one) => peer === undefined || one.peer === peer || one.what === 'note');
+  const events = loggedEvents.map((event) => ({ ...event, at: event.at - recording.about.startedAt! }));
+  const peerEvents = events.filter(
+    (event) => peer === undefined || event.peer === peer || event.what === 'note',
+  );
   const overlaps = (a: Span, b: Span | undefined): boolean =>
     b !== undefined && a.from < b.until && b.from < a.until;
   const includes = ({ from, until }: Span): boolean =>
     asked !== undefined && from <= asked.from && asked.until <= until;
   const gaps = gapsByClock(recording, next);
   const inner = gaps.slice(0, -1).sort((a, b) => b.until - b.from - (a.until - a.from));
-  // without a silence to explain, one that the watch has told of may have begun in a gap
-  const returns = silence
+  // If the trace has no silence to explain, a logged silence may have begun in an unrecorded period.
+  const recoveries = silence
     ? []
-    : own.filter(
-        (one) => endsSuspicion(one) && overlaps({ from: one.at - one.silence, until: one.at + 1 }, asked),
+    : peerEvents.filter(
+        (event) =>
+          endsSuspicion(event) && overlaps({ from: event.at - event.silence, until: event.at + 1 }, asked),
       );
   const gap =
     gaps.find(includes) ??
-    inner.find((one) => overlaps(one, asked)) ??
-    inner.find((one) => overlaps(one, silence)) ??
-    gaps.find((one) => returns.some((event) => reachesInto(event, one)));
+    inner.find((span) => overlaps(span, asked)) ??
+    inner.find((span) => overlaps(span, silence)) ??
+    gaps.find((span) => recoveries.some((event) => reachesInto(event, span)));
   if (!gap) {
     const pauses = recording.pauses.map(({ from, until }) => {
-      const by = clockTime(recording.clock, from) - from;
-      return { from: from + by, until: until + by };
+      const clockOffset = clockTime(recording.clock, from) - from;
+      return { from: from + clockOffset, until: until + clockOffset };
     });
     const pause = pauses.find(includes);
     return pause && { why: 'paused', ...pause, isAsked: true, told: [] };
@@ -111,16 +139,17 @@ export function gapFor(
     what === 'note'
       ? at >= gap.from - SAME_TIME && at <= gap.until + SAME_TIME
       : at > gap.from + SAME_TIME && at < gap.until - SAME_TIME;
-  const away = ({ at }: WatchEvent): Ms => Math.max(0, (asked ?? gap).from - at, at - (asked ?? gap).until);
+  const distance = ({ at }: WatchEvent): Ms =>
+    Math.max(0, (asked ?? gap).from - at, at - (asked ?? gap).until);
   return {
-    why: events.some((one) => isWithin(one) && !isAside(one)) ? 'not recorded' : 'off',
+    why: events.some((event) => isWithin(event) && !isUnrelatedNote(event)) ? 'not recorded' : 'off',
     from: gap.from,
     until: Number.isFinite(gap.until) ? gap.until : null,
     isAsked: includes(gap),
-    told: own
-      .filter((one) => (isWithin(one) && !isAside(one)) || returns.includes(one))
-      .sort((a, b) => away(a) - away(b))
-      .slice(0, MOST_TOLD)
+    told: peerEvents
+      .filter((event) => (isWithin(event) && !isUnrelatedNote(event)) || recoveries.includes(event))
+      .sort((a, b) => distance(a) - distance(b))
+      .slice(0, MAX_SHOWN_EVENTS)
       .sort((a, b) => a.at - b.at),
   };
 }

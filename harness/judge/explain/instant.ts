@@ -1,4 +1,4 @@
-/** Reads which event of a recording is meant: `3h12m` after its start, `03:12` by the clock, or an ISO time. */
+/** Parses the `--at` flag: an offset into the trace (`3h12m`), a time of day (`03:12`) or an ISO time. */
 import type { Ms } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDateIso } from '../../base/util/format-time.ts';
@@ -7,19 +7,20 @@ import type { Span } from '../../trace/timeline.ts';
 
 const WHERE = 'flag --at';
 
-/** Whether it depends on the time zone what this means. */
+/** Whether the text is a local time, whose meaning depends on the time zone. */
 export function isOnClock(text: string): boolean {
   return parseDuration(text) === undefined && !/(?:Z|[+-]\d\d:?\d\d)$/.test(text);
 }
 
 /**
- * @param startedAt of the recording, in ms since 1970, if known
- * @param end of the recording, since its start; a time of day means the last one before it
- * @returns since the start of the recording: the whole minute or second that was named
+ * Parses `--at` into a span relative to the start of the trace. A clock time covers the whole day, minute or
+ * second that it names.
+ * @param startedAt the start of the trace, in ms since the epoch, if known
+ * @param end the end of the trace, relative to its start; a time of day means its last occurrence until then
  */
 export function readInstant(text: string, startedAt: number | undefined, end: Ms, timeZone = 'UTC'): Span {
-  const after = parseDuration(text);
-  if (after !== undefined) return { from: after, until: after };
+  const offset = parseDuration(text);
+  if (offset !== undefined) return { from: offset, until: offset };
   const [, hours, minutes, seconds] = /^([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d))?$/.exec(text.trim()) ?? [];
   const length = seconds === undefined ? MINUTE : 1000;
   const isDate = /^\d{4}-\d\d-\d\d/.test(text);
@@ -40,33 +41,37 @@ export function readInstant(text: string, startedAt: number | undefined, end: Ms
   if (hours === undefined) {
     const zone = isOnClock(text) ? timeZone : 'UTC';
     if (!hasTime)
-      return { from: midnight(zone, date) - startedAt, until: midnight(zone, date + DAY) - startedAt };
-    const from = onlyDate(text, zone, date) - startedAt;
+      return { from: startOfDay(zone, date) - startedAt, until: startOfDay(zone, date + DAY) - startedAt };
+    const from = requireUnambiguousDate(text, zone, date) - startedAt;
     return { from, until: from + (/\d:\d\d:\d/.test(text) ? 1000 : MINUTE) };
   }
   const time = (Number(hours) * 60 + Number(minutes)) * MINUTE + Number(seconds ?? 0) * 1000;
   const last = startedAt + end;
   const today = Math.floor(shownIn(timeZone, last) / DAY) * DAY + time;
   const dates = [today - 2 * DAY, today - DAY, today].flatMap((shown) => datesShown(timeZone, shown));
-  const from = dates.findLast((one) => one <= last)! - startedAt;
+  const from = dates.findLast((candidate) => candidate <= last)! - startedAt;
   return { from, until: from + length };
 }
 
-/** In some places, summer time begins at midnight. */
-function midnight(timeZone: string, shown: number): number {
+/**
+ * Returns the start of a local day. Where daylight saving time skips midnight, the day starts an hour later.
+ */
+function startOfDay(timeZone: string, shown: number): number {
   return datesShown(timeZone, shown)[0] ?? datesShown(timeZone, shown + HOUR)[0] ?? shown;
 }
 
-function onlyDate(text: string, timeZone: string, shown: number): number {
+function requireUnambiguousDate(text: string, timeZone: string, shown: number): number {
   const dates = datesShown(timeZone, shown);
   if (dates.length === 1) return dates[0]!;
-  const both = dates.map((date) => `${formatDateIso(date)}Z`).join(' or ');
+  const alternatives = dates.map((date) => `${formatDateIso(date)}Z`).join(' or ');
   throw new FlatlineError(
     'invalid-value',
-    `clocks in ${timeZone} ${both ? `showed ${text} twice` : `skipped ${text}`}`,
+    `clocks in ${timeZone} ${alternatives ? `showed ${text} twice` : `skipped ${text}`}`,
     {
       where: WHERE,
-      fix: both ? `use ${both}` : 'use a time before or after the change to daylight saving time',
+      fix: alternatives
+        ? `use ${alternatives}`
+        : 'use a time before or after the change to daylight saving time',
     },
   );
 }

@@ -1,4 +1,7 @@
-/** A recording in periods that fit into memory, each with one setting in use. Most recordings are one period. */
+/**
+ * Splits a trace into periods that fit in memory and have a single configuration in use. Most traces are one
+ * period.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import type { Ms } from '../../base/model.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
@@ -10,63 +13,70 @@ import type { Chapter, TracePart } from './explain.ts';
 import { storiesIn } from './stories.ts';
 import { watchedStories } from './watched-stories.ts';
 
-/** So many heartbeats are read at once: a week of a hundred senders. */
+/**
+ * The maximum number of heartbeats that are loaded at once: about a week of 100 senders at one per second.
+ */
 export const MOST_HEARTBEATS = 60_000_000;
-/** Of them, so many before and after a period show what detectors had learned, and how its last silences ended. */
-const MARGIN = 10_000_000;
+/**
+ * The number of heartbeats to load on each side of a period. The earlier heartbeats warm up the detectors,
+ * and the later heartbeats show how the last silences ended.
+ */
+const MARGIN_HEARTBEATS = 10_000_000;
 
+/** A trace that may consist of several files, which are loaded on demand. */
 export interface RecordingSource {
-  /** In order. */
+  /** The files of the trace, in recording order. */
   readonly parts: readonly TracePart[];
-  /** What a watch has told so far. Its last heartbeats may not be saved yet. */
+  /** The events that the watch has logged so far. The corresponding heartbeats may not all be saved yet. */
   readonly told?: readonly WatchEvent[] | undefined;
-  /** Parts that follow one another, as one trace. Undefined if they are damaged and there are others. */
+  /** Reads consecutive files as one trace. Returns undefined if they are damaged but other files exist. */
   read(parts: readonly TracePart[]): Trace | undefined;
-  /** Whether each part is explained with the setting that its watch was told. */
+  /** Whether each file is explained with the configuration that the watch used while recording it. */
   readonly isAsWatched: boolean;
 }
 
-/** Positions in the parts. */
+/** An inclusive range of indexes into the files of a trace. */
 interface Range {
   readonly first: number;
   readonly last: number;
 }
 
-interface Read {
+interface LoadedRange {
   readonly trace: Trace | undefined;
-  /** Of a watch. */
+  /** The trace as one continuous recording. Only set if a watch recorded it. */
   readonly recording?: OneRecording;
 }
 
+/** Consecutive files of a trace that `explain` loads and searches together. */
 export class Period {
-  /** Its newest one. */
+  /** The newest file of the period. */
   readonly part: TracePart;
-  /** Since the start of the recording, until the next one begins. */
+  /** The time from the start of this period to the start of the next, relative to the start of the trace. */
   readonly span: Span;
   readonly #source: RecordingSource;
   readonly #range: Range;
-  readonly #read: (range: Range) => Read;
+  readonly #read: (range: Range) => LoadedRange;
 
-  constructor(source: RecordingSource, own: Range, read: (range: Range) => Read) {
+  constructor(source: RecordingSource, range: Range, read: (range: Range) => LoadedRange) {
     const { parts } = source;
     const since = (part: TracePart): Ms => (part.began ?? 0) - (parts[0]!.about.startedAt ?? 0);
-    const next = parts[own.last + 1];
-    this.part = parts[own.last]!;
+    const next = parts[range.last + 1];
+    this.part = parts[range.last]!;
     this.span = {
-      from: own.first === 0 ? Number.NEGATIVE_INFINITY : since(parts[own.first]!),
+      from: range.first === 0 ? Number.NEGATIVE_INFINITY : since(parts[range.first]!),
       until: next ? since(next) : Number.POSITIVE_INFINITY,
     };
     this.#source = source;
-    this.#range = withMargins(parts, own);
+    this.#range = withMargins(parts, range);
     this.#read = read;
   }
 
-  /** Time 0 of its chapter, in ms since 1970. */
+  /** The time origin of the period's chapter, in ms since the epoch. */
   get startedAt(): number | undefined {
     return this.#source.parts[this.#range.first]!.about.startedAt;
   }
 
-  /** The same since the start of the recording. */
+  /** The time origin of the period's chapter, relative to the start of the whole trace. */
   get offset(): Ms {
     return (this.startedAt ?? 0) - (this.#source.parts[0]!.about.startedAt ?? 0);
   }
@@ -75,12 +85,12 @@ export class Period {
     return this.#read(this.#range).trace;
   }
 
-  /** Of a watch, with the margins. */
+  /** The heartbeats of the period and its margins. Undefined unless a watch recorded them. */
   get recording(): OneRecording | undefined {
     return this.#read(this.#range).recording;
   }
 
-  /** Zero within it. */
+  /** Returns the time between this period and a span, or 0 if they overlap. */
   distance({ from, until }: Span): Ms {
     return Math.max(0, this.span.from - until, from - this.span.until);
   }
@@ -88,44 +98,45 @@ export class Period {
   chapter(interval: Ms): Chapter {
     const { startedAt, offset, span, part } = this;
     const { parts, told, isAsWatched } = this.#source;
-    const own = { from: span.from - offset, until: span.until - offset };
+    const ownSpan = { from: span.from - offset, until: span.until - offset };
     const isNewest = this.#range.last === parts.length - 1;
-    const read = (): Read => this.#read(this.#range);
+    const read = (): LoadedRange => this.#read(this.#range);
     const { recording } = read();
     return {
       startedAt,
-      ...(recording && { own, length: total(recording.listened) }),
+      ...(recording && { own: ownSpan, length: total(recording.listened) }),
       stories() {
         const { trace, recording } = read();
         if (!recording) return trace ? storiesIn(trace, part.path, interval) : [];
-        const watched = isAsWatched ? own : undefined;
+        const watched = isAsWatched ? ownSpan : undefined;
         return watchedStories(recording, part.path, interval, told && { events: told, isNewest, watched });
       },
     };
   }
 }
 
-/** In order. Only the heartbeats of one are in memory. */
+/** Splits a trace into periods, oldest first. Only one period's heartbeats are kept in memory at a time. */
 export function periodsOf(source: RecordingSource): Period[] {
   const { parts, isAsWatched } = source;
-  let latest: { readonly range: Range; readonly read: Read } | undefined;
-  const read = (range: Range): Read => {
+  let latest: { readonly range: Range; readonly read: LoadedRange } | undefined;
+  const read = (range: Range): LoadedRange => {
     if (isDeepStrictEqual(latest?.range, range)) return latest!.read;
     latest = undefined;
     const trace = source.read(parts.slice(range.first, range.last + 1));
     latest = { range, read: { trace, ...(trace?.about.watched && { recording: oneRecording(trace) }) } };
     return latest.read;
   };
-  const all = sumBy(parts, ({ heard }) => heard);
-  const most = all > MOST_HEARTBEATS ? MOST_HEARTBEATS - 2 * MARGIN : all;
+  const totalHeartbeats = sumBy(parts, ({ heard }) => heard);
+  const maxHeartbeats =
+    totalHeartbeats > MOST_HEARTBEATS ? MOST_HEARTBEATS - 2 * MARGIN_HEARTBEATS : totalHeartbeats;
   const periods: Period[] = [];
   for (let last = parts.length - 1; last >= 0; ) {
     let first = last;
     let heard = parts[last]!.heard;
-    for (; first > 0 && goesOn(parts, first); first--) {
+    for (; first > 0 && continuesPreviousPart(parts, first); first--) {
       heard += parts[first - 1]!.heard;
       const isSame = isDeepStrictEqual(parts[first - 1]!.about.setting, parts[last]!.about.setting);
-      if (heard > most || (isAsWatched && !isSame)) break;
+      if (heard > maxHeartbeats || (isAsWatched && !isSame)) break;
     }
     periods.push(new Period(source, { first, last }, read));
     last = first - 1;
@@ -133,24 +144,31 @@ export function periodsOf(source: RecordingSource): Period[] {
   return periods.reverse();
 }
 
-/** Whether a part and the one before it are one recording. */
-function goesOn(parts: readonly TracePart[], place: number): boolean {
-  const before = parts[place - 1]?.about;
-  const after = parts[place]?.about;
+/**
+ * Whether the file at this index continues the previous file: both come from a watch, at the same interval.
+ */
+function continuesPreviousPart(parts: readonly TracePart[], index: number): boolean {
+  const before = parts[index - 1]?.about;
+  const after = parts[index]?.about;
   return before?.watched === true && after?.watched === true && before.interval === after.interval;
 }
 
-/** A margin after it, and then as much as fits: first before it. */
-function withMargins(parts: readonly TracePart[], own: Range): Range {
-  let { first, last } = own;
+/**
+ * Extends a range of files by a margin after it, and then by as many files as fit in memory, earlier files
+ * first.
+ */
+function withMargins(parts: readonly TracePart[], range: Range): Range {
+  let { first, last } = range;
   let heard = sumBy(parts.slice(first, last + 1), (part) => part.heard);
-  const fits = (place: number, most: number): boolean =>
-    place === own.first - 1 || place === own.last + 1 || heard + parts[place]!.heard <= most;
-  const later = (most: number): void => {
-    while (goesOn(parts, last + 1) && fits(last + 1, most)) heard += parts[++last]!.heard;
+  const fits = (index: number, maxHeartbeats: number): boolean =>
+    index === range.first - 1 || index === range.last + 1 || heard + parts[index]!.heard <= maxHeartbeats;
+  const extendForward = (maxHeartbeats: number): void => {
+    while (continuesPreviousPart(parts, last + 1) && fits(last + 1, maxHeartbeats))
+      heard += parts[++last]!.heard;
   };
-  later(heard + MARGIN);
-  while (goesOn(parts, first) && fits(first - 1, MOST_HEARTBEATS)) heard += parts[--first]!.heard;
-  later(MOST_HEARTBEATS);
+  extendForward(heard + MARGIN_HEARTBEATS);
+  while (continuesPreviousPart(parts, first) && fits(first - 1, MOST_HEARTBEATS))
+    heard += parts[--first]!.heard;
+  extendForward(MOST_HEARTBEATS);
   return { first, last };
 }

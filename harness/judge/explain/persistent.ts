@@ -1,4 +1,7 @@
-/** The persistent suspicions that a setting would have had, so that no advice hides them. */
+/**
+ * Finds the persistent suspicions that a configuration would have had, so that a recommendation cannot hide
+ * them.
+ */
 import type { Ms } from '../../base/model.ts';
 import type { PersistentSuspicions } from '../../base/result.ts';
 import { greatest, sum } from '../../base/stats/arrays.ts';
@@ -8,12 +11,17 @@ import type { JudgedLife } from '../scoring/incident.ts';
 import type { PairScore } from '../scoring/observation.ts';
 import type { PeerStory } from '../scoring/stories.ts';
 
-/** In a run, scoring has found them. */
+/** Returns the persistent suspicions that scoring found for one observer and peer in a run. */
 export function persistentInPair({ persistent }: PairScore): PersistentSuspicions[] {
-  return persistent.map(({ since, overdue, endless }) => single(overdue.at(-1)!.until - since, endless));
+  return persistent.map(({ since, overdue, endless }) =>
+    summarizeSuspicion(overdue.at(-1)!.until - since, endless),
+  );
 }
 
-/** In any other recording, a peer is up and reachable while its heartbeats arrive. */
+/**
+ * Finds persistent suspicions in a trace that does not come from a run. Without ground truth, a peer counts
+ * as up and reachable while its heartbeats arrive.
+ */
 export function persistentInLife(story: PeerStory, judged: JudgedLife, interval: Ms): PersistentSuspicions[] {
   const allowance = { afterFirstHeartbeat: detectorAllowance(interval) };
   const lastArrival = story.at.at(-1)!;
@@ -21,11 +29,11 @@ export function persistentInLife(story: PeerStory, judged: JudgedLife, interval:
   return judged.suspicions
     .filter(({ from, until }) => allowanceEnd(allowance, story, from) < Math.min(until, lastArrival))
     .map(({ from, until }) =>
-      single(Math.min(until, lastArrival) - from, isSuspectedAtEnd && until >= lastArrival),
+      summarizeSuspicion(Math.min(until, lastArrival) - from, isSuspectedAtEnd && until >= lastArrival),
     );
 }
 
-/** undefined without any. */
+/** Combines several summaries of persistent suspicions. Returns undefined for an empty list. */
 export function totalPersistent(parts: readonly PersistentSuspicions[]): PersistentSuspicions | undefined {
   if (parts.length === 0) return undefined;
   return {
@@ -35,6 +43,6 @@ export function totalPersistent(parts: readonly PersistentSuspicions[]): Persist
   };
 }
 
-function single(lasted: Ms, isEndless: boolean): PersistentSuspicions {
+function summarizeSuspicion(lasted: Ms, isEndless: boolean): PersistentSuspicions {
   return { count: 1, endless: isEndless ? 1 : 0, longest: wholeMicroseconds(lasted) };
 }

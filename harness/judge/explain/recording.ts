@@ -1,4 +1,4 @@
-/** Explains an event in the recording of a watch, or in any other recording from elsewhere. */
+/** Explains an event in a trace that does not come from a run, such as the trace of a watch. */
 import type { Ms } from '../../base/model.ts';
 import { greatest, sum } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
@@ -23,10 +23,13 @@ import { MOST_HEARTBEATS, type Period, periodsOf, type RecordingSource } from '.
 import type { FoundEvent, Search } from './search.ts';
 import type { ExplainedSetting } from './settings.ts';
 
-/** People mean an event by a time that is so close to it. */
-const CLOSE: Ms = 60_000;
-/** As in a watch: a heartbeat that came when more than so much of the time from when it was due to the deadline was gone. */
-const NEAR_MISS = 0.5;
+/** An event within this distance of the requested time is taken to be the event that the user means. */
+const MAX_EVENT_DISTANCE_MS: Ms = 60_000;
+/**
+ * A heartbeat is a near miss if it used more than this fraction of the time between its expected arrival and
+ * the deadline. `flatline watch` uses the same definition.
+ */
+const NEAR_MISS_FRACTION = 0.5;
 
 interface InUse {
   readonly setting: ExplainedSetting;
@@ -39,25 +42,31 @@ interface PeriodEvent<Event extends FoundEvent = FoundEvent> extends InUse {
 }
 
 interface Recording extends RecordingSource {
-  /** The setting to explain in this part. */
+  /** Returns the configuration to explain for this file of the trace. */
   inUse(part: TracePart): Promise<InUse>;
 }
 
 type Answer = Omit<Explanation, 'recording'>;
 
-export async function explainPeriods(recording: Recording, named: NamedEvent): Promise<Answer> {
+/** Searches the periods of a trace for the requested event, and explains it. */
+export async function explainPeriods(recording: Recording, selection: NamedEvent): Promise<Answer> {
   const { parts, inUse } = recording;
-  const { peer, at } = named;
+  const { peer, at } = selection;
   const tally = new BasisTally();
   const periods = periodsOf(recording);
-  const span = at === undefined ? undefined : recordedSpan(recording, periods, named);
-  const ordered = inOrder(periods, span);
-  const asked = span && gapIn(recording, ordered[0]!, peer, span);
-  const explained = (found: PeriodEvent, all: readonly Period[]): Answer => {
+  const span = at === undefined ? undefined : parseRequestedSpan(recording, periods, selection);
+  const ordered = orderForSearch(periods, span);
+  const asked = span && findGapInPeriod(recording, ordered[0]!, peer, span);
+  const explainFound = (found: PeriodEvent, evaluatedPeriods: readonly Period[]): Answer => {
     const { period, event, setting, interval } = found;
     const chapter = period.chapter(interval);
-    const answer = explainEvent({ event, chapter }, around(period, all, interval), setting, interval);
-    const gap = gapIn(recording, period, peer, span, event);
+    const answer = explainEvent(
+      { event, chapter },
+      chaptersAround(period, evaluatedPeriods, interval),
+      setting,
+      interval,
+    );
+    const gap = findGapInPeriod(recording, period, peer, span, event);
     return { ...answer, ...(gap && { gap }) };
   };
   let best: PeriodEvent<NonNullable<Search['closest']>> | undefined;
@@ -65,31 +74,34 @@ export async function explainPeriods(recording: Recording, named: NamedEvent): P
   const seen = new Set<number | undefined>();
   for (const period of ordered) {
     if (span && nearest && period.distance(span) > nearest.event.away) break;
-    const own = await inUse(period.part);
-    const wanted = { peer, at: span && moved(span, -period.offset) };
-    // periods of a short recording have the same heartbeats
-    const counted = seen.has(period.startedAt) ? new BasisTally() : tally;
+    const current = await inUse(period.part);
+    const wanted = { peer, at: span && shiftSpan(span, -period.offset) };
+    // The periods of a short trace load the same heartbeats, which must be counted only once.
+    const periodTally = seen.has(period.startedAt) ? new BasisTally() : tally;
     seen.add(period.startedAt);
-    const { found, closest } = findIn(period.chapter(own.interval), own.setting, wanted, counted);
-    if (found?.away === 0) return explained({ ...own, period, event: found }, periods);
-    if (closest && closest.used > (best?.event.used ?? 0)) best = { ...own, period, event: closest };
+    const { found, closest } = findIn(period.chapter(current.interval), current.setting, wanted, periodTally);
+    if (found?.away === 0) return explainFound({ ...current, period, event: found }, periods);
+    if (closest && closest.used > (best?.event.used ?? 0)) best = { ...current, period, event: closest };
     if (found && found.away < (nearest?.event.away ?? Number.POSITIVE_INFINITY))
-      nearest = { ...own, period, event: found };
+      nearest = { ...current, period, event: found };
   }
   requirePeer(peer, tally);
   const { basis } = tally;
   const { startedAt } = parts[0]!.about;
-  const gap = asked && movedGap(asked, ordered[0]!.offset);
-  if (gap?.isAsked && gap.why === 'off' && span!.from > gap.from + CLOSE) {
-    const [from, until] = [gap.from, gap.until ?? gap.from].map((time) => written(time, startedAt, named));
-    throw notRecorded(named, `the watch was off from ${from} to ${until}`);
+  const gap = asked && shiftGap(asked, ordered[0]!.offset);
+  if (gap?.isAsked && gap.why === 'off' && span!.from > gap.from + MAX_EVENT_DISTANCE_MS) {
+    const [from, until] = [gap.from, gap.until ?? gap.from].map((time) =>
+      formatTraceTime(time, startedAt, selection),
+    );
+    throw notRecordedError(selection, `the watch was off from ${from} to ${until}`);
   }
-  // no other event stands for what nobody has recorded
+  // If the requested time was not recorded, do not present another event in its place.
   const isUnknown = gap?.isAsked || gap?.told.some(({ what }) => what !== 'note');
-  if (at === undefined && best) return { ...explained(best, []), basis };
+  if (at === undefined && best) return { ...explainFound(best, []), basis };
   if (at !== undefined && !isUnknown && best && isNearMiss(best))
-    return { ...explained(best, []), basis, nothing: { at } };
-  if (!isUnknown && nearest && nearest.event.away <= CLOSE) return explained(nearest, periods);
+    return { ...explainFound(best, []), basis, nothing: { at } };
+  if (!isUnknown && nearest && nearest.event.away <= MAX_EVENT_DISTANCE_MS)
+    return explainFound(nearest, periods);
   return {
     ...aboutSetting((nearest ?? (await inUse(parts.at(-1)!))).setting),
     ...(startedAt !== undefined && { startedAt }),
@@ -97,15 +109,18 @@ export async function explainPeriods(recording: Recording, named: NamedEvent): P
     outcomes: [],
     basis,
     ...(at !== undefined && {
-      nothing: { at, ...(peer !== undefined && { peer }), ...(nearest && { nearest: placeOf(nearest) }) },
+      nothing: { at, ...(peer !== undefined && { peer }), ...(nearest && { nearest: locateEvent(nearest) }) },
     }),
   };
 }
 
-/** With times as in the chapter of the period. @param span since the start of the recording */
-function gapIn(
+/**
+ * Finds the unrecorded period that affects the answer. Its times are relative to the period's chapter.
+ * @param span the requested time, relative to the start of the whole trace
+ */
+function findGapInPeriod(
   { told = [] }: Recording,
-  { recording, offset, span: own }: Period,
+  { recording, offset, span: periodSpan }: Period,
   peer: string | undefined,
   span: Span | undefined,
   event?: FoundEvent,
@@ -117,64 +132,72 @@ function gapIn(
   };
   return gapFor(recording, told, {
     peer: event?.story.link.from ?? peer,
-    asked: span && moved(span, -offset),
+    asked: span && shiftSpan(span, -offset),
     silence,
-    next: own.until - offset,
+    next: periodSpan.until - offset,
   });
 }
 
-function moved({ from, until }: Span, by: Ms): Span {
-  return { from: from + by, until: until + by };
+function shiftSpan({ from, until }: Span, offsetMs: Ms): Span {
+  return { from: from + offsetMs, until: until + offsetMs };
 }
 
-function movedGap(gap: Gap, by: Ms): Gap {
-  const told = gap.told.map((event) => ({ ...event, at: event.at + by }));
-  return { ...gap, from: gap.from + by, until: gap.until === null ? null : gap.until + by, told };
+function shiftGap(gap: Gap, offsetMs: Ms): Gap {
+  const told = gap.told.map((event) => ({ ...event, at: event.at + offsetMs }));
+  return { ...gap, from: gap.from + offsetMs, until: gap.until === null ? null : gap.until + offsetMs, told };
 }
 
 function isNearMiss({ event: { story, judged, row, from }, interval }: PeriodEvent): boolean {
   const due = story.at[row]! + interval;
-  return from - due > NEAR_MISS * Math.max(0, judged.deadlines[row]! - due);
+  return from - due > NEAR_MISS_FRACTION * Math.max(0, judged.deadlines[row]! - due);
 }
 
-/** Since the start of the recording. */
-function placeOf({ period, event: { kind, story, from } }: PeriodEvent) {
+/** Returns the kind, peer and time of an event. The time is relative to the start of the whole trace. */
+function locateEvent({ period, event: { kind, story, from } }: PeriodEvent) {
   return { kind, peer: story.link.from, at: period.offset + story.time(from) };
 }
 
-/** The newest first, or the closest. */
-function inOrder(periods: readonly Period[], span: Span | undefined): readonly Period[] {
+/**
+ * Orders periods for the search: closest to the requested time first, or newest first if no time was given.
+ */
+function orderForSearch(periods: readonly Period[], span: Span | undefined): readonly Period[] {
   const newest = periods.toReversed();
   return span ? newest.sort((a, b) => a.distance(span) - b.distance(span)) : newest;
 }
 
-/** Since the start of the recording. Throws if it is before that, or after its end. */
-function recordedSpan({ parts, told, read }: Recording, periods: readonly Period[], named: NamedEvent): Span {
+/**
+ * Parses `--at` into a span relative to the start of the trace. Throws if the span lies outside the trace.
+ */
+function parseRequestedSpan(
+  { parts, told, read }: Recording,
+  periods: readonly Period[],
+  selection: NamedEvent,
+): Span {
   const { startedAt } = parts[0]!.about;
   const lastTold = told?.at(-1) && told.at(-1)!.at - startedAt!;
   const newest = periods.at(-1)!;
-  // reading all of a period takes long, and the time may be in another one
+  // Read only the newest file: loading a whole period is slow, and the time may be in another period.
   const trace = newest.offset > 0 && newest.part.about.watched ? read([newest.part]) : undefined;
   const last = trace
     ? { recording: oneRecording(trace), trace, offset: trace.about.startedAt! - startedAt! }
     : newest;
-  const end = Math.max(endOf(last), lastTold ?? 0);
-  // if the clock was set back, a later part is earlier
+  const end = Math.max(findEndTime(last), lastTold ?? 0);
+  // If the clock was set back, a later file can have an earlier start time.
   const start = parts.reduce(
     (least, { began }) => Math.min(least, (began ?? 0) - (began ? startedAt! : 0)),
     0,
   );
-  const span = readInstant(named.at!, startedAt, end + CLOSE, named.timeZone);
-  const period = periods.findLast(({ span: own }) => own.from <= span.until)!;
-  // a watch knows its gaps
-  const ownEnd = period.part.about.watched ? end : endOf(period);
-  if (span.until >= start && span.from <= ownEnd + CLOSE) return span;
-  const [from, until] = [start, end].map((time) => written(time, startedAt, named));
-  throw notRecorded(named, `the trace covers ${from} to ${until}`);
+  const span = readInstant(selection.at!, startedAt, end + MAX_EVENT_DISTANCE_MS, selection.timeZone);
+  const period = periods.findLast(({ span: periodSpan }) => periodSpan.from <= span.until)!;
+  // The unrecorded periods of a watch are reported separately, so only the end of the whole trace matters.
+  const ownEnd = period.part.about.watched ? end : findEndTime(period);
+  if (span.until >= start && span.from <= ownEnd + MAX_EVENT_DISTANCE_MS) return span;
+  const [from, until] = [start, end].map((time) => formatTraceTime(time, startedAt, selection));
+  throw notRecordedError(selection, `the trace covers ${from} to ${until}`);
 }
 
-/** The latest time that the clock showed, since the start of the recording. */
-function endOf({ recording, trace, offset }: Pick<Period, 'recording' | 'trace' | 'offset'>): Ms {
+/** Returns the latest clock time in a period, relative to the start of the whole trace. */
+function findEndTime({ recording, trace, offset }: Pick<Period, 'recording' | 'trace' | 'offset'>): Ms {
   if (recording)
     return (
       offset + greatest([0, ...recording.listened.map(({ until }) => clockTime(recording.clock, until))])
@@ -185,7 +208,7 @@ function endOf({ recording, trace, offset }: Pick<Period, 'recording' | 'trace' 
   return sum([offset, ...lengths]);
 }
 
-function notRecorded({ at, timeZone = 'UTC' }: NamedEvent, why: string): FlatlineError {
+function notRecordedError({ at, timeZone = 'UTC' }: NamedEvent, why: string): FlatlineError {
   return new FlatlineError(
     'invalid-value',
     `nothing was recorded at ${at}${isOnClock(at!) ? ` ${timeZone}` : ''}`,
@@ -196,22 +219,26 @@ function notRecorded({ at, timeZone = 'UTC' }: NamedEvent, why: string): Flatlin
   );
 }
 
-function written(time: Ms, startedAt: number | undefined, { timeZone }: NamedEvent): string {
+function formatTraceTime(time: Ms, startedAt: number | undefined, { timeZone }: NamedEvent): string {
   if (startedAt === undefined) return formatDuration(Math.floor(time));
   return `${writtenIn(timeZone ?? 'UTC', startedAt + time).slice(0, 19)}${timeZone === undefined ? 'Z' : ''}`;
 }
 
-/** What the price of other settings rests on. The period of a watch has its margins; of other recordings, those before it follow, then those after it. */
-function* around(period: Period, periods: readonly Period[], interval: Ms): Generator<Chapter> {
-  const place = periods.indexOf(period);
-  if (place < 0) return;
+/**
+ * Yields the chapters on which alternative configurations are evaluated. For a watch, that is the event's
+ * period with its margins. For other traces, the earlier and then the later periods follow, up to the
+ * heartbeat limit.
+ */
+function* chaptersAround(period: Period, periods: readonly Period[], interval: Ms): Generator<Chapter> {
+  const index = periods.indexOf(period);
+  if (index < 0) return;
   const others = period.part.about.watched
     ? []
-    : [...periods.slice(0, place).reverse(), ...periods.slice(place + 1)];
+    : [...periods.slice(0, index).reverse(), ...periods.slice(index + 1)];
   let heartbeats = 0;
-  for (const one of [period, ...others]) {
+  for (const evaluated of [period, ...others]) {
     if (heartbeats > MOST_HEARTBEATS) return;
-    yield one.chapter(interval);
-    heartbeats += one.part.heard;
+    yield evaluated.chapter(interval);
+    heartbeats += evaluated.part.heard;
   }
 }

@@ -1,4 +1,7 @@
-/** A trace has heartbeats, but no detector code. `explain` replays it with today's code, which may not be the code that ran. */
+/**
+ * Checks that a replay agrees with the original run. A trace contains heartbeats but no detector code, so
+ * `explain` uses the current code, which may have changed since the run.
+ */
 import { existsSync } from 'node:fs';
 import { basename, dirname, extname, join } from 'node:path';
 import * as z from 'zod';
@@ -10,7 +13,10 @@ import { loadDetector } from '../candidates/load.ts';
 import { readResult } from '../stored/result.ts';
 import type { ReplayMismatch, RunCounts } from './explain.ts';
 
-/** The result in the run folder of a trace. undefined if there is none that can be read: a trace can be explained alone. */
+/**
+ * Reads the result of the run that a trace belongs to. Returns undefined if there is no readable result,
+ * because a trace can also be explained on its own.
+ */
 export function resultBeside(trace: string): Result | undefined {
   const folder = dirname(dirname(trace));
   const file = join(folder, 'result.json');
@@ -23,7 +29,10 @@ export function resultBeside(trace: string): Result | undefined {
   }
 }
 
-/** undefined if the counts agree, or if the result has no such row. */
+/**
+ * Compares replayed counts with the stored result. Returns undefined if they agree or the result has no such
+ * row.
+ */
 export function findMismatch(
   result: Result | undefined,
   trace: string,
@@ -49,7 +58,7 @@ export function findMismatch(
   };
 }
 
-/** Reports what a user's detector throws during `replay` as an error of that detector. */
+/** Runs `replay`, and reports anything that a custom detector throws as a failure of that detector. */
 export async function blamingDetector<T>(candidate: Candidate, replay: () => T | Promise<T>): Promise<T> {
   try {
     return await replay();
@@ -69,7 +78,7 @@ export async function blamingDetector<T>(candidate: Candidate, replay: () => T |
 }
 
 async function describeChangedParams(candidate: Candidate): Promise<string[]> {
-  // the file may no longer export a detector
+  // Loading can fail, for example if the file has stopped exporting a detector.
   const shape = await loadDetector(candidate).then(
     (definition) => definition?.params?.shape,
     () => undefined,

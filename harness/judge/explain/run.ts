@@ -1,4 +1,4 @@
-/** Explains an event in a run of flatline, which brings its own settings. */
+/** Explains an event in a flatline run, using the configurations that the run tested. */
 import type { Candidate, Ms } from '../../base/model.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import { ScenarioTrace } from '../../trace/run-traces.ts';
@@ -25,10 +25,13 @@ import { type RunSubject, storiesInTrial } from './run-stories.ts';
 import type { FoundEvent, Search } from './search.ts';
 import { type ExplainedSetting, explainedCandidate } from './settings.ts';
 
-/** People mean an event by a time that is so many heartbeat intervals away. */
-const CLOSE = 60;
+/**
+ * An event within this many heartbeat intervals of the requested time is taken to be the event that the user
+ * means.
+ */
+const MAX_EVENT_DISTANCE_INTERVALS = 60;
 
-/** One setting in one scenario. */
+/** One configuration in one scenario, with the counts from its replay. */
 interface SearchedRow {
   readonly candidate: Candidate;
   readonly chapter: Chapter;
@@ -59,18 +62,18 @@ async function searchRun(
   const searched: SearchedRow[] = [];
   let nearest: { readonly event: FoundEvent; readonly row: SearchedRow } | undefined;
   let closeCall: { readonly event: NonNullable<Search['closest']>; readonly row: SearchedRow } | undefined;
-  for (const { path, run, about } of partsWith(options.detector, parts).toReversed()) {
+  for (const { path, run, about } of selectTraces(options.detector, parts).toReversed()) {
     const { interval } = about;
-    for (const [i, candidate] of (await rowsOf(run!, options.detector, interval)).entries()) {
+    for (const [i, candidate] of (await selectCandidates(run!, options.detector, interval)).entries()) {
       const setting = await blamingDetector(candidate, () => explainedCandidate(candidate, interval));
-      const chapter = chapterOf(path, run!, await subjectOf(candidate, run!));
+      const chapter = createScenarioChapter(path, run!, await loadSubject(candidate, run!));
       const { found, closest, counts } = await blamingDetector(candidate, () =>
         findIn(chapter, setting, wanted, i === 0 ? tally : new BasisTally()),
       );
       const mismatch = run!.candidates.includes(candidate) && findMismatch(result, path, candidate, counts);
       if (mismatch) onMismatch(mismatch);
       const row = { candidate, chapter, setting, interval, counts };
-      if (found?.away === 0) return explainIn(row, found);
+      if (found?.away === 0) return explainRowEvent(row, found);
       searched.push(row);
       if (found && (!nearest || found.away < nearest.event.away)) nearest = { event: found, row };
       if (closest && (!closeCall || closest.used > closeCall.event.used)) closeCall = { event: closest, row };
@@ -80,17 +83,17 @@ async function searchRun(
   const { basis } = tally;
   if (options.at !== undefined && nearest) {
     const { event, row } = nearest;
-    if (event.away <= CLOSE * row.interval) return explainIn(row, event);
+    if (event.away <= MAX_EVENT_DISTANCE_INTERVALS * row.interval) return explainRowEvent(row, event);
     const place = { kind: event.kind, peer: event.story.link.from, at: event.story.time(event.from) };
     return { ...aboutSetting(row.setting), outcomes: [], basis, nothing: { at: options.at, nearest: place } };
   }
-  const counts = totalOf(searched);
+  const counts = sumCounts(searched);
   if (!closeCall) return { ...aboutSetting(searched.at(-1)!.setting), outcomes: [], basis, counts };
   const { chapter, setting, interval } = closeCall.row;
   return { ...explainEvent({ event: closeCall.event, chapter }, [], setting, interval), basis, counts };
 }
 
-function explainIn(row: SearchedRow, event: FoundEvent): Promise<Answer> {
+function explainRowEvent(row: SearchedRow, event: FoundEvent): Promise<Answer> {
   const { candidate, chapter, setting, interval, counts } = row;
   return blamingDetector(candidate, () => ({
     ...explainEvent({ event, chapter }, [chapter], setting, interval),
@@ -98,14 +101,14 @@ function explainIn(row: SearchedRow, event: FoundEvent): Promise<Answer> {
   }));
 }
 
-function totalOf(rows: readonly SearchedRow[]): RunCounts {
+function sumCounts(rows: readonly SearchedRow[]): RunCounts {
   return {
     falsePositives: sum(rows.map(({ counts }) => counts.falsePositives)),
     missedCrashes: sum(rows.map(({ counts }) => counts.missedCrashes)),
   };
 }
 
-function chapterOf(path: string, run: TracedRun, subject: RunSubject): Chapter {
+function createScenarioChapter(path: string, run: TracedRun, subject: RunSubject): Chapter {
   return {
     scenario: run.scenario.name,
     *stories() {
@@ -114,27 +117,32 @@ function chapterOf(path: string, run: TracedRun, subject: RunSubject): Chapter {
   };
 }
 
-async function subjectOf(candidate: Candidate, { candidates }: TracedRun): Promise<RunSubject> {
+async function loadSubject(candidate: Candidate, { candidates }: TracedRun): Promise<RunSubject> {
   const index = candidates.indexOf(candidate);
   return { candidate, definition: await loadDetector(candidate), index: index < 0 ? undefined : index };
 }
 
-/** The scenarios that ran this detector; all of them if none did. */
-function partsWith(detector: string | undefined, parts: readonly TracePart[]): readonly TracePart[] {
-  const own = parts.filter(({ run }) => run!.candidates.some((one) => isNamed(one, detector)));
-  return own.length > 0 ? own : parts;
+/** Returns the traces of the scenarios that ran this detector, or all traces if no scenario did. */
+function selectTraces(detector: string | undefined, parts: readonly TracePart[]): readonly TracePart[] {
+  const matching = parts.filter(({ run }) =>
+    run!.candidates.some((candidate) => isNamed(candidate, detector)),
+  );
+  return matching.length > 0 ? matching : parts;
 }
 
-/** The rows that are meant, or a detector that the run did not have. */
-async function rowsOf(
+/**
+ * Returns the candidates that `--detector` selects. If the run has no match, resolves the name as a new
+ * detector.
+ */
+async function selectCandidates(
   { candidates }: TracedRun,
   wanted: string | undefined,
   interval: Ms,
 ): Promise<readonly Candidate[]> {
   if (wanted === undefined) return candidates;
-  // the label of one row can be the name of several
+  // Prefer an exact label, because the label of one row can also be the detector name of several rows.
   const labelled = candidates.filter(({ label }) => label === wanted);
-  const rows = labelled.length > 0 ? labelled : candidates.filter((one) => isNamed(one, wanted));
+  const rows = labelled.length > 0 ? labelled : candidates.filter((candidate) => isNamed(candidate, wanted));
   return rows.length > 0 ? rows : namedCandidates([wanted], interval, 'flag --detector');
 }
 

@@ -1,4 +1,4 @@
-/** The setting whose mistake is explained, and what could have been set instead. */
+/** Describes the configuration that `explain` analyses, and the alternatives that it is compared with. */
 
 import type { DetectorDefinition } from '../../base/detector.ts';
 import type { Candidate, Ms } from '../../base/model.ts';
@@ -22,22 +22,25 @@ import {
 
 export interface ExplainedSetting {
   readonly kind: 'system' | 'detector';
-  /** As people know it: `Akka`, `phi`. */
+  /** The display name of the system or detector, as in `Akka` or `phi`. */
   readonly title: string;
-  /** With all shorter and longer ones that are worth trying. */
+  /** The configuration in use, with the faster and slower alternatives that are worth trying. */
   readonly settings: WatchedSettings;
-  /** It uses TCP, which sends again what is lost. */
+  /** Whether the system uses TCP, which retransmits lost heartbeats. */
   readonly repeats?: boolean;
-  /** Another one is in use now. */
+  /** Whether this configuration has since been replaced by another. */
   readonly isPast?: boolean;
-  /** It forgets a gap after so many heartbeats, if that is known. */
+  /** The number of heartbeats after which the detector forgets a gap, if known. */
   readonly memory?: number | undefined;
-  /** What helps against a cause besides another value. A system has only its own settings. */
+  /**
+   * Returns configurations that address a cause by setting an additional parameter, such as `pauseGuard`.
+   * Empty for a system, which only has its own settings.
+   */
   against(cause: IncidentCause): WatchedSetting[];
 }
 
-export async function explainedSystem(system: System, today: Values): Promise<ExplainedSetting> {
-  const { settings } = await settingsOfSystem(system, today, Number.POSITIVE_INFINITY);
+export async function explainedSystem(system: System, currentValues: Values): Promise<ExplainedSetting> {
+  const { settings } = await settingsOfSystem(system, currentValues, Number.POSITIVE_INFINITY);
   return {
     kind: 'system',
     title: system.title,
@@ -47,10 +50,10 @@ export async function explainedSystem(system: System, today: Values): Promise<Ex
   };
 }
 
-/** A detector, or a row of a run. */
+/** Describes a detector or a row of a run for `explain`, together with its alternatives. */
 export async function explainedCandidate(candidate: Candidate, interval: Ms): Promise<ExplainedSetting> {
   const decides = candidate.pattern?.counts !== undefined;
-  if (candidate.label.startsWith(SYSTEM) && !decides) return explainedRow(candidate, interval);
+  if (candidate.label.startsWith(SYSTEM) && !decides) return describeSystemRow(candidate, interval);
   const definition = await loadDetector(candidate);
   const memory = definition.memory?.(candidate.params);
   return {
@@ -58,49 +61,51 @@ export async function explainedCandidate(candidate: Candidate, interval: Ms): Pr
     title: partsOfLabel(candidate).name,
     settings: await settingsBeside(candidate, interval, Number.POSITIVE_INFINITY),
     ...(memory !== undefined && Number.isFinite(memory) && { memory }),
-    against: (cause) => remediesIn(definition, candidate, cause, interval),
+    against: (cause) => listGenericRemedies(definition, candidate, cause, interval),
   };
 }
 
-/** Settings that every detector accepts, where they cure the cause. */
-function remediesIn(
+/** Returns configurations that address the cause with a parameter that every detector accepts. */
+function listGenericRemedies(
   definition: DetectorDefinition,
   { params }: Candidate,
   cause: IncidentCause,
   interval: Ms,
 ): WatchedSetting[] {
-  const changed = (name: string, value: string, shown = value): WatchedSetting[] => {
-    const written = { ...asWritten(definition.params, params), [name]: value };
-    const read = definition.params.safeParse(written);
-    if (params[name] !== undefined || !read.success) return [];
+  const withParam = (name: string, value: string, shown = value): WatchedSetting[] => {
+    const rawParams = { ...asWritten(definition.params, params), [name]: value };
+    const parsed = definition.params.safeParse(rawParams);
+    if (params[name] !== undefined || !parsed.success) return [];
     return [
       {
         name: `${name} ${shown}`,
         isToday: false,
-        create: (_, phase = 0) => definition.create(read.data, { interval, phase }),
+        create: (_, phase = 0) => definition.create(parsed.data, { interval, phase }),
       },
     ];
   };
   if (cause.what === 'observer paused') {
     const guard = Math.round(Math.min(interval, (cause.until - cause.from) / 2));
-    return guard > 0 ? changed('pauseGuard', formatDurationExact(guard), formatDuration(guard)) : [];
+    return guard > 0 ? withParam('pauseGuard', formatDurationExact(guard), formatDuration(guard)) : [];
   }
   if (cause.what !== 'learned') return [];
   return [
-    ...changed('samples', 'skip-if-suspected'),
-    ...changed('maxTimeout', formatDurationExact(5 * interval), formatDuration(5 * interval)),
+    ...withParam('samples', 'skip-if-suspected'),
+    ...withParam('maxTimeout', formatDurationExact(5 * interval), formatDuration(5 * interval)),
   ];
 }
 
-/** In a run, the times of a system may be scaled to the heartbeat interval of the scenario. */
-async function explainedRow(candidate: Candidate, interval: Ms): Promise<ExplainedSetting> {
+/**
+ * Describes the model of a system in a run, whose times may be scaled to the scenario's heartbeat interval.
+ */
+async function describeSystemRow(candidate: Candidate, interval: Ms): Promise<ExplainedSetting> {
   const [, name = '', params = ''] =
     /^system:(\S+?)(?: ×\S+)?((?: [^\s=]+=\S+)*)$/.exec(candidate.label) ?? [];
   const { system } = await loadSystem(name, process.cwd());
   const assignments = parseAssignments(params.split(' ').filter(Boolean));
-  const own = Object.fromEntries(assignments.map(({ name, value = '' }) => [name, value]));
-  const read = valuesOf(system, own);
-  const today = 'values' in read ? read.values : {};
+  const settingTexts = Object.fromEntries(assignments.map(({ name, value = '' }) => [name, value]));
+  const parsed = valuesOf(system, settingTexts);
+  const currentValues = 'values' in parsed ? parsed.values : {};
   const scaled: System = {
     ...system,
     model: (values) => {
@@ -112,7 +117,7 @@ async function explainedRow(candidate: Candidate, interval: Ms): Promise<Explain
       };
     },
   };
-  const factor = Number((interval / system.model(today).interval).toPrecision(3));
-  const explained = await explainedSystem(scaled, today);
+  const factor = Number((interval / system.model(currentValues).interval).toPrecision(3));
+  const explained = await explainedSystem(scaled, currentValues);
   return factor === 1 ? explained : { ...explained, title: `${system.title} (all times × ${factor})` };
 }

@@ -1,4 +1,7 @@
-/** What happened to each peer in a recording from elsewhere, one life after the other. */
+/**
+ * Builds peer stories (the heartbeats and faults of one incarnation of a peer) from a trace that does not
+ * come from a run.
+ */
 import type { Ms } from '../../base/model.ts';
 import type { Met } from '../../base/result.ts';
 import { greatest } from '../../base/stats/arrays.ts';
@@ -10,33 +13,39 @@ import { LifeWindow } from '../tuning/heartbeats.ts';
 import { placedLives } from '../tuning/lives.ts';
 import { SystemRecording } from '../tuning/system-replay.ts';
 
-/** Detectors still learn. */
-const LEARNING = 10;
-/** Nobody knows whether a peer is alive until so many heartbeats are missing. */
+/**
+ * The number of heartbeats at the start in which detectors are still learning, and suspicions are not scored.
+ */
+const LEARNING_HEARTBEATS = 10;
+/**
+ * A peer counts as gone if it has been silent for more than this many heartbeat intervals when the trace
+ * ends.
+ */
 export const GONE = 2;
 
 /**
- * @param file for errors
- * @param interval of the system; throws if it sends more heartbeats than were recorded
+ * Yields one story for each incarnation of each peer in a trace.
+ * @param file the path of the trace, for error messages
+ * @param interval the system's heartbeat interval; throws if it is shorter than the trace's interval
  */
 export function* storiesIn(trace: Trace, file: string, interval: Ms): Generator<PeerStory> {
   const every = everyIn(trace, file, interval);
   let next = 0;
   for (const trial of trace.trials) {
-    // trials follow one another
+    // Trials are laid end to end on one time axis.
     const start = next;
     const end = greatest([0, ...trial.observations.map(({ until }) => until)]);
     next += end;
-    const time = (own: Ms): Ms => start + own;
+    const time = (trialTime: Ms): Ms => start + trialTime;
     for (const observation of trial.observations) {
       const lives = livesOf(trace, trial, observation, every);
       for (const [i, life] of lives.entries()) {
         const { link, at, stalls } = life;
         const restart = lives[i + 1]?.at[0];
-        const paused = stalls.map((one): Met => ({ what: 'observer paused', ...one }));
+        const paused = stalls.map((stall): Met => ({ what: 'observer paused', ...stall }));
         yield {
           ...life,
-          met: [...paused, ...metIn(trial.truth, link)].sort((a, b) => a.from - b.from),
+          met: [...paused, ...findFaultsOnLink(trial.truth, link)].sort((a, b) => a.from - b.from),
           ...(restart !== undefined
             ? { ending: 'restarted', after: { what: 'heard again', until: time(restart) } }
             : end - at.at(-1)! > GONE * interval && {
@@ -52,16 +61,15 @@ export function* storiesIn(trace: Trace, file: string, interval: Ms): Generator<
   }
 }
 
-/** Of so many recorded heartbeats, the system would have sent one. */
-export function everyIn(trace: Trace, file: string, interval: Ms): number {
-  const recording = new SystemRecording(trace, file);
-  const every = recording.every(interval);
-  // says what to do
-  if (every === undefined) recording.input(interval);
-  return every!;
+/**
+ * Returns the number of recorded heartbeats per heartbeat of the system: 5 for a trace at 1 s and a system at
+ * 5 s. Throws if the system sends heartbeats more often than the trace has them.
+ */
+export function everyIn(trace: Trace, file: string, systemInterval: Ms): number {
+  return new SystemRecording(trace, file).requireDownsamplingFactor(systemInterval);
 }
 
-/** Of one observation, so that only its heartbeats are in memory. */
+/** Unpacks the incarnations of a single observation, so that only its heartbeats are in memory. */
 export function livesOf(trace: Trace, trial: Trial, observation: Observation, every: number): SenderLife[] {
   return placedLives({ ...trace, trials: [{ ...trial, observations: [observation] }] }, every).map(
     (placed) => {
@@ -72,9 +80,12 @@ export function livesOf(trace: Trace, trial: Trial, observation: Observation, ev
   );
 }
 
-/** @param before heartbeats of earlier lives, which count as learned */
+/**
+ * Returns predicates that tell whether a suspicion is scored, or began while the detector was still learning.
+ * @param before the number of heartbeats of earlier incarnations, which count towards the learning phase
+ */
 export function scoredIn(at: Float64Array, before = 0): Required<Pick<PeerStory, 'isScored' | 'isEarly'>> {
-  const learned = at[Math.max(0, LEARNING - before)] ?? Number.POSITIVE_INFINITY;
+  const learned = at[Math.max(0, LEARNING_HEARTBEATS - before)] ?? Number.POSITIVE_INFINITY;
   const last = at.at(-1)!;
   return {
     isScored: (from) => from > learned && from < last,
@@ -82,11 +93,12 @@ export function scoredIn(at: Float64Array, before = 0): Required<Pick<PeerStory,
   };
 }
 
-function metIn(truth: readonly Truth[], link: LifeStory['link']): Met[] {
-  return truth.flatMap(({ cause, node, link: cut, from, until }): Met[] => {
+function findFaultsOnLink(truth: readonly Truth[], link: LifeStory['link']): Met[] {
+  return truth.flatMap(({ cause, node, link: faultyLink, from, until }): Met[] => {
     if (cause === 'stall' && node === link.from) return [{ what: 'peer paused', from, until }];
     if (cause === 'stall' && node === link.to) return [{ what: 'observer paused', from, until }];
-    const isCut = cause === 'partition' && cut?.from === link.from && cut.to === link.to;
-    return isCut ? [{ what: 'link cut', from, until }] : [];
+    const isPartitioned =
+      cause === 'partition' && faultyLink?.from === link.from && faultyLink.to === link.to;
+    return isPartitioned ? [{ what: 'link cut', from, until }] : [];
   });
 }

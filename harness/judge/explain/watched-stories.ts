@@ -1,4 +1,4 @@
-/** What happened to each peer in the recording of a watch, as the watch itself has judged it. */
+/** Builds peer stories from the trace of a watch, consistent with the events that the watch logged. */
 import type { Ms } from '../../base/model.ts';
 import { clockTime, type OneRecording } from '../../trace/one-recording.ts';
 import type { Span } from '../../trace/timeline.ts';
@@ -12,44 +12,53 @@ import { diedAfterRecordedHeartbeats } from '../watch/unrecorded-death.ts';
 import { endsSuspicion, gapsByClock, reachesInto, SAME_TIME } from './gaps.ts';
 import { everyIn, GONE, livesOf, scoredIn } from './stories.ts';
 
-/** What the watch has told. */
-interface Told {
+/** The event log of a watch, and how it relates to the loaded part of the trace. */
+interface WatchLog {
   readonly events: readonly WatchEvent[];
-  /** No heartbeats were recorded after these. */
+  /** Whether the loaded heartbeats are the newest in the trace. */
   readonly isNewest: boolean;
-  /** When it had the setting that is explained. */
+  /** The time span in which the watch used the configuration that is being explained. */
   readonly watched: Span | undefined;
 }
 
-/** From the first heartbeat of a peer until the watch forgot it, or until the end. All times are by the clock. */
+/**
+ * The period from a peer's first heartbeat until the watch forgot the peer or the trace ended. All times are
+ * clock times.
+ */
 interface Stay {
   readonly lives: readonly SenderLife[];
   readonly clock: readonly Shift[];
   readonly until: Ms;
   readonly isForgotten: boolean;
-  /** When its next stay begins. */
+  /** When the watch heard the peer again after forgetting it. */
   readonly again: Ms | undefined;
-  /** How the watch told that it suspects the peer now; null if it does not, undefined if nobody knows. */
+  /**
+   * The logged event that began the ongoing suspicion of the peer. Null if the peer is not suspected, and
+   * undefined if that is unknown.
+   */
   readonly suspected: WatchEvent | null | undefined;
-  /** Suspicions that the watch told the end of; undefined if nobody knows what it told. */
+  /** The logged events that ended a suspicion of the peer. Undefined if no event log is available. */
   readonly returns: readonly WatchEvent[] | undefined;
   readonly told: NonNullable<PeerStory['told']>;
 }
 
 const NEVER = Number.POSITIVE_INFINITY;
 
-/** Takes what `storiesIn` takes. */
+/**
+ * Yields one story for each incarnation of each peer in the trace of a watch. `file` and `interval` are as
+ * for `storiesIn`.
+ */
 export function* watchedStories(
   recording: OneRecording,
   file: string,
   interval: Ms,
-  told: Told | undefined,
+  told: WatchLog | undefined,
 ): Generator<PeerStory> {
   const steady = withoutBreaks(recording);
   const every = everyIn(steady, file, interval);
   const stays = observationsIn(recording);
   const { events: dated = [], isNewest = false, watched } = told ?? {};
-  const events = dated.map((one) => ({ ...one, at: one.at - recording.about.startedAt! }));
+  const events = dated.map((event) => ({ ...event, at: event.at - recording.about.startedAt! }));
   const silent = suspectedAfter(events);
   const byPeer = Map.groupBy(events.filter(endsSuspicion), ({ peer }) => peer);
   const gaps = gapsByClock(recording, isNewest ? NEVER : undefined);
@@ -67,27 +76,30 @@ export function* watchedStories(
       suspected: isNewest && again === undefined ? (silent.get(link.from) ?? null) : undefined,
       returns: told && returns,
       told: returns
-        .filter((one) => one.what === 'false positive' && gaps.some((gap) => reachesInto(one, gap)))
+        .filter((event) => event.what === 'false positive' && gaps.some((gap) => reachesInto(event, gap)))
         .map(({ at, silence }) => ({
           from: at - silence,
           until: at,
           byToday: watched !== undefined && at >= watched.from && at < watched.until,
         })),
     };
-    yield* storiesOf(stay, interval);
+    yield* buildStayStories(stay, interval);
   }
 }
 
-/** Whoever keeps one of them keeps no other heartbeats of the recording. */
-function storiesOf(stay: Stay, interval: Ms): PeerStory[] {
+/**
+ * Builds the stories of one stay. This is a separate function so that a retained story does not keep the
+ * other heartbeats of the trace in memory.
+ */
+function buildStayStories(stay: Stay, interval: Ms): PeerStory[] {
   const { lives, clock, returns, told } = stay;
-  const time = (own: Ms): Ms => clockTime(clock, own);
-  const isTold = (at: Ms): boolean =>
-    returns?.some((one) => one.at > at && one.at - one.silence - SAME_TIME <= at) ?? true;
+  const time = (peerTime: Ms): Ms => clockTime(clock, peerTime);
+  const isLogged = (at: Ms): boolean =>
+    returns?.some((event) => event.at > at && event.at - event.silence - SAME_TIME <= at) ?? true;
   let heard = 0;
   return lives.map((life, i) => {
     const next = lives[i + 1];
-    // a watch does not begin to learn again when a peer restarts
+    // A watch does not restart the learning phase when a peer restarts.
     const { isScored, isEarly } = scoredIn(life.at, heard);
     heard += life.at.length;
     return {
@@ -97,21 +109,24 @@ function storiesOf(stay: Stay, interval: Ms): PeerStory[] {
       isScored,
       ...(next
         ? { ending: 'restarted', after: { what: 'heard again', until: time(next.at[0]!) } }
-        : endOf(stay, life.at.at(-1)!, interval)),
-      isEarly: (at) => isEarly(at) && isTold(time(at)),
+        : describeEnding(stay, life.at.at(-1)!, interval)),
+      isEarly: (at) => isEarly(at) && isLogged(time(at)),
       ...(told.length > 0 && { told }),
       adapt: (detector) => detector,
     };
   });
 }
 
-/** @param last heartbeat, in the time of the peer */
-function endOf(
+/**
+ * Returns how the last incarnation of a stay ended.
+ * @param last the arrival of the last heartbeat, in the peer's own time base
+ */
+function describeEnding(
   { clock, until, isForgotten, again, suspected }: Stay,
   last: Ms,
   interval: Ms,
 ): Pick<PeerStory, 'ending' | 'after' | 'forgotten'> {
-  // nobody tells that a peer was forgotten while the watch was off
+  // No event is logged if a peer is forgotten while the watch is off, so an older suspicion may be stale.
   if (suspected && (!isForgotten || suspected.at > until)) {
     const diedUnrecorded = diedAfterRecordedHeartbeats({ clock, lastHeartbeat: last, interval }, suspected);
     const unrecorded = diedUnrecorded ? suspected.at - suspected.silence : undefined;

@@ -1,6 +1,7 @@
 /**
- * `flatline tune --system`: should a real system keep its heartbeat settings? They stay unless others are shown to be better, on heartbeats
- * that did not choose them, and with room to spare.
+ * Implements `flatline tune --system`, which decides whether a real system should keep its heartbeat
+ * settings. The current settings stay unless others prove better, with a safety margin, on heartbeats that
+ * were not used to select them.
  */
 import type { Ms } from '../../base/model.ts';
 import { machine, version } from '../../base/util/host.ts';
@@ -19,7 +20,10 @@ import { silencesIn } from './silences.ts';
 import { sharesOf, type Target } from './targets.ts';
 
 export interface AdviceRequest extends SystemInUse, NamedTrace, PoolOptions {
-  /** Without any, a change must be faster with as few false positives, or have fewer at the same speed. */
+  /**
+   * The targets to meet. Without targets, a change must be faster with no more false positives, or have fewer
+   * false positives at the same speed.
+   */
   readonly targets: readonly Target[];
   readonly warmup?: number | undefined;
 }
@@ -65,48 +69,57 @@ export async function advise(request: AdviceRequest): Promise<AdviceResult> {
     ...(refused && { refused }),
     ...(calmer && { calmer: calmer.setting.changes }),
     ...(needed !== undefined && { needed }),
-    options: worthShowing(options, system, [chosen, calmer, closest]).map(({ setting }) => setting),
-    ...aboutSilences(silences, options),
+    options: selectReportedOptions(options, system, [chosen, calmer, closest]).map(({ setting }) => setting),
+    ...summarizeSilences(silences, options),
   };
 }
 
-/** The silences that no setting avoids, and the longest one that the settings of today tolerate. */
-function aboutSilences(
+/**
+ * Returns the longest silences, the silences that no configuration tolerates, and the longest silence that
+ * the current configuration tolerates.
+ */
+function summarizeSilences(
   silences: readonly Silence[],
   options: readonly Option<SystemOption>[],
 ): Pick<AdviceResult, 'silences' | 'unavoidable' | 'tolerated'> {
-  const timeoutOf = ({ setting: { figures } }: Option<SystemOption>): Ms => figures.detection.p50 ?? 0;
-  const slowest = options.reduce((one, other) => (timeoutOf(other) > timeoutOf(one) ? other : one));
+  const medianDetectionTime = ({ setting: { figures } }: Option<SystemOption>): Ms =>
+    figures.detection.p50 ?? 0;
+  const slowest = options.reduce((slowestSoFar, option) =>
+    medianDetectionTime(option) > medianDetectionTime(slowestSoFar) ? option : slowestSoFar,
+  );
   const count = Math.round(slowest.setting.figures.falsePositives);
   const shortest = silences[count - 1];
-  const tolerated = silences.find(({ length }) => length < timeoutOf(options[0]!));
+  const tolerated = silences.find(({ length }) => length < medianDetectionTime(options[0]!));
   return {
-    silences: silences.slice(0, MOST_SILENCES),
+    silences: silences.slice(0, MAX_REPORTED_SILENCES),
     ...(shortest && { unavoidable: { count, over: shortest.length } }),
     ...(tolerated && { tolerated: tolerated.length }),
   };
 }
 
-const MOST_SILENCES = 20;
+const MAX_REPORTED_SILENCES = 20;
 
-/** One option for each usual value of the main setting, from fast to slow, and always those of today and those that the advice names. */
-function worthShowing(
+/**
+ * Selects the options to report, from fast to slow: the best option for each common value of the main
+ * setting, plus the current configuration and every option that the recommendation mentions.
+ */
+function selectReportedOptions(
   options: readonly Option<SystemOption>[],
   system: System,
-  named: readonly (Option<SystemOption> | undefined)[],
+  mentioned: readonly (Option<SystemOption> | undefined)[],
 ): Option<SystemOption>[] {
   const [today] = options;
   const main = tunable(system)[0]!;
-  const usual = system.settings[main]!.values;
-  const all = Map.groupBy(options, ({ setting }) => setting.values[main]!);
-  const shown = Array.from(all.values(), (same) => {
-    const kept = same.filter((one) => one === today || named.includes(one));
+  const commonValues = system.settings[main]!.values;
+  const byMainValue = Map.groupBy(options, ({ setting }) => setting.values[main]!);
+  const shown = Array.from(byMainValue.values(), (group) => {
+    const kept = group.filter((option) => option === today || mentioned.includes(option));
     const byMerit = (a: Option<SystemOption>, b: Option<SystemOption>): number =>
       a.falsePositives - b.falsePositives || a.distance - b.distance;
     return kept.length > 0
       ? kept
-      : usual.includes(same[0]!.setting.values[main]!)
-        ? [same.toSorted(byMerit)[0]!]
+      : commonValues.includes(group[0]!.setting.values[main]!)
+        ? [group.toSorted(byMerit)[0]!]
         : [];
   });
   return shown

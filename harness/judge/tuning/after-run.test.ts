@@ -12,7 +12,7 @@ interface Seen {
   readonly verdict?: CheckVerdict;
 }
 
-/** What 100 hours with a timeout of 1 s, 2 s and so on say to somebody who uses the first one. */
+/** Decides after a 100-hour run with timeouts of 1 s, 2 s and so on, for a user who currently has 1 s. */
 function decided(settings: readonly Seen[], hours = 100) {
   const [scenario] = result.scenarios as [ScenarioResult];
   const rows = settings.map(({ time, falsePositives = 0 }, i): Row => {

@@ -1,4 +1,4 @@
-/** What the settings of a system mean, without a recording. */
+/** Computes what a system's settings imply from its model alone, without a trace. */
 import type { Ms } from '../../base/model.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import { version } from '../../base/util/host.ts';
@@ -18,10 +18,14 @@ import { lastRepeatBefore } from '../../trace/generate/tcp.ts';
 import { ANSWER_SCHEMA, type AnswerOption, type AnswerResult, type OfferedValues } from './result.ts';
 import { yardsticksFor } from './yardsticks.ts';
 
-/** @param roundTrip between the nodes that are farthest apart */
+/**
+ * Computes the failover times of the current and alternative settings, and the pauses and outages they
+ * tolerate.
+ * @param roundTrip the round-trip time between the two most distant nodes
+ */
 export function answerFor(name: string, system: System, today: Values, roundTrip: Ms = 0): AnswerResult {
-  const survives = survivedBy(system, today, roundTrip);
-  // the holder of a lease gives up before others take it
+  const survives = computeTolerances(system, today, roundTrip);
+  // The holder of a lease gives up before another node takes the lease, so use the shorter time.
   const silence = survives && Math.min(survives.pause, survives.refusal ?? survives.pause);
   return {
     schema: ANSWER_SCHEMA,
@@ -32,44 +36,52 @@ export function answerFor(name: string, system: System, today: Values, roundTrip
     ...(survives && { survives }),
     ...(silence !== undefined && { yardsticks: { silence, places: yardsticksFor(silence) } }),
     interval: recordingInterval(system, today),
-    options: valuesBeside(system, today).map((values) => optionOf(system, today, values, roundTrip)),
+    options: valuesBeside(system, today).map((values) => buildOption(system, today, values, roundTrip)),
   };
 }
 
-/** Undefined if only the length of tasks matters. */
-function survivedBy(system: System, values: Values, roundTrip: Ms = 0): AnswerResult['survives'] {
+/**
+ * Returns the longest pause and outage that never cause a false positive. Returns undefined for a system that
+ * redelivers tasks, where only task duration matters.
+ */
+function computeTolerances(system: System, values: Values, roundTrip: Ms = 0): AnswerResult['survives'] {
   if (system.redelivery !== undefined) return undefined;
   const outlook = outlookOf(system, values);
-  // the unluckiest moment is a hair before the next heartbeat
-  const surely = (trouble: Parameters<Outlook['survives']>[0]): Ms =>
-    Math.round(always((luck) => outlook.survives(trouble, luck, roundTrip)));
+  // The worst case is a fault that begins just before the next heartbeat.
+  const worstCaseTolerance = (fault: Parameters<Outlook['survives']>[0]): Ms =>
+    Math.round(always((luck) => outlook.survives(fault, luck, roundTrip)));
   return {
-    pause: surely('pause'),
-    outage: surely('outage'),
-    ...(system.crash?.needs !== undefined && { refusal: surely('refusal') }),
+    pause: worstCaseTolerance('pause'),
+    outage: worstCaseTolerance('outage'),
+    ...(system.crash?.needs !== undefined && { refusal: worstCaseTolerance('refusal') }),
   };
 }
 
-/** Today’s values, and those with another main value: all else stays as it is, or changes as little as possible. A lease gets a patient holder. */
+/**
+ * Returns the current values and one alternative for each value of the main setting, with as few other
+ * changes as possible. For a lease, prefers the alternative whose holder waits longest before giving up.
+ */
 export function valuesBeside(system: System, today: Values): Values[] {
   const [main, second] = tunable(system);
   if (main === undefined) return [today];
-  const distance = (values: Values): number =>
-    Object.keys(values).filter((one) => values[one] !== today[one]).length;
-  // the second value of a lease decides when its holder gives up, and nothing else
-  const patience = (values: Values): number => (system.model(values).holder ? values[second!]! : 0);
+  const countChanges = (values: Values): number =>
+    Object.keys(values).filter((name) => values[name] !== today[name]).length;
+  // The second setting of a lease only determines when the holder gives up.
+  const holderTimeout = (values: Values): number => (system.model(values).holder ? values[second!]! : 0);
   const others = Map.groupBy(otherValues(system, today), (values) => values[main]!);
   const best = Array.from(
     others.values(),
-    (same) => same.sort((a, b) => patience(b) - patience(a) || distance(a) - distance(b))[0]!,
+    (group) =>
+      group.sort((a, b) => holderTimeout(b) - holderTimeout(a) || countChanges(a) - countChanges(b))[0]!,
   );
-  const isNews = (values: Values): boolean =>
-    values[main] !== today[main] || patience(values) >= 2 * patience(today);
-  return [today, ...best.filter((values) => isNews(values) && distance(values) > 0)].sort(
-    (a, b) => a[main]! - b[main]! || patience(a) - patience(b),
+  const isDistinct = (values: Values): boolean =>
+    values[main] !== today[main] || holderTimeout(values) >= 2 * holderTimeout(today);
+  return [today, ...best.filter((values) => isDistinct(values) && countChanges(values) > 0)].sort(
+    (a, b) => a[main]! - b[main]! || holderTimeout(a) - holderTimeout(b),
   );
 }
 
+/** Describes a set of values by its differences from the current values and by its failover time. */
 export function offered(system: System, today: Values, values: Values): OfferedValues {
   const { takeover } = outlookOf(system, values);
   const changes = Object.entries(values).filter(([name, value]) => value !== today[name]);
@@ -80,9 +92,9 @@ export function offered(system: System, today: Values, values: Values): OfferedV
   };
 }
 
-function optionOf(system: System, today: Values, values: Values, roundTrip: Ms): AnswerOption {
-  const survives = survivedBy(system, values, roundTrip);
-  // models repeat at fixed times
+function buildOption(system: System, today: Values, values: Values, roundTrip: Ms): AnswerOption {
+  const survives = computeTolerances(system, values, roundTrip);
+  // The network models retransmit at fixed times.
   const outlook = outlookOf(system, values, lastRepeatBefore);
   const { interval } = system.model(values);
   return {
@@ -91,26 +103,29 @@ function optionOf(system: System, today: Values, values: Values, roundTrip: Ms):
     falsePositives: Object.fromEntries(
       Object.entries(system.redelivery === undefined ? networks : {}).map(([name, network]) => [
         name,
-        alarmsOn(network, outlook, interval),
+        expectedMonthlyFalsePositives(network, outlook, interval),
       ]),
     ),
   };
 }
 
-const MONTH: Ms = 30 * 24 * HOUR;
+const MONTH_MS: Ms = 30 * 24 * HOUR;
 
-/** Expected false positives in a month: each trouble that lasts longer than the system survives at that moment, and lost heartbeats in a row. */
-function alarmsOn(network: NetworkModel, outlook: Outlook, interval: Ms): number {
+/**
+ * Returns the expected number of false positives per month. They come from pauses and outages that last
+ * longer than the system tolerates, and from consecutive lost heartbeats.
+ */
+function expectedMonthlyFalsePositives(network: NetworkModel, outlook: Outlook, interval: Ms): number {
   const { pauses, outages = [], delay, loss } = network;
   const roundTrip = 2 * delay.ofNormal(0);
-  const troubles = [
+  const faults = [
     ...(pauses ? [{ ...pauses, kind: 'pause' as const }] : []),
-    ...outages.map((one) => ({ ...one, kind: 'outage' as const })),
+    ...outages.map((outage) => ({ ...outage, kind: 'outage' as const })),
   ];
-  const longer = troubles.map(
+  const longer = faults.map(
     ({ kind, every, for: length }) =>
-      (MONTH / every) * onAverage((luck) => length.tail(outlook.survives(kind, luck, roundTrip))),
+      (MONTH_MS / every) * onAverage((luck) => length.tail(outlook.survives(kind, luck, roundTrip))),
   );
-  const lost = (MONTH / interval) * onAverage((luck) => loss ** outlook.losses(luck));
+  const lost = (MONTH_MS / interval) * onAverage((luck) => loss ** outlook.losses(luck));
   return sum([lost, ...longer]);
 }

@@ -1,11 +1,14 @@
-/** Settings that differ from another one in a single value. */
+/** Generates configurations that differ from a given configuration in a single parameter. */
 import type { DetectorDefinition } from '../../base/detector.ts';
 import type { Ms } from '../../base/model.ts';
 import { loadDetector } from '../candidates/load.ts';
 import { isWhole, short, writtenParams } from './grid.ts';
 import type { DetectorSetting, ReplayTask } from './replay-input.ts';
 
-/** Every setting that differs from today’s in a single value of the detector’s grid. */
+/**
+ * Returns a task with every configuration that differs from the current one in a single value of the
+ * detector's grid. `texts` maps the spec of each configuration to a description of the change.
+ */
 export async function changesOf(
   task: ReplayTask,
   interval: Ms,
@@ -16,37 +19,43 @@ export async function changesOf(
       (values as readonly unknown[])
         .map(short)
         .filter((value) => value !== short(setting.params[param]))
-        .map((value) => variant(task, definition, setting, param, value)),
+        .map((value) => buildVariant(task, definition, setting, param, value)),
     ),
   );
-  const settings = variants.flatMap((one) => one.task.settings);
+  const settings = variants.flatMap((changed) => changed.task.settings);
   return {
     task: { ...task, together: false, intervals: false, settings },
-    texts: new Map(variants.map((one) => [one.task.settings[0]!.spec, one.change])),
+    texts: new Map(variants.map((changed) => [changed.task.settings[0]!.spec, changed.change])),
   };
 }
 
-/** For the parameter of a curve. Others move to the next value of their grid. */
-const FACTORS = [0.8, 1.25] as const;
+/**
+ * The factors by which the sensitivity analysis scales the parameter of a curve. Other parameters move to the
+ * adjacent values of their grid.
+ */
+const SENSITIVITY_FACTORS = [0.8, 1.25] as const;
 
 interface Variant {
-  /** `threshold 8 → 10` */
+  /** A description of the change, as in `threshold 8 → 10`. */
   readonly change: string;
   readonly task: ReplayTask;
 }
 
-/** How sensitive a setting is: every parameter a little lower and a little higher. */
+/**
+ * Returns the variants for a sensitivity analysis: each parameter in turn, slightly lower and slightly
+ * higher.
+ */
 export async function around(task: ReplayTask, interval: Ms): Promise<Variant[]> {
   const definition = await loadDetector(task);
   const [setting] = task.settings;
   return Object.entries(definition.grid({ interval })).flatMap(([param, grid]) =>
-    neighbours(definition, param, grid as readonly unknown[], setting!.params[param]).map((value) =>
-      variant(task, definition, setting!, param, value),
+    findNeighbourValues(definition, param, grid as readonly unknown[], setting!.params[param]).map((value) =>
+      buildVariant(task, definition, setting!, param, value),
     ),
   );
 }
 
-function neighbours(
+function findNeighbourValues(
   definition: DetectorDefinition,
   param: string,
   grid: readonly unknown[],
@@ -57,7 +66,7 @@ function neighbours(
     .map(short)
     .filter((other) => typeof other === 'number' && other !== short(value)) as number[];
   if (param === definition.family?.param && value > 0) {
-    const moved = FACTORS.map((factor) =>
+    const moved = SENSITIVITY_FACTORS.map((factor) =>
       isWhole(definition, param)
         ? Math.max(1, Math.round(factor * value))
         : Number((factor * value).toPrecision(3)),
@@ -69,7 +78,7 @@ function neighbours(
   return [...below.slice(0, 1), ...above.slice(0, 1)];
 }
 
-function variant(
+function buildVariant(
   { halves: _, ...task }: ReplayTask,
   definition: DetectorDefinition,
   { detector, spec, params }: DetectorSetting,
@@ -77,7 +86,8 @@ function variant(
   value: unknown,
 ): Variant {
   const changed = { ...params, [param]: value };
-  const text = (all: DetectorSetting['params']): string => String(writtenParams(definition, all)[param]);
+  const text = (paramValues: DetectorSetting['params']): string =>
+    String(writtenParams(definition, paramValues)[param]);
   const settings = [{ detector, spec: specWith(spec, param, text(changed)), params: changed }];
   return {
     change: `${param} ${text({ ...params, [param]: short(params[param]) })} → ${text(changed)}`,
@@ -85,9 +95,9 @@ function variant(
   };
 }
 
-/** Replaces one parameter in a setting as typed, or adds it. */
+/** Sets one parameter in a detector spec such as `phi:threshold=8`, replacing any existing value. */
 export function specWith(spec: string, param: string, value: string): string {
-  const set = new RegExp(`([:,]${param}=)[^,]*`);
-  if (set.test(spec)) return spec.replace(set, (_, name: string) => `${name}${value}`);
+  const assignment = new RegExp(`([:,]${param}=)[^,]*`);
+  if (assignment.test(spec)) return spec.replace(assignment, (_, name: string) => `${name}${value}`);
   return `${spec}${/=[^=]*$/.test(spec) ? ',' : ':'}${param}=${value}`;
 }

@@ -1,89 +1,108 @@
-/** What Chen's detector NFD-S achieves on a network: exactly if the distribution of delays is known, or at the worst. */
+/**
+ * Computes the quality of service of Chen's detector NFD-S: exactly if the delay distribution is known, and
+ * as worst-case bounds otherwise.
+ */
 import type { Ms } from '../../base/model.ts';
 
 /** Distribution of network delays. */
 export interface Delays {
   readonly mean: Ms;
-  /** In ms². */
+  /** The variance of the delay, in ms². */
   readonly variance: number;
-  /** Pr(D > x), which is 1 below 0 and never rises. */
+  /** Returns Pr(D > x), the probability that a delay exceeds x. It is 1 for x < 0 and never increases. */
   tail(x: Ms): number;
 }
 
 export interface Network {
-  /** Probability that a heartbeat is lost, independent of the others. */
+  /** The probability that a heartbeat is lost, independently of other heartbeats. */
   readonly loss: number;
   readonly delays: Delays;
 }
 
-/** A network with an unknown distribution of delays. */
+/** A network for which only the loss probability and the mean and variance of the delay are known. */
 export interface Moments extends Pick<Delays, 'mean' | 'variance'> {
   readonly loss: number;
 }
 
-/** NFD-S: a heartbeat every `interval`, and suspicion `delta` after each was due to be sent if neither it nor a later one came. */
+/**
+ * The parameters of NFD-S. A heartbeat is sent every `interval`. The observer suspects the peer `delta` after
+ * a heartbeat was due to be sent, unless that heartbeat or a later one has arrived.
+ */
 export interface NfdSettings {
   readonly interval: Ms;
   readonly delta: Ms;
 }
 
-// The theorem: what NFD-S achieves if heartbeats are lost independently and the distribution of delays is known.
+// Chen's theorem gives the exact quality of NFD-S for independent losses and a known delay distribution.
 
 export interface NfdQuality {
   /** Upper bound of the detection time, T_D^U. */
   readonly detectionBound: Ms;
-  /** E(T_D) for a crash at a random instant. It is 0 if the peer is suspected already. */
+  /**
+   * The mean detection time E(T_D) for a crash at a random instant. A crash of a peer that is already
+   * suspected counts as 0.
+   */
   readonly detectionMean: Ms;
-  /** Mean time from one false positive to the next, E(T_MR); Infinity without any. */
+  /** The mean time between false positives, E(T_MR). Infinity if there are none. */
   readonly recurrence: Ms;
-  /** Mean duration of a false positive, E(T_M); 0 without any. */
+  /** The mean duration of a false positive, E(T_M). 0 if there are none. */
   readonly duration: Ms;
-  /** Query accuracy, P_A; 0 if it never trusts. */
+  /** The query accuracy, P_A. 0 if the detector never trusts the peer. */
   readonly accuracy: number;
 }
 
-/** Tolerance of the integrated suspected time, relative to an interval. */
-const PRECISION = 1e-11;
+/** The error tolerance when integrating the suspected time, relative to the heartbeat interval. */
+const INTEGRATION_TOLERANCE = 1e-11;
 
 export function qualityOf({ interval, delta }: NfdSettings, { loss, delays }: Network): NfdQuality {
   const missing = (silence: Ms): number => loss + (1 - loss) * (silence < 0 ? 1 : delays.tail(silence));
   const last = Math.ceil(delta / interval);
-  /** Probability of being suspected x after a freshness point. It never rises. */
+  /** The probability that the peer is suspected x ms after a freshness point. It never increases with x. */
   const suspected = (x: Ms): number => {
-    let all = 1;
-    for (let j = 0; j <= last && all > 0; j++) all *= missing(delta + x - j * interval);
-    return all;
+    let probability = 1;
+    for (let j = 0; j <= last && probability > 0; j++) probability *= missing(delta + x - j * interval);
+    return probability;
   };
-  /** Probability that the previous heartbeat arrived in time, so that a suspicion now is a new one. */
-  const before = 1 - missing(delta + interval);
-  const falsePositive = before * suspected(0);
-  // from here on, the last heartbeat that counts can have arrived
+  /**
+   * The probability that the previous heartbeat arrived in time, so that a suspicion at this point is new.
+   */
+  const previousInTime = 1 - missing(delta + interval);
+  const falsePositive = previousInTime * suspected(0);
+  // From this offset on, the last relevant heartbeat can have arrived, so integrate each side separately.
   const kink = last * interval - delta;
-  const time = areaUnder(suspected, 0, kink, interval) + areaUnder(suspected, kink, interval, interval);
+  const time =
+    integrateNonIncreasing(suspected, 0, kink, interval) +
+    integrateNonIncreasing(suspected, kink, interval, interval);
   return {
     detectionBound: delta + interval,
-    detectionMean: meanDetection({ interval, delta }, before),
+    detectionMean: meanDetection({ interval, delta }, previousInTime),
     recurrence: falsePositive > 0 ? interval / falsePositive : Number.POSITIVE_INFINITY,
     duration: falsePositive > 0 ? time / falsePositive : 0,
     accuracy: 1 - time / interval,
   };
 }
 
-/** Sums over the last heartbeat that arrived in time, and integrates over the instant of the crash. */
-function meanDetection({ interval, delta }: NfdSettings, before: number): Ms {
+/**
+ * Computes the mean detection time by summing over which heartbeat was the last to arrive in time, and
+ * integrating over the instant of the crash.
+ */
+function meanDetection({ interval, delta }: NfdSettings, previousInTime: number): Ms {
   let mean = 0;
-  let chance = before;
+  let chance = previousInTime;
   for (let left = delta + interval; left > 0 && chance > 0; left -= interval) {
     mean += chance * (left >= interval ? left - interval / 2 : left ** 2 / (2 * interval));
-    chance *= 1 - before;
+    chance *= 1 - previousInTime;
   }
   return mean;
 }
 
-/** For a function that never rises: it is constant between equal values, so this finds every step. */
-function areaUnder(f: (x: number) => number, from: number, to: number, scale: number): number {
+/**
+ * Integrates a non-increasing function with adaptive Simpson's rule. Such a function is constant between two
+ * equal values, so no step is missed.
+ */
+function integrateNonIncreasing(f: (x: number) => number, from: number, to: number, scale: number): number {
   if (!(to > from)) return 0;
-  const tolerance = PRECISION * scale * f(0);
+  const tolerance = INTEGRATION_TOLERANCE * scale * f(0);
   const refine = (a: number, b: number, fa: number, fm: number, fb: number, depth: number): number => {
     const m = (a + b) / 2;
     const width = b - a;
@@ -95,17 +114,17 @@ function areaUnder(f: (x: number) => number, from: number, to: number, scale: nu
     if (depth === 0 || Math.abs(fine - coarse) <= tolerance) return fine;
     return refine(a, m, fa, fl, fm, depth - 1) + refine(m, b, fm, fr, fb, depth - 1);
   };
-  // the function may jump at the ends, so this takes the values just inside
+  // The function may jump at either end, so sample it just inside the range.
   const inside = 1e-12 * scale;
-  return refine(from, to, f(from + inside), f((from + to) / 2), f(to - inside), MAX_DEPTH);
+  return refine(from, to, f(from + inside), f((from + to) / 2), f(to - inside), MAX_BISECTION_DEPTH);
 }
 
-/** Limits the width of a step after bisection. */
-const MAX_DEPTH = 50;
+/** The maximum number of bisections, which ends the refinement at a discontinuity. */
+const MAX_BISECTION_DEPTH = 50;
 
-// Without a distribution, only bounds are known.
+// If the delay distribution is unknown, only bounds can be computed.
 
-/** Bounds for NFD-S over all distributions with this mean and variance. */
+/** Returns worst-case bounds for NFD-S over all delay distributions with the given mean and variance. */
 export function worstQuality(
   { interval, delta }: NfdSettings,
   moments: Moments,
@@ -118,26 +137,29 @@ export function worstQuality(
 }
 
 /**
- * Probability that none of the heartbeats that count has arrived at a freshness point. It never falls when the interval grows,
- * because fewer heartbeats count and each has had less time to arrive.
+ * Returns the probability that no relevant heartbeat has arrived by a freshness point. It never decreases as
+ * the interval grows, because fewer heartbeats are relevant and each has had less time to arrive.
  */
 export function noneThere(interval: Ms, detection: Ms, missing: (after: Ms) => number): number {
-  let all = 1;
+  let probability = 1;
   for (
     let after = detection - interval, j = 1;
-    after > 1e-9 * detection && all > 0;
+    after > 1e-9 * detection && probability > 0;
     after = detection - ++j * interval
   ) {
-    all *= missing(after);
+    probability *= missing(after);
   }
-  return all;
+  return probability;
 }
 
+/**
+ * Returns a function that gives the probability that a heartbeat is lost or still in transit after some time.
+ */
 export function missingBy(tail: (x: Ms) => number, loss: number): (after: Ms) => number {
   return (after) => loss + (1 - loss) * tail(after);
 }
 
-/** Upper bound of Pr(D > x). */
+/** Returns Cantelli's upper bound on Pr(D > x), as a function of x. */
 export function cantelli({ mean, variance }: Moments): (x: Ms) => number {
   return (x) => (x <= mean ? 1 : variance / (variance + (x - mean) ** 2));
 }

@@ -1,6 +1,7 @@
 /**
- * Settings from requirements and a model of the network, without a trace: Chen's configuration procedure (Chen, Toueg, Aguilera,
- * On the Quality of Service of Failure Detectors, IEEE ToC 51(5), 2002).
+ * Derives detector parameters from QoS requirements and a network model, without a trace, using Chen's
+ * configuration procedure (Chen, Toueg, Aguilera, On the Quality of Service of Failure Detectors, IEEE ToC
+ * 51(5), 2002).
  */
 import type { Ms } from '../../base/model.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
@@ -9,13 +10,14 @@ import { type Configuration, configure, configureBlind, type Requirements } from
 import { type Delays, type Moments, type NfdQuality, qualityOf, worstQuality } from './chen-quality.ts';
 
 export interface NamedDelays extends Delays {
-  /** As typed. */
+  /** The delay distribution as the user typed it. */
   readonly text: string;
 }
 
-/** Either the distribution of delays, or only their mean and variance. */
+/** A loss probability, with either the full delay distribution or only its mean and variance. */
 export type DelayModel = { readonly loss: number; readonly delays: NamedDelays } | Moments;
 
+/** The result of `flatline tune --analytic`. */
 export interface Analysis {
   readonly schema: 'flatline-tune-analytic/1';
   readonly required: Requirements;
@@ -25,25 +27,31 @@ export interface Analysis {
     readonly variance: number;
     readonly law?: string;
   };
-  /** Why no setting satisfies the requirements. `found` is then absent. */
+  /** Why no configuration satisfies the requirements. If this is set, `found` is absent. */
   readonly impossible?: string;
   readonly found?: ChenSettings;
 }
 
 export interface ChenSettings extends Configuration {
   readonly messagesPerHour: number;
-  /** As text for `--detector`. `unsynchronized` is null if the requirements need synchronized clocks. */
+  /**
+   * The configuration as specs for `--detector`. `unsynchronized` is null if the requirements can only be met
+   * with synchronized clocks.
+   */
   readonly detectors: { readonly synchronized: string; readonly unsynchronized: string | null };
-  /** On the assumed network, then on worse ones. Without a distribution, these are worst-case bounds. */
-  readonly quality: readonly Row[];
+  /**
+   * The quality of service on the assumed network, followed by that on worse networks. If the delay
+   * distribution is unknown, the values are worst-case bounds.
+   */
+  readonly quality: readonly QualityRow[];
 }
 
-/** JSON has no Infinity: infinite times become null. */
-interface Row extends Pick<NfdQuality, 'recurrence' | 'duration' | 'accuracy'> {
+/** The quality of service on one network. Infinite times become null in JSON. */
+interface QualityRow extends Pick<NfdQuality, 'recurrence' | 'duration' | 'accuracy'> {
   readonly given: string;
-  /** Whether it satisfies the requirements. */
+  /** Whether the requirements are satisfied on this network. */
   readonly kept: boolean;
-  /** Absent without a distribution of delays. */
+  /** The mean detection time. Absent if the delay distribution is unknown. */
   readonly detectionMean?: Ms;
 }
 
@@ -52,13 +60,14 @@ export function analyse(required: Requirements, model: DelayModel): Analysis {
   const { mean, variance } = 'delays' in model ? model.delays : model;
   const network = { loss, mean, variance, ...('delays' in model && { law: model.delays.text }) };
   const step = 10 ** (Math.floor(Math.log10(required.detection)) - 4);
-  const found = 'delays' in model ? configure(required, model, step) : configureBlind(required, model, step);
-  const about = { schema: 'flatline-tune-analytic/1', required, network } as const;
-  if (typeof found === 'string') return { ...about, impossible: found };
-  const { interval, delta, alpha } = found;
-  const quality = variants(model).map(([given, variant]): Row => {
-    const { recurrence, duration, accuracy, detectionMean }: Omit<Row, 'given' | 'kept'> =
-      'delays' in variant ? qualityOf(found, variant) : worstQuality(found, variant);
+  const solution =
+    'delays' in model ? configure(required, model, step) : configureBlind(required, model, step);
+  const header = { schema: 'flatline-tune-analytic/1', required, network } as const;
+  if (typeof solution === 'string') return { ...header, impossible: solution };
+  const { interval, delta, alpha } = solution;
+  const quality = listNetworkVariants(model).map(([given, variant]): QualityRow => {
+    const { recurrence, duration, accuracy, detectionMean }: Omit<QualityRow, 'given' | 'kept'> =
+      'delays' in variant ? qualityOf(solution, variant) : worstQuality(solution, variant);
     const kept = accuracy > 0 && recurrence >= required.recurrence && duration <= required.duration;
     const mean = detectionMean === undefined ? {} : { detectionMean };
     return { given, kept, recurrence, duration, accuracy, ...mean };
@@ -68,23 +77,23 @@ export function analyse(required: Requirements, model: DelayModel): Analysis {
     unsynchronized: alpha === null ? null : `chen:alpha=${formatDurationExact(alpha)}`,
   };
   return {
-    ...about,
+    ...header,
     found: { interval, delta, alpha, messagesPerHour: HOUR / interval, detectors, quality },
   };
 }
 
-/** The network as assumed, and worse ones. */
-function variants(model: DelayModel): [given: string, model: DelayModel][] {
+/** Returns the assumed network and worse variants of it, each with a label. */
+function listNetworkVariants(model: DelayModel): [given: string, model: DelayModel][] {
   return [
     ['as assumed', model],
     ...(2 * model.loss <= 1
       ? [['twice the loss', { ...model, loss: 2 * model.loss }] as [string, DelayModel]]
       : []),
-    ['twice the delays', stretched(model)],
+    ['twice the delays', withDoubledDelays(model)],
   ];
 }
 
-function stretched(model: DelayModel): DelayModel {
+function withDoubledDelays(model: DelayModel): DelayModel {
   if (!('delays' in model)) return { ...model, mean: 2 * model.mean, variance: 4 * model.variance };
   const { delays } = model;
   const { text, mean, variance } = delays;

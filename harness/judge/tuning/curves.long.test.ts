@@ -29,7 +29,7 @@ interface Settings {
 async function curvesOf({ traces = [trace], from = [], folder = '.', ...settings }: Settings) {
   const progress: { step: string; done: number; all: number; cached: number }[] = [];
   const result = await computeCurves({
-    traces: traces.map((one, i) => ({ file: `${i}.fltrace`, trace: one })),
+    traces: traces.map((recorded, i) => ({ file: `${i}.fltrace`, trace: recorded })),
     detectors: typedDetectors(settings.detectors, folder),
     ...(await settingsInUse(from, folder)),
     interval: undefined,
@@ -116,9 +116,9 @@ test('ignores the cache if a heartbeat differs by a microsecond', async () => {
 
 test('gives the same result with any number of threads', async () => {
   const some = ['ewma', 'aten:scale=1|2,theta=0.9,window=100'];
-  const one = await curvesOf({ detectors: some, jobs: 1 });
+  const recorded = await curvesOf({ detectors: some, jobs: 1 });
   const two = await curvesOf({ detectors: some, jobs: 2 });
-  expect(one.result).toEqual(two.result);
+  expect(recorded.result).toEqual(two.result);
 });
 
 describe('a custom detector', () => {

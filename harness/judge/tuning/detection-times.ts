@@ -10,26 +10,38 @@
  */
 import type { Ms } from '../../base/model.ts';
 
-/** Components are similar if these agree in sign, exponent and so many bits of the mantissa: the end, */
-const END_DIGITS = 7;
-/** the length, */
-const LENGTH_DIGITS = 4;
-/** and the spread. The key has 50 bits, and a number holds 53. */
-const SPREAD_DIGITS = 5;
-const SPREAD_KEYS = 2 ** (11 + SPREAD_DIGITS);
-const LENGTH_KEYS = 2 ** (11 + LENGTH_DIGITS);
-/** Key, weight, and the weighted sums of end, spread and length. */
-const CELL = 5;
-const FIRST_CELLS = 256;
+/**
+ * Two components are merged if their end, length and spread agree in sign, exponent and the leading bits of
+ * the mantissa. This is the number of mantissa bits that are compared for the end.
+ */
+const END_MANTISSA_BITS = 7;
+/** The number of mantissa bits that are compared for the length of a component. */
+const LENGTH_MANTISSA_BITS = 4;
+/**
+ * The number of mantissa bits that are compared for the spread. The whole key has 50 bits, and a number holds
+ * 53.
+ */
+const SPREAD_MANTISSA_BITS = 5;
+const SPREAD_KEYS = 2 ** (11 + SPREAD_MANTISSA_BITS);
+const LENGTH_KEYS = 2 ** (11 + LENGTH_MANTISSA_BITS);
+/**
+ * A cell of the hash table has five numbers: the key, the weight, and the weighted sums of end, spread and
+ * length.
+ */
+const CELL_SIZE = 5;
+const INITIAL_SLOTS = 256;
 
-/** The same memory as numbers and as words: the upper word holds sign, exponent and the first 20 bits of the mantissa. */
+/**
+ * Two views of the same memory, for reading the bits of a float. The upper word holds the sign, the exponent
+ * and the first 20 bits of the mantissa.
+ */
 const floats = new Float64Array(3);
 const words = new Uint32Array(floats.buffer);
 
 export class DetectionTimes {
-  #slots = FIRST_CELLS;
+  #slots = INITIAL_SLOTS;
   #used = 0;
-  #cells = new Float64Array(CELL * FIRST_CELLS);
+  #cells = new Float64Array(CELL_SIZE * INITIAL_SLOTS);
 
   /**
    * Adds a component: detection times uniform on (e − length, e] with e = end + margin · spread. Times below 0 count as 0. The
@@ -37,7 +49,7 @@ export class DetectionTimes {
    */
   add(end: Ms, spread: Ms, length: Ms): void {
     if (!(length > 0)) return;
-    const at = this.#cellOf(end, spread, length);
+    const at = this.#findCell(end, spread, length);
     const cells = this.#cells;
     cells[at + 1]! += length;
     cells[at + 2]! += length * end;
@@ -45,46 +57,49 @@ export class DetectionTimes {
     cells[at + 4]! += length * length;
   }
 
-  /** A hash table with open addressing: the cell of similar components, or a new one. No key is 0, because no length is. */
-  #cellOf(end: Ms, spread: Ms, length: Ms): number {
+  /**
+   * Returns the offset of the cell for similar components, and creates the cell if needed. The hash table
+   * uses open addressing. Key 0 marks an empty cell, which is safe because no length is 0.
+   */
+  #findCell(end: Ms, spread: Ms, length: Ms): number {
     floats[0] = end;
     floats[1] = length;
     floats[2] = spread;
-    const e = words[1]! >>> (20 - END_DIGITS);
-    const l = words[3]! >>> (20 - LENGTH_DIGITS);
-    const s = words[5]! >>> (20 - SPREAD_DIGITS);
+    const e = words[1]! >>> (20 - END_MANTISSA_BITS);
+    const l = words[3]! >>> (20 - LENGTH_MANTISSA_BITS);
+    const s = words[5]! >>> (20 - SPREAD_MANTISSA_BITS);
     const key = (e * LENGTH_KEYS + l) * SPREAD_KEYS + s;
     const hash = Math.imul(Math.imul(e, 31) + s, 0x9e3779b1) + Math.imul(l, 0x85ebca6b);
     const cells = this.#cells;
     const mask = this.#slots - 1;
     for (let slot = (hash ^ (hash >>> 15)) & mask; ; slot = (slot + 1) & mask) {
-      const at = CELL * slot;
+      const at = CELL_SIZE * slot;
       if (cells[at] === key) return at;
       if (cells[at] !== 0) continue;
       if (2 * ++this.#used > this.#slots) {
-        this.#double();
-        return this.#cellOf(end, spread, length);
+        this.#grow();
+        return this.#findCell(end, spread, length);
       }
       cells[at] = key;
       return at;
     }
   }
 
-  #double(): void {
+  #grow(): void {
     const before = this.#cells;
     this.#slots *= 2;
     this.#used = 0;
-    this.#cells = new Float64Array(CELL * this.#slots);
-    for (let from = 0; from < before.length; from += CELL) {
+    this.#cells = new Float64Array(CELL_SIZE * this.#slots);
+    for (let from = 0; from < before.length; from += CELL_SIZE) {
       const weight = before[from + 1]!;
       if (weight === 0) continue;
-      const at = this.#cellOf(
+      const at = this.#findCell(
         before[from + 2]! / weight,
         before[from + 3]! / weight,
         before[from + 4]! / weight,
       );
-      // a mean can round into another cell
-      for (let i = 1; i < CELL; i++) this.#cells[at + i]! += before[from + i]!;
+      // Add instead of assigning, because rounding can move a mean into a cell that is already in use.
+      for (let i = 1; i < CELL_SIZE; i++) this.#cells[at + i]! += before[from + i]!;
     }
   }
 
@@ -97,7 +112,7 @@ export class DetectionTimes {
       weights: new Float64Array(this.#used),
     };
     let row = 0;
-    for (let at = 0; at < cells.length; at += CELL) {
+    for (let at = 0; at < cells.length; at += CELL_SIZE) {
       const weight = cells[at + 1]!;
       if (weight === 0) continue;
       components.ends[row] = cells[at + 2]! / weight;
@@ -109,7 +124,7 @@ export class DetectionTimes {
   }
 }
 
-/** Uniform components, in columns. */
+/** The uniform components of a mixture, stored column by column. */
 interface Components {
   readonly ends: Float64Array;
   readonly spreads: Float64Array;
@@ -117,44 +132,55 @@ interface Components {
   readonly weights: Float64Array;
 }
 
-/** A uniform wait is close to this many waits of equal chance. */
-const WAITS = 16;
+/** The number of equally likely values that approximate the uniformly distributed wait for the next check. */
+const CHECK_WAIT_SAMPLES = 16;
 
-/** The same crashes if each is noticed at the next of regular checks. */
+/** Adds the wait for the next periodic check to every detection time. `check` is the period of the checks. */
 export function atNextCheck({ ends, spreads, lengths, weights }: Components, check: Ms): Components {
-  const each = (column: Float64Array, change: (value: number, wait: Ms) => number): Float64Array => {
-    const repeated = new Float64Array(WAITS * column.length);
+  const expand = (column: Float64Array, change: (value: number, wait: Ms) => number): Float64Array => {
+    const repeated = new Float64Array(CHECK_WAIT_SAMPLES * column.length);
     for (let i = 0; i < repeated.length; i++) {
-      repeated[i] = change(column[Math.floor(i / WAITS)]!, (((i % WAITS) + 0.5) / WAITS) * check);
+      repeated[i] = change(
+        column[Math.floor(i / CHECK_WAIT_SAMPLES)]!,
+        (((i % CHECK_WAIT_SAMPLES) + 0.5) / CHECK_WAIT_SAMPLES) * check,
+      );
     }
     return repeated;
   };
-  const same = (value: number): number => value;
+  const identity = (value: number): number => value;
   return {
-    ends: each(ends, (end, wait) => end + wait),
-    spreads: each(spreads, same),
-    lengths: each(lengths, same),
-    weights: each(weights, (weight) => weight / WAITS),
+    ends: expand(ends, (end, wait) => end + wait),
+    spreads: expand(spreads, identity),
+    lengths: expand(lengths, identity),
+    weights: expand(weights, (weight) => weight / CHECK_WAIT_SAMPLES),
   };
 }
 
-/** Components at a margin. One or several of these are a mixture. */
+/** Uniform components, evaluated at one margin. A mixture is a list of such parts. */
 export interface Part {
   readonly components: Components;
   readonly margin: number;
 }
 
-/** The distribution function is computed at so many times and interpolated linearly. */
+/**
+ * The number of steps at which the distribution function is computed. Values in between are interpolated
+ * linearly.
+ */
 const STEPS = 2048;
-/** Longer times count as never: thirty thousand years. */
-const LONGEST: Ms = 1e15;
-/** Ranges are not refined below this part of the guess. */
-const FINEST = 1e-6;
+/** A detection time beyond this limit (about 30,000 years) counts as never. */
+const MAX_DETECTION_TIME_MS: Ms = 1e15;
+/** The search for a quantile does not narrow its range below this fraction of the initial guess. */
+const MIN_RANGE_FRACTION = 1e-6;
 
-/** The distribution function of a mixture: the weight up to each of evenly spaced times. */
+/**
+ * The cumulative distribution function of a mixture, as the total weight up to each of evenly spaced times.
+ */
 class Distribution {
   readonly #step: Ms;
-  /** The function is a sum of ramps. Each adds a jump at one step, and a slope from there on. */
+  /**
+   * The distribution function is a sum of ramps. Each ramp adds a jump at one step, and a slope from there
+   * on.
+   */
   readonly #jumps = new Float64Array(STEPS + 1);
   readonly #slopes = new Float64Array(STEPS + 1);
   readonly within = new Float64Array(STEPS + 1);
@@ -180,21 +206,24 @@ class Distribution {
       if (end <= 0) this.#jumps[0]! += weights[i]!;
       else {
         if (begin < 0) this.#jumps[0]! -= (perStep * begin) / step;
-        this.#bend(Math.max(0, begin) / step, perStep);
-        this.#bend(end / step, -perStep);
+        this.#addSlope(Math.max(0, begin) / step, perStep);
+        this.#addSlope(end / step, -perStep);
       }
     }
   }
 
-  /** Raises the slope from a place between two steps on. */
-  #bend(place: number, perStep: number): void {
-    const next = Math.ceil(place);
+  /** Increases the slope from `position` onwards, which may lie between two steps. */
+  #addSlope(position: number, perStep: number): void {
+    const next = Math.ceil(position);
     if (!(next <= STEPS)) return;
-    this.#jumps[next]! += (next - place) * perStep;
+    this.#jumps[next]! += (next - position) * perStep;
     this.#slopes[next]! += perStep;
   }
 
-  /** The time up to which that weight lies; undefined beyond the range. */
+  /**
+   * Returns the time at which the cumulative weight reaches `weight`, or undefined if that is beyond the
+   * range.
+   */
   timeOf(weight: number): Ms | undefined {
     let low = 0;
     let high = STEPS;
@@ -212,13 +241,13 @@ class Distribution {
   }
 }
 
-function weightOf(mixture: readonly Part[]): number {
-  let all = 0;
-  for (const { components } of mixture) for (const weight of components.weights) all += weight;
-  return all;
+function sumWeights(mixture: readonly Part[]): number {
+  let totalWeight = 0;
+  for (const { components } of mixture) for (const weight of components.weights) totalWeight += weight;
+  return totalWeight;
 }
 
-/** The weight of crashes that are detected within `time`. */
+/** Returns the total weight of the crashes that are detected within `time`. */
 export function weightWithin(
   { components: { ends, spreads, lengths, weights }, margin }: Part,
   time: Ms,
@@ -232,32 +261,34 @@ export function weightWithin(
 }
 
 /**
- * Quantiles of detection time; NaN without any crash, Infinity for crashes that are never detected.
- * @param shares ascending
- * @param about a guess of the last quantile. A good one saves time, a bad one does no harm.
+ * Returns quantiles of detection time: NaN if there are no crashes, and Infinity where crashes are never
+ * detected.
+ * @param probabilities the quantiles to compute, in ascending order
+ * @param guess an estimate of the last quantile, which affects only the speed
  */
-export function quantilesOf(mixture: readonly Part[], shares: readonly number[], about: Ms): Ms[] {
-  const all = weightOf(mixture);
-  const last = shares.at(-1)!;
-  if (!(all > 0)) return shares.map(() => Number.NaN);
-  // rounding can lose a little of the weight
-  const aim = (share: number): number => all * Math.min(share, 1 - 1e-12);
-  for (let range = 1.2 * about; range < LONGEST; range *= 4) {
+export function quantilesOf(mixture: readonly Part[], probabilities: readonly number[], guess: Ms): Ms[] {
+  const totalWeight = sumWeights(mixture);
+  const last = probabilities.at(-1)!;
+  if (!(totalWeight > 0)) return probabilities.map(() => Number.NaN);
+  // Rounding can lose a little weight, so never ask for all of it.
+  const targetWeight = (probability: number): number => totalWeight * Math.min(probability, 1 - 1e-12);
+  for (let range = 1.2 * guess; range < MAX_DETECTION_TIME_MS; range *= 4) {
     const distribution = new Distribution(mixture, range);
-    const end = distribution.timeOf(aim(last));
-    // a range that is too short grows, and one that is much too long is too coarse
+    const end = distribution.timeOf(targetWeight(last));
+    // Grow a range that is too short. Shrink a range that is much too long, because its steps are too coarse.
     if (end === undefined) continue;
-    const coarse = (time: Ms): boolean => time > 0 && time < range / 20 && range > FINEST * about;
-    if (coarse(end)) {
+    const isTooCoarse = (time: Ms): boolean =>
+      time > 0 && time < range / 20 && range > MIN_RANGE_FRACTION * guess;
+    if (isTooCoarse(end)) {
       range = end / 3.5;
       continue;
     }
-    return shares.map((share) => {
-      const time = distribution.timeOf(aim(share))!;
-      return coarse(time) ? quantilesOf(mixture, [share], time)[0]! : time;
+    return probabilities.map((probability) => {
+      const time = distribution.timeOf(targetWeight(probability))!;
+      return isTooCoarse(time) ? quantilesOf(mixture, [probability], time)[0]! : time;
     });
   }
-  // the last quantile is infinite; the others need not be
-  const rest = shares.slice(0, -1);
-  return [...(rest.length > 0 ? quantilesOf(mixture, rest, about) : []), Number.POSITIVE_INFINITY];
+  // The last quantile is infinite, but the lower quantiles may still be finite.
+  const rest = probabilities.slice(0, -1);
+  return [...(rest.length > 0 ? quantilesOf(mixture, rest, guess) : []), Number.POSITIVE_INFINITY];
 }

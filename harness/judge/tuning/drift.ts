@@ -1,34 +1,42 @@
-/** The clocks of two machines drift apart, by seconds in a week. Systems that limit the time of an answer would take that for slow answers. */
+/**
+ * Removes clock drift from send times. The clocks of two machines drift apart by seconds per week, which a
+ * system with a response timeout would mistake for slow responses.
+ */
 import type { Ms } from '../../base/model.ts';
 import type { SenderLife } from '../candidates/replay.ts';
 
-/** Clocks are hardly ever worse. Delays that change faster are those of the network. */
-const MOST = 200e-6;
-/** Less matters to no limit. */
-const LEAST: Ms = 100;
-/** Part of a life, at its start and at its end, in which some heartbeats were as fast as they can be. */
-const PART = 0.1;
-const FEWEST = 100;
+/** Clocks rarely drift by more than 200 ppm, so a faster change in delay is attributed to the network. */
+const MAX_DRIFT_RATE = 200e-6;
+/** A total drift below this is too small to affect any timeout, and is not corrected. */
+const MIN_DRIFT_MS: Ms = 100;
+/** The fraction of heartbeats at each end of an incarnation that is searched for the minimum delay. */
+const SAMPLE_FRACTION = 0.1;
+const MIN_SAMPLE_HEARTBEATS = 100;
 
-/** With send times on one clock, if the fastest delays at both ends tell how fast the clocks drifted apart. */
+/**
+ * Converts send times to the observer's clock, estimating the drift from the minimum delay at both ends of
+ * the incarnation. Returns the input unchanged if the drift is negligible, implausible or cannot be
+ * estimated.
+ */
 export function withoutDrift(life: SenderLife): SenderLife {
   const { at, sentAt } = life;
-  const part = Math.floor(PART * at.length);
-  if (part < FEWEST) return life;
-  const first = fastest(life, 0, part);
-  const last = fastest(life, at.length - part, at.length);
+  const sampleSize = Math.floor(SAMPLE_FRACTION * at.length);
+  if (sampleSize < MIN_SAMPLE_HEARTBEATS) return life;
+  const first = findMinimumDelay(life, 0, sampleSize);
+  const last = findMinimumDelay(life, at.length - sampleSize, at.length);
   const change = last.delay - first.delay;
   const rate = change / (last.at - first.at);
-  if (Math.abs(change) < LEAST || Math.abs(rate) > MOST) return life;
+  if (Math.abs(change) < MIN_DRIFT_MS || Math.abs(rate) > MAX_DRIFT_RATE) return life;
   const corrected = new Float64Array(at.length);
-  // traces have whole microseconds
+  // Round to whole microseconds, the resolution of a trace.
   for (let i = 0; i < at.length; i++)
     corrected[i] = Math.round(1000 * (sentAt[i]! + rate * (at[i]! - at[0]!))) / 1000;
   return { ...life, sentAt: corrected };
 }
 
-function fastest({ at, sentAt }: SenderLife, from: number, to: number): { delay: Ms; at: Ms } {
-  let found = from;
-  for (let i = from; i < to; i++) if (at[i]! - sentAt[i]! < at[found]! - sentAt[found]!) found = i;
-  return { delay: at[found]! - sentAt[found]!, at: at[found]! };
+function findMinimumDelay({ at, sentAt }: SenderLife, from: number, to: number): { delay: Ms; at: Ms } {
+  let fastestRow = from;
+  for (let i = from; i < to; i++)
+    if (at[i]! - sentAt[i]! < at[fastestRow]! - sentAt[fastestRow]!) fastestRow = i;
+  return { delay: at[fastestRow]! - sentAt[fastestRow]!, at: at[fastestRow]! };
 }

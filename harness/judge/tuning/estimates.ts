@@ -1,4 +1,4 @@
-/** Computes the figures of a setting from the counts of its replay, with 95 % intervals. */
+/** Computes the metrics of a configuration from the counts of its replay, with 95% confidence intervals. */
 import type { Ms } from '../../base/model.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import { observedBlocks, type Stretch } from '../../base/stats/blocks.ts';
@@ -13,38 +13,42 @@ import { atNextCheck, type DetectionTimes, type Part, quantilesOf, weightWithin 
 import { chancesIn, type DetectorSetting, type ReplayInput } from './replay-input.ts';
 import type { SettingResult } from './result.ts';
 
-/** @param observedTime by block */
+/**
+ * Computes the results of each configuration on a replayed curve.
+ * @param observedTime the observed time in each block
+ */
 export function curvePoints(
   settings: readonly DetectorSetting[],
   curve: Curve,
   observedTime: readonly Ms[],
   { interval, shares }: Pick<ReplayInput, 'interval' | 'shares'>,
 ): SettingResult[] {
-  // the next margin detects slightly later, so the last quantile is a good guess
-  let about = interval;
+  // Each margin detects slightly later than the previous margin, whose last quantile is thus a good guess.
+  let guess = interval;
   const mixtures = curve.mixtures();
   return settings.map((setting, margin) => {
-    const ofMargin = (amounts: ArrayLike<number>): number[] =>
+    const selectMargin = (amounts: ArrayLike<number>): number[] =>
       observedTime.map((_, block) => amounts[block * settings.length + margin]!);
     const blocks = {
-      count: ofMargin(curve.falsePositives),
+      count: selectMargin(curve.falsePositives),
       observedTime,
-      suspected: ofMargin(curve.suspected),
+      suspected: selectMargin(curve.suspected),
     };
-    const quantiles = quantilesOf(mixtures[margin]!, shares, about);
+    const quantiles = quantilesOf(mixtures[margin]!, shares, guess);
     const last = quantiles.at(-1)!;
-    about = last > 0 && Number.isFinite(last) ? last : interval;
+    guess = last > 0 && Number.isFinite(last) ? last : interval;
     return {
-      ...counted(setting, blocks),
-      detection: detectionOf(curve.detection(margin), shares, quantiles, curve.worst(margin)),
+      ...computeAccuracyMetrics(setting, blocks),
+      detection: buildDetectionMetrics(curve.detection(margin), shares, quantiles, curve.worst(margin)),
     };
   });
 }
 
 /**
- * A setting that was replayed by itself.
- * @param tallies by block
- * @param intervals whether detection times and durations get them: each block has its own mixture then
+ * Computes the results of a configuration that was replayed on its own, not as part of a curve.
+ * @param tallies the counts of each block
+ * @param intervals whether to compute confidence intervals for detection times and durations, which requires
+ * a separate mixture for each block
  */
 export function replayedPoint(
   setting: DetectorSetting,
@@ -60,30 +64,32 @@ export function replayedPoint(
   };
   const times = [...new Set(tallies.map((tally) => tally.times as DetectionTimes))];
   const { check = 0 } = setting.params as { readonly check?: Ms };
-  const mixture = times.map((one) => {
-    const components = one.components();
+  const mixture = times.map((distribution) => {
+    const components = distribution.components();
     return { components: check > 0 ? atNextCheck(components, check) : components, margin: 0 };
   });
-  const all = (value: (tally: Tally) => number): number => sum(tallies.map(value));
-  const detection = detectionOf(
-    all((tally) => tally.detection) / all(({ crashTime }) => crashTime) + check / 2,
+  const sumTallies = (value: (tally: Tally) => number): number => sum(tallies.map(value));
+  const detection = buildDetectionMetrics(
+    sumTallies((tally) => tally.detection) / sumTallies(({ crashTime }) => crashTime) + check / 2,
     shares,
     quantilesOf(mixture, shares, interval),
-    all(({ bounds }) => bounds) / all(({ sendings }) => sendings) + check / 2,
+    sumTallies(({ bounds }) => bounds) / sumTallies(({ sendings }) => sendings) + check / 2,
   );
-  const point = { ...counted(setting, blocks), detection };
-  const found = intervals ? detectionIntervals(tallies, mixture, { interval, shares }, check / 2) : undefined;
-  if (!found) return point;
+  const point = { ...computeAccuracyMetrics(setting, blocks), detection };
+  const confidenceIntervals = intervals
+    ? detectionIntervals(tallies, mixture, { interval, shares }, check / 2)
+    : undefined;
+  if (!confidenceIntervals) return point;
   const { low, high } = suspectedShare([blocks]);
   const bounds = {
     accuracy: { low: high === null ? null : 1 - high, high: low === null ? null : 1 - low },
     falsePositiveDuration: durationBounds([blocks]),
     chances: observedBlocks([blocks]) * chancesIn(input),
   };
-  return { ...point, bounds, detection: { ...detection, intervals: found } };
+  return { ...point, bounds, detection: { ...detection, intervals: confidenceIntervals } };
 }
 
-function counted(setting: DetectorSetting, blocks: Stretch): Omit<SettingResult, 'detection'> {
+function computeAccuracyMetrics(setting: DetectorSetting, blocks: Stretch): Omit<SettingResult, 'detection'> {
   const observedTime = sum(blocks.observedTime);
   const suspected = sum(blocks.suspected);
   const rate = rateEstimate([blocks]);
@@ -98,28 +104,37 @@ function counted(setting: DetectorSetting, blocks: Stretch): Omit<SettingResult,
   };
 }
 
-/** JSON has neither NaN (nothing measured) nor Infinity (never detected): both become null. */
-function detectionOf(
+/**
+ * Builds the stored detection times. JSON has neither NaN (nothing measured) nor Infinity (never detected),
+ * so both become null.
+ */
+function buildDetectionMetrics(
   mean: Ms,
   shares: readonly number[],
   quantiles: readonly Ms[],
   worst: Ms,
 ): ReplayedDetection {
-  const known = (value: Ms): Ms | null => (Number.isFinite(value) ? value : null);
-  const named = shares.map((share, i) => [aggregateId({ quantile: share }), known(quantiles[i]!)] as const);
+  const finiteOrNull = (value: Ms): Ms | null => (Number.isFinite(value) ? value : null);
+  const named = shares.map(
+    (share, i) => [aggregateId({ quantile: share }), finiteOrNull(quantiles[i]!)] as const,
+  );
   const quantilesById = Object.fromEntries(named) as Pick<ReplayedDetection, 'p50' | 'p90' | 'p99'>;
-  return { mean: known(mean), ...quantilesById, worst: known(worst) };
+  return { mean: finiteOrNull(mean), ...quantilesById, worst: finiteOrNull(worst) };
 }
 
-// 95 % intervals of detection times, from blocks of time as in stats/rates.ts.
+// The 95% confidence intervals of detection times are estimated from blocks of time, as in stats/rates.ts.
 
-/** The number of blocks that must contain longer detection times, to estimate the interval of a quantile. */
+/**
+ * The confidence interval of a quantile needs at least this many blocks with detection times above the
+ * quantile.
+ */
 const MIN_BLOCKS = 8;
 
 /**
- * undefined with too few blocks.
- * @param mixture of detection times, by block
- * @param wait mean time until the next check
+ * Returns confidence intervals for the mean and the quantiles of detection time, or undefined if there are
+ * too few blocks.
+ * @param mixture the detection times of each block
+ * @param wait the mean time until the next periodic check
  */
 function detectionIntervals(
   tallies: readonly Tally[],
@@ -135,12 +150,12 @@ function detectionIntervals(
   if (!error) return undefined;
   const half = error.half / time;
   const quantiles = quantilesOf(mixture, shares, interval);
-  // a higher quantile is at least as long as a lower one, also where too few crashes take so long
-  let least: Ms | null = null;
+  // A quantile inherits the lower bound of the previous quantile, even if it has too few crashes for its own.
+  let lowerBound: Ms | null = null;
   const bounds = shares.map((share, i) => {
     const { low, high } = quantileBounds(share, quantiles[i]!, tallies, mixture, time);
-    least = low === null ? least : Math.max(low, least ?? 0);
-    return [aggregateId({ quantile: share }), { low: least, high }] as const;
+    lowerBound = low === null ? lowerBound : Math.max(low, lowerBound ?? 0);
+    return [aggregateId({ quantile: share }), { low: lowerBound, high }] as const;
   });
   return {
     mean: { low: Math.max(0, mean + wait - half), high: mean + wait + half },
@@ -149,8 +164,9 @@ function detectionIntervals(
 }
 
 /**
- * Woodruff's interval of a quantile (JASA 47, 1952): the share of crashes that take longer than the measured quantile has an
- * interval, and the times with these shares bound the quantile. The share is small and skewed, so its interval is on a log scale.
+ * Returns Woodruff's confidence interval for a quantile (JASA 47, 1952). It computes an interval for the
+ * fraction of crashes that take longer than the measured quantile, and maps both ends back to times. The
+ * fraction is small and skewed, so its interval is computed on a log scale.
  */
 function quantileBounds(
   share: number,
@@ -162,18 +178,20 @@ function quantileBounds(
   if (!Number.isFinite(quantile)) return UNBOUNDED;
   const longer = tallies.map(({ crashTime }, i) => crashTime - weightWithin(mixture[i]!, quantile));
   if (effectiveNumber(longer) < MIN_BLOCKS) return UNBOUNDED;
-  const rest = 1 - share;
+  const tailFraction = 1 - share;
   const { half } = errorOfSum([
-    longer.flatMap((weight, i) => (tallies[i]!.crashTime > 0 ? [weight - rest * tallies[i]!.crashTime] : [])),
+    longer.flatMap((weight, i) =>
+      tallies[i]!.crashTime > 0 ? [weight - tailFraction * tallies[i]!.crashTime] : [],
+    ),
   ])!;
-  const factor = Math.exp(half / time / rest);
-  const reached = [1 - rest * factor, 1 - rest / factor];
+  const factor = Math.exp(half / time / tailFraction);
+  const reached = [1 - tailFraction * factor, 1 - tailFraction / factor];
   const [low, high] = quantilesOf(
     mixture,
-    reached.map((one) => Math.max(0, one)),
+    reached.map((probability) => Math.max(0, probability)),
     quantile || 1,
-  ).map((one) => (Number.isFinite(one) ? one : null));
-  // rounding must not exclude the quantile
+  ).map((bound) => (Number.isFinite(bound) ? bound : null));
+  // Widen the interval if rounding would exclude the quantile itself.
   return {
     low: reached[0]! <= 0 ? 0 : Math.min(low!, quantile),
     high: high === null ? null : Math.max(high!, quantile),

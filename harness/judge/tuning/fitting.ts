@@ -1,6 +1,7 @@
 /**
- * Values of a real system that fit a recording and its targets, beside those that people usually choose: just patient enough for its longest
- * silences, or just fast enough for a limit on detection times. Without them, "no setting" would only mean that none was in a list.
+ * Fits a system's settings to a trace and its targets, in addition to the commonly used values: just long
+ * enough to tolerate the longest silences, or just short enough for a limit on detection time. Without these
+ * values, "no setting" would only mean that no value in a fixed list meets the targets.
  */
 import type { Ms } from '../../base/model.ts';
 import type { System, SystemSetting, Values } from '../../catalogue/systems/model/define.ts';
@@ -12,55 +13,70 @@ import { silencesIn } from './silences.ts';
 import type { SystemRecording } from './system-replay.ts';
 import { figureOf, isOnTime, type Target } from './targets.ts';
 
-/** Which of the longest silences a value may have to outlast: a target can allow some false positives. */
-const RANKS = [0, 1, 2, 4, 8, 16, 32, 64, 128, 256];
+/**
+ * The ranks of the silences to fit values to, where 0 is the longest. Shorter silences are included because a
+ * target may allow some false positives.
+ */
+const SILENCE_RANKS = [0, 1, 2, 4, 8, 16, 32, 64, 128, 256];
 
-/** @param spare so many times as long a silence is tolerated too */
+/**
+ * Returns values that just tolerate each of several of the longest silences in the trace.
+ * @param margin the factor by which each silence is stretched first
+ */
 export function patientValues(
   system: System,
   today: Values,
   recording: SystemRecording,
-  spare: number,
+  margin: number,
 ): Values[] {
-  const silences = silencesIn(recording.input(deciderOf(system, today, recording).interval));
-  return RANKS.flatMap((rank): Values[] => {
+  const silences = silencesIn(recording.input(getDecidingDetector(system, today, recording).interval));
+  return SILENCE_RANKS.flatMap((rank): Values[] => {
     const silence = silences[rank];
-    const all = silence ? outlasting(system, today, recording, spare * silence.length) : [];
-    return all.filter((values) => isSensible(system, values)).slice(0, 1);
+    const fitted = silence ? fitToSilence(system, today, recording, margin * silence.length) : [];
+    return fitted.filter((values) => isSensible(system, values)).slice(0, 1);
   });
 }
 
-/** What it would take to outlast the longest silence, if the system refuses that. */
+/**
+ * Returns the changes needed to tolerate the longest silence and why the system rejects them. Returns
+ * undefined if the system accepts such values.
+ */
 export function refusedPatience(
   system: System,
   today: Values,
   recording: SystemRecording,
 ): AdviceResult['refused'] {
-  const [longest] = silencesIn(recording.input(deciderOf(system, today, recording).interval));
-  const all = longest ? outlasting(system, today, recording, longest.length) : [];
-  if (all.some((values) => isSensible(system, values))) return undefined;
-  const [first] = all;
+  const [longest] = silencesIn(recording.input(getDecidingDetector(system, today, recording).interval));
+  const fitted = longest ? fitToSilence(system, today, recording, longest.length) : [];
+  if (fitted.some((values) => isSensible(system, values))) return undefined;
+  const [first] = fitted;
   const why = first && (system.problem?.(first) ?? system.warning?.(first));
   if (why === undefined) return undefined;
   const changes = Object.entries(first!).filter(([name, value]) => value !== today[name]);
   return { changes: Object.fromEntries(changes), why };
 }
 
-/** The detector whose suspicions are false positives. */
-function deciderOf(system: System, values: Values, recording: SystemRecording) {
+/**
+ * Returns the modelled detector whose suspicions count as false positives: the lease holder's, if there is
+ * any.
+ */
+function getDecidingDetector(system: System, values: Values, recording: SystemRecording) {
   const model = system.model(values);
   return recording.holderIn(model) ?? model;
 }
 
-const LEAST_FACTOR = 1 / 64;
-const MOST_FACTOR = 4096;
-const HALVINGS = 20;
+const MIN_SCALE_FACTOR = 1 / 64;
+const MAX_SCALE_FACTOR = 4096;
+const BISECTION_STEPS = 20;
 
-/** The shortest values that tolerate a silence: with another main setting, with another second one, and with both. */
-function outlasting(system: System, today: Values, recording: SystemRecording, silence: Ms): Values[] {
+/**
+ * Finds the smallest values that tolerate a silence, by scaling the main setting, the second setting, and
+ * both.
+ */
+function fitToSilence(system: System, today: Values, recording: SystemRecording, silence: Ms): Values[] {
   const names = tunable(system);
-  const ways = names.length > 1 ? [...names.map((name) => [name]), names] : [names];
-  return ways.flatMap((changed): Values[] => {
+  const settingGroups = names.length > 1 ? [...names.map((name) => [name]), names] : [names];
+  return settingGroups.flatMap((changed): Values[] => {
     const scaled = (factor: number): Values =>
       changed.reduce(
         (values, name) =>
@@ -68,50 +84,57 @@ function outlasting(system: System, today: Values, recording: SystemRecording, s
             system,
             values,
             name,
-            rounded(system.settings[name]!, factor * usual(system, today, name), 'up'),
+            roundSettingValue(system.settings[name]!, factor * getBaseValue(system, today, name), 'up'),
           ),
         today,
       );
-    const deciderAt = (factor: number) => deciderOf(system, scaled(factor), recording);
-    // a short lease can leave its holder less than no time
+    const deciderAt = (factor: number) => getDecidingDetector(system, scaled(factor), recording);
+    // With a short lease, the holder's timeout can become negative, which is not a valid detector.
     const tolerates = (factor: number): boolean =>
       isPossible(deciderAt(factor)) && toleratedBy(deciderAt(factor)) > silence;
-    let less = LEAST_FACTOR;
-    let enough = MOST_FACTOR;
-    // detectors have limits of their own
+    let tooSmall = MIN_SCALE_FACTOR;
+    let enough = MAX_SCALE_FACTOR;
+    // Stay within the range of parameters that the detector accepts.
     while (enough > 1 && !isPossible(deciderAt(enough))) enough /= 2;
-    // nor does each setting decide
-    if (!tolerates(enough) || tolerates(less)) return [];
-    for (let i = 0; i < HALVINGS; i++) {
-      const middle = Math.sqrt(less * enough);
+    // Give up if scaling these settings does not decide whether the silence is tolerated.
+    if (!tolerates(enough) || tolerates(tooSmall)) return [];
+    for (let i = 0; i < BISECTION_STEPS; i++) {
+      const middle = Math.sqrt(tooSmall * enough);
       if (tolerates(middle)) enough = middle;
-      else less = middle;
+      else tooSmall = middle;
     }
     return [scaled(enough)];
   });
 }
 
-/** A setting that is 0 today cannot grow by a factor. */
-function usual({ settings }: System, today: Values, name: string): number {
+/** Returns the value to scale: the current value, or a positive fallback because 0 cannot be scaled. */
+function getBaseValue({ settings }: System, today: Values, name: string): number {
   return today[name] || settings[name]!.default || settings[name]!.values.find((value) => value > 0) || 1;
 }
 
-/** Two digits are enough, in whole units of the settings file. */
-function rounded({ unit, values, default: own }: SystemSetting, value: number, to: 'up' | 'down'): number {
-  const isWhole = unit !== 'number' || [own, ...values].every(Number.isInteger);
+/** Rounds a value to two significant digits, and to whole units of the settings file. */
+function roundSettingValue(
+  { unit, values, default: defaultValue }: SystemSetting,
+  value: number,
+  to: 'up' | 'down',
+): number {
+  const isWhole = unit !== 'number' || [defaultValue, ...values].every(Number.isInteger);
   const step = 10 ** (Math.floor(Math.log10(value)) - 1);
-  const least = unit === 's' ? 1000 : isWhole ? 1 : 0;
+  const minStep = unit === 's' ? 1000 : isWhole ? 1 : 0;
   const round = to === 'up' ? Math.ceil : Math.floor;
-  const size = Math.max(step, least);
+  const size = Math.max(step, minStep);
   return Number((round(value / size + (to === 'up' ? -1e-9 : 1e-9)) * size).toPrecision(12));
 }
 
-/** Detection times of a replay are known so precisely, and with longer silences they are a little longer. */
-const CLOSE = [0.995, 0.95];
+/**
+ * The fractions of the interpolated value to try. They allow for the limited precision of replayed detection
+ * times, and for the slightly longer detection times with stretched silences.
+ */
+const LIMIT_FRACTIONS = [0.995, 0.95];
 
 /**
- * The slowest values that still keep limits on detection times: those have the fewest false positives. Interpolated between values that were
- * replayed, for each value of the second setting.
+ * Returns the slowest values that still meet the limits on detection time, because they have the fewest false
+ * positives. Interpolates between the replayed values, separately for each value of the second setting.
  */
 export function slowestInTime(
   system: System,
@@ -124,16 +147,24 @@ export function slowestInTime(
   const groups = Map.groupBy(tried, ({ values }) => (second === undefined ? 0 : values[second]!));
   return [...groups.values()].flatMap((group) => {
     const sorted = group.toSorted((a, b) => a.values[main]! - b.values[main]!);
-    const slowest = Math.min(...limits.map((target) => valueAt(target, main, sorted)));
+    const slowest = Math.min(...limits.map((target) => interpolateValueAtLimit(target, main, sorted)));
     if (!(slowest > 0) || !Number.isFinite(slowest)) return [];
-    return CLOSE.map((share) =>
-      withValue(system, sorted[0]!.values, main, rounded(system.settings[main]!, share * slowest, 'down')),
+    return LIMIT_FRACTIONS.map((fraction) =>
+      withValue(
+        system,
+        sorted[0]!.values,
+        main,
+        roundSettingValue(system.settings[main]!, fraction * slowest, 'down'),
+      ),
     );
   });
 }
 
-/** The main value at which a detection time reaches its limit; NaN if nothing tells. */
-function valueAt(
+/**
+ * Estimates the value of the main setting at which detection time reaches the target's limit. Returns NaN if
+ * no replay has a detection time.
+ */
+function interpolateValueAtLimit(
   target: Target,
   main: string,
   sorted: readonly { readonly values: Values; readonly figures: ReplayedFigures }[],
@@ -146,7 +177,7 @@ function valueAt(
   const a = points[next - 1];
   const b = points[next];
   if (a && b) return a.value + ((b.value - a.value) * (target.value - a.time)) / (b.time - a.time);
-  // beyond those that were tried, times grow with the value
+  // Outside the replayed range, assume that detection time is proportional to the value.
   const nearest = next < 0 ? points.at(-1) : b;
   return nearest ? (nearest.value * target.value) / nearest.time : Number.NaN;
 }

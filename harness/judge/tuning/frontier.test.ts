@@ -130,8 +130,8 @@ describe('matched', () => {
       for (const { point } of better) expect(beats(point, today, by)).toBe(true);
       for (const { detector: settings, point } of [...better, ...others]) {
         const own = [...points, today].filter(({ detector }) => detector === settings.detector);
-        const rivals = own.filter((one) => comparable(one, by) && timeOf(one, by) <= timeOf(today, by));
-        expect(Math.min(...rivals.map((one) => one.falsePositives))).toBe(point.falsePositives);
+        const rivals = own.filter((rival) => comparable(rival, by) && timeOf(rival, by) <= timeOf(today, by));
+        expect(Math.min(...rivals.map((rival) => rival.falsePositives))).toBe(point.falsePositives);
       }
     },
   );

@@ -1,4 +1,4 @@
-/** Turns detectors as typed into settings to try. */
+/** Expands the detectors that the user named into grids of configurations to replay. */
 import * as z from 'zod';
 import { wrappers } from '../../../detectors/wrappers/index.ts';
 import { asWrapped, type DetectorDefinition } from '../../base/detector.ts';
@@ -22,7 +22,7 @@ import type { PoolOptions } from './pool.ts';
 import type { DetectorSetting, ReplayOptions, ReplayTask } from './replay-input.ts';
 import type { DetectorCurve, SettingResult } from './result.ts';
 
-/** A detector as typed on the command line. */
+/** A detector argument from the command line, both parsed and as the user wrote it. */
 export interface TypedDetector {
   readonly use: CandidateSpec;
   readonly written: string;
@@ -35,17 +35,17 @@ export function typedDetectors(given: readonly DetectorInput[], folder: string):
 
 export interface ReplayRequest extends ReplayOptions, PoolOptions {
   readonly detectors: readonly TypedDetector[];
-  /** Detectors in use today. */
+  /** The detectors that are currently in use (`--from`). */
   readonly from: readonly TypedDetector[];
-  /** Real systems in use today. */
+  /** The real systems that are currently in use. */
   readonly systems: readonly SystemInUse[];
-  /** Minimum number of points per curve. */
+  /** The minimum number of points per curve. */
   readonly thresholds: number;
-  /** Paths of detector files are relative to this folder. */
+  /** The directory against which the paths of detector files are resolved. */
   readonly folder: string;
 }
 
-/** Settings that form one curve. */
+/** The configurations that form one trade-off curve. */
 interface SettingGrid {
   readonly title: string;
   readonly setting: string;
@@ -53,50 +53,53 @@ interface SettingGrid {
   readonly tasks: readonly ReplayTask[];
 }
 
-/** All settings to try of these detectors. Throws one error with all problems. */
+/** Expands each detector into all configurations to replay. Throws a single error that lists all problems. */
 export async function gridsFor(
   named: readonly TypedDetector[],
   { folder, thresholds }: Pick<ReplayRequest, 'folder' | 'thresholds'>,
   interval: Ms,
 ): Promise<SettingGrid[]> {
-  return collect(
+  return collectOrThrow(
     named.flatMap(({ use, written }) =>
       expandLineup(use, interval).map((member) => ({
         written,
-        found: gridsOf(member, interval, folder, thresholds),
+        found: expandDetector(member, interval, folder, thresholds),
       })),
     ),
   );
 }
 
-/** The settings as typed, each with intervals. Throws one error with all problems. */
+/**
+ * Creates replay tasks, with confidence intervals, for exactly the configurations that the user specified.
+ * Throws a single error that lists all problems.
+ */
 export async function settingsFor(
   named: readonly TypedDetector[],
   { folder }: Pick<ReplayRequest, 'folder'>,
   interval: Ms,
 ): Promise<ReplayTask[]> {
-  return collect(
-    named.map(({ use, written }) => ({ written, found: exactSettings(use, written, interval, folder) })),
+  return collectOrThrow(
+    named.map(({ use, written }) => ({ written, found: createExactTasks(use, written, interval, folder) })),
   );
 }
 
-async function collect<T>(
+async function collectOrThrow<T>(
   pending: readonly { written: string; found: Promise<{ results: T[]; problems: Problem[] }> }[],
 ): Promise<T[]> {
   const messages: string[] = [];
-  const all: T[] = [];
+  const collected: T[] = [];
   for (const { written, found } of pending) {
     const { results, problems } = await found;
-    all.push(...results);
+    collected.push(...results);
     rejectBrokenFiles(problems, 'detectors');
     messages.push(...problems.map((problem) => typedProblem(problem, [written])));
   }
-  if (messages.length === 0) return all;
+  if (messages.length === 0) return collected;
   const fix = 'run flatline list detectors or flatline list systems to see all names';
   throw new FlatlineError('invalid-value', problemLines(messages), { where: 'detectors', fix });
 }
 
-async function exactSettings(
+async function createExactTasks(
   use: CandidateSpec,
   written: string,
   interval: Ms,
@@ -115,40 +118,47 @@ async function exactSettings(
   return { results, problems };
 }
 
-/** Splits settings that are replayed one by one, so that threads share the work. */
-const REPLAYS_PER_TASK = 8;
+/**
+ * Configurations that are replayed individually are split into tasks of this size, so that threads share the
+ * work.
+ */
+const MAX_REPLAYS_PER_TASK = 8;
 
 type Params = Readonly<Record<string, unknown>>;
 
-/** @param thresholds minimum number of points per curve, if the detector has a curve */
-async function gridsOf(
+/**
+ * Expands one detector into its grids of configurations.
+ * @param minPoints the minimum number of points per curve, if the detector has a curve
+ */
+async function expandDetector(
   use: CandidateSpec,
   interval: Ms,
-  folder: string,
-  thresholds: number,
+  directory: string,
+  minPoints: number,
 ): Promise<{ results: SettingGrid[]; problems: Problem[] }> {
-  const { candidates, problems } = await resolveCandidates([use], interval, folder);
+  const { candidates, problems } = await resolveCandidates([use], interval, directory);
   const [first] = candidates;
   if (problems.length > 0 || !first) return { results: [], problems };
   const definition = asWrapped(await loadDetector(first), first.params, wrappers);
   const { family } = definition;
-  const given = axesOf(use, definition, candidates, interval);
-  const axes = first.file === undefined || family ? given : withMore(given, use, definition, thresholds);
+  const given = listAxes(use, definition, candidates, interval);
+  const axes =
+    first.file === undefined || family ? given : densifyFirstAxis(given, use, definition, minPoints);
   const varied = family && axes.has(family.param) ? family.param : undefined;
   const others = [...axes].filter(([param]) => param !== varied);
   const chosen = [...Object.keys(use.with), ...others.map(([param]) => param)];
-  const written = (params: Params, names: readonly string[], between: string): string => {
+  const formatParams = (params: Params, names: readonly string[], separator: string): string => {
     const texts = writtenParams(definition, params);
     return names
       .filter((name) => name in texts)
       .map((name) => `${name}=${texts[name]}`)
-      .join(between);
+      .join(separator);
   };
-  const specOf = (params: Params, names: readonly string[]): string =>
-    [use.use, written(params, names, ',')].filter(Boolean).join(':');
+  const formatSpec = (params: Params, names: readonly string[]): string =>
+    [use.use, formatParams(params, names, ',')].filter(Boolean).join(':');
   const setting = (params: Params, names: readonly string[]): DetectorSetting => ({
     detector: first.detector,
-    spec: specOf(params, names),
+    spec: formatSpec(params, names),
     params,
   });
   const task = (together: boolean, settings: readonly DetectorSetting[]): ReplayTask => ({
@@ -160,18 +170,18 @@ async function gridsOf(
   });
   const named = (names: readonly string[], params: Params) => ({
     title: definition.title,
-    setting: written(params, names, ' '),
+    setting: formatParams(params, names, ' '),
   });
-  const combinations = combined(first.params, others);
+  const combinations = cartesianProduct(first.params, others);
   if (varied === undefined) {
     const settings = combinations.map((params) => setting(params, chosen));
-    const tasks = chunks(settings, REPLAYS_PER_TASK).map((part) => task(false, part));
+    const tasks = chunks(settings, MAX_REPLAYS_PER_TASK).map((part) => task(false, part));
     return { results: [{ ...named(Object.keys(use.with), first.params), tasks }], problems };
   }
   const values =
     varied in use.grid
       ? axes.get(varied)!
-      : dense(axes.get(varied)! as number[], thresholds, isWhole(definition, varied));
+      : densify(axes.get(varied)! as number[], minPoints, isWhole(definition, varied));
   const marginOf = ({ params }: DetectorSetting): number => family!.margin({ ...params }, { interval });
   const results = combinations.map((params) => {
     const settings = values
@@ -182,8 +192,11 @@ async function gridsOf(
   return { results, problems };
 }
 
-/** Parameters to vary, with their values: those typed, or else the detector's own grid. Systems have none. */
-function axesOf(
+/**
+ * Returns the parameters to vary and their values: the user's sweep, or else the detector's own grid. The
+ * model of a system has no parameters to vary.
+ */
+function listAxes(
   use: CandidateSpec,
   definition: DetectorDefinition,
   candidates: readonly Candidate[],
@@ -200,8 +213,11 @@ function axesOf(
   return axes;
 }
 
-/** Detectors of users have no curve at once, but as many settings as others. Those that somebody typed stay alone. */
-function withMore(
+/**
+ * Adds values to the first numeric parameter of a custom detector that has no single-pass curve, so that it
+ * gets as many configurations as other detectors. A sweep that the user specified is left unchanged.
+ */
+function densifyFirstAxis(
   axes: ReadonlyMap<string, readonly unknown[]>,
   { grid }: CandidateSpec,
   definition: DetectorDefinition,
@@ -209,23 +225,28 @@ function withMore(
 ): ReadonlyMap<string, readonly unknown[]> {
   const isNumeric = (values: readonly unknown[]): boolean =>
     values.every((value) => typeof value === 'number');
-  const [param, values] = [...axes].find(([name, all]) => !(name in grid) && isNumeric(all)) ?? [];
+  const [param, values] =
+    [...axes].find(([name, axisValues]) => !(name in grid) && isNumeric(axisValues)) ?? [];
   if (param === undefined) return axes;
   const others = [...axes].reduce(
-    (product, [name, all]) => (name === param ? product : product * all.length),
+    (product, [name, axisValues]) => (name === param ? product : product * axisValues.length),
     1,
   );
-  const more = dense(values as number[], Math.max(2, Math.ceil(count / others)), isWhole(definition, param));
-  const valid = more.filter((value) => values!.includes(value) || accepts(definition, param, value));
+  const more = densify(
+    values as number[],
+    Math.max(2, Math.ceil(count / others)),
+    isWhole(definition, param),
+  );
+  const valid = more.filter((value) => values!.includes(value) || isValidValue(definition, param, value));
   return new Map(axes).set(param, valid);
 }
 
-/** Whether the parameter can have this value, if all others have their defaults. */
-function accepts({ params }: DetectorDefinition, param: string, value: number): boolean {
+/** Whether the detector accepts this value for the parameter, with all other parameters at their defaults. */
+function isValidValue({ params }: DetectorDefinition, param: string, value: number): boolean {
   return params.safeParse(asWritten(params, { [param]: value })).success;
 }
 
-function combined(base: Params, axes: readonly [string, readonly unknown[]][]): Params[] {
+function cartesianProduct(base: Params, axes: readonly [string, readonly unknown[]][]): Params[] {
   let list: Params[] = [base];
   for (const [param, values] of axes) {
     list = list.flatMap((params) => values.map((value) => ({ ...params, [param]: value })));
@@ -233,8 +254,10 @@ function combined(base: Params, axes: readonly [string, readonly unknown[]][]): 
   return list;
 }
 
-/** Adds at least `count` values between the lowest and the highest, evenly spaced on a log scale. */
-function dense(grid: readonly number[], count: number, whole: boolean): number[] {
+/**
+ * Adds `count` values from the lowest to the highest positive value of a grid, evenly spaced on a log scale.
+ */
+function densify(grid: readonly number[], count: number, whole: boolean): number[] {
   const positive = grid.filter((value) => value > 0);
   const low = Math.min(...positive);
   const high = Math.max(...positive);
@@ -245,7 +268,10 @@ function dense(grid: readonly number[], count: number, whole: boolean): number[]
   ].sort((a, b) => a - b);
 }
 
-/** Rounds to three digits, which keeps settings readable. */
+/**
+ * Rounds a number to three significant digits, which keeps configurations readable. Other values are
+ * unchanged.
+ */
 export function short(value: unknown): unknown {
   return typeof value === 'number' ? Number(value.toPrecision(3)) : value;
 }
@@ -256,34 +282,37 @@ function chunks<T>(items: readonly T[], size: number): T[][] {
   );
 }
 
+/** Groups replay results into one trade-off curve per grid. */
 export function curvesOf(
   grids: readonly SettingGrid[],
-  found: ReadonlyMap<ReplayTask, readonly SettingResult[]>,
+  resultsByTask: ReadonlyMap<ReplayTask, readonly SettingResult[]>,
 ): DetectorCurve[] {
   return grids.map(({ title, setting, param, tasks }) => ({
     detector: tasks[0]!.detector,
     title,
     setting,
     ...(param && { param }),
-    points: tasks.flatMap((task) => found.get(task)!),
+    points: tasks.flatMap((task) => resultsByTask.get(task)!),
   }));
 }
 
-// Parameters as text that `--detector` and scenario files accept.
+// The functions below format parameters as text that `--detector` and scenario files accept.
 
-type Written = string | number | boolean;
+type ParamText = string | number | boolean;
 
 export function writtenParams(
   { params: schema }: Pick<DetectorDefinition, 'params'>,
   params: Readonly<Record<string, unknown>>,
-): Record<string, Written> {
-  const all = propertiesOf(schema);
+): Record<string, ParamText> {
+  const properties = getParamSchemas(schema);
   const given = Object.entries(params).filter(([, value]) => value !== undefined);
-  return Object.fromEntries(given.map(([name, value]) => [name, writtenValue(value, all.get(name)?.unit)]));
+  return Object.fromEntries(
+    given.map(([name, value]) => [name, formatParamValue(value, properties.get(name)?.unit)]),
+  );
 }
 
 export function isWhole({ params: schema }: Pick<DetectorDefinition, 'params'>, param: string): boolean {
-  return propertiesOf(schema).get(param)?.type === 'integer';
+  return getParamSchemas(schema).get(param)?.type === 'integer';
 }
 
 interface Property {
@@ -291,15 +320,17 @@ interface Property {
   readonly type?: unknown;
 }
 
-/** One detector has thousands of settings. */
-const propertiesOf = oncePer((schema: DetectorDefinition['params']): Map<string, Property> => {
+/**
+ * Returns the JSON Schema of each parameter. Memoized, because one detector has thousands of configurations.
+ */
+const getParamSchemas = oncePer((schema: DetectorDefinition['params']): Map<string, Property> => {
   const { properties = {} } = z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' });
   return new Map(Object.entries(properties) as [string, Property][]);
 });
 
-function writtenValue(value: unknown, unit: unknown): Written {
+function formatParamValue(value: unknown, unit: unknown): ParamText {
   if (typeof value === 'object') {
-    const { keep, limit = 0 } = value as Policy;
+    const { keep, limit = 0 } = value as SamplePolicy;
     return {
       all: 'keep',
       unsuspected: 'skip-if-suspected',
@@ -309,8 +340,8 @@ function writtenValue(value: unknown, unit: unknown): Written {
   }
   if (unit === 'ms') return formatDurationExact(value as number);
   if (unit === '%') return `${Number((100 * (value as number)).toPrecision(12))}%`;
-  return value as Written;
+  return value as ParamText;
 }
 
-/** The parameter `samples`, the only one that is neither text nor number. */
-type Policy = { readonly keep: 'all' | 'unsuspected' | 'below' | 'clamped'; readonly limit?: Ms };
+/** The value of the `samples` parameter, which is the only parameter whose value is an object. */
+type SamplePolicy = { readonly keep: 'all' | 'unsuspected' | 'below' | 'clamped'; readonly limit?: Ms };

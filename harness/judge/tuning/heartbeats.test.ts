@@ -21,7 +21,7 @@ function life(count: number, round = (ms: number): number => Math.round(1000 * m
   return { link: { from: 'a', to: 'b' }, at, seq, sentAt, until: at[count - 1]! + 20, stalls: [] };
 }
 
-const whole = (one: PlacedLife) => new LifeWindow(one).show(0, one.heartbeats.count);
+const whole = (placedLife: PlacedLife) => new LifeWindow(placedLife).show(0, placedLife.heartbeats.count);
 
 test.each([
   ['packed', life(COUNT)],
@@ -43,15 +43,15 @@ test('takes a quarter of the memory', () => {
 test('finds heartbeats by time, and shows each part with the row after it', () => {
   const given = life(COUNT);
   for (const longer of [1, 3]) {
-    const one = withLongerGaps(placed(given, 0, true), longer, 150);
-    const { at } = whole(one);
-    const window = new LifeWindow(one);
+    const placedLife = withLongerGaps(placed(given, 0, true), longer, 150);
+    const { at } = whole(placedLife);
+    const window = new LifeWindow(placedLife);
     for (const row of [0, 1, 4095, 4096, 4097, 65_535, 65_536, COUNT - 1]) {
       expect(window.firstFrom(at[row]!)).toBe(lowerBound(at, at[row]!));
       expect(window.arrival(row)).toBe(at[row]);
       expect([...window.show(row, row + 5).at]).toEqual([...at.subarray(row, row + 6)]);
     }
-    expect(window.firstFrom(one.until)).toBe(COUNT);
+    expect(window.firstFrom(placedLife.until)).toBe(COUNT);
   }
 });
 
@@ -66,6 +66,6 @@ test('every silence lasts longer, and everything after it comes later', () => {
     expected.push([at[i]! + added, sentAt[i]! + added]);
   }
   const found = whole(longer);
-  expect(Array.from(found.at, (one, i) => [one, found.sentAt[i]])).toEqual(expected);
+  expect(Array.from(found.at, (arrival, i) => [arrival, found.sentAt[i]])).toEqual(expected);
   expect(longer.until).toBe(until + added);
 });

@@ -1,4 +1,7 @@
-/** The heartbeats of a life, from the store if they are many, and a window on those that a replay needs at once. */
+/**
+ * Stores the heartbeats of one incarnation of a sender, packed if there are many, and gives a replay a
+ * sliding window over them.
+ */
 import type { Ms } from '../../base/model.ts';
 import { lowerBound, partitionPoint } from '../../base/stats/arrays.ts';
 import {
@@ -14,65 +17,76 @@ import type { Shift } from '../../trace/trace.ts';
 import type { Overtaken } from '../candidates/overtaken.ts';
 import type { SenderLife } from '../candidates/replay.ts';
 
-/** As columns if there are few. Threads share the memory. */
+/**
+ * The heartbeats of one incarnation, either as plain columns or packed. The memory is shared between threads.
+ */
 interface Heartbeats {
   readonly count: number;
   readonly columns?: HeartbeatColumns;
   readonly packed?: Packed;
 }
 
-/** One life of a sender, as one observer heard it. */
+/**
+ * One incarnation of a sender as one observer saw it, with its position on the time axis of the whole trace.
+ */
 export interface PlacedLife extends Omit<SenderLife, keyof HeartbeatColumns | 'first'> {
   readonly heartbeats: Heartbeats;
-  /** When its trial began, if all trials followed one another. */
+  /** When the trial began, on a time axis where all trials are laid end to end. */
   readonly start: Ms;
-  /** How much later it began, because nothing was recorded for some time. */
+  /** How much later than `start` the trial really began, because of unrecorded time before it. */
   readonly skipped?: Ms;
-  /** What the clock showed, if time was taken out of it. */
+  /** The shifts that map times back to clock time, if periods were removed from the time axis. */
   readonly clock?: readonly Shift[];
   readonly longer?: LongerSilences;
 }
 
-/** Every silence of at least `shortest` lasts longer by this factor. */
+/** Stretches every gap of at least `shortest` ms by `factor`. */
 interface LongerSilences {
   readonly factor: number;
   readonly shortest: Ms;
-  /** By block: how much later its first heartbeat comes. */
+  /** For each block of heartbeats, the accumulated delay of its first heartbeat. */
   readonly added: readonly Ms[];
 }
 
-/** Fewer are not worth it. */
-const FEWEST = 1000;
+/** Packing fewer heartbeats than this is not worth the cost. */
+const MIN_PACKED_HEARTBEATS = 1000;
 
-/** @param small takes less memory, and more time in each replay */
-export function placed({ at, seq, sentAt, ...life }: SenderLife, start: Ms, small = false): PlacedLife {
+/**
+ * Stores the heartbeats of an incarnation in shared memory, together with the start time of its trial.
+ * @param shouldPack whether to pack the heartbeats, which saves memory but slows down each replay
+ */
+export function placed({ at, seq, sentAt, ...life }: SenderLife, start: Ms, shouldPack = false): PlacedLife {
   const columns = { at, seq, sentAt };
-  const packer = small && at.length >= FEWEST ? new Packer(at.length).add(columns) : undefined;
+  const packer =
+    shouldPack && at.length >= MIN_PACKED_HEARTBEATS ? new Packer(at.length).add(columns) : undefined;
   const packed = packer?.finish();
   const rows = packed && packer!.isExact ? { packed } : { columns: sharedColumns(columns) };
   const heartbeats = { count: at.length, ...rows };
   return { ...life, start, heartbeats };
 }
 
-/** So many rows are unpacked at once, because the next ones are needed soon. */
+/** The number of heartbeats that are unpacked at once, since a replay reads them in order. */
 export const AHEAD = 16 * BLOCK;
 
-/** A part of a life, which detectors take like a whole one. Its heartbeats are valid until it shows others. */
+/**
+ * A sliding window over the heartbeats of one incarnation, which detectors treat as a whole `SenderLife`. The
+ * columns are only valid until the window moves.
+ */
 export class LifeWindow implements SenderLife {
   readonly link: SenderLife['link'];
   readonly until: Ms;
   readonly stalls: SenderLife['stalls'];
   readonly overtaken?: Overtaken;
   first = 0;
-  at: Float64Array = NOTHING.at;
-  seq: Uint32Array = NOTHING.seq;
-  sentAt: Float64Array = NOTHING.sentAt;
+  at: Float64Array = EMPTY_COLUMNS.at;
+  seq: Uint32Array = EMPTY_COLUMNS.seq;
+  sentAt: Float64Array = EMPTY_COLUMNS.sentAt;
   readonly #life: PlacedLife;
-  /** The rows at hand, and the number of the first one. */
-  #rows: HeartbeatColumns = NOTHING;
+  /** The rows that are currently loaded. `#first` is the index of the first of them. */
+  #rows: HeartbeatColumns = EMPTY_COLUMNS;
   #first = 0;
-  /** Memory for unpacked rows, used again and again. */
-  #own: HeartbeatColumns = NOTHING;
+  /** A reusable buffer for unpacked rows. */
+  #buffer: HeartbeatColumns = EMPTY_COLUMNS;
 
   constructor(life: PlacedLife) {
     this.#life = life;
@@ -80,7 +94,10 @@ export class LifeWindow implements SenderLife {
     if (life.overtaken) this.overtaken = life.overtaken;
   }
 
-  /** Moves to rows `from` to `to` (exclusive) and the one after them, which shows how long they last. Row `from` becomes the first one. */
+  /**
+   * Moves the window to rows `from` to `to` (exclusive), plus the next row, which ends the last gap. Row
+   * `from` gets index 0.
+   */
   show(from: number, to: number): this {
     const end = Math.min(this.#life.heartbeats.count, to + 1);
     if (from < this.#first || end > this.#first + this.#rows.at.length) this.#fetch(from, end);
@@ -93,12 +110,12 @@ export class LifeWindow implements SenderLife {
     return this;
   }
 
-  /** The arrival of one heartbeat. */
+  /** Returns the arrival time of one heartbeat. This moves the window. */
   arrival(row: number): Ms {
     return this.show(row, row).at[0]!;
   }
 
-  /** The number of the first heartbeat that arrives at this time or later. */
+  /** Returns the index of the first heartbeat that arrives at or after `time`. */
   firstFrom(time: Ms): number {
     const { heartbeats, longer } = this.#life;
     const { packed, count } = heartbeats;
@@ -118,22 +135,25 @@ export class LifeWindow implements SenderLife {
     const block = packed ? Math.floor(from / BLOCK) : 0;
     this.#first = block * BLOCK;
     const blocks = Math.ceil((Math.max(end, this.#first + AHEAD) - this.#first) / BLOCK);
-    const rows = columns ?? this.#room(Math.min(count - this.#first, blocks * BLOCK));
+    const rows = columns ?? this.#reserve(Math.min(count - this.#first, blocks * BLOCK));
     if (packed) unpackInto(rows, packed, block);
-    this.#rows = longer && columns ? this.#room(count) : rows;
+    this.#rows = longer && columns ? this.#reserve(count) : rows;
     if (longer) lengthenGaps(rows, longer, longer.added[block]!, this.#rows);
   }
 
-  #room(count: number): HeartbeatColumns {
-    if (this.#own.at.length < count) this.#own = emptyColumns(count);
-    const { at, seq, sentAt } = this.#own;
+  #reserve(count: number): HeartbeatColumns {
+    if (this.#buffer.at.length < count) this.#buffer = emptyColumns(count);
+    const { at, seq, sentAt } = this.#buffer;
     return { at: at.subarray(0, count), seq: seq.subarray(0, count), sentAt: sentAt.subarray(0, count) };
   }
 }
 
-const NOTHING = emptyColumns(0);
+const EMPTY_COLUMNS = emptyColumns(0);
 
-/** Parts of a life, in order. Each has one more row, if any follows, and is valid until the next one. */
+/**
+ * Yields the heartbeats of an incarnation in consecutive chunks. Each chunk also includes the row after it,
+ * if there is any, and is only valid until the next chunk is requested.
+ */
 export function* partsOf(life: PlacedLife): Generator<HeartbeatColumns & { first: number; count: number }> {
   const window = new LifeWindow(life);
   const { count } = life.heartbeats;
@@ -144,6 +164,7 @@ export function* partsOf(life: PlacedLife): Generator<HeartbeatColumns & { first
   }
 }
 
+/** Returns the incarnation with every gap of at least `shortest` ms stretched by `factor`. */
 export function withLongerGaps(life: PlacedLife, factor: number, shortest: Ms): PlacedLife {
   const byBlock: Ms[] = [0];
   let added = 0;
@@ -157,14 +178,17 @@ export function withLongerGaps(life: PlacedLife, factor: number, shortest: Ms): 
   return { ...life, until: life.until + added, longer: { factor, shortest, added: byBlock } };
 }
 
-/** @param into may be the same rows */
+/**
+ * Copies rows while stretching their long gaps.
+ * @param into the destination, which may be the same as the source
+ */
 function lengthenGaps(
   { at, seq, sentAt }: HeartbeatColumns,
   { factor, shortest }: LongerSilences,
-  before: Ms,
+  initialDelay: Ms,
   into: HeartbeatColumns,
 ): void {
-  let added = before;
+  let added = initialDelay;
   let previous = at[0]!;
   if (into.seq !== seq) into.seq.set(seq);
   for (let i = 0; i < at.length; i++) {

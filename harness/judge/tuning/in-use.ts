@@ -1,4 +1,7 @@
-/** The settings in use today, and the heartbeats on which they are judged and compared with others. */
+/**
+ * Resolves the configurations that are currently in use, and prepares the heartbeats on which they are
+ * compared with alternatives.
+ */
 import type { Ms } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { type System, settingNamed } from '../../catalogue/systems/model/define.ts';
@@ -16,41 +19,46 @@ import { SystemRecording } from './system-replay.ts';
 import { thinningFor } from './thinning.ts';
 
 export interface NamedTrace {
-  /** As typed. */
+  /** The path of the trace, as the user typed it. */
   readonly file: string;
   readonly trace: Trace;
 }
 
 /**
- * @param from as people name them: detectors, and systems as for `--system`
- * @param recorded the heartbeat interval of each recording
+ * Resolves `--from` into the detectors and the real systems that are currently in use.
+ * @param from the user's arguments: detectors, or systems in the syntax of `--system`
+ * @param recorded the heartbeat interval of each trace
  */
 export async function settingsInUse(
   from: readonly DetectorInput[],
   folder: string,
   recorded: readonly Ms[] = [],
 ): Promise<Pick<ReplayRequest, 'from' | 'systems'>> {
-  const isShown = ({ system, today }: SystemInUse): boolean =>
+  const canEvaluate = ({ system, today }: SystemInUse): boolean =>
     tunable(system).length > 0 &&
     recorded.every((interval) => thinningFor(system.model(today).interval, interval) !== undefined);
   const detectors: DetectorInput[] = [];
   const systems: SystemInUse[] = [];
-  for (const one of from) {
-    const names = (await systemsIn(one, folder)) ?? [];
-    const own = names.map(async (name) => ({
+  for (const argument of from) {
+    const names = (await expandSystemArgument(argument, folder)) ?? [];
+    const pending = names.map(async (name) => ({
       ...(await systemToday(name, undefined, { folder, where: 'flag --from' })),
       name,
     }));
-    const found = await Promise.all(own);
-    // the model of a system is a detector too, and fits any recording
-    if (found.length > 0 && found.every(isShown)) systems.push(...found);
-    else detectors.push(one);
+    const resolved = await Promise.all(pending);
+    // If a trace cannot evaluate the system, fall back to its model, which is a detector and fits any trace.
+    if (resolved.length > 0 && resolved.every(canEvaluate)) systems.push(...resolved);
+    else detectors.push(argument);
   }
   return { from: typedDetectors(detectors, folder), systems };
 }
 
-/** As `--system` takes them, one for each combination of values. Undefined if it is a detector: the model with other parameters. */
-async function systemsIn(given: DetectorInput, folder: string): Promise<string[] | undefined> {
+/**
+ * Converts an argument to the syntax of `--system`, with one entry per combination of values. Returns
+ * undefined for a detector, which includes a system's model with parameters that are not settings of the
+ * system.
+ */
+async function expandSystemArgument(given: DetectorInput, folder: string): Promise<string[] | undefined> {
   if (typeof given !== 'string' || !given.startsWith(SYSTEM)) return undefined;
   const written = given.slice(SYSTEM.length);
   const spec = parseDetector(given);
@@ -61,22 +69,25 @@ async function systemsIn(given: DetectorInput, folder: string): Promise<string[]
   if (!Object.keys({ ...spec.with, ...spec.grid }).every(isSetting)) return undefined;
   if (Object.keys(spec.grid).length === 0) return [written];
   return combinations(spec).map((values) => {
-    const all = Object.entries(values).map(([key, value]) => `${key}=${String(value)}`);
-    return `${name}:${all.join(',')}`;
+    const assignments = Object.entries(values).map(([key, value]) => `${key}=${String(value)}`);
+    return `${name}:${assignments.join(',')}`;
   });
 }
 
-/** The recording as the system would have received it. Throws if none can judge its settings. */
+/**
+ * Returns the trace as the system would have received it. Throws if no trace can evaluate the system's
+ * settings.
+ */
 export function recordingFor(
   { name, system }: SystemInUse,
   { trace, file }: NamedTrace,
   options: Pick<ReplayOptions, 'warmup' | 'shares'>,
 ): SystemRecording {
-  if (tunable(system).length === 0) throw nothingToCompare(name, system);
+  if (tunable(system).length === 0) throw nothingToCompareError(name, system);
   return new SystemRecording(system.transport === 'stream' ? overTcp(trace) : trace, file, options);
 }
 
-function nothingToCompare(name: string, { title, redelivery }: System): FlatlineError {
+function nothingToCompareError(name: string, { title, redelivery }: System): FlatlineError {
   const why =
     redelivery === undefined
       ? `flatline has no other values to compare for ${title}`
@@ -88,24 +99,32 @@ function nothingToCompare(name: string, { title, redelivery }: System): Flatline
 }
 
 export interface Heartbeats {
-  /** For detectors. */
+  /** The heartbeats on which detectors are replayed. */
   readonly input: ReplayInput;
-  /** It has every so many heartbeats of the trace. */
+  /** The downsampling factor: `input` contains one in this many heartbeats of the trace. */
   readonly every: number;
-  /** For each system in use. */
+  /** The trace as each system in use would have received it. */
   readonly recordings: readonly SystemRecording[];
 }
 
-/** If a system is all that is in use, detectors get the heartbeats that it would have received, and all of them otherwise. */
+/**
+ * Prepares a trace for replay. If the only subject in use is a single system, detectors get the heartbeats
+ * that this system would have received. In all other cases they get every heartbeat.
+ */
 export function heartbeatsFor(
   { systems, from, interval, warmup, shares }: ReplayRequest,
   { trace, file }: NamedTrace,
 ): Heartbeats {
   const about = { ...trace.about, interval: interval ?? trace.about.interval };
   const source = { file, trace: { ...trace, about } };
-  const recordings = systems.map((one) => recordingFor(one, source, { warmup, shares }));
-  const [alone] = systems.length === 1 && from.length === 0 ? systems : [];
-  if (!alone) return { input: prepareReplay(source.trace, file, { warmup, shares }), every: 1, recordings };
-  const own = alone.system.model(alone.today).interval;
-  return { input: recordings[0]!.input(own), every: recordings[0]!.every(own)!, recordings };
+  const recordings = systems.map((system) => recordingFor(system, source, { warmup, shares }));
+  const [onlySystem] = systems.length === 1 && from.length === 0 ? systems : [];
+  if (!onlySystem)
+    return { input: prepareReplay(source.trace, file, { warmup, shares }), every: 1, recordings };
+  const systemInterval = onlySystem.system.model(onlySystem.today).interval;
+  return {
+    input: recordings[0]!.input(systemInterval),
+    every: recordings[0]!.every(systemInterval)!,
+    recordings,
+  };
 }

@@ -1,4 +1,7 @@
-/** What a recording says of a setting, as a decision needs it. */
+/**
+ * Evaluates the replay results of configurations against the targets, as input to the keep-or-change
+ * decision.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { greatest, sum } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
@@ -16,16 +19,16 @@ import { patientValues, slowestInTime } from './fitting.ts';
 import { measuredThere } from './other-recording.ts';
 import { type PoolOptions, tryAll } from './pool.ts';
 import type { SettingResult, SystemOption, TargetVerdict } from './result.ts';
+import { SILENCE_MARGIN } from './silence-margin.ts';
 import { replayValues, type SystemRecording, shownBy } from './system-replay.ts';
 import { byMerit, isOnTime, rankOf, type Target, targetVerdicts } from './targets.ts';
 
-/** A change must meet the targets even if every silence had lasted longer by this factor. */
-const SPARE = 1.1;
-/** Without targets, nothing needs to change, so a faster setting must stay far away from the silences. */
-const SPARE_WITHOUT_TARGETS = 2;
+/** Without targets no change is needed, so a faster configuration must tolerate much longer silences. */
+const SILENCE_MARGIN_WITHOUT_TARGETS = 2;
 
+/** Returns the factor by which silences are stretched to test whether a change is safe. */
 export function spareFactor(targets: readonly Target[]): number {
-  return targets.length > 0 ? SPARE : SPARE_WITHOUT_TARGETS;
+  return targets.length > 0 ? SILENCE_MARGIN : SILENCE_MARGIN_WITHOUT_TARGETS;
 }
 
 type Judged = Omit<Option, 'setting' | 'changed' | 'distance'> & {
@@ -33,19 +36,21 @@ type Judged = Omit<Option, 'setting' | 'changed' | 'distance'> & {
 };
 
 /**
- * @param spare the figures with longer silences
- * @param wasChosen by its figures on the first half, so that only the second half can prove it
+ * Evaluates the replay results of one configuration against the targets.
+ * @param stretched the results with every silence stretched by the safety margin
+ * @param wasChosen whether the first half of the trace selected the configuration, in which case only the
+ * second half counts as evidence
  */
 export function judge(
   targets: readonly Target[],
   figures: SettingResult,
-  spare: SettingResult,
+  stretched: SettingResult,
   wasChosen = false,
 ): Judged {
   const { detection, falsePositives, rate } = figures;
   const [before, after] = figures.halves!;
   const isMet = meets(targets, figures);
-  const isSure = [spare, ...spare.halves!].every((part) => meets(targets, part));
+  const isMetWithMargin = [stretched, ...stretched.halves!].every((part) => meets(targets, part));
   const { verdict, verdicts } = wasChosen
     ? targetVerdicts(targets, after, before)
     : targetVerdicts(targets, figures, figures);
@@ -53,14 +58,14 @@ export function judge(
     ...(targets.length > 0 && { verdict }),
     verdicts,
     isMet,
-    ...(targets.length > 0 && isMet && !isSure && { barely: true }),
-    more: greatest(verdicts.map(moreData)),
+    ...(targets.length > 0 && isMet && !isMetWithMargin && { barely: true }),
+    more: greatest(verdicts.map(estimateDataFactor)),
     typical: detection.p50 ?? Number.POSITIVE_INFINITY,
     slowest: detection.p99 ?? Number.POSITIVE_INFINITY,
     falsePositives,
     rate,
     wrong: figures.halves!.map((half) => half.falsePositives),
-    wrongIfLonger: spare.halves!.map((half) => half.falsePositives),
+    wrongIfLonger: stretched.halves!.map((half) => half.falsePositives),
   };
 }
 
@@ -68,18 +73,21 @@ export function meets(targets: readonly Target[], figures: ReplayedFigures): boo
   return rankOf(targets, figures)[0] === 1;
 }
 
-/** There are too few events for any bound. */
+/** Whether there are too few events to compute any confidence bound. */
 function isUnknown({ verdict, moreObservedTime }: TargetVerdict): boolean {
   return verdict === 'inconclusive' && moreObservedTime === undefined;
 }
 
-/** How many times as much data would decide a target. If nobody can say, twice as much shows at least more events. */
-function moreData(target: TargetVerdict): number {
+/**
+ * Returns the factor by which the data must grow for a conclusive verdict. If that cannot be estimated,
+ * returns 2, since twice the data at least shows more events.
+ */
+function estimateDataFactor(target: TargetVerdict): number {
   if (isUnknown(target)) return 2;
   return target.moreObservedTime === null ? Number.POSITIVE_INFINITY : (target.moreObservedTime ?? 1);
 }
 
-/** What targets limit. */
+/** Returns whether the targets limit detection time, and whether they limit false positives. */
 export function limitsOf(
   targets: readonly Target[],
 ): Pick<Question<Option>, 'limitsTime' | 'limitsMistakes'> {
@@ -89,8 +97,9 @@ export function limitsOf(
 type JudgedSystem = [today: Option<SystemOption>, ...others: Option<SystemOption>[]];
 
 /**
- * Judges the values of today, and all others that `tune` may advise. Throws if there are none.
- * @param test another recording, which measures them
+ * Evaluates a system's current values and every alternative that `tune` may recommend. Throws if there is no
+ * alternative.
+ * @param test a second trace, on which the values are measured
  */
 export async function judgeSystem(
   { system, today }: SystemInUse,
@@ -99,64 +108,72 @@ export async function judgeSystem(
   test?: SystemRecording,
 ): Promise<JudgedSystem> {
   const recordings: Recordings = test ? [recording, test] : [recording];
-  const judged = await judgeAll(system, today, recordings, targets, async (all, silences) => {
-    const step = silences === 1 ? 'configurations' : 'longer gaps';
-    const figuresOn = (one: SystemRecording): Promise<SettingResult[]> =>
-      replayValues(system, all, one, silences, (tasks, input) => tryAll(step, tasks, input, pool));
-    const here = await figuresOn(recording);
-    const there = test && (await figuresOn(test));
-    return there ? here.map((figures, i) => measuredThere(figures, there[i]!)) : here;
+  const judged = await judgeAll(system, today, recordings, targets, async (valueSets, silenceFactor) => {
+    const step = silenceFactor === 1 ? 'configurations' : 'longer gaps';
+    const replayOn = (source: SystemRecording): Promise<SettingResult[]> =>
+      replayValues(system, valueSets, source, silenceFactor, (tasks, input) =>
+        tryAll(step, tasks, input, pool),
+      );
+    const selectionResults = await replayOn(recording);
+    const testResults = test && (await replayOn(test));
+    return testResults
+      ? selectionResults.map((figures, i) => measuredThere(figures, testResults[i]!))
+      : selectionResults;
   });
-  // a recording that cannot even show those of today was refused before
-  if (judged.length === 1) throw nothingElse(system, today, recording.file);
+  // The current values are always in the list: a trace that cannot evaluate them has already been rejected.
+  if (judged.length === 1) throw noAlternativesError(system, today, recording.file);
   return judged;
 }
 
-/** The first one chooses. */
+/** The trace that selects the values, followed by any trace that tests them. */
 type Recordings = readonly [SystemRecording, ...SystemRecording[]];
 
 /**
- * Judges the values of today, those that people usually choose, and those that fit the recording.
- * @param replay gives their figures if every silence lasts so many times as long
+ * Evaluates a system's current values, its commonly used values and, if needed, values fitted to the trace.
+ * @param replay returns the results of each set of values, with every silence stretched by the given factor
  */
 export async function judgeAll(
   system: System,
   today: Values,
   recordings: Recordings,
   targets: readonly Target[],
-  replay: (all: readonly Values[], silences: number) => Promise<readonly SettingResult[]>,
+  replay: (valueSets: readonly Values[], silenceFactor: number) => Promise<readonly SettingResult[]>,
 ): Promise<JudgedSystem> {
-  const spare = spareFactor(targets);
-  const shown = (all: readonly Values[]): Values[] =>
+  const margin = spareFactor(targets);
+  const filterReplayable = (valueSets: readonly Values[]): Values[] =>
     shownBy(
       recordings,
       system,
-      all.filter((one) => isSensible(system, one)),
+      valueSets.filter((values) => isSensible(system, values)),
     );
-  const tried = [today, ...shown(otherValues(system, today))];
+  const tried = [today, ...filterReplayable(otherValues(system, today))];
   const figures = [...(await replay(tried, 1))];
-  const longer = [...(await replay(tried, spare))];
-  const judge = () => judgeValues(tried, figures, longer, targets);
-  const judged = judge();
-  // people know these values, so others must be worth it
+  const longer = [...(await replay(tried, margin))];
+  const judgeTried = () => judgeValues(tried, figures, longer, targets);
+  const judged = judgeTried();
+  // Users know the common values, so fitted values are only tried if they could improve the recommendation.
   if (targets.length === 0 || (limitsOf(targets).limitsMistakes && judged.some(isProven))) return judged;
-  const fitting = shown([
-    ...patientValues(system, today, recordings[0], spare),
+  const fitting = filterReplayable([
+    ...patientValues(system, today, recordings[0], margin),
     ...slowestInTime(
       system,
       targets,
       tried.map((values, i) => ({ values, figures: figures[i]! })),
     ),
   ]);
-  for (const values of fitting) if (!tried.some((one) => isDeepStrictEqual(one, values))) tried.push(values);
+  for (const values of fitting)
+    if (!tried.some((existing) => isDeepStrictEqual(existing, values))) tried.push(values);
   const more = tried.slice(judged.length);
   figures.push(...(await replay(more, 1)));
-  longer.push(...(await replay(more, spare)));
-  return judge();
+  longer.push(...(await replay(more, margin)));
+  return judgeTried();
 }
 
-/** All other values are refused, ignored, or need other heartbeats than those of the recording. */
-function nothingElse(system: System, today: Values, file: string): FlatlineError {
+/**
+ * Builds the error for a system whose alternative values are all invalid, have no effect, or need a different
+ * heartbeat interval than the trace has.
+ */
+function noAlternativesError(system: System, today: Values, file: string): FlatlineError {
   if (otherValues(system, today).length > 0)
     return new FlatlineError(
       'not-enough-data',
@@ -171,17 +188,20 @@ function nothingElse(system: System, today: Values, file: string): FlatlineError
   );
 }
 
-/** @param all values; the first ones are those of today */
+/**
+ * Combines sets of values with their replay results into options for the decision.
+ * @param valueSets the current values, followed by the alternatives
+ */
 export function judgeValues(
-  all: readonly Values[],
+  valueSets: readonly Values[],
   figures: readonly SettingResult[],
-  spare: readonly SettingResult[],
+  stretched: readonly SettingResult[],
   targets: readonly Target[],
 ): JudgedSystem {
-  const [today] = all;
-  const judged = all.map((values, i): Option<SystemOption> => {
+  const [today] = valueSets;
+  const judged = valueSets.map((values, i): Option<SystemOption> => {
     const changes = Object.entries(values).filter(([name, value]) => value !== today![name]);
-    const { verdicts, ...option } = judge(targets, figures[i]!, spare[i]!);
+    const { verdicts, ...option } = judge(targets, figures[i]!, stretched[i]!);
     const { verdict, barely } = option;
     return {
       ...option,
@@ -200,18 +220,20 @@ export function judgeValues(
   return judged as JudgedSystem;
 }
 
-/** The sum of the logarithms of their ratios. */
+/**
+ * Returns the distance between two sets of values, as the sum of the absolute log ratios of their entries.
+ */
 export function distanceOf(values: Values, today: Values): number {
   return sum(
     Object.entries(values).map(([name, value]) => Math.abs(Math.log((value || 1) / (today[name] || 1)))),
   );
 }
 
-/** The one that misses the targets by least. */
+/** Returns the option that misses the targets by the smallest amount. */
 export function closestTo(
   targets: readonly Target[],
   options: readonly Option<SystemOption>[],
 ): Option<SystemOption> {
-  const ranks = new Map(options.map((one) => [one, rankOf(targets, one.setting.figures)]));
+  const ranks = new Map(options.map((option) => [option, rankOf(targets, option.setting.figures)]));
   return options.toSorted((a, b) => byMerit(ranks.get(a)!, ranks.get(b)!))[0]!;
 }

@@ -1,9 +1,14 @@
-/** The loops over heartbeats, in a copy for each detector. Keep other code out of `curve.ts`. */
+/** Loads the hot loops that replay heartbeats. */
 import { importCopy } from '../../base/util/modules.ts';
 import { replayLoop } from '../candidates/load.ts';
 import type * as curves from './curve.ts';
 import type { Loops } from './task.ts';
 
+/**
+ * Imports a separate instance of the replay loops for each detector. V8 optimises a call site for the classes
+ * that it has seen, so a shared loop becomes megamorphic and several times slower. All of `curve.ts` is
+ * loaded again each time, so keep that file small.
+ */
 export async function loopsFor(detector: string): Promise<Loops> {
   const { Curve } = await importCopy<typeof curves>('./curve', import.meta.url, detector);
   return { Curve, Replay: await replayLoop(detector) };

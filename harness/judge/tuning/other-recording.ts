@@ -1,4 +1,7 @@
-/** `flatline tune --test`: settings are chosen on one recording and measured on another, instead of on the halves of one. */
+/**
+ * Implements `flatline tune --test`, which selects configurations on one trace and tests them on another,
+ * instead of on the two halves of one trace.
+ */
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
 import type { ReplayRequest } from './grid.ts';
@@ -6,18 +9,24 @@ import { type Heartbeats, heartbeatsFor, type NamedTrace } from './in-use.ts';
 import { fingerprint, type ReplayInput } from './replay-input.ts';
 import type { SettingResult } from './result.ts';
 
-/** Recorders keep their interval only roughly. */
-const TOLERANCE = 0.05;
+/**
+ * The relative difference allowed between the heartbeat intervals of both traces, since recorders keep their
+ * interval only roughly.
+ */
+const INTERVAL_TOLERANCE = 0.05;
 
-/** Throws if settings that were chosen on the first recording cannot be measured on the other one. */
+/**
+ * Prepares the test trace for replay. Throws if its heartbeat interval differs from that of the first trace,
+ * or if both traces are the same.
+ */
 export function otherRecording(request: ReplayRequest, first: ReplayInput, named: NamedTrace): Heartbeats {
   const other = heartbeatsFor(request, named);
-  const wanted = first.interval;
-  const found = other.input.interval;
-  if (Math.abs(found / wanted - 1) > TOLERANCE)
+  const firstInterval = first.interval;
+  const testInterval = other.input.interval;
+  if (Math.abs(testInterval / firstInterval - 1) > INTERVAL_TOLERANCE)
     throw new FlatlineError(
       'not-comparable',
-      `the first trace has a heartbeat interval of ${formatDurationExact(wanted)}, but the test trace has ${formatDurationExact(found)}`,
+      `the first trace has a heartbeat interval of ${formatDurationExact(firstInterval)}, but the test trace has ${formatDurationExact(testInterval)}`,
       { where: named.file, fix: 'use traces with the same heartbeat interval' },
     );
   if (fingerprint(first) === fingerprint(other.input))
@@ -28,8 +37,12 @@ export function otherRecording(request: ReplayRequest, first: ReplayInput, named
   return other;
 }
 
-/** The figures of a setting on the other recording. Instead of halves, they have those of both recordings. */
+/**
+ * Returns a configuration's results on the test trace, with `halves` set to its results on the first trace
+ * and on the test trace.
+ */
 export function measuredThere(chosen: SettingResult, tested: SettingResult): SettingResult {
-  const [before, after] = [chosen, tested].map(({ halves: _, ...figures }) => figures);
-  return { ...tested, halves: [before!, after!] };
+  const { halves: _chosenHalves, ...before } = chosen;
+  const { halves: _testedHalves, ...after } = tested;
+  return { ...tested, halves: [before, after] };
 }

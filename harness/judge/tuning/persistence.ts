@@ -1,4 +1,7 @@
-/** Finds the suspicions of a replay that outlast their allowance. In a trace, a sender is up and reachable while its heartbeats arrive. */
+/**
+ * Finds persistent suspicions in a replay, which are those that outlast their allowance. In a trace, a sender
+ * counts as up and reachable while its heartbeats arrive.
+ */
 import type { Ms } from '../../base/model.ts';
 import type { PersistentSuspicions } from '../../base/result.ts';
 import { greatest } from '../../base/stats/arrays.ts';
@@ -6,17 +9,23 @@ import { wholeMicroseconds } from '../../base/util/units.ts';
 import { allowanceEnd, detectorAllowance } from '../scoring/allowance.ts';
 import { LifeWindow, type PlacedLife } from './heartbeats.ts';
 
-/** Heartbeats to search for the end of an allowance. It bounds the memory for a suspicion that lasts for days. */
-const MAX_BACKLOG = 100_000;
+/**
+ * The maximum number of heartbeats to search for the end of an allowance. This bounds the memory used for a
+ * suspicion that lasts for days.
+ */
+const MAX_BACKLOG_HEARTBEATS = 100_000;
 
 export interface ReplayedSuspicion {
-  /** The first and the last block of scored time that it covers. */
+  /** The first block of scored time that the suspicion covers. */
   readonly firstBlock: number;
   readonly lastBlock: number;
   readonly lasted: Ms;
-  /** It lasted until the sender crashed or the trace ended. */
+  /** Whether the suspicion lasted until the sender crashed or the trace ended. */
   readonly endless: boolean;
-  /** It began in the warm-up or with the first heartbeat, so the replay has not counted it as a false positive. */
+  /**
+   * Whether the suspicion began in the warm-up or with the first heartbeat, in which case the replay has not
+   * counted it as a false positive.
+   */
   readonly isCarriedOver: boolean;
 }
 
@@ -28,7 +37,10 @@ interface OpenSuspicion {
   blocks?: { readonly first: number; last: number };
 }
 
-/** Follows one life of a sender. A replay calls it only for suspicions, so it costs nothing while the detector trusts. */
+/**
+ * Collects the persistent suspicions in one incarnation of a sender. A replay only reports suspicions to it,
+ * so it costs nothing while the detector trusts the sender.
+ */
 export class PersistenceFinder {
   readonly #life: PlacedLife;
   readonly #interval: Ms;
@@ -43,8 +55,8 @@ export class PersistenceFinder {
   }
 
   /**
-   * Takes a suspicion until the next heartbeat, in order.
-   * @param block undefined in the warm-up
+   * Adds a suspicion that lasts until the next heartbeat. Suspicions must be added in chronological order.
+   * @param block the block of scored time, or undefined during the warm-up
    */
   add(from: Ms, until: Ms, block: number | undefined): void {
     let open = this.#open;
@@ -83,19 +95,22 @@ export class PersistenceFinder {
     const afterFirstHeartbeat = detectorAllowance(this.#interval);
     if (until - from <= afterFirstHeartbeat.time) return false;
     const first = this.#rows.firstFrom(from);
-    const last = Math.min(this.#rows.firstFrom(until), first + MAX_BACKLOG);
+    const last = Math.min(this.#rows.firstFrom(until), first + MAX_BACKLOG_HEARTBEATS);
     const following = this.#rows.show(first, last);
     return allowanceEnd({ afterFirstHeartbeat }, following, from) < until;
   }
 }
 
-/** Of the suspicions that cover any of the blocks `from` to `to` (exclusive); undefined without any. */
+/**
+ * Summarizes the persistent suspicions that overlap blocks `from` to `to` (exclusive). Returns undefined if
+ * there are none.
+ */
 export function summarizePersistent(
-  all: readonly ReplayedSuspicion[],
+  persistent: readonly ReplayedSuspicion[],
   from: number,
   to: number,
 ): PersistentSuspicions | undefined {
-  const suspicions = all.filter(({ firstBlock, lastBlock }) => firstBlock < to && lastBlock >= from);
+  const suspicions = persistent.filter(({ firstBlock, lastBlock }) => firstBlock < to && lastBlock >= from);
   if (suspicions.length === 0) return undefined;
   return {
     count: suspicions.length,

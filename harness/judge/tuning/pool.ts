@@ -1,4 +1,4 @@
-/** Runs tasks in threads, or on workers elsewhere, and caches their results on disk. */
+/** Runs replay tasks in threads or on remote workers, and caches their results on disk. */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { extname, join } from 'node:path';
@@ -19,45 +19,50 @@ import { trySettings } from './task.ts';
 
 export interface PoolOptions {
   readonly jobs: number;
-  /** They try settings of built-in detectors, instead of threads. */
+  /** Remote workers, which run replay tasks in place of local threads. */
   readonly workers?: RemoteWorkers | undefined;
-  /** Folder of the cache; undefined: no cache. */
+  /** The cache directory, or undefined to disable caching. */
   readonly cache: string | undefined;
   readonly stop: AbortSignal;
-  /** Called after each task. `cached` counts those that came from the cache. */
+  /** Called after each task. `cached` is the number of tasks whose results came from the cache. */
   readonly progress: (step: string, done: number, all: number, cached: number) => void;
-  /** Called if a detector throws; its task has no result then. Without this, `tryAll` rejects. */
+  /**
+   * Called if a detector throws, in which case its task has no result. If omitted, `tryAll` rejects instead.
+   */
   readonly threw?: (task: ReplayTask, error: unknown) => void;
 }
 
-/** Results by task. Rejects with an AbortError when stopped. @param step name of this step in `progress` */
+/**
+ * Runs replay tasks and returns the results of each. Rejects with an AbortError when stopped.
+ * @param step the name of this step in progress reports
+ */
 export async function tryAll(
   step: string,
   tasks: readonly ReplayTask[],
   input: ReplayInput,
   { jobs, workers, cache: folder, stop, progress, threw }: PoolOptions,
 ): Promise<Map<ReplayTask, SettingResult[]>> {
-  const cache = folder === undefined ? undefined : cacheIn(folder, fingerprint(input));
-  const known = tasks.flatMap((task): [ReplayTask, SettingResult[]][] => {
+  const cache = folder === undefined ? undefined : openCache(folder, fingerprint(input));
+  const cached = tasks.flatMap((task): [ReplayTask, SettingResult[]][] => {
     const points = cache?.get(task);
     return points ? [[task, points]] : [];
   });
-  const found = new Map(known);
-  if (known.length > 0) progress(step, known.length, tasks.length, known.length);
-  const missing = tasks.filter((task) => !found.has(task));
-  if (missing.length === 0) return found;
+  const results = new Map(cached);
+  if (cached.length > 0) progress(step, cached.length, tasks.length, cached.length);
+  const missing = tasks.filter((task) => !results.has(task));
+  if (missing.length === 0) return results;
   const complete = (task: ReplayTask, points: SettingResult[]): void => {
     cache?.put(task, points);
-    found.set(task, points);
-    progress(step, found.size, tasks.length, known.length);
+    results.set(task, points);
+    progress(step, results.size, tasks.length, cached.length);
   };
   const fail = (task: ReplayTask, error: unknown): void => {
     if (threw && !stop.aborted) threw(task, error);
-    else throw stop.aborted || task.file === undefined ? error : thrown(task, error);
+    else throw stop.aborted || task.file === undefined ? error : detectorFailedError(task, error);
   };
-  const tryHere = async (own: readonly ReplayTask[]): Promise<void> => {
-    for (const task of own) {
-      // gives a signal the chance to arrive
+  const runLocally = async (localTasks: readonly ReplayTask[]): Promise<void> => {
+    for (const task of localTasks) {
+      // Yield to the event loop, so that a signal can be handled.
       await turn();
       stop.throwIfAborted();
       try {
@@ -67,27 +72,27 @@ export async function tryAll(
       }
     }
   };
-  const [here, elsewhere] = isSmall(missing, input)
-    ? [missing, []]
-    : [missing.filter(({ file }) => isObject(file)), missing.filter(({ file }) => !isObject(file))];
+  const canOffload = !isSmall(missing, input);
+  const here = canOffload ? missing.filter(({ file }) => isObject(file)) : missing;
+  const elsewhere = canOffload ? missing.filter(({ file }) => !isObject(file)) : [];
   if (elsewhere.length === 0) {
-    await tryHere(here);
-    return found;
+    await runLocally(here);
+    return results;
   }
   if (workers) {
-    const all = travelling(
+    const shippedFiles = travelling(
       workers,
       elsewhere.flatMap(({ file }) => file ?? []),
     );
-    const remote = all ? elsewhere : elsewhere.filter(({ file }) => file === undefined);
-    const work = await workers.begin<ReplayInput, ReplayTask, SettingResult[]>('replay', input, all);
-    const others = remote.map(async (task) => {
+    const remote = shippedFiles ? elsewhere : elsewhere.filter(({ file }) => file === undefined);
+    const work = await workers.begin<ReplayInput, ReplayTask, SettingResult[]>('replay', input, shippedFiles);
+    const offloaded = remote.map(async (task) => {
       const points = await work.run(task).catch((error: unknown) => fail(task, error));
       if (points) complete(task, points);
     });
-    const own = missing.filter((task) => !remote.includes(task));
-    await Promise.all([...others, tryHere(own)]);
-    return found;
+    const localTasks = missing.filter((task) => !remote.includes(task));
+    await Promise.all([...offloaded, runLocally(localTasks)]);
+    return results;
   }
   const threads = Math.max(1, Math.min(jobs, elsewhere.length));
   const pool = new Piscina<ReplayTask, SettingResult[]>({
@@ -97,53 +102,56 @@ export async function tryAll(
     maxThreads: threads,
   });
   try {
-    const others = Promise.all(
+    const offloaded = Promise.all(
       elsewhere.map(async (task) => {
         const points = await pool.run(task, { signal: stop }).catch((error: unknown) => fail(task, error));
         if (points) complete(task, points);
       }),
     );
-    await Promise.all([others, tryHere(here)]);
+    await Promise.all([offloaded, runLocally(here)]);
   } finally {
     await pool.destroy();
   }
-  return found;
+  return results;
 }
 
-/** A thread takes longer to start than this many replayed heartbeats. */
-const SMALL = 3_000_000;
+/** Below this many replayed heartbeats in total, starting a thread takes longer than the replay itself. */
+const MIN_HEARTBEATS_FOR_THREADS = 3_000_000;
 
 function isSmall(tasks: readonly ReplayTask[], { lives }: ReplayInput): boolean {
   const heartbeats = sumBy(lives, (life) => life.heartbeats.count);
-  // a curve costs about as much as three replays
+  // A whole curve costs about as much as three single replays.
   const replays = sumBy(tasks, ({ together, settings }) => (together ? 3 : settings.length));
-  return heartbeats * replays < SMALL;
+  return heartbeats * replays < MIN_HEARTBEATS_FOR_THREADS;
 }
 
-function thrown({ detector, file }: ReplayTask, error: unknown): Error {
+function detectorFailedError({ detector, file }: ReplayTask, error: unknown): Error {
   return new FlatlineError('detector-failed', `the detector ${detector} threw: ${messageOf(error)}`, {
     where: isObject(file) ? undefined : file,
     fix: 'run flatline detectors check to find the cause',
   });
 }
 
-// The cache. A key covers the heartbeats, the task, and the code of flatline.
+// The result cache. A key covers the heartbeats, the task and flatline's own code.
 
-/** @param input fingerprint of the replay input */
-function cacheIn(folder: string, input: string) {
+/**
+ * Opens the result cache for one replay input.
+ * @param input the fingerprint of the replay input
+ */
+function openCache(folder: string, input: string) {
   const code = codeHash();
-  const nameOf = (task: ReplayTask): string =>
+  const getFileName = (task: ReplayTask): string =>
     `${createHash('sha256')
       .update(JSON.stringify([code, input, task]))
       .digest('hex')}.json`;
-  // custom detectors can import files that the key does not cover
+  // Custom detectors are never cached, because they can import files that the key does not cover.
   const isCustom = ({ file }: ReplayTask): boolean => file !== undefined;
   let failed = false;
   return {
     get(task: ReplayTask): SettingResult[] | undefined {
       if (isCustom(task)) return undefined;
       try {
-        const points = JSON.parse(readFileSync(join(folder, nameOf(task)), 'utf8')) as SettingResult[];
+        const points = JSON.parse(readFileSync(join(folder, getFileName(task)), 'utf8')) as SettingResult[];
         return points.length === task.settings.length ? points : undefined;
       } catch {
         return undefined;
@@ -152,9 +160,9 @@ function cacheIn(folder: string, input: string) {
     put(task: ReplayTask, points: readonly SettingResult[]): void {
       if (isCustom(task) || failed) return;
       try {
-        writeFiles(folder, { [nameOf(task)]: JSON.stringify(points) });
+        writeFiles(folder, { [getFileName(task)]: JSON.stringify(points) });
       } catch {
-        // without a cache the next run is slower, but this one need not fail
+        // A failed write only makes the next run slower, so carry on without writing to the cache.
         failed = true;
       }
     },

@@ -1,6 +1,7 @@
 /**
- * `flatline tune` with targets: keeps the settings in use, or finds better ones. Those of detectors are chosen on the first half of a trace and
- * tested on the second half, or on another trace: the best of thousands of settings always looks better than it is.
+ * Implements `flatline tune` with targets, which keeps the current configuration or finds a better one.
+ * Detector configurations are selected on the first half of a trace and tested on the second half or on
+ * another trace, because the best of thousands of configurations always looks better than it is.
  */
 import { machine, version } from '../../base/util/host.ts';
 import { around, changesOf } from './changes.ts';
@@ -30,7 +31,9 @@ import { best, byMerit, rankOf, sharesOf, type Target } from './targets.ts';
 
 export interface RecommendRequest extends ReplayRequest, NamedTrace {
   readonly targets: readonly Target[];
-  /** Measures the settings that the trace chooses (default: its second half does). */
+  /**
+   * The trace on which the selected configurations are tested (default: the second half of the main trace).
+   */
   readonly test?: NamedTrace | undefined;
 }
 
@@ -40,45 +43,45 @@ export async function recommend(request: RecommendRequest): Promise<TuneResult> 
   const { file, targets, test } = request;
   const replay: Replay = (step, tasks, input) => tryAll(step, tasks, input, request);
   const measuring = { ...request, shares: sharesOf(targets) };
-  const own = heartbeatsFor(measuring, request);
-  const other = test && otherRecording(measuring, own.input, test);
-  const [first, second] = other ? [own.input, other.input] : halves(own.input, file);
+  const main = heartbeatsFor(measuring, request);
+  const other = test && otherRecording(measuring, main.input, test);
+  const [first, second] = other ? [main.input, other.input] : halves(main.input, file);
   const systems: { readonly table: SystemRows; readonly closest: Option<TunedRow> }[] = [];
-  for (const [i, one] of request.systems.entries()) {
-    const options = await judgeSystem(one, own.recordings[i]!, request, other?.recordings[i]);
-    const table = new SystemRows(one, options);
+  for (const [i, inUse] of request.systems.entries()) {
+    const options = await judgeSystem(inUse, main.recordings[i]!, request, other?.recordings[i]);
+    const table = new SystemRows(inUse, options);
     systems.push({ table, closest: table.rows[options.indexOf(closestTo(targets, options))]! });
   }
-  const detectors = await detectorChoices(request, own, other, first, replay);
-  const { window } = (other ?? own).input;
+  const detectors = await evaluateDetectors(request, main, other, first, replay);
+  const { window } = (other ?? main).input;
   const length = window.until - window.from;
   const { decision, chosen, needed } = decide({
     today: [...systems.map(({ table }) => table.rows[0]!), ...detectors.today],
     changes: [...systems.flatMap(({ table }) => table.rows.slice(1)), ...detectors.changes],
-    // no system can take the detector of another one
+    // A system cannot switch to a different detector, so do not offer any if only systems are in use.
     others: systems.length > 0 && request.from.length === 0 ? [] : detectors.others,
     ...limitsOf(targets),
     length,
     enough: RECORDING,
   });
-  const ofSystems = systems.flatMap(({ table, closest }) => {
+  const systemRows = systems.flatMap(({ table, closest }) => {
     const named = decision === 'no setting' ? closest : chosen;
-    return table.rows.filter((one) => one.setting.today || one === named);
+    return table.rows.filter((row) => row.setting.today || row === named);
   });
-  const rows = [...ofSystems, ...detectors.today, ...detectors.changes, ...detectors.others].map(
+  const rows = [...systemRows, ...detectors.today, ...detectors.changes, ...detectors.others].map(
     ({ setting }) => setting,
   );
-  const nearby = async (row: TunedRow): Promise<TuneResult['sensitivity']> =>
+  const computeSensitivity = async (row: TunedRow): Promise<TuneResult['sensitivity']> =>
     systems.find(({ table }) => table.rows.some(({ setting }) => setting === row))?.table.around(row) ??
-    sensitivityOf(detectors.taskOf(row), second, replay);
+    analyseSensitivity(detectors.taskOf(row), second, replay);
   return {
     schema: TUNE_SCHEMA,
     flatline: version(),
     machine: machine(),
     targets: targets.map(({ text }) => text),
     chosenOn: {
-      ...describeTrace(request, first, own.every),
-      curves: [...systems.map(({ table }) => curveOf(table.rows)), ...detectors.curves],
+      ...describeTrace(request, first, main.every),
+      curves: [...systems.map(({ table }) => buildSystemCurve(table.rows)), ...detectors.curves],
       today: rows.filter((row) => row.today || row === chosen?.setting).map(({ before }) => before),
     },
     reportedOn: {
@@ -92,36 +95,37 @@ export async function recommend(request: RecommendRequest): Promise<TuneResult> 
     decision,
     ...(chosen && { recommended: rows.indexOf(chosen.setting) }),
     ...(needed !== undefined && { needed }),
-    sensitivity: chosen && decision === 'change' ? await nearby(chosen.setting) : [],
+    sensitivity: chosen && decision === 'change' ? await computeSensitivity(chosen.setting) : [],
   };
 }
 
-/** All values of a system, on the heartbeats that choose. */
-function curveOf(rows: readonly Option<TunedRow>[]): DetectorCurve {
+/** Builds a curve from all value sets of a system, with their results on the data used for selection. */
+function buildSystemCurve(rows: readonly Option<TunedRow>[]): DetectorCurve {
   const { title, point } = rows[0]!.setting;
   return { detector: point.detector, title, setting: '', points: rows.map(({ setting }) => setting.before) };
 }
 
-async function detectorChoices(
+async function evaluateDetectors(
   request: RecommendRequest,
-  own: Heartbeats,
+  main: Heartbeats,
   other: Heartbeats | undefined,
   first: ReplayInput,
   replay: Replay,
 ) {
   const { targets, from, systems } = request;
-  const { interval } = own.input;
-  // a system has no other settings of its detector than its own
-  const taken = new Set(
+  const { interval } = main.input;
+  // Leave out the detectors that model a system in use: the system can only be tuned through its own
+  // settings.
+  const systemDetectors = new Set(
     systems.flatMap(({ system, today }) => {
       const { use, holder = { use } } = system.model(today);
       return [use, holder.use];
     }),
   );
   const grids = (await gridsFor(request.detectors, request, interval)).filter(
-    (grid) => !taken.has(grid.tasks[0]!.detector),
+    (grid) => !systemDetectors.has(grid.tasks[0]!.detector),
   );
-  const tasks = grids.flatMap((one) => one.tasks);
+  const tasks = grids.flatMap((grid) => grid.tasks);
   const today = (await settingsFor(from, request, interval)).map(
     (task): Finalist => ({ task: { ...task, ...REPLAYED_ALONE } }),
   );
@@ -131,33 +135,35 @@ async function detectorChoices(
     [...tasks, ...variants.map(({ task }) => task)],
     first,
   );
-  // a change of one value is easier to understand and to undo
+  // Single-value changes are considered separately, because they are easier to understand and to undo.
   const changes = variants.flatMap(({ task, texts }) =>
-    finalists(targets, [task], tried)
+    selectFinalists(targets, [task], tried)
       .filter(({ point }) => meets(targets, point))
-      .map((one): Finalist => ({ ...one, change: texts.get(one.point.spec)! })),
+      .map((finalist): Finalist => ({ ...finalist, change: texts.get(finalist.point.spec)! })),
   );
-  const others = finalists(targets, tasks, tried).sort((a, b) =>
+  const others = selectFinalists(targets, tasks, tried).sort((a, b) =>
     byMerit(rankOf(targets, a.point), rankOf(targets, b.point)),
   );
-  const all = [...today, ...changes, ...others].map(({ task }) => task);
-  const measured = async (step: string, change = (input: ReplayInput) => input) => {
-    const here = await replay(step, all, change(own.input));
-    const there = other && (await replay(step, all, change(other.input)));
+  const finalTasks = [...today, ...changes, ...others].map(({ task }) => task);
+  const replayFinalists = async (step: string, change = (input: ReplayInput) => input) => {
+    const selectionResults = await replay(step, finalTasks, change(main.input));
+    const testResults = other && (await replay(step, finalTasks, change(other.input)));
     return (task: ReplayTask): SettingResult => {
-      const [figures] = here.get(task)!;
-      return there ? measuredThere(figures!, there.get(task)![0]!) : figures!;
+      const [figures] = selectionResults.get(task)!;
+      return testResults ? measuredThere(figures!, testResults.get(task)![0]!) : figures!;
     };
   };
-  const figuresOf = await measured('best configurations');
-  const spareOf = await measured('longer gaps', (input) => withLongerSilences(input, spareFactor(targets)));
+  const getResult = await replayFinalists('best configurations');
+  const getStretchedResult = await replayFinalists('longer gaps', (input) =>
+    withLongerSilences(input, spareFactor(targets)),
+  );
   const curves = curvesOf(grids, tried);
-  /** @param changed 0 for the settings of today */
-  const tasksOf = new Map<TunedRow, ReplayTask>();
-  const choiceOf = ({ task, change }: Finalist, changed: number): Option<TunedRow> => {
+  const taskByRow = new Map<TunedRow, ReplayTask>();
+  // `changed` is 0 for a current configuration, 1 for a single-value change, and 2 for any other.
+  const toOption = ({ task, change }: Finalist, changed: number): Option<TunedRow> => {
     const wasChosen = changed > 0;
-    const found = figuresOf(task);
-    const judged = judge(targets, found, spareOf(task), wasChosen);
+    const found = getResult(task);
+    const judged = judge(targets, found, getStretchedResult(task), wasChosen);
     const { detector, file } = task;
     const setting = {
       today: !wasChosen,
@@ -166,60 +172,63 @@ async function detectorChoices(
       ...(change && { change }),
       ...rowOf(found, judged, wasChosen),
     };
-    tasksOf.set(setting, task);
+    taskByRow.set(setting, task);
     return { ...judged, changed, distance: 0, setting };
   };
-  // a curve does not show persistent suspicions, and those of the second half were not seen when choosing
+  // Check again for persistent suspicions: a curve does not show them, and selection did not see the second
+  // half.
   const isOffered = ({ task }: Finalist): boolean => {
-    const { persistent, halves: parts = [] } = figuresOf(task);
+    const { persistent, halves: parts = [] } = getResult(task);
     return !persistent && !parts.some((part) => part.persistent);
   };
   return {
-    today: today.map((one) => choiceOf(one, 0)),
-    /** The best change of one value of each. */
-    changes: changes.filter(isOffered).map((one) => choiceOf(one, 1)),
-    /** The best setting of every detector, the best one first. */
-    others: others.filter(isOffered).map((one) => choiceOf(one, 2)),
-    /** All settings, on the heartbeats that choose. */
+    today: today.map((finalist) => toOption(finalist, 0)),
+    /** The best single-value change of each current configuration. */
+    changes: changes.filter(isOffered).map((finalist) => toOption(finalist, 1)),
+    /** The best configuration of each detector, best first. */
+    others: others.filter(isOffered).map((finalist) => toOption(finalist, 2)),
+    /** The results of all configurations on the data used for selection. */
     curves,
-    taskOf: (row: TunedRow): ReplayTask => tasksOf.get(row)!,
+    taskOf: (row: TunedRow): ReplayTask => taskByRow.get(row)!,
   };
 }
 
-async function sensitivityOf(
+async function analyseSensitivity(
   task: ReplayTask,
   input: ReplayInput,
   replay: Replay,
 ): Promise<TuneResult['sensitivity']> {
   const variants = await around(task, input.interval);
-  const tasks = variants.map((one) => one.task);
+  const tasks = variants.map((variant) => variant.task);
   const varied = await replay('sensitivity', tasks, input);
-  return variants.map(({ change, task: own }) => ({ change, point: varied.get(own)![0]! }));
+  return variants.map(({ change, task: variantTask }) => ({ change, point: varied.get(variantTask)![0]! }));
 }
 
-/** A setting to judge, and the task that replays it with intervals and halves. */
+/**
+ * A selected configuration, as the task that replays it with confidence intervals and results for each half.
+ */
 interface Finalist {
   readonly task: ReplayTask;
-  /** `pause 3s → 2s` */
+  /** The change from the current configuration, as in `pause 3s → 2s`. */
   readonly change?: string;
 }
 
-/** The best setting of each detector. */
-function finalists(
+/** Selects the best configuration of each detector. */
+function selectFinalists(
   targets: readonly Target[],
   tasks: readonly ReplayTask[],
   tried: ReadonlyMap<ReplayTask, readonly SettingResult[]>,
 ): (Finalist & { readonly point: SettingResult })[] {
-  const kinds = Map.groupBy(tasks, ({ file, detector }) => file ?? detector);
-  return [...kinds.values()].flatMap((own) => {
+  const tasksByDetector = Map.groupBy(tasks, ({ file, detector }) => file ?? detector);
+  return [...tasksByDetector.values()].flatMap((detectorTasks) => {
     const point = best(
       targets,
-      own.flatMap((task) => tried.get(task)!),
+      detectorTasks.flatMap((task) => tried.get(task)!),
     );
     if (!point) return [];
     const { detector, spec, params } = point;
     const settings = [{ detector, spec, params }];
-    const task = { ...own[0]!, ...REPLAYED_ALONE, settings };
+    const task = { ...detectorTasks[0]!, ...REPLAYED_ALONE, settings };
     return [{ point, task }];
   });
 }

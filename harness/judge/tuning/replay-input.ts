@@ -1,4 +1,7 @@
-/** The input of every replay: heartbeats of a trace, the warm-up, and blocks of time for intervals. */
+/**
+ * Prepares the input of every replay: the heartbeats of a trace, the warm-up, and the blocks of time from
+ * which confidence intervals are estimated.
+ */
 import { createHash } from 'node:crypto';
 import type { Ms } from '../../base/model.ts';
 import { sum } from '../../base/stats/arrays.ts';
@@ -8,65 +11,78 @@ import { AHEAD, LifeWindow, type PlacedLife, partsOf, withLongerGaps } from './h
 import { longestSilence, placedLives } from './lives.ts';
 import type { SettingResult } from './result.ts';
 
-/** Shared by all tasks. The columns of heartbeats are shared memory. */
+/** The input that all replay tasks have in common. The heartbeat columns are in shared memory. */
 export interface ReplayInput {
   readonly lives: readonly PlacedLife[];
   readonly interval: Ms;
   /** The longest time without a heartbeat while the sender was up. */
   readonly longestSilence: Ms;
   readonly window: Window;
-  /** Quantiles of detection time to compute, ascending. */
+  /** The quantiles of detection time to compute, as fractions in ascending order. */
   readonly shares: readonly number[];
-  /** For the phases of periodic checks. */
+  /** The random seed for the phase of periodic checks. */
   readonly seed: number;
 }
 
 interface Window {
-  /** Heartbeats of each life that only warm detectors up. */
+  /**
+   * The number of heartbeats at the start of each incarnation that warm up the detectors and are not scored.
+   */
   readonly warmup: number;
-  /** Scored time, as if all trials followed one another. */
+  /** The start of the scored time, on a time axis where all trials are laid end to end. */
   readonly from: Ms;
   readonly until: Ms;
-  /** Number of blocks of equal length. */
+  /** The number of equally long blocks into which the scored time is divided. */
   readonly blocks: number;
 }
 
 export type DetectorSetting = Pick<SettingResult, 'detector' | 'spec' | 'params'>;
 
+/** A batch of configurations of one detector, which a thread or worker replays as one job. */
 export interface ReplayTask {
   readonly detector: string;
   readonly file?: string;
-  /** The settings differ only in their margin, in ascending order, so one pass computes all of them. */
+  /**
+   * Whether the configurations differ only in their margin, in ascending order, so that one pass computes
+   * them all.
+   */
   readonly together: boolean;
-  /** Whether to compute intervals of detection times and durations, which is slow. */
+  /** Whether to compute confidence intervals for detection times and durations, which is slow. */
   readonly intervals: boolean;
-  /** Whether to compute the figures of both halves too. */
+  /** Whether to also compute separate results for each half of the trace. */
   readonly halves?: true;
   readonly settings: readonly DetectorSetting[];
 }
 
-/** As long as usual windows of detectors, but at most a tenth of a short trace. */
-const WARMUP = 1000;
-const WARMUP_SHARE = 0.1;
-const USUAL_SHARES = [0.5, 0.9, 0.99];
-const MOST_BLOCKS = 96;
-const ENOUGH_BLOCKS = 30;
-/** A block must be longer than what is correlated: twice the longest silence, and a window of this many heartbeats. */
-const BLOCK_HEARTBEATS = 1000;
-const FEWEST_HEARTBEATS = 10;
+/**
+ * The default warm-up matches the usual window size of detectors, but takes at most a tenth of a short trace.
+ */
+const DEFAULT_WARMUP_HEARTBEATS = 1000;
+const MAX_WARMUP_FRACTION = 0.1;
+const DEFAULT_QUANTILES = [0.5, 0.9, 0.99];
+const MAX_BLOCKS = 96;
+const PREFERRED_MIN_BLOCKS = 30;
+/**
+ * A block should outlast any correlation in the data, so it aims to cover at least this many heartbeats (a
+ * detector's window) and twice the longest silence.
+ */
+const PREFERRED_BLOCK_HEARTBEATS = 1000;
+const MIN_BLOCK_HEARTBEATS = 10;
 
-const SHORT = 'use a longer trace, or a smaller --warmup';
+const SHORT_TRACE_FIX = 'use a longer trace, or a smaller --warmup';
 
 export interface ReplayOptions {
   readonly interval?: Ms | undefined;
   readonly warmup?: number | undefined;
-  /** Use only every so many heartbeats, as if fewer had been sent (default: 1, all of them). */
+  /**
+   * The downsampling factor: use only one in this many heartbeats, as if fewer had been sent (default: 1).
+   */
   readonly every?: number | undefined;
-  /** Quantiles of detection time beyond the usual ones. */
+  /** Quantiles of detection time to compute in addition to p50, p90 and p99. */
   readonly shares?: readonly number[] | undefined;
 }
 
-/** Throws if no heartbeat is left to score. */
+/** Converts a trace into the input of a replay. Throws if no heartbeat is left to score after the warm-up. */
 export function prepareReplay(
   trace: Trace,
   file: string,
@@ -83,7 +99,7 @@ export function prepareReplay(
     );
   }
   const lives = placedLives(trace, every);
-  const longest = lives.reduce((most, { heartbeats }) => Math.max(most, heartbeats.count), 0);
+  const longest = lives.reduce((maxCount, { heartbeats }) => Math.max(maxCount, heartbeats.count), 0);
   const from = lives.reduce(
     (first, life) => Math.min(first, life.start + new LifeWindow(life).arrival(0)),
     Number.POSITIVE_INFINITY,
@@ -96,12 +112,12 @@ export function prepareReplay(
     interval: assumed,
     longestSilence: silence,
     window: {
-      warmup: warmup ?? Math.min(WARMUP, Math.floor(WARMUP_SHARE * longest)),
+      warmup: warmup ?? Math.min(DEFAULT_WARMUP_HEARTBEATS, Math.floor(MAX_WARMUP_FRACTION * longest)),
       from,
       until,
-      blocks: blocksFor(until - from, silence, assumed),
+      blocks: chooseBlockCount(until - from, silence, assumed),
     },
-    shares: [...new Set([...USUAL_SHARES, ...shares])].sort((a, b) => a - b),
+    shares: [...new Set([...DEFAULT_QUANTILES, ...shares])].sort((a, b) => a - b),
     seed: trace.about.seed ?? 0,
   };
   if (observedTimeIn(input) > 0) return input;
@@ -109,16 +125,19 @@ export function prepareReplay(
   throw new FlatlineError(
     'not-enough-data',
     longest === 0 ? 'this trace has no heartbeats' : `no heartbeats remain after a warm-up of ${skipped}`,
-    { where: file, fix: longest === 0 ? 'run flatline trace info to see its contents' : SHORT },
+    { where: file, fix: longest === 0 ? 'run flatline trace info to see its contents' : SHORT_TRACE_FIX },
   );
 }
 
-/** Gaps from here on are silences, in heartbeat intervals. */
-const SILENCE = 1.5;
+/** A gap of at least this many heartbeat intervals counts as a silence. */
+const MIN_SILENCE_INTERVALS = 1.5;
 
-/** The same heartbeats, but every silence lasts longer by this factor. On a quiet network, that is at least the longest gap. */
+/**
+ * Returns the input with every silence stretched by `factor`. If the network is so quiet that no gap counts
+ * as a silence, the longest gap is stretched.
+ */
 export function withLongerSilences(input: ReplayInput, factor: number): ReplayInput {
-  const shortest = Math.min(SILENCE * input.interval, input.longestSilence);
+  const shortest = Math.min(MIN_SILENCE_INTERVALS * input.interval, input.longestSilence);
   const lives = input.lives.map((life) => withLongerGaps(life, factor, shortest));
   const until = lives.reduce((last, life) => Math.max(last, life.start + life.until), 0);
   return {
@@ -129,18 +148,22 @@ export function withLongerSilences(input: ReplayInput, factor: number): ReplayIn
   };
 }
 
-function blocksFor(time: Ms, silence: Ms, interval: Ms): number {
-  const wanted = time / Math.max(2 * silence, BLOCK_HEARTBEATS * interval);
-  const afforded = Math.floor(time / (FEWEST_HEARTBEATS * interval));
-  return Math.max(1, Math.min(MOST_BLOCKS, afforded, Math.max(ENOUGH_BLOCKS, Math.floor(wanted))));
+function chooseBlockCount(time: Ms, silence: Ms, interval: Ms): number {
+  const wanted = time / Math.max(2 * silence, PREFERRED_BLOCK_HEARTBEATS * interval);
+  const afforded = Math.floor(time / (MIN_BLOCK_HEARTBEATS * interval));
+  return Math.max(1, Math.min(MAX_BLOCKS, afforded, Math.max(PREFERRED_MIN_BLOCKS, Math.floor(wanted))));
 }
 
-/** How many times the longest silence fits into a block, so how often another one could have come. A single lost heartbeat is too short. */
+/**
+ * Returns how many times the longest silence fits into a block, which is the number of opportunities for
+ * another such silence. A minimum length applies, because a single lost heartbeat is too short to serve as
+ * the unit.
+ */
 export function chancesIn({ window, interval, longestSilence: longest }: Omit<ReplayInput, 'lives'>): number {
-  return (window.until - window.from) / window.blocks / Math.max(FEWEST_HEARTBEATS * interval, longest);
+  return (window.until - window.from) / window.blocks / Math.max(MIN_BLOCK_HEARTBEATS * interval, longest);
 }
 
-/** Summed over all lives. */
+/** Returns the scored time, summed over all incarnations of all senders. */
 export function observedTimeIn(input: ReplayInput): Ms {
   return sum(observedByBlock(input));
 }
@@ -153,7 +176,9 @@ function observedByBlock({ lives, window }: ReplayInput): Ms[] {
   return blocks;
 }
 
-/** The block with which the second half begins. Halves have about the same observed time. */
+/**
+ * Returns the index of the block that starts the second half. Both halves have about the same observed time.
+ */
 export function middleOf(observedTime: readonly Ms[]): number {
   const half = sum(observedTime) / 2;
   let block = 0;
@@ -162,7 +187,10 @@ export function middleOf(observedTime: readonly Ms[]): number {
   return Math.min(Math.max(1, block), observedTime.length - 1);
 }
 
-/** Splits the scored time in two halves: one for choosing settings, one for testing them. */
+/**
+ * Splits the scored time into two halves: the first for selecting configurations, the second for testing
+ * them.
+ */
 export function halves(input: ReplayInput, file: string): [ReplayInput, ReplayInput] {
   const { window } = input;
   const { from, until, blocks } = window;
@@ -172,15 +200,17 @@ export function halves(input: ReplayInput, file: string): [ReplayInput, ReplayIn
     { ...input, window: { ...window, until: at, blocks: middle } },
     { ...input, window: { ...window, from: at, blocks: blocks - middle } },
   ];
-  if (blocks > 1 && both.every((one) => observedTimeIn(one) > 0)) return both;
+  if (blocks > 1 && both.every((half) => observedTimeIn(half) > 0)) return both;
   throw new FlatlineError(
     'not-enough-data',
     'this trace is too short to select configurations on one half and test them on the other',
-    { where: file, fix: SHORT },
+    { where: file, fix: SHORT_TRACE_FIX },
   );
 }
 
-/** A hash of the heartbeats and of how they are scored. Stored results have it, so it must not change. */
+/**
+ * Hashes the heartbeats and the way they are scored. Stored results contain this hash, so it must not change.
+ */
 export function fingerprint({ lives, longestSilence: _, ...rest }: ReplayInput): string {
   const hash = createHash('sha256').update(JSON.stringify(rest));
   for (const life of lives) {
@@ -193,27 +223,27 @@ export function fingerprint({ lives, longestSilence: _, ...rest }: ReplayInput):
   return hash.digest('hex');
 }
 
-// Cutting the heartbeats of one life into blocks.
+// The functions below divide the heartbeats of one incarnation into blocks.
 
-/** Heartbeats `from` to `to` (exclusive), each with the time until the next one. */
+/** A run of heartbeats, `from` to `to` (exclusive), each including the gap until the next heartbeat. */
 interface Segment {
   readonly from: number;
   readonly to: number;
-  /** undefined: warm-up, not scored. */
+  /** The block that the segment belongs to, or undefined during the warm-up, which is not scored. */
   readonly block: number | undefined;
   readonly observedTime: Ms;
 }
 
 export function segmentsOf(life: PlacedLife, window: Window): Segment[] {
-  const known = knownSegments.get(life);
-  if (known?.window === window) return known.segments;
+  const cached = segmentCache.get(life);
+  if (cached?.window === window) return cached.segments;
   const segments = findSegments(life, window);
-  knownSegments.set(life, { window, segments });
+  segmentCache.set(life, { window, segments });
   return segments;
 }
 
-/** Every setting needs the same. */
-const knownSegments = new WeakMap<PlacedLife, { window: Window; segments: Segment[] }>();
+/** Caches the segments of each incarnation, which are the same for every configuration. */
+const segmentCache = new WeakMap<PlacedLife, { window: Window; segments: Segment[] }>();
 
 function findSegments(life: PlacedLife, { warmup, from, until, blocks }: Window): Segment[] {
   const { start, heartbeats } = life;
@@ -233,8 +263,8 @@ function findSegments(life: PlacedLife, { warmup, from, until, blocks }: Window)
     const end =
       block === blocks - 1 ? last : Math.min(last, Math.max(row, rowAt(from + (block + 1) * length)));
     if (end === row) continue;
-    const over = end < count ? rows.arrival(end) : life.until;
-    segments.push({ from: row, to: end, block, observedTime: over - rows.arrival(row) });
+    const endTime = end < count ? rows.arrival(end) : life.until;
+    segments.push({ from: row, to: end, block, observedTime: endTime - rows.arrival(row) });
     row = end;
   }
   return segments;

@@ -1,4 +1,4 @@
-/** Rows of the table of `flatline tune`. */
+/** Builds the rows of the result table of `flatline tune`. */
 import type { Values } from '../../catalogue/systems/model/define.ts';
 import type { SystemInUse } from '../../catalogue/systems/settings/current.ts';
 import { writeValue } from '../../catalogue/systems/settings/value.ts';
@@ -8,7 +8,10 @@ import { specWith } from './changes.ts';
 import type { Option } from './decision.ts';
 import type { SettingResult, SystemOption, TunedRow, TuneResult } from './result.ts';
 
-/** @param wasChosen on the first half */
+/**
+ * Builds the results and verdicts of one table row.
+ * @param wasChosen whether the first half selected the configuration, so that the row shows the second half
+ */
 export function rowOf(
   { halves: parts, ...figures }: SettingResult,
   { verdict, verdicts, barely }: Pick<SystemOption, 'verdict' | 'verdicts' | 'barely'>,
@@ -19,10 +22,12 @@ export function rowOf(
   return { point, before: before!, verdict: verdict!, verdicts, ...(barely && { barely }) };
 }
 
-/** `--from` shows the settings of a system like those of detectors. */
+/**
+ * Presents the configurations of a system as table rows, so that `--from` can show them next to detectors.
+ */
 export class SystemRows {
   readonly #inUse: SystemInUse;
-  /** The first one is in use. */
+  /** The evaluated configurations, starting with the configuration in use. */
   readonly #options: readonly Option<SystemOption>[];
   readonly rows: readonly Option<TunedRow>[];
 
@@ -32,53 +37,53 @@ export class SystemRows {
     const { system, today } = inUse;
     this.rows = options.map((option) => {
       const { setting } = option;
-      const change = this.#changeFrom(today, setting.values);
+      const change = this.#describeChange(today, setting.values);
       const row = {
         today: option.changed === 0,
         title: system.title,
         ...(change && { change }),
-        // systems have few settings, so their figures of the whole recording are not too good to be true
-        ...rowOf(this.#named(setting), setting, false),
+        // A system has few configurations, so results on the whole trace are not inflated by selection.
+        ...rowOf(this.#withSpec(setting), setting, false),
       };
       return { ...option, setting: row };
     });
   }
 
-  /** The next lower and the next higher value of each setting. */
+  /** Returns the results for the next lower and the next higher value of each setting. */
   around(row: TunedRow): TuneResult['sensitivity'] {
     const { values } = this.#options[this.rows.findIndex(({ setting }) => setting === row)]!.setting;
     return Object.keys(values).flatMap((name) => {
       const alike = this.#options
         .map(({ setting }) => setting)
-        .filter((one) =>
-          Object.keys(values).every((other) => other === name || one.values[other] === values[other]),
+        .filter((option) =>
+          Object.keys(values).every((other) => other === name || option.values[other] === values[other]),
         )
         .sort((a, b) => a.values[name]! - b.values[name]!);
-      const at = alike.findIndex((one) => one.values[name] === values[name]);
-      return [alike[at - 1], alike[at + 1]].flatMap((one) => {
-        if (!one) return [];
-        const { halves: _, ...point } = this.#named(one);
-        return [{ change: this.#changeFrom(values, one.values), point }];
+      const at = alike.findIndex((option) => option.values[name] === values[name]);
+      return [alike[at - 1], alike[at + 1]].flatMap((neighbour) => {
+        if (!neighbour) return [];
+        const { halves: _, ...point } = this.#withSpec(neighbour);
+        return [{ change: this.#describeChange(values, neighbour.values), point }];
       });
     });
   }
 
-  #textOf(key: string, value: number): string {
+  #formatValue(key: string, value: number): string {
     return writeValue(this.#inUse.system.settings[key]!, value);
   }
 
-  #changeFrom(from: Values, to: Values): string {
+  #describeChange(from: Values, to: Values): string {
     return Object.keys(to)
       .filter((key) => to[key] !== from[key])
-      .map((key) => `${key} ${this.#textOf(key, from[key]!)} → ${this.#textOf(key, to[key]!)}`)
+      .map((key) => `${key} ${this.#formatValue(key, from[key]!)} → ${this.#formatValue(key, to[key]!)}`)
       .join(', ');
   }
 
-  #named({ changes, figures }: SystemOption): SettingResult {
+  #withSpec({ changes, figures }: SystemOption): SettingResult {
     return {
       ...figures,
       spec: Object.entries(changes).reduce(
-        (all, [key, value]) => specWith(all, key, this.#textOf(key, value)),
+        (spec, [key, value]) => specWith(spec, key, this.#formatValue(key, value)),
         `${SYSTEM}${this.#inUse.name}`,
       ),
     };

@@ -1,21 +1,21 @@
-/** The times in a recording without any heartbeat, although the sender was up. */
+/** Finds the periods of a trace in which no heartbeat arrived although the sender was up. */
 import { clockTime } from '../../trace/one-recording.ts';
 import { partsOf } from './heartbeats.ts';
 import type { ReplayInput } from './replay-input.ts';
 import type { Silence } from './result.ts';
 
-/** Those that were scored, the longest first. */
+/** Returns the gaps after the warm-up that last more than two heartbeat intervals, longest first. */
 export function silencesIn({ lives, window, interval }: ReplayInput): Silence[] {
-  const all: Silence[] = [];
+  const silences: Silence[] = [];
   for (const life of lives) {
     for (const { first, count, at } of partsOf(life)) {
       for (let i = Math.max(0, window.warmup - first); i < count; i++) {
         const length = (i + 1 < at.length ? at[i + 1]! : life.until) - at[i]!;
         if (length <= 2 * interval) continue;
         const from = life.start + (life.skipped ?? 0) + clockTime(life.clock ?? [], at[i]!);
-        all.push({ at: from, length, node: life.link.from });
+        silences.push({ at: from, length, node: life.link.from });
       }
     }
   }
-  return all.sort((a, b) => b.length - a.length);
+  return silences.sort((a, b) => b.length - a.length);
 }

@@ -1,4 +1,4 @@
-/** What the log of a system says about its settings: which suspicions a longer timeout would have avoided. */
+/** Analyses a system's log to find which suspicions a longer timeout would have avoided. */
 import type { Ms } from '../../base/model.ts';
 import { greatest } from '../../base/stats/arrays.ts';
 import type { SlowTime, SystemLogEvents, TimedEvent } from '../../catalogue/systems/logs/read.ts';
@@ -26,10 +26,10 @@ type History = Pick<
 
 export function historyOf(system: System, today: Values, log: SystemLogEvents): History {
   const { events, length, hasDates } = log;
-  const judge = judgeOf(system);
-  const suspicions = suspicionsIn(events, shortestTimeout(judge, today));
+  const loggingSystem = withLoggingModel(system);
+  const suspicions = reconstructSuspicions(events, shortestTimeout(loggingSystem, today));
   const silences = events.flatMap((event) => (event.state === 'late' ? [event.silence] : []));
-  const slow = slowTimes(judge, today, log.slow, suspicions);
+  const slow = summarizeSlowOperations(loggingSystem, today, log.slow, suspicions);
   return {
     length,
     today,
@@ -39,38 +39,44 @@ export function historyOf(system: System, today: Values, log: SystemLogEvents): 
     ...(system.log?.showsFailovers && { failovers: log.failovers }),
     ...(slow.length > 0 && { slow }),
     ...(!hasDates && { undated: true }),
-    ...optionsFor(system, judge, today, suspicions),
+    ...listOptions(system, loggingSystem, today, suspicions),
   };
 }
 
-/** What decides whether a system writes of a suspicion: the holder of a lease gives up before others notice. */
-function judgeOf(system: System): System {
+/**
+ * Returns the system with the model that determines when it logs a suspicion. For a lease, that is the
+ * holder's model, because the holder gives up before other nodes detect anything.
+ */
+function withLoggingModel(system: System): System {
   const model = (values: Values): Model => {
-    const own = system.model(values);
-    return own.holder ?? own;
+    const systemModel = system.model(values);
+    return systemModel.holder ?? systemModel;
   };
   return { ...system, model };
 }
 
-/** What the node did too slowly itself. Anything shorter than a heartbeat interval cannot matter. */
-function slowTimes(
-  judge: System,
+/**
+ * Summarizes the slow operations of the node that wrote the log. Operations shorter than a heartbeat interval
+ * are ignored, because they cannot cause a suspicion.
+ */
+function summarizeSlowOperations(
+  loggingSystem: System,
   today: Values,
   times: readonly SlowTime[],
   suspicions: readonly Suspicion[],
 ): SlowNode[] {
-  const soon = 2 * toleratedSilence(judge, today);
-  const { interval } = judge.model(today);
+  const soon = 2 * toleratedSilence(loggingSystem, today);
+  const { interval } = loggingSystem.model(today);
   const relevant = times.filter(({ took = interval }) => took >= interval);
   return Array.from(
     Map.groupBy(relevant, ({ what }) => what),
-    ([what, same]) => {
-      const longest = greatest(same.map(({ took = 0 }) => took));
-      // the line comes when it was over, and need not say how long it took
-      const isNear = (one: Suspicion): boolean =>
-        same.some(({ at, took = soon }) => one.at > at - took - 1000 && one.at < at + soon);
+    ([what, group]) => {
+      const longest = greatest(group.map(({ took = 0 }) => took));
+      // The line is logged after the operation ends, and may not state its duration.
+      const isNear = (suspicion: Suspicion): boolean =>
+        group.some(({ at, took = soon }) => suspicion.at > at - took - 1000 && suspicion.at < at + soon);
       const near = suspicions.filter(isNear).length;
-      return { what, count: same.length, ...(longest > 0 && { longest }), near };
+      return { what, count: group.length, ...(longest > 0 && { longest }), near };
     },
   );
 }
@@ -83,14 +89,15 @@ interface OpenSuspicion {
 }
 
 /**
- * Several lines can be about one suspicion, and some logs do not say that a peer was trusted again.
- * @param soonest a peer that comes back is silent at least this long before it is suspected again
+ * Reconstructs suspicions from log events. Several lines can refer to one suspicion, and some logs do not
+ * record that a peer was trusted again.
+ * @param minTimeout the minimum time between two separate suspicions of one peer
  */
-function suspicionsIn(events: readonly TimedEvent[], soonest: Ms): Suspicion[] {
-  const all: Writable<Suspicion>[] = [];
+function reconstructSuspicions(events: readonly TimedEvent[], minTimeout: Ms): Suspicion[] {
+  const suspicions: Writable<Suspicion>[] = [];
   const byInstance = new Map<string, OpenSuspicion>();
   const byPeer = new Map<string, OpenSuspicion[]>();
-  const back = new Set<string>();
+  const recovered = new Set<string>();
   for (const event of events) {
     if (event.state === 'late') continue;
     const { peer, at, instance = '' } = event;
@@ -98,10 +105,10 @@ function suspicionsIn(events: readonly TimedEvent[], soonest: Ms): Suspicion[] {
     byPeer.set(peer, open);
     const name = `${peer} ${instance}`;
     if (event.state === 'trust') {
-      // a second line about the same instance must not end the suspicion of another one
-      if (instance !== '' && back.has(name)) continue;
-      back.add(name);
-      // what comes back is a new instance, most likely of the one that was lost last
+      // A repeated line about the same instance must not end the suspicion of another instance.
+      if (instance !== '' && recovered.has(name)) continue;
+      recovered.add(name);
+      // A returning peer is a new instance, which most likely replaces the instance that was lost last.
       const latest = open.pop();
       if (!latest) continue;
       if (latest.isBelated) latest.suspicion.cameBack = true;
@@ -109,11 +116,11 @@ function suspicionsIn(events: readonly TimedEvent[], soonest: Ms): Suspicion[] {
       byInstance.delete(latest.name);
       continue;
     }
-    back.delete(name);
+    recovered.delete(name);
     const isBelated = event.isBelated ?? false;
     const recent = open.at(-1);
-    // of the lines in which a peer learns of one suspicion, only some name its instance
-    if (isBelated && recent?.isBelated && at - recent.lastLine < soonest) {
+    // When a peer learns of a suspicion afterwards, only some of the lines about it name the instance.
+    if (isBelated && recent?.isBelated && at - recent.lastLine < minTimeout) {
       if (instance === '') {
         recent.lastLine = at;
         continue;
@@ -125,7 +132,7 @@ function suspicionsIn(events: readonly TimedEvent[], soonest: Ms): Suspicion[] {
       }
     }
     const before = byInstance.get(name);
-    if (before && at - before.lastLine < soonest) {
+    if (before && at - before.lastLine < minTimeout) {
       before.lastLine = at;
       continue;
     }
@@ -135,46 +142,55 @@ function suspicionsIn(events: readonly TimedEvent[], soonest: Ms): Suspicion[] {
     }
     const suspicion = { peer, at, lasted: null };
     const added = { name, suspicion, isBelated, lastLine: at };
-    all.push(suspicion);
+    suspicions.push(suspicion);
     open.push(added);
     byInstance.set(name, added);
   }
-  return all;
+  return suspicions;
 }
 
-/** The values that are offered without a log too: that of today and those that tolerate longer silences, and apart from them all shorter ones. */
-function optionsFor(
+/**
+ * Splits the values that `tune` also offers without a log into two groups: the current and longer timeouts,
+ * with the suspicions that each would have avoided, and the shorter timeouts.
+ */
+function listOptions(
   system: System,
-  judge: System,
+  loggingSystem: System,
   today: Values,
   suspicions: readonly Suspicion[],
 ): Pick<HistoryResult, 'options' | 'shorter'> {
   const [setting] = tunable(system);
   if (setting === undefined) return { options: [], shorter: [] };
-  const now = shortestTimeout(judge, today);
+  const currentTimeout = shortestTimeout(loggingSystem, today);
   const others = valuesBeside(system, today)
     .filter((values) => values !== today)
-    .map((values) => ({ values, more: shortestTimeout(judge, values) - now }));
-  const longer = others.filter(({ more }) => more > 0);
+    .map((values) => ({ values, more: shortestTimeout(loggingSystem, values) - currentTimeout }));
+  const longer = others.filter(({ more: extraTimeout }) => extraTimeout > 0);
   return {
-    options: [{ values: today, more: 0 }, ...longer].map(({ values, more }) => {
-      const own = offered(system, today, values);
-      const { [setting]: _, ...together } = own.changes;
+    options: [{ values: today, more: 0 }, ...longer].map(({ values, more: extraTimeout }) => {
+      const option = offered(system, today, values);
+      const { [setting]: _, ...together } = option.changes;
       return {
-        ...own,
+        ...option,
         setting,
         value: values[setting]!,
         noticed: toleratedSilence(system, values),
-        // the peer was heard again before it was trusted again, so its silence was shorter than the timeout and the suspicion together
-        avoided: suspicions.filter(({ lasted }) => lasted !== null && lasted < more).length,
+        // A heartbeat arrived before the peer was trusted again, so the silence was shorter than the timeout
+        // plus the duration of the suspicion.
+        avoided: suspicions.filter(({ lasted }) => lasted !== null && lasted < extraTimeout).length,
         ...(Object.keys(together).length > 0 && { together }),
       };
     }),
-    shorter: others.filter(({ more }) => more < 0).map(({ values }) => offered(system, today, values)),
+    shorter: others
+      .filter(({ more: extraTimeout }) => extraTimeout < 0)
+      .map(({ values }) => offered(system, today, values)),
   };
 }
 
-/** The tolerated silence without the wait for the next check, which longer timeouts can lengthen but need not. */
+/**
+ * Returns the tolerated silence minus the wait for the next check. That wait may or may not grow with the
+ * timeout, so it cannot be relied on.
+ */
 function shortestTimeout(system: System, values: Values): Ms {
   return toleratedSilence(system, values) - checkPeriodOf(system.model(values));
 }

@@ -192,7 +192,7 @@ const written = fc.constantFrom(...Object.entries(targetMetrics)).chain(([name, 
   const ops = better === 'lower' ? ['<', '<='] : ['>', '>='];
   return fc.record({
     name: fc.constant(name),
-    aggregate: has.length === 0 ? fc.constant('') : fc.oneof(...has.map((one) => aggregates[one])),
+    aggregate: has.length === 0 ? fc.constant('') : fc.oneof(...has.map((kind) => aggregates[kind])),
     op: fc.constantFrom(...ops),
     amount: unit === 'share' ? amount.map((n) => n / 10) : amount,
     unit: fc.constantFrom(...units[unit]!),

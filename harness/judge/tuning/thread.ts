@@ -1,4 +1,4 @@
-/** A thread of the pool. */
+/** The entry point of a worker thread in the replay pool. */
 import { workerData } from 'node:worker_threads';
 import { loopsFor } from './loops.ts';
 import type { ReplayInput, ReplayTask } from './replay-input.ts';

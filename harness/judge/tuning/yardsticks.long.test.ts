@@ -9,7 +9,7 @@ const PHONE = join(packageRoot(), '../shared/traces/tyrell-rtt/tyrell_roundtrip0
 test.skipIf(!existsSync(PHONE))('the counts of the phone are those of its recording, or enclose them', () => {
   const all = readFileSync(PHONE, 'utf8').trim().split('\n').map(Number);
   const long = all.filter((time) => time > LENGTHS[0]!);
-  const longer = (time: number) => long.filter((one) => one > time).length;
+  const longer = (time: number) => long.filter((silence) => silence > time).length;
   expect(all.reduce((sum, time) => sum + time) / yardsticksFor(0)[0]!.observed!).toBeCloseTo(1, 2);
   for (const time of LENGTHS)
     expect(yardsticksFor(time)[0]).toMatchObject({ atLeast: longer(time), atMost: longer(time) });

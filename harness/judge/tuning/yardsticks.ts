@@ -1,24 +1,29 @@
-/** For how long nothing came where others have measured it. Only figures that were confirmed at their source stand here. */
+/**
+ * Published measurements of silences on real networks, for comparison with a timeout. Every value here was
+ * confirmed against its source.
+ */
 import type { Ms } from '../../base/model.ts';
 import { HOUR } from '../../base/util/units.ts';
 
-/** What a place says about silences of a certain length. */
+/** How often silences exceeded a given length in one environment, according to a published source. */
 export interface Yardstick {
   readonly where: string;
-  /** For how long somebody measured; absent if nobody did. */
+  /** The duration of the measurement. Absent if the source is not a measurement. */
   readonly observed?: Ms;
-  /** How many silences were longer. Each bound is absent if it is unknown. */
+  /**
+   * A lower bound on the number of longer silences; `atMost` is the upper bound. Each is absent if unknown.
+   */
   readonly atLeast?: number;
   readonly atMost?: number;
   readonly longest?: Ms;
-  /** What the source says instead of counts. */
+  /** The source's own statement, if it gives no counts. */
   readonly stated?: string;
-  /** Absent where nothing is known. */
+  /** The publication that the data comes from. Absent if no data is known for this environment. */
   readonly source?: { readonly name: string; readonly date: string; readonly licence: string };
 }
 
-interface Place extends Omit<Yardstick, 'atLeast' | 'atMost'> {
-  /** How many silences were longer than each of `LENGTHS`, until none was. */
+interface Environment extends Omit<Yardstick, 'atLeast' | 'atMost'> {
+  /** The number of silences longer than each entry of `LENGTHS`. Trailing zeros are omitted. */
   readonly counts?: readonly number[];
 }
 
@@ -27,14 +32,17 @@ export const LENGTHS: readonly Ms[] = [
   20_000, 25_000, 30_000, 40_000, 50_000, 60_000, 90_000,
 ];
 
-/** Recordings 003 and 011. After each answer of 1 kB, the next question followed at once, over TCP. So what TCP sent again is part of these silences. */
+/**
+ * The source of recordings 003 and 011. Each request was sent over TCP immediately after the previous 1 kB
+ * response, so the silences include TCP retransmissions.
+ */
 const TYRELL = {
   name: 'Fernández-Madrigal and others, doi:10.5281/zenodo.14967644',
   date: 'autumn 2023',
   licence: 'GPL-3.0',
 };
 
-const PLACES: readonly Place[] = [
+const ENVIRONMENTS: readonly Environment[] = [
   {
     where: 'one phone on 4G',
     observed: 24.4 * HOUR,
@@ -64,14 +72,15 @@ const PLACES: readonly Place[] = [
   { where: 'data centers' },
 ];
 
-/** Whether anything was silent for longer than that. */
+/** Returns, for each environment, bounds on the number of silences that lasted longer than `time`. */
 export function yardsticksFor(time: Ms): Yardstick[] {
-  return PLACES.map(({ counts, ...place }) => {
-    if (time >= (place.longest ?? Number.POSITIVE_INFINITY)) return { ...place, atLeast: 0, atMost: 0 };
-    if (!counts) return place;
+  return ENVIRONMENTS.map(({ counts, ...environment }) => {
+    if (time >= (environment.longest ?? Number.POSITIVE_INFINITY))
+      return { ...environment, atLeast: 0, atMost: 0 };
+    if (!counts) return environment;
     const atMost = counts[LENGTHS.findLastIndex((length) => length <= time)];
-    // the longest one was
+    // Beyond the counts, at least the longest silence exceeded `time`.
     const atLeast = counts[LENGTHS.findIndex((length) => length >= time)] ?? 1;
-    return { ...place, atLeast, ...(atMost !== undefined && { atMost }) };
+    return { ...environment, atLeast, ...(atMost !== undefined && { atMost }) };
   });
 }

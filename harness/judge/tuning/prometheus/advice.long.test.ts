@@ -136,9 +136,9 @@ describe('a liveness probe', () => {
       const gap = seed % 3 ? Infinity : 100 + random.below(300);
       const every = 1 + random.below(20);
       const scraped = kubeletSeries({ answers, timeout: today.timeoutSeconds, every, restarts }).map(
-        (one) => ({
-          ...one,
-          samples: one.samples.filter(([at]) => at < gap * 10_000 || at > (gap + 80) * 10_000),
+        (series) => ({
+          ...series,
+          samples: series.samples.filter(([at]) => at < gap * 10_000 || at > (gap + 80) * 10_000),
         }),
       );
       const found = ask(

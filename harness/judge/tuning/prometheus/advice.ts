@@ -1,4 +1,6 @@
-/** `flatline tune --prometheus`: what the metrics of a system say about its settings. */
+/**
+ * Implements `flatline tune --prometheus`, which evaluates a system's settings from its Prometheus metrics.
+ */
 import { greatest } from '../../../base/stats/arrays.ts';
 import { version } from '../../../base/util/host.ts';
 import type { SystemMetrics } from '../../../catalogue/systems/model/define.ts';
@@ -21,46 +23,49 @@ import { PROMETHEUS_SCHEMA, type PrometheusResult } from './result.ts';
 export interface SeriesRequest extends SystemInUse {
   readonly metrics: SystemMetrics;
   readonly source: string;
-  /** Not empty, and each has samples. */
+  /** The time series to analyse. There is at least one series, and each has at least one sample. */
   readonly series: readonly Series[];
   readonly targets: readonly Target[];
 }
 
-/** Probes that come more or less often by this factor have other settings. */
-const OTHER_INTERVAL = 1.2;
+/**
+ * If the observed probe interval differs from the configured interval by more than this factor, the probes
+ * must be running with different settings.
+ */
+const MAX_PROBE_INTERVAL_RATIO = 1.2;
 
 export function adviseFromSeries(request: SeriesRequest): PrometheusResult {
   const { name, system, today, metrics, series, targets } = request;
   const sampling = samplingOf(series);
-  const named = Map.groupBy(series, (one) => one.name);
+  const seriesByName = Map.groupBy(series, (entry) => entry.name);
   const counters = (counter = ''): Growth<string>[] =>
-    countersOf(named.get(counter) ?? [], 'result', String).map((one) => growthOf(one, sampling));
+    countersOf(seriesByName.get(counter) ?? [], 'result', String).map((group) => growthOf(group, sampling));
   const histograms = new Map(
     Object.keys(metrics.histograms)
-      .filter((one) => named.has(`${one}_bucket`))
-      .map((one) => [one, bucketsOf(named.get(`${one}_bucket`)!, sampling)]),
+      .filter((histogram) => seriesByName.has(`${histogram}_bucket`))
+      .map((histogram) => [histogram, bucketsOf(seriesByName.get(`${histogram}_bucket`)!, sampling)]),
   );
-  const members = counters(metrics.leaders);
+  const nodes = counters(metrics.leaders);
   const containers = counters(metrics.probes?.counter);
-  const changes = leaderChangesOf(members);
+  const changes = leaderChangesOf(nodes);
   const { interval } = system.model(today);
   const probes = containers.length > 0 ? probesOf(containers, interval) : undefined;
   const isOtherInterval =
     probes !== undefined &&
     Number.isFinite(probes.interval) &&
     sampling.length > 10 * interval &&
-    Math.max(probes.interval / interval, interval / probes.interval) > OTHER_INTERVAL;
+    Math.max(probes.interval / interval, interval / probes.interval) > MAX_PROBE_INTERVAL_RATIO;
   const [inUse, ...others] = [today, ...otherValues(system, today)].map((values) =>
     judgeWithin({ ...request, histograms, probes }, values),
   );
   const isUsable = probes !== undefined && Number.isFinite(probes.interval) && !isOtherInterval;
   const length = isUsable ? Math.min(sampling.length, probes.observedTime) : 0;
   const { decision, chosen } = decideWithinBounds(inUse!, others, length);
-  // each process has every metric
-  const processes: readonly Growth<unknown>[] = [containers, members, ...histograms.values()].find(
-    (all) => all.length > 0,
+  // Every process exports every metric, so any one metric is enough to find restarts and missing samples.
+  const processes: readonly Growth<unknown>[] = [containers, nodes, ...histograms.values()].find(
+    (growths) => growths.length > 0,
   )!;
-  const stretches = processes.flatMap((one) => one.stretches);
+  const stretches = processes.flatMap((growth) => growth.stretches);
   return {
     schema: PROMETHEUS_SCHEMA,
     flatline: version(),
@@ -71,18 +76,18 @@ export function adviseFromSeries(request: SeriesRequest): PrometheusResult {
     ...(sampling.length > 0 && { period: sampling }),
     restarts: stretches.filter(({ isRestart }) => isRestart).length,
     longestGap: greatest([0, ...stretches.map(({ from, until, isGap }) => (isGap ? until - from : 0))]),
-    missing: seriesNames(metrics).filter((one) => !named.has(one)),
-    histograms: Array.from(histograms, ([own, buckets]) => {
+    missing: seriesNames(metrics).filter((seriesName) => !seriesByName.has(seriesName)),
+    histograms: Array.from(histograms, ([histogram, buckets]) => {
       const { over, stretches: slow } = slowStretches(buckets, today[metrics.timeout]!);
       const near = { count: countOf(changesNear(changes, slow)), over };
       return {
-        name: own,
-        what: metrics.histograms[own]!,
+        name: histogram,
+        what: metrics.histograms[histogram]!,
         ...summaryOf(buckets),
         ...(changes.length > 0 && sampling.length > 0 && { nearLeaderChanges: near }),
       };
     }),
-    ...(members.length > 0 && { leaderChanges: countOf(changes) }),
+    ...(nodes.length > 0 && { leaderChanges: countOf(changes) }),
     ...(probes && {
       probes: {
         failed: probes.failed,
@@ -94,14 +99,16 @@ export function adviseFromSeries(request: SeriesRequest): PrometheusResult {
     decision,
     changes: chosen ? offered(system, today, chosen.values).changes : {},
     interval: recordingInterval(system, today),
-    options: [inUse!, ...others.filter((one) => one.changed === 1 || one === chosen)]
+    options: [inUse!, ...others.filter((option) => option.changed === 1 || option === chosen)]
       .map(({ values, changed, distance, ...bounds }) => ({ ...offered(system, today, values), ...bounds }))
-      .sort((a, b) => tunable(system).reduce((order, one) => order || a.values[one]! - b.values[one]!, 0)),
+      .sort((a, b) =>
+        tunable(system).reduce((order, setting) => order || a.values[setting]! - b.values[setting]!, 0),
+      ),
   };
 }
 
-/** Of all series that are read. */
+/** Returns the names of all Prometheus series that are read for a system. */
 export function seriesNames({ histograms, leaders, probes }: SystemMetrics): string[] {
-  const counters = [leaders, probes?.counter].filter((one) => one !== undefined);
-  return [...Object.keys(histograms).map((one) => `${one}_bucket`), ...counters];
+  const counters = [leaders, probes?.counter].filter((counter) => counter !== undefined);
+  return [...Object.keys(histograms).map((histogram) => `${histogram}_bucket`), ...counters];
 }

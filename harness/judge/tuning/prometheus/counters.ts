@@ -1,4 +1,7 @@
-/** By how much counters grew between their samples. Nothing is extrapolated, as `increase()` of Prometheus would. */
+/**
+ * Computes how much counters grew between samples. Unlike `increase()` in Prometheus, this does not
+ * extrapolate.
+ */
 import type { Ms } from '../../../base/model.ts';
 import { greatest, least, median, sum } from '../../../base/stats/arrays.ts';
 import type { Between } from './result.ts';
@@ -6,41 +9,48 @@ import type { Between } from './result.ts';
 export interface Series {
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
-  /** In ms since 1970. */
+  /** The samples of the series, with times in ms since the epoch. */
   readonly samples: readonly (readonly [at: number, value: number])[];
 }
 
-/** One value for each time; undefined where the series does not exist. */
+/** The value of a series at each sample time, or undefined where the series has no sample. */
 type Column = readonly (number | undefined)[];
 
-/** Counters that one process keeps together, such as the buckets of a histogram. */
+/** Related counters of one process, such as the buckets of a histogram. */
 export interface CounterGroup<Key> {
   readonly times: readonly number[];
   readonly columns: ReadonlyMap<Key, Column>;
 }
 
-/** The time between two samples. */
+/** The interval between two consecutive samples. */
 export interface SampleStretch {
   readonly from: number;
   readonly until: number;
   readonly isRestart: boolean;
-  /** Samples are missing. Counters go on meanwhile, but a restart could hide there. */
+  /**
+   * Whether samples are missing in this interval. Counters keep counting meanwhile, but a restart could go
+   * unseen.
+   */
   readonly isGap: boolean;
 }
 
+/** The increase of a group of counters in each interval between samples. */
 export interface Growth<Key> {
   readonly stretches: readonly SampleStretch[];
-  /** One for each stretch. */
+  /** For each counter, the bounds on its increase in each entry of `stretches`. */
   readonly counts: ReadonlyMap<Key, readonly Between[]>;
 }
 
-/** Groups series that differ in one label alone. Of two with the same key, as `le="1"` and `le="1.0"`, the later and so higher value counts. */
+/**
+ * Groups series that differ only in the given label. If two series have the same key, as with `le="1"` and
+ * `le="1.0"`, the higher value is used, since it is the more recent.
+ */
 export function countersOf<Key>(
-  all: readonly Series[],
+  series: readonly Series[],
   label: string,
   keyOf: (value: string) => Key,
 ): CounterGroup<Key>[] {
-  const groups = Map.groupBy(all, ({ labels }) =>
+  const groups = Map.groupBy(series, ({ labels }) =>
     JSON.stringify(
       Object.entries(labels)
         .filter(([name]) => name !== label)
@@ -63,54 +73,61 @@ export function countersOf<Key>(
   });
 }
 
-/** When samples were taken. */
+/** The time range and spacing of the samples. */
 export interface Sampling {
   readonly from: number;
-  /** 0 for a single sample. */
+  /** The time from the first sample to the last. 0 if there is only one sample. */
   readonly length: Ms;
-  /** The usual time between two. */
+  /** The median time between two consecutive samples. */
   readonly step: Ms;
 }
 
-export function samplingOf(all: readonly Series[]): Sampling {
-  const steps = all.flatMap(
+export function samplingOf(series: readonly Series[]): Sampling {
+  const steps = series.flatMap(
     ({ samples }) => median(samples.slice(1).map(([at], i) => at - samples[i]![0])) ?? [],
   );
-  const from = least(all.map(({ samples }) => samples[0]![0]));
-  const length = greatest(all.map(({ samples }) => samples.at(-1)![0])) - from;
+  const from = least(series.map(({ samples }) => samples[0]![0]));
+  const length = greatest(series.map(({ samples }) => samples.at(-1)![0])) - from;
   return steps.length === 0 ? { from, length: 0, step: 0 } : { from, length, step: median(steps)! };
 }
 
-/** So many usual steps without a sample are a gap. */
-const GAP = 2.5;
+/** An interval longer than this many median steps means that samples are missing. */
+const MAX_STEPS_BETWEEN_SAMPLES = 2.5;
 
-/** The first stretch has no length: it has what was counted before the first sample, if that may belong to the period. */
+/**
+ * Computes bounds on the increase of each counter between samples. The first interval has zero length and
+ * holds the count from before the first sample, if that count may belong to the analysed period.
+ */
 export function growthOf<Key>({ times, columns }: CounterGroup<Key>, sampling: Sampling): Growth<Key> {
-  const all = [...columns.values()];
+  const allColumns = [...columns.values()];
   const stretches = times.map((until, row): SampleStretch => {
     const from = times[row - 1] ?? until;
-    const isRestart = all.some((column) => (column[row] ?? 0) < (column[row - 1] ?? 0));
-    return { from, until, isRestart, isGap: until - from > GAP * sampling.step };
+    const isRestart = allColumns.some((column) => (column[row] ?? 0) < (column[row - 1] ?? 0));
+    return { from, until, isRestart, isGap: until - from > MAX_STEPS_BETWEEN_SAMPLES * sampling.step };
   });
   const isSinceStart = sampling.length === 0;
-  // a new process, or an old one that Prometheus did not know yet
-  const isNew = times[0]! > sampling.from + GAP * sampling.step;
-  const countsOf = (column: Column): Between[] => {
+  // A series that starts late is either a new process or an old process that Prometheus had not yet
+  // discovered.
+  const isNew = times[0]! > sampling.from + MAX_STEPS_BETWEEN_SAMPLES * sampling.step;
+  const computeIncreases = (column: Column): Between[] => {
     let last = column[0] ?? 0;
     return stretches.map(({ isRestart }, row) => {
-      const now = column[row];
-      if (now === undefined) return NONE;
-      if (row === 0) return { least: isSinceStart ? now : 0, most: isSinceStart || isNew ? now : 0 };
-      const grown = now < last ? now : now - last;
-      last = now;
-      return { least: grown, most: isRestart || column[row - 1] === undefined ? now : grown };
+      const value = column[row];
+      if (value === undefined) return NONE;
+      if (row === 0) return { least: isSinceStart ? value : 0, most: isSinceStart || isNew ? value : 0 };
+      const grown = value < last ? value : value - last;
+      last = value;
+      return { least: grown, most: isRestart || column[row - 1] === undefined ? value : grown };
     });
   };
-  return { stretches, counts: new Map(Array.from(columns, ([key, column]) => [key, countsOf(column)])) };
+  return {
+    stretches,
+    counts: new Map(Array.from(columns, ([key, column]) => [key, computeIncreases(column)])),
+  };
 }
 
 export const NONE: Between = { least: 0, most: 0 };
 
 export function totalOf(counts: readonly Between[]): Between {
-  return { least: sum(counts.map((one) => one.least)), most: sum(counts.map((one) => one.most)) };
+  return { least: sum(counts.map((bounds) => bounds.least)), most: sum(counts.map((bounds) => bounds.most)) };
 }

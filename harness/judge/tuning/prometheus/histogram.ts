@@ -1,4 +1,7 @@
-/** What the buckets of a histogram say for sure. Nothing is assumed about the times within a bucket, as `histogram_quantile()` would. */
+/**
+ * Derives guaranteed bounds from histogram buckets. Unlike `histogram_quantile()`, this assumes nothing about
+ * the distribution within a bucket.
+ */
 import type { Ms } from '../../../base/model.ts';
 import { greatest, least } from '../../../base/stats/arrays.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
@@ -15,91 +18,112 @@ import {
 } from './counters.ts';
 import type { Between, HistogramSummary } from './result.ts';
 
-/** For each process and edge of a bucket, how many took longer. All took longer than 0. */
+/**
+ * For each process and bucket boundary, the number of observations above that boundary. Boundary 0 counts
+ * them all.
+ */
 export type Buckets = readonly Growth<Ms>[];
 
 export function bucketsOf(series: readonly Series[], sampling: Sampling): Buckets {
-  const edgeOf = (le: string): Ms => {
+  const parseEdge = (le: string): Ms => {
     if (/^\+?inf(inity)?$/i.test(le)) return Infinity;
     if (Number(le) > 0) return wholeMicroseconds(1000 * Number(le));
-    throw unusable(series, le === '' ? 'a bucket has no le label' : `a bucket has the invalid bound "${le}"`);
+    throw incompleteHistogramError(
+      series,
+      le === '' ? 'a bucket has no le label' : `a bucket has the invalid bound "${le}"`,
+    );
   };
-  return countersOf(series, 'le', edgeOf).map((counters) => {
-    if (!counters.columns.has(Infinity)) throw unusable(series, 'the bucket le="+Inf" is missing');
-    return growthOf(aboveEdges(counters), sampling);
+  return countersOf(series, 'le', parseEdge).map((counters) => {
+    if (!counters.columns.has(Infinity))
+      throw incompleteHistogramError(series, 'the bucket le="+Inf" is missing');
+    return growthOf(toCountsAboveEdges(counters), sampling);
   });
 }
 
-function unusable([first]: readonly Series[], why: string): FlatlineError {
+function incompleteHistogramError([first]: readonly Series[], why: string): FlatlineError {
   return new FlatlineError('invalid-file', `${first!.name} is not a complete histogram: ${why}`, {
     where: 'flag --prometheus',
     fix: 'keep all buckets, both in the query and in the relabeling rules',
   });
 }
 
-/** Only edges that exist all the time can be compared. */
-function aboveEdges({ times, columns }: CounterGroup<Ms>): CounterGroup<Ms> {
-  const all = columns.get(Infinity)!;
-  const rows = [...times.keys()].filter((row) => all[row] !== undefined);
+/**
+ * Converts cumulative buckets to counts above each boundary. Boundaries that are missing from any sample are
+ * dropped, because their counts cannot be compared.
+ */
+function toCountsAboveEdges({ times, columns }: CounterGroup<Ms>): CounterGroup<Ms> {
+  const totals = columns.get(Infinity)!;
+  const rows = [...times.keys()].filter((row) => totals[row] !== undefined);
   const above = [...columns]
-    .filter(([edge, column]) => edge < Infinity && rows.every((row) => column[row]! <= all[row]!))
+    .filter(([edge, column]) => edge < Infinity && rows.every((row) => column[row]! <= totals[row]!))
     .sort(([a], [b]) => a - b)
-    .map(([edge, column]) => [edge, rows.map((row) => all[row]! - column[row]!)] as const);
+    .map(([edge, column]) => [edge, rows.map((row) => totals[row]! - column[row]!)] as const);
   return {
     times: rows.map((row) => times[row]!),
-    columns: new Map([[0, rows.map((row) => all[row]!)], ...above]),
+    columns: new Map([[0, rows.map((row) => totals[row]!)], ...above]),
   };
 }
 
-function edgesOf({ counts }: Growth<Ms>): Ms[] {
+function listEdges({ counts }: Growth<Ms>): Ms[] {
   return [...counts.keys()];
 }
 
-function above({ counts }: Growth<Ms>, edge: Ms | undefined): Between {
+function countAbove({ counts }: Growth<Ms>, edge: Ms | undefined): Between {
   return totalOf(edge === undefined ? [] : counts.get(edge)!);
 }
 
-function edgeUpTo(one: Growth<Ms>, limit: Ms): Ms {
-  return edgesOf(one).findLast((edge) => edge <= limit)!;
+function findEdgeAtOrBelow(growth: Growth<Ms>, limit: Ms): Ms {
+  return listEdges(growth).findLast((edge) => edge <= limit)!;
 }
 
-/** At least those beyond the next edge, and at most those beyond the last one. */
+/**
+ * Returns bounds on the number of observations longer than `limit`, from the bucket boundaries on either
+ * side.
+ */
 export function longerThan(buckets: Buckets, limit: Ms): Between {
   return totalOf(
-    buckets.map((one) => {
-      const next = edgesOf(one).find((edge) => edge >= limit);
-      return { least: above(one, next).least, most: above(one, edgeUpTo(one, limit)).most };
+    buckets.map((growth) => {
+      const next = listEdges(growth).find((edge) => edge >= limit);
+      return {
+        least: countAbove(growth, next).least,
+        most: countAbove(growth, findEdgeAtOrBelow(growth, limit)).most,
+      };
     }),
   );
 }
 
-/** The time that a share of them exceeds, in the slowest process. */
-function exceededBy(buckets: Buckets, share: number): HistogramSummary['longest'] {
-  const each = buckets.map((one) => {
-    const all = above(one, 0);
+/** Returns bounds on the duration that the given fraction of observations exceeds, in the slowest process. */
+function boundTailQuantile(buckets: Buckets, fraction: number): HistogramSummary['longest'] {
+  const perProcess = buckets.map((growth) => {
+    const total = countAbove(growth, 0);
     return {
-      least: edgesOf(one).findLast((edge) => above(one, edge).least > share * all.most) ?? 0,
-      most: edgesOf(one).find((edge) => above(one, edge).most <= share * all.least) ?? Infinity,
+      least:
+        listEdges(growth).findLast((edge) => countAbove(growth, edge).least > fraction * total.most) ?? 0,
+      most:
+        listEdges(growth).find((edge) => countAbove(growth, edge).most <= fraction * total.least) ?? Infinity,
     };
   });
-  const most = greatest(each.map((one) => one.most));
-  return { least: greatest(each.map((one) => one.least)), most: most < Infinity ? most : null };
+  const most = greatest(perProcess.map((bounds) => bounds.most));
+  return { least: greatest(perProcess.map((bounds) => bounds.least)), most: most < Infinity ? most : null };
 }
 
 export function summaryOf(buckets: Buckets): Pick<HistogramSummary, 'count' | 'typical' | 'longest'> {
   return {
     count: longerThan(buckets, 0),
-    typical: exceededBy(buckets, 0.5),
-    longest: exceededBy(buckets, 0),
+    typical: boundTailQuantile(buckets, 0.5),
+    longest: boundTailQuantile(buckets, 0),
   };
 }
 
-/** When some took longer than the last edge up to the limit. */
+/**
+ * Returns the scrape intervals with an observation above the highest bucket boundary that is at most `limit`.
+ * `over` is that boundary.
+ */
 export function slowStretches(buckets: Buckets, limit: Ms): { over: Ms; stretches: SampleStretch[] } {
-  const over = least(buckets.map((one) => edgeUpTo(one, limit)));
-  const stretches = buckets.flatMap((one) => {
-    const counts = one.counts.get(edgeUpTo(one, limit))!;
-    return one.stretches.filter(({ isGap }, i) => !isGap && counts[i]!.least > 0);
+  const over = least(buckets.map((growth) => findEdgeAtOrBelow(growth, limit)));
+  const stretches = buckets.flatMap((growth) => {
+    const counts = growth.counts.get(findEdgeAtOrBelow(growth, limit))!;
+    return growth.stretches.filter(({ isGap }, i) => !isGap && counts[i]!.least > 0);
   });
   return { over, stretches };
 }

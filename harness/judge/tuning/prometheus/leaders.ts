@@ -1,4 +1,4 @@
-/** How often members lost their leader, and what was slow then. */
+/** Counts leader changes from Prometheus counters, and relates them to slow operations at the same time. */
 import { sum } from '../../../base/stats/arrays.ts';
 import type { Growth, SampleStretch } from './counters.ts';
 
@@ -6,32 +6,36 @@ export interface LeaderChanges extends SampleStretch {
   readonly count: number;
 }
 
-/** Those of the member that saw most, because all count the same election. The first leader that a process finds is no change. */
-export function leaderChangesOf(members: readonly Growth<string>[]): LeaderChanges[] {
-  const each = members.map(({ stretches, counts }) => {
-    const [found] = counts.values();
+/**
+ * Returns the leader changes of the node that saw the most, because every node counts the same election. The
+ * first leader that a process sees after it starts is not a change.
+ */
+export function leaderChangesOf(nodes: readonly Growth<string>[]): LeaderChanges[] {
+  const perNode = nodes.map(({ stretches, counts }) => {
+    const [increases] = counts.values();
     let hasLeader = stretches.length > 1;
     return stretches.flatMap((stretch, i) => {
-      const { least } = found![i]!;
+      const { least } = increases![i]!;
       hasLeader &&= !stretch.isRestart;
       const count = hasLeader ? least : least - 1;
       hasLeader ||= least > 0;
       return count > 0 ? [{ ...stretch, count }] : [];
     });
   });
-  return each.reduce((most, one) => (countOf(one) > countOf(most) ? one : most), []);
+  return perNode.reduce((longest, changes) => (countOf(changes) > countOf(longest) ? changes : longest), []);
 }
 
 export function countOf(changes: readonly LeaderChanges[]): number {
   return sum(changes.map(({ count }) => count));
 }
 
-/** Those whose stretch overlaps or touches one of the others. */
+/** Returns the leader changes whose scrape interval overlaps or touches a slow interval. */
 export function changesNear(
   changes: readonly LeaderChanges[],
   slow: readonly SampleStretch[],
 ): LeaderChanges[] {
   return changes.filter(
-    ({ from, until, isGap }) => !isGap && slow.some((one) => one.from <= until && from <= one.until),
+    ({ from, until, isGap }) =>
+      !isGap && slow.some((slowStretch) => slowStretch.from <= until && from <= slowStretch.until),
   );
 }

@@ -1,4 +1,4 @@
-/** What the counts say about one set of values. */
+/** Evaluates one set of values for a system's settings against its Prometheus counts. */
 import type { SystemMetrics, Values } from '../../../catalogue/systems/model/define.ts';
 import type { SystemInUse } from '../../../catalogue/systems/settings/current.ts';
 import type { BoundedOption } from '../decision.ts';
@@ -10,7 +10,7 @@ import { type CountedProbes, mostRuns } from './probes.ts';
 import type { PrometheusOption } from './result.ts';
 import { verdictWithin } from './verdict.ts';
 
-interface Counted extends SystemInUse {
+interface PrometheusCounts extends SystemInUse {
   readonly metrics: SystemMetrics;
   readonly targets: readonly Target[];
   readonly histograms: ReadonlyMap<string, Buckets>;
@@ -18,24 +18,25 @@ interface Counted extends SystemInUse {
 }
 
 export function judgeWithin(
-  counted: Counted,
+  counts: PrometheusCounts,
   values: Values,
 ): BoundedOption & Pick<PrometheusOption, 'values' | 'longer' | 'mostFalsePositives'> {
-  const { system, today, metrics, targets, histograms, probes } = counted;
-  // a probe that failed may have taken any time
+  const { system, today, metrics, targets, histograms, probes } = counts;
+  // A failed probe may have taken any amount of time, so it may have exceeded the timeout.
   const failed = { least: 0, most: probes?.failed.most ?? 0 };
   const longer = Array.from(histograms, ([name, buckets]) => [
     name,
     totalOf([longerThan(buckets, values[metrics.timeout]!), failed]),
   ]);
   const changed = Object.keys(values).filter((name) => values[name] !== today[name]).length;
-  const most = probes && mostRestarts(counted, values, probes);
+  const maxRestarts = probes && boundRestarts(counts, values, probes);
   const verdict =
-    probes && most !== undefined
+    probes && maxRestarts !== undefined
       ? verdictWithin(targets, {
           model: system.model(values),
           isToday: changed === 0,
-          most: changed === 0 ? most : mostRestarts(counted, withLongerSilences(counted, values), probes)!,
+          most:
+            changed === 0 ? maxRestarts : boundRestarts(counts, applySilenceMargin(counts, values), probes)!,
           probes,
         })
       : 'inconclusive';
@@ -44,31 +45,37 @@ export function judgeWithin(
     changed,
     distance: distanceOf(values, today),
     longer: Object.fromEntries(longer),
-    ...(most !== undefined && { mostFalsePositives: most }),
+    ...(maxRestarts !== undefined && { mostFalsePositives: maxRestarts }),
     ...(targets.length > 0 && { verdict }),
   };
 }
 
-/** A change must hold if every silence had lasted longer, as on a recording. Then fewer failures in a row are enough. */
-function withLongerSilences({ system, metrics, targets }: Counted, values: Values): Values {
+/**
+ * Lowers the number of consecutive failures that are needed, to simulate longer silences. As with a trace, a
+ * change must meet the targets even if every silence had lasted longer.
+ */
+function applySilenceMargin({ system, metrics, targets }: PrometheusCounts, values: Values): Values {
   const { inRow } = metrics.probes!;
   const model = system.model(values);
   const failures = Math.floor(Number(model.with['timeout']) / (spareFactor(targets) * model.interval));
   return { ...values, [inRow]: Math.max(1, Math.min(values[inRow]!, failures)) };
 }
 
-/** Undefined if it takes a histogram that is missing. */
-function mostRestarts(
-  { today, metrics, histograms }: Counted,
+/**
+ * Returns an upper bound on the restarts that these values would have caused, or undefined if that needs a
+ * histogram that is missing.
+ */
+function boundRestarts(
+  { today, metrics, histograms }: PrometheusCounts,
   values: Values,
   probes: CountedProbes,
 ): number | undefined {
   const timeout = metrics.timeout;
   const inRow = metrics.probes!.inRow;
-  // the restart ends a run of failures, which might have gone on
+  // A restart cut off each run of failures at the current threshold, so the run might have been longer.
   const runs = mostRuns(probes, Math.min(values[inRow]!, today[inRow]!));
   const slow = longerThan([...histograms.values()].flat(), values[timeout]!);
   if (values[timeout]! >= today[timeout]! && slow.least === 0) return runs;
-  // each answer that would be too late now can complete a run
+  // Each response that would miss this timeout could complete another run of failures.
   return histograms.size > 0 ? runs + slow.most : undefined;
 }

@@ -1,4 +1,7 @@
-/** What counts of probes say about false positives. Unlike histograms they have every probe, but not in which order. */
+/**
+ * Derives bounds on false positives from probe counters. Unlike histograms, the counters include every probe,
+ * but they do not show the order of successes and failures.
+ */
 import type { Ms } from '../../../base/model.ts';
 import { sum } from '../../../base/stats/arrays.ts';
 import { type Growth, NONE, totalOf } from './counters.ts';
@@ -6,18 +9,19 @@ import type { Between } from './result.ts';
 
 export interface CountedProbes {
   readonly failed: Between;
-  /** The most failures that can have followed one another, for each time of trouble. */
+  /** For each episode of failures, the maximum number of probes that can have failed in a row. */
   readonly runs: readonly { readonly failures: number; readonly isAtStart: boolean }[];
   readonly observedTime: Ms;
-  /** How many the settings ask for in this time. */
+  /** The number of probes expected in the observed time, according to the settings. */
   readonly due: number;
-  /** The mean time between probes; infinite without any. */
+  /** The measured mean time between probes. Infinity if there were none. */
   readonly interval: Ms;
 }
 
 /**
- * @param containers their counts by result
- * @param interval between probes, as the settings say
+ * Summarizes the probe counters of all containers.
+ * @param containers the probe counts of each container, by result
+ * @param interval the configured time between probes
  */
 export function probesOf(containers: readonly Growth<string>[], interval: Ms): CountedProbes {
   const failed: Between[] = [];
@@ -28,21 +32,23 @@ export function probesOf(containers: readonly Growth<string>[], interval: Ms): C
   for (const { stretches, counts } of containers) {
     let run = { failures: 0, isAtStart: true };
     for (const [i, { from, until, isRestart, isGap }] of stretches.entries()) {
-      const bad = counts.get('failed')?.[i] ?? NONE;
-      const good = counts.get('successful')?.[i] ?? NONE;
+      const failures = counts.get('failed')?.[i] ?? NONE;
+      const successes = counts.get('successful')?.[i] ?? NONE;
       const isBlind = isRestart || isGap;
-      // each probe that nobody counted may have failed
-      const unseen = isBlind ? Math.max(0, Math.ceil((until - from) / interval) - good.least - bad.least) : 0;
-      failed.push({ least: bad.least, most: bad.most + unseen });
-      run.failures += bad.most + unseen;
-      if (bad.most + unseen === 0 && good.least > 0) {
+      // Any probe that was not counted may have failed.
+      const unseen = isBlind
+        ? Math.max(0, Math.ceil((until - from) / interval) - successes.least - failures.least)
+        : 0;
+      failed.push({ least: failures.least, most: failures.most + unseen });
+      run.failures += failures.most + unseen;
+      if (failures.most + unseen === 0 && successes.least > 0) {
         if (run.failures > 0) runs.push(run);
         run = { failures: 0, isAtStart: false };
       }
       observedTime += until - from;
       if (isBlind) continue;
       seenTime += until - from;
-      seen += good.least + bad.least;
+      seen += successes.least + failures.least;
     }
     if (run.failures > 0) runs.push(run);
   }
@@ -55,7 +61,10 @@ export function probesOf(containers: readonly Growth<string>[], interval: Ms): C
   };
 }
 
-/** How often so many probes can have failed in a row. At the start, all but one may have failed before. */
+/**
+ * Returns the maximum number of times that `inRow` probes can have failed in a row. A run at the start of the
+ * data may continue up to `inRow - 1` earlier failures.
+ */
 export function mostRuns({ runs }: CountedProbes, inRow: number): number {
   return sum(
     runs.map(({ failures, isAtStart }) => Math.floor((failures + (isAtStart ? inRow - 1 : 0)) / inRow)),

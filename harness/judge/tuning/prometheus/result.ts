@@ -1,11 +1,11 @@
-/** What `flatline tune --prometheus` found. docs/json.md describes it for programs. */
+/** The result of `flatline tune --prometheus`. docs/json.md documents the format. */
 import type { Ms } from '../../../base/model.ts';
 import type { Values } from '../../../catalogue/systems/model/define.ts';
 import type { AnswerResult, Decision, OfferedValues, TunedRow } from '../result.ts';
 
 export const PROMETHEUS_SCHEMA = 'flatline-prometheus/1';
 
-/** The truth is in between, not only probably. */
+/** Guaranteed lower and upper bounds on a value, as opposed to a confidence interval. */
 export interface Between<Most = number> {
   readonly least: number;
   readonly most: Most;
@@ -14,51 +14,62 @@ export interface Between<Most = number> {
 export interface PrometheusResult
   extends Pick<AnswerResult, 'flatline' | 'system' | 'title' | 'today' | 'interval' | 'settingsFile'> {
   readonly schema: typeof PROMETHEUS_SCHEMA;
-  /** The address without its login, or the file. */
+  /** The Prometheus URL without credentials, or the path of the file that was read. */
   readonly source: string;
-  /** From the first sample to the last. Absent for a single sample, which counts since each process started. */
+  /**
+   * The time range of the samples. Absent for a single sample, whose counts go back to the start of each
+   * process.
+   */
   readonly period?: { readonly from: number; readonly length: Ms; readonly step: Ms };
-  /** Of processes. What they counted after their last sample is lost. */
+  /** The number of process restarts. Whatever a process counted after its last sample is lost. */
   readonly restarts: number;
-  /** The longest time without samples in the middle of a series; 0 if there is no gap. */
+  /** The longest time without samples in the middle of a series, or 0 if no samples are missing. */
   readonly longestGap: Ms;
-  /** Metrics of the system that were not there. */
+  /** The names of the system's metrics that were not found. */
   readonly missing: readonly string[];
   readonly histograms: readonly HistogramSummary[];
-  /** How often a member found a leader after it had lost one: the highest count of any member. */
+  /**
+   * The number of times that a node found a new leader after losing its leader, on the node with the highest
+   * count.
+   */
   readonly leaderChanges?: number;
   readonly probes?: {
     readonly failed: Between;
-    /** Of all containers together. */
+    /** The observed time, summed over all containers. */
     readonly observedTime: Ms;
-    /** The mean time between them, if the settings of today do not explain it. Then nothing is decided. */
+    /**
+     * The measured mean time between probes. Only set if it contradicts the current settings, in which case
+     * no decision is made.
+     */
     readonly otherInterval?: Ms;
   };
   readonly targets: readonly string[];
   readonly decision: Decision;
-  /** The values to change; none unless the decision says so. */
+  /** The settings to change, with their new values. Empty unless the decision is `change`. */
   readonly changes: Values;
-  /** One has no changes: the settings of today. */
+  /** The evaluated options. The option without changes is the current configuration. */
   readonly options: readonly PrometheusOption[];
 }
 
 export interface HistogramSummary {
   readonly name: string;
-  /** What it counts, as in "disk writes". */
+  /** What the histogram measures, as in "disk writes". */
   readonly what: string;
   readonly count: Between;
-  /** The median of the slowest series. `most` is null beyond the last bucket. */
+  /**
+   * Bounds on the median of the slowest series. `most` is null if the median may lie beyond the last bucket.
+   */
   readonly typical: Between<Ms | null>;
   readonly longest: Between<Ms | null>;
-  /** So many changes of the leader came within a step of one that took longer than `over`. */
+  /** The number of leader changes within one sampling step of an observation that took longer than `over`. */
   readonly nearLeaderChanges?: { readonly count: number; readonly over: Ms };
 }
 
 export interface PrometheusOption extends OfferedValues {
-  /** By the name of the histogram: how many took longer than this timeout. */
+  /** For each histogram, by name, the number of observations that took longer than this option's timeout. */
   readonly longer: Readonly<Record<string, Between>>;
-  /** Absent where nothing limits them. */
+  /** An upper bound on the number of false positives. Absent if the metrics do not give a bound. */
   readonly mostFalsePositives?: number;
-  /** Absent without targets. */
+  /** The combined verdict on all targets. Absent if there are no targets. */
   readonly verdict?: TunedRow['verdict'];
 }

@@ -1,4 +1,7 @@
-/** Whether a setting meets targets, whatever the counts of probes hide. */
+/**
+ * Decides whether a configuration meets its targets for every order of probes that is consistent with the
+ * counts.
+ */
 
 import { poissonBounds } from '../../../base/stats/intervals.ts';
 import { hourlyRate } from '../../../base/stats/mistakes.ts';
@@ -8,46 +11,68 @@ import type { TunedRow } from '../result.ts';
 import { isOnTime, type Target } from '../targets.ts';
 import type { CountedProbes } from './probes.ts';
 
-interface Known {
+interface ProbeEvidence {
   readonly model: Model;
   readonly isToday: boolean;
-  /** False positives at most; for a change, with room to spare. */
+  /** An upper bound on the number of false positives. For a change, it includes the safety margin. */
   readonly most: number;
   readonly probes: CountedProbes;
 }
 
 export function checkTargets(targets: readonly Target[]): void {
-  const other = targets.find((one) => !isOnTime(one) && one.metric !== 'false_positive_rate');
-  if (other)
-    throw new FlatlineError('unsupported', `${other.metric} cannot be evaluated from Prometheus metrics`, {
-      where: `flag --target "${other.text}"`,
-      fix: 'set a target on false_positive_rate or detection_time, or use a trace',
-    });
+  const unsupported = targets.find((target) => !isOnTime(target) && target.metric !== 'false_positive_rate');
+  if (unsupported)
+    throw new FlatlineError(
+      'unsupported',
+      `${unsupported.metric} cannot be evaluated from Prometheus metrics`,
+      {
+        where: `flag --target "${unsupported.text}"`,
+        fix: 'set a target on false_positive_rate or detection_time, or use a trace',
+      },
+    );
 }
 
-export function verdictWithin(targets: readonly Target[], known: Known): TunedRow['verdict'] {
-  const { most, isToday } = known;
-  const all = targets.map((one) => (isOnTime(one) ? onTime(one, known) : onRate(one, known)));
-  if (all.includes('fail')) return 'fail';
-  // a recording would choose the calmest of those that are fast enough
+export function verdictWithin(targets: readonly Target[], evidence: ProbeEvidence): TunedRow['verdict'] {
+  const { most, isToday } = evidence;
+  const verdicts = targets.map((target) =>
+    isOnTime(target) ? checkDetectionTime(target, evidence) : checkFalsePositiveRate(target, evidence),
+  );
+  if (verdicts.includes('fail')) return 'fail';
+  // With only detection-time targets, a trace would select the fast enough option with the fewest false
+  // positives. The counts cannot identify that option unless it has none.
   const mayCost = !isToday && targets.every(isOnTime) && most > 0;
-  return mayCost || all.includes('inconclusive') ? 'inconclusive' : 'pass';
+  return mayCost || verdicts.includes('inconclusive') ? 'inconclusive' : 'pass';
 }
 
-/** A crash comes at any time between two probes. Only after one that failed can it be noticed sooner. */
-function onTime({ aggregate, value }: Target, { model, probes }: Known): TunedRow['verdict'] {
+/**
+ * Checks a detection-time target. A crash happens at any time between two probes, and is only detected sooner
+ * if the preceding probe had already failed.
+ */
+function checkDetectionTime(
+  { aggregate, value }: Target,
+  { model, probes }: ProbeEvidence,
+): TunedRow['verdict'] {
   const timeout = Number(model.with['timeout']);
   const answer = Number(model.with['answerTimeout']);
   if (timeout + answer < value) return 'pass';
-  const share = typeof aggregate === 'object' ? aggregate.quantile - probes.failed.most / probes.due : 0;
-  return share > 0 && timeout - (1 - share) * model.interval > value ? 'fail' : 'inconclusive';
+  const fraction = typeof aggregate === 'object' ? aggregate.quantile - probes.failed.most / probes.due : 0;
+  return fraction > 0 && timeout - (1 - fraction) * model.interval > value ? 'fail' : 'inconclusive';
 }
 
-/** A recording leaves out its first tenth, so the same false positives can make a higher rate there. */
-const COUNTED = 0.9;
+/**
+ * The replay of a trace skips up to a tenth as warm-up, so the same false positives can give a higher rate
+ * there. Counting only this fraction of the time keeps the verdicts consistent.
+ */
+const SCORED_TIME_FRACTION = 0.9;
 
-/** What is in use stays if it has met the target so far. A change must be proven, in each half of the time. */
-function onRate({ value, confidence }: Target, { most, isToday, probes }: Known): TunedRow['verdict'] {
+/**
+ * Checks a target on the false-positive rate. The current configuration passes if it has met the target so
+ * far. A change must meet it with confidence, even if all false positives fall into one half of the time.
+ */
+function checkFalsePositiveRate(
+  { value, confidence }: Target,
+  { most, isToday, probes }: ProbeEvidence,
+): TunedRow['verdict'] {
   const count = isToday ? most : Math.max(2 * most, poissonBounds(most, confidence).high);
-  return hourlyRate(count, COUNTED * probes.observedTime) < value ? 'pass' : 'inconclusive';
+  return hourlyRate(count, SCORED_TIME_FRACTION * probes.observedTime) < value ? 'pass' : 'inconclusive';
 }
