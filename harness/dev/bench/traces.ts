@@ -13,7 +13,7 @@ import { round } from '../../base/util/units.ts';
 import { INTERVAL, SEED } from '../../judge/candidates/bench/measure.ts';
 import { dropStale, livesIn } from '../../judge/candidates/fresh.ts';
 import { newTally, Replay, type SenderLife } from '../../judge/candidates/replay.ts';
-import { Curve } from '../../judge/tuning/curve.ts';
+import { TradeoffCurveAccumulator } from '../../judge/tuning/curve.ts';
 import { readTrace } from '../../trace/read.ts';
 import { type Observation, observationsIn } from '../../trace/trace.ts';
 import { TraceWriter } from '../../trace/write.ts';
@@ -219,7 +219,7 @@ try {
     ),
   );
   const curve = timeFastestAttempt(() => {
-    const phiCurve = new Curve(margins, 1);
+    const phiCurve = new TradeoffCurveAccumulator(margins, 1);
     phiCurve.begin();
     const state = detectors['phi']!.family!.create(parseParams(detectors['phi']!, { window: WINDOW }), {
       interval: INTERVAL,

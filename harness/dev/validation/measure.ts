@@ -26,7 +26,7 @@ import { scopeOf } from '../../judge/scoring/scope.ts';
 import { scoreScenario } from '../../judge/scoring/score.ts';
 import { type ScoringPlan, scoringPlan, TrialScorer } from '../../judge/scoring/trial.ts';
 import { scoredPhases } from '../../judge/scoring/truth.ts';
-import { Curve } from '../../judge/tuning/curve.ts';
+import { TradeoffCurveAccumulator } from '../../judge/tuning/curve.ts';
 import { placed } from '../../judge/tuning/heartbeats.ts';
 import { observedTimeIn, type ReplayTask } from '../../judge/tuning/replay-input.ts';
 import { trySettings } from '../../judge/tuning/task.ts';
@@ -332,7 +332,7 @@ async function replayAll(
     };
     const observedTime = observedTimeIn(input);
     for (const { task, cases } of passes) {
-      const points = await trySettings(task, input, { Curve, Replay });
+      const points = await trySettings(task, input, { TradeoffCurveAccumulator, Replay });
       for (const [i, { falsePositives, accuracy, detection }] of points.entries()) {
         const { id } = cases[i]!;
         const sample = {

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { Ms } from '../../base/model.ts';
 import { plan } from '../../dev/testing/scenarios.ts';
 import { replayed, simulated } from '../../dev/testing/simulated.ts';
-import { Curve } from '../tuning/curve.ts';
+import { TradeoffCurveAccumulator } from '../tuning/curve.ts';
 import { dropStale, suspicionsOf } from './fresh.ts';
 import { changesOf, opinionTimeline } from './opinions.ts';
 import { newTally, Replay, type SenderLife } from './replay.ts';
@@ -28,7 +28,7 @@ function falsePositivesWith(early: Record<number, Ms>) {
   const detector = () => ({ heartbeat: (_: Ms, k: number) => deadline(k) });
   const tally = newTally();
   new Replay(detector(), life).replay(0, at.length, tally);
-  const curve = new Curve(Float64Array.of(0), 1);
+  const curve = new TradeoffCurveAccumulator(Float64Array.of(0), 1);
   const state = {
     centre: 0,
     spread: 0,

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { DAY, HOUR } from '../../base/util/units.ts';
 import { readInstant } from './instant.ts';
 
-/** Of a recording of three days that ends at this time. */
+/** Parses `--at` for a three-day trace that ends at the given time. */
 function read(text: string, timeZone: string | undefined, end: string) {
   const startedAt = Date.parse(end) - 3 * DAY;
   const { from, until } = readInstant(text, startedAt, 3 * DAY, timeZone);

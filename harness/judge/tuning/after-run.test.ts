@@ -6,7 +6,7 @@ import { groupsOf } from '../scoring/summary.ts';
 import { decideAfterRun } from './after-run.ts';
 
 interface Seen {
-  /** Of 20 crashes. */
+  /** The detection time, measured over 20 crashes. */
   readonly time: number;
   readonly falsePositives?: number;
   readonly verdict?: CheckVerdict;

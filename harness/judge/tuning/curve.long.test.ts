@@ -3,7 +3,7 @@ import { detectors } from '../../../detectors/index.ts';
 import type { Detector } from '../../base/detector.ts';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
 import { newTally, Replay, type SenderLife } from '../candidates/replay.ts';
-import { Curve } from './curve.ts';
+import { TradeoffCurveAccumulator } from './curve.ts';
 import { DetectionTimes, type Part, quantilesOf, weightWithin } from './detection-times.ts';
 import { placed } from './heartbeats.ts';
 import { segmentsOf } from './replay-input.ts';
@@ -72,7 +72,7 @@ const quantileOf = (mixture: readonly Part[], share: number): number =>
 
 const GRID = 1;
 const fixed = (timeout: number) => (): Detector => ({ heartbeat: (at) => at + timeout });
-/** Its deadline can be before the arrival. */
+/** A detector whose deadline can be earlier than the arrival of the heartbeat. */
 const sendingPlus = (delta: number) => (): Detector => ({ heartbeat: (_, __, sentAt) => sentAt + delta });
 
 describe.each([
@@ -137,7 +137,7 @@ describe.each(families.map((definition) => [definition.name, definition] as cons
   prop.prop([observations, fc.integer({ min: 0, max: 5 })], { numRuns: 60 })(
     'each point of its curve equals a replay of that setting',
     (observation, warmup) => {
-      const curve = new Curve(
+      const curve = new TradeoffCurveAccumulator(
         Float64Array.from(candidates, (params) => family.margin(params, context)),
         BLOCKS,
       );
@@ -182,7 +182,7 @@ test('rejects a deadline that is not a number', () => {
   expect(() => new Replay(broken, observation).replay(0, 3)).toThrow(
     'the deadline after heartbeat 1 is not a number',
   );
-  const curve = new Curve(Float64Array.of(1), 1);
+  const curve = new TradeoffCurveAccumulator(Float64Array.of(1), 1);
   curve.begin();
   const state = { heartbeat: () => undefined, centre: Number.NaN, spread: 1 };
   expect(() => curve.replay(state, observation, 0, 3, 0)).toThrow('after heartbeat 0 is not a number');

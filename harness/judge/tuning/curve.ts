@@ -11,7 +11,7 @@ import { meanOf, type SenderLife } from '../candidates/replay.ts';
 import { DetectionTimes, type Part } from './detection-times.ts';
 
 /** Accumulates false positives and detection times for all margins of a curve at once. */
-export class Curve {
+export class TradeoffCurveAccumulator {
   /** The margin of each point on the curve, in ascending order. */
   readonly margins: Float64Array;
   /** The number of false positives, indexed by `block * margins.length + margin`. */

@@ -5,7 +5,7 @@ import { smallTrace } from '../../dev/testing/traces.ts';
 import type { Trace } from '../../trace/trace.ts';
 import { parseDetector } from '../candidates/parse.ts';
 import { Replay } from '../candidates/replay.ts';
-import { Curve } from './curve.ts';
+import { TradeoffCurveAccumulator } from './curve.ts';
 import { settingsFor } from './grid.ts';
 import { prepareReplay } from './replay-input.ts';
 import type { SettingResult } from './result.ts';
@@ -17,7 +17,10 @@ const LONG = 400_000;
 
 async function measured(written: string, trace: Trace): Promise<SettingResult> {
   const [task] = await settingsFor([{ written, use: parseDetector(written) }], { folder: '.' }, 100);
-  const [point] = await trySettings(task!, prepareReplay(trace, 'x', {}), { Curve, Replay });
+  const [point] = await trySettings(task!, prepareReplay(trace, 'x', {}), {
+    TradeoffCurveAccumulator,
+    Replay,
+  });
   return point!;
 }
 

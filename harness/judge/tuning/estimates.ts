@@ -8,7 +8,7 @@ import { durationBounds, errorOfSum, rateEstimate, suspectedShare } from '../../
 import type { Tally } from '../candidates/replay.ts';
 import { perHour } from '../scoring/estimates.ts';
 import { aggregateId, type ReplayedDetection } from '../scoring/metric.ts';
-import type { Curve } from './curve.ts';
+import type { TradeoffCurveAccumulator } from './curve.ts';
 import { atNextCheck, type DetectionTimes, type Part, quantilesOf, weightWithin } from './detection-times.ts';
 import { chancesIn, type DetectorSetting, type ReplayInput } from './replay-input.ts';
 import type { SettingResult } from './result.ts';
@@ -19,7 +19,7 @@ import type { SettingResult } from './result.ts';
  */
 export function curvePoints(
   settings: readonly DetectorSetting[],
-  curve: Curve,
+  curve: TradeoffCurveAccumulator,
   observedTime: readonly Ms[],
   { interval, shares }: Pick<ReplayInput, 'interval' | 'shares'>,
 ): SettingResult[] {

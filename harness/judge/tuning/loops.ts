@@ -10,6 +10,6 @@ import type { Loops } from './task.ts';
  * loaded again each time, so keep that file small.
  */
 export async function loopsFor(detector: string): Promise<Loops> {
-  const { Curve } = await importCopy<typeof curves>('./curve', import.meta.url, detector);
-  return { Curve, Replay: await replayLoop(detector) };
+  const { TradeoffCurveAccumulator } = await importCopy<typeof curves>('./curve', import.meta.url, detector);
+  return { TradeoffCurveAccumulator, Replay: await replayLoop(detector) };
 }

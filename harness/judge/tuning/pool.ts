@@ -12,7 +12,7 @@ import { travelling } from '../../base/workers/user-files.ts';
 import type { RemoteWorkers } from '../../base/workers/work.ts';
 import { isObject } from '../candidates/kinds.ts';
 import { Replay } from '../candidates/replay.ts';
-import { Curve } from './curve.ts';
+import { TradeoffCurveAccumulator } from './curve.ts';
 import { fingerprint, type ReplayInput, type ReplayTask } from './replay-input.ts';
 import type { SettingResult } from './result.ts';
 import { trySettings } from './task.ts';
@@ -66,7 +66,7 @@ export async function tryAll(
       await turn();
       stop.throwIfAborted();
       try {
-        complete(task, await trySettings(task, input, { Curve, Replay }));
+        complete(task, await trySettings(task, input, { TradeoffCurveAccumulator, Replay }));
       } catch (error) {
         fail(task, error);
       }
