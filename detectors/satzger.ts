@@ -81,6 +81,6 @@ class BinnedGap implements FamilyState {
   suspicion(now: number): number {
     const silence = (now - this.centre) / this.#scale;
     if (this.#gaps.total === 0) return silence < this.spread ? 0 : 1;
-    return this.#gaps.shareUpTo(Math.floor(silence / this.#bin + 1e-6));
+    return this.#gaps.fractionUpTo(Math.floor(silence / this.#bin + 1e-6));
   }
 }

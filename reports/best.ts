@@ -15,7 +15,7 @@ export type BestFinding = Extract<
 >;
 
 /** The parts of a scenario group that are needed to describe a finding about it. */
-export type BestGroup = Pick<Group, 'cluster' | 'scenarios' | 'settings'>;
+export type BestGroup = Pick<Group, 'cluster' | 'scenarios' | 'configurations'>;
 
 /**
  * Formats the headline that names the best configuration.
@@ -51,9 +51,9 @@ export const OWN_THRESHOLDS = 'the thresholds on false positives';
 
 /** Says by which criterion the winner is the best, without claiming more than the run has shown. */
 function describeCriterion({ candidate, passedChecks }: BestFinding, group: BestGroup): string {
-  const best = group.settings.find(({ label }) => label === candidate);
+  const best = group.configurations.find(({ label }) => label === candidate);
   const budget = showBudget(budgetOf(group));
-  const fasterOnePassed = group.settings.some(
+  const fasterOnePassed = group.configurations.some(
     (other) => best && other.mean !== null && other.mean < best.mean! && passesChecks(other),
   );
   if (passedChecks && !fasterOnePassed) return 'the fastest that passed all checks';
@@ -96,7 +96,7 @@ export function conditionsOf(
  */
 export function bestEvidence(finding: BestFinding, group: BestGroup): string {
   const { candidate, typical, slowest, crashes, falsePositives, observedTime, settings } = finding;
-  const { p99 } = group.settings.find(({ label }) => label === candidate) ?? {};
+  const { p99 } = group.configurations.find(({ label }) => label === candidate) ?? {};
   const tail =
     detectionStatistic(group) === 'p99' && p99
       ? `p99 ${formatMeasuredSeconds(p99)}`

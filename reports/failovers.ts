@@ -79,7 +79,7 @@ export function failoverTables({ scenarios }: Pick<Result, 'scenarios'>): Table[
   if (new Set(rows.map(({ kind }) => kind)).size < 2) return [];
   const nameOf = (label: string): string =>
     groupsOf(scenarios)
-      .flatMap(({ settings }) => settings)
+      .flatMap(({ configurations }) => configurations)
       .find((configuration) => configuration.label === label)?.name ?? label;
   const patiences = [...new Set(rows.flatMap(({ patient }) => patient.map(({ patience }) => patience)))];
   return [

@@ -85,8 +85,8 @@ export function featuredStep({ steps, mainInterval }: FrontierFinding): Frontier
  * configurations ran at that interval.
  */
 export function bestNameAt({ best, group }: FrontierStep, groups: readonly Group[]): string {
-  const { settings = [] } = groups.find(({ title }) => title === group) ?? {};
-  return settings.find(({ label }) => label === best?.candidate)?.name ?? best?.candidate ?? '–';
+  const { configurations = [] } = groups.find(({ title }) => title === group) ?? {};
+  return configurations.find(({ label }) => label === best?.candidate)?.name ?? best?.candidate ?? '–';
 }
 
 /**

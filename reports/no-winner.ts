@@ -38,7 +38,7 @@ export function noWinnerHeadline(
 }
 
 function explainNoWinner(group: BestGroup): string {
-  const eligible = group.settings.filter(({ modelOf }) => modelOf === undefined);
+  const eligible = group.configurations.filter(({ modelOf }) => modelOf === undefined);
   const complete = eligible.filter(({ unnoticed, slowest }) => unnoticed === 0 && slowest !== null);
   if (eligible.length > 0 && complete.length === 0) return 'No configuration detected every crash';
   const which = complete.length < eligible.length ? ' that detected all crashes' : '';

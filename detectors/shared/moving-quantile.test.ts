@@ -101,9 +101,9 @@ test.each([
 
 test('the share up to a bin includes that bin, and is 0 without samples', () => {
   const ranks = new BinnedRanks(4, 0.5, 100);
-  expect(ranks.shareUpTo(3)).toBe(0);
+  expect(ranks.fractionUpTo(3)).toBe(0);
   for (const bin of [0, 2, 2, 9]) ranks.push(bin);
-  expect([-1, 0, 1, 2, 3, 4].map((bin) => ranks.shareUpTo(bin))).toEqual([0, 0.25, 0.25, 0.75, 1, 1]);
+  expect([-1, 0, 1, 2, 3, 4].map((bin) => ranks.fractionUpTo(bin))).toEqual([0, 0.25, 0.25, 0.75, 1, 1]);
 });
 
 describe('P²', () => {

@@ -171,7 +171,7 @@ export class BinnedRanks {
   }
 
   /** Returns the fraction of samples that fall into `bin` or a lower bin. */
-  shareUpTo(bin: number): number {
+  fractionUpTo(bin: number): number {
     let count = 0;
     for (let i = 0; i <= Math.min(bin, this.#counts.length - 1); i++) count += this.#counts[i]!;
     return this.#total === 0 ? 0 : count / this.#total;

@@ -62,8 +62,8 @@ test('a recorded row with 1 % accuracy is not ranked, although none of its suspi
   const { scenario } = await replay(['fixed:timeout=1ms|300ms']);
   expect(scenario.rows[0]!.metrics['query_accuracy']!.value).toBeCloseTo(0.01, 6);
   expect(scenario.rows[0]!.persistent).toBeUndefined();
-  const { settings } = groupsOf([{ ...scenario, checks: [] }])[0]!;
-  expect(settings.map(({ isComparable, isBest }) => [isComparable, isBest])).toEqual([
+  const { configurations } = groupsOf([{ ...scenario, checks: [] }])[0]!;
+  expect(configurations.map(({ isComparable, isBest }) => [isComparable, isBest])).toEqual([
     [false, false],
     [true, true],
   ]);

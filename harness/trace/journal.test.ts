@@ -52,8 +52,8 @@ test('finds records by kind and peer, in order', () => {
   const kinds = [KIND.sent, KIND.heard, KIND.sent, KIND.heard, KIND.heard];
   kinds.forEach((kind, i) => writer.write({ kind, peer: i % 2, at: i }));
   const journal = new JournalReader(path);
-  expect([...journal.of(KIND.heard)]).toEqual([1, 3, 4]);
-  expect([...journal.of(KIND.heard, 1)]).toEqual([1, 3]);
+  expect([...journal.indexesOf(KIND.heard)]).toEqual([1, 3, 4]);
+  expect([...journal.indexesOf(KIND.heard, 1)]).toEqual([1, 3]);
 });
 
 test('drops an incomplete record at the end and keeps all others', () => {

@@ -40,7 +40,7 @@ function retransmitLost({ heard, lost, until }: Observation): ObservedRows {
     const isLost = Number.isNaN(at[i]!);
     // Assume that a lost heartbeat would have had the same delay as the previous heartbeat.
     if (!isLost) delay = at[i]! - firstSentAt;
-    const passed = stream.passes(firstSentAt, (time) =>
+    const passed = stream.transmit(firstSentAt, (time) =>
       time === firstSentAt ? isLost : network.loses(time),
     );
     // Round to whole microseconds, like all times in a trace. Finer times take four times the memory.

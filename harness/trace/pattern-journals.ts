@@ -47,7 +47,7 @@ export function readPatternJournals(
           watched.add(node * size + peer);
           break;
         case KIND.thinks:
-          record.thought(at, node, peer, OPINIONS[journal.flag(i)]!);
+          record.recordOpinion(at, node, peer, OPINIONS[journal.flag(i)]!);
           break;
         case KIND.heard:
           record.heard(node, peer, at, journal.other(i), journal.seq(i), journal.incarnation(i));
@@ -68,7 +68,7 @@ export function readPatternJournals(
           record.connected({ from: nodes[node]!, to: nodes[peer]! }, at);
           break;
         case KIND.froze:
-          record.stood(node, { from: journal.other(i), until: at });
+          record.recordStall(node, { from: journal.other(i), until: at });
       }
     }
   }

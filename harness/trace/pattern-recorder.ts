@@ -92,7 +92,7 @@ export class PatternRecorder {
     rows.incarnation.push(incarnation);
   }
 
-  thought(at: Ms, observer: number, peer: number, state: OpinionState): void {
+  recordOpinion(at: Ms, observer: number, peer: number, state: OpinionState): void {
     this.opinions.push({ at, observer, peer, state });
   }
 
@@ -104,7 +104,7 @@ export class PatternRecorder {
   }
 
   /** Records a stall that a node detected in its own process. */
-  stood(observer: number, stall: Span): void {
+  recordStall(observer: number, stall: Span): void {
     const stalls = this.stalls.get(observer) ?? [];
     stalls.push(stall);
     this.stalls.set(observer, stalls);

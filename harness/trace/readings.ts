@@ -11,7 +11,7 @@ export class Readings {
   readonly #vanishedAt = new Map<number, Ms>();
 
   constructor(journal: JournalReader) {
-    for (const i of journal.of(KIND.readBack)) {
+    for (const i of journal.indexesOf(KIND.readBack)) {
       const seq = journal.seq(i);
       if (seq === 0) this.#times.push(journal.at(i));
       else if (journal.flag(i) === 1) {

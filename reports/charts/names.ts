@@ -6,7 +6,7 @@ import { groupsOf, type Setting } from '../../harness/judge/scoring/summary.ts';
  * an invalid scenario too.
  */
 export function settingsOf(scenario: ScenarioResult): Setting[] {
-  const settings = groupsOf([{ ...scenario, invalid: [] }]).flatMap((group) => group.settings);
+  const settings = groupsOf([{ ...scenario, invalid: [] }]).flatMap((group) => group.configurations);
   return settings.sort((a, b) => Number(b.isBest) - Number(a.isBest));
 }
 

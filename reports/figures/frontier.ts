@@ -23,7 +23,7 @@ export function frontierFigure(scenarios: readonly ScenarioResult[], width: numb
   const frontiers = sweepsOf(scenarios).map((sweep) => ({
     title: sweep.title ?? '',
     xTitle: `Detection time, ${statisticOf(...sweep.groups)}`,
-    yTitle: sentence(trafficAxisOf(sweep.main.settings).title),
+    yTitle: sentence(trafficAxisOf(sweep.main.configurations).title),
     data: intervalPoints(sweep, budgetOf(sweep.main)),
   }));
   if (frontiers.length > 0) return frontierSheet(frontiers, width);
@@ -33,7 +33,7 @@ export function frontierFigure(scenarios: readonly ScenarioResult[], width: numb
     .flatMap((group) => {
       const data = trafficData(group, tradeoffData(group, [budgetOf(group)]));
       const xTitle = `Detection time, ${statisticOf(group)}`;
-      const yTitle = sentence(trafficAxisOf(group.settings).title);
+      const yTitle = sentence(trafficAxisOf(group.configurations).title);
       return data ? [{ title: group.title ?? '', xTitle, yTitle, data }] : [];
     });
   return panels.length > 0

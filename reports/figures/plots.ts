@@ -56,7 +56,7 @@ export function scenarioPlots(scenarios: readonly ScenarioResult[]): Plot[] {
 
 function buildGroupPlot(title: string, group: Group, pooled: readonly Pooled[]): Plot[] {
   // A configuration that saw no crash has no detection time to compare, so it is left out.
-  const settings = group.settings.filter(
+  const settings = group.configurations.filter(
     (configuration) => configuration.slowest !== null || configuration.unnoticed > 0,
   );
   if (settings.length === 0) return [];

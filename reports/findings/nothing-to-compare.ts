@@ -87,7 +87,9 @@ export function nothingToCompare(
 }
 
 function describeIncomparable(group: BestGroup, where: string): Omit<Statement, 'kind'> {
-  const candidates = group.settings.filter(({ modelOf }) => modelOf === undefined).map(({ label }) => label);
+  const candidates = group.configurations
+    .filter(({ modelOf }) => modelOf === undefined)
+    .map(({ label }) => label);
   const nameOf = (label: string): string => nameIn(group, label);
   const reasons = wrongText([{ why: 'live peers suspected', candidates }], [], group, nameOf);
   return {

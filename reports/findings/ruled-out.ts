@@ -26,9 +26,9 @@ const REASON_PHRASES: Readonly<Record<Reason['why'], string>> = {
  * Returns the labels of the configurations that have no results for a scenario in which others ran, because
  * they skipped it or threw an error.
  */
-export function incompleteIn({ settings }: BestGroup): string[] {
-  const ran = new Set(settings.flatMap(({ byScenario }) => [...byScenario.keys()]));
-  return settings.filter(({ byScenario }) => byScenario.size < ran.size).map(({ label }) => label);
+export function incompleteIn({ configurations }: BestGroup): string[] {
+  const ran = new Set(configurations.flatMap(({ byScenario }) => [...byScenario.keys()]));
+  return configurations.filter(({ byScenario }) => byScenario.size < ran.size).map(({ label }) => label);
 }
 
 /**
@@ -68,6 +68,6 @@ export function wrongText(
  * Returns a configuration's short display name within its group, or its label if the group does not contain
  * it.
  */
-export function nameIn({ settings }: BestGroup, label: string): string {
-  return settings.find((setting) => setting.label === label)?.name ?? label;
+export function nameIn({ configurations }: BestGroup, label: string): string {
+  return configurations.find((setting) => setting.label === label)?.name ?? label;
 }

@@ -25,8 +25,8 @@ export function undecided(
   const { group: title, open, settings: count, candidates = [], ruledOut = [] } = finding;
   const { observe, next = 'simulate' } = finding;
   const group = groupsOf(result.scenarios).find((other) => other.title === title)!;
-  const { scenarios, settings } = group;
-  const remaining = settings.filter(({ label }) => candidates.includes(label));
+  const { scenarios, configurations } = group;
+  const remaining = configurations.filter(({ label }) => candidates.includes(label));
   const where = title === undefined ? '' : ` in ${title}`;
   const isMany = ruledOut.length === 0 && remaining.length > MOST_NAMES;
   const names = candidates.map(nameOf);

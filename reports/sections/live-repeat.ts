@@ -33,7 +33,7 @@ function buildRepeatTable(finding: RepeatedLive, { scenarios }: Result): Table {
   const group = groupsOf(scenarios).find(({ title }) => title === finding.group);
   const winners = (group ? winnersOf(group) : []).map(({ label }) => label);
   const findName = (label: string): string =>
-    group?.settings.find((setting) => setting.label === label)?.name ?? label;
+    group?.configurations.find((setting) => setting.label === label)?.name ?? label;
   const quantity = finding.budget === undefined ? 'false positives' : 'false positives per link-hour';
   return tableOf<RepeatedSetting>(
     finding.settings,

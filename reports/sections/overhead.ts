@@ -25,7 +25,7 @@ export function overheadBlocks(facts: readonly Fact[]): Block[] {
  * configurations, so the configurations table shows it.
  */
 export function trafficFacts(group: Group): Fact[] {
-  const setting = group.settings.find(({ traffic }) => traffic?.per === 'link');
+  const setting = group.configurations.find(({ traffic }) => traffic?.per === 'link');
   return setting ? [...buildLinkFacts(setting.traffic!, group), ...buildNodeFacts(setting)] : [];
 }
 

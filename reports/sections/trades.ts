@@ -113,7 +113,7 @@ export function tradesTables(group: Group, place = 'in the report'): Table[] {
  * own.
  */
 function describeTableContext(group: Group, place: string): string[] {
-  const omittedCount = group.settings.length - tradesOf(group).length;
+  const omittedCount = group.configurations.length - tradesOf(group).length;
   const others =
     omittedCount === 1 ? 'One more configuration is' : `${pluralize(omittedCount, 'more configuration')} are`;
   return [
@@ -158,7 +158,7 @@ function buildWorstScenarioCell(setting: Setting, scenarios: readonly ScenarioRe
  * Builds a table of how protocols scale with the cluster size. Returns no table unless the scenarios differ
  * only in size.
  */
-function buildScalingTable(settings: readonly Setting[], group: Group): Table[] {
+function buildScalingTable(configurations: readonly Setting[], group: Group): Table[] {
   const sizes = sizesIn(group);
   if (sizes.length === 0) return [];
   const columns = sizes.map(({ nodes, id }) =>
@@ -170,7 +170,7 @@ function buildScalingTable(settings: readonly Setting[], group: Group): Table[] 
     }),
   );
   return [
-    tableOf(settings, [words('configuration', ({ name }) => name), ...columns], {
+    tableOf(configurations, [words('configuration', ({ name }) => name), ...columns], {
       notes: ['By cluster size: time until all nodes detect a crash, and traffic per node.'],
       settingOf: ({ label }) => label,
     }),
@@ -185,9 +185,9 @@ const MAX_TABLE_ROWS = 8;
  * winners and their contenders have priority, then the Pareto front, then a sample of the rest.
  */
 export function tradesOf(group: Group): readonly Setting[] {
-  const { settings } = group;
-  if (settings.length <= MAX_TABLE_ROWS)
-    return placeModelsAfterSystems(settings.toSorted(compareByFalsePositives));
+  const { configurations } = group;
+  if (configurations.length <= MAX_TABLE_ROWS)
+    return placeModelsAfterSystems(configurations.toSorted(compareByFalsePositives));
   const shown = new Set(
     [...winnersOf(group), ...openIn(group), ...findClosestToBudget(group)].slice(0, MAX_TABLE_ROWS / 2),
   );
@@ -195,8 +195,8 @@ export function tradesOf(group: Group): readonly Setting[] {
     const remaining = others.filter((setting) => !shown.has(setting)).toSorted(compareByFalsePositives);
     for (const setting of thinned(remaining, MAX_TABLE_ROWS - shown.size)) shown.add(setting);
   };
-  fill(settings.filter(({ isBest }) => isBest));
-  fill(settings);
+  fill(configurations.filter(({ isBest }) => isBest));
+  fill(configurations);
   return placeModelsAfterSystems([...shown].toSorted(compareByFalsePositives));
 }
 
@@ -204,12 +204,14 @@ export function tradesOf(group: Group): readonly Setting[] {
 function findClosestToBudget(group: Group): readonly Setting[] {
   const answer = answerOf(group);
   if (answer?.kind !== 'nobody without false positives') return [];
-  return answer.candidates.flatMap((label) => group.settings.filter((setting) => setting.label === label));
+  return answer.candidates.flatMap((label) =>
+    group.configurations.filter((setting) => setting.label === label),
+  );
 }
 
 /** Reorders the configurations so that each model directly follows the real system that it describes. */
-function placeModelsAfterSystems(settings: readonly Setting[]): readonly Setting[] {
-  const models = Map.groupBy(settings, ({ modelOf }) => modelOf);
+function placeModelsAfterSystems(configurations: readonly Setting[]): readonly Setting[] {
+  const models = Map.groupBy(configurations, ({ modelOf }) => modelOf);
   return (models.get(undefined) ?? []).flatMap((setting) => [setting, ...(models.get(setting.label) ?? [])]);
 }
 

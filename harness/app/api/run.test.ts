@@ -78,8 +78,10 @@ test('a crash that nobody is left to notice counts as missed', async () => {
   // three neighbours crash together, and in a ring only the next node watches
   const scenario = 'correlated-crashes';
   const { json } = await run({ scenario, patterns: ['ring', 'push'], simulate: true });
-  const { settings } = groupsOf(json.scenarios)[0]!;
-  const [ring, push] = ['ring', 'push'].map((name) => settings.find((setting) => setting.name === name)!);
+  const { configurations } = groupsOf(json.scenarios)[0]!;
+  const [ring, push] = ['ring', 'push'].map(
+    (name) => configurations.find((setting) => setting.name === name)!,
+  );
   expect([ring!.crashes, ring!.unnoticed]).toEqual([3, 2]);
   expect([push!.crashes, push!.unnoticed]).toEqual([3, 0]);
   expect(push!.cluster!.knownToAll).toBeGreaterThanOrEqual(push!.typical!);

@@ -91,7 +91,9 @@ test.each(everything)('%s', async (title) => {
     ({ phase, interval_ms }) => phase === '' && interval_ms === (featuredInterval ?? interval_ms),
   );
   const labels = new Map(
-    groupsOf(result.scenarios).flatMap(({ settings }) => settings.map(({ name, label }) => [name, label])),
+    groupsOf(result.scenarios).flatMap(({ configurations }) =>
+      configurations.map(({ name, label }) => [name, label]),
+    ),
   );
 
   expect(table.length).toBeGreaterThan(0);

@@ -42,8 +42,8 @@ export default async function compute({ kind, hash, input, piece }: PieceTask): 
     const { files } = prepared;
     const work = await prepared.work;
     const job = unpack(Buffer.from(piece, 'base64'));
-    const value = await work(files ? files.received(job) : job);
-    return packed({ value: files ? files.sent(value) : value });
+    const value = await work(files ? files.toWorkerPaths(job) : job);
+    return packed({ value: files ? files.toRunPaths(value) : value });
   } catch (error) {
     return packed({ failure: asFlatlineError(error).details });
   }
@@ -57,7 +57,7 @@ function prepareWork(name: string, kind: WorkKind, { input, files: sent }: SentI
     });
   const files = sent && folder !== undefined ? new UnpackedFiles(sent, folder) : undefined;
   const work = import(module).then(({ begin: start }: { begin: BeginWork<unknown, unknown, unknown> }) =>
-    start(files ? files.received(input) : input, files),
+    start(files ? files.toWorkerPaths(input) : input, files),
   );
   return { name, files, work };
 }

@@ -15,9 +15,9 @@ test('a file travels with all that it imports, and paths change both ways', () =
   const files = travelling(trusting, [mine])!;
   expect(Object.keys(files.contents).sort()).toEqual(['mine.ts', 'other.ts']);
   const unpacked = new UnpackedFiles(files, temporaryFolder());
-  const { file } = unpacked.received({ file: mine });
+  const { file } = unpacked.toWorkerPaths({ file: mine });
   expect(readFileSync(file, 'utf8')).toBe(files.contents['mine.ts']);
-  expect(unpacked.sent({ where: `${file}:3`, count: 3 })).toEqual({ where: `${mine}:3`, count: 3 });
+  expect(unpacked.toRunPaths({ where: `${file}:3`, count: 3 })).toEqual({ where: `${mine}:3`, count: 3 });
   expect(() => refuseForeign([{ file }, { file: undefined }, undefined], unpacked)).not.toThrow();
   expect(() => refuseForeign([{ file: `${file}/../../../bin/sh` }], unpacked)).toThrow('bin/sh');
   unpacked.remove();

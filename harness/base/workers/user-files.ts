@@ -89,12 +89,12 @@ export class UnpackedFiles {
   }
 
   /** Rewrites the paths in a value from the run's machine to this worker's copies. */
-  received<T>(value: T): T {
+  toWorkerPaths<T>(value: T): T {
     return replacePathPrefix(value, this.#runFolder, this.#folder) as T;
   }
 
   /** Rewrites the paths in a value from this worker's copies back to the run's machine. */
-  sent<T>(value: T): T {
+  toRunPaths<T>(value: T): T {
     return replacePathPrefix(value, this.#folder, this.#runFolder) as T;
   }
 

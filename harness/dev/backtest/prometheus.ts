@@ -55,7 +55,7 @@ export async function askBoth(trace: Trace): Promise<BothAnswers[]> {
   for (const values of STARTING_CONFIGURATIONS) {
     const current = { ...defaultsOf(system), ...values };
     const { interval } = system.model(current);
-    const answers = computeResponseTimes(trace, recording.every(interval)!);
+    const answers = computeResponseTimes(trace, recording.downsamplingFactor(interval)!);
     const series = kubeletSeries({ answers, interval, timeout: current['timeoutSeconds']! });
     const { window } = recording.input(interval);
     const [currentResult] = await replay([current], 1);

@@ -118,14 +118,14 @@ export async function troubledWatch(folder: string, options: TroubledWatchOption
       session.watch.expire(time(now));
       if (now % (10 * SECOND_MS) === 0) session.save();
       if (now % SECOND_MS !== 0) continue;
-      session.dateIs(time(now), date + now);
-      session.saveNews();
+      session.checkSystemClock(time(now), date + now);
+      session.saveIfNewEvents();
     }
   };
   const drawDuration = (max: Ms): Ms => TICK_MS * Math.ceil((max * random.float() ** 2) / TICK_MS);
   const setClock = (by: Ms): void => {
     date += by;
-    session.dateIs(time(now), date + now);
+    session.checkSystemClock(time(now), date + now);
   };
   run(30 * SECOND_MS);
   while (now < length - 60 * SECOND_MS) {

@@ -38,7 +38,7 @@ function livesOf(observations: readonly Observation[], truth: Trial['truth'] = [
   return prepareReplay(traceOf(observations, { about: { interval: 10 }, truth }), 'x', { warmup: 0 }).lives;
 }
 
-const rows = (life: PlacedLife): number[] => [...new LifeWindow(life).show(0, life.heartbeats.count).at];
+const rows = (life: PlacedLife): number[] => [...new LifeWindow(life).moveTo(0, life.heartbeats.count).at];
 
 describe('lives', () => {
   test('end with the last heartbeat before a restart, and contain no stale heartbeats', () => {

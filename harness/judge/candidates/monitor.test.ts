@@ -85,7 +85,7 @@ test('accepts only heartbeats with a newer sequence number or incarnation', () =
 test('a heartbeat that newer ones have overtaken is no copy', () => {
   const filter = new FreshnessFilter();
   const overtaken = (...heard: readonly (readonly [incarnation: number, seq: number])[]): boolean[] =>
-    heard.map((heartbeat) => filter.judge(...heartbeat) === 'stale' && filter.isOvertaken);
+    heard.map((heartbeat) => filter.judge(...heartbeat) === 'stale' && filter.isReordered);
   expect(overtaken([0, 5], [0, 8], [0, 7], [0, 7], [0, 5], [0, 8], [0, 6])).toEqual(
     // 7 and 6 come late, all others are copies
     [false, false, true, false, false, false, true],

@@ -74,7 +74,7 @@ export function livesOf(trace: Trace, trial: Trial, observation: Observation, ev
   return placedLives({ ...trace, trials: [{ ...trial, observations: [observation] }] }, every).map(
     (placed) => {
       const { link, until, stalls, heartbeats } = placed;
-      const { at, seq, sentAt } = new LifeWindow(placed).show(0, heartbeats.count);
+      const { at, seq, sentAt } = new LifeWindow(placed).moveTo(0, heartbeats.count);
       return { link, at, seq, sentAt, until, stalls };
     },
   );

@@ -92,7 +92,7 @@ export function lostWritesByTry(
  * writes are replication lag and not losses.
  */
 function withoutLaggingTail(journal: JournalReader, readings: Readings, lastTryEnd: Ms): Uint32Array {
-  const writes = journal.of(KIND.wrote);
+  const writes = journal.indexesOf(KIND.wrote);
   const isAcknowledged = (record: number): boolean => journal.flag(record) === 1;
   const newestFound = writes.findLastIndex(
     (record) => isAcknowledged(record) && readings.firstFoundAt(journal.seq(record)) !== undefined,

@@ -127,7 +127,7 @@ export function figuresOfTries(
   const { tries, pace, end, well } = recorded;
   const shortest = shortestOutage(pace);
   const attempts = Array.from(
-    journal.of(KIND.wrote),
+    journal.indexesOf(KIND.wrote),
     (i): WriteAttempt => ({
       from: journal.other(i),
       until: journal.at(i),

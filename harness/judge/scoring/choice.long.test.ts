@@ -102,7 +102,7 @@ function eventsIn(mean: number, random: Rng): number {
 }
 
 function choose(seed: number, hours: number, crashes: number, of?: Truth) {
-  return choiceOf(groupsOf([runOf(seed, hours, crashes, of)])[0]!.settings);
+  return choiceOf(groupsOf([runOf(seed, hours, crashes, of)])[0]!.configurations);
 }
 
 const SEEDS = Array.from({ length: 100 }, (_, seed) => seed);
@@ -175,7 +175,7 @@ test('many short scenarios rule out together what none does alone, but not one o
       ...runOf(100 * seed + i, 0.03, 1, of),
       id: `t${i}`,
     }));
-    const choice = choiceOf(groupsOf(short)[0]!.settings);
+    const choice = choiceOf(groupsOf(short)[0]!.configurations);
     return choice.kind === 'nobody' ? [] : choice.configurations.map(({ label }) => label).sort();
   };
   for (const seed of SEEDS.slice(0, 10)) {

@@ -11,9 +11,9 @@ export type DetectionStatistic = 'p50' | 'p99';
  */
 export function detectionStatistic({
   cluster,
-  settings,
-}: Pick<Group, 'cluster' | 'settings'>): DetectionStatistic {
+  configurations,
+}: Pick<Group, 'cluster' | 'configurations'>): DetectionStatistic {
   if (cluster === 'recorded') return 'p99';
-  const timed = settings.filter(({ crashes }) => crashes > 0);
+  const timed = configurations.filter(({ crashes }) => crashes > 0);
   return timed.length > 0 && timed.every(({ crashes }) => crashes >= fewestFor(0.99)) ? 'p99' : 'p50';
 }

@@ -39,7 +39,7 @@ test('the typical detection is the median in the table, also over several scenar
   const [pooled] = pool(scored) as [Pooled];
   for (const given of [...results.map((result) => [result]), results, results.toReversed()]) {
     const rows = given.length === 1 ? given[0]!.rows : pooled.rows;
-    for (const setting of groupsOf(given)[0]!.settings) {
+    for (const setting of groupsOf(given)[0]!.configurations) {
       const { metrics } = rows.find(({ label }) => label === setting.label)!;
       expect(setting.typical).toBeCloseTo(metrics['detection_time_p50']!.value!, 3);
     }
@@ -58,11 +58,11 @@ test('a pooled row and its setting have one interval of the false-positive rate'
   };
   const scored = [await stalled('short', '100ms'), await stalled('long', '1s')];
   const [{ rows }] = pool(scored) as [Pooled];
-  const { settings } = groupsOf(scored.map((score) => score.result))[0]!;
+  const { configurations } = groupsOf(scored.map((score) => score.result))[0]!;
   expect(rows.map(({ figures }) => figures.falsePositives)).toEqual([3, 0]);
   for (const [i, { figures, metrics }] of rows.entries()) {
     expect(metrics['false_positive_rate']).toMatchObject(figures.perHour);
-    expect(settings[i]!.perHour).toEqual(figures.perHour);
+    expect(configurations[i]!.perHour).toEqual(figures.perHour);
   }
   // 3 links, twice for 20 s, are 1/30 h; a stall of the observer could have hit all 3 together
   expect(rows[1]!.figures.perHour.high).toBeCloseTo(3 * Math.log(20) * 30, 6);

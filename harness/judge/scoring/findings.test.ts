@@ -207,7 +207,7 @@ test('a setting that fails a check never wins, and one that passes all is named'
   expect(failed).toMatch(/^FAIL {2}crash › fixed 1s: detection_time.* fixed 2s passed all checks\.$/);
   expect(best).toMatch(/^Best: fixed 2s, the fastest /);
   const [group] = groupsOf(given.scenarios);
-  expect(group!.settings.map(({ isBest }) => isBest)).toEqual([false, true, false]);
+  expect(group!.configurations.map(({ isBest }) => isBest)).toEqual([false, true, false]);
 });
 
 test('a setting that fails a check in one project has not passed all of them', () => {
@@ -352,7 +352,7 @@ test('a run with real systems begins with how long nobody could write, or until 
     { ...serf, label: 'model', modelOf: serf.label },
   ];
   const scenarios = [{ ...scenario, cluster: 'real' as const, rows }];
-  expect(groupsOf(scenarios)[0]!.settings.map(({ name }) => name)).toContain('model of fixed 2s');
+  expect(groupsOf(scenarios)[0]!.configurations.map(({ name }) => name)).toContain('model of fixed 2s');
   expect(findingsOf({ ...given, scenarios }).slice(0, 2)).toMatchObject([
     { kind: 'writes failed', systems: [{ candidate: etcd.label, typical: 9000, isLonger: true }] },
     { kind: 'known to all', systems: [{ candidate: serf.label, typical: 5000, crashes: 10 }] },

@@ -104,7 +104,7 @@ export function frontierOf({ groups }: Pick<Sweep, 'groups'>, budget: number): F
   });
 }
 
-function listScenarioNames({ settings: configurations }: Group): string[] {
+function listScenarioNames({ configurations }: Group): string[] {
   return configurations.flatMap(({ rows }) => rows.map(({ scenario }) => scenario.name));
 }
 
@@ -123,11 +123,7 @@ export function recommendedPoint(points: readonly FrontierPoint[]): FrontierPoin
  * first. A configuration of the same detector is preferred, because users would try its next shorter timeout
  * first.
  */
-function findLimitingScenarios(
-  chosen: Setting,
-  { settings: configurations }: Group,
-  budget: number,
-): string[] {
+function findLimitingScenarios(chosen: Setting, { configurations }: Group, budget: number): string[] {
   const faster = configurations
     .filter(({ mean, modelOf }) => modelOf === undefined && mean !== null && mean < chosen.mean!)
     .toSorted((a, b) => b.mean! - a.mean!);

@@ -16,7 +16,7 @@ import { BUSY } from './warnings.ts';
  * no repeat ended.
  */
 export function repeatedIn(group: Group, allScenarios: readonly ScenarioResult[]): Finding[] {
-  const { title, scenarios, settings: configurations, repeated } = group;
+  const { title, scenarios, configurations, repeated } = group;
   const planned = allScenarios.filter((scenario) => isRepeat(scenario, scenarios));
   const valid = repeated?.scenarios ?? [];
   const reason = planned.flatMap((scenario) => scenario.invalid)[0];
@@ -38,8 +38,8 @@ export function repeatedIn(group: Group, allScenarios: readonly ScenarioResult[]
       trials: { simulated: findMaxTrialCount(scenarios), live: findMaxTrialCount(planned) },
       budget,
       settings: winnersFirst.flatMap(({ label }) => {
-        const simulated = findFigures(label, simulation?.settings);
-        const live = findFigures(label, repeated?.settings);
+        const simulated = findFigures(label, simulation?.configurations);
+        const live = findFigures(label, repeated?.configurations);
         if (!simulated || !live) return [];
         const agreement = compareRates(simulated.perHour, live.perHour, budget);
         return [{ candidate: label, simulated, live, agreement }];

@@ -5,7 +5,7 @@ import { bestOf, groupsOf, isRepeat, isSpare, observedTimeIn, passesChecks, size
 
 const scenario = (id: string, given: Partial<ScenarioResult> = {}) =>
   literalResult(id, [literalRow('fixed')], given);
-const settingsOf = (...scenarios: ScenarioResult[]) => groupsOf(scenarios)[0]!.settings;
+const settingsOf = (...scenarios: ScenarioResult[]) => groupsOf(scenarios)[0]!.configurations;
 const idsOf = (scenarios: readonly ScenarioResult[]) => scenarios.map(({ id }) => id);
 const check = (row: string, verdict: Check['verdict']) => ({ row, verdict }) as Check;
 const INVALID = { invalid: ['late timers'] };

@@ -74,7 +74,7 @@ function chooseWithChecks(
       : choice.configurations;
   const best = open.find(meetsBudget) ?? open[0]!;
   const findOriginal = ({ label }: Setting): Setting =>
-    group.settings.find((configuration) => configuration.label === label)!;
+    group.configurations.find((configuration) => configuration.label === label)!;
   const within = meetsBudget(best);
   const observe =
     choice.kind === 'too short' ? choice.observe : within === undefined ? timeToDecide(best) : 0;

@@ -58,7 +58,7 @@ export async function advise(request: AdviceRequest): Promise<AdviceResult> {
     ...(trace.damaged && { damaged: trace.damaged }),
     ...heartbeatsIn(trace),
     interval: input.interval,
-    every: recording.every(interval)!,
+    every: recording.downsamplingFactor(interval)!,
     length,
     observedTime: observedTimeIn(input),
     targets: targets.map(({ text }) => text),

@@ -34,7 +34,7 @@ function decided(settings: readonly Seen[], hours = 100) {
     verdict ? [{ ...checked.scenarios[0]!.checks[0]!, verdict, row: rows[i]!.label }] : [],
   );
   const [group] = groupsOf([{ ...scenario, invalid: [], rows, checks }]);
-  const { decision, chosen, perhaps, calmer } = decideAfterRun(group!.settings[0]!, group!);
+  const { decision, chosen, perhaps, calmer } = decideAfterRun(group!.configurations[0]!, group!);
   const other = perhaps ?? calmer;
   return [decision, chosen?.setting.name, ...(other ? [other.setting.name] : [])];
 }

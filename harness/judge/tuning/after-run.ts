@@ -19,7 +19,7 @@ export function decideAfterRun(current: Setting, group: Group): Advice<Option<Se
   const toOption = (setting: Setting): Option<Setting> => toDecisionOption(setting, current, isJudged);
   return decide({
     today: [toOption(current)],
-    changes: isNamed ? [] : group.settings.filter(({ label }) => named.includes(label)).map(toOption),
+    changes: isNamed ? [] : group.configurations.filter(({ label }) => named.includes(label)).map(toOption),
     limitsTime: false,
     limitsMistakes: true,
     length: current.observedTime,

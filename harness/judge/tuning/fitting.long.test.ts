@@ -25,7 +25,9 @@ test.each(adjustable)('%s outlasts a long silence, or refuses what that takes', 
   for (const values of found) {
     expect(isSensible(system, values)).toBe(true);
     const model = system.model(values);
-    expect(toleratedBy(recording.holderIn(model) ?? model)).toBeGreaterThan(SPARE * lost * interval);
+    expect(toleratedBy(recording.getLeaseHolderModel(model) ?? model)).toBeGreaterThan(
+      SPARE * lost * interval,
+    );
   }
   // the heartbeat that RabbitMQ offers limits that of Celery
   if (name === 'celery') return;

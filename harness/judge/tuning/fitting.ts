@@ -62,7 +62,7 @@ export function refusedPatience(
  */
 function getDecidingDetector(system: System, values: Values, recording: SystemRecording) {
   const model = system.model(values);
-  return recording.holderIn(model) ?? model;
+  return recording.getLeaseHolderModel(model) ?? model;
 }
 
 const MIN_SCALE_FACTOR = 1 / 64;

@@ -21,7 +21,7 @@ function life(count: number, round = (ms: number): number => Math.round(1000 * m
   return { link: { from: 'a', to: 'b' }, at, seq, sentAt, until: at[count - 1]! + 20, stalls: [] };
 }
 
-const whole = (placedLife: PlacedLife) => new LifeWindow(placedLife).show(0, placedLife.heartbeats.count);
+const whole = (placedLife: PlacedLife) => new LifeWindow(placedLife).moveTo(0, placedLife.heartbeats.count);
 
 test.each([
   ['packed', life(COUNT)],
@@ -47,11 +47,11 @@ test('finds heartbeats by time, and shows each part with the row after it', () =
     const { at } = whole(placedLife);
     const window = new LifeWindow(placedLife);
     for (const row of [0, 1, 4095, 4096, 4097, 65_535, 65_536, COUNT - 1]) {
-      expect(window.firstFrom(at[row]!)).toBe(lowerBound(at, at[row]!));
+      expect(window.indexAtOrAfter(at[row]!)).toBe(lowerBound(at, at[row]!));
       expect(window.arrival(row)).toBe(at[row]);
-      expect([...window.show(row, row + 5).at]).toEqual([...at.subarray(row, row + 6)]);
+      expect([...window.moveTo(row, row + 5).at]).toEqual([...at.subarray(row, row + 6)]);
     }
-    expect(window.firstFrom(placedLife.until)).toBe(COUNT);
+    expect(window.indexAtOrAfter(placedLife.until)).toBe(COUNT);
   }
 });
 

@@ -98,7 +98,7 @@ export class LifeWindow implements SenderLife {
    * Moves the window to rows `from` to `to` (exclusive), plus the next row, which ends the last gap. Row
    * `from` gets index 0.
    */
-  show(from: number, to: number): this {
+  moveTo(from: number, to: number): this {
     const end = Math.min(this.#life.heartbeats.count, to + 1);
     if (from < this.#first || end > this.#first + this.#rows.at.length) this.#fetch(from, end);
     this.first = from;
@@ -112,21 +112,21 @@ export class LifeWindow implements SenderLife {
 
   /** Returns the arrival time of one heartbeat. This moves the window. */
   arrival(row: number): Ms {
-    return this.show(row, row).at[0]!;
+    return this.moveTo(row, row).at[0]!;
   }
 
   /** Returns the index of the first heartbeat that arrives at or after `time`. */
-  firstFrom(time: Ms): number {
+  indexAtOrAfter(time: Ms): number {
     const { heartbeats, longer } = this.#life;
     const { packed, count } = heartbeats;
-    if (!packed) return lowerBound(this.show(0, count).at, time);
+    if (!packed) return lowerBound(this.moveTo(0, count).at, time);
     const blocksBefore = partitionPoint(
       packed.blocks.length,
       (block) => packed.blocks[block]!.at / 1000 + (longer?.added[block] ?? 0) < time,
     );
     const from = Math.max(0, blocksBefore - 1) * BLOCK;
     const to = Math.min(count, from + BLOCK);
-    return from + lowerBound(this.show(from, to).at.subarray(0, to - from), time);
+    return from + lowerBound(this.moveTo(from, to).at.subarray(0, to - from), time);
   }
 
   #fetch(from: number, end: number): void {
@@ -159,7 +159,7 @@ export function* partsOf(life: PlacedLife): Generator<HeartbeatColumns & { first
   const { count } = life.heartbeats;
   for (let first = 0; first < count; first += AHEAD) {
     const end = Math.min(count, first + AHEAD);
-    const { at, seq, sentAt } = window.show(first, end);
+    const { at, seq, sentAt } = window.moveTo(first, end);
     yield { first, count: end - first, at, seq, sentAt };
   }
 }

@@ -124,7 +124,7 @@ export function heartbeatsFor(
   const systemInterval = onlySystem.system.model(onlySystem.today).interval;
   return {
     input: recordings[0]!.input(systemInterval),
-    every: recordings[0]!.every(systemInterval)!,
+    every: recordings[0]!.downsamplingFactor(systemInterval)!,
     recordings,
   };
 }

@@ -4,7 +4,7 @@ import { observationOf, steady, traceOf } from '../../dev/testing/traces.ts';
 import { LifeWindow, type PlacedLife } from './heartbeats.ts';
 import { placedLives } from './lives.ts';
 
-const whole = (life: PlacedLife) => new LifeWindow(life).show(0, life.heartbeats.count);
+const whole = (life: PlacedLife) => new LifeWindow(life).moveTo(0, life.heartbeats.count);
 
 test('a sender with an interval between two recorded heartbeats keeps its schedule, delays and outages', () => {
   const delay = (seq: number): number | null => (seq >= 30 && seq < 60 ? null : 5 + (seq % 3));

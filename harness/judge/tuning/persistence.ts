@@ -94,9 +94,9 @@ export class PersistenceFinder {
   #outlastsAllowance({ from, until }: OpenSuspicion): boolean {
     const afterFirstHeartbeat = detectorAllowance(this.#interval);
     if (until - from <= afterFirstHeartbeat.time) return false;
-    const first = this.#rows.firstFrom(from);
-    const last = Math.min(this.#rows.firstFrom(until), first + MAX_BACKLOG_HEARTBEATS);
-    const following = this.#rows.show(first, last);
+    const first = this.#rows.indexAtOrAfter(from);
+    const last = Math.min(this.#rows.indexAtOrAfter(until), first + MAX_BACKLOG_HEARTBEATS);
+    const following = this.#rows.moveTo(first, last);
     return allowanceEnd({ afterFirstHeartbeat }, following, from) < until;
   }
 }

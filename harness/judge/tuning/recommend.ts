@@ -72,8 +72,9 @@ export async function recommend(request: RecommendRequest): Promise<TuneResult> 
     ({ setting }) => setting,
   );
   const computeSensitivity = async (row: TunedRow): Promise<TuneResult['sensitivity']> =>
-    systems.find(({ table }) => table.rows.some(({ setting }) => setting === row))?.table.around(row) ??
-    analyseSensitivity(detectors.taskOf(row), second, replay);
+    systems
+      .find(({ table }) => table.rows.some(({ setting }) => setting === row))
+      ?.table.listSensitivity(row) ?? analyseSensitivity(detectors.taskOf(row), second, replay);
   return {
     schema: TUNE_SCHEMA,
     flatline: version(),

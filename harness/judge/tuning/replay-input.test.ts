@@ -8,5 +8,5 @@ test('a heartbeat counts even if one overtook it that a slower sender would not 
   const arrived = beats.toSorted((a, b) => a.at! - b.at!);
   const trace = traceOf([observationOf(arrived)], { about: { interval: 100 } });
   const [life] = prepareReplay(trace, 'a.fltrace', { every: 10 }).lives;
-  expect([...new LifeWindow(life!).show(0, 100).seq]).toEqual(Array.from({ length: 100 }, (_, i) => i));
+  expect([...new LifeWindow(life!).moveTo(0, 100).seq]).toEqual(Array.from({ length: 100 }, (_, i) => i));
 });

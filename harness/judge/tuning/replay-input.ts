@@ -249,7 +249,7 @@ function findSegments(life: PlacedLife, { warmup, from, until, blocks }: Window)
   const { start, heartbeats } = life;
   const { count } = heartbeats;
   const rows = new LifeWindow(life);
-  const rowAt = (time: Ms): number => rows.firstFrom(time - start);
+  const rowAt = (time: Ms): number => rows.indexAtOrAfter(time - start);
   const first = Math.max(Math.min(warmup, count), rowAt(from));
   const last = Math.max(first, rowAt(until));
   const segments: Segment[] = [];

@@ -50,7 +50,7 @@ export class SystemRows {
   }
 
   /** Returns the results for the next lower and the next higher value of each setting. */
-  around(row: TunedRow): TuneResult['sensitivity'] {
+  listSensitivity(row: TunedRow): TuneResult['sensitivity'] {
     const { values } = this.#options[this.rows.findIndex(({ setting }) => setting === row)]!.setting;
     return Object.keys(values).flatMap((name) => {
       const alike = this.#options

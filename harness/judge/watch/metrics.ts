@@ -193,7 +193,7 @@ export class Metrics implements WatchListener {
    * Updates the metrics about the watch itself: its recording state, ignored messages and pending peers. Call
    * this before `text`.
    */
-  lookAt({ folder, notRecording, ignored, gate }: WatchSession): void {
+  updateSessionMetrics({ folder, notRecording, ignored, gate }: WatchSession): void {
     this.#recording.set({ folder: resolve(folder) }, Number(notRecording === undefined));
     this.#ignored.reset();
     for (const [reason, count] of Object.entries(ignored.counts)) this.#ignored.inc({ reason }, count);

@@ -176,7 +176,7 @@ export class PeerWatch {
   heartbeat(at: Ms, seq: number, sentAt: Ms, incarnation: number): void {
     const freshness = this.#freshnessFilter.judge(incarnation, seq);
     if (freshness === 'stale') {
-      if (this.#freshnessFilter.isOvertaken)
+      if (this.#freshnessFilter.isReordered)
         for (const monitor of this.#monitors) monitor.overtaken(at, seq, sentAt);
       return;
     }

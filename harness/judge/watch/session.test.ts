@@ -270,7 +270,7 @@ describe('the recording', () => {
   test('begins again when the clock is set back, also in the same second', () => {
     const folder = temporaryFolder();
     const watch = new Simulation(folder).run(20 * SECOND, ['db1']);
-    watch.session.dateIs(watch.now, START);
+    watch.session.checkSystemClock(watch.now, START);
     watch.run(20 * SECOND, ['db1']).session.end(watch.now);
     expect(tracesOfDays(folder).map((path) => basename(path))).toEqual([
       '2026-12-01T12-00-00.fltrace',
@@ -304,7 +304,7 @@ describe('the recording', () => {
     const watch = new Simulation(folder).run(20 * SECOND, ['db1']);
     renameSync(folder, `${folder}-away`);
     writeFileSync(folder, 'no folder');
-    watch.session.dateIs(watch.now, START + watch.now + 3_600_000);
+    watch.session.checkSystemClock(watch.now, START + watch.now + 3_600_000);
     watch.run(30 * SECOND, ['db1']);
     rmSync(folder);
     watch.run(30 * SECOND, ['db1']);
@@ -325,10 +325,10 @@ describe('the recording', () => {
     session.save();
     for (let second = 20; second < 30; second++)
       session.heard({ peer: 'db1', seq: second }, '', 1000 * second);
-    session.saveNews();
+    session.saveIfNewEvents();
     expect(saved()).toBe(20);
     session.watch.expire(40_000);
-    session.saveNews();
+    session.saveIfNewEvents();
     expect(saved()).toBe(30);
   });
 

@@ -182,19 +182,19 @@ export class WatchSession {
     const length = until - from;
     if (length <= this.watch.interval / 2) return;
     const at = this.watch.dateOf(until);
-    this.watch.tell({ what: 'paused', peer: 'flatline', at, silence: length, left: 0, missing: 0 });
+    this.watch.emit({ what: 'paused', peer: 'flatline', at, silence: length, left: 0, missing: 0 });
   }
 
   /**
    * Detects a changed system clock or a suspended host. Call this periodically.
    * @param date the system clock's reading at `now`, in ms since 1970
    */
-  dateIs(now: Ms, date: number): void {
+  checkSystemClock(now: Ms, date: number): void {
     const ahead = date - this.watch.dateOf(now);
     if (Math.abs(ahead) < MIN_CLOCK_JUMP_MS) return;
     // Mark a break, as the trace does, because a suspended host receives no heartbeats.
     this.watch.skip({ from: now, until: now, interval: this.#interval });
-    this.watch.dateIs(now, date);
+    this.watch.realignClock(now, date);
     this.#trace.dateIs(date - now);
     const by = formatDuration(Math.abs(ahead));
     const text = ahead > 0 ? `set forward by ${by}, or the host was suspended` : `set back by ${by}`;
@@ -214,7 +214,7 @@ export class WatchSession {
    * Saves only if an event has occurred since the last save, so that the heartbeats around the event are on
    * disk.
    */
-  saveNews(): void {
+  saveIfNewEvents(): void {
     if (this.#hasUnsavedEvents) this.save();
   }
 
@@ -261,7 +261,7 @@ export class WatchSession {
   #restore(earlier: EarlierWatch, now: Ms): Map<NodeId, LastHeartbeat> {
     const { watch } = this;
     const { recording, suspected } = earlier;
-    return watch.recall(() => {
+    return watch.runSilently(() => {
       const lastHeartbeats = recall(watch, earlier);
       watch.skip({ from: recording?.end ?? now, until: now, interval: this.#interval });
       for (const [peer, date] of suspected) watch.lastHeard(peer, date);

@@ -12,7 +12,7 @@ test('strays are never suspected and take no place; a node that comes after them
   const metrics = new Metrics(SECOND);
   const session = await watchSession(folder, NOON, [metrics]);
   const scrape = async (now: number) => {
-    metrics.lookAt(session);
+    metrics.updateSessionMetrics(session);
     return (await metrics.text(session.watch, now)).split('\n');
   };
   for (let port = 0; port < 2000; port++)
@@ -77,6 +77,6 @@ test('after a restart, new senders do not take the places of peers that are late
 test('a machine that was suspended counts as paused', async () => {
   const metrics = new Metrics(SECOND);
   const session = await watchSession(temporaryFolder(), NOON, [metrics]);
-  session.dateIs(SECOND, NOON + 301 * SECOND);
+  session.checkSystemClock(SECOND, NOON + 301 * SECOND);
   expect(await metrics.text(session.watch, SECOND)).toContain('flatline_observer_pause_seconds_total 300\n');
 });

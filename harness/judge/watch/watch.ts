@@ -160,7 +160,7 @@ export class Watch {
     this.#senders.delete(name);
     if (!peer) return;
     if (shouldReport)
-      this.tell({ what: 'gone', peer: name, at: this.dateOf(now), silence, left: 0, missing: 0 });
+      this.emit({ what: 'gone', peer: name, at: this.dateOf(now), silence, left: 0, missing: 0 });
     if (!this.#isRestoring) for (const listener of this.#listeners) listener.forgot?.(peer);
   }
 
@@ -175,14 +175,14 @@ export class Watch {
   }
 
   /** Runs `work` without notifying the listeners, to replay the heartbeats of an earlier watch. */
-  recall<T>(work: () => T): T {
+  runSilently<T>(work: () => T): T {
     this.#isRestoring = true;
     const result = work();
     this.#isRestoring = false;
     return result;
   }
 
-  tell(event: WatchEvent): void {
+  emit(event: WatchEvent): void {
     if (!this.#isRestoring) for (const listener of this.#listeners) listener.event(event);
   }
 
@@ -191,7 +191,7 @@ export class Watch {
    * @param peer the peer that the note is about (default: flatline itself)
    */
   note(at: Ms, text: string, peer: NodeId = 'flatline'): void {
-    this.tell({ what: 'note', peer, at: this.dateOf(at), silence: 0, left: 0, missing: 0, text });
+    this.emit({ what: 'note', peer, at: this.dateOf(at), silence: 0, left: 0, missing: 0, text });
   }
 
   /** Converts a time on the watch's clock to ms since 1970. */
@@ -203,7 +203,7 @@ export class Watch {
    * Realigns the watch's dates after the system clock was changed.
    * @param date the system clock's reading at `now`, in ms since 1970
    */
-  dateIs(now: Ms, date: number): void {
+  realignClock(now: Ms, date: number): void {
     // The monotonic clock stops while the host is suspended, so a forward jump is the only sign of a
     // suspension.
     const ahead = date - this.dateOf(now);
@@ -238,7 +238,7 @@ export class Watch {
     const peerInterval = this.#anyInterval || pace.isTooSlow ? pace.interval : undefined;
     const peer = new PeerWatch(name, this.settings.all, peerInterval ?? this.interval, {
       dateOf: (time) => this.dateOf(time + unpaused.behind),
-      tell: (event) => this.tell(event),
+      tell: (event) => this.emit(event),
       gap: (gap) => {
         if (!this.#isRestoring) for (const listener of this.#listeners) listener.gap?.(name, gap);
       },

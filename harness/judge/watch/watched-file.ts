@@ -62,6 +62,6 @@ export class WatchedFile implements LineListener {
 
   decided(peer: NodeId, what: What, silence = 0): void {
     const { watch } = this.#session;
-    watch.tell({ what, peer, at: watch.dateOf(this.#at), silence, left: 0, missing: 0 });
+    watch.emit({ what, peer, at: watch.dateOf(this.#at), silence, left: 0, missing: 0 });
   }
 }

@@ -66,9 +66,9 @@ export interface Capabilities {
    * capability is supported.
    */
   refuses(capability: Capability, transport: Transport): string | undefined;
-  readonly mostNodes: number;
+  readonly maxNodes: number;
   /** Maximum total duration of all trials of a scenario. */
-  readonly mostTime: Ms;
+  readonly maxDuration: Ms;
 }
 
 /**
@@ -91,16 +91,16 @@ export const LIVE: Capabilities = {
     }
     return findTcpLimitation(capability, transport);
   },
-  mostNodes: 201,
-  mostTime: 24 * HOUR,
+  maxNodes: 201,
+  maxDuration: 24 * HOUR,
 };
 
 export const SIMULATED: Capabilities = {
   cluster: 'simulated',
   refuses: (capability, transport) =>
     capability === 'process' ? SINGLE_PROCESS_REASON : findTcpLimitation(capability, transport),
-  mostNodes: 100_000,
-  mostTime: 8_760_000 * HOUR,
+  maxNodes: 100_000,
+  maxDuration: 8_760_000 * HOUR,
 };
 
 /**
@@ -110,8 +110,8 @@ export const SIMULATED: Capabilities = {
 export const REAL: Capabilities = {
   cluster: 'real',
   refuses: (capability) => UNSUPPORTED_BY_REAL_SYSTEMS[capability],
-  mostNodes: 250,
-  mostTime: 24 * HOUR,
+  maxNodes: 250,
+  maxDuration: 24 * HOUR,
 };
 
 const UNSUPPORTED_BY_REAL_SYSTEMS: { readonly [capability in Capability]?: string } = {

@@ -59,7 +59,7 @@ export class Observer {
     const { filter, monitors } = observation;
     const freshness = filter.judge(message.incarnation, message.seq);
     if (freshness === 'stale') {
-      if (filter.isOvertaken) for (const monitor of monitors) monitor.overtaken(message, at);
+      if (filter.isReordered) for (const monitor of monitors) monitor.overtaken(message, at);
       return;
     }
     for (const monitor of monitors) monitor.heard(message, at, freshness === 'restarted');

@@ -11,7 +11,10 @@ function cluster() {
   const health = new Health({ now: () => now }, loop, { pace: PACE, calm: CALM });
   const write = (after: number, why?: string): void => {
     now += after;
-    health.saw({ seq: 1, began: now - 1, at: now, isStored: why === undefined }, why && new Error(why));
+    health.recordWrite(
+      { seq: 1, began: now - 1, at: now, isStored: why === undefined },
+      why && new Error(why),
+    );
   };
   const writeFor = (time: number): void => {
     for (let i = 0; i < time / PACE; i++) write(PACE);
@@ -23,7 +26,7 @@ function cluster() {
 test('a cluster stays well while flatline itself stands still on a busy machine', () => {
   const { health, write } = cluster();
   write(900);
-  expect([health.isWell, health.back]).toEqual([true, PACE]);
+  expect([health.isHealthy, health.recoveredAt]).toEqual([true, PACE]);
 });
 
 test('it stays well if writes are a little slow', () => {
@@ -31,15 +34,15 @@ test('it stays well if writes are a little slow', () => {
   loop.waitingSince = now() + PACE;
   write(300);
   loop.waitingSince = undefined;
-  expect(health.isWell).toBe(true);
+  expect(health.isHealthy).toBe(true);
 });
 
 test('it stays back although writes of an earlier outage still hang, and are given up', () => {
   const { health, loop, write, now } = cluster();
   loop.waitingSince = 100;
-  health.saw({ seq: 1, began: 80, at: now(), isStored: false }, new Error('no answer in time'));
+  health.recordWrite({ seq: 1, began: 80, at: now(), isStored: false }, new Error('no answer in time'));
   write(300);
-  expect([health.isBack, health.isWell]).toEqual([true, false]);
+  expect([health.hasRecovered, health.isHealthy]).toEqual([true, false]);
 });
 
 test('after a gap in which a write failed, it is back when it was calm for long enough', () => {
@@ -47,16 +50,20 @@ test('after a gap in which a write failed, it is back when it was calm for long 
   write(PACE, 'READONLY');
   write(300);
   writeFor(CALM - PACE);
-  expect(health.isBack).toBe(false);
+  expect(health.hasRecovered).toBe(false);
   write(PACE);
-  expect([health.isWell, health.trouble, [...health.reasons]]).toEqual([true, 'READONLY', [['READONLY', 1]]]);
+  expect([health.isHealthy, health.trouble, [...health.reasons]]).toEqual([
+    true,
+    'READONLY',
+    [['READONLY', 1]],
+  ]);
 });
 
 test('answers that come seconds late are an outage, although no write fails', () => {
   const { health, loop, write, now } = cluster();
   loop.waitingSince = now() + PACE;
   write(3000);
-  expect([health.isBack, health.back]).toEqual([false, now()]);
+  expect([health.hasRecovered, health.recoveredAt]).toEqual([false, now()]);
   expect(health.trouble).toMatch(/slow/);
 });
 
@@ -64,5 +71,5 @@ test('if every second write fails, it is back, but not well', () => {
   const { health, write } = cluster();
   write(PACE, '503');
   write(PACE);
-  expect([health.isBack, health.isWell]).toEqual([true, false]);
+  expect([health.hasRecovered, health.isHealthy]).toEqual([true, false]);
 });

@@ -35,7 +35,7 @@ export class Health {
     this.#calm = calm;
   }
 
-  saw({ seq, began, at, isStored }: FinishedWrite, why?: unknown): void {
+  recordWrite({ seq, began, at, isStored }: FinishedWrite, why?: unknown): void {
     if (isStored) {
       // A gap is an outage only if a write failed or hung, as in the report. A busy machine also causes gaps
       // in which no write failed or none was attempted.
@@ -55,12 +55,12 @@ export class Health {
   }
 
   /** Restarts the calm period, so that earlier writes do not count as evidence of a recovery. */
-  doubt(): void {
+  restartCalmPeriod(): void {
     this.#recoveredAt = this.#clock.now();
   }
 
   /** The time since which writes have succeeded without an outage. */
-  get back(): Ms {
+  get recoveredAt(): Ms {
     return this.#recoveredAt;
   }
 
@@ -76,7 +76,7 @@ export class Health {
    * Whether writes have succeeded without an outage for the calm period. Some writes may still hang or go to
    * an unresponsive node.
    */
-  get isBack(): boolean {
+  get hasRecovered(): boolean {
     return this.canWrite && this.#clock.now() - this.#recoveredAt >= this.#calm;
   }
 
@@ -84,9 +84,9 @@ export class Health {
    * Whether the cluster has recovered and every write has succeeded for the calm period. Writes may be slow,
    * and earlier writes may still hang.
    */
-  get isFullyBack(): boolean {
+  get hasFullyRecovered(): boolean {
     return (
-      this.isBack &&
+      this.hasRecovered &&
       this.#streaks.longestSince(Math.max(this.#recoveredAt, this.#lastFailureAt)) >= this.#calm
     );
   }
@@ -94,9 +94,9 @@ export class Health {
   /**
    * Whether the cluster has recovered, no write has failed during the calm period, and no write is hanging.
    */
-  get isWell(): boolean {
+  get isHealthy(): boolean {
     const isQuiet = this.#clock.now() - this.#lastFailureAt >= this.#calm;
-    return this.isBack && isQuiet && this.#longestWait <= this.#minOutage;
+    return this.hasRecovered && isQuiet && this.#longestWait <= this.#minOutage;
   }
 
   /** The reason why the cluster is not healthy, for messages to the user. */

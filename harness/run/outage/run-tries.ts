@@ -184,7 +184,7 @@ class OutageTryRunner {
         this.#lastWriteError = why;
         if (write.isStored) this.#newestAcknowledged = Math.max(this.#newestAcknowledged, write.seq);
         if (write.isStored) this.#acknowledged.push({ seq: write.seq, at: write.at });
-        this.#health.saw(write, why);
+        this.#health.recordWrite(write, why);
       },
     });
     this.#health = new Health(this.#clock, this.#loop, { pace: this.#pace, calm: options.calm });
@@ -197,7 +197,7 @@ class OutageTryRunner {
     let failure: FlatlineError | undefined;
     try {
       await this.#waitUntilHealthy();
-      this.#firstHealthyAt = this.#health.back;
+      this.#firstHealthyAt = this.#health.recoveredAt;
       await this.#tryAll();
     } catch (error) {
       // The tries that completed before the error still count.
@@ -369,7 +369,7 @@ class OutageTryRunner {
    * only cause.
    */
   #isHealthy(): boolean {
-    return this.#health.isWell && !this.#logs.some((log) => log.isBlind);
+    return this.#health.isHealthy && !this.#logs.some((log) => log.isBlind);
   }
 
   /**
@@ -392,12 +392,12 @@ class OutageTryRunner {
     const from = this.#clock.now();
     // The fault may take effect a moment later or not at all, so only writes from this point on show a
     // recovery.
-    health.doubt();
-    while (!stop.aborted && !(gate ? health.isFullyBack : health.isBack)) {
+    health.restartCalmPeriod();
+    while (!stop.aborted && !(gate ? health.hasFullyRecovered : health.hasRecovered)) {
       const at = this.#clock.now();
       const waited = at - from;
       if (waited > limit + calm || (waited > limit && !health.canWrite))
-        return { state: health.isBack ? 'partial' : 'down', at };
+        return { state: health.hasRecovered ? 'partial' : 'down', at };
       await sleep(HEALTH_POLL_INTERVAL_MS);
     }
     return undefined;
@@ -408,7 +408,8 @@ class OutageTryRunner {
    * the cause.
    */
   #recordRelapse(): void {
-    if (this.#options.before.length === 0 && !this.#health.isFullyBack) this.#giveUpOnLastTry('relapsed');
+    if (this.#options.before.length === 0 && !this.#health.hasFullyRecovered)
+      this.#giveUpOnLastTry('relapsed');
   }
 
   #giveUpOnLastTry(state: GaveUp['state']): void {

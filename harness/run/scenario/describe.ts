@@ -21,7 +21,7 @@ export async function describeScenario(
   const { body } = await parseScenario(name);
   const scenario = { ...body, name, file: name };
   const { transport } = scenario.heartbeat;
-  const canRun = ({ refuses, mostNodes }: Capabilities): boolean =>
+  const canRun = ({ refuses, maxNodes: mostNodes }: Capabilities): boolean =>
     countScenarioNodes(scenario) <= mostNodes &&
     planTrials(scenario, scenario.seed, (capability) => refuses(capability, transport)).problems.length === 0;
   return { name, description: scenario.description, clusters: clusters.filter(canRun) };

@@ -63,7 +63,7 @@ function observedTimeTooLongError(scenario: Scenario, observe: Ms): FlatlineErro
 export function findSizeProblems(
   scenario: ScenarioBody,
   { planned, totalTrials }: TrialPlanningResult,
-  { cluster, mostNodes, mostTime }: Capabilities,
+  { cluster, maxNodes, maxDuration }: Capabilities,
 ): Problem[] {
   const plan = planned.planOf(0);
   const problems: Problem[] = [];
@@ -72,8 +72,8 @@ export function findSizeProblems(
     const message = `all-to-all heartbeats support at most ${MOST_ALL_TO_ALL} nodes, not ${plan.nodes.length}; use fewer nodes, or set \`heartbeat.pattern\` to a protocol that scales, such as swim`;
     problems.push({ path: ['topology', 'nodes'], message });
   }
-  if (plan.nodes.length > mostNodes) {
-    const message = `a ${cluster} cluster supports at most ${mostNodes} nodes, not ${plan.nodes.length}; use fewer nodes, or --simulate`;
+  if (plan.nodes.length > maxNodes) {
+    const message = `a ${cluster} cluster supports at most ${maxNodes} nodes, not ${plan.nodes.length}; use fewer nodes, or --simulate`;
     problems.push({ path: ['topology', shape === 'star' ? 'senders' : 'nodes'], message });
   }
   const path = [scenario.observe === undefined ? 'trials' : 'observe'];
@@ -82,7 +82,7 @@ export function findSizeProblems(
     problems.push({ path, message });
   }
   const duration = totalTrials * plan.end;
-  if (duration > mostTime) {
+  if (duration > maxDuration) {
     const message = `${totalTrials} live trials would take ${formatDuration(duration)} in total; use --simulate, or fewer trials`;
     problems.push({ path, message });
   }

@@ -68,7 +68,7 @@ export function* generate(
     if (stream) {
       const isLostAt = (at: Ms): boolean =>
         at === sentAt ? lost || lostInBurst || isPartitioned : isRetransmissionLost!(at);
-      lastArrival = Math.max(lastArrival, stream.passes(heldUntil, isLostAt) + delay);
+      lastArrival = Math.max(lastArrival, stream.transmit(heldUntil, isLostAt) + delay);
       inFlight.add({ seq, sentAt, at: lastArrival });
     } else if (lost || lostInBurst || isPartitioned) {
       sink.lost(seq, sentAt);
@@ -80,7 +80,8 @@ export function* generate(
     if (done % HEARTBEATS_PER_YIELD === 0) yield seq;
   }
   // Heartbeats with a much longer delay than usual count as lost, so that the trace ends.
-  const until = Math.max(sender.sentAt, stream?.free ?? 0) + model.interval + 2 * model.delay.ofNormal(0);
+  const until =
+    Math.max(sender.sentAt, stream?.blockedUntil ?? 0) + model.interval + 2 * model.delay.ofNormal(0);
   deliver(until);
   while (inFlight.size > 0) {
     const { seq, sentAt } = inFlight.take();

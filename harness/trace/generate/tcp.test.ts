@@ -14,10 +14,10 @@ test.each([
 ])('a cut of %d ms silences a connection for %d ms', (cut, silence) => {
   const stream = new TcpStream(0);
   const isLost = (at: number): boolean => at < cut;
-  expect(stream.passes(0, isLost) / silence).toBeCloseTo(1, 1);
+  expect(stream.transmit(0, isLost) / silence).toBeCloseTo(1, 1);
   // what was sent meanwhile waits for it
-  expect(stream.passes(500, isLost)).toBe(stream.free);
-  expect(stream.passes(20_000, isLost)).toBe(20_000);
+  expect(stream.transmit(500, isLost)).toBe(stream.blockedUntil);
+  expect(stream.transmit(20_000, isLost)).toBe(20_000);
 });
 
 test('the last repeat before a deadline', () => {

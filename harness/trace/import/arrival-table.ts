@@ -98,7 +98,7 @@ export class ArrivalReader {
     if (cells.length < width || cells.slice(width).some((cell) => cell !== ''))
       this.#job.unused.addLine(this.#toSourceLine(line, cells), true);
     const sender = this.#getSender(cells);
-    if (sender === '') throw fields.problem('expected the name of a sender', { field: header[peer!] });
+    if (sender === '') throw fields.error('expected the name of a sender', { field: header[peer!] });
     if (!this.#firstRows.has(sender)) this.#firstRows.set(sender, this.#toSourceLine(line, cells));
     for (const [column, profile] of this.#profiles) profile.add(cells[column] ?? '', sender);
     this.#hasLocalTimes &&= isLocalTime(text);
@@ -117,7 +117,7 @@ export class ArrivalReader {
     const unused = table.statuses ? [] : table.others.filter((column) => !used.has(column));
     for await (const rows of this.#spool.blocks())
       for (const row of rows) this.#addRow(row, statuses, unused, attempts);
-    job.unused.settle = buildUnclearInputHint(table, statuses, this.#hasUnknownStatus);
+    job.unused.resolutionHint = buildUnclearInputHint(table, statuses, this.#hasUnknownStatus);
     const repeated = await attempts.write(table.isOwnSeq);
     if (repeated > 0)
       job.warn(
@@ -126,7 +126,8 @@ export class ArrivalReader {
           : `duplicate rows dropped (same heartbeat): ${repeated}`,
       );
     if (attempts.areStatusChanges) {
-      job.unused.settle = 'the rows look like status changes, not periodic checks: export one row per check';
+      job.unused.resolutionHint =
+        'the rows look like status changes, not periodic checks: export one row per check';
       for (const source of this.#firstRows.values()) job.unused.addLine(source, true);
     }
     this.#requireRepeatedSenders();
@@ -185,7 +186,7 @@ export class ArrivalReader {
       `each sender${formatInColumn(this.#table, peer)} has only one row`,
       {
         where: log.file,
-        fix: `if that column does not contain senders, ${unused.settle}`,
+        fix: `if that column does not contain senders, ${unused.resolutionHint}`,
       },
     );
   }

@@ -28,7 +28,7 @@ const arrivals: ImportFormat = {
     const unit = options.unit ?? (TCPDUMP.test(log.head[0] ?? '') ? 's' : 'ms');
     const clock = detectLogClock(log);
     const parseTime = clock ? createDateParser(clock) : createNumberParser(job, unit);
-    job.unused.settle = 'keep only the heartbeat lines, for example with grep';
+    job.unused.resolutionHint = 'keep only the heartbeat lines, for example with grep';
     const numbering =
       options.lost === 'infer' ? await inferLosses(job, parseTime) : await assumeNoLoss(job, parseTime);
     return {
@@ -63,7 +63,7 @@ function createDateParser(clock: LogClock): TimeParser {
   return (line, fields) => {
     const at = clock.read(line);
     if (at !== undefined) return 1000 * at;
-    throw fields.problem('the line has no date', { fix: 'remove lines that are not heartbeats' });
+    throw fields.error('the line has no date', { fix: 'remove lines that are not heartbeats' });
   };
 }
 

@@ -121,18 +121,18 @@ export function readHeader(record: readonly string[], fields: Fields, job: Impor
         record.some((otherName) => plainName(otherName) === standardColumn));
     if (!standardColumn || isRedundantAlias) unknown.push(name);
     else if (columns[standardColumn] === undefined) columns[standardColumn] = index;
-    else throw fields.problem(`duplicate column "${name}"`);
+    else throw fields.error(`duplicate column "${name}"`);
   });
   for (const column of REQUIRED) {
     if (columns[column] === undefined) {
       const time = unknown.find((name) => /^(?:t$|time|timestamp|ts|date|zeit)/i.test(name));
       if (time === undefined || columns.sent_ms !== undefined || columns.arrived_ms !== undefined)
-        throw fields.problem(`missing column "${column}"${didYouMean(column, unknown)}`, { fix: HEADER });
+        throw fields.error(`missing column "${column}"${didYouMean(column, unknown)}`, { fix: HEADER });
       if (withoutUnit(time, job.options.unit).unit)
         throw new FlatlineError('not-enough-data', `the column "${time}" has no times`, {
           where: job.log.file,
         });
-      throw fields.problem(`the numbers in "${time}" have neither a unit nor a date`, {
+      throw fields.error(`the numbers in "${time}" have neither a unit nor a date`, {
         fix: MISSING_UNIT_HINT,
       });
     }
@@ -141,7 +141,7 @@ export function readHeader(record: readonly string[], fields: Fields, job: Impor
   for (const name of unknown) {
     const meant = nearest(name, OPTIONAL_COLUMNS);
     if (meant !== undefined && columns[meant as CsvColumn] === undefined)
-      throw fields.problem(`unknown column "${name}"; did you mean "${meant}"?`, { fix: HEADER });
+      throw fields.error(`unknown column "${name}"; did you mean "${meant}"?`, { fix: HEADER });
   }
   if (columns.peer !== undefined && job.peer !== undefined)
     throw new FlatlineError('unsupported', 'the log already names its senders in the column "peer"', {

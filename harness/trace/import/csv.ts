@@ -167,7 +167,7 @@ class RecordReader {
     this.#quote = rowQuoter(header, this.#separator);
     const used = Object.values(this.#columns);
     this.#unusedColumns = [...header.map(cleanCell).entries()].filter(([column]) => !used.includes(column));
-    this.#job.unused.settle = 'leave arrived_ms empty for each heartbeat that was lost';
+    this.#job.unused.resolutionHint = 'leave arrived_ms empty for each heartbeat that was lost';
     for (const column of ['sent_ms', 'arrived_ms'] as const)
       this.#units[column] = withoutUnit(header[this.#columns[column]!]!, unit).unit ?? 'ms';
     const { numbers } = this.#fields;
@@ -239,9 +239,9 @@ class RecordReader {
       return;
     }
     if (record.length < this.#width || record.slice(this.#width).some((cell) => cell.trim() !== ''))
-      throw fields.problem(`expected ${this.#width} fields, as in the header, not ${record.length}`);
+      throw fields.error(`expected ${this.#width} fields, as in the header, not ${record.length}`);
     if (TOTAL.test(record[0]!))
-      throw fields.problem(`"${record[0]}" is not a heartbeat`, { fix: 'remove the line below the table' });
+      throw fields.error(`"${record[0]}" is not a heartbeat`, { fix: 'remove the line below the table' });
     const { rows, peer: defaultPeer = DEFAULT_PEER } = this.#job;
     const seq = fields.seq(text('seq')!, 'seq');
     const sent = this.#parseTime(text('sent_ms')!, 'sent_ms');
@@ -249,8 +249,8 @@ class RecordReader {
     const incarnation = fields.seq(text('incarnation') ?? '0', 'incarnation');
     const name = fromCell(text('peer') ?? defaultPeer);
     const observer = fromCell(text('observer') ?? OBSERVER);
-    if (name === '') throw fields.problem('expected the name of a sender', { field: 'peer' });
-    if (observer === '') throw fields.problem('expected the name of an observer', { field: 'observer' });
+    if (name === '') throw fields.error('expected the name of a sender', { field: 'peer' });
+    if (observer === '') throw fields.error('expected the name of an observer', { field: 'observer' });
     const peer = rows.peerIndex(name, observer);
     this.#count(`${peer}.${incarnation}`, seq);
     if (arrived === '') {
@@ -294,6 +294,6 @@ class RecordReader {
 
   syntaxError({ message, ...details }: CsvError): Error {
     this.#fields.line = (details as { lines?: number }).lines ?? this.#fields.line;
-    return this.#fields.problem(message, { fix: 'close or remove the quote; numbers do not need quotes' });
+    return this.#fields.error(message, { fix: 'close or remove the quote; numbers do not need quotes' });
   }
 }

@@ -44,7 +44,7 @@ const fping: ImportFormat = {
         fix: 'remove --peer',
       });
     const probes = new FpingLogReader(job);
-    job.unused.settle = 'remove the lines that fping did not write';
+    job.unused.resolutionHint = 'remove the lines that fping did not write';
     await eachLine(job.log, (text, fields, ended) => probes.addLine(text, fields, ended), MAX_LINE_LENGTH);
     return await probes.convert();
   },
@@ -117,7 +117,7 @@ class FpingLogReader {
     if (host.hasRoundTrips || isRestart) throw secondRunError(fields);
     this.#hasStamps ??= stamp !== undefined;
     if (this.#hasStamps !== (stamp !== undefined))
-      throw fields.problem('some probes have a timestamp and others do not');
+      throw fields.error('some probes have a timestamp and others do not');
     host.hasProbeLines = true;
     host.lowest = Math.min(host.lowest, seq);
     host.highest = Math.max(host.highest, seq);
@@ -138,7 +138,7 @@ class FpingLogReader {
     if (/^[\d.]+$/.test(stamp)) return fields.time(stamp, 's');
     const at = this.#clock.read(stamp);
     if (at === undefined)
-      throw fields.problem(`expected a time, not "${stamp}"`, {
+      throw fields.error(`expected a time, not "${stamp}"`, {
         fix: 'run fping with -D and without --timestamp-format',
       });
     this.#hasLocalTimes = isLocalTime(stamp);
@@ -248,7 +248,7 @@ class FpingLogReader {
 }
 
 function secondRunError(fields: Fields): FlatlineError {
-  return fields.problem('a second run of fping starts here', {
+  return fields.error('a second run of fping starts here', {
     fix: 'import each run from its own file, or record one run with fping -D -l',
   });
 }

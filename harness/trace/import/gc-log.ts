@@ -166,7 +166,7 @@ class PauseReader {
     const entry = this.#entry.replace(TIMES, '');
     this.#entry = '';
     const [, length] = CLASSIC_LENGTH.exec(entry) ?? [];
-    if (length === undefined) throw fields.problem('the pause has no duration');
+    if (length === undefined) throw fields.error('the pause has no duration');
     const at = parseStamp(entry, fields)!;
     this.#startAt(at, parseDate(entry));
     const from = this.#requireInOrder(fields, at);

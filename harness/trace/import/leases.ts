@@ -61,10 +61,10 @@ async function eachObject(job: ImportJob, each: (object: unknown, fields: Fields
       text = '';
       start.line = fields.line;
     } else if (text === '') {
-      throw fields.problem('expected a JSON object', { fix: `use the output of ${COMMAND}` });
+      throw fields.error('expected a JSON object', { fix: `use the output of ${COMMAND}` });
     }
     text += line;
-    if (text.length > MAX_OBJECT_LENGTH) throw start.problem('the object is too long to be a lease');
+    if (text.length > MAX_OBJECT_LENGTH) throw start.error('the object is too long to be a lease');
     if (!endsObject(line)) return;
     let object: unknown;
     try {
@@ -72,7 +72,7 @@ async function eachObject(job: ImportJob, each: (object: unknown, fields: Fields
     } catch (error) {
       // A truncated last object is reported after the loop.
       if (!ended) return;
-      throw start.problem((error as Error).message, { fix: `use the output of ${COMMAND}` });
+      throw start.error((error as Error).message, { fix: `use the output of ${COMMAND}` });
     }
     text = '';
     each(object, start);
@@ -124,7 +124,7 @@ class Renewals {
 
   #add({ kind, metadata, spec }: KubernetesObject, fields: Fields): void {
     if (kind !== 'Lease')
-      throw fields.problem(`expected a Lease, not ${kind ?? 'an object without a kind'}`, {
+      throw fields.error(`expected a Lease, not ${kind ?? 'an object without a kind'}`, {
         fix: `use the output of ${COMMAND}`,
       });
     const name = `${metadata?.namespace}/${metadata?.name}`;
@@ -134,7 +134,7 @@ class Renewals {
       if (lease) lease.holder = '';
       return;
     }
-    if (!metadata?.name) throw fields.problem('the lease has no name');
+    if (!metadata?.name) throw fields.error('the lease has no name');
     const renewed = parseMicros(spec.renewTime, name, fields);
     if (lease && renewed <= lease.renewed) {
       if (renewed < lease.renewed) this.#outOfOrderCount++;
@@ -182,7 +182,7 @@ function parseMicros(time: string, lease: string, fields: Fields): number {
   const [, seconds, decimals = '', zone] = TIME.exec(time) ?? [];
   const ms = Date.parse(`${seconds}${zone}`);
   if (Number.isNaN(ms))
-    throw fields.problem(`expected a time such as 2026-12-01T08:00:00.000000Z, not "${time}"`, {
+    throw fields.error(`expected a time such as 2026-12-01T08:00:00.000000Z, not "${time}"`, {
       field: `renewTime of ${lease}`,
     });
   return 1000 * ms + Number(decimals.padEnd(6, '0').slice(0, 6));

@@ -38,7 +38,7 @@ export async function eachLine(
   const handle = (line: string, ended: boolean): void => {
     fields.line++;
     if (line.length > maxLength)
-      throw fields.problem(`the line has more than ${maxLength} characters; this is not a heartbeat log`);
+      throw fields.error(`the line has more than ${maxLength} characters; this is not a heartbeat log`);
     const text = withoutDecoration(line);
     if (text !== '') each(text, fields, ended);
   };
@@ -105,28 +105,28 @@ export class Fields {
     const plain = this.#normalizeNumber(number, field);
     const [, decimals = '', exponent = 0] = SHORTENED.exec(plain) ?? [];
     if (Number(exponent) > decimals.length + 3)
-      throw this.problem(`${quote(text)} was rounded and has lost its last digits`, {
+      throw this.error(`${quote(text)} was rounded and has lost its last digits`, {
         field,
         fix: 'in the spreadsheet, format the column as a number, and save the file again',
       });
     const size = UNITS[textUnit === undefined ? unit : (textUnit.replace(/^[µμ]/, 'u') as TimeUnit)][0];
     const micros = NUMBER.test(plain) ? Math.round(Number(plain) * size) : Number.NaN;
     if (Number.isFinite(micros)) return micros;
-    throw this.problem(`expected a number of ${UNITS[unit][1]}, not ${quote(text)}`, { field, fix });
+    throw this.error(`expected a number of ${UNITS[unit][1]}, not ${quote(text)}`, { field, fix });
   }
 
   #normalizeNumber(text: string, field: string | undefined, isWhole = false): string {
-    return this.numbers.plain(text, (why) => this.problem(why, { field, fix: NUMBER_FORMAT_HINT }), isWhole);
+    return this.numbers.plain(text, (why) => this.error(why, { field, fix: NUMBER_FORMAT_HINT }), isWhole);
   }
 
   seq(rawText: string, field?: string): number {
     const text = this.#normalizeNumber(rawText, field, true);
     const seq = /^\d{1,10}$/.test(text) ? Number(text) : Number.NaN;
     if (seq <= MAX_SEQ) return seq;
-    throw this.problem(`expected a whole number from 0 to ${MAX_SEQ}, not ${quote(rawText)}`, { field });
+    throw this.error(`expected a whole number from 0 to ${MAX_SEQ}, not ${quote(rawText)}`, { field });
   }
 
-  problem(
+  error(
     message: string,
     { field, fix }: { readonly field?: string | undefined; readonly fix?: string | undefined } = {},
   ): FlatlineError {
@@ -138,7 +138,7 @@ export class Fields {
 
   /** Builds the error for a time that is earlier than the previous time. Both are in microseconds. */
   outOfOrder(before: number, time: number, fix: string): FlatlineError {
-    return this.problem(`time goes backwards from ${formatMicros(before)} to ${formatMicros(time)}`, { fix });
+    return this.error(`time goes backwards from ${formatMicros(before)} to ${formatMicros(time)}`, { fix });
   }
 }
 

@@ -156,7 +156,7 @@ class PingReplies {
 
   #start(fields: Fields): void {
     if (this.#hasStarted)
-      throw fields.problem('a second run of ping starts here', { fix: 'import each run from its own file' });
+      throw fields.error('a second run of ping starts here', { fix: 'import each run from its own file' });
     this.#hasStarted = true;
     // Assume that numbering starts at 1, unless a reply with number 0 turns up.
     this.lowest = 1;
@@ -165,10 +165,10 @@ class PingReplies {
   #reply(seq: number, time: string, text: string, fields: Fields): void {
     const [, stamp] = STAMP.exec(text) ?? [];
     if (this.count > 0 && this.hasStamps !== (stamp !== undefined))
-      throw fields.problem('some replies have a timestamp and others do not');
+      throw fields.error('some replies have a timestamp and others do not');
     this.hasStamps = stamp !== undefined;
     const at = stamp === undefined ? 0 : fields.time(stamp, 's');
-    if (this.hasStamps && at < this.#lastStamp) throw fields.problem(`timestamps go backwards to ${stamp}`);
+    if (this.hasStamps && at < this.#lastStamp) throw fields.error(`timestamps go backwards to ${stamp}`);
     this.#lastStamp = at;
     this.#lastTime = time;
     this.count++;

@@ -36,10 +36,9 @@ const planetlab: ImportFormat = {
     await eachLine(log, (text, fields) => {
       const record = text.trim().split(/\s+/);
       if (record.length !== layout.length) {
-        throw fields.problem(
-          `expected ${layout.length} columns (${layout.join(', ')}), not ${record.length}`,
-          { fix: 'list the columns of the file with --columns; use - for columns to ignore' },
-        );
+        throw fields.error(`expected ${layout.length} columns (${layout.join(', ')}), not ${record.length}`, {
+          fix: 'list the columns of the file with --columns; use - for columns to ignore',
+        });
       }
       const seq = fields.seq(record[seqAt]!, 'seq');
       const sent = fields.time(record[sentAt]!, unit, 'sent');

@@ -89,7 +89,7 @@ async function eachRoundTrip(
   let empty = true;
   await eachLine(log, (text, fields) => {
     const time = fields.time(text.trim(), options.unit ?? 'ms');
-    if (time < 0) throw fields.problem(`a round trip cannot take ${formatMicros(time)}`);
+    if (time < 0) throw fields.error(`a round trip cannot take ${formatMicros(time)}`);
     empty = false;
     each(time, fields);
   });

@@ -34,7 +34,7 @@ export class TimestampCheck {
    */
   heard(fields: Fields, peer: number, seq: number, sent: number, at: number, incarnation = 0): void {
     if (at < sent && !this.#columns.unrelated) {
-      throw fields.problem(
+      throw fields.error(
         `heartbeat ${seq} arrived at ${formatMicros(at)}, before it was sent at ${formatMicros(sent)}`,
         {
           field: this.#columns.arrived,
@@ -59,7 +59,7 @@ export class TimestampCheck {
   }
 
   #contradictionError(fields: Fields, seq: number, sent: number, other: NewestArrival): Error {
-    return fields.problem(
+    return fields.error(
       `heartbeat ${seq} was sent at ${formatMicros(sent)}, but heartbeat ${other.seq} (line ${other.line}) was sent at ${formatMicros(other.sent)}`,
       {
         field: this.#columns.sent,

@@ -21,7 +21,7 @@ export interface SourceLine {
 
 export class UnusedInput {
   /** The hint that tells the user how to resolve the unused input in this format, for example with a flag. */
-  settle: string | undefined;
+  resolutionHint: string | undefined;
   readonly #file: string;
   readonly #lines: Leftover[] = [];
   readonly #counts = { decisive: 0, other: 0 };
@@ -95,7 +95,7 @@ export class UnusedInput {
           this.#counts.decisive > 0 ? `${place} that may mark lost heartbeats` : 'lines without a heartbeat',
         lines: this.#lines.toSorted((a, b) => a.line - b.line),
         counts: this.#counts,
-        ...(this.settle !== undefined && { settle: this.settle }),
+        ...(this.resolutionHint !== undefined && { settle: this.resolutionHint }),
         accept: 'add --ignore-unread to import the file without this information',
       },
       isAccepted,

@@ -83,7 +83,7 @@ class WindowsPingReader {
     const [, time] = REPLY.exec(text) ?? REPLY_V6.exec(text) ?? [];
     if (this.#part === 'statistics') {
       if (time !== undefined)
-        throw fields.problem('a second run of ping starts here', {
+        throw fields.error('a second run of ping starts here', {
           fix: 'import each run from its own file',
         });
       this.#checkSummary(text);

@@ -91,7 +91,7 @@ function findConsistencyProblem(
   journal: JournalReader,
   { tries, pace, well, reasons }: RecordedTries,
 ): string | undefined {
-  const writes = [...journal.of(KIND.wrote)];
+  const writes = [...journal.indexesOf(KIND.wrote)];
   const lastWrite = greatest(writes.map((i) => journal.at(i)));
   if (lastWrite < (tries.at(-1)?.end ?? 0) - pace - MAX_UNJOURNALED_MS)
     return 'the journal ends before the last trial does';

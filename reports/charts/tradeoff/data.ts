@@ -41,7 +41,7 @@ import type { BudgetView, TradeoffData, TradeoffPoint } from './model.ts';
  */
 export function statisticOf(...groups: readonly Group[]): DetectionStatistic {
   const hasP99 = (group: Group): boolean =>
-    detectionStatistic(group) === 'p99' && group.settings.every(({ p99 }) => p99 !== undefined);
+    detectionStatistic(group) === 'p99' && group.configurations.every(({ p99 }) => p99 !== undefined);
   return groups.every(hasP99) ? 'p99' : 'p50';
 }
 
@@ -53,8 +53,8 @@ export function detectionTimeOf(figures: Figures, statistic: DetectionStatistic)
  * Returns whether any configuration has a scored crash or a detection time. A replayed trace has detection
  * times but no crashes.
  */
-export function hasDetectionTimes({ settings }: Pick<Group, 'settings'>): boolean {
-  return settings.some(({ crashes, slowest }) => crashes > 0 || slowest !== null);
+export function hasDetectionTimes({ configurations }: Pick<Group, 'configurations'>): boolean {
+  return configurations.some(({ crashes, slowest }) => crashes > 0 || slowest !== null);
 }
 
 /**
@@ -65,9 +65,9 @@ export function tradeoffData(group: Group, budgets: readonly number[]): Tradeoff
   const statistic = statisticOf(group);
   const isTimed = hasDetectionTimes(group);
   const { highlighted } = buildBudgetView(group, budgetOf(group));
-  const points = group.settings.map((setting, index) => {
+  const points = group.configurations.map((setting, index) => {
     const point = buildPoint(setting, getCurveName(setting, group), statistic);
-    return isTimed ? point : { ...point, x: { value: 2 ** (index / group.settings.length) } };
+    return isTimed ? point : { ...point, x: { value: 2 ** (index / group.configurations.length) } };
   });
   return {
     points,
@@ -84,8 +84,8 @@ export function tradeoffData(group: Group, budgets: readonly number[]): Tradeoff
 export function scenarioData(scenario: ScenarioResult, group: Group, overall: TradeoffData): TradeoffData {
   const [scenarioGroup] = groupsOf([scenario]) as [Group];
   const statistic = scenarioStatistic(scenarioGroup, group);
-  const points = scenarioGroup.settings.flatMap((setting): TradeoffPoint[] => {
-    const pooled = overall.points[group.settings.findIndex(({ label }) => label === setting.label)];
+  const points = scenarioGroup.configurations.flatMap((setting): TradeoffPoint[] => {
+    const pooled = overall.points[group.configurations.findIndex(({ label }) => label === setting.label)];
     if (!pooled) return [];
     const point = buildPoint(setting, pooled.curve, statistic);
     return [{ ...point, name: pooled.name, ...(!hasDetectionTimes(scenarioGroup) && { x: pooled.x }) }];
@@ -103,7 +103,7 @@ const MIN_CRASHES_FOR_P99 = 100;
 export function scenarioStatistic(scenarioGroup: Group, group: Group): DetectionStatistic {
   const hasEnough =
     scenarioGroup.cluster === 'recorded' ||
-    scenarioGroup.settings.every(({ crashes }) => crashes >= MIN_CRASHES_FOR_P99);
+    scenarioGroup.configurations.every(({ crashes }) => crashes >= MIN_CRASHES_FOR_P99);
   return hasEnough ? statisticOf(group) : 'p50';
 }
 
@@ -113,7 +113,7 @@ function buildPoint(setting: Setting, curve: string, statistic: DetectionStatist
   const isOffCurve = !setting.isComparable || setting.unnoticed > 0 || hasPersistentSuspicion(setting);
   const interval = showRateInterval(setting.perHour);
   const values = [
-    ...(hasDetectionTimes({ settings: [setting] })
+    ...(hasDetectionTimes({ configurations: [setting] })
       ? [`${statistic} ${time === null ? 'unknown' : formatMeasuredSeconds(time)}`]
       : []),
     `${showFalsePositiveRate(setting.perHour)}/link-hour${interval && ` (${interval})`}`,
@@ -135,10 +135,10 @@ function buildPoint(setting: Setting, curve: string, statistic: DetectionStatist
  * Returns the name of the curve that a configuration belongs to. A sweep of both a protocol and its detector
  * has one curve per protocol variant, such as `push+fixed interval=50ms`.
  */
-function getCurveName(setting: Setting, { settings }: Group): string {
+function getCurveName(setting: Setting, { configurations }: Group): string {
   const { name, params } = partsOfLabel(setting);
   if (setting.traffic?.per !== 'node') return name;
-  const sameSubject = settings.filter((other) => partsOfLabel(other).name === name);
+  const sameSubject = configurations.filter((other) => partsOfLabel(other).name === name);
   // Detectors on the same protocol variant see the same messages, so equal traffic identifies a variant.
   const sameTraffic = sameSubject.filter(({ traffic }) => traffic?.wireBytes === setting.traffic?.wireBytes);
   if (sameTraffic.length < 2) return name;
@@ -208,8 +208,8 @@ export interface TrafficAxis {
  * Returns the title and the value accessor of the traffic axis. Results saved by earlier versions have only
  * the payload bytes of protocols, not wire bytes.
  */
-export function trafficAxisOf(settings: readonly Setting[]): TrafficAxis {
-  const per = settings.find(({ traffic }) => traffic)?.traffic?.per;
+export function trafficAxisOf(configurations: readonly Setting[]): TrafficAxis {
+  const per = configurations.find(({ traffic }) => traffic)?.traffic?.per;
   if (per === undefined)
     return {
       title: 'payload per node',
@@ -232,8 +232,8 @@ const SAME_TRAFFIC_RATIO = 1.05;
  * cause the same traffic.
  */
 export function trafficData(group: Group, tradeoff: TradeoffData): TradeoffData | undefined {
-  const { bytesPerSecond } = trafficAxisOf(group.settings);
-  const points = group.settings.flatMap((setting, index) => {
+  const { bytesPerSecond } = trafficAxisOf(group.configurations);
+  const points = group.configurations.flatMap((setting, index) => {
     const value = bytesPerSecond(setting);
     if (value === undefined) return [];
     return [
@@ -248,7 +248,9 @@ export function trafficData(group: Group, tradeoff: TradeoffData): TradeoffData 
       const value = points.find((point) => point.id === id)?.y.value;
       return { id, ...(value !== undefined && { note: showByteRate(value) }) };
     }),
-    hollow: group.settings.filter(({ perHour }) => (perHour.low ?? 0) > budget!).map(({ label }) => label),
+    hollow: group.configurations
+      .filter(({ perHour }) => (perHour.low ?? 0) > budget!)
+      .map(({ label }) => label),
   }));
   return { points, views };
 }
@@ -259,7 +261,7 @@ export function trafficData(group: Group, tradeoff: TradeoffData): TradeoffData 
  */
 export function intervalPoints(sweep: Sweep, budget: number): IntervalPoint[] {
   const statistic = statisticOf(...sweep.groups);
-  const { bytesPerSecond } = trafficAxisOf(sweep.groups.flatMap(({ settings }) => settings));
+  const { bytesPerSecond } = trafficAxisOf(sweep.groups.flatMap(({ configurations }) => configurations));
   const frontier = frontierOf(sweep, budget);
   const hasTrafficLimit = frontier.some(({ exceededLimits }) => exceededLimits !== undefined);
   const chosen = hasTrafficLimit ? recommendedPoint(frontier)?.group : sweep.main;

@@ -50,7 +50,7 @@ function renderBudgetChoice(group: Group, budget: number): Html {
     const worst = describeWorstScenario(setting, budget);
     const rate =
       (perHour.low ?? 0) > budget || !worst ? `${showFalsePositiveRate(perHour)} per link-hour` : worst;
-    return group.settings.length === 1
+    return group.configurations.length === 1
       ? html`<b class="bad">Over budget:</b> ${name} has ${rate}.`
       : html`<b class="bad">None is within budget.</b> The closest eligible configuration, ${name}, has ${rate}.`;
   }
@@ -70,7 +70,7 @@ function renderBudgetChoice(group: Group, budget: number): Html {
     return html`<b>This run is too short to decide:</b> ${name} is within ${limit}, but a longer run may prefer ${rival}.`;
   }
   const tie = rivals.length > 0 && ` Tied with ${names}.`;
-  const lead = `${group.settings.length === 1 ? 'Within' : 'Fastest within'} ${limit}`;
+  const lead = `${group.configurations.length === 1 ? 'Within' : 'Fastest within'} ${limit}`;
   return html`${lead}: <b class="chosen">${name}</b>, ${time}.${tie || explainFasterRival(group, setting, budget)}`;
 }
 
@@ -82,7 +82,7 @@ function explainFasterRival(group: Group, chosen: Setting, budget: number): stri
   const statistic = statisticOf(group);
   const getTime = (setting: Setting): number =>
     detectionTimeOf(setting, statistic) ?? Number.POSITIVE_INFINITY;
-  const [fastestRival] = group.settings
+  const [fastestRival] = group.configurations
     .filter(
       ({ flaw, unnoticed, isComparable, modelOf }) => !flaw && unnoticed === 0 && isComparable && !modelOf,
     )

@@ -85,7 +85,7 @@ export async function tradeoffFigure(group: Group, data: TradeoffData, placement
 }
 
 export async function trafficFigure(group: Group, data: TradeoffData, level: 2 | 3): Promise<Html> {
-  const { title } = trafficAxisOf(group.settings);
+  const { title } = trafficAxisOf(group.configurations);
   const formats: AxisFormats = { x: 'seconds', y: 'bytes per second' };
   return renderFigure({
     level,
@@ -144,7 +144,7 @@ export async function frontierFigure(sweep: Sweep, height: number, level: 2 | 3)
     level,
     heading: 'Detection time against traffic',
     caption: html`The fastest configuration within budget at each interval.`,
-    yTitle: `↑ ${trafficAxisOf(sweep.main.settings).title}`,
+    yTitle: `↑ ${trafficAxisOf(sweep.main.configurations).title}`,
     xTitle: `detection time, ${statisticOf(...sweep.groups)} →`,
     alternative: `Traffic against detection time, under the run’s budget. ${pointDescriptions.join('; ') || 'No interval has a configuration within budget'}.`,
     drawings,
@@ -156,9 +156,10 @@ export async function frontierFigure(sweep: Sweep, height: number, level: 2 | 3)
  * Describes the conditions of a run, as in "3 scenarios pooled, simulated, a heartbeat every 100 ms." The
  * interval is omitted for protocols and real systems, which set their own.
  */
-function describeConditions({ scenarios, cluster, settings }: Group): string {
+function describeConditions({ scenarios, cluster, configurations }: Group): string {
   const { name, interval } = scenarios[0]!;
-  const hasOwnIntervals = cluster === 'real' || settings.some(({ rows }) => rows[0]!.row.figures.cluster);
+  const hasOwnIntervals =
+    cluster === 'real' || configurations.some(({ rows }) => rows[0]!.row.figures.cluster);
   const conditions = [
     scenarios.length === 1
       ? name
@@ -172,7 +173,7 @@ function describeConditions({ scenarios, cluster, settings }: Group): string {
 }
 
 function formatTimeAxisTitle(group: Group): string {
-  const crashes = greatest(group.settings.map((setting) => setting.crashes));
+  const crashes = greatest(group.configurations.map((setting) => setting.crashes));
   const sample = crashes > 0 ? ` of ${grouped(crashes)} ${nounForCount(crashes, 'crash', 'crashes')}` : '';
   return `detection time, ${statisticOf(group)}${sample} →`;
 }

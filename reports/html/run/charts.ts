@@ -27,7 +27,9 @@ const MAX_CHARTED_GROUPS = 12;
 
 export async function chartsSection(page: RunPage): Promise<Html> {
   // A single configuration without crashes needs no chart, because the headline states its only number.
-  const groups = page.mainGroups.filter((group) => hasDetectionTimes(group) || group.settings.length > 1);
+  const groups = page.mainGroups.filter(
+    (group) => hasDetectionTimes(group) || group.configurations.length > 1,
+  );
   if (groups.length === 0) return html``;
   const chartedGroups = groups.slice(0, MAX_CHARTED_GROUPS);
   const parts = await Promise.all(
@@ -76,7 +78,7 @@ function renderSideFigure(
   level: 2 | 3,
 ): Promise<Html> | undefined {
   if (!hasDetectionTimes(group)) return undefined;
-  if (sweep && group.settings.some(({ traffic }) => traffic))
+  if (sweep && group.configurations.some(({ traffic }) => traffic))
     return frontierFigure(sweep, chartHeight(data), level);
   const traffic = trafficData(group, data);
   if (traffic) return trafficFigure(group, traffic, level);

@@ -27,7 +27,7 @@ interface FalsePositive {
 export function mistakesSection(page: RunPage): Html {
   const settings = page.groups.flatMap((group) =>
     // The winner comes first, followed by the Pareto-optimal configurations.
-    group.settings.toSorted((a, b) => getPriority(b, group.winner) - getPriority(a, group.winner)),
+    group.configurations.toSorted((a, b) => getPriority(b, group.winner) - getPriority(a, group.winner)),
   );
   const eventsByConfiguration = settings.map(listLongestFalsePositives).filter(({ length }) => length > 0);
   const shown = selectRoundRobin(eventsByConfiguration);

@@ -106,7 +106,7 @@ function formatCaptions({ scenario, alone, data }: Panel, hasNoFalsePositives: b
       rates,
       times: hasDetectionTimes(group) ? `no crashes; pooled ${statisticOf(group)}` : 'no crashes',
     };
-  const crashes = greatest(alone.settings.map((setting) => setting.crashes));
+  const crashes = greatest(alone.configurations.map((setting) => setting.crashes));
   const sample = crashes > 0 ? ` of ${grouped(crashes)} ${nounForCount(crashes, 'crash', 'crashes')}` : '';
   return { rates, times: `${scenarioStatistic(alone, group)}${sample}` };
 }

@@ -106,7 +106,7 @@ async function loadSeries(
     ? undefined
     : serverAt(location.includes('://') ? location : `http://${location}`, request);
   const source = server?.address ?? location;
-  if (server && !server.isProcess) return { source, series: await querySeries(server, selection) };
+  if (server && !server.isMetricsEndpoint) return { source, series: await querySeries(server, selection) };
   if (last !== undefined)
     throw new FlatlineError(
       'conflicting-options',
@@ -120,7 +120,7 @@ async function loadSeries(
   const fix = `save the responses like this:${curlCommands(queries)}`;
   if (!server && sizeOf(location) > MOST_BYTES) throw tooLarge(location);
   const allSeries = server
-    ? await server.ask('')
+    ? await server.query('')
     : readSeries(readText(location, 'Prometheus response').text, location, fix);
   return { source, series: selectSeries(allSeries, selection, source, fix) };
 }
@@ -172,7 +172,7 @@ async function queryEachMetric(
   time?: Ms,
 ): Promise<Series[]> {
   const answers: Series[][] = [];
-  for (const name of names) answers.push(await server.ask(queryFor(name), time));
+  for (const name of names) answers.push(await server.query(queryFor(name), time));
   return answers.flat();
 }
 

@@ -18,12 +18,12 @@ export interface PrometheusServer {
   /**
    * True if the URL is the /metrics endpoint of a process, which returns the same response to every query.
    */
-  readonly isProcess: boolean;
+  readonly isMetricsEndpoint: boolean;
   /**
    * Runs a PromQL query.
    * @param time the evaluation time, in ms since the Unix epoch (default: now)
    */
-  ask(query: string, time?: Ms): Promise<Series[]>;
+  query(query: string, time?: Ms): Promise<Series[]>;
 }
 
 export interface Access {
@@ -58,8 +58,8 @@ export function serverAt(
     new FlatlineError('network-unavailable', hide(what), { where: address, fix });
   return {
     address,
-    isProcess,
-    async ask(query, time) {
+    isMetricsEndpoint: isProcess,
+    async query(query, time) {
       const parameters = new URLSearchParams(url.search);
       if (!isProcess) parameters.set('query', query);
       if (time !== undefined) parameters.set('time', String(time / 1000));

@@ -213,9 +213,9 @@ export function watchCommand(terminal: Terminal) {
               {
                 every: 1000,
                 work: (time) => {
-                  session.dateIs(time, Date.now());
+                  session.checkSystemClock(time, Date.now());
                   session.gate.forgetSilent(time);
-                  session.saveNews();
+                  session.saveIfNewEvents();
                   output.flush();
                 },
               },

@@ -51,7 +51,7 @@ export class Screen {
 
   enter(): void {
     this.#isEntered = true;
-    this.forget();
+    this.invalidate();
     // The switch is sent together with the first frame, so that the user never sees an empty screen.
     this.#framePrefix = ENTER_ALTERNATE_SCREEN;
   }
@@ -64,7 +64,7 @@ export class Screen {
   }
 
   /** Makes the next frame redraw every line, for example after a resize. */
-  forget(): void {
+  invalidate(): void {
     this.#drawn = [];
   }
 

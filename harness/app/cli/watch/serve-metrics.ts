@@ -35,7 +35,7 @@ export async function metricsFor(
     serve: async (session: WatchSession, now: () => Ms): Promise<string> => {
       metrics.start(session.watch);
       const text = (): Promise<string> => {
-        metrics.lookAt(session);
+        metrics.updateSessionMetrics(session);
         return metrics.text(session.watch, now());
       };
       server = createMetricsServer(text, isLocal(host));

@@ -120,7 +120,7 @@ export class View {
   };
 
   readonly #onResize = (): void => {
-    this.#screen.forget();
+    this.#screen.invalidate();
     this.draw();
   };
 

@@ -67,7 +67,7 @@ export function deadlinesOf(detector: Detector, heartbeats: readonly Arrival[]):
   const pace = new Pace();
   return heartbeats.map(({ at, seq, sentAt }) => {
     const deadline = detector.heartbeat(at, seq, sentAt);
-    pace.heard();
+    pace.recordHeartbeat();
     return deadline;
   });
 }

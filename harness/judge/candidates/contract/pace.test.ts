@@ -7,7 +7,7 @@ function hear(costOf: (heartbeat: number) => number): void {
   const pace = new Pace(() => now);
   for (let i = 0; i < 1_000_000; i++) {
     now += costOf(i);
-    pace.heard();
+    pace.recordHeartbeat();
   }
 }
 

@@ -54,7 +54,7 @@ export class Pace {
   }
 
   /** Records one heartbeat, and must be called after each. Throws if the time per heartbeat keeps growing. */
-  heard(): void {
+  recordHeartbeat(): void {
     if (++this.#heartbeats % HEARTBEATS_PER_SAMPLE !== 0) return;
     const now = this.#clock();
     const times = this.#times;

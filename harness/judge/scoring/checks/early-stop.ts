@@ -22,7 +22,7 @@ export function watchThresholds(
       ...threshold,
       confidence: 1 - (1 - threshold.confidence) / 2 ** look,
     }));
-    const checks = await scorer.thresholdChecks(stricter);
+    const checks = await scorer.checkThresholdsSoFar(stricter);
     const failed = checks.find(({ verdict }) => verdict === 'fail');
     if (!failed) return false;
     onStop({ condition: failed.condition, row: failed.row, trials: completed });

@@ -56,7 +56,7 @@ export class SimulatedPeer extends SimulatedNode implements PatternNode {
    * Whether no fault ever affects this node. Most nodes of a large cluster can then take a fast path for each
    * event.
    */
-  readonly isCalm: boolean;
+  readonly isFaultFree: boolean;
   readonly self: NodeNumber;
   readonly interval: Ms;
   #handlers: Handlers = {};
@@ -95,14 +95,14 @@ export class SimulatedPeer extends SimulatedNode implements PatternNode {
     this.#random = random;
     this.#faultRandom = random.fork('faults');
     this.#create = create;
-    this.isCalm = timing.isCalm;
+    this.isFaultFree = timing.isCalm;
   }
 
   override start(): void {
     super.start();
     this.#distrusted = new Map();
     const schedule = new Schedule(this.interval, this.#offset, this.now());
-    this.#incarnationState = { incarnation: this.incarnation, schedule, reading: (at) => this.reading(at) };
+    this.#incarnationState = { incarnation: this.incarnation, schedule, reading: (at) => this.readClock(at) };
     this.#handlers = this.#create(this);
   }
 
@@ -115,7 +115,7 @@ export class SimulatedPeer extends SimulatedNode implements PatternNode {
 
   now(): Ms {
     const now = this.queue.now();
-    return this.isCalm ? now : this.reading(now);
+    return this.isFaultFree ? now : this.readClock(now);
   }
 
   random(): number {
@@ -133,7 +133,7 @@ export class SimulatedPeer extends SimulatedNode implements PatternNode {
   }
 
   set(timer: Timer, delay: Ms): void {
-    if (this.isCalm) this.queue.put(later(this.queue.now() + delay, this.latenessOf()), timer);
+    if (this.isFaultFree) this.queue.put(later(this.queue.now() + delay, this.latenessOf()), timer);
     else this.wakeAt(this.now() + delay, timer);
   }
 
@@ -183,14 +183,14 @@ export class SimulatedPeer extends SimulatedNode implements PatternNode {
     if ((this.#distrusted.get(peer) ?? 'trust') === state) return;
     if (state === 'trust') this.#distrusted.delete(peer);
     else this.#distrusted.set(peer, state);
-    this.#environment.recorder.thought(this.queue.now(), this.self, peer, state);
+    this.#environment.recorder.recordOpinion(this.queue.now(), this.self, peer, state);
   }
 
   // The methods below are called by the simulator.
 
   /** Receives a message, and handles, queues or drops it depending on the node's state. */
   arrived(letter: PatternMessage): void {
-    if (this.isCalm) {
+    if (this.isFaultFree) {
       this.handle(letter);
       return;
     }
@@ -225,7 +225,7 @@ export class SimulatedPeer extends SimulatedNode implements PatternNode {
 
   protected override latenessOf(): Ms {
     const late = this.#environment.lag.sample(this.#random);
-    const wait = this.isCalm ? 0 : this.#environment.wait();
+    const wait = this.isFaultFree ? 0 : this.#environment.wait();
     return wait === 0 ? late : late + this.#faultRandom.exponential(wait);
   }
 
@@ -233,8 +233,8 @@ export class SimulatedPeer extends SimulatedNode implements PatternNode {
     return work.delay(work.numbersNow(this.#faultRandom));
   }
 
-  protected override stood(from: Ms, until: Ms): void {
-    this.#environment.recorder.stood(this.self, { from, until });
+  protected override onStandstill(from: Ms, until: Ms): void {
+    this.#environment.recorder.recordStall(this.self, { from, until });
   }
 }
 
@@ -271,8 +271,8 @@ class Timer implements NodeTimer, PatternTimer {
   }
 
   happen(): void {
-    const { isCalm, alive, incarnation } = this.#node;
-    if (isCalm) this.fire();
+    const { isFaultFree, alive, incarnation } = this.#node;
+    if (isFaultFree) this.fire();
     else if (alive && incarnation === this.#incarnation) this.#node.due(this);
   }
 }

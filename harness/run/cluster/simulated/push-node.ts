@@ -65,7 +65,7 @@ export class SimulatedPushNode extends SimulatedNode {
     this.#offset = offset;
     this.#work = timing.work;
     this.#random = random;
-    this.#timer = new HeartbeatTimer(this, () => this.#scheduler.woken(this.reading(this.queue.now())));
+    this.#timer = new HeartbeatTimer(this, () => this.#scheduler.woken(this.readClock(this.queue.now())));
   }
 
   override start(): void {
@@ -76,7 +76,7 @@ export class SimulatedPushNode extends SimulatedNode {
       incomingLink.observation = recorder.startObservation(incomingLink.link, this.since);
     this.#witness = witness?.(this);
     this.#scheduler = new Push(this.#context());
-    this.#scheduler.start(this.reading(this.since));
+    this.#scheduler.start(this.readClock(this.since));
   }
 
   override kill(): void {
@@ -148,7 +148,7 @@ export class SimulatedPushNode extends SimulatedNode {
     return this.outgoing.length > 0 ? work.delay(this.#random.work!.at(slot)) : undefined;
   }
 
-  protected override stood(since: Ms, until: Ms): void {
+  protected override onStandstill(since: Ms, until: Ms): void {
     this.#witness?.froze(since, until);
   }
 

@@ -88,7 +88,7 @@ export function detectorCard(
   if (!measured)
     return renderCard(title, [], [], ['Not measured: this run has no saved CPU or memory measurements.']);
   const byLabel = new Map(measured.detectors.map((overhead) => [overhead.label, overhead]));
-  const settings = groups.flatMap((group) => group.settings);
+  const settings = groups.flatMap((group) => group.configurations);
   const detectors = [...Map.groupBy(settings, ({ detector }) => detector)].map(([name, detectorSettings]) => {
     const labels = [...new Set(detectorSettings.map(({ label }) => label))];
     return { name, overheads: labels.map((label) => byLabel.get(label) ?? createUnmeasuredOverhead(label)) };

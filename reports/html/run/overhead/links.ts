@@ -69,8 +69,8 @@ function formatGroupTitle(group: Group, groups: readonly Group[]): string | unde
  * Returns the per-link traffic of a group. Any configuration will do, because all receive the same
  * heartbeats.
  */
-function getLinkTraffic({ settings }: Group): Traffic | undefined {
-  return settings.find(({ traffic }) => traffic?.per === 'link')?.traffic;
+function getLinkTraffic({ configurations }: Group): Traffic | undefined {
+  return configurations.find(({ traffic }) => traffic?.per === 'link')?.traffic;
 }
 
 /**
@@ -110,7 +110,7 @@ interface Column {
 
 function buildColumns(groups: readonly Group[]): Column[] {
   const hasP99 = groups.every((group) => detectionStatistic(group) === 'p99');
-  const hasRivals = groups.some(({ settings }) => settings.length > 1);
+  const hasRivals = groups.some(({ configurations }) => configurations.length > 1);
   const limitedBy: Column = {
     head: html`Next faster`,
     detail: 'exceeds the budget in',
